@@ -29,7 +29,7 @@ declare module '../check/evidence.ts' {
     readonly web: SerialEvidence | EndStateEvidence | HangEvidence | LeakEvidence | DeploymentEvidence;
   }
   interface ErrorEvidence {
-    /** Set if it has ended an ordinary program that is no member of a cluster. */
+    /** Details of the crash, if the error terminated an ordinary program that is not part of a cluster. */
     readonly crash?: Crash;
   }
 }
@@ -47,7 +47,7 @@ declare module '../check/cause.ts' {
 
 declare module '../engine/scenario/scenario.ts' {
   interface Scenario {
-    /** What the requests of a regression test got one at a time when it was saved. */
+    /** The responses that a regression test's requests got when sent one at a time, recorded when the test was saved. */
     readonly premise?: readonly PremiseStep[];
   }
   interface WorkloadSpec extends SerialSettings {}
@@ -61,7 +61,10 @@ declare module '../engine/scenario/catalogue/workload.ts' {
   interface ConfiguredWorkload<Client> {
     /** The route of the operation with this id. */
     routeOf?(context: WorkloadContext<Client>, id: string): Route | undefined;
-    /** Without it, `model: self` watches what clients do, and takes the operations `get` and `read` for reads. */
+    /**
+     * Describes the workload's requests for `model: self`. If absent, the race finder watches what clients do, and treats the operations
+     * `get` and `read` as reads.
+     */
     readonly serial?: SerialSupport<WorkloadContext<Client>>;
   }
 }
@@ -94,14 +97,14 @@ declare module '../engine/search/sweep-result.ts' {
   interface SweepFacts {
     /** The routes that write, and that the scenario should request, but does not. */
     readonly untestedRoutes?: readonly string[];
-    /** How many end states their owner has yet to judge. */
+    /** How many end states (the states in which work settles after a fault) the user has yet to review. */
     readonly openEndStates?: number;
   }
   interface SweepReasonsBySource {
     readonly web: WebReason;
   }
   interface NeverSucceeded {
-    /** The route that it goes to, if its program does not have that. */
+    /** The request's route, set only if the program does not serve that route. */
     readonly unknownRoute?: string;
   }
 }

@@ -24,7 +24,10 @@ export interface StepFault {
   readonly callee: string;
   /** The statement or call without its values, `connect`, or `respond`. */
   readonly step: string;
-  /** Which of those steps it strikes, counted from 1 since the fault before. After a step, only those count that change something. */
+  /**
+   * Which occurrence of the step the fault strikes, counted from 1 since the previous fault. If `when` is `after`, only steps that change
+   * something are counted.
+   */
   readonly nth: number;
   /** Set if the steps that change nothing count instead. */
   readonly isRead?: boolean | undefined;
@@ -65,7 +68,7 @@ export interface ShownEffect {
   /** The text of each field: `paid`, or `+10` for a number that has grown. Ids and times are `hiddenValue`. */
   readonly fields: Readonly<Record<string, string>>;
   readonly count: number;
-  /** If the work has begun with several new rows, such as orders: the number of the one that it refers to, from 1. */
+  /** If the work began by creating several rows, such as orders: which of them this effect belongs to, counted from 1. */
   readonly owner?: number | undefined;
 }
 
@@ -89,11 +92,11 @@ export interface EndStateTable {
   readonly route: string;
   /** If the work of the route can go several ways without a fault, what has chosen this one, such as `with card "declined"`. */
   readonly variant?: string;
-  /** The first one is that without a fault. */
+  /** The distinct end states. The first is the one that is reached without a fault. */
   readonly states: readonly EndState[];
   /** How many runs have had one fault, a second one during the recovery, and two pieces of work. */
   readonly runs: { readonly once: number; readonly twice: number; readonly paired: number };
-  /** For how many microseconds nothing had to happen, at least. */
+  /** How long the system had to stay quiet, in microseconds, before the work counted as finished. */
   readonly restUs: number;
   /** Set if the search has ended at a failure, so that there may be further states. */
   readonly isCutShort?: true;
@@ -120,7 +123,7 @@ export const endStateKind = 'end state';
 
 export const [success, noSuccess] = ['success', 'no success'];
 
-/** The details of the same end state if the clients had got their successes. The first detail says what they have got. */
+/** Rewrites an end state's details as if every request had succeeded. Only the first line, which says what the clients got, changes. */
 export const detailsWithSuccess = (details: readonly string[]): string[] =>
   details.map((line, at) => (at === 0 ? line.replaceAll(noSuccess, success) : line));
 

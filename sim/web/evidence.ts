@@ -1,4 +1,4 @@
-/** What the violations of web services rest on, as plain JSON data. `additions.ts` makes these a part of `Violation`. */
+/** The evidence for violations found in web services, as plain JSON data. `additions.ts` adds these types to `Violation`. */
 import type { CodeLocation } from '../check/evidence.ts';
 import type { Operation } from '../check/history.ts';
 
@@ -53,7 +53,10 @@ export interface Crash {
   readonly error?: string;
   /** Set if the program has decided to exit. */
   readonly exitStatus?: number;
-  /** The lines that have led to the error, or else to the exit, innermost first. They are a package's if the program has none there. */
+  /**
+   * The stack of the error, or else of the exit, innermost first. If it has no lines of the program's own code, those of a package are
+   * used.
+   */
   readonly lines: readonly CodeLocation[];
   /** The request whose code was running. Absent for work in the background. */
   readonly request?: InvolvedRequest;
@@ -80,7 +83,7 @@ export interface SerialEvidence {
   readonly rows: readonly SerialRow[];
   /** The read that shows a wrong final state, if the answers before it were right. */
   readonly finalRead?: SerialRow;
-  /** The `place` of the wrong answer. */
+  /** The position of the wrong answer in the closest serial order; see `SerialRow.place`. */
   readonly wrongPlace: number;
 
   /** The `call` of each operation to blame, the likeliest first. */
@@ -110,7 +113,7 @@ export interface ChangedData {
   readonly additions?: AdditionCounts;
 }
 
-/** How many rows a table has got, or how many calls a mock. */
+/** How many rows were added to a table, or how many calls a mock received, in the serial run and in the observed one. */
 export interface AdditionCounts {
   readonly kind: 'row' | 'call';
   readonly serial: number;
@@ -156,9 +159,12 @@ export interface Conflict {
 export interface HangEvidence {
   readonly type: 'hang';
   /**
-   * `half-open`: a reply on a connection that the peer has forgotten. `pool`: a free connection. `second connection`: the same, while
-   * it holds one itself, and none of the other holders can go on either. `program`: nothing outside its own process. `each other`:
-   * the same, as do all requests of its burst.
+   * What the request is waiting for. The less obvious values:
+   * - `half-open`: a reply on a connection that the peer has forgotten.
+   * - `pool`: a free connection.
+   * - `second connection`: a free connection, while it already holds one and the other holders are stuck, too.
+   * - `program`: something inside its own process.
+   * - `each other`: something inside its own process, like all other requests of its burst.
    */
   readonly waitsFor: 'lock' | 'half-open' | 'reply' | 'pool' | 'second connection' | 'program' | 'each other';
   /** The machine of the program that waits. */
@@ -196,8 +202,8 @@ export interface SerialRow {
   readonly operation: Operation;
   readonly wasRepeated?: true;
   /**
-   * The place of the operation in the closest order, from 0, and its answer there. Absent if it is left out. A stale replica
-   * and a stampede need no order: no row has an answer there, and only a wrong answer has a place.
+   * The operation's position in the closest serial order, from 0, and its answer there. Absent if that order leaves it out. Stale replicas
+   * and cache stampedes are not compared with an order, so their rows have no `serial`, and only the wrong answer has a `place`.
    */
   readonly place?: number;
   readonly serial?: Pick<Operation, 'type' | 'answer' | 'output'>;

@@ -72,7 +72,7 @@ const list = (...names: string[]) => new Guess(/$^/, names[0]!, names);
 export const suggestedBy = <Value>(rows: Readonly<Record<string, Guess<Value>>>, name: string): Value[] =>
   Object.values(rows).flatMap((row) => (row.test(name) ? row.values : []));
 
-/** As a value, it stands for a list with one element, which is a field of its own. */
+/** A marker value that means "send a list with one element". The element is then guessed as a separate field. */
 export const someList = ['…'] as const;
 
 /** The name of a field in a sentence, and a list of such names. */
@@ -214,7 +214,7 @@ export const guesses = {
   confirmation: words(/\b(verif|confirm|activat)/, '/verify'),
   notEntrance: words(/\b(refresh|resend|send|google|facebook|apple|social|2fa|mfa|totp|delete|update|remove)\b/, '/login/google'),
   tokenExchange: words(/auth|log ?in|sign ?in|session|sso|oidc/, '/auth/google'),
-  // These answer a wrong body as others answer a stranger, so their refusals prove nothing.
+  // These routes refuse a wrong password or code just as others refuse a client without a session, so their refusals prove nothing.
   aboutSessions: words(/log ?in|sign ?(in|up)|regist|refresh|authenticat|token|verif|confirm|password|callback|webhook|setup|install|bootstrap|(create|init) admin|first user|oauth/, '/webhook'),
 
   // Credentials

@@ -1,5 +1,5 @@
 /** The data that the web layer hands to reports. */
-// It adds the fields that hold this data to the types of the engine.
+// This import adds the fields that hold the web layer's data to the engine's types.
 import './additions.ts';
 
 export type * from './end-states.ts';

@@ -14,7 +14,7 @@ export const webPlugin: Plugin = {
   analysis: requestAnalysis,
   methodOf: raceMethodOf,
   untested: untestedIn,
-  // A read that goes to one replica is what shows a stale one.
+  // A read that is sent to a specific replica must succeed, since its answer is what reveals a stale replica.
   mustSucceed: (operation) => replicaOf(operation) !== undefined,
   // A hang or a leak only shows after a long wait, and a few requests explain it anyway.
   isSlowToShow: ({ evidence }) => evidence?.type === 'hang' || evidence?.type === 'leak',

@@ -14,17 +14,17 @@ export type Consistency = 'strict' | 'relaxed' | 'eventual';
 export interface SerialSupport<Context> {
   /** The default, unless the scenario sets `consistency`. */
   readonly consistency: Consistency;
-  /** The default checks that still apply, although requests may be refused once they have used up their data. */
+  /** The default checks that stay enabled with `model: self`, where requests may be refused because they have used up their data. */
   readonly checks: readonly string[];
   /** The parts of answers that operations do not contain, and that are therefore never compared. */
   readonly unrecorded: readonly string[];
-  /** The requests that the scenario lists. If clients choose none of them, their program is watched instead. */
+  /** The requests listed in the scenario. If none is `isChosen`, the race finder learns the requests by watching the client program. */
   readonly requests: readonly ListedRequest[];
   /** Whether the scenario makes clients different users. */
   readonly hasUsers: boolean;
   isRead(invocation: { readonly f: string; readonly value?: unknown }): boolean;
   traitsOf(context: Context, operation: Operation): OperationTraits;
-  /** Returns a function that gives all clients their present cookies and tokens again. */
+  /** Saves the cookies and tokens of all clients, and returns a function that restores them. */
   saveCredentials(context: Context): () => void;
   /** Why a client seems to have had no valid session since the set-up, if there is such a client. */
   lockOutIn?(context: Context): string | undefined;
@@ -34,7 +34,7 @@ export interface SerialSupport<Context> {
 
 /** The ways in which a scenario accepts that an operation is not atomic. */
 export interface AcceptedDesign {
-  /** A read may miss the writes of so many microseconds before it. */
+  /** How stale a read may be: it may miss writes made up to this many microseconds earlier. */
   readonly staleUs?: number | undefined;
   /** A write is finished after its answer. */
   readonly isBackground?: boolean | undefined;
@@ -44,12 +44,12 @@ export interface AcceptedDesign {
 
 export interface ListedRequest extends AcceptedDesign {
   readonly name: string;
-  /** Is equal for requests that differ only in their names. */
+  /** Identifies the request's content: requests that differ only in name have the same signature. */
   readonly signature: string;
   readonly isRead: boolean;
-  /** False if it only serves to read back. */
+  /** Whether clients pick this request as part of the workload. False if it is only used to read results back. */
   readonly isChosen: boolean;
-  /** False if the sweep is limited to other requests. It then only prepares their states, and collides with them. */
+  /** False if the sweep is limited to other requests. This one is then only sent to set up their state or to race against them. */
   readonly isSelected: boolean;
   /** Whether the scenario says which response means that it has worked. */
   readonly declaresSuccess: boolean;
@@ -64,7 +64,7 @@ export interface ListedRequest extends AcceptedDesign {
 
 export type RequestVariable = {
   readonly name: string;
-  /** Is equal for variables that have the same values, as the two accounts of a transfer do. */
+  /** Identifies the set of possible values. Variables that draw from the same set, like the two accounts of a transfer, share a domain. */
   readonly domain: string;
 } & (
   | {
@@ -72,7 +72,7 @@ export type RequestVariable = {
       readonly values: readonly unknown[];
       /** Whether the scenario lists each of them, rather than giving a range. */
       readonly isListed: boolean;
-      /** Whether it is known to say which thing the request is about. */
+      /** Whether the variable is known to identify the resource that the request acts on, like an id in the URL. */
       readonly isAddress: boolean;
     }
   | { readonly source: 'fresh'; valueAt(position: number): unknown }
@@ -85,11 +85,11 @@ export type RequestVariable = {
 
 /** What only the workload knows about an operation. */
 export interface OperationTraits extends AcceptedDesign {
-  /** Default: its function. */
+  /** The route of the operation. Defaults to the operation's name, `f`. */
   readonly route?: Route | undefined;
   /** Set if its protocol declares that it replaces or removes something without any condition. */
   readonly idempotence?: 'replaces' | 'removes' | undefined;
-  /** It was sent again after an attempt of unknown outcome, so its answer may be one for duplicates. */
+  /** Whether the request was retried after an attempt with an unknown outcome. The service may then have answered it as a duplicate. */
   readonly wasRepeated?: boolean | undefined;
   /** The values that its request has taken from variables. */
   readonly sent?: readonly unknown[];

@@ -15,18 +15,18 @@ export interface RequestGuess extends RouteName {
 
 /** What is known about the interface of a cluster. */
 export interface Clues {
-  /** Those of its routers. Empty if it has none that skerry knows. */
+  /** The routes found in the nodes' routers. Empty if they use no router that skerry recognises. */
   readonly routes: readonly RouteName[];
   /** The code of its programs. */
   readonly source: string;
   readonly examples: readonly ExampleRequest[];
 }
 
-/** Most stores take any string, and some take nothing else. */
+/** The placeholders for guessed requests. Values are sent as strings, which most stores accept and some require. */
 const [key, value] = ['{key}', '{value as string}'];
 const routesMax = 48;
 
-/** The paths in the code, also below each prefix that a router of Go is given. Those that sound like a store come first. */
+/** Extracts URL paths from source code, both alone and under each Go router prefix. Paths that suggest a key-value store come first. */
 function pathsIn(source: string): string[] {
   const paths = [
     ...source.matchAll(/["'`](?:[A-Z]+ )?(\/[a-z{:][\w/{}:.*+-]*?)\/?(?:\?[^"'`]*)?["'`]|\^\\(\/[a-z]\w*)/g),
@@ -73,7 +73,7 @@ const isJsonRpc = (source: string): boolean => /jsonrpc|jayson|json-rpc/i.test(s
 
 const isNamed = (path: string, name: RegExp): boolean => path.split(/[/_-]/).some((part) => name.test(part));
 
-/** The strings in the code that are such a word, like `'SET'`. */
+/** Returns up to three short string literals from the source that match `word`, such as `'SET'`. */
 const literalsLike = (source: string, word: RegExp): string[] =>
   distinctBy(
     [...source.matchAll(/["'`](\w{3,6})["'`]/g)].flatMap(([, text]) => (word.test(text!) ? text! : [])),
@@ -114,14 +114,15 @@ function commandBodies(
   });
 }
 
-/** The bodies with the fields that the code takes from one, as in `const { value, timestamp } = request.body`. */
+/** Guesses request bodies from the fields that the code destructures, as in `const { value, timestamp } = request.body`. */
 function destructuredBodies(source: string, verb: string | undefined, isWrite: boolean): unknown[] {
   const placeholderOf = (name: string) => {
     if (words.key.test(name)) return key;
     if (words.value.test(name)) return isWrite ? value : undefined;
     if (words.operation.test(name)) return verb;
     if (words.expiry.test(name)) return undefined;
-    // Timestamps, versions and ids of requests must differ, and grow.
+    // Any other field may be a timestamp, version or request id, so give it a value that changes with each request and grows with each
+    // write.
     return isWrite ? '{value}' : '{uuid}';
   };
   return [...source.matchAll(/\{([\w\s,]+)\}[^=\n]{0,40}=[\w\s.(]{0,60}body\b/g)]
@@ -204,7 +205,7 @@ export function putCandidates(clues: Clues): RequestGuess[][] {
     ];
     const plain = distinctBy(all).filter((candidate) => has(candidate, key) && has(candidate, '{value'));
     const encoded = plain.slice(0, 1).map(inBase64);
-    // A lenient decoder takes a plain key, too, but confuses it with others.
+    // Try Base64 first if the README uses it. A lenient decoder would also accept plain keys, but confuse them with each other.
     if (showsBase64(clues)) return [...encoded, ...plain];
     return /base64/.test(source) ? [...plain, ...encoded] : plain;
   });

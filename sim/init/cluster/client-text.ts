@@ -33,7 +33,7 @@ function grpc(): Transport | undefined {
         '',
         `const proto = fileURLToPath(new URL('${service.file}', import.meta.url));`,
         `const Service = grpc.loadPackageDefinition(loader.loadSync(proto, { keepCase: true })).${service.name};`,
-        // A run waits for a recovery several times as long as the longest timeout, and this one is half an hour by default.
+        // Shorten gRPC's idle timeout from its default of half an hour, since a run waits several times the longest timeout for a recovery.
         "const options = { 'grpc.use_local_subchannel_pool': 1, 'grpc.client_idle_timeout_ms': 1000 };",
         `// The methods are ${service.methods.join(', ')}.`,
         'function ask(node, method, request) {',

@@ -26,7 +26,7 @@ export type ClusterJob = { readonly file: string; readonly machines: MachineEntr
   | ({ readonly kind: 'probe' } & Omit<ProbePlan, 'source'>)
 );
 
-/** What has become of the nodes. */
+/** The result of running the cluster's nodes, or its launcher, in a simulation. */
 export interface ClusterTrial extends Findings {
   /** For a launcher: the commands that it has started. */
   readonly commands: readonly string[];
@@ -43,14 +43,14 @@ export function loadNodes(machines: MachineEntries, file: string): Promise<Loadi
   return loadScenario(file, { draft: readValue({ machines, workload }, file) });
 }
 
-/** A launcher may pause between its nodes. */
+/** How long to watch a launcher. This is generous because it may pause between starting one node and the next. */
 const launchMs = 20_000;
 
 export async function work(
   job: ClusterJob,
   { heartbeat }: JobContext,
 ): Promise<ClusterTrial | { problems: readonly Problem[] }> {
-  // A request that was guessed may crash a node. That is no finding, and must not end the search.
+  // Let probed nodes crash and restart. A guessed request may crash one, which should neither be reported nor end the search.
   const supervised = job.kind === 'probe' && { mayCrash: true, restart: '1s' };
   const machines = Object.entries(job.machines).map(([name, entry]) => [
     name,
@@ -61,7 +61,7 @@ export async function work(
   const { scenario, catalogue, module = '.', modules } = loading.loaded;
   const source = modules.map((path) => textIn(join(module, path))).join('\n');
 
-  // A run may start again, so these belong to its last attempt.
+  // A run may be restarted, so `start` recreates the watch and the probe, and only the last attempt's results are kept.
   let [watch, probe] = [new LauncherWatch(), new ClusterProbe({ setup: [], examples: [], source })];
   let world: World | undefined;
   const driver: Driver = {

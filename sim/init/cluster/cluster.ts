@@ -24,13 +24,16 @@ export interface TriedCluster {
   readonly trial: Tried;
 }
 
-/** Each trial takes a few seconds. */
+/** How many ways of starting the cluster are tried at most. Each trial takes a few seconds. */
 const startsMax = 3;
 const pauseSeconds = 0.5;
 
 type Started = NodeCommand & Pick<ClusterNode, 'folder' | 'sleepSeconds' | 'needsRestart'>;
 
-/** A plain path is started at once, in the folder of its package. Anything else takes a command. */
+/**
+ * The `run` setting of a node's machine. A plain path starts at once, in the folder of its package, so a node that needs a delay or another
+ * folder gets a shell command.
+ */
 function runOf(node: Started): string {
   const isGo = node.entry?.endsWith('.go') === true;
   const home = isGo ? relativePath('.', moduleAround(dirname(node.entry!))) || '.' : packageOf(node, '.');
@@ -64,7 +67,7 @@ export const hasStarted = ({ listened, needsNoPort }: UnhealthyProgram): boolean
 export const keepsFiles = ({ source }: ClusterTrial): boolean =>
   words.storage.test(source) || (words.writesFiles.test(source) && words.readsFiles.test(source));
 
-/** A package without which no node could start. */
+/** The name of the missing package, if no node has started and their output says that one could not be found. */
 export function absentPackageIn({ programs }: ClusterTrial): string | undefined {
   const output = programs.flatMap(({ stderr, crash = [] }) => [...stderr, ...crash]).join('\n');
   return programs.some(hasStarted)
@@ -72,7 +75,10 @@ export function absentPackageIn({ programs }: ClusterTrial): string | undefined 
     : /Cannot find (?:module|package) '([@\w][^']*)'/.exec(output)?.[1];
 }
 
-/** Whether programs talk to each other, or are written to. If none could start, they have had no chance to show it. */
+/**
+ * Whether the programs may form a cluster: they connected to each other, or their source mentions peers. If none of them started, they had
+ * no chance to connect, so a mention of other nodes in the source is enough.
+ */
 export const mayBeCluster = (trial: Tried): boolean =>
   !('problems' in trial) &&
   (trial.connected.length > 0 ||
@@ -97,7 +103,7 @@ export const lastingRefusals = ({ refusedConnections, programs }: ClusterTrial) 
     ({ from, wasAccepted }) => !wasAccepted && programs.some(({ host }) => host === from),
   );
 
-/** Nodes that call a peer in vain may only be a part of the cluster, so another start that gets as far is better. */
+/** Scores a trial, with a penalty if some node never got through to a peer. That way of starting may launch only part of the cluster. */
 const rankOf = (tried: TriedCluster): number =>
   meritOf(tried) - ('problems' in tried.trial || lastingRefusals(tried.trial).length === 0 ? 0 : 0.5);
 

@@ -8,7 +8,7 @@ import { publicForm } from '../stack/variables.ts';
 type Options = { readonly env?: NodeJS.ProcessEnv; readonly cwd?: string; readonly shell?: unknown };
 
 export class LauncherWatch implements ProgramInspector {
-  /** As a shell in the project's folder would write them. */
+  /** The commands that the program started, as shell lines to run from the project's folder. */
   readonly commands: string[] = [];
   #hasBegun = false;
 
@@ -31,7 +31,7 @@ export class LauncherWatch implements ProgramInspector {
       } = (rest.find((part) => typeof part === 'object' && !Array.isArray(part)) ?? {}) as Options;
       const assignments = Object.entries(env).flatMap(([name, given]) => {
         if (inherited[name] === given || given === undefined) return [];
-        // The launcher may pass on what it has read from an env file, and a scenario gets committed.
+        // Keep secrets out: the launcher may pass on values from an env file, and the scenario will be committed.
         const value =
           masked(String(given)) === String(given) ? String(given) : publicForm(name, String(given));
         return value === undefined ? [] : `${name}=${shellLine([value])}`;

@@ -1,4 +1,7 @@
-/** Proposes what a scenario should say about the responses of a cluster, from responses whose meaning a probe has established. */
+/**
+ * Derives the conditions with which a scenario recognises a cluster's responses, such as "not the leader" or "no such key", from sample
+ * responses whose meaning is known.
+ */
 import { isMap } from '../../check/plain.ts';
 import { endsAtEmptyData, formatJsonPath, select } from '../../engine/scenario/json-path.ts';
 import { type Replica, replicaMeantBy } from '../../web/http/client/replicas.ts';
@@ -23,8 +26,8 @@ const sentencesIn = ({ body, text }: Response): string[] =>
   isMap(body) ? partsOf(body).flatMap(({ value }) => (typeof value === 'string' ? value : [])) : [text];
 
 /**
- * What tells the refusal of a node that does not lead from other failures, after which a write may still take effect. Undefined unless the
- * response speaks of a leader.
+ * Builds a condition that tells a "not the leader" refusal from other failures, after which a write may still take effect. Undefined unless
+ * the response is a redirect or mentions a leader.
  */
 export function refusalIn(response: Response): ResponseCondition | undefined {
   const { status, body, headers } = response;
@@ -43,7 +46,8 @@ export function refusalIn(response: Response): ResponseCondition | undefined {
   const flags = flagsIn(body);
   const saysNo = status >= 300 || Object.keys(flags).length > 0;
   const text = sentence ?? (constantPartOf(String(reason?.value ?? '')) || (saysNo && `"${field}"`));
-  // Where a follower leaves a field empty, the leader may explain an error after which the write can still take effect.
+  // Require the fields that are empty here to be empty. The leader may use them to report an error after which the write still takes
+  // effect.
   const blanks = partsOf(body).filter(
     ({ steps, value }) => sentence === undefined && value === '' && !words.leader.test(String(steps.at(-1))),
   );
@@ -77,7 +81,7 @@ export function leaderIn(
 }
 
 /**
- * What tells the response for a key without a value from a failure. Undefined if it needs no explanation.
+ * Builds a condition that tells a "no such key" response from a failure. Undefined if none is needed, as with a 404 or a plain null.
  * @param place where other responses have the value
  */
 export function absenceIn(response: Response, place: string): ResponseCondition | undefined {

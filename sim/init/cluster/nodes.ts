@@ -22,12 +22,12 @@ import { codeIn, documentIn, readmeIn, readmeText, templateOf, walkthroughsIn } 
 import { commandsOf, unquoted } from './shell-script.ts';
 import { words } from './words.ts';
 
-/** A program that something starts, with the name that it has there, if any. */
+/** A program started by a script or Compose file, with the name given to it there, if any. */
 interface Start extends NodeCommand {
   readonly name?: string | undefined;
   /** Where it is started, relative to the working directory. Default: the folder of its package. */
   readonly folder?: string;
-  /** For each port of the developer's computer that leads to it, the port on which it listens. */
+  /** Maps each port published on the developer's computer to the port on which the program listens. */
   readonly ports?: ReadonlyMap<number, number>;
 }
 
@@ -35,15 +35,15 @@ export interface ClusterNode extends Start {
   readonly name: string;
   /** The name that the project gives it, if any. */
   readonly givenName?: string | undefined;
-  /** How long it waits for the nodes that it calls when it starts. */
+  /** How long to delay this node's start, so that the nodes it connects to are up first. */
   readonly sleepSeconds?: number;
-  /** Whether it gives up if they are not ready, and so needs a supervisor. */
+  /** Whether the node must be restarted automatically, because it exits if its peers are not ready. */
   readonly needsRestart?: boolean;
 }
 
 /** One way to start the cluster. */
 export interface ClusterStart {
-  /** Where the project has it, such as `docker-compose.yml`. */
+  /** The file or command that defines this way of starting, such as `docker-compose.yml`. */
   readonly source: string;
   readonly nodes: readonly ClusterNode[];
   readonly omitted: readonly OmittedService[];
@@ -57,7 +57,7 @@ export interface ClusterStart {
 export type WatchLauncher = (launcher: NodeCommand) => Promise<string[]>;
 
 const folderDepthMax = 3;
-/** A README says what its project is within so many characters. */
+/** How many characters at the start of a README are searched for a description of the project. */
 const headlineLength = 300;
 const composeFile = /^(docker-)?compose([.-](?!override)[\w.-]+)?\.ya?ml$|[.-]compose\.ya?ml$/;
 
@@ -82,7 +82,7 @@ export function onlyHasNodes(written: string): boolean {
   return isGo || /\bmodel: kv\b|\{(peers|all)\b/.test(written) || (hasCopies && describesCluster());
 }
 
-/** Whether a program keeps its data in a database. Its copies are then a service. */
+/** Whether a program keeps its data in a database. If so, its instances are replicas of a web service, not nodes of a cluster. */
 export function usesDatabase({ entry, env }: NodeCommand): boolean {
   const code = new Code(...(entry === undefined ? [] : [entry]));
   return findDatabases(code, [], env).length > 0 || unsupportedStoreOf(code) !== undefined;
@@ -155,7 +155,7 @@ export async function* clusterStarts(watch: WatchLauncher, named?: string): Asyn
 
 export const isComposeFile = (path: string): boolean => composeFile.test(basename(path)) && isFile(path);
 
-/** A project may have templates and leftovers that are named like Compose files. */
+/** Whether a file parses as a Compose file with services. Templates and leftovers may merely be named like one. */
 function isReadable(file: string): boolean {
   try {
     return readComposeServices(file).length > 0;
@@ -203,7 +203,7 @@ function goPart(service: ComposeService, go: GoPrograms): StackPart | undefined 
   };
 }
 
-/** An image with a version or an owner is published, whereas a plain name is usually one that the project has built. */
+/** Whether an image seems to come from a registry, because it has a version or an owner. A plain name is usually built by the project. */
 const isOfLibrary = (image: string): boolean => /:\d|\//.test(image);
 
 function containersIn(
@@ -285,7 +285,7 @@ export function startsIn(script: string, base: string, go: GoPrograms, depth = 0
         startsIn(inner, folder, go, depth + 1),
       );
     const { entry = '' } = program;
-    // A folder such as `cli` may also hold the file that starts a node.
+    // Do not let a `cli` folder rule out a file whose name suggests that it starts a node or server.
     const path = relativePath('.', entry).replace(/\bcli\/(?=.*(node|server))/i, '');
     if (!/(\.([cm]?[jt]s|go)|\/[\w-]+)$/.test(entry) || words.notNode.test(path)) return [];
     const name = /[a-z][\w-]*$/i.exec(scriptName ?? '')?.[0].replace(/^(start|dev|run)([-_]|$)/, '');
@@ -300,7 +300,7 @@ export function startsIn(script: string, base: string, go: GoPrograms, depth = 0
   });
 }
 
-/** What a command runs that needs a real shell: a script of the package, a file, or the commands that it is given as arguments. */
+/** Returns the scripts nested in a command that cannot be run directly: a package script, a shell file, or commands passed as arguments. */
 function innerScripts(line: readonly string[], scriptName: string | undefined, folder: string): string[] {
   const { scripts = {} } = manifestIn(folder);
   // A README may say `npm start` although the script has another name, such as `dev`.
@@ -320,7 +320,7 @@ function innerScripts(line: readonly string[], scriptName: string | undefined, f
     !line.some((word) => word.includes(' '))
   )
     return [scripts[scriptName]];
-  // A command may follow that of a terminal, as in `start cmd /k node server.js`.
+  // Unwrap a command that is run in a new terminal, as in `start cmd /k node server.js`.
   const at = line.findIndex((word, index) => index > 0 && /^(node|npm|npx|yarn|go)$/.test(word));
   if (at > 0 && /^(start|cmd|\S*term\w*|konsole)$/.test(line[0]!)) return [line.slice(at).join(' ')];
   const runsScripts = line.some((word) => /^(npm-run-all|run-p)$/.test(word));
@@ -356,7 +356,7 @@ const codeKeyOf = ({ entry, run }: Start): string =>
 const hasTwin = (start: Start, all: readonly Start[]): boolean =>
   all.some((other) => other !== start && codeKeyOf(other) === codeKeyOf(start));
 
-/** Whether one program is started several times, with other numbers each time: ids or ports. */
+/** Whether one program is started several times, either with different numbers (ids or ports) or with arguments that mention peers. */
 function hasReplicas(nodes: readonly Start[]): boolean {
   const numbersIn = (node: Start) =>
     `${node.name} ${node.run} ${settingsOf(node)}`.match(/\d+/g)?.join() ?? [];
@@ -409,9 +409,9 @@ function withNames(starts: readonly Start[]): ClusterNode[] {
 }
 
 /**
- * Of the commands that need the same port, keeps the one that has the most settings in common with the other nodes. A README often shows
- * a single node next to a cluster. Undefined if no commands compete, or if no cluster would remain.
- * @param portsOf those on which a node has listened
+ * Where several commands need the same port, keeps the one that shares the most settings with the other nodes. A README often shows a
+ * single node next to a cluster. Undefined if no commands compete, or if no cluster would remain.
+ * @param portsOf returns the ports on which a node listened
  */
 export function withoutRivals(
   start: ClusterStart,
@@ -439,7 +439,7 @@ export function withoutRivals(
       );
   const kept = start.nodes.filter((node) => winnerOver(node) === undefined);
   if (!start.sharesComputer || kept.length === start.nodes.length || kept.length < 2) return undefined;
-  // A node may have shared its id with its rival, and so have got another name.
+  // Assign names again: a node that shared its id with a dropped command had a fallback name, and can now use that id.
   const nodes = withNames(kept.map((node) => ({ ...node, name: node.givenName })));
   const rivals = start.nodes.flatMap((node) => {
     const winner = winnerOver(node);

@@ -49,7 +49,7 @@ export interface Findings {
   routes: string[];
   /** Those of the routes that nodes have called on each other. */
   peerRoutes: string[];
-  /** By route: what its nodes have answered to the plainest write. */
+  /** For each route, the nodes' distinct responses to the first, simplest put that was tried. */
   answers: Record<string, string[]>;
   /** The machines that have exchanged something with another one. */
   connected: string[];
@@ -76,7 +76,7 @@ interface Pair {
   readonly at: Endpoint;
 }
 
-/** No election timer fires this early. */
+/** Connections made within this time count as part of a node's start-up, since no election timer fires this early. */
 const startUpUs = 80_000;
 const listenMsMax = 30_000;
 const portsMs = 4_000;
@@ -85,9 +85,9 @@ const electionMs = [2_000, 6_000, 12_000, 24_000];
 /** The pauses before a value is read back. A node may acknowledge a write before it has applied it. */
 const applyMs = [200, 2_500];
 const timeoutMs = 3_000;
-/** A store that spreads its keys needs this many to involve all its nodes. */
+/** How many keys to write so that a sharded store involves all its nodes. */
 const spreadWrites = 12;
-/** A validator may repeat the whole request before it says what is wrong with it. */
+/** How much of a response is kept. It is generous because a validator may echo the whole request before it says what is wrong. */
 const answerLengthMax = 600;
 const ownAgent = 'skerry';
 
@@ -110,7 +110,7 @@ export class ClusterProbe implements ProgramInspector {
   readonly #finder = new RouteFinder();
   /** The requests that nodes have sent each other, with the route that the probe was calling at the time. */
   readonly #peerCalls = new Map<string, RouteName & { readonly machine: string; readonly during: string }>();
-  /** The machines that run Node, and the ports of their HTTP servers, each as a machine and a port. */
+  /** `#inspected` holds the machines that run Node, and `#httpPorts` their HTTP servers, as `<machine> <port>`. */
   readonly #inspected = new Set<string>();
   readonly #httpPorts = new Set<string>();
   #calling = '';
@@ -148,7 +148,10 @@ export class ClusterProbe implements ProgramInspector {
     this.findings.peerRoutes = distinctBy([...this.findings.peerRoutes, titleOf(call)]);
   }
 
-  /** A request to any other port would be garbage to its server, and might crash the node. For Go, there is no other way to find out. */
+  /**
+   * Records the ports on which a Node program serves HTTP, since an HTTP request to any other port might crash it. Go programs cannot be
+   * inspected, so all their ports have to be tried.
+   */
   #noteHttpPorts({ host, builtin }: InspectedThread): void {
     const ports = this.#httpPorts;
     const { prototype } = (builtin('http') as typeof import('node:http')).Server;
@@ -171,7 +174,7 @@ export class ClusterProbe implements ProgramInspector {
     await clients.sleep(startUpUs);
     const refusedAtFirst = world.network.refusals.list();
     const endpoints = await this.#findEndpoints(world.serverMachines);
-    // A connection to localhost goes nowhere until a machine listens on that port.
+    // Count refused connections to localhost as start-up calls, too. Their target is only known now that a machine listens on the port.
     for (const { from, to } of refusedAtFirst) {
       const owner = world.serverMachines.find(({ listened }) =>
         listened.some(({ port }) => to === `localhost:${port}`),
@@ -184,12 +187,12 @@ export class ClusterProbe implements ProgramInspector {
     const clues = new Map<string, Clues>();
     for (const [group, members] of groupBy(endpoints, (endpoint) => endpoint.group))
       clues.set(group, { ...this.#plan, routes: await this.#routesOf(members) });
-    // Nodes may have passed on the questions about their routes.
+    // Forget the peer routes seen so far: nodes may just have forwarded the requests that were sent to discover their routes.
     this.findings.peerRoutes = [];
     for (const pauseMs of electionMs) {
       await host.clock.sleep(pauseMs);
       if ((await this.#pairsAmong(endpoints, clues)).length === 0) continue;
-      // The leader may have been elected in the middle of that round, after the best requests had been tried.
+      // Search again: the leader may have been elected partway through the first search, after the best candidates had been tried.
       const pair = (await this.#pairsAmong(endpoints, clues)).find(
         (found) => !this.#isForPeers(found, endpoints),
       );
@@ -211,7 +214,7 @@ export class ClusterProbe implements ProgramInspector {
         if (from >= servers || to >= servers || from === to) return;
         if (kind.name === 'tcp/connect' && world.nowUs < startUpUs)
           this.findings.startUpCalls.push([world.names[from]!, world.names[to]!]);
-        // Of a request to a program that cannot be inspected, the network knows the method and how the path begins.
+        // For a program that cannot be inspected, take the request's method and the start of its path from the network event.
         const [, method, path] = /^tcp\/([A-Z]+) (\/\S*)/.exec(kind.name) ?? [];
         if (method && path && !this.#inspected.has(world.names[to]!))
           this.#notePeerCall({ method, path }, world.names[to]!);
@@ -252,7 +255,9 @@ export class ClusterProbe implements ProgramInspector {
     return endpoints;
   }
 
-  /** Nodes that run the same file may still have different routes, as a controller and its workers do. */
+  /**
+   * Collects the routes of every node. Nodes that run the same file may still have different routes, as a controller and its workers do.
+   */
   async #routesOf(endpoints: readonly Endpoint[]): Promise<RouteName[]> {
     const routes: RouteName[] = [];
     for (const { machine, url } of distinctBy(endpoints, (endpoint) => endpoint.machine)) {
@@ -321,7 +326,7 @@ export class ClusterProbe implements ProgramInspector {
       const answers = writes.flatMap(({ response }) =>
         response ? `${response.status} ${excerptOf(response.text, answerLengthMax)}` : [],
       );
-      // Each node has got another key and value, which it may quote.
+      // Ignore long numbers when removing duplicates: each node was sent a different key and value, which its response may quote.
       if (put === shapes[0])
         this.findings.answers[titleOf(put)] = distinctBy(answers, (answer) => answer.replace(/\d{4,}/g, ''));
       const accepted = writes.filter(({ response }) => mayBeStored(response));
@@ -350,7 +355,10 @@ export class ClusterProbe implements ProgramInspector {
     return false;
   }
 
-  /** A route is for peers if they call it in the course of something else. A follower that passes a request on calls the same route. */
+  /**
+   * Whether the put's route is internal to the cluster: nodes called it on each other while the probe was not trying it. Calls while it was
+   * being tried do not count, since a follower may just have forwarded the request.
+   */
   #isForPeers({ put, at }: Pair, endpoints: readonly Endpoint[]): boolean {
     // With JSON-RPC, one path serves everybody.
     if (JSON.stringify(put).includes('jsonrpc')) return false;
@@ -391,7 +399,8 @@ export class ClusterProbe implements ProgramInspector {
     const serving = answers.filter((answer) =>
       [answer.put, answer.get].some((each) => each === 'served' || refusalOf(each)),
     );
-    // A follower may fail without saying why, and lead in the next run. Its errors do no harm, unless they look like a missing value.
+    // Keep nodes whose get fails as targets, too: a follower may fail without saying why, and be the leader in the next run. Such errors do
+    // no harm, unless they look like a missing value.
     const erring = answers.filter(
       (answer) =>
         typeof answer.get === 'object' &&
@@ -448,7 +457,7 @@ export class ClusterProbe implements ProgramInspector {
     world.at(world.nowUs, () => faults.start(restart, { label: 'restart', forUs: 10_000 }));
     for (const pauseMs of electionMs) {
       await this.#host.clock.sleep(pauseMs);
-      // A new leader only applies earlier entries together with one of its own.
+      // Write again before reading, since a new leader only applies earlier log entries once it commits one of its own.
       for (const url of this.findings.operations!.targets) await this.#write({ ...at, url }, put);
       await this.#host.clock.sleep(applyMs.at(-1)!);
       for (const url of this.findings.operations!.targets)

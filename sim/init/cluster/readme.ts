@@ -18,7 +18,9 @@ export function documentIn(file: string): string {
   return bytes.toString(bytes[0] === 0xff ? 'utf16le' : 'utf8').replaceAll('\r\n', '\n');
 }
 
-/** The blocks of code in Markdown, of which the last need not be closed, and the commands that it quotes within sentences or has on bare lines. */
+/**
+ * Extracts the code from Markdown: fenced blocks (even an unclosed last one), indented blocks, inline commands, and commands on bare lines.
+ */
 export const codeIn = (markdown: string): string[] =>
   [
     ...markdown.matchAll(
@@ -27,8 +29,8 @@ export const codeIn = (markdown: string): string[] =>
   ].map(([, fenced, inline, indented, bare]) => fenced ?? inline ?? indented ?? bare!);
 
 /**
- * The parts of a README's commands that each end with a use of the cluster, such as a call of `curl`. A README often shows several ways to
- * start the nodes, and adds further nodes later. The commands that come together before one use are meant to run together.
+ * Splits a README's commands into groups at each client call, such as `curl`. A README often shows several ways to start the nodes, or adds
+ * nodes later, so only the commands within one group are meant to run together.
  */
 export const walkthroughsIn = (markdown: string): string[] =>
   codeIn(markdown)
@@ -36,7 +38,8 @@ export const walkthroughsIn = (markdown: string): string[] =>
     .split(/^[ \t$>]*(?:curl|\S+-cli|(?:node|npm run|go run) \S*client\S*)(?: .*)?$/m);
 
 /**
- * The template that a README says to copy to a file. Of several, it is the last one before the mention of whatever needs the file.
+ * The template that a README says to copy to `file`. If there are several, picks the last one before the first command that mentions
+ * `neededBy`.
  * @param neededBy the name of a Compose file
  */
 export function templateOf(file: string, neededBy: string, markdown: string): string | undefined {
@@ -54,11 +57,11 @@ export function templateOf(file: string, neededBy: string, markdown: string): st
 export interface ExampleRequest {
   readonly method: string;
   readonly url: string;
-  /** As JSON, if it is that. Null if there is none. */
+  /** The body, parsed if it is JSON. Null if there is none. */
   readonly body: unknown;
 }
 
-/** The requests that a README shows, as calls of `curl` or as they are sent. */
+/** The requests that a README shows, as `curl` commands or as raw HTTP. */
 export const exampleRequests = (markdown: string): ExampleRequest[] => [
   ...curlCalls(markdown),
   ...codeIn(markdown).flatMap(plainRequests),

@@ -9,7 +9,7 @@ import type { ClusterTrial, MachineEntries } from './cluster-job.ts';
 import type { Operations } from './probe.ts';
 import { type ExampleRequest, readmeText } from './readme.ts';
 
-/** Tells such a scenario from that of a service, when `skerry init` finds it again. */
+/** The first line of a generated cluster scenario. A later `skerry init` uses it to tell this from the scenario of a web service. */
 export const clusterHeading = '# A cluster, as skerry init has found it';
 export const gapMark = 'TODO';
 
@@ -41,13 +41,16 @@ export const machinesLines = (source: string, machines: MachineEntries): string[
 const machineGapHeading = `${clusterHeading}, except for how its nodes start.`;
 const machineGapTask = `# ${gapMark}: give each node its own settings, and then run skerry init again.`;
 
-/** The beginning of a scenario whose nodes have started, without the request to fill them in. */
+/** Removes the TODO about configuring the nodes from the head of a scenario, once they have started successfully. */
 export const withoutMachineGap = (head: string): string =>
   head
     .replace(machineGapHeading, `${clusterHeading}.`)
     .replace(machineGapTask, '# In the settings of a node,');
 
-/** For a cluster whose nodes were not found. @param source the code of its program */
+/**
+ * Writes a `machines:` section of guesses with a TODO, for when we could not find out how the nodes start.
+ * @param source the code of the cluster's program
+ */
 export function machineGapLines(program: NodeCommand | undefined, source: string): string[] {
   const namesIn = (pattern: RegExp) => distinctBy([...source.matchAll(pattern)].map(([, name]) => name!));
   const variables = namesIn(/\b(?:env\.|env\[["']|(?:Getenv|LookupEnv)\(")([A-Z]\w+)/g);
@@ -133,7 +136,7 @@ export const workloadLines = (
 
 const routesShownMax = 12;
 
-/** For a cluster with an HTTP interface in which no put and get were found. */
+/** Writes a placeholder `workload:` section with TODOs, for an HTTP cluster in which we found no put and get requests. */
 export function workloadGapLines({
   origins,
   routes,
@@ -190,7 +193,7 @@ export const guaranteeLines = (type: 'kv' | 'mutex', durability: Durability): st
       ]),
 ];
 
-/** Whether the text of a workload has a client file, or a request that is no gap. */
+/** Whether the text of a workload names a client file, or has a request that is not a TODO placeholder. */
 export const hasOperations = (workload: string): boolean =>
   /\b(requests|run):/.test(workload) && workload.split(`/${gapMark}/`).length < 3;
 

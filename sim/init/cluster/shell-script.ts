@@ -7,7 +7,7 @@ import { isFolder } from '../../programs/commands/files.ts';
 import { splitLine } from '../../programs/process/children/shell.ts';
 
 export interface ListedCommand {
-  /** With their quotes, and after the assignments that the script has exported. */
+  /** The words of the command, still quoted, preceded by an assignment for each variable that the script has exported. */
   readonly words: readonly string[];
   /** Where it runs, relative to the working directory. */
   readonly folder: string;

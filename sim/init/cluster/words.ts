@@ -1,4 +1,4 @@
-/** The words from which `skerry init` guesses what to try with a cluster. What the nodes then do decides. */
+/** Patterns from which `skerry init` guesses what to try with a cluster. Each guess is then checked against how the nodes behave. */
 
 export const words = {
   /** In the description of a project that is a cluster. */
@@ -35,6 +35,6 @@ export const words = {
   key: /^(key|k|name|id)$/i,
   value: /^(value|val|v|data|content)$/i,
   operation: /^(command|cmd|op|operation|type|action)$/i,
-  /** A value that expires would look like a lost one. */
+  /** The names of fields that set an expiry. They are left out of requests, since an expired value would look like a lost one. */
   expiry: /ttl|expir/i,
 } as const;

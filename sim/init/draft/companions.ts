@@ -6,7 +6,7 @@ import type { TriedDraft } from './tried.ts';
 
 /** How long the other programs get to start. They may exit a few times while what they need is starting. */
 export const companionStartUs = 5_000_000;
-/** Client libraries try to connect for a while before they give up. */
+/** How long to watch the programs for an exit. Client libraries keep trying to connect for a while before they give up. */
 const watchUs = 15_000_000;
 
 /** The first of these programs that keeps exiting, or that only listens where no other machine can reach it. */

@@ -6,7 +6,10 @@ import { engineOverride } from '../../sweep/load/engine-override.ts';
 import type { Database } from '../reading/environment.ts';
 import type { ServiceProject } from '../reading/project.ts';
 
-/** A scenario may be shared, so its existing databases never switch to the embedded engine, and `SKERRY_ENGINE` is not saved in it. */
+/**
+ * Decides which databases use the embedded engine. A scenario may be shared, so its existing databases never switch to that engine, and
+ * `SKERRY_ENGINE` is not saved in it.
+ */
 export function withEngines(
   project: ServiceProject,
   machines: Readonly<Record<string, DataMap>>,

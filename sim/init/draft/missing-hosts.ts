@@ -1,4 +1,7 @@
-/** The other services that a program has called in vain. Outside hosts get mocks without being asked for, and databases get repairs. */
+/**
+ * Finds the other services that a program failed to reach. External hosts and databases are left out: the former are mocked automatically,
+ * and the latter are repaired separately.
+ */
 import { serviceAt } from '../reading/environment.ts';
 import type { Unreached } from './symptoms.ts';
 
@@ -24,7 +27,7 @@ export const missingHosts = (unreached: readonly Unreached[], source: () => stri
     const [, scheme, written] =
       new RegExp(`(?:^|\\b(\\w+)://(?:[^/\\s]*@)?)${place}`, 'i').exec(variable?.[1] ?? source()) ?? [];
     const isHttp = scheme === 'http' || scheme === 'https';
-    // Machines also refuse connections while they start.
+    // Ignore a refused connection unless it is to a known HTTP address, since machines also refuse connections while they start.
     if (refused !== undefined && !isHttp) return [];
     return { caller, host, port: Number(written) || undefined, variable: variable?.[0], isHttp };
   });

@@ -8,7 +8,7 @@ import { placesOf } from '../../web/http/servers/openid.ts';
 /** What the runs of a trial have shown. */
 export interface OutsideCalls {
   readonly absences: Absence[];
-  /** The names of the absences that came up while a request was being handled. */
+  /** The names of the `absences` (things that the simulation lacks, such as outside hosts) that came up while handling a request. */
   readonly inRequests: string[];
   /** The machines that have been called. */
   readonly active: string[];
@@ -35,7 +35,7 @@ export function watchOutsideCalls(world: World, calls: OutsideCalls): void {
   });
 }
 
-/** Once a mock answers one call, the service may go on to call another host. */
+/** The most times that a trial is repeated with more mocks. Once a mock answers one call, the service may go on to call another host. */
 const retriesMax = 6;
 
 export const needsMock = ({ kind, name }: Absence, knownHosts: readonly string[]): boolean =>
@@ -95,7 +95,7 @@ function withRoutes(mock: DraftMock, { inRequests }: OutsideCalls): DraftMock {
   return { ...mock, routes: [...new Set([...mock.routes, ...seen])] };
 }
 
-/** `stripe` for api.stripe.com. */
+/** Derives an unused machine name for a mock from its host: `stripe` for api.stripe.com. */
 function nameFor({ kind, name: host }: Absence, taken: readonly string[]): string {
   const labels =
     kind === 'mail' || /^smtp\b/.test(host)
@@ -123,7 +123,7 @@ export const mocksText = (mocks: readonly DraftMock[]): string =>
     .map((line) => `${line}\n`)
     .join('');
 
-/** Reads the mocks back from that section. */
+/** Reads the mocks back from the `machines` section that `mocksText` wrote. */
 export const mocksIn = (machines: unknown): DraftMock[] =>
   Object.entries(Object(machines)).map(([name, entry]) => {
     const { host, smtp, issuer, routes = {} } = Object(entry);

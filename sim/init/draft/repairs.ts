@@ -36,7 +36,10 @@ export async function tryWithRepairs<Result extends StartResult>(
   return last;
 }
 
-/** A service that has started must still start, unless it now has another database to complain about. */
+/**
+ * Whether a repair helped: the service now starts, or its error has changed or gone. A repair that stops the service from starting only
+ * counts if it changed the databases, since the new one may need repairs of its own.
+ */
 function isProgress(last: TriedDraft, next: TriedDraft): boolean {
   const [before, after] = [last.trial, next.trial];
   if (after?.port !== undefined)

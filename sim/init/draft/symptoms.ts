@@ -3,7 +3,7 @@ import type { Access } from '../../engine/world/programs/accesses.ts';
 import type { World } from '../../engine/world/world.ts';
 import { guesses } from '../../web/guesses.ts';
 
-/** An address at which a program has found nothing. */
+/** An address that a program failed to connect to. */
 export interface Unreached {
   /** Set if the name is unknown. */
   readonly host?: string;
@@ -16,7 +16,10 @@ export interface Unreached {
 
 export interface Symptoms {
   readonly unreached: Unreached[];
-  /** The latest statement that has named a missing table. Those with which a migration tool begins do not count. */
+  /**
+   * The latest error about a missing table. It is cleared if it occurred outside a request and the program then writes successfully, since
+   * migration tools often begin by querying a missing table.
+   */
   missingTable?: {
     readonly entry: string;
     readonly store: Access['store'];
@@ -25,11 +28,14 @@ export interface Symptoms {
   };
 }
 
-/** SQLite has one code for all mistakes in a statement. */
+/** Whether a statement failed because a table is missing. SQLite has no separate error code for this, so its message is checked. */
 const lacksTable = ({ error, store }: Access): boolean =>
   error?.code === '42P01' || (store === 'sqlite' && String(error?.message).startsWith('no such table'));
 
-/** The variable whose value has a host or a port in an address. A mere word may also be a driver or a user, so then the name decides. */
+/**
+ * Finds the environment variable whose value contains the host or port. A value that is a plain word could also be a driver or user name,
+ * so it only counts if the variable's name suggests an address.
+ */
 export const holderOf = (
   env: object,
   { host, port }: Pick<Unreached, 'host' | 'port'>,

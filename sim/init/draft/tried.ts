@@ -7,7 +7,7 @@ import type { Symptoms } from './symptoms.ts';
 
 /** How far a service has got in starting. */
 export interface StartResult {
-  /** The entry of `machines` that was taken for the service, or else the companion that has not started. */
+  /** The name under `machines` of the program taken to be the service, or else of an accompanying program that failed to start. */
   readonly entry?: string;
   /** The port of the service; absent if it has not listened where other machines can reach it. */
   readonly port?: number;
@@ -19,7 +19,7 @@ export interface StartResult {
   readonly trouble?: Trouble | undefined;
   /** How many tables Postgres had once the service listened, without those in which tools record their migrations. */
   readonly tables?: number;
-  /** The machines of Postgres that had none. */
+  /** The Postgres machines that had no such tables. */
   readonly emptyDatabases?: readonly string[];
   readonly unsupported?: Pick<Unsupported, 'capability' | 'instead' | 'package'>;
   /** Why the run ended early, if it was not because of something unsupported. */

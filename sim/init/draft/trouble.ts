@@ -14,12 +14,15 @@ import {
 import type { Unreached } from './symptoms.ts';
 import type { StartResult } from './tried.ts';
 
-/** How the routes have fared. Those that need no stored data, or something that another route creates, say nothing. */
+/**
+ * Counts how the attempts to call the routes went. Routes that use no stored data, or that lack something another route must create, are
+ * left out because they say nothing about the service's health.
+ */
 export interface RouteFates {
   readonly working: number;
   /** How many were answered with a refusal of their input or their sender. */
   readonly rejected: number;
-  /** For each route that the service has failed to answer: how. */
+  /** The error detail for each route that failed with a server error or needed an unsupported feature. */
   readonly failures: readonly string[];
 }
 
@@ -35,10 +38,10 @@ export type WrittenMachines = Readonly<
   >
 >;
 
-/** "Nearly all" are at least this many times as many as the others. */
+/** The threshold for "nearly all": the failing routes must outnumber the others by at least this factor. */
 const majority = 3;
 
-/** A migration in `run` is repeated at every restart, so it must not be one that may start from scratch. */
+/** Whether a migration command preserves existing data. Only such a command may be added to `run`, which is repeated on every restart. */
 export const keepsData = (migration: string): boolean => !guesses.resetScript.test(migration);
 
 export const afterMigration = (migration: string, run: string): string =>
@@ -96,7 +99,8 @@ export function troubleOf(
       ? name.length > 3
       : health?.unset?.some((other) => other.name === name && other.isMentioned),
   );
-  // A variable that is named is a likelier cause than most addresses, and the diagnosis of a failed start names outside hosts already.
+  // Ignore unreachable addresses other than databases if an error names an unset variable, which is the likelier cause, or if the diagnosis
+  // of the failed start already names the external host.
   const addresses = unreached.filter(
     (address) => serviceOf(address) || (named.length === 0 && (hasStarted || !unsupported)),
   );

@@ -1,7 +1,7 @@
 /**
- * Finds out what else a route can do, once a request to it works. Coupons, aliases and idempotency keys are optional, and they are where
- * races tend to be. So each field that the handler has missed is tried, and each other value of a field that it got. As in coverage-guided
- * fuzzing, what reaches other statements is kept as a request of its own. A field that makes no such difference joins the first request.
+ * Explores what else a route can do once a request to it works, since races often hide behind optional fields such as coupons and
+ * idempotency keys. It tries each absent field that the handler looked for, and other values for the fields that were sent. As in
+ * coverage-guided fuzzing, a variant that runs different statements becomes a separate request; other fields are added to the original.
  */
 
 import { isDeepStrictEqual } from 'node:util';
@@ -17,7 +17,7 @@ import { type RequestAttempt, RequestSearch } from './requests/search.ts';
 import type { TrialSession } from './requests/session.ts';
 import { replaced } from './requests/values.ts';
 
-/** For each route. */
+/** The most optional fields to try for a route, and the most alternative values to try for each of its requests. */
 const limits = { fields: 40, values: 12 };
 const attemptsMax = { body: 8, other: 3 };
 
@@ -32,7 +32,10 @@ export class BehaviourSearch {
   readonly #request: LearntRequest;
   /** Whether the clients can go on after a request that has just been sent. */
   readonly #isHarmless: (seen: Reaction) => Promise<boolean>;
-  /** The first is that of the request itself. Each of them is searched further, since a field may only be read along with another. */
+  /**
+   * The behaviours found so far, starting with the original request's. Each is explored in turn, since a handler may only read one field
+   * when another is present.
+   */
   readonly #found: Behaviour[] = [];
   readonly #tried = new Set<string>();
 
@@ -51,7 +54,8 @@ export class BehaviourSearch {
     const [session, request] = [this.#session, this.#request];
     session.startAfresh();
     await session.save();
-    // The first time, a request may also fill caches. It need not work again: a field may be what lets it create a second thing.
+    // Use the second attempt as the baseline, since the first may also fill caches. It is fine if it fails: an optional field may be what
+    // lets the request create a second resource.
     await session.attempt(request);
     this.#found.push({ request, seen: await session.attempt(request) });
     for (const behaviour of this.#found) {
@@ -63,7 +67,9 @@ export class BehaviourSearch {
     session.undo();
   }
 
-  /** Returns whether fields have joined the request, after which its handler may miss others. */
+  /**
+   * Tries the absent fields that the handler looked for. Returns whether any were merged into the request, as it may then look for more.
+   */
   async #tryFields(behaviour: Behaviour): Promise<boolean> {
     const [session, { request }] = [this.#session, behaviour];
     const quiet: RequestAttempt[] = [];
@@ -81,15 +87,16 @@ export class BehaviourSearch {
       const isOther = found !== undefined && (await this.#differs(found.seen, behaviour));
       if (found === undefined || (isOfMiddleware && !isOther)) continue;
       if (!isWrite(request.route)) {
-        // Other parameters of a read only select among the same data.
+        // Keep a variant of a read only if it reads a new table. Other parameters just filter the same data.
         if (found.seen.read.some((table) => !behaviour.seen.read.includes(table)))
           this.#add(request, found, { path });
       } else if (effectsOf(behaviour.seen).length === 0 && effectsOf(found.seen).length > 0) {
-        // An update without fields has tested nothing.
+        // The request changes nothing without this field, so add the field to the request itself.
         this.#extend(request, found);
         behaviour.seen = found.seen;
       } else if (effectsOf(found.seen).length === 0 && effectsOf(behaviour.seen).length > 0) continue;
-      // Whatever needs this request must not come to need more, or even itself.
+      // A field that needs another response also gets a separate request if others depend on this one. They would otherwise gain a new,
+      // possibly circular dependency.
       else if (
         isOther ||
         (session.sourcesIn(found.fields.map(({ value }) => value)).length > 0 &&
@@ -102,7 +109,10 @@ export class BehaviourSearch {
     return quiet.length > 0;
   }
 
-  /** A cache that has filled or expired in the meantime also changes the statements, so a difference must hold when both are sent now. */
+  /**
+   * Whether a reaction has different statements than the baseline. If so, the baseline is sent again to confirm it, since a cache that has
+   * filled or expired in the meantime also changes the statements.
+   */
   async #differs({ statements }: Reaction, behaviour: Behaviour): Promise<boolean> {
     if (isDeepStrictEqual(statements, behaviour.seen.statements)) return false;
     const seen = await this.#session.attempt(behaviour.request);
@@ -110,13 +120,16 @@ export class BehaviourSearch {
     return !isDeepStrictEqual(statements, behaviour.seen.statements);
   }
 
-  /** The attempt with which a field gets furthest, if one works. A made-up value shows in which table to look for a real one. */
+  /**
+   * Adds a field to the request, and returns the working attempt that runs the most statements, if any. A made-up value is sent first, to
+   * see in which tables to look for a real one.
+   */
   async #tryField({ request, seen }: Behaviour, path: RequestPlace): Promise<RequestAttempt | undefined> {
     const search = new RequestSearch(request.route, this.#session, { base: request });
     const field = search.fields.add(path, true);
     if (field === undefined) return undefined;
     const { fields } = search;
-    // A name such as `requestId` only suggests a reference. If a made-up value makes the handler write more, it is none.
+    // A field such as `requestId` may only look like a reference. Accept a made-up value for it if that makes the handler write more.
     const isUsable = async ({ works, seen: reaction }: RequestAttempt) =>
       works &&
       field.value !== undefined &&
@@ -172,7 +185,7 @@ export class BehaviourSearch {
         some.flatMap(({ fields }) => fields),
       );
     const dependents = this.#dependentsOf(request);
-    // A flag such as `banned` may change what a thing is, even if nothing fails.
+    // Keep unfamiliar flags out of the main request: one such as `banned: true` may change how a resource behaves, even if nothing fails.
     const isSuspect = ({ fields }: RequestAttempt) =>
       fields.some(({ path, value }) => value === true && !guesses.flag.test(path.at(-1)!));
     const [plain, others] = [attempts.filter((attempt) => !isSuspect(attempt)), attempts.filter(isSuspect)];
@@ -192,7 +205,10 @@ export class BehaviourSearch {
     for (const attempt of kept) this.#extend(request, { ...attempt, step: stepWith([attempt]) });
   }
 
-  /** Which of these requests fail while another step takes the place of the first. What others need must also work twice. */
+  /**
+   * The requests in `some` that fail while `request` uses `step` instead of its own. If others depend on `request`, it must work twice in a
+   * row.
+   */
   async #brokenBy(
     request: LearntRequest,
     step: FullStep,
@@ -241,7 +257,7 @@ export class BehaviourSearch {
   }
 }
 
-/** Whether middleware must be reading a field: most requests have missed it, and a read is among them. */
+/** Whether a field seems to be read by middleware: the service looked for it in vain in most requests, including at least one read. */
 export function isReadEverywhere({ requests }: ServiceKnowledge, field: RequestPlace): boolean {
   const all = [...requests.values()].filter(({ id }) => !id.includes(' #'));
   const some = all.filter(({ missed }) => missed.some((path) => isDeepStrictEqual(path, field)));

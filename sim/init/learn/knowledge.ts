@@ -22,7 +22,7 @@ export interface ServiceKnowledge {
   readonly pools: Map<string, readonly unknown[]>;
   /** Why the other routes are left out, by their titles. */
   readonly obstacles: Map<string, Obstacle>;
-  /** The routes among them that may still work once more is known. */
+  /** The routes in `obstacles` that may still work once more is known. */
   readonly setbacks: Map<string, Setback>;
   /** The first crash or leak of each route, by its title. */
   readonly bugs: Map<string, RouteBug>;
@@ -30,19 +30,22 @@ export interface ServiceKnowledge {
   rehearsal?: RehearsalProgress | undefined;
 }
 
-/** How far a rehearsal has come. */
+/** The progress of a rehearsal, which resends the learnt requests in a fresh simulation to check that they still work. */
 export interface RehearsalProgress {
   /** The learnt requests as the rehearsal has left them, serialised. It starts over if they have changed since. */
   basis: string;
-  /** The requests as they are rehearsed. What is found out goes into the knowledge, so that names and walks stay valid here. */
+  /**
+   * Working copies of the learnt requests. Results go into `ServiceKnowledge.requests` instead, so that the names in `working` and the
+   * sequences in `tried` stay valid.
+   */
   readonly requests: Map<string, LearntRequest>;
-  /** How many of the changes for failed requests have been applied. */
+  /** How many of the fallback fixes for failing requests have been tried; see `fallbacks` in `rehearsal.ts`. */
   fallbacks: number;
-  /** By the names of the listed requests. */
+  /** The requests that have worked in the rehearsal, by their names in the scenario. */
   readonly working: Map<string, WorkingRequest>;
-  /** The walks that have failed, serialised. */
+  /** The request sequences that were tried without success, serialised. */
   readonly tried: Set<string>;
-  /** The requests that have failed and have worked under none of their names, by their ids. */
+  /** Why each failing request failed, by id. A request that the scenario lists under several names only counts if none of them worked. */
   readonly failures: Map<string, Obstacle>;
   /** Whether a request has run into a rate limit. */
   isThrottled: boolean;
@@ -79,7 +82,7 @@ export interface SignIn {
   guestHeaders?: HeaderTemplates;
   /** The users whose roles were set in the database. Undefined until a route has been refused to all others. */
   roles?: readonly RoleAccount[];
-  /** The column that would have been set for such users, had it not been in SQLite: `users.role`. */
+  /** The role column, such as `users.role`, if we could not create users with other roles because it is in SQLite. */
   sqliteRole?: string | undefined;
   /** The rows that steps of `setup` and `login` insert, because no request creates them. */
   addedRows?: readonly MissingRow[];
@@ -115,7 +118,7 @@ export interface Setback extends Pick<LearntRequest, 'step' | 'fields'> {
   readonly references: readonly ReferringField[];
   /** The best values that were known for it, serialised. The route is searched again when they change. */
   readonly offer: string;
-  /** The attempts to prepare it that have failed, serialised. */
+  /** The failed attempts to make the route work by sending other requests first, serialised. */
   readonly tried: Set<string>;
   /** Set if its handler has looked for a row in vain. */
   missingRow?: MissingRow | undefined;
@@ -136,7 +139,7 @@ export interface MissingRow {
 /** A field that may refer to something. */
 export interface ReferringField {
   readonly name: string;
-  /** What a plain `id` would be the id of. */
+  /** The kind of resource that the field refers to if it is just called `id`. */
   readonly subject: string;
   /** The path or operation of its route; for a parameter, only the part before it. */
   readonly path: string;
@@ -153,7 +156,7 @@ export interface LearntRequest {
   step: FullStep;
   /** The step with which it first worked, if optional fields have been added since. */
   plainStep?: FullStep | undefined;
-  /** For a further request to its route: the field that sets it apart, with its value if only that is new. */
+  /** For an additional request to the same route: the field that distinguishes it, plus the value if only the value differs. */
   readonly feature?: RouteFeature | undefined;
   /** The tables, keys and files that the request has read. */
   readonly read: readonly string[];
@@ -161,9 +164,9 @@ export interface LearntRequest {
   readonly changed: readonly string[];
   /** How likely it is to have a race that matters; see `promiseOf`. */
   readonly promise: number;
-  /** What it needs that is not simulated, although it works without. */
+  /** A capability that the request tried to use but that is not simulated. The request succeeded anyway. */
   readonly lacks?: MissingCapability | undefined;
-  /** What the learner has put into it. */
+  /** The fields that the learner filled in, with their values. */
   readonly fields: readonly SentField[];
   /** The fields that the handler has looked for, or that its schema declares, and that the request lacks. */
   readonly missed: (readonly string[])[];
@@ -184,7 +187,7 @@ export interface MissingCapability {
 
 export type RouteFeature = Pick<SentField, 'path'> & { readonly value?: unknown };
 
-/** The rest of a request whose effects do not matter. */
+/** Empty defaults for the observed properties of a `LearntRequest`, for requests whose effects do not matter. */
 export const unobserved = (): Pick<LearntRequest, 'read' | 'changed' | 'promise' | 'fields' | 'missed'> => ({
   promise: 0,
   read: [],
@@ -252,7 +255,7 @@ export interface Obstacle {
   readonly detail?: string;
 }
 
-/** A request after the writes that must precede it. */
+/** Returns the writes that must precede a request, in order, followed by the request itself. */
 export function chainOf(
   { requests }: Pick<ServiceKnowledge, 'requests'>,
   request: LearntRequest,

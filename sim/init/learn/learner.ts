@@ -50,9 +50,9 @@ import { addRoleAccounts, sqliteRoleIn } from './sign-in/roles.ts';
 
 /** Requests that the learner has not found by itself. */
 export interface GivenRequests {
-  /** The owner's. They are tried before any search. */
+  /** Requests that the user wrote in the scenario. They are tried before any search. */
   readonly written: readonly FullStep[];
-  /** Those that were learnt before, perhaps from a recording. They are tried if the search finds nothing. */
+  /** Requests that were learnt before, perhaps from a recording. They are tried if the search finds nothing. */
   readonly earlier: readonly FullStep[];
 }
 
@@ -93,7 +93,7 @@ export class Learner {
     const { routes, requests, obstacles, setbacks } = this.#session.knowledge;
     const { setup, login } = this.#session.signIn;
     const entrances = [...setup, ...login].map(({ route }) => titleOf(route));
-    // The router may not show these.
+    // Add the routes of the given requests, since inspecting the router may not have revealed them.
     for (const step of [...this.#given.written, ...this.#given.earlier])
       if (!routes.some((route) => isRequestTo(route, step, /./)))
         routes.push(...routeOf(step, this.#session.probe.mailboxes));
@@ -121,7 +121,7 @@ export class Learner {
       }
     }
     await this.#explore();
-    // The service no longer has these.
+    // Drop the routes that we only assumed to exist and that never worked: the service no longer has them.
     this.#session.knowledge.routes = routes.filter(
       (route) => !route.isAssumed || requests.has(titleOf(route)),
     );
@@ -269,7 +269,7 @@ export class Learner {
     const setback = setbacks.get(title);
     if (route.encoding?.kind === 'multipart') return void obstacles.set(title, { kind: 'upload' });
     if (obstacles.get(title)?.kind === 'locks-out') return;
-    // Only if the first mount point has failed in a way for which its middleware may be to blame is this one worth trying.
+    // If the same handler is mounted at several paths, only try this one if the first failed in a way that its middleware could explain.
     const { kind = 'invalid' } = obstacles.get(route.sameAs ?? '') ?? {};
     if (route.sameAs !== undefined && !['refused', 'missing', 'error'].includes(kind)) return;
     if (setback === undefined) {
@@ -366,7 +366,10 @@ export class Learner {
     if (isRemoval(route)) await this.#prepare(route, setback);
   }
 
-  /** The headers with which a refused route is tried next. Users with other roles are only made once a route is refused to all others. */
+  /**
+   * Yields other credentials to try, as headers, after a route has refused the client. Users with other roles are only created once the
+   * existing accounts have all been refused.
+   */
   async *#otherCredentials(route: ServiceRoute, refusal: Reaction): AsyncGenerator<HeaderTemplates> {
     const session = this.#session;
     const { signIn, knowledge } = session;
@@ -376,14 +379,16 @@ export class Learner {
     if (refresh && guesses.refresh.test(routeWords(route)))
       yield { authorization: `Bearer {${refresh.variable}}` };
     if (signIn.admin) yield signIn.admin.headers;
-    // Such a route answers a wrong password or code with 401.
+    // On a session route such as a login, 401 means a wrong password or code, so another role would not help.
     if (refusal.response?.status !== 403 && guesses.aboutSessions.test(routeWords(route))) return;
     signIn.roles ??= await addRoleAccounts(session);
     signIn.sqliteRole = sqliteRoleIn(session.probe.columns);
     yield* signIn.roles.map(({ headers }) => headers);
   }
 
-  /** What the service does with the request of a setback. One from an earlier run is sent again. */
+  /**
+   * Returns the failed attempt for a route that does not work yet. If it failed in an earlier run, resends the request to observe it again.
+   */
   async #failureOf(route: ServiceRoute, setback: Setback): Promise<RequestAttempt> {
     const session = this.#session;
     if (!this.#failures.has(setback)) {
@@ -397,7 +402,10 @@ export class Learner {
     return this.#failures.get(setback)!;
   }
 
-  /** Where the client chooses the name of a thing, such as a key or a queue, all requests use the same one. */
+  /**
+   * Tries replacing a placeholder in the path with a fixed name. Where clients name a resource themselves, such as a key or a queue, this
+   * makes all requests use the same one.
+   */
   async #withFixedName(
     { path }: ServiceRoute,
     attempt: RequestAttempt,
@@ -496,7 +504,10 @@ export class Learner {
     await this.#recover();
   }
 
-  /** A write that makes things for others may have used up what an earlier one left, as an order empties a cart. That one must then precede it. */
+  /**
+   * Checks that a write whose response other requests need can be repeated. It may use up what an earlier write created, as an order
+   * empties a cart. If so, finds that earlier write and records it in `request.after`.
+   */
   async #findRefill(request: LearntRequest): Promise<void> {
     const session = this.#session;
     if (
@@ -609,7 +620,10 @@ export class Learner {
       }
   }
 
-  /** A read that has used no data may have been answered from memory. If so, some write makes it load again, or gives it a value that it has sent. */
+  /**
+   * After a write, rechecks the reads that touched no store, since they may have been served from a cache. A read is kept in the scenario
+   * if it now loads data or returns a value that the write sent.
+   */
   async #findCachedReads({ step }: LearntRequest): Promise<void> {
     const session = this.#session;
     const sent = capturableValues(fillJson(step.json ?? step.form, session.values)).map(({ value }) =>

@@ -1,6 +1,6 @@
 /**
- * Sends what was learnt as a run will: from a scenario, with the race finder's clients, lab and search for preconditions, and with
- * another seed. A request may have owed its success to an earlier attempt, or to the seed.
+ * Checks the learnt requests by sending them the way a real run will: from a scenario, through the race finder, and with a different seed.
+ * During learning, a request may have succeeded only because of an earlier attempt or a lucky seed.
  */
 
 import { isDeepStrictEqual } from 'node:util';
@@ -39,10 +39,16 @@ interface Stage {
 }
 
 const seed = '2';
-/** Fewer than in a run, so that a run finds whatever is found here. */
+/**
+ * The maximum number of request sequences (*walks*) tried to get one request to work. A real run tries more, so it will find any that we
+ * find.
+ */
 const walksMax = 20;
 
-/** What a request that fails is changed to. During learning, keys were longer. Or an optional field is to blame. */
+/**
+ * Fixes to try, in order, on a request that fails in the rehearsal. First lengthen `{key}`, since keys were longer during learning. Then
+ * drop the optional fields, in case one of them causes the failure.
+ */
 const fallbacks: readonly ((request: LearntRequest) => LearntRequest['step'])[] = [
   ({ step }) => replaced(step, 'key', '{key}xx'),
   ({ step, plainStep = step }) => plainStep,
@@ -184,7 +190,8 @@ export class Rehearsal {
       // No other walk gets past a limit that a fresh start has not lifted.
       if (call && isThrottled(call.operation) && walks.size === 1) break;
     }
-    // An interrupted search must start over, because it has lost its best walk and what the refusal has read.
+    // Only save the failed walks once the search is complete. An interrupted search must start over, since it has lost its best walk and
+    // the record of what the refused request read.
     for (const name of tried) this.#progress.tried.add(name);
     if (best === undefined) return failure;
     const { walk, call } = best;
@@ -197,7 +204,10 @@ export class Rehearsal {
     return undefined;
   }
 
-  /** A refusal for which no store was asked may be due to what programs remember of earlier walks, so a fresh start decides. */
+  /**
+   * Sends a sequence of requests and returns the last call. If a request was rate-limited or refused without touching a store, the cause
+   * may be in-memory state from earlier attempts, so we retry from a fresh start.
+   */
   async #attempt(walk: MoveSequence, lab: Lab, isFirst: boolean): Promise<Call | undefined> {
     const { isFresh } = lab;
     const seen = await unlessAbandoned(
@@ -216,7 +226,10 @@ export class Rehearsal {
     return this.#attempt(walk, lab, false);
   }
 
-  /** @param helper the listed write that had to come first. Naming it in the scenario saves each run the search */
+  /**
+   * Saves the version of a request that worked in the rehearsal.
+   * @param helper the write that had to be sent first. Recording it in the scenario saves every run from searching for it
+   */
   #approve({ name, captures }: ListedRequest, { captured = [] }: Call, helper = ''): void {
     const knowledge = this.#knowledge;
     const [request, before] = [name, helper].map((each) =>

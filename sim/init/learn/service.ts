@@ -46,7 +46,7 @@ export interface ServiceDraft {
 }
 
 export interface LearningOptions {
-  /** The real time for everything but a recording. */
+  /** The wall-clock time allowed for learning, not counting any recording. */
   readonly budgetMs: number;
   /** Stops learning, as the end of the budget does. */
   readonly signal: AbortSignal;
@@ -80,19 +80,19 @@ export interface LearntService {
   readonly workload: 'ready' | 'unchanged' | 'no write';
   /** Why the scenario cannot be loaded although it is ready, as when the owner's requests use a variable that nothing captures. */
   readonly mistakes: readonly Problem[];
-  /** Whether it was stopped before it was complete. */
+  /** Whether learning was stopped before it was complete. */
   readonly isLate: boolean;
 }
 
 type SharedJob = Pick<TrialJob, 'recorded' | 'deadlineMs' | 'channel'>;
 
-/** How a trial is stopped, and what is left of it then. */
+/** The signal that stops a trial, and a callback that receives the partial results to use if it is stopped. */
 interface Stopping {
   readonly signal: AbortSignal;
   onCheckpoint(trial: TrialResult): void;
 }
 
-/** The rest of the budget is for the rehearsal. */
+/** The share of the time budget spent on learning requests. The rest is for rehearsing the learnt requests. */
 const learningShare = 0.8;
 /** Node's timers cannot wait longer. */
 const timerMsMax = 2 ** 31 - 1;
@@ -134,7 +134,7 @@ export async function readService(file: string, findProject: () => ServiceProjec
   return { files, project, written: written ?? {}, earlier: settingsOf(files.earlier) ?? {} };
 }
 
-/** Each entry in its long form. */
+/** The scenario's machines, with any shorthand entry expanded to `{ run }`. */
 const machinesIn = ({ written: { machines } }: ScenarioFiles): Record<string, DataMap> =>
   Object.fromEntries(
     Object.entries(isMap(machines) ? machines : {}).flatMap(([name, entry]) =>
@@ -183,7 +183,7 @@ export async function learnService(
     before > 0 &&
     (knowledge.signIn === undefined || knowledge.signIn.isUnrepeatable || (isLate && before > now));
   const keepsAll = keepsWorkload || trial.port === undefined;
-  // The owner may have changed a part of a learnt mock, which then needs the rest.
+  // Keep an earlier mock if the user's scenario overrides part of it, since the override depends on the rest of its definition.
   const kept = files.earlierMocks.filter(
     ({ name }) => keepsAll || isLate || name in Object(files.written.machines),
   );
@@ -192,7 +192,7 @@ export async function learnService(
     keepsAll ? undefined : workloadText(`http://${trial.entry}:${trial.port}`, workload, coverage, written),
   );
   const isReady = testsWrite(knowledge, coverage) && !knowledge.signIn?.isUnrepeatable;
-  // A later draft would be a mere guess again, so machines that were watched stay once they start.
+  // Keep machines that were found by watching the start command, provided that they start. A later draft would only be a guess.
   if (isReady || (project?.isWatched && trial.port !== undefined)) files.acceptMachines();
   return {
     ...{ project, trial, coverage, notes, isLate },
@@ -202,7 +202,10 @@ export async function learnService(
   };
 }
 
-/** Loading may run the migrations again. If there is no time for that, the first run reports the mistakes. */
+/**
+ * Loads the scenario and returns its problems. Loading may rerun the migrations, so if time runs out, this returns none and leaves them for
+ * the first run to report.
+ */
 async function mistakesIn({ file }: ScenarioFiles, signal: AbortSignal): Promise<readonly Problem[]> {
   try {
     const loading = await unlessAborted(() => loadScenario(file), signal);
@@ -213,7 +216,7 @@ async function mistakesIn({ file }: ScenarioFiles, signal: AbortSignal): Promise
   }
 }
 
-/** Makes the recording, if one is needed. What its command has started takes the place of a guessed draft. */
+/** Makes a recording, if one is needed. The programs that the recorded command starts replace those guessed from the project's files. */
 async function withRecording(
   draft: ServiceDraft,
   { record: source, start: named, signal }: LearningOptions,
@@ -246,7 +249,7 @@ async function withRecording(
       ? withRecording(next, { record: source, start: named, budgetMs: 0, signal }, listener)
       : { draft: next, recorded };
   } finally {
-    // The stand-in for the program must not stay in the file.
+    // If watching found no program, replace the placeholder program in the scenario file with the start command.
     if (guess?.refusal && watched === undefined)
       await files.writeMachines(
         machinesText({ ...guess, program: { ...guess.program, run: named ?? 'npm start' } }),
@@ -313,7 +316,7 @@ async function loadDraft(
     : undefined;
   signal.throwIfAborted();
   if (project !== undefined) {
-    // If no migration works, the command may know better.
+    // If no migration worked, start with empty databases: the recorded command may create the tables itself.
     const databases = tried?.trial
       ? tried.project!.databases
       : project.databases.map((database) => ({ ...database, init: [] }));
@@ -439,7 +442,9 @@ function fatesOf(knowledge: ServiceKnowledge): RouteFates {
   };
 }
 
-/** If a request makes the service hang, its worker is lost, and another one goes on without that route. */
+/**
+ * Runs a trial in a worker. If a request hangs the service, the worker is lost, and the trial continues in a new one without that route.
+ */
 export async function tryInWorker(
   worker: WatchedWorker,
   job: TrialJob,

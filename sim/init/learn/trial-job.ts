@@ -8,7 +8,7 @@ import { ServiceTrial, type TrialPlan, type TrialResult } from './trial.ts';
 import { logAttempt } from './watched-service.ts';
 
 export interface TrialJob extends TrialPlan {
-  /** The draft, and the values that are set in it. */
+  /** The path of the draft scenario. `set` holds the overrides to apply when loading it. */
   readonly file: string;
   readonly set: readonly string[];
   /** The name of the `BroadcastChannel` that shows progress. */

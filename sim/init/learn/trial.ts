@@ -65,7 +65,7 @@ export interface TrialPlan extends GivenRequests {
   readonly signIn: SignIn;
   /** The variables that were learnt before. The owner's requests may use them. */
   readonly pools: NonNullable<RequestSettings['variables']>;
-  /** The keys of the owner's workload on which signing in and sending depend. */
+  /** The settings from the user's `workload` section that affect signing in and sending requests. */
   readonly settings: Pick<RequestSettings, 'variables'> & {
     readonly clients?: unknown;
     readonly timeout?: unknown;
@@ -83,7 +83,7 @@ export interface TrialResult extends StartResult {
   readonly companionPorts?: Readonly<Record<string, number | undefined>>;
   /** The machines that have received a request. */
   readonly called?: readonly string[];
-  /** The mocks that were added for it. */
+  /** The mocks that were added for this trial. */
   readonly mocks?: readonly DraftMock[];
   readonly knowledge?: ServiceKnowledge;
   /** Whether the requests that were learnt have run into a rate limit. */
@@ -101,7 +101,7 @@ export interface TrialProgress {
 }
 
 const startUs = 60_000_000;
-/** A service that listens may still be creating its tables, or restarting. */
+/** How long to wait after a service starts listening, since it may still be creating its tables or be about to restart. */
 const settleUs = 1_000_000;
 /** Each request that ends a run forces a restart. This many runs are allowed even if the time is up. */
 const runsMin = 3;
@@ -206,7 +206,8 @@ export class ServiceTrial {
   async #rehearse(): Promise<void> {
     const { knowledge, settings } = this.#plan;
     const target = `http://${this.#found.entry}:${this.#found.port}`;
-    // The summary says what a request lacks, and the other requests must still be repeated.
+    // Do not end the run when a request needs something that is not simulated. The summary reports that, and the other requests still have
+    // to be rehearsed.
     const tolerateLacks = ({ world }: Run) => {
       world.at(0, () => {
         world.programs.absences.onFailure = undefined;
@@ -278,7 +279,7 @@ export class ServiceTrial {
     const { unsupported, violations } = await directed.close();
     if (defect !== undefined && this.#route === undefined) throw defect;
     const machines = directed.run.world.serverMachines;
-    // Before the first request, it may be a companion that needs what is not simulated.
+    // If an unsupported feature came up before the first request, report the program that needed it, which may not be the main service.
     const asker = machines.find(({ id }) => id === unsupported?.host && drafted.includes(id));
     const subject =
       (this.#found.port === undefined && asker) ||
@@ -321,7 +322,7 @@ export class ServiceTrial {
     const [{ env }, ports] = [machines[machine.entry] as ProgramSpec, portsOf(machine)];
     const named = [URL.canParse(target) && new URL(target).port, env.PORT].map(Number);
     found.port = named.find((wanted) => ports.includes(wanted)) ?? ports[0]!;
-    // The result arrives in a turn of the database, in which the trial must not go on.
+    // A query resolves while the simulator is running the database machine. The trial must not continue there, so yield with `sleep(0)`.
     const query = (service: string, text: string) =>
       world
         .machine(service)

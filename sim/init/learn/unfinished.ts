@@ -29,7 +29,10 @@ const fingerprintOf = ({ written }: Scenario, data: string): string =>
 const withoutDetails = (obstacles: ReadonlyMap<string, Obstacle>): Map<string, Obstacle> =>
   new Map([...obstacles].map(([title, { kind }]) => [title, { kind }]));
 
-/** What the service has said may be private, and is left out. If the rest has a secret from an env file, nothing is kept. */
+/**
+ * Saves what has been learnt so far, without the service's messages, which may be private. If the rest contains a secret from an env file,
+ * nothing is saved.
+ */
 export async function saveUnfinished(scenario: Scenario, knowledge: ServiceKnowledge): Promise<void> {
   const { signIn, obstacles, bugs, rehearsal } = knowledge;
   if (signIn === undefined || signIn.isUnrepeatable) return dropUnfinished(scenario);

@@ -1,6 +1,7 @@
 /**
- * Collects the clues that only a learner needs from each request: the fields that its handler reads, and what it prints or lacks. A crash or a
- * leak would end a run, but here a wrong guess may have caused it, so it is noted and the service is restarted.
+ * Sends trial requests to a service for `skerry init`, and collects clues from each: the fields that its handler reads, what it prints, and
+ * what the simulation lacks. A crash or a connection leak would end a normal run. Here a wrong guess may have caused it, so it is only
+ * recorded, and the service is restarted if necessary.
  */
 
 import { writeSync } from 'node:fs';
@@ -74,7 +75,7 @@ export class WatchedService {
   readonly #incidents = new Map<string, number>();
   #count = 0;
 
-  /** @param mocks calls to these machines say nothing about success, since they may also report an error */
+  /** @param mocks the names of the mock machines. Calling one is no sign that a request worked, since the call may be an error report */
   constructor(
     world: DirectedWorld,
     machine: Machine,
@@ -98,7 +99,7 @@ export class WatchedService {
       await this.#restart();
       seen = await sendOnce();
     }
-    // A request that has failed may never be sent again, and one kept connection does not prove a leak.
+    // If a failed request has kept a connection, repeat it now. It takes two occurrences to prove a leak, and it may never be sent again.
     if (
       !hasWorked(seen) &&
       this.#world.keptConnections.some(({ operation }) => operation === this.#operation)
@@ -131,7 +132,10 @@ export class WatchedService {
     await this.#world.sleep(0);
   }
 
-  /** A single incident may be intended, or be the work of a timer. */
+  /**
+   * Counts a crash or leak on the request's route, and returns whether it is the second one. A single incident may be intended, or be
+   * caused by a timer.
+   */
   #isSecond(incident: string, { method, url }: Outgoing): boolean {
     const key = `${incident} ${guessRoute({ name: `${method} ${new URL(url).pathname}` })}`;
     return this.#incidents.set(key, (this.#incidents.get(key) ?? 0) + 1).get(key) === 2;
@@ -145,7 +149,7 @@ export class WatchedService {
     };
     const isSuspect = (await keptAfter(keptMs.suspect)) !== undefined && this.#isSecond('leak', request);
     const { isInTransaction, service } = (await keptAfter(isSuspect ? keptMs.leak : 1)) ?? {};
-    // Its locks would block other requests, and the pool may give it to one of them.
+    // Restart to end the open transaction. Its locks would block other requests, and the pool may hand its connection to one of them.
     if (isInTransaction) await this.#restart();
     if (!isSuspect || service === undefined) return undefined;
     return isInTransaction

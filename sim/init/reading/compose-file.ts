@@ -54,7 +54,7 @@ function parsed(file: string): Untyped {
   }
 }
 
-/** Only a cycle is longer than this. */
+/** The maximum depth of an `extends` chain. A longer one is assumed to be a cycle. */
 const basesMax = 10;
 
 function withBases(name: string, services: Untyped, folder: string, depth = 0): Untyped {

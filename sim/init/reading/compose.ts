@@ -1,4 +1,4 @@
-/** What a Compose file and the example of a `.env` say about a project. */
+/** Reads a project's Compose file and its example `.env` file. */
 import { readdirSync, readFileSync } from 'node:fs';
 import { basename, dirname } from 'node:path';
 import { parseEnv } from 'node:util';
@@ -86,7 +86,7 @@ export const filledIn = (text: string, known: EnvironmentVariables): string =>
     whole === '$$' ? '$' : known[name ?? bare] || (fallback ?? ''),
   );
 
-/** A variable without a value takes the known one, or else stays unset. */
+/** Builds an environment from `entries`, expanding `$NAME` in values. An entry without a value takes it from `known`, or stays unset. */
 export const interpolated = (
   entries: readonly (readonly [string, unknown?])[],
   known: EnvironmentVariables,

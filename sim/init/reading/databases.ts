@@ -104,7 +104,7 @@ export function preparations(container: Container | undefined): string[][] {
   return migrations.flatMap((steps) => [...seeds.filter(isNew).map((seed) => [...steps, seed]), steps]);
 }
 
-/** The file at a path, or the files directly inside it, that have an ending. */
+/** The files with the given extension that are directly inside a folder. If `path` is a file, only that file is considered. */
 export function scriptsAt(path: string, ending: '.sql' | '.sh'): string[] {
   const files = isFolder(path) ? readdirSync(path).map((name) => joinPath(path, name)) : [path];
   return files

@@ -47,7 +47,7 @@ export const serviceAt = (name: string, value: string): Database['service'] | un
       ['url', 'host', 'port'].some((part) => settingOf(name, value) === `${service} ${part}`),
   );
 
-/** The databases that a program's variables lead to. Of a kind that they do not name, it may use any. */
+/** The databases that a program may use: those that its variables name. If they name no Postgres, or no Redis, all of that kind count. */
 export function databasesFor<Named extends Pick<Database, 'name' | 'service'>>(
   env: object,
   databases: readonly Named[],
@@ -59,7 +59,10 @@ export function databasesFor<Named extends Pick<Database, 'name' | 'service'>>(
   );
 }
 
-/** Another address in the same form: a URL, a port, or a host that may have a port and a database. No password is kept. */
+/**
+ * Rewrites an address to point at a simulated database, and drops any password. It keeps its form: a URL, a port, or a host with an
+ * optional port and database.
+ */
 export function pointedAt({ name, service, user, database }: Database, address: string): string {
   const [, scheme, port, path] = /^(?:([\w+]+):\/\/(?:.*@)?)?[^:/?]*(:\d+)?(\/[^?]*)?/.exec(address)!;
   const place = name + (scheme || port ? `:${usualPorts[service]}` : '');
@@ -100,7 +103,10 @@ const settingsOf = ({ name, service, user = '', database = '' }: Database): Envi
         'postgres client': 'pg',
       };
 
-/** Such values are never copied, since even a number or a word from the code may be the real one. A setting such as TOKEN_TTL is no secret. */
+/**
+ * Matches the names of variables that hold secrets, but not settings such as TOKEN_TTL. Their values are never copied, since even a number
+ * or a word that appears in the code may be the real secret.
+ */
 export const confidential =
   /SECRET|(KEY|TOKEN|PASS(W(OR)?D|PHRASE|CODE)?|PWD|PIN|SALT|CREDENTIAL)S?(?![A-Z])(?!.*(TTL|EXPIR|LENGTH|ROUNDS|PREFIX|ENABLED))/i;
 
@@ -158,7 +164,7 @@ const settingAmong = (databases: readonly Database[], name: string, example: str
 const madeUp = (name: string): string | undefined =>
   isSecret(name) || guesses.harmlessVariable.test(name) ? plausibleValue(name, undefined, []) : undefined;
 
-/** What a simulation needs, whatever the project's examples say. */
+/** The value that a variable must have in a simulation, whatever the project's examples say. Undefined if it needs no special value. */
 export function override(name: string, given: string | undefined): string | undefined {
   if (name === 'HOST') return '0.0.0.0';
   // Simulated clients send more requests than the usual limits allow.

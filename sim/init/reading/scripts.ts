@@ -122,7 +122,10 @@ function serviceOf(command: string, launches: readonly ProgramLaunch[]): NodeCom
   };
 }
 
-/** A plain path does if the package is built without flags. Its `entry` is the file with `func main`. */
+/**
+ * Describes how to start a Go program. `run` is a plain path for a single local package or file without build flags, and otherwise a `go
+ * run` command. `entry` is the file with `func main`.
+ */
 function goCommandOf({ target: { folder, packages, tags, flags }, args, env }: GoLaunch): NodeCommand {
   const files = packages.filter((name) => name.endsWith('.go'));
   const isLocal = packages[0] === '.' || files.length > 0;

@@ -26,7 +26,7 @@ const nativePrisma = {
     'Upgrade to Prisma 7, or from 6.16 on, write engineType = "client" in the generator of your schema. Then give PrismaClient an adapter, such as @prisma/adapter-pg, and run prisma generate.',
 };
 
-/** By the names of packages, and of Prisma's providers. */
+/** The unsupported stores, keyed by package name or Prisma provider name. */
 const stores = new Map<string, UnsupportedStore>([
   ...['mongodb', 'mongoose', '@nestjs/mongoose', '@mikro-orm/mongodb'].map((name) => [name, mongo] as const),
   ...['mysql', 'mysql2', 'mysql2/promise', 'mariadb', 'drizzle-orm/mysql2', '@mikro-orm/mysql'].map(
@@ -44,7 +44,10 @@ const supportedDrivers = [
   'node:sqlite',
 ];
 
-/** What the service in the working directory cannot do without. One that also has a supported driver may be able to use that instead. */
+/**
+ * Returns the unsupported store that the service in the working directory depends on, if any. An unsupported driver is tolerated if the
+ * service also has a supported one, which it may be able to use instead.
+ */
 export function unsupportedStoreOf({
   packages,
   source,

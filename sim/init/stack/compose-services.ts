@@ -10,7 +10,7 @@ import { builtImage, type ContainerImage, originIn, publishedImage, shellLine } 
 import type { Addressee } from './member.ts';
 import { variablesInFile, variablesInFolder } from './variables.ts';
 
-/** The keys of its image include what the Compose file changes. */
+/** A service in a Compose file. The properties from `ContainerImage` have the Compose file's overrides applied. */
 export interface ComposeService extends Addressee, ContainerImage {
   /** The folder of its Dockerfile, and its build context. Empty if it is not built. */
   readonly buildFolders: readonly string[];
@@ -62,7 +62,7 @@ function serviceOf(
         args: interpolated(Object.entries(build.args), known),
       })
     : publishedImage(filled(written.image ?? ''));
-  // A mount hides what the mounts above it have at its target.
+  // Reverse the mounts, since a later one hides what earlier ones have at its target.
   const mounts = mountsOf(written, known).toReversed();
   const envFiles = listOf(written.env_file).map((file) => standIn(joinPath(filled(file))));
   const ofFiles = envFiles.flatMap((file) => [`${file}.example`, file]).map(variablesInFile);

@@ -54,7 +54,7 @@ export function containerPart(container: ComposeService): StackPart {
   };
 }
 
-/** The folders of the project that may be its working directory, the likeliest first. */
+/** The project folders that may correspond to the container's working directory, the likeliest first. */
 function foldersOf({ workdir, originsOf, buildFolders, base }: ComposeService): string[] {
   const packages = originsOf(posix.join(workdir, 'package.json')).filter(isFile).map(posix.dirname);
   const isOfProject = buildFolders.length > 0 || nodeImage.test(base);
@@ -69,7 +69,7 @@ function startOf(
 ): { readonly folder: string; readonly program: NodeCommand } | UsageError {
   const { entrypoint, command, env } = container;
   const whole = filledIn(`${entrypoint} ${command}`.trim(), env);
-  // What comes before the program often only waits for a database, and needs a real shell for that.
+  // Also try the last Node command on its own. The commands before it often just wait for a database, and would need a real shell.
   const last = nodeCommand.exec(whole.split(/&&|;|\n/).findLast((part) => nodeCommand.test(part)) ?? '');
   const lines = [whole, last?.[0].replace(/^([^"']*)["']$/, '$1')].flatMap((line) => line || []);
   let refusal: UsageError | undefined;
@@ -116,7 +116,10 @@ function localPath(word: string, { workdir, originsOf }: ComposeService, folder:
   return found === undefined ? word : asRelative(relativePath(folder, found));
 }
 
-/** Private values stay out of the scenario, so the command reads their files. With dotenv, the first file has the last word. */
+/**
+ * Wraps a command in `dotenv` so that it loads its env files itself, which keeps secrets out of the scenario. The files are reversed
+ * because dotenv gives the first one priority.
+ */
 function withEnvFiles(run: string, files: readonly string[], folder: string): string {
   if (files.length === 0) return run;
   const dotenv = (from: string, ...command: string[]) =>

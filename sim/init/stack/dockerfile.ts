@@ -12,7 +12,7 @@ export interface ContainerImage {
   /** The published image on which it is based. Empty if that is unknown. */
   readonly base: string;
   readonly workdir: string;
-  /** Both are lines for a shell, and may be empty. */
+  /** `entrypoint` and `command` are shell command lines, and may be empty. */
   readonly entrypoint: string;
   readonly command: string;
   readonly env: EnvironmentVariables;
@@ -30,7 +30,7 @@ export const publishedImage = (base: string): ContainerImage => ({
   originsOf: () => [],
 });
 
-/** Docker takes a command as a line, or as a list of words. */
+/** Converts a Docker command, which is either a string or a list of words, into a shell command line. */
 export const shellLine = (command: unknown): string =>
   Array.isArray(command)
     ? command.map((word) => (/^[\w./:=@-]+$/.test(word) ? word : quote([String(word)]))).join(' ')
@@ -85,7 +85,7 @@ export function builtImage(dockerfile: string, { context, target, args }: ImageB
   return stages.get(target ?? stage) ?? image;
 }
 
-/** A source may be a folder, whose contents are copied, or a file, which keeps its name. */
+/** Applies a `COPY` or `ADD` to the image. A source may be a folder, whose contents are copied, or a file, which keeps its name. */
 function withCopy(image: ContainerImage, words: readonly string[], ofSource: PathOrigins): ContainerImage {
   const target = posix.resolve(image.workdir, words.at(-1) ?? '.');
   const sources = words.slice(0, -1).map((source) => posix.resolve('/', source.replaceAll('*', '')));

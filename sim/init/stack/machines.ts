@@ -57,7 +57,7 @@ export function readStack(wanted?: string): ServiceProject | undefined {
   };
 }
 
-/** Clients send their requests to the first service. A proxy has no routes to learn, so they go past it. */
+/** Moves the service that clients should call to the front of the list. Pure proxies are avoided, since they have no routes to learn. */
 function frontFirst(services: readonly LinkedService[], wanted: string | undefined): LinkedService[] {
   const calls = ({ member: { code }, links }: LinkedService, { machine }: LinkedService) =>
     code.source.includes(`//${machine}:`) ||
@@ -84,7 +84,10 @@ function frontFirst(services: readonly LinkedService[], wanted: string | undefin
   return [...new Set([ranked[0]!.service, ...services])];
 }
 
-/** By the keys of their uses. skerry watches one database on each machine, so a server with several becomes several machines. */
+/**
+ * Drafts a machine for each database, keyed by `DatabaseUse.key`. skerry watches one database per machine, so a server with several
+ * databases becomes several machines.
+ */
 function draftDatabases(
   uses: readonly DatabaseUse[],
   tasks: readonly StackMember[],

@@ -9,7 +9,7 @@ import { asRelative, type EnvironmentVariables, type NodeCommand } from '../read
 
 /** How the services of a project reach one of them. */
 export interface Addressee {
-  /** As the project writes it. */
+  /** The service's name, as written in the project's files. */
   readonly name: string;
   readonly hosts: readonly string[];
   /** For each port of localhost that leads to it, the port on which it listens. */
@@ -19,7 +19,7 @@ export interface Addressee {
 export interface StackMember extends Addressee {
   /** The folder of its package. Like all paths of a stack, it is relative to the working directory. */
   readonly folder: string;
-  /** Its variables still hold the project's own addresses. */
+  /** How the service is started. Its environment variables still hold the project's original addresses, not the simulated ones. */
   readonly program: NodeCommand;
   readonly code: Code;
   /** The containers that it waits for. */
@@ -28,12 +28,12 @@ export interface StackMember extends Addressee {
 
 export type Outsider = Addressee & OmittedService;
 
-/** A container or a package, by what becomes of it. A task, such as a migration, runs once. */
+/** A container or a package, tagged with its role in the simulation. A task, such as a migration, runs once. */
 export type StackPart =
   | ({ readonly role: 'service' | 'task' } & StackMember)
   | ({ readonly role: 'omitted' } & Outsider);
 
-/** Calls one of the functions that read the working directory for another folder. */
+/** Calls `read` with the working directory temporarily changed to `folder`. */
 export function within<Result>(folder: string, read: () => Result): Result {
   const home = process.cwd();
   process.chdir(folder);
@@ -44,7 +44,7 @@ export function within<Result>(folder: string, read: () => Result): Result {
   }
 }
 
-/** A path or a command that is meant for a folder, as it must be written in the working directory. */
+/** Rewrites a path or command that is relative to `folder`, so that it works from the working directory. */
 export const fromFolder = (folder: string, run: string): string =>
   withRunPath(run, (path) => asRelative(joinPath(folder, path).replace(/\/$/, '')));
 

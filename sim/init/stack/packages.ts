@@ -13,7 +13,7 @@ import { fromFolder, type StackPart, within } from './member.ts';
 import { hasFrontEnd, portExpressions, servesHttp } from './signs.ts';
 import { defaultsIn, surroundingVariables, variablesInFolder } from './variables.ts';
 
-/** Libraries and tools are no parts. */
+/** The workspace's services and workers, plus the applications that are omitted, such as front ends. Skips libraries and tools. */
 export function packageParts(): StackPart[] {
   const manifests = new Map(packageFolders().map((folder) => [folder, within(folder, readManifest)]));
   const imported = [...manifests.values()].flatMap(({ dependencies }) => Object.keys(dependencies ?? {}));

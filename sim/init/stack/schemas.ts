@@ -12,7 +12,7 @@ import { fromFolder, type StackMember, within } from './member.ts';
 
 /**
  * The values of `init` that may prepare a database, the likeliest first.
- * @param uses those of this database
+ * @param uses how the members of the stack connect to this database
  * @param strangers the members that use another Postgres
  */
 export function preparationsFor(
@@ -68,7 +68,10 @@ const commandOf = ({ program: { run, args } }: StackMember): string =>
 
 const sqlFilesAt = (path: string): string[] => scriptsAt(path, '.sql');
 
-/** A server runs its scripts in its first database, unless they connect to another. Each machine creates its database by itself. */
+/**
+ * The init scripts of a Postgres container that apply to this database. A container runs them in its first database, unless they connect to
+ * another. Scripts that only create databases are skipped, since each simulated machine creates its own.
+ */
 function mountedScripts({ container, login: { database } }: DatabaseUse): string[] {
   const isMeant = (file: string) => {
     const text = textIn(file);

@@ -25,13 +25,13 @@ export const servesHttp = ({ source, packages }: Code): boolean =>
   !source.includes('createMicroservice') &&
   (/\.listen\(|\bserve\(/.test(source) || webFrameworks.some((name) => packages.has(name)));
 
-/** How many routes that write it seems to declare, in the notations of the usual routers. */
+/** Estimates how many write routes the code declares, by matching the syntax of common routers. */
 export const writeCount = ({ source }: Code): number =>
   source.match(
     /\.(post|put|patch|delete)(<.*>)?\(\s*["'`]\/|@(Post|Put|Patch|Delete|Mutation)\(|\.mutation\(|type Mutation/g,
   )?.length ?? 0;
 
-/** The numbers and the names of variables in what it passes to `listen`, or assigns to `port`. */
+/** The port numbers and `PORT` variable names that the code passes to `listen` or `serve`, or assigns to `port`. */
 export const portExpressions = ({ source }: Code): string[] =>
   [/(?:\.listen|\bserve)\((?:\s*\{[^}]*?\bport\b)?([^,;\n]*)/g, /\bport(?:: number)? *=([^,;\n]*)/gi]
     .flatMap((pattern) => [...source.matchAll(pattern)])

@@ -58,7 +58,9 @@ function hasServiceAtRoot(): boolean {
   return !(start instanceof UsageError) && start?.entry !== undefined && packageOf(start, '.') === '.';
 }
 
-/** Many Compose files only have the databases, and leave the services to a package manager. */
+/**
+ * Adds the workspace's packages that Compose does not run. Many Compose files only list databases, and leave services to a package manager.
+ */
 function withPackages(ofCompose: readonly StackPart[]): StackPart[] {
   const folders = ofCompose.flatMap((part) => (part.role === 'omitted' ? [] : part.folder));
   const packages = packageParts().filter((part) => part.role === 'omitted' || !folders.includes(part.folder));

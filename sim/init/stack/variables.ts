@@ -19,11 +19,14 @@ const localAddress =
 const databaseUrl =
   /^((?:postgres(?:ql)?|rediss?):\/\/)(?:([\w-]*).*@)?([\w.-]*)((?::\d+)?(?:\/[\w-]*)?(?:\?schema=\w+)?)/;
 
-/** Of a remote server, it only matters whether two services share it. */
+/** Replaces the name of a remote host with a hash. That keeps it private, and still shows whether two services share the server. */
 const publicHost = (host: string): string =>
   localAddress.test(host) ? host : `remote-${sha256(host).slice(0, 8)}`;
 
-/** What a scenario may repeat of a private value: services need their addresses to find each other. Secrets are made up. */
+/**
+ * A version of a private env value that is safe to write into a scenario, or undefined if there is none. Local addresses are kept, since
+ * services need them to find each other. Secrets are replaced with made-up values.
+ */
 export function publicForm(name: string, value: string): string | undefined {
   const setting = settingOf(name, value) ?? '';
   const [, scheme, user, host, rest] = databaseUrl.exec(value) ?? [];
@@ -40,7 +43,7 @@ export function publicForm(name: string, value: string): string | undefined {
 
 const writtenIn = (file: string) => parseEnv(textIn(file)) as EnvironmentVariables;
 
-/** All of an example, and the public part of any other env file. */
+/** The variables of an env file: all of them for an example such as `.env.example`, and otherwise only their public forms. */
 export function variablesInFile(file: string): EnvironmentVariables {
   const written = writtenIn(file);
   const all = interpolated(Object.entries(written), written);
@@ -72,7 +75,10 @@ export function variablesInFolder(folder: string): EnvironmentVariables {
   );
 }
 
-/** Those at the root are meant for all services, so each only gets what its code names, and never the one `PORT`. */
+/**
+ * The variables that a service gets from the env files at the root and in its own folder. The root's files are shared by all services, so
+ * each service only takes the variables that its code mentions, and never `PORT`.
+ */
 export const surroundingVariables = (folder: string, code: Code): EnvironmentVariables => ({
   ...variablesWhere(variablesInFolder('.'), (name) => name !== 'PORT' && mentions(code, name)),
   ...(folder !== '.' && variablesInFolder(folder)),

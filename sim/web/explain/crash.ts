@@ -7,14 +7,14 @@ import { withoutFailedLookups } from '../../engine/explain/statements.ts';
 import type { Crash } from '../evidence.ts';
 import { involvedSteps, rivalsOf } from './rivals.ts';
 
-/** So many of the last statements of each request are shown. */
+/** The most statements shown per request, counting back from its last. */
 const statementsMax = 8;
-/** So many of the requests before them are shown, since they may have prepared the crash. */
+/** The most earlier requests to show. They may have set up the state that caused the crash. */
 const earlierMax = 4;
 
 /**
- * Undefined if the program has crashed before any request.
- * @param usual the steps that were chosen as for any violation. Their faults stay
+ * Selects the steps to show for a crash. Undefined if the program crashed before any request.
+ * @param usual the steps chosen by the generic explanation. Only those about faults are kept
  */
 export function crashSteps(
   { host, request, alongside, occasion }: Crash,
@@ -27,7 +27,7 @@ export function crashSteps(
     ? alongside.filter(({ operation }) => deadlock.operations.includes(operation))
     : rivalsOf(request?.operation, alongside, sent);
   const involved = [request ?? [], rivals].flat();
-  // Work in the background tends to fail because of what the last request has left behind.
+  // If no request was involved, show the last one: background work often fails because of what that request left behind.
   const { f: route, id: operation } = history.at(-1) ?? {};
   const shown =
     involved.length > 0 || !route || !operation ? involved : [{ route, operation, isAnswered: true }];

@@ -7,7 +7,7 @@ import type { TraceEvent } from '../../engine/world/events.ts';
 import type { EndStateEvidence } from '../end-states.ts';
 import { stepFaultEvent } from '../end-states.ts';
 
-/** Of more statements, only the marked ones and those nearest to a fault are shown. */
+/** If there are more statements than this, only those nearest to the first fault and those with a `role` are shown. */
 const statementsMax = 24;
 const errorsMax = 2;
 
@@ -15,7 +15,7 @@ const errorsMax = 2;
 export const stepFaultsIn = (trace: readonly TraceEvent[]): Candidate[] =>
   trace.flatMap((event) => (event.type === 'log' && event.name === stepFaultEvent ? eventStep(event) : []));
 
-/** @param usual the steps that were chosen as for any violation. Their faults stay. */
+/** @param usual the steps that the general explanation of a violation has chosen. Only those about faults are kept. */
 export function endStateSteps(
   { operations, steps }: EndStateEvidence,
   trace: readonly TraceEvent[],
@@ -28,7 +28,7 @@ export function endStateSteps(
       event.type === 'statement' && event.stage === 'done' && byMoment.get(`${event.atUs} ${event.client}`);
     return step ? { event, role: step.role } : [];
   });
-  // Statements to SQLite take no time, so many may share the moment of a fault.
+  // SQLite statements take no simulated time, so many may share the moment of a fault. Only mark the last of them as struck.
   for (const [at, statement] of statements.entries())
     if (statement.role === 'struck' && statements[at + 1]?.event.atUs === statement.event.atUs)
       statement.role = undefined;

@@ -15,11 +15,11 @@ import { involvedSteps, rivalsOf } from './rivals.ts';
 
 type Statement = TraceEventOf<'statement'>;
 
-/** So many of the last statements of each request are shown, besides those that are marked. */
+/** The most statements shown per request, counting back from its last. Those with a role, such as taking the lock, are always shown. */
 const statementsMax = 6;
 
 /**
- * @param usual the steps that were chosen as for any violation. Their faults stay
+ * @param usual the steps chosen by the generic explanation. Only those about faults are kept
  * @param seenUs when the violation was noticed, if that was before the end of the run
  */
 export function hangSteps(
@@ -48,7 +48,7 @@ export function hangSteps(
       (!('connection' in holder) || connection === holder.connection),
   );
   const hung = waiting.findLast(({ unanswered }) => unanswered);
-  // The trace has a statement that waits for a lock twice: when it begins to, and at the end.
+  // A statement that waits for a lock appears in the trace twice: when the wait starts (`begun`), and at the end (`hung`).
   const begun = waiting.findLast(
     (event) =>
       event !== hung &&
@@ -58,7 +58,7 @@ export function hangSteps(
   const isLock = evidence.type === 'hang' && evidence.waitsFor === 'lock';
   const locking = isLock ? lockingAmong(holding, begun) : undefined;
   const lock = locking && hung && lockBetween(locking, begun ?? hung);
-  // The database cannot see a deadlock in which the holder waits for something else, such as a mutex.
+  // Check whether the lock's holder is stuck too. If it waits for something like a mutex, the database cannot detect the deadlock.
   const holderHung = sent.findLast(
     ({ task, unanswered }) =>
       isLock &&
@@ -76,7 +76,7 @@ export function hangSteps(
   const rivals = rivalsOf(waiter?.operation, alongside, sent);
   const shown = [
     [...holding, ...(holderHung ? [holderHung] : [])],
-    // A wait is traced each time that somebody looks.
+    // The same wait is traced every time it is inspected, so keep only its last entry.
     waiting.filter((event) => event !== begun && (event === hung || !event.unanswered)),
     ...rivals.map(({ operation }) =>
       sent.filter(({ task, unanswered }) => task.operation === operation && !unanswered),

@@ -83,7 +83,8 @@ export function patternOf(
         ? step.event
         : [],
     );
-  // A replica that loses a race for a migration usually crashes.
+  // The replicas that sent statements while starting. A start-up race is checked before a crash, since the replica that loses a race for a
+  // migration usually crashes.
   const starters = new Set(statementsIn().flatMap(({ task, client }) => (task.isStart ? client : [])));
   if (readsInvisibleCommit(steps, statementsIn())) return 'invisible commit';
   if (evidence?.type !== 'serial' && starters.size > 1) return 'start-up race';
@@ -160,7 +161,8 @@ function ofRace(
     statementsIn('change'),
     statementsIn('stale write'),
   ];
-  // One at a time, a request would have been refused, or would have found that the thing exists.
+  // `isDecision` means that the race led to a wrong decision rather than a wrong value. Run serially, a request would have been refused, or
+  // would have found that its resource already exists.
   const isAnswerWrong = rows.some(({ place }) => place === wrongPlace);
   const isDecision = [...differences, ...(isAnswerWrong ? [] : data)].every(
     ({ serial }) => serial === undefined,

@@ -40,15 +40,15 @@ export function statementsOfRace(periods: readonly Period[], endsWrongly: boolea
 }
 
 /**
- * Leaves out the repetitions of a connection that polls. A few stay, because two requests that ask the same on one
- * connection are not polling.
+ * Drops repeated statements if they make up most of a long period, which indicates polling. Otherwise they stay, since two requests may
+ * simply have sent the same statement on one connection.
  */
 function withoutPolling(period: Period): Period {
   const rest = withoutRepetitions(period);
   return period.length > statementsMax && rest.length < period.length / 2 ? rest : period;
 }
 
-/** The statements of some operations, and those of no operation that conflict with them. */
+/** The statements of the given operations, plus the background statements that conflict with them. */
 export function statementsOf(operations: ReadonlySet<string | undefined>, sent: Period): StatementEvent[] {
   const isOwn = ({ task: { operation } }: StatementEvent) =>
     operation !== undefined && operations.has(operation);

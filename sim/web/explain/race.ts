@@ -1,4 +1,7 @@
-/** The steps that explain a violation of `serial-equivalence`: its operations, and what the servers did during the suspects. */
+/**
+ * Selects the steps that explain a violation of `serial-equivalence`: its operations, and what the servers did while handling the suspected
+ * ones.
+ */
 
 import { groupBy } from '../../check/collections.ts';
 import type { Operation, Violation } from '../../check/index.ts';
@@ -16,12 +19,15 @@ import type { Conflict, SerialEvidence } from '../evidence.ts';
 import { statementsOf, statementsOfRace } from './race-statements.ts';
 
 const operationsMax = 12;
-/** More operations of one kind with one answer are shown as one. */
+/** If more operations than this have the same name and response, they are collapsed into one step. */
 const alikeMax = 3;
-/** Statements say more than the lines that programs print. Next to them, standard output is left out: it is mostly an access log. */
+/**
+ * The most log lines to show. Statements are more informative, so with them fewer lines are shown, and none from standard output, which is
+ * mostly an access log.
+ */
 const logsMax = { withStatements: 3, alone: 12 };
 
-/** @param usual the steps that were chosen as for any violation. Their faults stay. */
+/** @param usual the steps chosen by the generic explanation. Only those about faults are kept. */
 export function raceSteps(
   { about, cause, atUs: endUs = 0 }: Violation,
   { rows, finalRead, culprits, conflicts, wrongPlace, changes }: SerialEvidence,
@@ -37,7 +43,7 @@ export function raceSteps(
   const suspects = blamed.length > 0 ? blamed : (about.operations ?? []);
   const isSuspect = ({ call }: Operation) => [...suspects, wrong].some((suspect) => suspect?.call === call);
   if (deadlock !== undefined) {
-    // The other requests of a burst have only queued behind the two sides.
+    // Hide the other concurrent requests, which merely queued behind the two sides of the deadlock.
     const shown = all.filter(
       (operation) =>
         [...blamed, wrong].includes(operation) ||
@@ -49,7 +55,7 @@ export function raceSteps(
       ...shown.slice(-operationsMax).map((operation) => operationStep(operation, trace.length)),
     ];
   }
-  // Of a burst, or of the repetitions that lead to a limit, the last request stands for the others.
+  // Collapse many similar requests, such as a burst or the repetitions that use up a limit, and show only the last.
   const beginUs = Math.min(...suspects.map(({ callUs = 0 }) => callUs));
   const groups = groupBy(
     all.filter((operation) => !isSuspect(operation)),

@@ -8,7 +8,10 @@ import type { InvolvedRequest } from '../evidence.ts';
 
 const rivalsMax = 2;
 
-/** One request of each route. Those that have changed data which the operation uses come first, and then those that were answered. */
+/**
+ * Picks the concurrent requests to show next to an operation, at most one per route. Prefers those that wrote data which the operation
+ * uses, and then those that were answered.
+ */
 export function rivalsOf(
   operation: string | undefined,
   alongside: readonly InvolvedRequest[],
@@ -26,7 +29,7 @@ export function rivalsOf(
 }
 
 /**
- * The ends of some requests. Each also stands for the others that are most like it.
+ * Creates a report step for the end of each shown request. Its `alike` counts the similar requests that are not shown.
  * @param endUs the time for a request that is still running
  */
 export function involvedSteps(

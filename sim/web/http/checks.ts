@@ -1,4 +1,4 @@
-/** What is guaranteed for all programs, whatever they do. */
+/** Checks that apply to any HTTP program: requests get answered, and shutdowns are graceful. */
 
 import { duration } from '../../../protocols/options.ts';
 import { atTheEnd, failed, passed, type Violation } from '../../check/index.ts';
@@ -35,7 +35,10 @@ function openIn(state: unknown): (readonly [request: string, what: string])[] {
   ];
 }
 
-/** Longer than TCP's keep-alive takes to notice a dead peer, and shorter than the five minutes after which `fetch` gives up. */
+/**
+ * A long grace period for `requests-answered`: longer than TCP's keep-alive takes to notice a dead peer, but shorter than the five minutes
+ * after which `fetch` gives up.
+ */
 export const patientAnswers = { 'requests-answered': { grace: 180_000 } };
 
 export const answersRequests = withOptions(
@@ -64,9 +67,11 @@ export const answersRequests = withOptions(
             if (open.length > 0 || before !== undefined) hosts.set(host, new Map(open));
           },
           judge(_, healed, { nowUs, plannedEndUs, faultsEndUs = 0 }) {
-            // What began later is not waited for, or a service with long requests would never be done.
+            // A request is overdue if it has made no progress since `dueUs`. Later ones are ignored, or a run with long requests would
+            // never end.
             const dueUs = (graceMs > 0 ? plannedEndUs : nowUs) - within * 1000;
-            // However short the recovery phase is, a request from the time of the faults must end, or go on flowing after it.
+            // A request that began before the faults ended must also finish, or make progress after the planned end, however short recovery
+            // is.
             const isDue = ({ beganUs, sinceUs }: Open) =>
               sinceUs < dueUs || (graceMs > 0 && beganUs <= faultsEndUs && sinceUs <= plannedEndUs);
             const violations = [...hosts].flatMap(([host, open]): Violation[] => {
@@ -84,7 +89,7 @@ export const answersRequests = withOptions(
 
 type Shutdown = NonNullable<FinishedRun['shutdowns']>[number];
 
-/** A program that has waited this long may have given up on requests that a fault has delayed. */
+/** A shutdown disturbed by a fault may drop requests once it has waited this long, since the fault may have delayed them. */
 const patienceUs = 1_000_000;
 
 /** The requests that a program had accepted, and whose callers still waited when it closed their connections. */
@@ -94,7 +99,7 @@ function cutOffBy({ before, after, wasKilled }: Shutdown): string[] {
     ...unanswered,
     ...unfinished.map(({ request }) => request),
   ];
-  // What came in later has not had the whole grace period.
+  // If the program was killed, ignore requests that arrived after the shutdown began, since they have not had the whole grace period.
   const left = open(last).filter((request) => !wasKilled || open(first).includes(request));
   const dropped = (last?.dropped ?? []).filter((request) => !first?.dropped?.includes(request));
   return [...dropped, ...left];

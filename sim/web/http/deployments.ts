@@ -19,18 +19,27 @@ export const gracefulShutdown = 'graceful-shutdown';
 export const afterSignal = (us: number): string =>
   `${us < 1000 ? 'right' : `${(us / 1_000_000).toFixed(3)} s`} after SIGTERM`;
 
-/** Errors are blamed on a deployment if chance would put them all there less often than `proof`. Below `doubt`, a run cannot pass. */
+/**
+ * Thresholds for the probability that errors coincided with a deployment by chance. Below `proof`, the deployment is blamed; below `doubt`,
+ * the run is inconclusive.
+ */
 const chanceMax = { proof: 1e-5, doubt: 0.02 };
-/** A client may give up sooner, but a request that ends within this time may only have waited for a new connection. */
+/**
+ * The minimum duration of a request that counts as `late`. A faster one may only have waited for a new connection, even if its client gave
+ * up.
+ */
 const lateUs = 1_000_000;
 
 interface Request extends Forwarded {
-  /** The operation that has failed with it. */
+  /** The client's operation that failed because this request did. */
   readonly operation: Operation | undefined;
   /** `late` if its client had given up before it ended. */
   readonly failure: number | 'lost' | 'late' | undefined;
   readonly endUs: number;
-  /** `starting` until a new replica has served the route once, and `first start` for the same time at the beginning of the run. */
+  /**
+   * The replica's phase. It is `starting` until a newly deployed replica has served the route once, or `first start` for an original
+   * replica.
+   */
   readonly phase: 'stopping' | 'starting' | 'first start' | 'steady';
 }
 
@@ -92,7 +101,7 @@ function classified(forwarded: readonly Forwarded[], history: History): Request[
     const phase = isStopping ? 'stopping' : routes.has(route) ? 'steady' : start;
     return { ...request, operation: failure === undefined ? undefined : waiting, failure, endUs, phase };
   });
-  // A route that never works is not waiting for its replica to start.
+  // If an original replica never serves a route, the failures are not due to its start, so count them as steady.
   return requests.map((request) =>
     request.phase === 'first start' && !served.get(request.to)?.has(request.route)
       ? { ...request, phase: 'steady' }
@@ -100,7 +109,10 @@ function classified(forwarded: readonly Forwarded[], history: History): Request[
   );
 }
 
-/** A connection that has expired is no sign of a deployment: that can happen at any time. */
+/**
+ * Classifies how a forwarded request failed, if it did. An expired keep-alive connection does not count, since that also happens without a
+ * deployment.
+ */
 function failureOf(result: NonNullable<Forwarded['end']>['result']): Request['failure'] {
   if (typeof result === 'number') return result >= 500 ? result : undefined;
   return result === 'idle' || result === 'cut' ? 'lost' : undefined;

@@ -1,4 +1,4 @@
-/** What HTTP adds to a catalogue. Nothing that this module imports needs Node. */
+/** The HTTP workload, checks and machine kinds that scenarios can use. Nothing that this module imports needs Node. */
 
 import { answersRequests, shutsDownGracefully } from './checks.ts';
 import { returnsConnections } from './leaks.ts';

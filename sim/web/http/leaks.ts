@@ -7,7 +7,10 @@ import type { Check, FinishedRun } from '../../engine/scenario/catalogue/content
 type KeptConnection = NonNullable<FinishedRun['keptConnections']>[number];
 
 const check = 'connections-returned';
-/** One or two requests may keep connections on purpose, such as the first, which takes a lock or starts workers. */
+/**
+ * How many requests must keep a connection for it to count as a leak. One or two may do so on purpose, such as a first request that takes a
+ * lock or starts workers.
+ */
 const pileMin = 3;
 
 export const returnsConnections: Check = {
@@ -21,7 +24,7 @@ export const returnsConnections: Check = {
     const piles = new Map<string, KeptConnection[]>();
     for (const kept of keptConnections) {
       const { host, service, statement, isInTransaction, sinceUs } = kept;
-      // What was answered later has not had the whole grace period.
+      // Skip requests answered after the planned end of the run, since they have not had the whole grace period.
       if (sinceUs <= plannedEndUs && healed?.has(host) !== false)
         addTo(piles, JSON.stringify([host, service, statement?.kind, isInTransaction]), kept);
     }

@@ -5,28 +5,28 @@ import { jsonOrText } from '../../check/plain.ts';
 export interface Outgoing {
   readonly method: string;
   readonly url: string;
-  /** By their names in lower case. */
+  /** The headers, keyed by lower-case name. */
   readonly headers: Readonly<Record<string, string>>;
   readonly body?: string | Uint8Array<ArrayBuffer>;
   /** A status that counts as a success, whatever it would mean otherwise. */
   readonly expectedStatus?: number;
-  /** Set for an operation of a built-in model, which only a clear response acknowledges. */
+  /** Set if the request is an operation of a built-in model such as `kv`. It then only counts as done if the response clearly says so. */
   readonly model?: ResponseMeanings & {
-    /** A compare-and-set is `bare` unless the scenario says where its response has the result. */
+    /** `bare cas` is a compare-and-set for which the scenario does not say which field of the response holds the result. */
     readonly operation: 'read' | 'write' | 'cas' | 'bare cas';
   };
 }
 
-/** By `status`, `text` or a JSONPath: what a response must have there. */
+/** A condition on a response. Each key is `status`, `text` or a JSONPath, and its value is what that part of the response must match. */
 export type ResponseCondition = Readonly<Record<string, string | number | boolean | null>>;
 
 /** What a scenario says about the responses to the operation of a model. */
 export interface ResponseMeanings {
-  /** Those that mean that the request had no effect. */
+  /** Matches the responses that mean that the request had no effect. */
   readonly refused?: readonly ResponseCondition[];
-  /** Those that mean that there is no value. */
+  /** Matches the responses that mean that the key has no value. */
   readonly missing?: readonly ResponseCondition[];
-  /** Where a refusal names the server to ask instead, as a capture would. */
+  /** Where a refusal names the server to ask instead. It uses the syntax of a scenario's `capture`, such as `$.leader`. */
   readonly leader?: string;
 }
 
@@ -35,14 +35,14 @@ export interface Received {
   readonly headers: Headers;
   readonly bytes: Uint8Array<ArrayBuffer>;
   readonly text: string;
-  /** The text as JSON, if it is that. Null if it is empty. */
+  /** The body parsed as JSON, or the plain text if it is not JSON. Null if the body is empty. */
   readonly body: unknown;
-  /** What it means; see `classify`. */
+  /** How `classify` interprets the response, for example as a success or a rejection. */
   readonly answer: Answer & { readonly label: string };
   readonly changesCookies: boolean;
 }
 
-/** Without the percent-encoding of URLs. Text with invalid escapes stays as it is. */
+/** Decodes a URL's percent-encoding. Text with invalid escapes is returned unchanged. */
 export function percentDecoded(text: string): string {
   try {
     return decodeURIComponent(text);
@@ -51,7 +51,7 @@ export function percentDecoded(text: string): string {
   }
 }
 
-/** Text as JSON, if it is that. Null if it is empty. */
+/** Parses text as JSON, or returns it unchanged if it is not JSON. Returns null for an empty string. */
 export const parsed = (text: string): unknown => (text === '' ? null : jsonOrText(text));
 
 /** The body of a request as text. Undefined if it has none, or if its bytes are not UTF-8. */
@@ -64,7 +64,7 @@ export function bodyText({ body }: Pick<Outgoing, 'body'>): string | undefined {
   }
 }
 
-/** A text on one line, and at most so long. */
+/** Collapses text onto one line, and truncates it after `lengthMax` characters. */
 export function excerptOf(text: string, lengthMax = 1_000): string {
   const line = text.replace(/\s+/g, ' ').trim();
   return line.length > lengthMax ? `${line.slice(0, lengthMax)}…` : line;

@@ -34,7 +34,10 @@ const receivedIn = ({ world }: AnalysedRun) =>
     .list()
     .map(({ host, ...line }) => ({ entry: world.machine(host).entry, ...line }));
 
-/** A fault can leave a program with broken connections long after its end. A call that a mock fails only concerns the requests of that time. */
+/**
+ * The forwarded requests that no fault other than a deployment can have affected. A fault excludes everything after its start, since it can
+ * leave broken connections behind. A failed call to a mock only excludes the requests that overlap it.
+ */
 function undisturbedRequests({ world, faults }: AnalysedRun): Forwarded[] {
   const { disturbances } = world.programs;
   const deployments = world.programs.shared(Deployments);

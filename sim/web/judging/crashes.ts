@@ -9,7 +9,9 @@ import type { Crash } from '../evidence.ts';
 import { routeText } from '../evidence.ts';
 import { routeOf, sentAlongside } from './requests.ts';
 
-/** Adds the circumstances to the violation of a program that has just ended. Other machines do not say how they have ended. */
+/**
+ * Adds the circumstances of a program's crash to its violation. Machines that are not programs record none, so theirs is returned as is.
+ */
 export function explainedCrash(violation: Violation, machine: Machine, run: AnalysedRun): Violation {
   const { accesses, disturbances } = run.world.programs;
   const [{ evidence }, ending] = [violation, accesses.endings.get(machine.id)];
@@ -19,7 +21,7 @@ export function explainedCrash(violation: Violation, machine: Machine, run: Anal
   const isStart = accesses.starting.has(machine.id) || (!fault && run.recorder.history().length === 0);
   const occasion = isStart ? 'start' : fault;
   const isAnswered = accesses.taskAnsweredUs.has(task);
-  // A connection goes on in the name of the request that has opened it, which is not to blame when it breaks.
+  // A connection stays attributed to the request that opened it. If a fault breaks it after the response, do not blame that request.
   const operation = fault !== undefined && isAnswered ? undefined : task.operation;
   const crash: Crash = {
     host: machine.id,

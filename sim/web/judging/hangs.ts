@@ -38,7 +38,7 @@ interface Wait {
 export function traceWaits(run: AnalysedRun): void {
   if (!run.world.observers.isTraced) return;
   const waits = waitsIn(run, false);
-  // A request that waits for another machine also waits for a promise.
+  // A request that waits for another machine also shows up as waiting for a promise. Trace only the remote wait.
   const remote = waits.flatMap(({ peer, origin }) => (peer === undefined ? [] : [origin.task.operation]));
   for (const wait of waits)
     if (wait.peer !== undefined || !remote.includes(wait.origin.task.operation)) traceWait(wait, run);
@@ -86,7 +86,9 @@ export function poolDeadlockIn(run: AnalysedRun): Violation | undefined {
   return explained({ check: 'requests-answered', message, about: {}, atUs: run.world.nowUs }, wait, run);
 }
 
-/** Like `poolDeadlockIn`, if no request waits for anything outside its own process. The violation is about the one that has come first. */
+/**
+ * Like `poolDeadlockIn`, for when all open requests are waiting for something inside their own process. The violation names the oldest one.
+ */
 export function waitInMemory(run: AnalysedRun): Violation | undefined {
   const { open, queued, dialled } = run.world.programs.accesses;
   const [first] = open;
@@ -177,7 +179,7 @@ function explained(violation: Violation, wait: Wait, run: AnalysedRun): Violatio
     holders,
     ...(waitsFor === 'program' && { alongside: sentAlongside(task.operation, sinceUs + overdueUs / 2, run) }),
   };
-  // Copies of one program have the same bug.
+  // Name the cause after the scenario's entries rather than single machines, since all replicas of a program have the same bug.
   const [program, server] = [run.world.machine(host).entry, run.world.machine(peer ?? host).entry];
   const blamed = wait.holders.find((_, at) => all[at] === holders[0]);
   const blamedRoute = blamed === undefined ? route : routeOf(blamed.task, run);
@@ -254,7 +256,7 @@ function waitsIn(run: AnalysedRun, asksServers: boolean): Wait[] {
     const { origin = lastWrite.origin, statement } = connection?.unanswered() ?? {};
     if ((statement === undefined && lastWrite.isAnswered) || !isOpen(origin.task)) return [];
     const peer = world.names[socket.to]!;
-    // A program that has the request, and waits itself, is closer to the cause.
+    // Skip this wait if the peer is itself still handling the request, since the peer's own wait is closer to the cause.
     const isPassedOn = [...open].some(
       ([task, place]) => place.host === peer && task.operation === origin.task.operation && isOpen(task),
     );

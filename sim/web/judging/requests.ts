@@ -11,7 +11,7 @@ export function routeOf(task: Task, { workload, driving: { context } }: Analysed
   return known || { name: guessRoute(task) };
 }
 
-/** The other requests that were under way between the call of an operation and some moment. Without an operation, at that moment. */
+/** The other requests in flight between the start of `operation` and `untilUs`, or exactly at `untilUs` if there is no operation. */
 export function sentAlongside(
   operation: string | undefined,
   untilUs: number,

@@ -1,4 +1,7 @@
-/** Everything that a sweep tries, the likeliest first, and divided into parts. It depends on nothing but the scenario and the programs. */
+/**
+ * Builds the agenda: all experiments to try, ordered by how likely they are to find a bug, and divided into one part per seed. It depends
+ * only on the scenario and the programs.
+ */
 
 import { distinctBy } from '../../check/collections.ts';
 import type { Outcome } from '../../engine/run/outcome.ts';
@@ -33,16 +36,16 @@ export interface Agenda {
   readonly parts: readonly (readonly AgendaItem[])[];
   /** The number of different pairs of requests that conflict. */
   readonly pairs: number;
-  /** How long programs remember each request after an undo, by the name of the request. */
+  /** For each request name, how long programs still remember the request after the stores have been restored. */
   readonly retentionsUs: ReadonlyMap<string, number>;
-  /** What changes without any request, and is never written by one. */
+  /** The tables, keys and files that change while the system is idle, and that no request writes. */
   readonly ambient: readonly string[];
-  /** The tables that only get a sample of the requests. */
+  /** The log tables that record only a sample of the requests. */
   readonly sampled: readonly string[];
   readonly others: OtherRequests;
   /** How long the work of some requests may go on in the background. */
   settleUsOf(round: readonly ClientMove[]): number;
-  /** The traits of all answers that the survey has got; see `survey/shapes.ts`. */
+  /** The shapes (statuses, field names and types) of all responses seen while the agenda was built; see `survey/shapes.ts`. */
   readonly shapes: ReadonlySet<string>;
   /** For each write that has got a successful answer: whether it has also had an effect. */
   readonly writes: Readonly<Record<string, boolean>>;
@@ -60,7 +63,9 @@ export interface Agenda {
   readonly outcomes: readonly Outcome[];
 }
 
-/** The work of a part, in accesses. It outweighs the start of the system, and takes a few seconds. */
+/**
+ * The target size of a part, in store accesses. It is large enough to outweigh the cost of starting the system, and takes a few seconds.
+ */
 const partWork = 8_000;
 
 /** @throws WorldEnded the system cannot be simulated */
@@ -181,7 +186,10 @@ function partsOf(all: readonly Proposal[]): AgendaItem[][] {
   return parts;
 }
 
-/** The collision of a targeted test. Without an assertion, crashes are judged for each request by itself, as in any agenda. */
+/**
+ * The agenda items for a test that names the requests to collide. If it asks for crashes and has no assertion, each request also gets an
+ * item of its own, since crashes are judged one request at a time.
+ */
 function targetedItems(meeting: Meeting, profiler: Profiler): AgendaItem[] {
   const { crashes, assertion } = profiler.system.targeted!;
   const { round, situations } = meeting;

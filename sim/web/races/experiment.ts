@@ -26,7 +26,7 @@ export interface Experiment {
   readonly settleUs: number;
 }
 
-/** The experiment that sends some rounds, and is compared with nothing. */
+/** Builds an experiment that just sends the given rounds in order, without any comparison with serial runs. */
 export const sequenceOf = (rounds: readonly Round[], settleUs = 0, probes: Round = []): Experiment => ({
   kind: 'sequence',
   state: rounds.slice(0, -1),
@@ -35,7 +35,7 @@ export const sequenceOf = (rounds: readonly Round[], settleUs = 0, probes: Round
   settleUs,
 });
 
-/** A refusal that ends sooner is never taken for an endless one. */
+/** The minimum time for which a service must keep refusing a request before we consider the refusal permanent. */
 export const longWaitUs = 900_000_000;
 
 /** A little more than the minute for which most rate limits count. */
@@ -44,7 +44,7 @@ export const rateWindowUs = 65_000_000;
 /** The longest wait for a key to expire: a little more than the hour that a rate limit or the lease of a lock usually lasts at most. */
 export const healingUsMax = 3_660_000_000;
 
-/** Whether a round has anything that a serial order lacks. */
+/** Whether a round has concurrent requests, an interruption or a client that hangs up. A serial run has none of these. */
 export const isDisturbed = (round: Round): boolean =>
   round.length > 1 || round.some((move) => move.interrupt !== undefined || hangsUp(move));
 
@@ -55,7 +55,7 @@ export const hangsUp = ({ value }: ClientMove): boolean => Object(value).hangUpM
 export const isFaulty = (move: ClientMove): boolean =>
   hangsUp(move) || (move.interrupt?.by ?? 'others') !== 'others';
 
-/** The kind of experiment that some requests with a schedule are. */
+/** Classifies a round: `collision` if it has several requests and no injected fault, otherwise `fault`. */
 export const kindOfSchedule = (round: Round): 'collision' | 'fault' =>
   round.length > 1 && !round.some(isFaulty) ? 'collision' : 'fault';
 

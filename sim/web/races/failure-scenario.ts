@@ -30,7 +30,8 @@ export function failureScenarioOf(
   }: ReplayChanges = {},
 ): Scenario {
   const { requests } = system.support;
-  // The listed reads follow most experiments anyway, and only a crash may be due to one of them.
+  // Store only the reads that the replay needs. It usually sends the scenario's listed reads anyway, so those are dropped unless, for
+  // example, one of them may have caused a crash.
   const needed = probes.filter(
     (probe) =>
       hasManyReads(system) ||

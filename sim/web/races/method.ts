@@ -13,7 +13,10 @@ import { AgendaPlan, hasAgenda, isExperiment, isJudgedSerially, isPartOfAgenda }
 import { unprovenByExperiments } from './unproven.ts';
 import { hasRecoverySeed, isRecoverySeed, recoverySeed } from './without-model.ts';
 
-/** Undefined unless the scenario has `model: self`, or invariants and faults in its place. */
+/**
+ * Returns the race finder for a scenario, or undefined if it does not apply. It applies with `model: self`, and to scenarios that have
+ * invariants and faults but no model.
+ */
 export function raceMethodOf(scenario: Scenario): SearchMethod | undefined {
   const lacksModel = hasRecoverySeed(scenario);
   if (!isComparedSerially(scenario.workload) && !isJudgedSerially(scenario) && !lacksModel) return undefined;
@@ -37,7 +40,10 @@ export function raceMethodOf(scenario: Scenario): SearchMethod | undefined {
   };
 }
 
-/** An ordinary run. If it passes in a sweep with an agenda, its odd answers are pursued. */
+/**
+ * Performs an ordinary random run. If it passes and is part of a systematic search for races, also investigates its "odd answers":
+ * responses that only occurred while requests overlapped.
+ */
 async function runRandomly(
   scenario: Scenario,
   { catalogue, pump, options, runWorld }: Parameters<SearchMethod['run']>[0],

@@ -1,4 +1,7 @@
-/** Builds moves for the requests that a scenario lists. These are guesses: they choose what is tried, and never decide a verdict. */
+/**
+ * Builds *moves* for the requests that a scenario lists. A move is one client's request with values for its variables, and a *walk* is a
+ * sequence of moves. The values are guesses: they choose what is tried, and never decide a verdict.
+ */
 import { distinctBy } from '../../check/collections.ts';
 import type { ListedRequest, RequestVariable } from '../serial-support.ts';
 import type { ClientMove } from './experiment.ts';
@@ -24,7 +27,7 @@ export const sourceOf = (value: unknown): unknown => Object(value).from;
 export const duplicateOf = (move: ClientMove, suffix = 'b'): ClientMove =>
   labelOf(move) === undefined ? move : withValues(move, { label: `${labelOf(move)}${suffix}` });
 
-/** The most values of a variable that probes take, besides those that moves have used. */
+/** How many values of a variable the follow-up reads (probes) try at most, if no move has used that variable. */
 const probedValuesMax = 3;
 const probesPerReadMax = 6;
 
@@ -41,12 +44,12 @@ export class Moves {
     return this.#requests.get(f)!;
   }
 
-  /** Is equal for requests that differ only in their names, as the same step of several flows does. */
+  /** A key that is equal for requests that differ only in name, such as the same step in several flows. */
   signatureOf(move: Pick<ClientMove, 'f'>): string {
     return this.#requests.get(move.f)?.signature ?? move.f;
   }
 
-  /** Empty for a move that the scenario does not list. */
+  /** The move's variables that take their values from a list or range. Empty if the scenario does not list its request. */
   poolsOf(move: Pick<ClientMove, 'f'>): Pool[] {
     return this.requestOf(move)?.variables.filter((variable) => variable.source === 'pool') ?? [];
   }
@@ -80,7 +83,10 @@ export class Moves {
     return withValues(move, { label: labelAfter(length, move.client), ...Object.fromEntries(fresh) });
   }
 
-  /** The move with other values for one variable: all that the scenario lists, and the first `rangeMax` of a range, counting the move's. */
+  /**
+   * Copies of a move that each have another value for one variable. They cover all values of an explicit list, but only `rangeMax` values
+   * of a range, including the move's own.
+   */
   withOtherValues(move: ClientMove, rangeMax = 1): ClientMove[] {
     return this.poolsOf(move).flatMap((pool) =>
       pool.values
@@ -89,7 +95,10 @@ export class Moves {
     );
   }
 
-  /** Takes later values from some pools. By default, those that are not known to say which thing the request is about. */
+  /**
+   * A copy of a move in which each of the given variables is advanced by `places` in its list of values. By default, this changes all pool
+   * variables except those in the URL, which identify the resource.
+   */
   shifted(
     move: ClientMove,
     pools = this.poolsOf(move).filter(({ isAddress }) => !isAddress),
@@ -103,9 +112,9 @@ export class Moves {
   }
 
   /**
-   * Continues a walk with another. The preparations of the second are left out where the first has made them already.
-   * @param repeats whether a preparation is made again all the same. So are those that build on it
-   * @param places by how many places the clients of the second walk move on
+   * Appends one walk to another, skipping the preparatory moves of the second that the first has already made.
+   * @param repeats whether to make a preparatory move again anyway. Moves that use its response are then repeated, too
+   * @param places how far to rotate the clients of the second walk: with 1, `c1` becomes `c2`
    */
   joined(
     first: MoveSequence,
@@ -138,7 +147,7 @@ export class Moves {
         { ...move, client: this.clientAfter(move.client, places) },
         Object.fromEntries(moved),
       );
-      // A second thing of a kind usually needs another name.
+      // When a move creates another resource of the same kind, shift its values, since names usually have to be unique.
       const copies =
         isLast || Object.keys(this.requestOf(move).captures).length === 0
           ? 0

@@ -115,7 +115,7 @@ export const raceNotation: PluginNotation = {
   scriptIn({ experiment }: SerialSettings) {
     return experiment && { key: 'experiment', script: scriptListing(experiment) };
   },
-  // A regression test may have been kept for a harmless race, which is only a warning.
+  // Make this check's warnings fail a regression test, since the test may have been saved for a harmless race, which only warns.
   warningsOfRegression: (check) => (check === serialEquivalenceCheck ? 'fail' : undefined),
   asRegression(regression, { checks, workload, warnings }) {
     // For other checks, the script is usually enough, so the experiment is dropped.
@@ -130,7 +130,7 @@ export const raceNotation: PluginNotation = {
       ...regression,
       checks: kept,
       ...(kept.every(({ name }) => name !== serialEquivalenceCheck) && { workload: scripted }),
-      // The fix of a harmful race may leave a harmless one.
+      // Let warnings pass by default, since fixing a harmful race may leave a harmless one.
       ...(regression.regression === serialEquivalenceCheck && { warnings: warnings ?? 'pass' }),
     };
   },

@@ -1,4 +1,6 @@
-/** Keeps what a kind of experiment has learnt in one item for the next ones. Each class of notes has one instance. */
+/**
+ * Lets each kind of experiment keep what it has learnt from one search to the next. `of(Type)` returns the single instance of that class.
+ */
 export class Notes {
   readonly #byType = new Map<unknown, unknown>();
 

@@ -1,4 +1,4 @@
-/** What a lab sees of an experiment, as plain data. */
+/** The observed results of an experiment, as plain data. */
 
 import type { Operation } from '../../check/index.ts';
 import { answerOf, isThrottled } from '../../check/index.ts';
@@ -10,7 +10,7 @@ import type { Route } from '../evidence.ts';
 import { routeText } from '../evidence.ts';
 import type { OperationTraits } from '../serial-support.ts';
 
-/** What has become of a move. */
+/** The result of one request in an experiment. */
 export interface Call extends OperationTraits {
   readonly operation: Operation;
   readonly footprint: Footprint;
@@ -20,7 +20,10 @@ export interface Call extends OperationTraits {
   readonly isUnsent?: boolean;
   /** Whether the program has answered without waiting for anything, so nothing can have got in between. */
   readonly isInstant?: boolean;
-  /** Whether the status is that of a success, but the answer is not. The judge sets this to try whether the request has had no effect. */
+  /**
+   * Whether the response has a success status but its body seems to be a refusal. The comparison sets this to test whether the request had
+   * no effect.
+   */
   readonly isSoftRefusal?: boolean;
   /** Whether a table, key or file is left out of comparisons. */
   ignores?(place: string): boolean;
@@ -32,7 +35,7 @@ export interface Call extends OperationTraits {
 
 /** All that an experiment has shown. */
 export interface Observed {
-  /** For each move of the round; undefined for those that a serial order leaves out. */
+  /** The result of each request under test, or undefined for a request that a serial run skipped. */
   readonly calls: readonly (Call | undefined)[];
   readonly probes: readonly Call[];
   readonly changes: readonly Change[];
@@ -52,13 +55,13 @@ export interface Observed {
 
 export const callsOf = ({ calls }: Observed): Call[] => calls.flatMap((call) => call ?? []);
 
-/** How many accesses of the round and its probes have asked to change a place. */
+/** Counts the attempts to write to a table, key or file, by the requests under test and the reads that follow them. */
 export const writesTo = (place: string, seen: Observed): number =>
   [...callsOf(seen), ...seen.probes]
     .flatMap(({ footprint }) => footprint)
     .filter(({ writes }) => writes.includes(place)).length;
 
-/** For a workload that does not classify its answers, `false` says that a condition did not hold. */
+/** Whether a request succeeded. If the workload does not classify its responses, an output of `false` means that a condition failed. */
 export const hasSucceeded = ({
   operation,
   isSoftRefusal,
@@ -91,7 +94,10 @@ export function sortedRoutes(routes: readonly Route[]): Route[] {
 export const comparedAccessesOf = ({ footprint, ignores }: Call): Footprint =>
   footprint.filter(({ writes }) => writes.length === 0 || !writes.every((place) => ignores?.(place)));
 
-/** What a call has done, without any values. The names of keys and files may be random, so only their machines count. */
+/**
+ * Summarises a call as its status and what it changed, without values. Names of keys and files may be random, so only the kind of store is
+ * included for them.
+ */
 export function behaviourOf(call: Call): string {
   const places = comparedAccessesOf(call).flatMap((access) =>
     changedBy([access]).map((place) => (isSql(access) ? `${access.syntax?.command} ${place}` : access.store)),
@@ -99,7 +105,10 @@ export function behaviourOf(call: Call): string {
   return JSON.stringify([statusOf(call), [...new Set(places)].sort()]);
 }
 
-/** Two runs of one order that differ in this have not begun in the same state. That is never noise. */
+/**
+ * Summarises the behaviour of all requests in a run. If two runs of the same order have different summaries, they began in different
+ * states; the difference is never just noise.
+ */
 export const outlineOf = (observation: Observed): string =>
   JSON.stringify([callsOf(observation).map(behaviourOf), observation.probes.map(statusOf)]);
 

@@ -1,6 +1,6 @@
 /**
- * A random run reaches states that no survey does. An answer there is *odd* if its shape only occurs while requests overlap. That is merely
- * a hint: its requests are collided in the same state, and judged like any others.
+ * Follows up on random runs, which reach states that the systematic search does not. A response is *odd* if its shape only occurs while
+ * requests overlap. That is only a hint, so the requests are then raced from the same state and judged as usual.
  */
 
 import { distinctBy, groupBy } from '../../check/collections.ts';
@@ -37,8 +37,9 @@ export function undisturbedHistoryOf({ recorder, faults, world }: Run): History 
 }
 
 /**
- * The first few answers that are odd, each in another way. Refusals do not count, and neither does what most answers to a request have.
- * @param known traits that answers also have one at a time
+ * Returns the first few odd responses, each odd in a different way. It ignores refusals, and traits that most responses to the same request
+ * share.
+ * @param known traits that also occur when requests are sent one at a time
  */
 export function oddAnswersIn(history: History, known: ReadonlySet<string> = new Set()): OddAnswer[] {
   const sorted = history.toSorted((left, right) => left.call - right.call);
@@ -74,13 +75,16 @@ export function oddAnswersIn(history: History, known: ReadonlySet<string> = new 
   return answers.slice(0, answersMax);
 }
 
-/** Collides the requests around an odd answer: first as they were timed, and then with the usual schedules. The state keeps its pauses. */
+/**
+ * Returns an item that races the requests around an odd response, first with their original timing and then with the usual schedules. The
+ * earlier requests that build the state keep their original spacing.
+ */
 export function oddAnswerItem(
   { traits, earlier, overlapping }: OddAnswer,
   settleUsOf: (round: Round) => number,
 ): AgendaItem {
   const sinceUs = (from: Operation, to: Operation) => Math.max(0, Math.round(to.callUs! - from.callUs!));
-  // The jobs of the state must be done before it is saved, or each undo would bring them back.
+  // Let the earlier requests' background jobs finish before the state is saved, or every rollback would bring them back.
   const leastUsAt = (at: number) => (at === earlier.length - 1 ? settleUsOf(earlier.map(moveOf)) : 0);
   const state = earlier.map((operation, at) => [
     {
@@ -113,7 +117,7 @@ export function oddAnswerItem(
       return [...(order[0] === 0 ? [[timed]] : []), ...super.schedules(order, round)];
     }
 
-    /** No undo brings back the age of a state, so the original timing gets a fresh start. */
+    /** Runs the original timing from a fresh start, because a rollback restores the data but does not turn back the clock. */
     protected override trySchedule(order: Order, experiment: Experiment) {
       const attempt = () => super.trySchedule(order, experiment);
       return experiment.round === timed ? this.context.lab.assumingMemoryOf(timed, attempt) : attempt();

@@ -8,20 +8,25 @@ import type { TargetedTest } from './targeted-test.ts';
 
 /** The options that are plain data, and can be sent to a worker. */
 export interface RaceControls {
-  /** Leaves out the serial orders that a script is compared with. The verdict then says nothing about that check. */
+  /** Runs a script without comparing it with serial orders. The verdict then says nothing about serial equivalence. */
   readonly isAlone?: boolean;
   /** Whether a seed that consists of many experiments ends at the first that damages data. */
   readonly stopsAtDamage?: boolean;
-  /** Whether it tries all schedules of requests in which it has found a bug, since that bug may be an accepted one. */
+  /** Whether to keep trying schedules for requests that have already shown a bug, since the user may have accepted that bug. */
   readonly isExhaustive?: boolean;
   /** Also sends the requests of a regression test one at a time if the run fails. */
   readonly findsPremise?: boolean;
 }
 
 export interface RaceHooks {
-  /** Saves learning the agenda again for each seed. It must only be shared by runs of the same programs. */
+  /**
+   * Caches each scenario's plan of experiments, so that it is not rebuilt for each seed. Share it only between runs of the same programs.
+   */
   readonly agendas?: WeakMap<Scenario, Agenda>;
-  /** Only sends each request once, and calls this afterwards with its name. After the start of a world or a pause, it gets no name. */
+  /**
+   * If set, the run only sends each request once, and calls this with its name afterwards. It is also called without a name after the
+   * system starts and after a pause.
+   */
   readonly onTour?: (request: string | undefined) => void;
   readonly targeted?: TargetedTest | undefined;
   readonly openBench?: TestedSystem['openBench'];

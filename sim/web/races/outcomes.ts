@@ -1,4 +1,4 @@
-/** Turns the many worlds of a search into the outcome of one seed. */
+/** Combines the outcomes of a search's many simulation runs (*worlds*) into the outcome of one seed. */
 
 import { distinctBy, groupBy } from '../../check/collections.ts';
 import { Fingerprint } from '../../engine/kernel/fingerprint.ts';
@@ -20,7 +20,7 @@ export const undecided = (outcome: Outcome, text: string): Outcome =>
         reasons: [{ type: 'check', check: serialEquivalenceCheck, text }],
       };
 
-/** What the experiments have left out, together with what none of them compares. */
+/** Lists everything that was not compared: the given omissions, plus ignored paths, reads that may be stale, and unrecorded data. */
 export const notComparedIn = (
   { scenario, support }: TestedSystem,
   omissions: readonly Omission[],
@@ -34,7 +34,7 @@ export const notComparedIn = (
     ...support.unrecorded.map((name): Omission => ({ reason: 'unrecorded', path: [name] })),
   ]);
 
-/** Leaves out the counts of the other requests, which then need not succeed. */
+/** Keeps only the counts of the requests that `isWanted` accepts, so that the others are not required to have succeeded. */
 export function onlyKinds(outcome: Outcome, isWanted: (f: string) => boolean): Outcome {
   const kinds = Object.entries(outcome.exercised?.kinds ?? {}).filter(([f]) => isWanted(f));
   return { ...outcome, exercised: { ...outcome.exercised, kinds: Object.fromEntries(kinds) } };
@@ -92,7 +92,7 @@ export function totalOf(seed: string, worlds: readonly Outcome[], earlier: reado
   };
 }
 
-/** Counts are added up, lists are joined, and of two other facts about the same request, the later one counts. */
+/** Merges partial coverage. Counts are added and lists are joined; for other facts about the same request, the last value wins. */
 export function totalTally(all: readonly Partial<CoverageShare>[]): CoverageShare {
   const valuesFor = <Key extends keyof CoverageShare>(key: Key) =>
     all.flatMap((each) => (key in each ? [each[key] as CoverageShare[Key]] : []));

@@ -1,4 +1,7 @@
-/** The premise of a regression test: what its requests get one at a time. If that changes, they may no longer be able to show the bug. */
+/**
+ * The *premise* of a regression test: the responses that its requests get when they are sent one at a time. If those change, the requests
+ * may no longer be able to show the bug.
+ */
 import { z } from 'zod';
 import { map, text, whole } from '../../engine/scenario/notation/values.ts';
 

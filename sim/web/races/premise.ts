@@ -1,4 +1,7 @@
-/** Sends the requests of a regression test one at a time, and says whether they can still show its bug. */
+/**
+ * The *premise* of a regression test is what its requests do when they are sent one at a time. This file records and checks it, since a
+ * test whose premise has changed may no longer be able to show its bug.
+ */
 
 import { answerOf, type Violation } from '../../check/index.ts';
 import type { Outcome } from '../../engine/run/outcome.ts';
@@ -33,8 +36,8 @@ export const needsPremise = (scenario: Scenario, { seed, violations }: Outcome):
   violations.every(({ cause }) => cause?.severity === 'warning');
 
 /**
- * A regression test with the premise that its violation shows: the answers in the order that came closest. It is empty if that order
- * leaves a request out, or if there is none.
+ * Adds a premise to a regression test, taken from its violation: the responses in the closest serial order. The premise is empty if there
+ * is no such order, or if it leaves a request out.
  */
 export function withPremiseOf(scenario: Scenario, { evidence }: Violation): Scenario {
   if (!canHavePremise(scenario)) return scenario;
@@ -90,10 +93,10 @@ export async function sendInTurn(
   const isBurst = sendsCopies || round.length > roundMax;
   const { recoveryUs, machines } = system.scenario;
   const stated = premise.map(({ request }) => request - 1).filter((at) => at < round.length);
-  // A burst that no order has judged is about load, so only its first request matters.
+  // A burst without a recorded order only tests load, so it is enough to send its first request.
   const order = stated.length > 0 ? stated : isBurst ? [0] : [...round.keys()];
   const lab = new Lab(system, seed);
-  // The moves of an experiment that boots the programs are no requests.
+  // There is nothing to send if the round is empty, or if it starts programs instead of sending requests (`holdBoot`).
   if (round.length === 0 || holdBoot) return { steps: [], isRace: false };
   const sent = (inTurn: InTurn, settleUs: number) =>
     unlessAbandoned(lab.during(() => lab.observe({ ...experiment, probes: [], settleUs }, inTurn)));
@@ -103,7 +106,7 @@ export async function sendInTurn(
   const added = seen.changes.flatMap(({ place, before }) =>
     before === undefined ? dataIn([place], lab.entries) : [],
   );
-  // A refusal with another status may have nothing to do with the request before it.
+  // If a request is refused with a different status than recorded, send it alone, to see whether it is refused regardless of the others.
   const alwaysRefused: number[] = [];
   for (const [at, call] of calls.entries()) {
     const then = premise.find(({ request }) => request === order[at]! + 1);
@@ -177,12 +180,15 @@ export interface LostPremise {
     | 'changes nothing'
     | 'adds data'
     | 'answers alike';
-  /** The labels of its answers. */
+  /** The status that the premise recorded (`got`), and the one that the request gets now (`gets`). */
   readonly got?: string | undefined;
   readonly gets: string;
 }
 
-/** A fix may take locks, write to further tables or refuse with another status, so none of that counts as a change. */
+/**
+ * Finds the first request that no longer behaves as the premise says. Taking locks, writing to more tables or refusing with a different
+ * status does not count, since a fix may do those things.
+ */
 export function lostPremise(
   premise: readonly PremiseStep[],
   { steps, worksInBackground }: OneAtATime,

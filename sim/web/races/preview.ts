@@ -1,6 +1,6 @@
 /**
- * Collides the most promising requests of a large service as soon as they work, so that its first finding need not wait for the whole
- * survey. The agenda tries them again with all that is known by then, so a preview can fail a sweep, but adds nothing to a pass.
+ * A quick first search of a large service: races the most promising requests as soon as they work, without waiting for the survey of all
+ * requests. The full search tries them again later, so a preview can find bugs early but does not count towards a pass.
  */
 
 import { distinctBy } from '../../check/collections.ts';
@@ -20,11 +20,14 @@ import { ambientIn, othersIn, surveyedSystem } from './survey/surroundings.ts';
 import { RequestSurvey } from './survey/survey.ts';
 import type { TestedSystem } from './system.ts';
 
-/** A request with nothing at stake waits while this many others are sent once, in case one of them has. That costs less than its collisions. */
+/**
+ * How many writes are learnt before a postponed one is raced. A write that updates no balance, count or status is postponed in case a
+ * better one turns up, since sending a request once is cheaper than racing it.
+ */
 const lookahead = 8;
-/** The most other writes that a request meets. */
+/** The maximum number of other writes that a request is raced against. */
 const rivalsMax = 4;
-/** This many reads are sent to show what is done for every request. */
+/** How many reads are sent to learn what the service does on every request, such as renewing a session. */
 const readsMax = 6;
 
 export class Preview {
@@ -33,7 +36,7 @@ export class Preview {
   readonly #profiler: Profiler;
   readonly #moves: Moves;
   readonly #survey: RequestSurvey;
-  /** The writes, those that the sweep is about first. Otherwise, they keep the order of the scenario. */
+  /** The writes, with those selected for testing first, and otherwise in the scenario's order. */
   readonly #writes: readonly ListedRequest[];
   /** The selected writes that read and then write without protection. */
   readonly #promising: ListedRequest[] = [];
@@ -56,7 +59,10 @@ export class Preview {
     return [...this.#profiler.system.ignore, ...ambientIn(this.#profiler)];
   }
 
-  /** Whether a confirmed violation stands without a survey. Warnings do not, nor does the number of rows in what may be a sampled log. */
+  /**
+   * Whether a confirmed violation can be reported before all requests are surveyed. Warnings cannot, nor can differences confined to tables
+   * that may just log a sample of requests.
+   */
   vouchesFor({ cause, evidence }: Violation): boolean {
     const mayBeSampled =
       evidence?.type === 'serial' &&
@@ -66,7 +72,7 @@ export class Preview {
     return cause!.severity !== 'warning' && !mayBeSampled;
   }
 
-  /** Learns the selected writes one by one, and yields the items in which the promising ones meet themselves. */
+  /** Learns the selected writes one by one, and yields items that race each promising write against a copy of itself. */
   async *twins(): AsyncGenerator<AgendaItem> {
     this.#profiler.system.announce('starting the system');
     await this.#profiler.watchIdle();
@@ -85,7 +91,7 @@ export class Preview {
     for (const request of waiting) yield* this.#twinsOf(request);
   }
 
-  /** Yields the items in which the promising writes meet other known writes that change what they have read. */
+  /** Yields items that race each promising write against other known writes that change the data it reads. */
   *pairs(): Generator<AgendaItem> {
     const working = this.#writes.filter(({ name }) => this.#profiler.profiles.has(name));
     const known = distinctBy([...this.#promising, ...working], ({ signature }) => signature)
@@ -136,7 +142,10 @@ export class Preview {
     this.#profiler.learnRoutine(false);
   }
 
-  /** Only the other requests can show that what an error has left is routine, so all of them are sent first. */
+  /**
+   * Yields items for requests that fail after writing. All other requests are sent first, since only they can show that the service makes
+   * the same write for every request.
+   */
   async *#errors(): AsyncGenerator<AgendaItem> {
     const profiler = this.#profiler;
     const items = () =>
@@ -148,7 +157,10 @@ export class Preview {
     yield* items();
   }
 
-  /** The simplest state comes first, since finding the others takes longer than a collision. */
+  /**
+   * Yields items that race a request against itself. The simplest starting state comes first, since finding others takes longer than a
+   * race.
+   */
   async *#twinsOf({ name }: ListedRequest): AsyncGenerator<AgendaItem> {
     const meetings = () => distinctBy(this.#meetingsOf([name]), variantOf);
     await this.#learnRoutine();
@@ -157,7 +169,7 @@ export class Preview {
     yield* this.#collisionsIn(meetings());
   }
 
-  /** The likely meetings of one request with itself, or of two with each other. */
+  /** The combinations most likely to show a race, either of one request with itself or of two requests with each other. */
   #meetingsOf(names: readonly string[]): Meeting[] {
     const profiles = new Map(names.map((name) => [name, this.#profiler.profiles.get(name)!]));
     return meetingsOf({ ...this.#profiler, profiles }, this.#moves).filter(
@@ -165,7 +177,7 @@ export class Preview {
     );
   }
 
-  /** Yields an item for each meeting that is new. It is judged by what is known when its turn comes. */
+  /** Yields an item for each race that has not been proposed yet. Each is judged using what has been learnt by the time it is yielded. */
   *#collisionsIn(meetings: readonly Meeting[]): Generator<AgendaItem> {
     for (const meeting of meetings) {
       const subject = subjectOf({ ...meeting, probes: [] }, this.#profiler);
@@ -193,7 +205,10 @@ export class Preview {
   }
 }
 
-/** A key that is equal for the meetings in one situation that agree on whether the same user sends both requests, and with the same values. */
+/**
+ * A key for deduplicating races. It covers the requests that lead to the state, whether one user sends both requests, and whether both have
+ * the same values.
+ */
 function variantOf({ round, situations }: Meeting): unknown {
   const values = round.map((move) => withValues(move, { label: '' }).value);
   return [

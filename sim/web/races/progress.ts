@@ -1,4 +1,4 @@
-/** How far a sweep has come that has not worked through its whole agenda. */
+/** Reports the progress of a search for races that stopped before it had tried all its planned experiments. */
 
 import { distinctBy } from '../../check/collections.ts';
 import type { Outcome } from '../../engine/run/outcome.ts';
@@ -10,8 +10,9 @@ import { prerequisitesOf } from './survey/preconditions.ts';
 type Searched = Pick<Outcome, 'methodResults'>;
 
 /**
- * The selected writes that a survey has not sent, by the reason. Requests with the same signature count as one.
- * @param sent by the name of each request that was sent: false if it has only failed
+ * Lists the selected writes that were never sent: `blocked` if a request they depend on always fails, otherwise `unsent`. Requests with the
+ * same signature count as one.
+ * @param sent maps the name of each request that was sent to whether it ever succeeded
  */
 export function unsentWrites(
   requests: readonly ListedRequest[],
@@ -37,7 +38,7 @@ export function unsentWrites(
   };
 }
 
-/** The progress of all seeds together. Undefined if each of them is a whole part or a random run. */
+/** Merges the progress of all seeds. Undefined if none reported partial progress, because each finished its share or was a random run. */
 export function progressIn(outcomes: readonly Searched[]): SearchProgress | undefined {
   const all = outcomes.flatMap(({ methodResults }) => methodResults?.progress ?? []);
   if (all.length === 0) return undefined;
@@ -61,7 +62,7 @@ export function progressIn(outcomes: readonly Searched[]): SearchProgress | unde
 /** Whether a sweep has stopped before it could confirm a suspect, or before it had finished any part of its agenda. */
 export function isUnfinished(outcomes: readonly Outcome[]): boolean {
   const progress = progressIn(outcomes);
-  // A seed that could not run has a better reason to give.
+  // If a non-random seed was inconclusive, its own reason tells the user more than "unfinished" would.
   if (
     progress === undefined ||
     outcomes.some(({ seed, verdict }) => verdict === 'inconclusive' && !seed.includes('+'))

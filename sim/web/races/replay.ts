@@ -1,6 +1,6 @@
 /**
- * Judges the experiments of a scenario. Each runs from a fresh start, as do the runs that it is compared with, so nothing that was undone
- * can have a part in the verdict. No experiment fails a sweep in any other way.
+ * Replays and judges the experiments of a scenario. Each experiment, and each run it is compared with, gets a fresh start, so an incomplete
+ * rollback cannot affect the verdict. An experiment can only fail a sweep through such a replay.
  */
 
 import { distinctBy } from '../../check/collections.ts';
@@ -158,7 +158,8 @@ function withoutRemoteProbes(
   system: TestedSystem,
 ): [Experiment, Observed] {
   const named = system.scenario.workload.experiment?.probes;
-  // Without a change in a store, any read may show one in memory. A worker may store something for each read, such as a line of a log.
+  // Keep all probes if no store changed, since any read may then reveal a change in memory. Also keep them if a worker changed a table,
+  // since it may write something for each read, such as a log entry.
   if (
     named === undefined ||
     !hasManyReads(system) ||
@@ -183,13 +184,16 @@ function withoutRemoteProbes(
   ];
 }
 
-/** A script may leave the choice of some values to its clients. */
+/** Fills in the values that the clients actually sent, since a script may let them choose some. */
 const withChosenValues = (experiment: Experiment, { calls }: Observed): Experiment => ({
   ...experiment,
   round: experiment.round.map((move, at) => ({ ...move, value: calls[at]!.operation.value ?? move.value })),
 });
 
-/** What has ended the run comes first, unless an experiment has found the same, or an assertion has failed. */
+/**
+ * Merges the violations that the experiments found into the outcome of the run. Failed assertions and violations that both found come
+ * first, then the run's own, then the rest.
+ */
 function withJudgements(
   outcome: Outcome,
   judgements: readonly ExperimentJudgement[],

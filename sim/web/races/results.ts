@@ -15,13 +15,13 @@ export interface RaceResults {
   readonly undecidedSuspects?: readonly UndecidedSuspect[];
   /** Why a client seems to have taken part in the experiments without a valid session. */
   readonly lockOut?: string;
-  /** One for each request whose work was followed until it came to rest. */
+  /** A table of end states for each request whose work, including background jobs, was tracked until the system was idle. */
   readonly endStates?: readonly EndStateTable[];
-  /** What was tried, if the seed is a part of an agenda. */
+  /** What was tried, if the seed ran one part of the agenda (the full list of planned experiments). */
   readonly raceCoverage?: RaceCoverage;
   /** How far the seed has come, if it is the preview or was cut short. */
   readonly progress?: SearchProgress;
-  /** How many schedules were tried, if the seed stands for the other timings of a script. */
+  /** How many schedules were tried, if the seed reruns a script with different timings. */
   readonly schedules?: number;
   /** For each violation, by the name of its cause: a short script that shows it from a fresh start. It pins its seed. */
   readonly scripts?: Readonly<Record<string, Scenario>>;
@@ -29,7 +29,7 @@ export interface RaceResults {
   readonly oneAtATime?: OneAtATime;
 }
 
-/** The seed that comes before the parts of a large service; see `preview.ts`. */
+/** The seed for a quick first search of a large service, which runs before the full search; see `preview.ts`. */
 export const previewSeed = 'preview';
 
 export interface SearchProgress {
@@ -39,27 +39,27 @@ export interface SearchProgress {
   readonly blocked: readonly string[];
   /** The requests and pairs that have had some experiments, such as `book × cancel`. */
   readonly tried: readonly string[];
-  /** Those that are on the agenda, and have had none. Empty until the agenda is known. */
+  /** The requests and pairs whose experiments are planned but have not begun. Empty until the plan is known. */
   readonly untried: readonly string[];
   /** The bugs that experiments have shown, and that were still waiting for a fresh start to confirm them. */
   readonly unconfirmed: readonly string[];
 }
 
-/** A suspect whose replay from a fresh start was inconclusive. */
+/** A suspected bug whose replay from a fresh start was inconclusive. */
 export interface UndecidedSuspect extends Pick<Outcome, 'reasons'> {
   readonly name: string;
 }
 
-/** What the last requests of a script get one at a time. */
+/** The results of sending a script's final requests one at a time instead of concurrently. */
 export interface OneAtATime {
-  /** What each request has got and changed. Empty for a start-up, and if another check has ended the run. */
+  /** Each request's response and changes. Empty if the script tests a start-up, or if another check ended the run. */
   readonly steps: readonly (PremiseStep & {
     readonly f: string;
     readonly gets: string;
     readonly changes: readonly string[];
     /** The places in `changes` that have got several new rows or calls. */
     readonly addsAgain: readonly string[];
-    /** Whether the request gets another refusal than the premise records, even if it is sent first. */
+    /** Whether the request is refused even when sent first, with a different response from the one in the test's recorded `premise`. */
     readonly isAlwaysRefused?: boolean;
   })[];
   /** Whether the script sends several requests together. */
@@ -71,9 +71,9 @@ export interface OneAtATime {
   readonly areKeptApart?: true;
 }
 
-/** What one part of an agenda has tried, and what is known about the whole. */
+/** What one part of the agenda (the full list of planned experiments) has tried, plus some facts about the whole agenda. */
 export interface RaceCoverage {
-  /** From 1. */
+  /** The number of this part, starting at 1. */
   readonly part: number;
   readonly parts: number;
   /** The number of pairs of requests that conflict, in all parts. */
@@ -109,7 +109,7 @@ export interface RaceCoverage {
   readonly bursts: Readonly<Record<string, number>>;
   /** The requests that this part has sent while a worker was in the middle of a job. */
   readonly metWorkers: readonly string[];
-  /** The writes whose last unit was found, so that they collide over it. */
+  /** The writes that were found to use up a limited resource, such as stock, so that they can be raced for the last unit. */
   readonly limited: readonly string[];
   /** The writes that this part has repeated without reaching a limit, and how often. */
   readonly unlimited: Readonly<Record<string, number>>;
@@ -117,7 +117,7 @@ export interface RaceCoverage {
   readonly startUps: Readonly<Record<string, number>>;
 }
 
-/** The part of the coverage that items add up. */
+/** The coverage fields to which each item on the agenda contributes. The contributions are merged for the report. */
 export type CoverageShare = Pick<
   RaceCoverage,
   | 'collided'
@@ -182,19 +182,20 @@ export type ExcuseName =
   | 'histories';
 
 /**
- * End states never show the `texts` of files (`recovery/lens.ts`). The other gaps are runs that are lacking:
- * - `unbroken`: the work does not succeed or does not end even without a fault, so no step was broken.
- * - `unpaired`: a second piece of the same work is refused.
- * - `loop-steps`: the work repeats a step more often than it was broken.
- * - `second-faults`: the recoveries have more steps than were broken.
- * - `missed`: a step did not occur again in the run that was to break it.
- * - `other-state`: a regression test has reached an end state that only a sweep can have judged.
+ * Something that the tests of recovery from faults did not cover. `texts` means the contents of files, which end states never show
+ * (`recovery/lens.ts`). The other values stand for missing runs:
+ * - `unbroken`: the work fails or never ends even without a fault, so no fault was injected.
+ * - `unpaired`: a second request for the same work is refused.
+ * - `loop-steps`: the work repeats a step, and faults were injected into only some of the repetitions.
+ * - `second-faults`: a second fault was injected into only some of the steps of recovery.
+ * - `missed`: a step did not recur in the run that was meant to inject a fault into it.
+ * - `other-state`: a regression test reached an end state that only a full search can judge.
  */
 export type RecoveryGap =
   | 'texts'
   | ('unbroken' | 'unpaired' | 'loop-steps' | 'second-faults' | 'missed' | 'other-state');
 
-/** Something that a pass says nothing about. */
+/** Something that was not tested or compared, so a passing result does not cover it. */
 export interface Omission {
   /**
    * A row of the table in `judge/excuses.ts`, a `RecoveryGap`, or one of these gaps:

@@ -1,4 +1,7 @@
-/** What a seed means with `model: self`: the preview, a part of the agenda, the replay of an experiment, or all of its other schedules. */
+/**
+ * Runs one seed under `model: self`. Depending on the seed and scenario, that is a quick preview, one part of the agenda (the planned
+ * experiments), a replay of one experiment, or a search of that experiment's other schedules.
+ */
 
 import { distinctBy } from '../../check/collections.ts';
 import type { History } from '../../check/index.ts';
@@ -50,7 +53,7 @@ type Options = RunControls & RunHooks;
 /** The sweep has run out of time, or has been interrupted. */
 class AskedToStop extends Error {}
 
-/** Undefined if the seed is an ordinary run. */
+/** Runs the race finder's experiments for a seed. Returns undefined if the seed is an ordinary run instead. */
 export function runExperiments(
   scenario: Scenario,
   seed: Seed,
@@ -83,7 +86,10 @@ export function runExperiments(
     .then((outcome) => ({ ...outcome, seed: seed.text, wallMs: pump.nowMs() - startMs }));
 }
 
-/** Adds the bugs behind the odd answers in the history of a random run to its outcome; see `odd-answers.ts`. */
+/**
+ * Investigates responses in a random run that only occurred while requests overlapped, and adds any bugs found to the outcome; see
+ * `odd-answers.ts`.
+ */
 export async function withOddAnswers(
   outcome: Outcome,
   history: History,
@@ -122,7 +128,7 @@ export async function withOneAtATime(
   }
 }
 
-/** For a workload that knows nothing about `model: self`, such as that of a protocol. */
+/** The default `support` for a workload that does not implement `model: self`, such as a protocol's. */
 const anyWorkload: TestedSystem['support'] = {
   consistency: 'strict',
   checks: [],
@@ -163,7 +169,7 @@ const withIgnore = (scenario: Scenario, ignore: readonly string[]): Scenario => 
 
 class RaceRun {
   readonly #scenario: Scenario;
-  /** The seed of its worlds. */
+  /** The seed for the simulations that this run launches. */
   #seed: string;
   readonly #catalogue: Catalogue;
   readonly #pump: Pump;
@@ -224,7 +230,7 @@ class RaceRun {
       },
       onPlayed: (round) => {
         this.#pump.heartbeat.hasPartialResult = this.#isShare;
-        // A request that the stop may have cut short has not failed.
+        // Mark requests without a success as failed, unless a stop was requested, which may have interrupted them.
         for (const { f } of round)
           if (!this.#sent.has(f)) this.#sent.set(f, this.#pump.heartbeat.isAskedToStop);
         this.#options.onTour?.(round[0]?.f);
@@ -264,7 +270,7 @@ class RaceRun {
       await search.tryEach(preview.twins());
       await search.tryEach(preview.pairs());
     } catch (error) {
-      // The first part will report what cannot be simulated, and that must not cost the findings so far.
+      // If the preview has found bugs, keep them and swallow the error. The full search will report what cannot be simulated.
       if (!(error instanceof WorldEnded) || this.#findings.length === 0) throw error;
     }
     const findings = this.#findings;
@@ -323,7 +329,10 @@ class RaceRun {
     return agenda;
   }
 
-  /** @param passed the outcome of the random run that has this history */
+  /**
+   * Races the requests behind the unusual responses in a random run, and adds any bugs found to its outcome.
+   * @param passed the outcome of the random run that produced `history`
+   */
   async pursue(passed: Outcome, history: History): Promise<Outcome> {
     const { ambient, sampled, retentionsUs, others, shapes, settleUsOf } = await this.#agenda();
     const steady = withIgnore(steadyScenario(this.#scenario), [
@@ -415,7 +424,9 @@ class RaceRun {
     );
   }
 
-  /** Any change to a program moves its accesses, so the one schedule with which a bug was found says little about a fix. */
+  /**
+   * Tries all other schedules of a regression test. Code changes shift timing, so passing the original schedule says little about a fix.
+   */
   async otherSchedules(): Promise<Outcome> {
     const scenario = steadyScenario(this.#scenario);
     const system = this.#systemOf(scenario);
@@ -491,7 +502,10 @@ class RaceRun {
     return this.#shown(withFindings(passed, findings), findings, first, steady);
   }
 
-  /** A seed has many worlds. Its record is that of its worst finding, or else of its first experiment. */
+  /**
+   * Attaches a recording to the outcome, if one was requested. A seed runs many simulations, so this replays its worst finding, or else its
+   * first experiment.
+   */
   async #shown(
     outcome: Outcome,
     [worst]: readonly ConfirmedBug[],

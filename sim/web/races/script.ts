@@ -1,6 +1,6 @@
 /**
- * Scripts are the engine's notation for fixed operations. An experiment is listed as a script for those parts of skerry that know no
- * experiments, and a script that a user has written by hand stands for some collisions and faults.
+ * Converts between experiments and scripts, the engine's notation for a fixed list of timed operations. Experiments become scripts for the
+ * parts of skerry that only understand scripts, and a hand-written script becomes collision and fault experiments.
  */
 
 import type { Scenario, ScriptedOperation } from '../../engine/scenario/scenario.ts';
@@ -37,7 +37,10 @@ export function scriptListing(experiment: Experiment): ScriptedOperation[] {
   return scriptOf(rounds.filter(({ length }) => length > 0));
 }
 
-/** The rounds of a script. If it marks no overlap and no interruption, the operations of each round take turns. */
+/**
+ * Splits a script into rounds: groups of requests that are sent together. If the script has no explicit `overlaps` or `interrupt`, the
+ * requests within each round are set to interrupt each other.
+ */
 export function roundsOf(
   script: readonly ScriptedOperation[],
   isRead: (move: ClientMove) => boolean,
@@ -46,7 +49,7 @@ export function roundsOf(
   const groups: ScriptedOperation[][] = [];
   for (const operation of script.toSorted((left, right) => left.atUs - right.atUs)) {
     const group = groups.at(-1) ?? [];
-    // A client that reads and then writes during the request of another is after a collision of the two writes.
+    // If a client reads and then writes during another's request, the two writes are meant to collide. Move the read to an earlier round.
     const earlierRead = group.findIndex((other) => other.client === operation.client && isRead(other));
     if (!isMarked && earlierRead > 0 && !isRead(operation) && operation.atUs - group[0]!.atUs < togetherUs)
       groups.splice(-1, 0, group.splice(earlierRead, 1));
@@ -101,7 +104,10 @@ export function experimentsInScript({ scenario, support }: TestedSystem): Experi
   });
 }
 
-/** Regression tests once had scripts for all kinds of experiments. Read as collisions, some of those would test nothing. */
+/**
+ * Whether a regression test uses an old format, in which every kind of experiment was stored as a script. Scripts are now read as
+ * collisions or faults, so such a test might check nothing.
+ */
 export function isOutdatedTest({ regression, workload: { experiment, script = [] } }: Scenario): boolean {
   if (experiment !== undefined || regression !== serialEquivalenceCheck) return false;
   const rounds = roundsOf(script, () => false);

@@ -1,4 +1,4 @@
-/** Works through the items of an agenda, and has a fresh start confirm what they suspect. */
+/** Runs the planned searches for races (the *agenda*), and confirms each suspected bug by replaying it from a fresh start. */
 
 import { distinctBy } from '../../check/collections.ts';
 import type { Violation } from '../../check/index.ts';
@@ -33,7 +33,7 @@ export interface ReplayChanges {
   /** Further entries for `ignore`. */
   readonly ignore?: readonly string[];
   readonly recoveryUs?: number;
-  /** Whether it takes all data to be read, and fails at a warning. */
+  /** Whether the replay fails on warnings, and assumes that all changed data is read by some request. */
   readonly isStrict?: boolean;
   readonly skipsInvariants?: boolean;
 }
@@ -80,11 +80,11 @@ export class AgendaSearch {
   readonly #pending: Suspect[] = [];
   /** The violations that replays have shown, by the name of their cause. */
   readonly #findings = new Map<string, ConfirmedBug>();
-  /** By the name that the search has given a bug: how often it was replayed in vain. */
+  /** The number of unsuccessful replays of each suspected bug, by name. */
   readonly #replays = new Map<string, number>();
   /** The violation that has confirmed each bug, by the name that the search gave the bug. */
   readonly #confirmed = new Map<string, Violation>();
-  /** The concerns in which the search has seen a violation, rather than only a sign of one, by the name of the bug. */
+  /** The experiments in which a check actually failed during the search, rather than just looking suspicious, by bug name. */
   readonly #violated = new Map<string, Concern>();
   /** The suspects whose replay has come to no verdict, by their names. */
   readonly #undecided = new Map<string, UndecidedSuspect>();
@@ -99,7 +99,7 @@ export class AgendaSearch {
     const sorted = [...this.#findings.values()].sort((left, right) =>
       byHarm(left.violation, right.violation),
     );
-    // An end state may be reached again in a way that earns it a worse verdict.
+    // Deduplicate end states by identity rather than name: the same state may be reached again with a worse verdict.
     return distinctBy(sorted, ({ violation: { cause, evidence } }) =>
       evidence?.type === 'end-state' ? cause!.identity : cause!.name,
     );
@@ -139,7 +139,10 @@ export class AgendaSearch {
     return [...this.tried.values()].flatMap(({ suspects }) => suspects);
   }
 
-  /** The bugs that would fail the sweep if a fresh start confirmed them. An invariant that has not ended its world may yet have come true. */
+  /**
+   * The bugs that would fail the sweep if a fresh start confirmed them. A broken invariant only counts if it ended the simulation, since
+   * otherwise it might have held again later.
+   */
   get #unconfirmed(): { readonly name: string; readonly experiment: Experiment }[] {
     const all = [
       ...this.#suspects.flatMap(({ cause: { name, severity }, experiment }) =>
@@ -152,7 +155,7 @@ export class AgendaSearch {
     return distinctBy(all, ({ name }) => name).filter(({ name }) => !this.#confirmed.has(name));
   }
 
-  /** What the findings have kept from being tried. */
+  /** The items whose remaining experiments were skipped because of a confirmed bug, each with the name of that bug. */
   get hidden(): HiddenExperiments[] {
     return [...this.tried].flatMap(([item, tried]) => {
       const finding = this.#stoppedBy(tried);
@@ -160,7 +163,7 @@ export class AgendaSearch {
     });
   }
 
-  /** A write that runs into a bug whenever it is sent has no experiments at all. */
+  /** Like `hidden`, for writes that got no experiments at all because they hit a confirmed bug every time they were sent. */
   hiddenInSurvey({ unreached, concerns }: Agenda): HiddenExperiments[] {
     return concerns.flatMap((concern) => {
       const f = concern.experiment.round.at(-1)?.f ?? '';
@@ -226,7 +229,8 @@ export class AgendaSearch {
   async #pursueUnconfirmed(): Promise<void> {
     const { lab, isExhaustive } = this.#context;
     for (const { experiment, name } of this.#unconfirmed) {
-      // A sweep that may have accepted the findings so far is exhaustive. Any other has failed by then.
+      // Skip this once the sweep has failed anyway. An exhaustive sweep goes on, since its findings so far may be bugs the user has
+      // accepted.
       if (this.#confirmed.has(name) || (this.#hasFailed && !isExhaustive)) continue;
       const context = {
         ...this.#context,
@@ -286,7 +290,10 @@ export class AgendaSearch {
       .find(({ cause }) => cause!.severity !== 'warning');
   }
 
-  /** An accepted crash must not stand for other crashes of the same request, nor one invariant for another. */
+  /**
+   * Names a suspected bug, for deduplication. The name includes the invariants or, in an exhaustive search, the cause, so that one
+   * invariant cannot mask another and an accepted crash cannot mask other crashes of the same request.
+   */
   #bugNameOf({ check, cause, invariants, experiment }: Concern): string {
     const what = invariants?.map((name) => `invariant "${name}"`).join(' and ') ?? check;
     return `${(this.#context.isExhaustive && cause) || what} after ${experiment.round.at(-1)?.f ?? 'the set-up'}`;
@@ -319,7 +326,8 @@ export class AgendaSearch {
     };
     await this.#confirm(name, suspect, async () => {
       const first = await this.#replay(experiment, changes);
-      // The search knows of requests that read the data, which a single experiment lacks.
+      // A replay may downgrade the bug to a warning because, unlike the search, it sees no request that reads the data. If so, retry in
+      // strict mode.
       const strict =
         severity !== 'warning' && isWarning(first)
           ? await this.#replay(experiment, { ...changes, isStrict: true })
@@ -370,7 +378,10 @@ export class AgendaSearch {
     await this.#confirm(name, undefined, replay);
   }
 
-  /** @param suspect undefined if the search has seen no violation, but only a sign of one. Any violation then confirms it, and it gets fewer replays */
+  /**
+   * Replays a suspected bug and records the result.
+   * @param suspect undefined if the search only saw a hint of a bug. Any violation then confirms it, and it gets fewer replays
+   */
   async #confirm(name: string, suspect: Suspect | undefined, replay: () => Promise<Replayed>): Promise<void> {
     if (!this.#mayReplay(name, suspect)) return;
     const isHint = suspect === undefined;

@@ -11,14 +11,20 @@ import { previewSeed, raceCoveragesOf } from './results.ts';
 export const isJudgedSerially = ({ checks }: Scenario): boolean =>
   checks.some(({ name }) => name === serialEquivalenceCheck);
 
-/** Whether the plain seeds of a scenario are the parts of an agenda. Seeds that name a strategy are ordinary random runs. */
+/**
+ * Whether a scenario is tested with an *agenda*: a list of experiments, divided into parts, where each plain seed runs one part. Seeds that
+ * name a strategy are still ordinary random runs.
+ */
 export const hasAgenda = (scenario: Scenario): boolean =>
   isJudgedSerially(scenario) && scenario.workload.script === undefined;
 
 export const isPartOfAgenda = (scenario: Scenario, seed: string): boolean =>
   hasAgenda(scenario) && !/[+~]/.test(seed);
 
-/** With no more requests than this, the whole survey takes about as long as confirming one finding, so a preview would gain little. */
+/**
+ * Scenarios with at most this many requests get no *preview*, which races the most promising requests before all have been surveyed. Their
+ * whole survey takes about as long as confirming one finding, so a preview would gain little.
+ */
 const fewRequests = 10;
 
 function hasPreview({
@@ -33,7 +39,7 @@ function hasPreview({
   );
 }
 
-/** Whether a sweep only tries what involves some requests. */
+/** Whether the scenario limits the sweep to a list of routes. */
 export const isLimited = ({ workload }: Scenario): boolean => Array.isArray(workload.settings?.routes);
 
 /** Whether a scenario is a script of experiments. One seed then tries all of its other schedules, and there is nothing to shrink. */
@@ -43,7 +49,7 @@ export const isExperiment = (scenario: Scenario): boolean =>
   scenario.faults.length === 0 &&
   scenario.nemesis === undefined;
 
-/** After a milder finding, a sweep that should stop looks for damaged data in this many more parts. */
+/** If the first finding is milder than damaged data, a sweep that would stop there runs this many more parts to look for damage. */
 const partsAfterMildFinding = 3;
 
 export class AgendaPlan implements SweepPlan {
@@ -54,10 +60,10 @@ export class AgendaPlan implements SweepPlan {
   }
 
   /**
-   * The preview if there is one, one seed for each part of the agenda, however many those are, and then the given ones as random runs for the checks that need no
-   * comparison. Without faults or invariants, one random run is enough, and a limited sweep has none, since they send all requests. With
-   * invariants, the two take turns, so that random runs get their share of a budget. Until a part has told how many there are, each shard
-   * gets one.
+   * The seeds that this shard must run: the preview if there is one, a seed for each part of the agenda (one per shard until their number
+   * is known), and the requested seeds as random runs. Without faults or invariants one random run is enough, and a sweep limited to some
+   * routes gets none, since random runs send all requests. With invariants, parts and random runs alternate, so that both get a share of
+   * the budget.
    */
   due(
     { seeds, shard: { index, count } = { index: 1, count: 1 } }: AskedSeeds,
@@ -88,8 +94,9 @@ export class AgendaPlan implements SweepPlan {
   }
 
   /**
-   * The other parts wait for the first, since it tells how many there are. That waits for the preview if a finding would make it needless.
-   * A sweep that should stop does so at once only for damaged data, or after a preview, which has looked for that.
+   * Yields the seeds in batches. The first part runs before the others, since it reports how many there are, and it waits for the preview
+   * if a finding there could end the sweep. A sweep that should stop at a failure does so at once for damaged data or for a finding of the
+   * preview; after a milder finding, it runs a few more parts.
    */
   *batches(
     asked: AskedSeeds,

@@ -10,19 +10,21 @@ import type { Observed } from './observation.ts';
 import type { ExcuseName } from './results.ts';
 
 export interface TestedSystem extends BenchedSystem {
-  /** The `excuses` of an experiment's kind. */
+  /** The extra rules for tolerating differences that this kind of experiment opts in to; see `judge/excuses.ts`. */
   excusesOf(experiment: Experiment): readonly ExcuseName[];
-  /** Set if the user's scenario has invariants in place of `model: self`. Its work is then only followed, and nothing is compared. */
+  /** Set if the scenario has invariants instead of `model: self`. Only recovery experiments are then run, and results are not compared. */
   readonly lacksModel?: boolean;
-  /** What fresh starts have shown. Unlike the notes of a search, these may also be used to confirm a suspect. */
+  /**
+   * Cached results of runs from a fresh start. Unlike the notes taken during a search, they may also be used to confirm a suspected bug.
+   */
   readonly established: Notes;
-  /** Takes the place of the bench that would launch a world. */
+  /** Overrides how a bench (a running system for experiments) is created. The default is an `EngineBench`, which launches a simulation. */
   readonly openBench?: ((system: TestedSystem, seed: string, options: BenchOptions) => Bench) | undefined;
   /** Says what is being tried, for a line of progress. */
   announce(activity: string): void;
   /** Is called after each experiment of a lab, and with an empty round after the start of each world. */
   onPlayed?(round: Round): void;
-  /** Is told of everything that a lab has seen. */
+  /** Called with the observations of each experiment. */
   onObserved?(seen: Observed): void;
 }
 
@@ -40,7 +42,10 @@ export const declaresBackground = ({ support }: TestedSystem, move: { readonly f
 export const isRetriedIn = ({ support }: TestedSystem, move: { readonly f: string }): boolean =>
   support.requests.some(({ name, isRetried }) => name === move.f && isRetried);
 
-/** The scenario in which only a schedule disturbs anything. Its latency is constant, so that a schedule means the same in every run. */
+/**
+ * A copy of the scenario without its faults, so that only an experiment's schedule disturbs the system. Log-normal latency is made
+ * constant, so that a schedule has the same effect in every run.
+ */
 export function steadyScenario(scenario: Scenario): Scenario {
   const { name, checks, invariants, recoveryUs, durationUs, workload } = scenario;
   const { premise: _, ...steady } = faultFreeScenario(scenario);

@@ -3,7 +3,7 @@
 import type { ClientMove } from './experiment.ts';
 import type { Call } from './observation.ts';
 
-/** The requests that a test wants to see collide, in the place of an agenda. */
+/** The requests that a test wants to race against each other. They replace the experiments that the race finder would plan itself. */
 export interface TargetedTest {
   /** The requests that lead to the state, one at a time. */
   readonly before: readonly Pick<ClientMove, 'f' | 'client'>[];

@@ -13,7 +13,7 @@ import { isLimited } from './sweep.ts';
 export type WebReason =
   /** With `model: self`: no write has changed a store, called a mock or changed a later response. */
   | { readonly type: 'never-worked'; readonly writes: readonly string[] }
-  /** The same, because the writes store what is there already. It has the fields that would have to vary, for each write. */
+  /** No write has had an effect, because they store values that are already there. `idleFields` lists the fields that each must vary. */
   | { readonly type: 'never-changed'; readonly idleFields: Readonly<Record<string, readonly string[]>> }
   /** The programs have routes that write, and that the scenario neither requests nor leaves out on purpose. */
   | { readonly type: 'untested-routes'; readonly routes: readonly string[] }
@@ -42,8 +42,8 @@ export function unprovenByExperiments(scenario: Scenario, outcomes: readonly Out
 }
 
 /**
- * Clients without sessions, end states and suspects without a verdict, routes without requests, and experiments that a finding has hidden.
- * In a sweep that has not failed, that finding is an accepted one.
+ * The reasons why a sweep has left something untested: locked-out clients, undecided end states or suspected bugs, routes without requests,
+ * and experiments skipped because of a finding. If the sweep has not failed, that finding is one that the user has accepted.
  */
 export function untestedIn(
   outcomes: readonly Outcome[],
@@ -63,7 +63,10 @@ export function untestedIn(
   ];
 }
 
-/** A service that only has reads needs no collision, if their cache was tried. */
+/**
+ * Reports a sweep in which no write worked, or no collision or fault was tried. A read-only service is exempt if its cache was tested, or
+ * if the sweep is limited to some routes.
+ */
 function neverCollided(scenario: Scenario, outcomes: readonly Outcome[]): SweepReason[] {
   const coverages = raceCoveragesOf(outcomes);
   if (coverages.length === 0) return [];

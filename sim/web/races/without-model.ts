@@ -1,6 +1,6 @@
 /**
- * A service with invariants and faults, but no model, is searched by random runs. One further seed follows the work of its requests through
- * planned faults, as `model: self` would, and checks the invariants at rest.
+ * A scenario with invariants and faults but no model is tested with random runs, plus one extra seed that is defined here. That seed
+ * injects planned faults into the work that requests trigger, as `model: self` does, and checks the invariants once the system is idle.
  */
 
 import { isCluster } from '../../engine/scenario/cluster.ts';
@@ -21,10 +21,10 @@ export function hasRecoverySeed(scenario: Scenario): boolean {
 export const isRecoverySeed = (scenario: Scenario, seed: string): boolean =>
   seed === recoverySeed && hasRecoverySeed(scenario);
 
-/** Other checks, such as that for progress, need a steady load. */
+/** The checks that stay enabled for the recovery seed. Others, such as `progress`, need a steady load. */
 const keptChecks = ['connections-returned', 'requests-answered'];
 
-/** The scenario from which the experiments of that seed are made. */
+/** Converts a scenario to `model: self`, so that the recovery seed can run experiments on it. */
 export const withSelfModel = (scenario: Scenario): Scenario => ({
   ...scenario,
   workload: { ...scenario.workload, model: selfModel },

@@ -24,7 +24,7 @@ export interface Schema {
   readonly exclusiveMinimum?: number | boolean;
 }
 
-/** A schema as one alternative: all parts of `allOf`, and the first of `oneOf` or `anyOf` that is not null. */
+/** Flattens a schema by merging in all parts of `allOf`, and the first alternative of `oneOf` or `anyOf` that is not null. */
 export function flattened({ allOf = [], oneOf, anyOf, ...direct }: Schema): Schema {
   const chosen = (oneOf ?? anyOf ?? []).filter(({ type }) => type !== 'null').slice(0, 1);
   const parts = [...[...allOf, ...chosen].map(flattened), direct];

@@ -14,15 +14,15 @@ import { testedRoutes } from './table.ts';
 import type { ListedRoutes, RouteRow, ServedRoute } from './tested-routes.ts';
 import { findWritingReads, type Get } from './writing-reads.ts';
 
-/** How long a program gets for each question. It may not answer at all to a path that it does not know. */
+/** The timeout of each request that is sent while listing routes. A program may never respond to an unknown path. */
 const timeoutMs = 2_000;
 
 /** How long a request is watched after its response, for the writes that it has not waited for. */
 const settleUs = 200_000;
 
 /**
- * @param routes is updated whenever more is known, so that a run which ends early loses nothing
- * @param triesReads whether to find out if the `GET` routes that the scenario does not request write
+ * @param routes receives the routes as they are found, so that a run which ends early loses nothing
+ * @param triesReads whether to call the `GET` routes that the scenario does not test, to see if they write data
  */
 export function routeListing(
   routes: Record<string, readonly ServedRoute[]>,
@@ -59,7 +59,7 @@ export function routeListing(
           if ([...endings.values()].some((ending) => !earlier.includes(ending))) return undefined;
           return log.slice(from).filter(({ task }) => task.name === `GET ${path}`);
         };
-        // The requested ones help to tell what is written for every request.
+        // Include the routes that the scenario requests: they help to recognise writes that middleware makes for every request.
         await findWritingReads([...untested, ...requested], get, (writing) => {
           routes[program] = listed.map((route) =>
             writing.includes(route) && untested.includes(route) ? { ...route, isWrite: true } : route,
@@ -70,7 +70,7 @@ export function routeListing(
   };
 }
 
-/** The `GET` routes of a program, by what the scenario does about them. */
+/** The `GET` routes of a program that the scenario leaves untested, and those that it requests. */
 function readsOf(scenario: Scenario, listed: ListedRoutes, program: string) {
   const rows = testedRoutes(scenario, listed, []).rows.filter((row) => (row.program ?? program) === program);
   const thatAre = (standing: RouteRow['standing']) =>

@@ -28,9 +28,12 @@ export function mergeRoutes(routes: readonly ServiceRoute[]): ServiceRoute[] {
   return [...merged.values()];
 }
 
-/** Sets `sameAs`. One function may serve `/like` and `/unlike`, so the paths must also end alike. */
+/**
+ * Sets `sameAs` on routes that share an earlier route's handler. Their paths must also end alike, since one function may serve both `/like`
+ * and `/unlike`.
+ */
 export function withDuplicatesMarked(found: readonly FoundRoute[]): ServiceRoute[] {
-  // A router may list the middleware of a route before its handler.
+  // Keep the last entry for each route, since a router may list a route's middleware before its handler.
   const routes = [...new Map(found.map((route) => [titleOf(route), route])).values()];
   const kindOf = ({ method, path }: ServiceRoute) =>
     [method, parametersIn(path).length, /[^/{}]*(\/\{\})*$/.exec(shapeOf(path))![0]].join();

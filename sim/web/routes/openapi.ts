@@ -58,7 +58,7 @@ async function documentOf({ ask, routes, objectsWith }: RunningService): Promise
     if (isDocument(served)) return served;
   }
   const size = ({ paths }: Untyped) => Object.keys(paths).length;
-  // If the document was read from a file, no code may mention its paths, but some code names its format.
+  // `objectsWith` may skip keys that no code mentions. For a document loaded from a file, code may only mention `openapi` or `swagger`.
   const [held] = [...objectsWith('openapi'), ...objectsWith('swagger'), ...objectsWith('paths', 'info')]
     .filter((value) => value.info !== undefined && isDocument(value))
     .sort((left, right) => size(right) - size(left));
@@ -93,7 +93,10 @@ function routeOf(path: string, verb: string, item: Untyped): ServiceRoute {
   };
 }
 
-/** The prefix under which the router has most of these routes, or else under which the service knows one of them. */
+/**
+ * Finds the base path of the documented routes: the prefix under which the router has most of them, or else the first prefix with which a
+ * documented `GET` does not return 404.
+ */
 async function baseOf(documented: readonly ServiceRoute[], stated: string, { routes, ask }: RunningService) {
   const votes = new Map([[stated, 0]]);
   const known = [...new Set(routes.map(({ path }) => shapeOf(path)))];

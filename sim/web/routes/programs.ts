@@ -4,7 +4,7 @@ import { entryNamedBy } from '../../engine/scenario/hosts.ts';
 import type { Machines } from '../../engine/scenario/machines/spec.ts';
 import { originOf, type RequestPlan, stepsOf } from '../http/requests/plan.ts';
 
-/** The entry of the program that serves a URL, also through a balancer. Undefined for any other kind of machine. */
+/** The name in `machines` of the program that serves a URL, directly or behind a load balancer. Undefined for any other kind of machine. */
 export function programAt(url: string, machines: Machines): string | undefined {
   const host = URL.canParse(originOf(url)) ? new URL(originOf(url)).hostname : '';
   const name = entryNamedBy(host, Object.keys(machines));
@@ -13,7 +13,7 @@ export function programAt(url: string, machines: Machines): string | undefined {
   return spec?.kind === 'program' ? name : undefined;
 }
 
-/** By the entry of each program that gets requests after the logins: the first origin at which clients reach it. */
+/** Maps the name of each program that gets requests after the logins to the first origin at which clients reach it. */
 export function programsOf(plan: RequestPlan, machines: Machines): Map<string, string> {
   const origins = new Map<string, string>();
   for (const url of [plan.target, ...stepsOf(plan).map((step) => step.url)]) {

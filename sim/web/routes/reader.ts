@@ -22,7 +22,7 @@ export interface RunningService {
   refresh(): void;
 }
 
-/** `handler` is any object that the mounts of one router have in common, and that no other route has. */
+/** A route as a reader finds it. `handler` is any object that identifies the route when its router is mounted at several paths. */
 export type FoundRoute = ServiceRoute & { readonly handler?: unknown };
 
 export interface RouteReader {
@@ -31,7 +31,7 @@ export interface RouteReader {
   read(service: RunningService): FoundRoute[] | Promise<FoundRoute[]>;
 }
 
-/** Like `flatMap`, but leaves out the items that only looked like what `read` expects. */
+/** Like `flatMap`, but skips the items for which `read` throws, since they only resembled the objects that it expects. */
 export const readEach = <T, R>(items: readonly T[], read: (item: T) => R | R[]): R[] =>
   items.flatMap((item) => {
     try {

@@ -4,7 +4,7 @@ import type { Schema } from './json-schema.ts';
 
 export { titleOf } from '../http/requests/routes.ts';
 
-/** Its path has no wildcards. */
+/** A route of the service, with what is known about its input. Its path has no wildcards. */
 export interface ServiceRoute extends RouteName {
   /** The title of an earlier route that has the same handler, because their router is mounted twice. */
   readonly sameAs?: string;
@@ -18,7 +18,10 @@ export interface ServiceRoute extends RouteName {
   readonly headers?: Schema;
   /** How the body travels. By default it is JSON, or a form if the service ignores JSON. */
   readonly encoding?: BodyEncoding;
-  /** Where a recording has shown values to come from, by their place: `parameters.id`, `body.items.0.product`, `headers.x-token`. */
+  /**
+   * The values that, in recorded traffic, came from another route's response. Each key is the value's position in the request:
+   * `parameters.id`, `body.items.0.product`, `headers.x-token`.
+   */
   readonly links?: Readonly<Record<string, RouteLink>>;
 }
 

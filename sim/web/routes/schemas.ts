@@ -83,7 +83,7 @@ export const objectSchema = (
   required: fields.filter(([, , isRequired]) => isRequired).map(([name]) => name),
 });
 
-/** Without the keys whose values are undefined. */
+/** Copies an object without the keys whose values are undefined. */
 export const defined = <T extends object>(value: T) =>
   Object.fromEntries(Object.entries(value).filter(([, item]) => item !== undefined)) as {
     [K in keyof T]?: Exclude<T[K], undefined>;

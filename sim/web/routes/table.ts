@@ -1,4 +1,4 @@
-/** Measures a sweep against the routes that its programs have today. */
+/** Computes route coverage: which of the routes that the programs currently serve were tested, and why the others were not. */
 import { distinctBy } from '../../check/collections.ts';
 import type { Outcome, Scenario, Sweep, SweepReason } from '../../engine/index.ts';
 import type { RequestSettings } from '../http/requests/notation.ts';
@@ -9,7 +9,7 @@ import { hasAgenda } from '../races/sweep.ts';
 import { programAt, programsOf } from './programs.ts';
 import type { ListedRoutes, RouteRow, ServedRoute, TestedRoutes } from './tested-routes.ts';
 
-/** Whether a pass of the scenario says something about a whole service. */
+/** Whether route coverage applies to a scenario: it must be a systematic search for races over HTTP that is expected to pass. */
 export const hasRoutes = (scenario: Scenario): boolean =>
   hasAgenda(scenario) && scenario.workload.type === 'http' && scenario.expect.verdict === 'passed';
 
@@ -80,7 +80,10 @@ function otherRoutes(steps: readonly RequestTemplate[], served: readonly ServedR
   return others;
 }
 
-/** Adds the routes to a sweep that was judged with them, and names the missing route of a request that never succeeded. */
+/**
+ * Attaches route coverage to the result of a sweep. If a request never succeeded and the program does not serve its route, adds that route
+ * to the reported reason.
+ */
 export function withRoutes<Judged extends Pick<Sweep, 'reasons'>>(
   sweep: Judged,
   routes: TestedRoutes | undefined,

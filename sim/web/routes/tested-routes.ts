@@ -7,13 +7,13 @@ export interface ServedRoute {
   readonly path: string;
   /** Tells apart the operations that share a path, as those of GraphQL do. */
   readonly operation?: string;
-  /** Whether its method says so, or a request to it has written something or could not be tried. */
+  /** Whether the route counts as a write: because of its method, or because a request to it wrote something or could not be tried. */
   readonly isWrite: boolean;
   /** The title of another route that has the same handler. */
   readonly sameAs?: string;
 }
 
-/** By the entry of a program. Its list is empty or missing if skerry does not know its router. */
+/** The routes of each program, by its name in the scenario. The list is empty or missing if skerry does not know the program's router. */
 export type ListedRoutes = Readonly<Record<string, readonly ServedRoute[]>>;
 
 export interface TestedRoutes {
@@ -27,13 +27,14 @@ export interface TestedRoutes {
 export interface RouteRow {
   /** `POST /shows/{id}`. */
   readonly title: string;
-  /** The entry of its program, if requests go to several. */
+  /** The name of the program that serves the route. Only set if requests go to several programs. */
   readonly program?: string;
   readonly isWrite: boolean;
   /**
+   * How the sweep covers the route:
    * - `requested`: the scenario has requests for it.
-   * - `skipped`: so it has, but the sweep was limited to other routes.
-   * - `unknown`: so it has, but the program does not list it.
+   * - `skipped`: the scenario has requests for it, but the sweep was limited to other routes.
+   * - `unknown`: the scenario has requests for it, but the program does not list it.
    * - `set-up`: only `setup` or `login` requests it.
    * - `called`: it is only requested by a webhook, another program, or the function of the workload.
    * - `duplicate`: its handler is requested under another path.

@@ -10,13 +10,13 @@ export function claimsAllRoutes({ workload }: Scenario): boolean {
   return routes === 'all' || routes.includes('*');
 }
 
-/** Their titles, for `SweepFacts.untestedRoutes`. */
+/** The titles of the untested routes that write, for `SweepFacts.untestedRoutes`. */
 export function untestedRoutes(
   scenario: Scenario,
   outcomes: readonly Outcome[],
   routes: TestedRoutes | undefined,
 ): string[] {
-  // Without a whole part of the agenda, nothing tells which routes webhooks call.
+  // Until the race finder has reported some coverage, we cannot tell which routes are called by webhooks, so report none.
   if (routes === undefined || !claimsAllRoutes(scenario) || raceCoveragesOf(outcomes).length === 0) return [];
   return routes.rows.flatMap(({ title, isWrite, standing }) =>
     isWrite && standing === 'untested' ? title : [],

@@ -7,13 +7,13 @@ import type { ServedRoute } from './tested-routes.ts';
 /** Sends a `GET` request, and resolves with its accesses, or with undefined if the program has crashed. */
 export type Get = (path: string) => Promise<readonly Access[] | undefined>;
 
-/** So many routes, and more than half of all, must write to a place before that counts as the work of middleware. */
+/** A write is attributed to middleware if at least this many routes, and more than half of all routes, write to the same place. */
 const routineRoutesMin = 3;
 
 /**
- * A statement that asks for a change counts even if it finds no row, since the parameters of the request are made up. What is written
- * for every request, such as the counter of a rate limit, does not count.
- * @param onProgress gets those that write or have not been tried, before each request, since that may be the end of the program
+ * Requests each route and reports the ones that write. A write counts even if it matches no row, since the parameters are made up. Writes
+ * made for every request, such as to a rate-limit counter, do not count.
+ * @param onProgress receives the routes that write or are still untried. It is called before each request, which may crash the program
  */
 export async function findWritingReads(
   routes: readonly ServedRoute[],

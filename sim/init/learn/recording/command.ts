@@ -32,10 +32,16 @@ const sandboxVariables = {
 /** Shows the user a line about the recording. */
 export type Say = (line: string) => void;
 
-/** What a command is run for. If that is only its `start`, it is ended as soon as its programs have settled. */
+/**
+ * What we want to record: the requests that the command serves, the programs that it starts, or both. With `start`, we stop the command as
+ * soon as its programs have settled.
+ */
 export type Purpose = 'requests' | 'start' | 'both';
 
-/** How long no process must have started, listened or connected: if the project's own server listens, if another one does, and if none does. */
+/**
+ * A command has settled once no process has started, listened or connected for this long. The time depends on who is listening so far: the
+ * project's own server, some other server, or nobody.
+ */
 const quietMs = { ofProject: 3_000, other: 20_000, none: 60_000 };
 const startMsMax = 180_000;
 
@@ -71,7 +77,8 @@ export async function recordCommand(
     const waitMs = quietMs[server === undefined ? 'none' : isOfProject(server) ? 'ofProject' : 'other'];
     return Date.now() > Math.min(statSync(processLog).mtimeMs + waitMs, sinceMs + startMsMax);
   };
-  // A command that has ended by itself has left nothing running, though a process that it has killed could not note its end.
+  // Only report programs if we stopped the command ourselves. If it exited on its own, nothing is still running, even though the log may
+  // suggest so: a process that the command killed cannot log its exit.
   let hasPrograms = false;
   const wait = async (child: ChildProcess) => {
     const status = await statusOf(child, purpose === 'start' ? hasSettled : undefined);

@@ -1,4 +1,4 @@
-/** Reads requests and their responses in the format of HAR 1.2, in which the preload writes them too. */
+/** Reads requests and responses in HAR 1.2 format, as exported by a browser or written by skerry's own recorder. */
 import { readFile } from 'node:fs/promises';
 import { z } from 'zod';
 import { fileTrouble, UsageError } from '../../../platform/usage-error.ts';
@@ -6,7 +6,7 @@ import { parsed } from '../../../web/http/messages.ts';
 import { parseBody } from '../../../web/http/servers/routes.ts';
 
 interface RecordedMessage {
-  /** By their names in lower case. */
+  /** The headers, keyed by lower-case name. */
   readonly headers: Readonly<Record<string, string>>;
   readonly body: unknown;
 }

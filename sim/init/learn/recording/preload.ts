@@ -35,7 +35,8 @@ function observeProcess(load: Require, log: string): void {
   env.SKERRY_ANCESTORS = [...ancestors, pid].join(' ');
   const connected = new Map<string, object>();
   const facts = { pid, ancestors, folder: process.cwd(), startMs: now() };
-  // By then, launchers such as ts-node have put the program into `argv`, and dotenv has set its variables.
+  // Logs the current state of the process. `argv` and `env` are read each time, since launchers such as ts-node and loaders such as dotenv
+  // change them after this script has run.
   const note = (news = {}) => {
     const latest = {
       argv: process.argv.slice(1),
@@ -68,14 +69,15 @@ function observeProcess(load: Require, log: string): void {
 }
 
 /**
- * For tests that call a handler without a socket. A `Response` answers the `Request` that was last made in its asynchronous context.
- * An earlier one may be the stub of an outgoing call, so each has the id of its request, and the last one counts.
+ * Records the requests of tests that call a handler without a socket. Each new `Response` is paired with the latest `Request` in its
+ * asynchronous context. An early response may only be the stub for an outgoing call, so each log entry carries its request's id, and the
+ * last entry with an id counts.
  */
 function observeHandlers(load: Require, log: string): void {
   const [{ appendFileSync }, { randomUUID }] = [load('node:fs'), load('node:crypto')];
   const current = new (load('node:async_hooks').AsyncLocalStorage)();
   const pairs = (headers: Headers) => [...headers].map(([name, value]) => ({ name, value }));
-  // What comes through a socket is recorded there.
+  // Mark requests that arrive through a socket so that they are skipped here. `observeServers` records them.
   load('node:diagnostics_channel').subscribe('http.server.request.start', () =>
     current.enterWith({ isServed: true }),
   );

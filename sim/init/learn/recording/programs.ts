@@ -38,7 +38,7 @@ export interface WatchedStart {
   readonly firstLoginMs?: number | undefined;
 }
 
-/** What Node, shells, package managers and watchers tell their children. */
+/** Matches the environment variables that Node, shells, package managers and watchers set for their child processes. */
 const ofTools =
   /^(p?npm_|(PNPM|YARN|BERRY|COREPACK|TURBO|TSX|TS_NODE|WATCH_REPORT|SKERRY|NODE_(OPTIONS|CHANNEL|UNIQUE|TLS|TEST|RUN|COMPILE|V8|NO|EXTRA|DEBUG))(_|$)|(INIT_CWD|NODE|PATH|HOME|USER|TERM|(OLD)?PWD|SHLVL|_|(FORCE_)?COLOR|EDITOR|TMPDIR)$)/;
 
@@ -66,7 +66,10 @@ export function programsIn(start: Pick<WatchedStart, 'processes' | 'ports'>): Wa
     : [];
 }
 
-/** Whether a text is a path that the command names, or is in the repository already. Without Git, the code or package.json must have it. */
+/**
+ * Whether a text is not a secret: it is an existing path that the command mentions, or appears in a file that Git tracks. Without Git, the
+ * source code and package.json are searched instead.
+ */
 export function isTracked(text: string, command: string): boolean {
   const { status } = spawnSync('git', ['grep', '-qwF', '-f', '-', '--', ':/'], { input: text });
   const isKnown = status === 0 || status === 1;
@@ -77,9 +80,10 @@ export function isTracked(text: string, command: string): boolean {
 }
 
 /**
- * Undefined if the command has left no server running that is better than the guess. No value gets into the result unless it is a
- * number, a flag, a local URL, the name of a database or its user, or public; the others are made up.
- * @param guess what the project's files say; the command has got its variables
+ * Describes the project from the processes that its start command launched. Undefined if no server is left running that improves on the
+ * guess. To keep secrets out, values are replaced with made-up ones unless they are numbers, flags, local URLs, database or user names, or
+ * public.
+ * @param guess the project as read from its files; the command was run with its environment variables
  * @param schemaFile the path under which the caller saves the schema
  */
 export function projectOf(
@@ -89,7 +93,7 @@ export function projectOf(
   isPublic: (text: string) => boolean,
 ): ServiceProject | undefined {
   const [server, ...others] = programsIn(start);
-  // A package that serves the project is more likely to be a test runner or a development server than the service.
+  // A server that is not the project's own code is more likely to be a test runner or a development server than the service.
   if (server === undefined || (!isOfProject(server) && guess.refusal === undefined)) return undefined;
   const serviceIn = (value: string) =>
     start.ports.get(Number(/^(?:.*:)?(\d+)(?:[/?]|$)/.exec(value)?.[1])) ?? serviceAt('', value);
@@ -144,7 +148,7 @@ export function projectOf(
     return folder === process.cwd() ? line : `cd ${quote([relativePath('.', folder)])} && ${line}`;
   };
   const programFor = (watched: WatchedProcess): NodeCommand => {
-    // The guess has set the variables of the client library in case there is no URL.
+    // PGHOST, PGUSER and PGDATABASE were only set as a fallback, so drop them if the program has a Postgres URL.
     const hasUrl = Object.values(watched.env).some((value) => settingOf('', value) === 'postgres url');
     const isNeedless = (name: string) =>
       ofTools.test(name) ||

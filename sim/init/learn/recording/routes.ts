@@ -51,7 +51,10 @@ export function withRecording(
   return [...routes.values()];
 }
 
-/** A browser also talks to other sites. The service is the origin with the most paths that the program knows. */
+/**
+ * Keeps only the exchanges with the service, since a browser also talks to other sites. The service is taken to be the origin whose paths
+ * best match the program.
+ */
 function ofService(
   exchanges: readonly RecordedExchange[],
   found: readonly ServiceRoute[],
@@ -130,7 +133,7 @@ function requestOf(
   const operation = /(?:^|\b(?:query|mutation)\b(?:\(.*?\))? ?)\{ ?(?:\w+ ?: ?)?([a-z]\w*)/i.exec(
     document,
   )?.[1];
-  // Introspection gives a better document than one that has lost its literals.
+  // If `documentOf` had to replace literals with placeholders, prefer the operation's document from GraphQL introspection.
   const isWorse = /"|\b1\b/.test(document) && found.some((other) => other.operation === operation);
   if (operation === undefined || isWorse) return undefined;
   return {
@@ -149,7 +152,7 @@ function documentOf(query: string, vocabulary: Vocabulary): string {
     .replace(/\s+/g, ' ')
     .trim()
     .replace(/(?<=(?:^|\} ?)(?:query|mutation)) \w+ ?/g, '');
-  // The server has checked all other words against its schema, apart from the names of variables and fragments.
+  // Allow the words that cannot be private: the names of variables and fragments, and those that the server checked against its schema.
   vocabulary.addNames(document.match(/(?<=\$)\w+|\b\w+\b(?! ?:)|\w+(?= ?: ?\$)/g) ?? []);
   return document.match(/\w+/g)?.every((word) => vocabulary.hasName(word)) ? document : '';
 }

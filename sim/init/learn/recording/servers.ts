@@ -56,7 +56,7 @@ export class ThrowawayServers {
 
   /**
    * The schema of the throwaway Postgres, without data or comments. Undefined if it has no tables, or `pg_dump` is missing.
-   * @param folder a private one
+   * @param folder a private folder for the Unix socket that `pg_dump` connects to
    */
   async schema(folder: string): Promise<string | undefined> {
     const { port, command } = this.#postgres ?? {};
@@ -172,7 +172,10 @@ export class ThrowawayServers {
     }
   }
 
-  /** Every host accepts mail, and answers as its mock says, or else with an id and what it was sent. */
+  /**
+   * Starts stand-ins for all outside hosts. They accept any mail, and answer HTTP from the matching mock route, or else echo the body with
+   * an id.
+   */
   #startMocks(mocks: readonly MockSpec[]): void {
     const secureContext = createSecureContext(mockCredentials(['localhost']));
     const secure = (socket: Socket) => new TLSSocket(socket, { isServer: true, secureContext });

@@ -4,12 +4,15 @@ import { type ServiceRoute, titleOf } from '../../../web/routes/route.ts';
 import type { LearntRequest } from '../knowledge.ts';
 import { effectsOf, hasWorked, type Reaction } from './reaction.ts';
 
-/** The id under which it is kept, until a request to its route works. */
+/** The id under which a route's broken write is stored among the learnt requests. It is removed once a request to that route works. */
 export const brokenWriteIdOf = (route: ServiceRoute): string => `${titleOf(route)} #broken`;
 
 export const isBrokenWrite = ({ id, route }: LearntRequest): boolean => id === brokenWriteIdOf(route);
 
-/** If the request fails right after a mock has answered, or needs something that is not simulated, the scenario may be to blame instead. */
+/**
+ * Whether a request changed data and then answered 500, or succeeded and crashed the program. It does not count if it failed right after a
+ * mock answered or needed something that is not simulated, since the scenario may then be at fault.
+ */
 export const failsAfterWrite = (seen: Reaction): boolean =>
   (seen.response?.status === 500 || (hasWorked(seen) && seen.crash !== undefined)) &&
   effectsOf(seen).length > 0 &&

@@ -1,12 +1,12 @@
-/** Tries a way to send a refused request, which may need further requests. */
+/** Tries one way of getting a refused request to work, which may involve sending other requests first. */
 import type { LearntRequest, ValueSource } from '../knowledge.ts';
 import { hasWorked, type Reaction } from './reaction.ts';
 import type { TrialSession } from './session.ts';
 
-/** A request that is well-formed, but lacks a state or a user. */
+/** A well-formed request that was refused because the service was in the wrong state, or the wrong user sent it. */
 export type RefusedStep = Pick<LearntRequest, 'route' | 'step' | 'fields'>;
 
-/** A way to send a request, with what would have to be added to the knowledge for it. */
+/** A way to send a request, with the extra requests and value sources that it needs in `session.knowledge`. */
 export interface RequestCandidate extends Pick<LearntRequest, 'step' | 'after'> {
   readonly added: readonly LearntRequest[];
   readonly sources: readonly ValueSource[];
@@ -16,7 +16,7 @@ export interface WorkingCandidate extends Pick<RequestCandidate, 'step' | 'after
   readonly seen: Reaction;
 }
 
-/** Begins from the saved state. What the candidate adds to the knowledge only stays if it works. */
+/** Restores the service's saved state and sends the candidate. Its additions to `session.knowledge` are rolled back unless it works. */
 export async function tryCandidate(
   session: TrialSession,
   { step, after, added, sources }: RequestCandidate,

@@ -115,12 +115,15 @@ export class RequestFields {
       value: undefined,
     };
     this.#all.set(path.join('.'), field);
-    // The base has what such a field requires.
+    // A parent that is added only to hold a nested field needs no values of its own if the base request already supplies them.
     if (!(isAbove && this.#base)) this.change(field);
     return field;
   }
 
-  /** Credentials come from signing in, and the body in a line cannot be taken apart. */
+  /**
+   * Whether the search may set a field at this path. For example, it may not set credentials, which come from signing in, or body fields if
+   * the base request has its body as raw text in the request line.
+   */
   canSend(path: RequestPlace): boolean {
     const [part, name = ''] = path;
     if (part === 'headers')
@@ -284,7 +287,7 @@ export class RequestFields {
     return names.map((name) => String(name).replace('{client}', 'guest'));
   }
 
-  /** Values that a field has not had, and that name something in the tables in which the handler has looked for it in vain. */
+  /** Untried values for a field that identify existing rows in `tables`, where the handler's lookup has found nothing so far. */
   existingValues(field: RequestField, tables: readonly string[]): unknown[] {
     const { knowledge, probe, signIn } = this.#session;
     if (

@@ -8,7 +8,7 @@ import type { RouteFeature } from '../knowledge.ts';
 /** A cache for `nounOf`. Each field is compared with each column, and a large application has a thousand columns. */
 const nouns = new Map<string, string>();
 
-/** In the singular, in lower case and without separators: `lineitem` for `line_items`. */
+/** Normalises a name to its singular, in lower case and without separators: `line_items` becomes `lineitem`. */
 export function nounOf(name: string): string {
   const noun =
     nouns.get(name) ??
@@ -31,7 +31,7 @@ export const routeWords = ({ path, operation }: ServiceRoute): string =>
 /** What a path or the name of an operation is about: `post` for `/posts/{id}/edit`, `post.create` and `createPost`. */
 export const subjectOf = (path: string): string =>
   path
-    // In `post.like`, the router says more than the procedure.
+    // Drop the procedure from a name such as `post.like`, since the router's name (`post`) is the subject.
     .replace(/\.[a-z]+$/, '')
     .split(/[/.]/)
     .map((part) => (part.startsWith('{') ? '' : nounOf(guesses.verb.removedFrom(part))))
@@ -60,6 +60,6 @@ export function freeName(stem: string, taken: Iterable<string>): string {
 export const usualHeader =
   /^(accept|access-control-|content-|sec-|if-(none|modified|unmodified|range)|proxy-|cf-|x-(forwarded|real|request|correlation|client-ip|http-method)|trace|sentry|upgrade)|^(host|connection|cookie|authorization|user-agent|origin|referr?er|cache-control|pragma|priority|dnt|te|expect|range|forwarded|keep-alive|baggage|transfer-encoding)$/i;
 
-/** `coupon` for a field, and `status paid` for a value. Addresses lose their domain. */
+/** Names a route's feature after its field (`coupon`), or its field and value (`status paid`). An email's domain is omitted. */
 export const featureName = ({ path, value }: RouteFeature): string =>
   value === undefined ? path.at(-1)! : `${path.at(-1)} ${asText(value).split('@')[0]}`;

@@ -10,8 +10,8 @@ import { addSources } from './sources.ts';
 const candidatesMax = 6;
 
 /**
- * The request with the id of such a part. Another of its ids may then have to be that of the whole. Only a write to the table in which
- * the handler has looked last is considered.
+ * Returns variants of a refused request in which the made-up id is replaced by the id of a part that `write` creates. Some also set another
+ * id field to the part's parent. Empty unless `write` changes the table that the refusing handler read last.
  */
 export async function withPartsFrom(
   session: TrialSession,

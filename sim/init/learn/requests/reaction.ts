@@ -10,15 +10,15 @@ import type { WatchedReads } from './reads.ts';
 import type { Column } from './tables.ts';
 
 export interface Reaction extends Delivery, WatchedReads {
-  /** The tables, keys and files that it has read, tried to write, and changed, in order. */
+  /** The tables, keys and files that the request has read, tried to write, and changed, in order. */
   readonly read: readonly string[];
   readonly written: readonly string[];
   readonly changed: readonly string[];
-  /** Those of them in which it may have changed what was there, rather than only adding to them. */
+  /** The tables, keys and files in which the request may have modified existing data, rather than only added to it. */
   readonly updated: readonly string[];
   /** Its statements and outgoing calls, by kind and table, and sorted. Requests that take the same path through a handler have the same. */
   readonly statements: readonly string[];
-  /** See `LearntRequest.promise`. */
+  /** A score for how likely the request is to have a race that matters; see `promiseOf`. */
   readonly promise: number;
   /** Whether an error could be due to the answer of a mock; see `suspectMockIn`. */
   readonly mayBlameMock: boolean;
@@ -34,11 +34,11 @@ export interface Reaction extends Delivery, WatchedReads {
   readonly errors: readonly string[];
   /** What the program has printed or thrown. */
   readonly printed: readonly string[];
-  /** What it has needed that is not simulated. */
+  /** A capability that the request needed, but that is not simulated. */
   readonly lacks?: MissingCapability | undefined;
   /** The error that has ended the program, or would have, perhaps after the response. */
   readonly crash?: string | undefined;
-  /** See `RouteBug.what`. */
+  /** Describes a crash or leak that the request caused. It completes the sentence "The request …". */
   readonly bug?: string | undefined;
 }
 
@@ -84,7 +84,10 @@ export const effectsOf = ({ changed }: Pick<Reaction, 'changed'>): string[] =>
 const locationOf = ({ response }: Reaction): string =>
   response !== undefined && response.status >= 300 ? (response.headers.get('location') ?? '') : '';
 
-/** Whether a request has worked, as a run decides it. While its input is a guess, a redirect or a failed statement also raises doubt. */
+/**
+ * Whether a request has worked, by the same rule as in a normal run. Since its input is only a guess here, a redirect or a failed statement
+ * also marks the response as doubtful.
+ */
 export function hasWorked(seen: Reaction): boolean {
   if (seen.response === undefined) return false;
   const { answer, status } = seen.response;
@@ -138,7 +141,7 @@ export function loggedMessage(line: string): string {
   );
 }
 
-/** An error that a reference to nothing may cause, and that the response need not show. */
+/** A crash or a foreign key error, either of which a non-existent id in the request may cause. The response does not always show it. */
 export const mishapIn = ({ crash, errors }: Reaction): string | undefined =>
   crash ?? errors.find((error) => /foreign key constraint/i.test(error));
 

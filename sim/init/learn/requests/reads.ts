@@ -1,6 +1,6 @@
 /**
  * Watches what a program does with the request that is being tried: which fields it looks for, and what it compares their values with.
- * The comparisons serve as they do in fuzzers (Aschermann et al., *REDQUEEN*, NDSS 2019, §III).
+ * The comparisons suggest valid values, as they do in fuzzers (Aschermann et al., *REDQUEEN*, NDSS 2019, §III).
  */
 import { types } from 'node:util';
 import type { InspectedThread, ProgramInspector } from '../../../engine/world/programs/inspector.ts';
@@ -12,7 +12,7 @@ export type RequestPlace = readonly string[];
 export interface WatchedReads {
   /** The fields that the program has looked for, in order, whether or not they were there. */
   readonly lookups: readonly RequestPlace[];
-  /** Those of them that were not. */
+  /** The fields in `lookups` that the request did not have. */
   readonly missed: readonly RequestPlace[];
   /** For each text in the body, the lists that it was not in, and the patterns that it did not match. */
   readonly mismatches: ReadonlyMap<string, readonly (readonly string[] | RegExp)[]>;
@@ -22,7 +22,7 @@ export interface WatchedReads {
   readonly isParsed: boolean;
   /** Whether it has copied the body or gone through its keys. It may then want fields that it was not seen to look for. */
   readonly isEnumerated: boolean;
-  /** The claims that it has looked for in a token that skerry has signed. Undefined if it has taken no token apart. */
+  /** The claims that the program has looked for in a JSON Web Token signed by skerry. Undefined if it has not decoded any token. */
   readonly claims: readonly string[] | undefined;
 }
 
@@ -42,7 +42,9 @@ export class ReadWatcher implements ProgramInspector {
   #isParsed = false;
   #isEnumerated = false;
   #claims: Map<string, RequestPlace> | undefined;
-  /** The errors that would have ended the program. Wrong guesses cause many, and starting again is slow. */
+  /**
+   * Uncaught errors, which are recorded here instead of ending the program. Wrongly guessed requests cause many, and restarting is slow.
+   */
   readonly uncaught: string[] = [];
   /** The first such error since the request began, unless the program has a handler of its own for it. */
   crash: string | undefined;
@@ -116,7 +118,7 @@ export class ReadWatcher implements ProgramInspector {
         this.#mismatches.get(value)!.push(new RegExp(pattern.source, pattern.flags));
       return isMatch;
     });
-    // Frameworks may have put a class of their own in front of Node's.
+    // Patch `json` along the whole prototype chain, since a framework may have replaced Node's `Request` with a subclass.
     let owner = global.Request.prototype;
     for (; owner?.json !== undefined; owner = Object.getPrototypeOf(owner))
       this.#after(owner, 'json', (promise) => promise.then((value: unknown) => this.#parsed(value)));
@@ -172,7 +174,10 @@ export class ReadWatcher implements ProgramInspector {
     return this.#watched(value, ['body']);
   }
 
-  /** The header of a token begins with `alg`, and the claims that skerry signs begin with `iat`. */
+  /**
+   * Detects parsed JSON that is part of a JSON Web Token, and watches which claims are read. A token's header begins with `alg`, and the
+   * claims that skerry signs begin with `iat`.
+   */
   #ifToken(value: unknown, text: unknown): unknown {
     const start = typeof text === 'string' && text.slice(0, 7);
     if (start === '{"alg":' || start === '{"iat":') this.#claims ??= new Map();

@@ -73,8 +73,8 @@ export class RequestSearch {
   }
 
   /**
-   * Returns a request that works, and leaves the service as that one has. Otherwise returns the one that has got furthest, and leaves
-   * the service as it was.
+   * Returns a request that works, and keeps its effects on the service. If none works, returns the attempt that got furthest and rolls the
+   * service back.
    */
   async run(limit?: number): Promise<RequestAttempt> {
     const { route } = this.fields;
@@ -128,7 +128,10 @@ export class RequestSearch {
     return { step, seen, key, works, quotation, fields: fields.described, missed: this.missedIn(seen, step) };
   }
 
-  /** If an error hides behind a success, a guessed reference is treated as if the error had quoted it. */
+  /**
+   * If a request succeeded but caused a crash or a foreign-key error, blames a field with a guessed id, as if the error had quoted its
+   * value.
+   */
   #suspectOfMishap(seen: Reaction): Quotation | undefined {
     const message = mishapIn(seen);
     if (message === undefined) return undefined;
@@ -137,7 +140,10 @@ export class RequestSearch {
     return field && { path: field.path, message };
   }
 
-  /** See `LearntRequest.missed`. If a handler takes the body as a whole, the columns of its table stand in for a schema. */
+  /**
+   * The fields that the handler looked for or the schema declares, but that the request lacks. If the handler uses the body as a whole, the
+   * columns of its table stand in for a schema.
+   */
   missedIn(seen: Reaction, step: FullStep): RequestPlace[] {
     const { fields } = this;
     const { body, query, headers } = fields.route;
@@ -180,7 +186,7 @@ export class RequestSearch {
         [current, best, futile] = [referring, referring, 0];
         continue;
       }
-      // The route waits for a real id. Further changes would only get rid of the reference, and of the code behind it.
+      // Stop until a real id is available. Further changes would only drop the reference field, and so skip the code that uses it.
       if (isFalseSuccess(current)) return current;
       const hinted = this.#followHint(seen);
       const isInformed =
@@ -515,7 +521,7 @@ export class RequestSearch {
   }
 
   #addAll(paths: readonly RequestPlace[]): boolean {
-    // Other optional fields of a base get a search of their own.
+    // When extending a base request, only add fields nested in the ones under test. Its other optional fields get their own searches.
     const isInside = (path: RequestPlace) =>
       this.fields.sent.some(
         (field) => field.path.join() === path.slice(0, -1).join() && field.tried.length > 0,
@@ -578,7 +584,7 @@ export class RequestSearch {
         Number(
           holdsFields(field.value) || guesses.password.test(field.name) || field.schema.type !== undefined,
         );
-    // Another user's address, or the like, is likelier than any further made-up value.
+    // First try values that exist in the service, such as another user's address. They are likelier to work than more made-up ones.
     for (const field of isAboutThings
       ? fields.sent.filter(({ value }) => String(value).includes('{key}'))
       : []) {

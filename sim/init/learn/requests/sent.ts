@@ -1,4 +1,4 @@
-/** What a step sends in each place, whoever has written it. */
+/** Extracts the values that a scenario step sends in its headers, query and body, whether the step was learnt or written by hand. */
 import { bodyText, parsed } from '../../../web/http/messages.ts';
 import { fill } from '../../../web/http/requests/fill.ts';
 import type { FullStep } from '../../../web/http/requests/notation.ts';
@@ -8,11 +8,11 @@ import type { RequestPlace } from './reads.ts';
 
 type Sent = readonly [path: RequestPlace, value: unknown];
 
-/** The values that a step to a route has at a place, or below it. The first element of a list stands for all of them. */
+/** The values that a step sends at or below a path such as `['body', 'items']`. A list index in the path matches every element. */
 export function valuesSent(route: ServiceRoute, step: FullStep, place: RequestPlace): unknown[] {
   const plain = (path: RequestPlace) =>
     path.map((key) => (path[0] === 'headers' ? key.toLowerCase() : key.replace(/^\d+$/, '0')));
-  // The author of a GraphQL document chooses the names and the nesting of its variables.
+  // For GraphQL, match only the field's name, since the author of a document is free to name and nest its variables.
   const isAt = (path: RequestPlace) =>
     route.encoding?.kind === 'graphql' && place[0] === 'body'
       ? path[0] === 'body' && path.includes(place.at(-1)!)

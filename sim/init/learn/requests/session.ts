@@ -31,13 +31,13 @@ export class TrialSession {
   readonly mails = new Set<string>();
   /** The requests whose latest responses are still good to use. */
   #fresh = new Set<string>();
-  /** Gives the client what it had in the saved state of the service. */
+  /** Restores the client to the state that it had when the service was last saved. */
   #restore = () => {};
   /** When the session of each user was last renewed, by the user's headers. */
   #signedInMs = new Map<HeaderTemplates, number>();
   /** The number of long waits for a rate limit, and how many there had been when the client last checked its own session. */
   readonly #waits = { all: 0, checked: 0 };
-  /** Whether a write has worked that no undo can take back. */
+  /** Whether the last write succeeded without changing a store. It presumably changed the service's memory, which `undo` cannot restore. */
   #hasChangedMemory = false;
   #isStranger = false;
   /** Whether an `sql` step has run since the saved state. The stores only notice what programs change. */
@@ -92,7 +92,9 @@ export class TrialSession {
     this.#hasChangedMemory = false;
   }
 
-  /** Sends a request from the saved state, to which the resources that it needs are added. Its effects stay until the next undo. */
+  /**
+   * Restores the saved state, creates and saves any resources that the request needs, and sends it. Its effects stay until the next undo.
+   */
   async attempt({ step, after = '' }: Pick<LearntRequest, 'step' | 'after'>): Promise<Reaction> {
     this.undo();
     if (await this.#produce(step)) await this.save();
@@ -213,7 +215,7 @@ export class TrialSession {
     return this.#performAll(login, patienceFor.setUp);
   }
 
-  /** @param headers those of another user than the client */
+  /** @param headers the headers of another user, to check that user's session instead of the client's */
   async isSignedIn(headers?: HeaderTemplates): Promise<boolean> {
     const { guarded } = this.signIn;
     if (guarded === undefined) return true;
@@ -253,7 +255,7 @@ export class TrialSession {
     return true;
   }
 
-  /** Renews the session of a step's sender if it no longer opens what it has opened before. Returns whether it has done so. */
+  /** Renews the session of a step's sender if the guarded route now rejects it. Returns whether it was renewed. */
   async #renewIfExpired(step: FullStep): Promise<boolean> {
     const { signIn, probe } = this;
     const sender = otherUsersOf(signIn).find((headers) => isSentWith(headers, step));
@@ -262,7 +264,7 @@ export class TrialSession {
       !(await this.isSignedIn(sender));
     const renew = () => this.renewSessions(sender ? [sender] : []);
     if (this.#isSigningIn(step) || !(await hasExpired()) || !(await renew())) return false;
-    // The client logs in last, and may have waited for a rate limit until the sender's new session was over.
+    // Renew again if needed: the client logs in last, and a rate limit may have delayed it until the sender's new session had expired.
     return !(await hasExpired()) || renew();
   }
 

@@ -17,7 +17,7 @@ export interface ResponseValue {
 
 const depthMax = 6;
 
-/** The texts and numbers in a value, the outermost first. A list stands for its first element. */
+/** Lists the strings and numbers in a JSON value, outermost first. Only the first element of each array is inspected. */
 export function capturableValues(value: unknown, steps: readonly string[] = []): ResponseValue[] {
   if (typeof value === 'number' || (typeof value === 'string' && value !== ''))
     return [{ steps, capture: formatJsonPath(steps), value }];
@@ -38,7 +38,7 @@ function add(knowledge: ServiceKnowledge, source: Omit<ValueSource, 'variable'>)
     ({ request, capture }) => request === source.request && capture === source.capture,
   );
   if (known !== undefined) known.isLost = false;
-  // A capture of the scenario has a name, but does not say what its value is.
+  // A source taken from the scenario's own `capture` has a variable name but no other details. Fill those in, and keep the name.
   if (known?.field === '') Object.assign(known, source, { variable: known.variable });
   return known ?? sources[sources.push({ ...source, variable: `v${sources.length}` }) - 1]!;
 }
@@ -117,7 +117,7 @@ export function addSources(
     });
 }
 
-/** Like `addSources`, for a read of one thing. Its own keys are known already, so only the ids of the parts that it lists are noted. */
+/** Like `addSources`, for a read of a single resource. Its own keys are already known, so only the ids in its nested lists are added. */
 export function addPartSources(
   knowledge: ServiceKnowledge,
   request: LearntRequest,
@@ -178,7 +178,7 @@ export function twinOf(knowledge: ServiceKnowledge, source: ValueSource): ValueS
 export const looksLikeReference = ({ name, isParameter, link }: ReferringField): boolean =>
   isParameter || link !== undefined || guesses.id.test(name) || guesses.issuedValue.test(name);
 
-/** Twins and variants only serve the request for which they were made. */
+/** Whether any request may use a source. Lost sources are excluded, as are those made for one particular request, such as by `twinOf`. */
 export const isOffered = ({ request, capture, isLost }: ValueSource): boolean =>
   !isLost && !/ #(2|variant\d+)$/.test(request) && !capture.includes('[1]');
 

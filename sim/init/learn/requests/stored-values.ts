@@ -1,4 +1,7 @@
-/** An update that always sends the same values soon stores what is there already. No read can be stale after that, so one of them must vary. */
+/**
+ * Makes one field of an update request vary. An update that always sends the same values soon changes nothing, so stale reads would go
+ * unnoticed.
+ */
 
 import { wordsOf } from '../../../web/guesses.ts';
 import { variablesIn } from '../../../web/http/template.ts';
@@ -32,11 +35,11 @@ export async function varyStoredValue(
         )),
   );
   if (stored.some(({ value }) => variablesIn(value).some((name) => name !== 'client'))) return;
-  // A flag is the likeliest to change what a request means.
+  // Try booleans last, since flipping a flag is the most likely to change what the request means.
   const changes = stored
     .sort((left, right) => Number(typeof left.value === 'boolean') - Number(typeof right.value === 'boolean'))
     .flatMap((field) => field.alternatives!.map((other) => ({ field, other })))
-    // The values of a pool are sent as they are, so a template can only give way to another.
+    // Variables in a pool's values are not expanded, so a value that contains variables can only be replaced by another that does.
     .filter(({ field, other }) => variablesIn(field.value).length === 0 || variablesIn(other).length > 0);
   for (const { field, other } of changes.slice(0, attemptsMax)) {
     const stepWith = (value: unknown) => withFields(session, request, [{ ...field, value }]);

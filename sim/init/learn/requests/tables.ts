@@ -21,7 +21,7 @@ export interface Column {
   readonly options: readonly (string | number)[];
   /** Its values in the first rows. */
   readonly samples: readonly unknown[];
-  /** Its different values in a few more rows. */
+  /** The column's distinct values in the first `rowsMax` rows. */
   readonly values: readonly unknown[];
 }
 
@@ -83,11 +83,14 @@ async function withSamples(
   }));
 }
 
-/** Without the tables in which tools record their migrations. */
+/** The number of tables, not counting those in which migration tools keep their records. */
 export const tableCount = (columns: readonly Column[]): number =>
   new Set(columns.map(({ table }) => table).filter((table) => !guesses.migrationsTable.test(table))).size;
 
-/** @param server counts the servers from 0, whose ids must differ as well */
+/**
+ * SQL that advances each sequence by a different amount, so that an id from one table is not valid in another by accident.
+ * @param server the index of the Postgres server, so that ids also differ between servers
+ */
 export const spreadSequences = (
   server: number,
 ): string => `select setval(oid, nextval(oid) + ${10_000 * server} + 100 * row_number() over (order by relname))

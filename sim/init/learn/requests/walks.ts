@@ -1,6 +1,7 @@
 /**
- * Puts a refused request to the race finder's search for preconditions, and translates the walks that it suggests back into steps.
- * The search sees each request with one variable, which chooses among its variants, and sees the guest as a second client.
+ * Uses the race finder's precondition search to find *walks*, sequences of requests that may make a refused request succeed, and converts
+ * them into scenario steps. The search sees each request with one variable that selects its variant, and sees the guest (a second user) as
+ * a second client.
  */
 import type { FullStep } from '../../../web/http/requests/notation.ts';
 import type { ClientMove } from '../../../web/races/experiment.ts';
@@ -25,7 +26,7 @@ import { replaced } from './values.ts';
 
 const helpersMax = 4;
 const variantsMax = 6;
-/** Once a route has had this many attempts, it is only tried after single writes that are new. */
+/** After this many failed walks for a route, only untried walks that add a single write are attempted. */
 const attemptsMax = 24;
 const guest = 'c2';
 
@@ -35,14 +36,14 @@ export const writesIn = ({ knowledge }: TrialSession): LearntRequest[] =>
       isWrite(request.route) && !request.isAuxiliary && !request.logsOut && !isBrokenWrite(request),
   );
 
-/** Other requests go on using the original, so a variant is a request of its own. */
+/** Copies a request under a new id, so that it can be varied while other requests keep using the original. */
 const copyOf = (request: LearntRequest, suffix: string): LearntRequest => ({
   ...request,
   id: `${request.id} #${suffix}`,
   ...{ plainStep: undefined, feature: undefined, fields: [], isExplored: true, isAuxiliary: true },
 });
 
-/** 0 is the step as it was learnt. */
+/** The index of the variant that a move sends. 0 is the request as it was learnt. */
 const variantOf = (move: ClientMove): number => valuesOf(move)[move.f] as number;
 const isVaried = (move: ClientMove): boolean => variantOf(move) > 0 || move.client === guest;
 
@@ -50,7 +51,7 @@ export class LearntWalks {
   readonly #session: TrialSession;
   readonly #request: RefusedStep;
   readonly #refusal: Reaction;
-  /** The sources of what other requests make for this one. */
+  /** The sources of the values, such as ids, that this request needs other requests to create. */
   readonly #things: readonly ValueSource[];
   readonly #producers: readonly LearntRequest[];
   /** The variants of each request, by the name under which it is listed. */
@@ -69,8 +70,8 @@ export class LearntWalks {
   }
 
   /**
-   * Returns the first way in which the request works, and leaves the service as that has.
-   * @param tried the walks that have failed before, to which this adds
+   * Returns the first candidate with which the request succeeds, and leaves the service in the resulting state.
+   * @param tried the walks that have already failed. New failures are added to it
    */
   async find(tried: Setback['tried']): Promise<WorkingCandidate | undefined> {
     const [session, request] = [this.#session, this.#request];
@@ -99,7 +100,10 @@ export class LearntWalks {
     return undefined;
   }
 
-  /** Each walk consists of the producers, some helpers, and the request. The one that is known to fail is left out. */
+  /**
+   * Lists the walks to try: the requests that create needed values, then some helper writes, then the refused request. The walk with no
+   * helper and no variation is omitted, since it is known to fail.
+   */
   #walks(): MoveSequence[] {
     const helpers = this.#helpers();
     const others = [...helpers, ...this.#producers];
@@ -109,7 +113,7 @@ export class LearntWalks {
       ...others.map((other) => this.#listed(other.id, this.#writeBehind(other), [])),
     ];
     const moves = new Moves(requests, 2);
-    // The session adds whatever these need themselves.
+    // Describe each request as having no prerequisites, because the session sends those automatically.
     const profileOf = (other: LearntRequest): WorkingRequest => ({
       hasEffect: helpers.includes(other),
       situations: [{ walk: [moves.next([], other.id)!], changed: effectsOf(other) }],
@@ -121,7 +125,7 @@ export class LearntWalks {
     );
   }
 
-  /** Most refusals during learning have no cure, so only the most closely related writes are offered to the search. */
+  /** Picks the writes that might make the request succeed. Most refusals cannot be fixed, so only the most closely related are tried. */
   #helpers(): LearntRequest[] {
     const [session, { route, step }] = [this.#session, this.#request];
     const needed = session.sourcesIn(step);
@@ -140,7 +144,10 @@ export class LearntWalks {
       .slice(0, helpersMax);
   }
 
-  /** Each variant has another plausible value in one field, such as a flipped flag or another member of an enum. */
+  /**
+   * Describes a request for the search, and records its variants. Each variant changes one field to another plausible value, such as a
+   * flipped flag or another member of an enum.
+   */
   #listed(name: string, request: RefusedStep, needed: readonly ValueSource[]): ListedRequest {
     const changes = request.fields.flatMap((field) =>
       field.choices.slice(0, 3).map((value) => ({ ...field, value })),
@@ -156,7 +163,7 @@ export class LearntWalks {
       ...{ isChosen: true, isSelected: true, declaresSuccess: false, isRetried: false },
       captures: Object.fromEntries(made.map(({ variable, capture }) => [variable, capture])),
       variables: [
-        // An address keeps its value when a write is repeated.
+        // `isAddress` makes the search keep the same variant when it repeats a write.
         { name, domain: name, source: 'pool', values: [...steps.keys()], isListed: true, isAddress: true },
         ...needed.map(
           ({ variable }): RequestVariable => ({
@@ -170,7 +177,7 @@ export class LearntWalks {
     };
   }
 
-  /** A thing that is found in a list or a mail was made by the write before that read. */
+  /** Returns the write that created a request's values: the request itself, or for a read of a list or mailbox, the write before it. */
   #writeBehind(request: LearntRequest): LearntRequest {
     return isWrite(request.route) ? request : this.#session.knowledge.requests.get(request.after!)!;
   }
@@ -193,7 +200,10 @@ export class LearntWalks {
     return this.#variants.get(move.f)![variantOf(move)]!;
   }
 
-  /** Undefined if the walk needs a guest who does not exist, or who would be in the same position as the client. */
+  /**
+   * Converts a walk into a candidate. Undefined if it needs a guest and there is none, or if it merely sends the request alone as the
+   * guest.
+   */
   #candidateOf(walk: MoveSequence): RequestCandidate | undefined {
     const last = walk.at(-1)!;
     const producer = walk.slice(0, this.#producers.length).find(isVaried);
@@ -219,7 +229,10 @@ export class LearntWalks {
     return guestHeaders && { ...candidate, step: { ...step, headers: { ...step.headers, ...guestHeaders } } };
   }
 
-  /** What a variant of a producer makes gets variables of its own. If it is meant for the guest, as an invitation is, the guest uses it. */
+  /**
+   * Builds a candidate that uses a resource created by a variant of the usual request, captured in new variables. If the resource is meant
+   * for the guest, like an invitation, the guest sends the refused request.
+   */
   #onOtherThing(move: ClientMove): RequestCandidate | undefined {
     const [producer, variant] = [this.#requestOf(move), this.#stepOf(move)];
     const [write, count] = [this.#writeBehind(producer), this.#session.knowledge.sources.length];

@@ -20,20 +20,22 @@ import { type DraftMock, mocksIn, mocksText } from '../../draft/mocks.ts';
 import { newScenarioText } from './text.ts';
 
 export class ScenarioFiles {
-  /** Both are in the working directory. */
+  /** The scenario file and the learnt file, both in the working directory. */
   readonly file: string;
   readonly learntFile: string;
-  /** For the tables that a watched command has created. */
+  /** The SQL file for the tables that the start command created while `skerry init` watched it. */
   readonly schemaFile: string;
   /** What the owner has written, with all that it extends except the learnt file. It has not been checked. */
   written: DataMap = {};
   /** What the learnt file had before. Empty if it cannot be read, as after a merge conflict. */
   readonly earlier: DataMap;
-  /** Whether the scenario has extended the learnt file before. A new one counts. */
+  /** Whether the scenario already extended the learnt file. Also true for a newly created scenario. */
   wasLearnt = false;
   #text: string;
   #learntWorkload: string;
-  /** A copy of the section `machines` is kept here for as long as it is a draft with which no write has worked. */
+  /**
+   * The file that holds a copy of the generated `machines` section while it is still a draft, that is, until a write request has worked.
+   */
   readonly #draftFile: string;
 
   private constructor(file: string) {
@@ -80,7 +82,7 @@ export class ScenarioFiles {
   /** Writes the section `machines`, as a draft that a later call may replace. */
   async writeMachines(section: string): Promise<void> {
     const draft = this.#draft;
-    // If the section is there, it is empty.
+    // Remove any existing `machines:` line. Unless there is a draft, that section can only be empty.
     const rest = this.#text.replace(/^machines:.*\n?/m, '').replace(/(?<!\n)$/, '\n');
     const text = draft === undefined ? rest + section : this.#text.replace(draft, () => section);
     if (readYaml(text, this.file).problems.length > 0)
@@ -102,7 +104,7 @@ export class ScenarioFiles {
     else await write(this.schemaFile, head + sql);
   }
 
-  /** From now on, the machines are the owner's. */
+  /** Ends the draft status of the `machines` section, so that `skerry init` no longer replaces it. */
   acceptMachines(): void {
     rmSync(this.#draftFile, { force: true });
   }
@@ -117,8 +119,9 @@ export class ScenarioFiles {
   }
 
   /**
-   * By default, what was learnt before stays, so that an interruption loses nothing.
-   * @param workload the text of that section
+   * Writes the learnt file, and the scenario if it has changed. The defaults keep what was learnt before, so that an interruption loses
+   * nothing.
+   * @param workload the text of the `workload` section
    */
   async writeLearnt(
     mocks: readonly DraftMock[] = this.earlierMocks,
@@ -126,7 +129,8 @@ export class ScenarioFiles {
   ): Promise<void> {
     const head = `# What skerry init has learnt for ${this.file}. It writes this file afresh each time, so make your changes there.\n`;
     this.#learntWorkload = workload;
-    // What the owner's file has is no secret, and must not make the scenario depend on an env file.
+    // Mask secrets, except for values that the owner's file already contains. Masking those would needlessly make the scenario depend on an
+    // env file.
     await write(
       this.learntFile,
       maskedExcept(`${head}schema: 1\n${mocksText(mocks)}${workload}`, this.#text),

@@ -36,7 +36,7 @@ export const machinesText = (project: ServiceProject): string =>
     ]),
   );
 
-/** Some keys of some machines, as they are to be written. */
+/** Formats a suggested fix as YAML: a `machines:` section with only the keys to change. */
 export const cureLines = (machines: Readonly<Record<string, object>>): string[] =>
   section(
     'machines:',
@@ -46,14 +46,17 @@ export const cureLines = (machines: Readonly<Record<string, object>>): string[] 
     ),
   );
 
-/** @param written the owner's keys, which are not repeated */
+/**
+ * Formats the learnt workload as YAML.
+ * @param written the settings that the user wrote, which are not repeated
+ */
 export function workloadText(
   target: string,
   { requests, setup, login, headers, variables, keys }: Omit<LearntWorkload, 'subjects'>,
   { leftOut, unsent }: RouteCoverage,
   written: RequestSettings,
 ): string {
-  // The paths are whole, so they must not follow a target that has a path of its own.
+  // Learnt paths start at the root. If the user's target has a base path, write full URLs so that it is not prepended to them.
   const whole = prefixed(basePathOf(written) === '' ? '' : new URL(firstTargetOf(written)!).origin);
   const flows = Object.entries(requests).flatMap(([name, relative]) => {
     const steps = relative.map(whole);

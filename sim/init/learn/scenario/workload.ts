@@ -25,13 +25,13 @@ export interface LearntWorkload {
   readonly login: readonly FullStep[];
   /** Each is a single step or a flow. A run surveys them in this order, so the most promising come first. */
   readonly requests: Readonly<Record<string, readonly FullStep[]>>;
-  /** The request for which each of them is there, by the name that a run gives to its step. */
+  /** The learnt request that each entry of `requests` exists to test, by the name that a run gives to its step. */
   readonly subjects: ReadonlyMap<string, LearntRequest>;
   /** The number of different values for `{key}`. */
   readonly keys: number;
 }
 
-/** The learnt requests that the owner changes, by name: as they were learnt, and as they are sent. A removed one has no `steps`. */
+/** The learnt requests that the user has changed, by name: `earlier` as learnt, and `steps` as now sent. `steps` is empty if removed. */
 export type ChangedRequests = Readonly<
   Record<string, { readonly earlier: FullStep[]; readonly steps: readonly FullStep[] }>
 >;
@@ -116,7 +116,7 @@ function requestName({ route, feature }: LearntRequest): string {
   return wordsOf(feature === undefined ? stem : `${stem} with ${featureName(feature)}`).replaceAll(' ', '-');
 }
 
-/** Whether a step goes to the route of a learnt request, and sends what was learnt beyond the plainest request to it. */
+/** Whether a step can replace a learnt request: it goes to the same route, and sends any extra fields or values that were learnt. */
 function covers(step: FullStep, { route, feature, plainStep, fields }: LearntRequest): boolean {
   const sends = ({ path, value }: RouteFeature) =>
     valuesSent(route, step, path).some(
@@ -128,8 +128,9 @@ function covers(step: FullStep, { route, feature, plainStep, fields }: LearntReq
 }
 
 /**
- * @param written the flows that the user has added or changed, by their names. They take the place of those for the same routes
- * @param ownSettings the user's workload, whose other keys may need a user of the set-up as well
+ * Builds the workload from the learnt requests.
+ * @param written the flows that the user has added or changed, by name. They replace the learnt flows for the same routes
+ * @param ownSettings the user's own workload settings, which may also need an account that the set-up creates
  */
 export function workloadOf(
   knowledge: ServiceKnowledge,
@@ -157,7 +158,8 @@ export function workloadOf(
     );
     return { ...JSON.parse(text), ...(captures.length > 0 && { capture }) };
   };
-  // A write is listed right after its precondition, and shares its promise: when a write is refused, a run first tries the one before it.
+  // List each write right after the request that it depends on, with the same priority (`promise`). When a write is refused, a run first
+  // tries sending the one listed before it.
   const withFollowers = (request: LearntRequest): LearntRequest[] => [
     request,
     ...requests.filter(({ after }) => after === request.id).flatMap(withFollowers),
@@ -191,7 +193,7 @@ export function workloadOf(
     if (!standsAlone || capture !== undefined)
       add(chain.slice(-2).map(requestName).join('-then-'), chain.map(stepOf));
   }
-  // The owner can only change or remove a request that is there.
+  // Keep every request that the user has changed or removed, since their override needs an entry to apply to.
   for (const [name, { earlier }] of Object.entries(changed)) flows[name] ??= earlier;
   // Drop the flows that depend on a removed one.
   const capturedBy = (steps: readonly FullStep[]) =>
@@ -236,8 +238,8 @@ export function workloadOf(
 }
 
 /**
- * Where a request only names the guest, as in adding a member, it may name another client instead. Unlike the guest, that one then sends
- * requests of its own, so two members can collide.
+ * Where a request names the guest (an extra account) without acting as it, as in adding a member, lets it name one of the clients instead.
+ * Unlike the guest, that client sends requests of its own, so two members can race.
  */
 function withOtherClients(requests: LearntWorkload['requests'], { signIn }: ServiceKnowledge) {
   const pools = new Map<string, string[]>();

@@ -1,4 +1,4 @@
-/** What the owner's part of a scenario means for learning. */
+/** Reads the hand-written part of a scenario, so that `skerry init` respects the owner's requests and sign-in steps while it learns. */
 import { z } from 'zod';
 import { isMap } from '../../../check/plain.ts';
 import type { DataMap } from '../../../engine/scenario/notation/source.ts';
@@ -68,7 +68,10 @@ export const flowsIn = ({ requests = {}, ...settings }: RequestSettings): Record
     ]),
   );
 
-/** If the owner has written `setup` or `login`, clients sign in as the whole scenario says. Otherwise only the owner's headers are kept. */
+/**
+ * Builds the sign-in from what the owner has written. If that has `setup` or `login`, it is merged over the `earlier`, learnt settings.
+ * Otherwise there are no sign-in steps, and only the owner's headers and variables are kept.
+ */
 export function writtenSignIn(written: RequestSettings, earlier: RequestSettings): SignIn {
   const isWritten = written.setup !== undefined || written.login !== undefined;
   const { setup = [], login = [] } = isWritten ? { ...earlier, ...written } : {};
@@ -85,7 +88,7 @@ export function writtenSignIn(written: RequestSettings, earlier: RequestSettings
   };
 }
 
-/** The steps that were learnt before, those that the owner has changed first. A variable that alternates has its first value. */
+/** The previously learnt steps, preceded by the owner's edited versions. Variables with a pool of values are filled in with the first. */
 export function earlierSteps(scenario: DataMap, earlier: RequestSettings): FullStep[] {
   const changed = Object.values(changedRequests(scenario, earlier)).flatMap(({ steps }) => steps);
   const values = firstValuesOf(earlier);

@@ -29,7 +29,10 @@ export const learntFrom = (
   missed: [...missed],
 });
 
-/** A step that was not found by trying a route. `sql` and `sign` pass for reads, so that they are not taken for a sign-up to test. */
+/**
+ * Wraps a step that was not found by trying a route. `sql` and `sign` steps get the method `GET`, so that they are not mistaken for a
+ * sign-up request that should be tested.
+ */
 export function learntStep(step: FullStep, role: string): LearntRequest {
   const [method = '', path = ''] = step.local ? ['GET', step.local.kind] : step.request.split(/[ ?]/);
   return { id: `${method} ${path} #${role}`, route: { method, path }, step, ...unobserved() };

@@ -37,7 +37,7 @@ export class SessionGate {
   readonly #lookups = new Set<string>();
   /** The requests that give a CSRF token, as `{csrf}`. */
   readonly csrfRequests: LearntRequest[] = [];
-  /** The claims that guarded routes have looked for. Undefined until one has taken a JSON Web Token apart. */
+  /** The JSON Web Token claims that guarded routes have looked for. Undefined until one of the routes has decoded a token. */
   claims: Set<string> | undefined;
 
   constructor(session: TrialSession) {
@@ -48,7 +48,10 @@ export class SessionGate {
     return this.#guards.length > 0;
   }
 
-  /** Sends a sample of the requests as a stranger. Returns whether one of them may have changed something that cannot be undone. */
+  /**
+   * Sends a sample of the requests anonymously, to find the routes that need a session. Returns whether one of them may have changed
+   * something that cannot be undone.
+   */
   async survey(): Promise<boolean> {
     let hasWritten = false;
     const session = this.#session;
@@ -79,7 +82,7 @@ export class SessionGate {
       hasWritten ||= isWrite(route) && hasWorked(seen) && seen.changed.length === 0;
       if (isWrite(route)) session.undo();
       this.#noteCsrfRequest(route, step, seen);
-      // A redirect to a provider may have signed the stranger in.
+      // Clear the cookies, since a redirect to an identity provider may have signed the anonymous client in.
       if (session.probe.providers.length > 0 && this.csrfRequests.length === 0)
         session.client.jar = new CookieJar();
       if (isUnauthorized(seen) && !aboutSessions.test(routeWords(route)))

@@ -11,7 +11,7 @@ export interface MailWithCode {
   readonly request: LearntRequest;
   readonly response: Received;
   readonly capture: string;
-  /** Where its link leads, if that has the code in its query. */
+  /** The route that the link in the message points to, if the link has the code in its query string. */
   readonly link: ServiceRoute | undefined;
 }
 
@@ -53,7 +53,7 @@ export async function fetchMail(
 export const isCode = (name: string): boolean =>
   (guesses.code.test(name) || guesses.naturalKey.test(name)) && !guesses.csrf.test(name);
 
-/** The capture for the token of a link, or for a code that stands alone. */
+/** A capture expression (`regex …`) that extracts the token of a link, or a standalone code, from a message. */
 function codeIn(text: string): string | undefined {
   const token = String.raw`([\w.~-]*[\w-])`;
   const [inQuery] = [...text.matchAll(/(?<=[?&;])(\w+)(=|&#x3D;)/gi)].find(([, name]) => isCode(name!)) ?? [];

@@ -82,7 +82,7 @@ export class MissingRows {
     const session = this.#session;
     const { signIn, knowledge } = session;
     const { addedRows = [] } = signIn;
-    // A request that creates such rows might be refused if one were there already.
+    // Do not add a row to a table that a known request writes to: that request might be refused if the row already existed.
     const isCreated = ({ table }: MissingRow) =>
       addedRows.every((row) => row.table !== table) &&
       [...knowledge.requests.values(), ...signIn.login].some(({ changed }) => changed.includes(table));
@@ -102,13 +102,13 @@ export class MissingRows {
     const insertion = learntStep(asRequest(row.step), `row${addedRows.length}`);
     await session.perform(insertion);
     await session.save();
-    // The set-up only has the guest if a request needs one.
+    // Mark a row for the guest (a second user) as auxiliary, since the set-up only creates the guest if some request needs it.
     signIn[row.stage] = [...signIn[row.stage], { ...insertion, isAuxiliary: row.step.sql.includes('guest') }];
     signIn.addedRows = [...addedRows, row];
     return true;
   }
 
-  /** The SQL for a value of a key. If that identifies a user, it must do so for any client and in any run. */
+  /** Returns the SQL expression for a key's value. A user's id is replaced by an expression that works for any client and in any run. */
   async #sqlFor(value: string, { references, service, name }: Column): Promise<string> {
     const session = this.#session;
     const { probe, signIn, values } = session;
@@ -130,7 +130,7 @@ export class MissingRows {
       return `(select id from ${relation} where "${column}" = ${isClient ? `'${template}'` : quoted(String(user[column]))})`;
     }
     if (!('id' in user && signIn.login.some(({ step }) => step.capture?.user_id))) return general(value);
-    // The steps of a later user may have overwritten this capture.
+    // Reset `user_id`, since signing in another user may have overwritten it.
     values.user_id = user.id;
     return "'{user_id}'";
   }

@@ -24,7 +24,7 @@ export class OtherUsers {
   readonly #session: TrialSession;
   readonly #responses: Map<LearntRequest, Received>;
 
-  /** @param responses gets those of the steps that are sent */
+  /** @param responses collects the response to each step that is sent */
   constructor(session: TrialSession, responses = new Map<LearntRequest, Received>()) {
     this.#session = session;
     this.#responses = responses;
@@ -44,8 +44,9 @@ export class OtherUsers {
   }
 
   /**
-   * The set-up has one set of cookies, so these steps get a header that keeps them from taking over the session of an earlier user.
-   * @param earlier the headers of such a user
+   * Adds a user's sign-in steps to the set-up. All set-up steps share one cookie jar, so the first of these get a dummy `cookie` header
+   * that keeps them from taking over an earlier user's session.
+   * @param earlier the headers of that earlier user
    */
   addToSetUp(steps: readonly LearntRequest[], earlier: HeaderTemplates | undefined): void {
     const cookie = earlier?.cookie?.replace(/\{\w+\}/g, 'none');
@@ -57,8 +58,8 @@ export class OtherUsers {
   }
 
   /**
-   * The headers with which any client can act as an account of the set-up, whose steps then capture them under names of their own.
-   * Clients have their own cookies, so those of the account travel in a header.
+   * Returns the headers with which any client can act as a user from the set-up, and makes that user's steps capture the values that the
+   * headers need. Clients have their own cookie jars, so the user's cookies are sent in an explicit header.
    */
   headersOf(role: string, steps: readonly LearntRequest[], headers: HeaderTemplates): HeaderTemplates {
     const session = this.#session;

@@ -17,11 +17,14 @@ import type { Credential, SessionGate } from './gate.ts';
 import { adminValue, claimsFor, clientEmail, insertion, settingsLike, userTables } from './user-rows.ts';
 
 const triedMax = { secrets: 5, audiences: 3, routes: 4, attempts: 6 };
-/** The likeliest first. */
+/** Patterns for the names of environment variables that may hold the signing secret, the likeliest first. */
 const secretNames = [guesses.jwtSecret, guesses.signingSecret, guesses.secret];
 const identity = { email: clientEmail };
 
-/** It looks like the token of a provider, so a service that expects one goes to fetch that provider's keys. */
+/**
+ * A fake token that looks like an identity provider's. A service that expects one will fetch the provider's keys, which reveals the
+ * provider.
+ */
 const bait = [{ alg: 'RS256', kid: 'skerry' }, { iat: 1, exp: 5e9, sub: 'bait' }, 'unsigned']
   .map((part) => Buffer.from(JSON.stringify(part)).toString('base64url'))
   .join('.');
@@ -34,7 +37,7 @@ export class PasswordlessSearch {
   readonly #tables: readonly (string | undefined)[];
   #users = 0;
 
-  /** @param responses gets those of the steps that are sent */
+  /** @param responses a map to which the response of each successful step is added */
   constructor(session: TrialSession, gate: SessionGate, responses: Map<LearntRequest, Received>) {
     this.#session = session;
     this.#gate = gate;
@@ -42,11 +45,14 @@ export class PasswordlessSearch {
     this.#tables = [...userTables(session.probe.columns), undefined];
   }
 
-  /** Leaves the session signed in as the user. If nothing works, the `example` of its `signIn` has the steps that came closest. */
+  /**
+   * Searches for a way to sign in, and leaves the session signed in as the user. If none works, `session.signIn.example` holds the steps
+   * that came closest.
+   */
   async run(): Promise<{ readonly user?: Entry; readonly admin?: Entry }> {
     const session = this.#session;
     session.client.jar = new CookieJar();
-    // The gate notes whether the service takes a token apart.
+    // Send the fake token. If the service decodes it as a JWT, this sets `gate.claims`.
     await this.#gate.credentialOf(bait);
     const secrets = this.#gate.claims ? settingsLike(session.probe.env, ...secretNames) : [];
     for (const secret of secrets.slice(0, triedMax.secrets)) {
@@ -67,7 +73,7 @@ export class PasswordlessSearch {
     gate.claims = new Set();
     await this.#perform([{ sign: {}, secret }]);
     await gate.credentialOf('{token}');
-    // Libraries only look at the claims of a token whose signature is right.
+    // If the service read no claims, the secret is wrong: libraries only read them once the signature has been verified.
     if (gate.claims.size === 0) return undefined;
     for (const table of this.#tables) {
       const rights = columns.filter((column) => column.table === table && adminValue(column));
@@ -78,7 +84,7 @@ export class PasswordlessSearch {
       };
       const row = await this.#addUser(table, false);
       let credential: Credential | undefined;
-      // Each claim that is there lets the service get as far as the next one.
+      // Repeat until no new claims turn up. Supplying one claim may let the service get far enough to read another.
       for (let known = -1; row !== undefined && known < gate.claims.size; ) {
         known = gate.claims.size;
         await this.#perform(stepsFor(row, false).slice(-1));
@@ -100,7 +106,10 @@ export class PasswordlessSearch {
     return undefined;
   }
 
-  /** Without a mock of a provider, this only makes the service ask for one. The trial then begins again with that mock. */
+  /**
+   * Signs in through a mocked identity provider. If there is no mock yet, this only provokes the service into contacting its provider, and
+   * the trial then restarts with a mock of it.
+   */
   async #withProvider(): Promise<Entry | undefined> {
     const session = this.#session;
     const { env, providers } = session.probe;
@@ -110,7 +119,7 @@ export class PasswordlessSearch {
     const audiences = ids.length > 0 ? ids.slice(0, triedMax.audiences).map((aud) => ({ aud })) : [{}];
     for (const { by, issuer } of providers) {
       session.signIn.example = [{ sign: { aud: 'YOUR_CLIENT_ID' }, by }];
-      // The issuers of Auth0 end in a slash.
+      // Also try the issuer with a trailing slash, as Auth0 writes it.
       for (const iss of [undefined, issuer.replace(/\/?$/, '/')])
         for (const audience of audiences) {
           const entry = await this.#asUserOf({
@@ -124,7 +133,7 @@ export class PasswordlessSearch {
   }
 
   async #asUserOf(sign: SignStep): Promise<Entry | undefined> {
-    // Most services add the row of a new user themselves.
+    // First try without inserting a user, since most services create the row for a new user themselves.
     for (const table of [undefined, ...this.#tables.slice(0, -1)]) {
       const steps = await this.#perform([...this.#rowSteps(table, false), sign]);
       const credential = steps && (await this.#gate.credentialOf('{token}'));
@@ -175,7 +184,7 @@ export class PasswordlessSearch {
     return undefined;
   }
 
-  /** The statement for a table, if there is one. It captures the columns that the claims use. */
+  /** Returns the SQL step that inserts a user into `table`, or no steps without a table. It captures the columns that the claims use. */
   #rowSteps(table: string | undefined, isAdmin: boolean, claims?: object): SetUpStep[] {
     if (table === undefined) return [];
     const used = variablesIn(claims).filter((name) => name.startsWith('user_'));
@@ -190,7 +199,7 @@ export class PasswordlessSearch {
     return [{ sql, ...(service && { service }), capture }];
   }
 
-  /** Returns the new row, whose columns are then variables. Undefined if the table refuses it. */
+  /** Inserts a user and returns the row, whose columns become `user_*` variables. Undefined if the insert fails. */
   async #addUser(table: string | undefined, isAdmin: boolean): Promise<Record<string, unknown> | undefined> {
     const steps = await this.#perform(this.#rowSteps(table, isAdmin));
     const row = steps && Object(this.#responses.get(steps[0]!)?.body);
@@ -198,7 +207,7 @@ export class PasswordlessSearch {
     return row;
   }
 
-  /** Takes steps as a new client, unless they only sign. Undefined if one fails. */
+  /** Performs the steps under a new client name, unless they only sign tokens with a secret. Undefined if a step fails. */
   async #perform(steps: readonly SetUpStep[], role = 'user'): Promise<LearntRequest[] | undefined> {
     const session = this.#session;
     if (steps.some((step) => !('secret' in Object(step)))) session.values.client = `new${++this.#users}`;

@@ -1,4 +1,4 @@
-/** Gives further users the other values of a user's role in the database, for routes that are refused to everybody who can sign in. */
+/** Creates extra users and gives them other roles directly in the database, to reach routes that refuse all ordinary users. */
 
 import { guesses, wordsOf } from '../../../web/guesses.ts';
 import { asRequest } from '../../../web/http/requests/local-steps.ts';
@@ -17,7 +17,7 @@ const rolesMax = 5;
 export function rolesIn(column: Column, columns: readonly Column[]): string[] {
   const { name, options, values, references, isRequired } = column;
   const ids = columns.find((other) => other.table === references && other.name === 'id')?.values ?? [];
-  // The default is the last of the options, and a member of the enum as well.
+  // `options` ends with the column's default. For an enum, that value also appears earlier in the list.
   const isDefault = (value: unknown) =>
     !isRequired &&
     value === options.at(-1) &&
@@ -31,7 +31,7 @@ export function rolesIn(column: Column, columns: readonly Column[]): string[] {
   return [...new Set([adminValue(column) ?? [], others].flat())];
 }
 
-/** A column of roles that cannot be set, since the step `sql` only reaches Postgres. */
+/** Finds a role column in SQLite, as `table.column`. Such a column cannot be set, since `sql` steps only work with Postgres. */
 export function sqliteRoleIn(columns: readonly Column[]): string | undefined {
   const found = columns.find(
     ({ store, table, name }) =>

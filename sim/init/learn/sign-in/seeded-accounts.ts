@@ -39,7 +39,7 @@ export function passwordsInProject(): ProjectPasswords {
 
 const guessesMax = { accounts: 2, passwords: 8 };
 
-/** Administrators come first. */
+/** The combinations of account and password that are worth trying, with administrators first. */
 export function seededAccounts(
   { columns, env, banner }: ServiceProbe,
   { mentioned, secrets }: ProjectPasswords,

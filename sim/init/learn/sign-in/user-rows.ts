@@ -20,7 +20,7 @@ export function userTables(columns: readonly Column[]): string[] {
     .slice(0, tablesMax);
 }
 
-/** If several schemas have a table of this name, the one that needs no schema is meant. */
+/** The SQL name of a table. If several schemas have a table of this name, prefers the one that needs no schema prefix. */
 export const relationOf = (table: string, columns: readonly Column[]): string =>
   columns
     .flatMap((column) => (column.store === 'postgres' && column.table === table ? column.relation : []))
@@ -74,7 +74,7 @@ export function insertOf(
   return `insert into ${relation} ${content}`;
 }
 
-/** The values of the variables whose names match, in the order of the rows. */
+/** The values of the environment variables whose names match one of the patterns in `rows`, in the order of the patterns. */
 export const settingsLike = (env: Readonly<Record<string, string>>, ...rows: Guess[]): string[] => [
   ...new Set(
     rows.flatMap((row) =>
@@ -110,7 +110,7 @@ export function claimsFor(
     usual[name] ??
     Object.entries(usual).find(([other]) => nounOf(other) === nounOf(name))?.[1];
   const claims = [...names].map((name) => [name, likely(name)]).filter(([, value]) => value !== undefined);
-  // A handler that the trial has not reached may be the first to ask who the user is.
+  // Always include the user's id, even if no handler has read it yet: one that we have not reached may need it.
   const namesUser = JSON.stringify(claims).includes(JSON.stringify(id));
   return { ...(!namesUser && { sub: id, id, userId: id }), ...Object.fromEntries(claims) };
 }

@@ -8,7 +8,7 @@ interface Content {
   readonly type: string | null;
 }
 
-/** The same body always gives the same bytes. Adds its type to the headers, unless they have one. */
+/** Encodes a body deterministically, and sets `content-type` in `headers` unless it is already set. */
 export async function encodeBody(
   body: RequestInit['body'],
   headers: Headers,
@@ -29,7 +29,7 @@ async function contentOf(body: NonNullable<RequestInit['body']>): Promise<Conten
 const withCrLf = (text: string): string => text.replace(/\r\n?|\n/g, '\r\n');
 const quoted = (name: string): string => `"${name.replace(/["\r\n]/g, encodeURIComponent)}"`;
 
-/** `multipart/form-data` (HTML standard §4.10.21.8). Node would draw the boundary at random. */
+/** Encodes a form as `multipart/form-data` (HTML standard §4.10.21.8). Node's own encoder is avoided because it picks a random boundary. */
 async function encodeForm(form: FormData): Promise<Content> {
   const parts: Uint8Array[] = [];
   for (const [name, value] of form) {

@@ -17,13 +17,13 @@ export interface Head {
 
 export interface Destination {
   readonly url: URL;
-  /** The id of the operation to which the request belongs. It travels beside the bytes. */
+  /** The id of the operation that the request belongs to. It is passed to the server out of band, not in the HTTP message. */
   readonly operation: string | undefined;
   /** One of the machines that the name in the URL stands for. */
   readonly machine?: string | undefined;
 }
 
-/** Hears of one response. The last call is `ended` or `failed`. */
+/** Receives the events of one response. The last call is `ended` or `failed`. */
 export interface Listener {
   began(head: Head): void;
   received(chunk: Buffer): void;
@@ -31,13 +31,13 @@ export interface Listener {
   failed(error: Error): void;
 }
 
-/** How long an idle connection is kept at most, and how long before the time that its server has announced it is closed. */
+/** An idle connection is closed after `idleMsMax`, or `idleMarginMs` before the server's keep-alive timeout if that is sooner. */
 const [idleMsMax, idleMarginMs] = [5000, 1000];
 
 export class Connections {
   readonly #library: NodeLibrary;
   readonly #clock: Clock;
-  /** By origin, the most recent last. */
+  /** The idle connections to each origin with their close timers, the most recently used last. */
   readonly #idle = new Map<string, Map<Connection, Timer>>();
 
   constructor(library: NodeLibrary, clock: Clock) {
@@ -106,7 +106,7 @@ class Connection {
   /** For how long the connection may be kept after the response. Undefined until its final head has come. */
   #idleMs: number | undefined;
 
-  /** @param keep is called when it can be used again */
+  /** @param keep called when a response has ended and the connection can be reused */
   constructor(socket: Socket, library: NodeLibrary, keep: (idleMs: number) => void) {
     const { HTTPParser } = library.binding('http_parser');
     this.socket = socket;
@@ -146,7 +146,7 @@ class Connection {
     };
   }
 
-  /** Returns 1 if there is no body, whatever the headers say. */
+  /** Handles the head of a response. Returns 1 for a HEAD request, which tells the parser to expect no body whatever the headers say. */
   #began(fields: readonly string[], status: number, statusText: string, isKept: boolean): number {
     if (status < 200) return 0;
     const headers = fields.flatMap((name, at): Head['headers'] =>

@@ -15,7 +15,10 @@ interface Cookie {
   readonly from: string | undefined;
 }
 
-/** The name and value in a header `Set-Cookie`. Unlike `parse`, this reads no `Date`, which the guards only allow in a client's turn. */
+/**
+ * Extracts the name and value from a `Set-Cookie` header. Unlike `parse`, this does not use `Date`, which the sandbox only allows while a
+ * simulated client is running.
+ */
 export function nameAndValueOf(header: string): readonly [string, string] {
   const [name = '', ...value] = header.split(';')[0]!.split('=');
   return [name.trim(), value.join('=').trim()];
@@ -70,7 +73,7 @@ export class CookieJar {
     // For `Max-Age=0` the package answers minus infinity, which would be taken for a cookie without an end.
     const expiresMs = Math.max(parsed.expiryTime(new Date(nowMs)) ?? Number.POSITIVE_INFINITY, 0);
     const old = this.#cookies.find((cookie) => isSame(cookie, { host, path, name }));
-    // A rolling session keeps its value, and with it its source.
+    // If the cookie is only being extended, as in a rolling session, update its expiry and keep `from` as it is.
     if (old?.value === value && expiresMs >= old.expiresMs) old.expiresMs = expiresMs;
     else
       this.#cookies = [

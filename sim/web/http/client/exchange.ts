@@ -86,8 +86,8 @@ export async function sendWithRetries(
 }
 
 /**
- * Like `send`. If the client has a choice, the answer or the error says `by` which machine, and the client learns whom to ask next. A request
- * that is refused goes on to the leader that the refusal names.
+ * Like `send`, but chooses a replica if there are several, and follows a refusal to the leader that it names. Records the machine in `by`
+ * on the answer or error, and reports the outcome to `choice`, which picks the next replica.
  */
 async function sendToReplica(
   sender: Sender,
@@ -106,7 +106,8 @@ async function sendToReplica(
     asked.push(replicaMeantBy(next.host, all) ?? asked.at(-1)!);
     return undefined;
   };
-  // The client moves on from the server that it chose. If it moved on from the last one, it could be sent back there for ever.
+  // Report failures in reverse, so that the client moves on from the server that it first chose. Moving on from the last one could get it
+  // redirected back there forever.
   const giveUp = () => {
     for (const { id } of asked.toReversed()) choice.failed(id);
   };
@@ -135,15 +136,15 @@ async function sendToReplica(
   }
 }
 
-/** Undefined unless the request has certainly had no effect, so that it may be sent again. */
+/** The leader that a response names. Only a rejection counts, since the request then had no effect and can safely be sent again. */
 function leaderIn(response: Received, { model }: Outgoing): unknown {
   const isRefusal = response.answer.kind === 'rejected';
   return isRefusal && model?.leader !== undefined ? find(model.leader, response)?.[0]?.value : undefined;
 }
 
 /**
- * Gives up on a request after the time-out. Most such connections stay open, because only a caller that stays learns whether the
- * response was late or forgotten.
+ * Sends a request, and rejects after the time-out. The connection is then usually left open, since that is the only way to learn whether
+ * the response was late or never sent.
  * @param patienceMs hangs up after this time instead
  * @throws Refused if the request has not left this machine; another error if there is no response
  */
@@ -202,7 +203,7 @@ async function follow(
   }
 }
 
-/** A stream of events has no end. Its body is what comes first, if that comes soon. */
+/** Reads the body of a response. An event stream never ends, so only its first chunk is read, if that arrives within half the time-out. */
 async function bytesOf(response: Response, { host, timeoutMs }: Sender): Promise<Received['bytes']> {
   const isEndless = response.headers.get('content-type')?.startsWith('text/event-stream');
   if (!isEndless || response.body === null) return new Uint8Array(await response.arrayBuffer());

@@ -52,7 +52,7 @@ export async function clientFetch(
   }
 }
 
-/** A redirect turns other requests than GET into GET, except for 307 and 308. */
+/** The request to send after a redirect. A 303 turns any method but HEAD into GET, and a 301 or 302 turns POST into GET. */
 function redirected(
   { url, operation, method, headers, body }: Asked,
   status: number,

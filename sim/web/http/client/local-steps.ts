@@ -7,7 +7,10 @@ import { signToken } from '../servers/tokens.ts';
 // Node loads this class when it is first used, which must not happen during a run.
 const { Response } = globalThis;
 
-/** A failure has the status 500, so that the set-up tries again: a service that has just started may still be creating its tables. */
+/**
+ * Performs an `sql` or `sign` step and returns the result as a response. Failures get status 500 so that the set-up retries them: a service
+ * that has just started may still be creating its tables.
+ */
 export async function performLocally(host: ProcessHost, url: string, body: string): Promise<Response> {
   const isSql = url === localUrls.sql;
   try {
@@ -23,7 +26,7 @@ async function firstRow({ run, clock }: ProcessHost, { sql, service }: Statement
   if (names.length === 0) throw new Error('the scenario has no Postgres');
   const database = run.postgres.get(service ?? names.join());
   if (database === undefined) throw new Error(`write service: ${names.join(', or service: ')}`);
-  // The result arrives in a turn of the service, and the client must go on in one of its own.
+  // The query resolves during one of the database's simulated events. `sleep(0)` makes the client resume in an event of its own.
   const rows = await database.query(sql).finally(() => clock.sleep(0));
   return (rows as unknown[])[0] ?? {};
 }

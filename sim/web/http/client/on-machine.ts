@@ -22,7 +22,7 @@ function libraryOn(host: Host<never>): NodeLibrary {
   return library;
 }
 
-/** For skerry's own servers, which need no process. */
+/** Node's network modules on a simulated host, for skerry's own servers, which run without a simulated process. */
 export function modulesOn(host: Host<never>): {
   readonly http: typeof http;
   readonly net: typeof net;
@@ -32,7 +32,9 @@ export function modulesOn(host: Host<never>): {
   return { http: library.require('http'), net: library.require('net'), tls: () => library.require('tls') };
 }
 
-/** Its network stack is created on first use, because clients that call functions never need one. */
+/**
+ * Creates an HTTP and TCP client on a host. Its network stack is created on first use, since clients that only call functions need none.
+ */
 export function clientOn(host: Host<never>) {
   let stack: { readonly library: NodeLibrary; readonly connections: Connections } | undefined;
   const stackOf = () => {

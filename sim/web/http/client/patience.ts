@@ -1,4 +1,4 @@
-/** How long a client keeps at a request that is no recorded operation: a step of a login, or anything that `skerry init` sends. */
+/** Timeouts and retries for requests that are not recorded as operations: the steps of a login, and anything that `skerry init` sends. */
 import { isRefused } from '../../../../protocols/host.ts';
 import { isServerFailure } from '../../../check/index.ts';
 import type { Delivery } from './exchange.ts';
@@ -21,7 +21,7 @@ export const patienceFor = {
   lateLogin,
   /** A request that `skerry init` tries. Its many attempts may use up a limit that a run never reaches. */
   trial: { attempts: 1, outlastsRateLimits: true },
-  /** A late login between such trials. */
+  /** Logging in again between the requests that `skerry init` tries. */
   trialLogin: { ...lateLogin, outlastsRateLimits: true },
 } satisfies Record<string, Patience>;
 
@@ -45,7 +45,7 @@ export async function sendPatiently<Result extends Delivery>(
     const result = await (outlastsRateLimits ? outlastingRateLimit(sendOnce, awaitLimit) : sendOnce());
     const kind = result.response?.answer.kind;
     const isReady = kind === undefined ? !isRefused(result.error) : !isServerFailure(kind);
-    // An attempt that failed halfway can be the reason for a refusal.
+    // If the last attempt is refused, report an earlier server error instead: an attempt that failed halfway may have caused the refusal.
     if (isReady || attempt === attempts)
       return kind === undefined || kind === 'success' ? result : (serverError ?? result);
     if (kind === 'error') serverError ??= result;

@@ -2,7 +2,7 @@
 import { isThrottled } from '../../../check/index.ts';
 import type { Received } from '../messages.ts';
 
-/** For a limit that does not say when it ends: a little more than the usual windows. */
+/** The successive waits when a rate limit does not say when it ends: just over the common windows of a second, a minute and 15 minutes. */
 const usualWaitsMs = [1_100, 61_000, 901_000];
 const waitMsMax = 3_600_000;
 
@@ -15,7 +15,10 @@ function msOfDayIn(date: string): number {
   return 1_000 * (3_600 * Number(hours) + 60 * Number(minutes) + Number(seconds));
 }
 
-/** The wait that a rate limit asks for, if it does. A service with several limits may add the name of one to the header. */
+/**
+ * How long a rate-limited response asks the client to wait, if it says. Any header that starts with `Retry-After` counts, since a service
+ * with several limits may append the limit's name.
+ */
 export function retryAfterMsOf(response: Received | undefined): number | undefined {
   const headers = isRateLimited(response) ? [...response.headers] : [];
   const msIn = (name: string, value: string) =>

@@ -3,7 +3,7 @@ import { sharedNameOf } from '../../../engine/scenario/hosts.ts';
 
 /** One way to send a request. */
 export interface Replica {
-  /** Tells it from the others. */
+  /** Identifies the replica: its machine name or its base URL. */
   readonly id: string;
   readonly url: string;
   /** The machine to connect to. Undefined for a port of localhost that no program owns yet. */
@@ -35,8 +35,8 @@ export const replicasAt = (
   });
 
 /**
- * The replica that a response means by an address, a name, a port or a number. That is a guess, which only decides whom a client asks next.
- * Undefined unless it fits exactly one.
+ * Guesses which replica a value in a response refers to, by address, name, port or number. A wrong guess only affects which replica the
+ * client tries next. Undefined unless exactly one matches.
  */
 export function replicaMeantBy(value: unknown, replicas: readonly Replica[]): Replica | undefined {
   const text = JSON.stringify(value ?? '').toLowerCase();

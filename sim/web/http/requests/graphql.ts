@@ -8,7 +8,7 @@ interface Request {
   readonly json?: unknown;
 }
 
-/** A template of a body is no valid JSON yet, so the document is found by its field. */
+/** Matches the GraphQL document in the `query` field of a body. A body with placeholders is not valid JSON, so it cannot be parsed. */
 const inBody = /(?<="query"\s*:\s*")(?:[^"\\]|\\.)*/;
 const inUrl = /(?<=[?&]query=)[^&]*/;
 
@@ -56,8 +56,9 @@ export function withEscapedSelections<Template extends Request>(template: Templa
 }
 
 /**
- * Braces after a name or after arguments open a selection. Inside arguments, `{name}` is no valid GraphQL, so it is a placeholder.
- * @param written the document as the template has it, perhaps with the escapes of JSON
+ * Escapes each `{field}` that is a GraphQL selection, so that it is not taken for a placeholder. Inside arguments, `{name}` is not valid
+ * GraphQL, so there it is left as a placeholder.
+ * @param written the document as it appears in the template, possibly with JSON escapes
  */
 function escapeSelections(written: string, document: string): string {
   if (codeOf(document) === undefined) return written;

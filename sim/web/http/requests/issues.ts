@@ -33,7 +33,7 @@ export function requestIssues(spec: WorkloadSpec, machines: readonly string[], e
     return [{ path: ['workload', 'writes'], at: 'key', code: 'no-effect', message, hint: 'remove it' }];
   }
   return [
-    // The clients of a cluster may find its nodes at their ports of localhost. The replicas of a service all have the same one.
+    // Allow `localhost` only for a cluster, whose nodes can be told apart by port. The replicas of a service all use the same port.
     ...planIssues(plan, hasModel(spec) ? [...machines, 'localhost'] : machines),
     ...routeIssues(settings, steps, spec),
     ...[...plan.setup, ...plan.login]
@@ -85,7 +85,7 @@ function routeIssues(
 
 const hasModel = (spec: WorkloadSpec): boolean => spec.model !== undefined && !isComparedSerially(spec);
 
-/** Statements about responses that would have no effect. */
+/** Reports `refused`, `missing` and `leader` on requests where they would have no effect. */
 function meaningIssues({ meanings = {}, path, variables }: RequestTemplate, isOfModel: boolean): Issue[] {
   const isWrite = variables.includes('value') || variables.includes('to');
   return Object.keys(meanings).flatMap((key): Issue[] => {
@@ -95,7 +95,7 @@ function meaningIssues({ meanings = {}, path, variables }: RequestTemplate, isOf
   });
 }
 
-/** Declarations of an accepted design that would have no effect. */
+/** Reports `stale` and `background` on requests where they would have no effect. */
 function designIssues({ accepted = {}, isRead, path }: RequestTemplate, spec: WorkloadSpec): Issue[] {
   const declared = {
     stale: accepted.staleUs !== undefined,
@@ -103,7 +103,7 @@ function designIssues({ accepted = {}, isRead, path }: RequestTemplate, spec: Wo
   };
   return Object.entries(declared).flatMap(([key, isDeclared]): Issue[] => {
     if (!isDeclared) return [];
-    // Work is also followed for the sake of invariants.
+    // A `background` duration is also allowed without a model, because background work is then still tracked to check invariants.
     const isAboutRest =
       key === 'background' && accepted.backgroundUs !== undefined && spec.model === undefined;
     if (!isComparedSerially(spec) && !isAboutRest) return [{ ...needsSelfModel(key), path: [...path, key] }];
@@ -256,7 +256,7 @@ function urlIssues({ url, path }: RequestTemplate, target: string, machines: rea
   return target !== '' && url.startsWith(target) ? [] : hostIssues(url, path, machines);
 }
 
-/** Requests to names that are not machines would all be refused. */
+/** Reports a URL whose host is not one of the scenario's machines, since every request to it would be refused. */
 function hostIssues(url: string, path: Issue['path'], machines: readonly string[]): Issue[] {
   const host = /^https?:\/\/([a-z][\w.-]*)/i.exec(url)?.[1]?.toLowerCase();
   if (host === undefined) return [];

@@ -13,13 +13,13 @@ export const signPath = '/skerry/sign';
 export const staysOnClient = ({ local }: Pick<FullStep, 'local'>): boolean =>
   local !== undefined && local.by === undefined;
 
-/** What messages call a request. */
+/** How a step is named in messages to the user. */
 export const stepTitle = (
   { local }: Pick<FullStep, 'local'>,
   { method, url }: Pick<Outgoing, 'method' | 'url'>,
 ): string => (local ? `the step "${local.kind}"` : `${method} ${url}`);
 
-/** Signing counts as a read, so a client that logs in again gets a new token first. */
+/** Converts a set-up step into a request. A `sign` step is marked as a read, so that a client that logs in again first gets a new token. */
 export function asRequest(step: SetUpStep): FullStep {
   if (typeof step === 'string') return { request: step };
   if ('request' in step) return step;

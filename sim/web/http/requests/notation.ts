@@ -266,7 +266,7 @@ interface StepOptions {
 
 export interface FullStep extends StepOptions {
   readonly request: string;
-  /** Set if it stands for a step `sql` or `sign`. Scenarios cannot write this key. */
+  /** Set if this request was generated from an `sql` or `sign` step. It is internal, and cannot be written in a scenario. */
   readonly local?: { readonly kind: 'sql' | 'sign'; readonly by?: string | undefined };
 }
 
@@ -277,14 +277,14 @@ export type SignStep = Readonly<z.output<typeof signStep>>;
 /** What `setup` and `login` consist of. */
 export type SetUpStep = WrittenStep | StatementStep | SignStep;
 
-/** It has either `request` or `flow`. */
+/** An entry of `requests` written as a map. It has either `request` or `flow`. */
 export interface WrittenFlow extends StepOptions {
   readonly request?: string;
   readonly flow?: WrittenStep[];
   readonly weight?: number;
 }
 
-/** These keys as a scenario contains them. `planRequests` gives them one form. */
+/** The values of `requestKeys` as written in a scenario. `planRequests` normalises them. */
 export interface RequestSettings {
   readonly requests?: Readonly<Record<string, string | WrittenStep[] | WrittenFlow>>;
   readonly run?: string;

@@ -65,7 +65,7 @@ export function planRequests(settings: RequestSettings): RequestPlan {
   const headers = Object.entries(settings.headers ?? {});
   const targets = [target].flat().map((url) => url.replace(/\/$/, ''));
   const [base = ''] = targets;
-  // The token in a header is missing until the login has captured it.
+  // Plans the steps of `setup` or `login`. A shared header is left out until an earlier step has captured its variables, such as a token.
   const inOrder = (section: 'setup' | 'login') =>
     (settings[section] ?? []).map((written, index) => {
       const usable = headers.filter(([, value]) => variablesIn(value).every((name) => known.has(name)));
@@ -106,7 +106,7 @@ export const stepsOf = ({ flows, observe }: RequestPlan): RequestTemplate[] => [
   ...observe,
 ];
 
-/** Empty unless a URL begins with an origin that has no variables. */
+/** The origin with which a URL begins. Empty if it has none, or if the origin contains variables. */
 export const originOf = (url: string): string => /^https?:\/\/[\w.:-]+(?=$|[/?])/.exec(url)?.[0] ?? '';
 
 function templateOf(

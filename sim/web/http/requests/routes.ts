@@ -10,7 +10,7 @@ export interface RouteName {
   readonly operation?: string;
 }
 
-/** A request, as far as it tells where it goes. Its path may contain variables. */
+/** The parts of a request that determine its route. The path may contain variables. */
 export interface RequestLine extends Omit<RouteName, 'operation'> {
   /** Its query and its body, one of which names its operation. */
   readonly content?: string;
@@ -67,7 +67,7 @@ const patternSyntax = /^(?:([A-Z]+) +)?([/*]\S*)(?: \((\w+)\))?$/;
 
 export const isRoutePattern = (text: string): boolean => patternSyntax.test(text);
 
-/** Whether a pattern names a route. Its parameters only stand for parameters, since `/users/me` is another route than `/users/{id}`. */
+/** Whether a pattern matches a route. A parameter in the pattern only matches a parameter, so `/users/{id}` does not match `/users/me`. */
 export function namesRoute(pattern: string, route: RouteName): boolean {
   const [, method = route.method, path, operation = route.operation] = patternSyntax.exec(pattern) ?? [];
   return (
@@ -91,6 +91,6 @@ export function selects(entry: string, request: RequestTemplate): boolean {
   );
 }
 
-/** Whether a sweep collides a request. All are, unless `routes` is a list. */
+/** Whether a request is to be tested for races. All requests are, unless the `routes` setting lists particular ones. */
 export const isSelected = (request: RequestTemplate, { routes }: RequestSettings): boolean =>
   !Array.isArray(routes) || routes.some((entry) => selects(entry, request));

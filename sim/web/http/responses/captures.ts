@@ -20,7 +20,7 @@ export interface Found {
   readonly value: unknown;
 }
 
-/** So many elements of a list are remembered for later requests. Each is compared with all others, so a long list would take minutes. */
+/** The maximum number of list elements captured for later requests. Each is compared with all others, so a long list would take minutes. */
 export const capturedMax = 50;
 
 function partsOf(query: string): { readonly kind: string; readonly argument: string } {
@@ -28,7 +28,7 @@ function partsOf(query: string): { readonly kind: string; readonly argument: str
   return { kind, argument: kind === 'jsonpath' ? argument.replace(/^"(.*)"$/, '$1') : argument };
 }
 
-/** Why a text is no query; undefined if it is one. */
+/** Validates a capture query. Returns the problem, or undefined if the query is valid. */
 export function captureProblem(query: string): ProblemDetails | undefined {
   const { kind, argument } = partsOf(query);
   if (kind === 'regex') {
@@ -81,12 +81,12 @@ function listOf(at: string) {
     : { list: steps.slice(0, index), element: steps[index]!, rest: steps.slice(index + 1) };
 }
 
-/** So many fields of an element make up its likeness. */
+/** The maximum number of fields in the fingerprint of a list element; see `likenessAt`. */
 const likenessFieldsMax = 12;
 
 /**
- * What the element of a list in which a query ends looks like: three hexadecimal digits for each of its other fields. It lets
- * `findAgain` recognise that element in another run. Undefined if the query ends in no list.
+ * Fingerprints the list element that a query points into, with a three-digit hex hash for each of its other fields. This lets `findAgain`
+ * recognise the element in another run. Undefined if the query does not point into a list.
  */
 export function likenessAt(at: string, { body }: Searched): string | undefined {
   const place = listOf(at);
@@ -99,7 +99,10 @@ export function likenessAt(at: string, { body }: Searched): string | undefined {
     .join('');
 }
 
-/** The value at a query that another run has found. A list may have another order here, so the element that is most alike is taken. */
+/**
+ * Repeats a capture from another run. A list may be in a different order this time, so this picks the element that best matches the
+ * fingerprint `like`.
+ */
 export function findAgain(at: string, like: unknown, response: Searched): unknown {
   const [inPlace] = find(at, response) ?? [];
   const place = listOf(at);

@@ -55,7 +55,7 @@ export function classify(request: Outgoing, response: Response, redirectedTo?: U
   };
 }
 
-/** A status that looks like a success needs the body that says otherwise. */
+/** The label of a failed response: its status, plus the start of the body if the status alone would look like a success. */
 const labelOfFailure = ({ status, body }: Response): string =>
   status < 300 && status !== accepted
     ? `${status} with ${JSON.stringify(body).slice(0, 60)}`
@@ -98,7 +98,7 @@ function isUnclear({ operation }: NonNullable<Outgoing['model']>, { status, body
   if (status >= 300 || status === accepted) return true;
   const result = withoutEnvelope(body);
   const fields: Readonly<Record<string, unknown>> = isObject(result) ? { ...result } : { ok: result };
-  // Such a field may be the answer itself.
+  // For a compare-and-set, or a read that returns `value`, a field that is `false` may be the result itself rather than a refusal.
   const hasAnswer = operation === 'cas' || (operation === 'read' && 'value' in fields);
   const isDenial = (name: string) =>
     fields[name] === false && !hasAnswer && (operation === 'bare cas' || /^(ok|success)$/.test(name));

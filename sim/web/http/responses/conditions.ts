@@ -1,4 +1,4 @@
-/** The conditions with which a request says which responses mean something: `{ status: 503, text: not the leader }`. */
+/** Conditions that a scenario uses to recognise particular responses to a request, such as `{ status: 503, text: not the leader }`. */
 import { z } from 'zod';
 import { jsonPathProblem, select } from '../../../engine/scenario/json-path.ts';
 import { report } from '../../../engine/scenario/notation/issues.ts';

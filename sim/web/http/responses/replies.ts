@@ -13,7 +13,7 @@ import { withoutEnvelope } from './classify.ts';
 const unknownOutcome = ({ answer, text }: Received): Error =>
   Object.assign(new Error(`status ${answer.label}`), { answer, output: text });
 
-/** For operations that stand for whole requests: every response is their reply, except that a failure of the server leaves them open. */
+/** The reply of an operation that records its whole response. Throws if the server has failed, since the outcome is then unknown. */
 export function wholeReply(response: Received): Reply {
   const { status, headers, body, answer } = response;
   if (isServerFailure(answer.kind)) throw unknownOutcome(response);
@@ -26,13 +26,16 @@ export function wholeReply(response: Received): Reply {
 interface Asked {
   /** What it writes. */
   readonly value: unknown;
-  /** The path of what it reads. */
+  /** The JSONPath of the result in the response body. */
   readonly resultAt: string | undefined;
-  /** If `resultAt` contains the key: the path of the map in which that may be missing. */
+  /** If `resultAt` contains `{key}`: the path of the map that holds the keys. A key that is missing from that map is not an error. */
   readonly keysAt?: string | undefined;
   /** An earlier attempt may have taken effect. */
   readonly wasRepeated: boolean;
-  /** In the trial, a response without `resultAt` must not end the run, since further requests are to show whose mistake that is. */
+  /**
+   * Whether this is the trial run before a sweep. A response that lacks `resultAt` must not end that run, since later requests will show
+   * whether the scenario or the service is at fault.
+   */
   readonly isTrial: boolean;
 }
 
@@ -64,7 +67,7 @@ export function modelReply(response: Received, asked: Asked): Reply {
 function valueAt(path: string, response: Received, { keysAt, isTrial }: Asked): unknown {
   const { body, answer } = response;
   const mayBeAbsent = keysAt !== undefined && select(body, keysAt).length > 0;
-  // Text that is no number was there before the clients, and counts as nothing.
+  // Clients only write numbers, so any other text was there before they started. Treat it as no value.
   const values = select(body, path)
     .map(({ value }) => decoded(value))
     .map((value) => (typeof value === 'string' ? null : value));
@@ -75,7 +78,7 @@ function valueAt(path: string, response: Received, { keysAt, isTrial }: Asked): 
   return isSingular(path) ? (values[0] ?? null) : values.filter((value) => value !== null);
 }
 
-/** The body or the result in it, or their field `value`. */
+/** The value that a read returned: the body (or its JSON-RPC result), or the field `value` in it if there is one. */
 function valueIn(body: unknown): unknown {
   const result = withoutEnvelope(body);
   return decoded(isMap(result) && 'value' in result ? result.value : result);

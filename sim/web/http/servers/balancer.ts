@@ -52,7 +52,7 @@ const recheckMs = { starting: 100, unhealthy: 1000 };
 /** After this much silence, TCP asks whether the machine of a replica is still there. */
 const probeMs = 5000;
 
-/** They concern one connection, and are not forwarded (RFC 9110, §7.6.1). `expect` was already answered. */
+/** Headers that apply to a single connection, and are not forwarded (RFC 9110, §7.6.1). `expect` has already been answered. */
 const hopByHop = ['connection', 'keep-alive', 'te', 'transfer-encoding', 'upgrade', 'expect'];
 
 const endToEnd = (headers: http.IncomingHttpHeaders): http.OutgoingHttpHeaders =>
@@ -115,7 +115,10 @@ class Balancer {
     }
   }
 
-  /** Kubernetes removes the endpoint of a pod at the same time as it sends SIGTERM, whatever the readiness probe says. */
+  /**
+   * Takes a replica that has got SIGTERM out of rotation after `lagUs`. Kubernetes likewise starts to remove a pod's endpoint when it sends
+   * SIGTERM, whatever the readiness probe says.
+   */
   #hearOf(stop: OrderlyStop): void {
     const replica = this.#replicas.find(({ name }) => name === stop.host);
     if (replica === undefined || !this.#host.isRunning) return;
@@ -143,7 +146,8 @@ class Balancer {
 
   async #update(replica: Replica): Promise<void> {
     const { name, stop, isHealthy } = replica;
-    // A successor would have another address. So it cannot answer for a replica that has gone, nor be asked before it exists.
+    // In Kubernetes, the replacement pod would have a new address. So do not check it before the old one has stopped, and do not let it
+    // answer checks that are meant for the old one.
     if (stop?.isOver() === false && !isHealthy) return;
     const status = stop?.isOver() && isHealthy ? undefined : await this.#check(replica);
     if (replica.stop !== stop || replica.isHealthy !== isHealthy) return;
@@ -154,7 +158,7 @@ class Balancer {
       replica.release = { host: name, isNew: true };
     }
     this.#setHealth(replica, replica.failures === 0 || (isHealthy && replica.failures < failuresMax));
-    // Clients wait until something listens. A wrong path is no reason to wait: they had better see the error.
+    // Clients wait until the balancer listens, so start listening even after a 4xx. A wrong health check path then shows up as an error.
     replica.hasStarted ||= status !== undefined && status < 500;
     if (replica.hasStarted && !this.#isListening) this.#server.listen(this.#port, '0.0.0.0');
     this.#isListening ||= replica.hasStarted;
@@ -244,7 +248,7 @@ class Balancer {
     let isEndless = false;
     const fail = (how: 'idle' | 'expired' | 'cut') => {
       if (response.destroyed || response.writableEnded) return;
-      // A stream of events has no end, and its client connects again.
+      // Cutting off an event stream does not count as a failure, since such a stream never ends and its client reconnects.
       ended(isEndless ? 'left' : how);
       if (response.headersSent) response.destroy();
       else answer(response, 502, { error: `${replica.name} closed the connection` });

@@ -4,7 +4,7 @@ import type { Clock, Timer } from '../../../../protocols/host.ts';
 
 /** The default of `keepalive_timeout` in nginx's `ngx_http_upstream_module`. Like nginx, the balancer ignores what a replica announces. */
 const idleMsMax = 60_000;
-/** The replica starts its timer before the balancer has the response. */
+/** Subtracted from the replica's keep-alive timeout, because the replica starts its timer before the balancer gets the response. */
 const marginMs = 1000;
 
 export interface Connection {
@@ -40,7 +40,7 @@ export class IdleConnections {
     this.#idle.set(socket.once('close', onClose), { dueMs, timer, onClose });
   }
 
-  /** The most recent one. The replica may have closed it. */
+  /** Removes and returns the most recently used connection. The replica may already have closed it. */
   take(): Connection | undefined {
     const [socket, idle] = [...this.#idle].at(-1) ?? [];
     return socket && { socket: this.#remove(socket), isOverdue: this.#clock.elapsed() >= idle!.dueMs };

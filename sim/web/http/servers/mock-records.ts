@@ -1,7 +1,7 @@
 import type { RecordedCall } from '../../../engine/scenario/catalogue/content.ts';
 import type { Change, Store } from '../../../engine/world/programs/store.ts';
 
-/** The sizes of the collections that only grow, and a copy of the other one. */
+/** A snapshot of `MockRecords`, for undo. Append-only collections are saved as their sizes, and `unansweredUs` as a copy. */
 interface SavedRecords extends Record<'effects' | 'responses' | 'fetchedMail', number> {
   readonly unansweredUs: readonly [string, number][];
 }

@@ -24,14 +24,14 @@ import { findRoute, parseBody } from './routes.ts';
 import { answer, serve, statusOf } from './serving.ts';
 import { type Mail, SmtpSession } from './smtp.ts';
 
-/** A webhook, and the call that it tells of. */
+/** A webhook to deliver, and the API call that triggered it. */
 interface Announcement {
   readonly call: RecordedCall;
   readonly url: string;
   readonly event: unknown;
 }
 
-/** A caller without a time limit gets 504 after this time. */
+/** How long the mock stays silent during a `timeout` fault. A caller that is still waiting then gets a 504. */
 const timeoutMs = 30_000;
 const webhooks = { usualMs: 10, lateMsMax: 3000, timeoutMs: 2000, retryMs: 1000, attempts: 60 };
 
@@ -43,7 +43,7 @@ const tlsPorts = [443, 465, 8443];
 const hasOutsideAddress = ({ host, smtp, issuer }: MockSpec): boolean =>
   (host ?? smtp ?? issuer) !== undefined;
 
-/** The program of one machine in one run. */
+/** Creates the program that runs a mock. It keeps the mock's records, so each machine in each run needs its own. */
 export function mockProgram(spec: MockSpec) {
   let records: MockRecords | undefined;
   const program = (host: ProcessHost) => {
@@ -53,7 +53,7 @@ export function mockProgram(spec: MockSpec) {
   };
   const attach: AttachedProgram['attach'] = ({ id, index }, { network, names }) => {
     const { hosts, port } = placesOf(spec.issuer);
-    // A mock that names a host itself takes precedence.
+    // Route the issuer's host names to this mock, unless another machine already has the name or claims it as its `host`.
     for (const name of hosts)
       if (name === 'localhost') network.localhost.publishers.set(port!, new Set([index]));
       else if (!network.aliases.has(name) && !names.includes(name)) network.aliases.set(name, id);
@@ -88,7 +88,7 @@ class Mock {
     const { http, net } = this.#modules;
     const web = serve(http, (...exchange) => this.#handle(...exchange));
     const usualPorts = host === undefined ? [] : [443, ...mailPorts];
-    // The step `sign` knows only the name of a provider.
+    // An OpenID provider also listens on port 80, because a scenario's `sign` step addresses it by name, without a port.
     const signPort = issuer === undefined ? port : 80;
     for (const at of new Set([port, smtp ?? port, issuerPort, signPort, ...usualPorts])) {
       const isWeb = [port, issuerPort, signPort, 443].includes(at);
@@ -111,7 +111,7 @@ class Mock {
       this.#spec.host ?? [],
       placesOf(this.#spec.issuer).hosts,
     ].flat();
-    // A resumed session would lack the certificate by which programs recognise a mock.
+    // Disable TLS session resumption: a resumed session would lack the certificate by which programs recognise a mock.
     const secureOptions = constants.SSL_OP_NO_TICKET;
     this.#secureContext ??= tls.createSecureContext({
       ...unguarded(() => mockCredentials(names)),
@@ -154,7 +154,7 @@ class Mock {
     return reply;
   }
 
-  /** The latest message to an address. If a client has seen that already, a newer one may be on its way. */
+  /** Returns the latest mail to an address. If there is none, or a client has already fetched it, waits briefly for a new one. */
   async #mailTo(address: string): Promise<unknown> {
     const isWanted = ({ method, path }: RecordedCall) =>
       method === 'SMTP' && path.toLowerCase().split(', ').includes(address.toLowerCase());
@@ -279,7 +279,7 @@ class Mock {
       void this.#deliver(webhook, `${name}, late`, webhooks.lateMsMax);
       return;
     }
-    // A script gets both cases below.
+    // A scripted `twice` fault covers both cases that are chosen at random below: one duplicate is sent at once, and another late.
     const copiesMs = run.disturbances.isScripted?.(this.#host.id, 'twice') ? [0, webhooks.lateMsMax] : [];
     for (const delayMs of copiesMs) void this.#deliver(webhook, `${name}, again`, delayMs);
     const lateMs = () => run.disturbances.begin(random.below(webhooks.lateMsMax, 'webhook delay'));
@@ -287,7 +287,7 @@ class Mock {
     const firstMs = isLate ? lateMs() : 0;
     void this.#deliver(webhook, isLate ? `${name}, late` : name, firstMs);
     if (!isRepeated) return;
-    // Two copies that arrive together are another case than one that is already known.
+    // Send the duplicate either with the original or later. A concurrent duplicate finds different bugs from one that arrives afterwards.
     const isTogether = random.below(2, 'webhooks together') === 1;
     const secondMs = isTogether ? run.disturbances.begin(firstMs) : Math.max(firstMs, lateMs());
     void this.#deliver(webhook, `${name}, again`, secondMs);
@@ -297,7 +297,7 @@ class Mock {
     const host = this.#host;
     await host.clock.sleep(webhooks.usualMs + delayMs);
     for (let attempt = 0; attempt < webhooks.attempts; attempt += 1) {
-      // The call may have been undone.
+      // Stop delivering if the mock's records have been rolled back to before the call.
       if (!this.#records.effects.includes(call)) return;
       host.log(`sends ${name}`);
       const status = await statusOf(host, this.#modules.http, url, webhooks.timeoutMs, event);

@@ -20,13 +20,16 @@ import { type Claims, signToken, tokenSeconds } from './tokens.ts';
 type Reply = [status: number, json: unknown, headers?: http.OutgoingHttpHeaders];
 type Fields = Readonly<Record<string, string | undefined>>;
 
-/** The further hosts that the libraries for a provider call without asking its discovery document. */
+/** Other hosts of a provider, by the host of its issuer. Client libraries call them directly, without reading the discovery document. */
 const otherHosts: Readonly<Record<string, readonly string[]>> = {
   'accounts.google.com': ['www.googleapis.com', 'oauth2.googleapis.com', 'openidconnect.googleapis.com'],
   'securetoken.google.com': ['www.googleapis.com'],
 };
 
-/** Such libraries also know the paths. These are the endings at Google, Firebase, Auth0, Keycloak, Cognito, Entra, Okta and Apple. */
+/**
+ * Recognises each endpoint by its path, since client libraries may have the paths hard-coded. The patterns cover Google, Firebase, Auth0,
+ * Keycloak, Cognito, Entra, Okta and Apple.
+ */
 const endpoints = {
   discovery: /\/\.well-known\/(openid-configuration|oauth-authorization-server)\b/,
   certificates: /\/v1\/certs$|\/x509\/[^/]+$/,
@@ -133,7 +136,9 @@ export class OpenIdProvider {
     }
   }
 
-  /** A client that has signed no token is the user with its own name. */
+  /**
+   * The claims of the user that a client is signed in as. If it has not asked for a token with other claims, the user is named after it.
+   */
   #userOf(client: string): Claims {
     const { sub = client, ...claims } = this.#users.get(client) ?? {};
     const profile = { email: `${sub}@example.com`, email_verified: true, name: `User ${sub}` };

@@ -1,4 +1,4 @@
-/** What a mock makes of a request: its route, and its body as data. */
+/** Helpers for mock servers: match a request to a route, and parse its body. */
 import { parsed } from '../messages.ts';
 import { solePlaceholder, type Values } from '../template.ts';
 import type { MockRoute } from './notation.ts';

@@ -7,7 +7,9 @@ import jws from 'jws';
 
 export type Claims = Readonly<Record<string, unknown>>;
 
-/** google-auth-library rejects tokens that last a day. Clients get a new token when theirs has expired. */
+/**
+ * The lifetime of a token. It is under a day because google-auth-library rejects tokens that last that long. Clients renew expired tokens.
+ */
 export const tokenSeconds = 12 * 60 * 60;
 
 /** Adds `iat` and `exp` unless the claims have them, and leaves out those that are null. */

@@ -1,7 +1,7 @@
 /**
- * Decides when clients log in again. A refusal looks the same whether a session has expired or the service has lost it. So clients
- * log in again on trust, and once the faults are over, one of them leaves a new session unused until it is as old as the refused one
- * was. If the service still accepts it, age was not the reason, and clients go back to the sessions that it has lost.
+ * Decides when clients log in again. A refusal looks the same whether a session expired or the service lost it, so clients assume expiry
+ * and log in again. Once the faults are over, one client runs a *control*: it leaves a new session unused until it is as old as the refused
+ * one was. If the service still accepts it, the old sessions were lost, and clients switch back to them.
  *
  * Times are in milliseconds since the start of the run.
  */
@@ -34,7 +34,7 @@ export interface Login {
   readonly writes: Map<string, number>;
   /** The first refusal since the session last worked. */
   refusal?: { readonly f: string; readonly status: number; readonly atMs: number } | undefined;
-  /** The youngest of its sessions that was replaced on trust. */
+  /** The shortest-lived session of this login that was refused and replaced without proof that it had expired. */
   suspect?:
     | { readonly credentials: Credentials; readonly ageMs: number; readonly status: number }
     | undefined;
@@ -47,11 +47,14 @@ export interface Login {
 
 /** 401 is the status for missing credentials (RFC 9110, §15.5.2), but many services use 403. */
 const [unauthorized, forbidden] = [401, 403];
-/** No session is taken to be shorter. Tokens count in whole seconds, so ages are no more exact than this either. */
+/** The shortest session lifetime that we assume. It is also the precision of session ages, since tokens count in whole seconds. */
 const secondMs = 1000;
 /** A write is only taken for a logout if a refusal follows it within this time. */
 const logoutMs = 5000;
-/** For so long after clients have gone back to their lost sessions, the last requests of a run still include earlier successes. */
+/**
+ * How long a run must continue after clients switch back to their lost sessions. Until then, its last requests still include earlier
+ * successes, so the result is in doubt.
+ */
 const aftermathMs = 10_000;
 
 export class Expiry {
@@ -131,7 +134,10 @@ export class Expiry {
     for (const login of this.#logins) if (login.suspect?.status === forbidden) login.suspect = undefined;
   }
 
-  /** Sessions last longer than the youngest suspect did, and than those that were refused at about its age. */
+  /**
+   * Called when the control session still works, so age cannot explain the refusals. Marks the sessions that were refused at about that age
+   * as lost, and switches their clients back to them.
+   */
   #convict(): void {
     const ageMsMax = 1.25 * this.#control!.ageMs + 2 * secondMs;
     this.#control = undefined;
@@ -188,7 +194,7 @@ export class Expiry {
       if (hasExpired !== false) login.failure = next;
     } else if (isControl && this.#control === undefined && login.suspect !== undefined) {
       const { ageMs, credentials: refused } = login.suspect;
-      // Some services end a user's earlier sessions, so only the refused one is sure to stay as it is.
+      // Use the refused session while the new one ages. The current one may not be stable, as some services end earlier sessions on login.
       this.replace(login, refused);
       this.#control = { login, ageMs, unused: next };
       this.#readyMs = this.#nowMs() + ageMs + secondMs;
@@ -215,7 +221,7 @@ export class Expiry {
     );
   }
 
-  /** Undefined if there are none. */
+  /** Why this client should log in again now, or undefined if it should not. */
   #reasonsToRenew(login: Login, areFaultsOver: boolean) {
     if (login.isRenewing || login.isLost || this.#control?.login === login) return undefined;
     const hasExpired = this.#nowMs() - login.sinceMs >= secondMs && login.credentials.haveExpired();

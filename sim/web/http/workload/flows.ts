@@ -10,7 +10,7 @@ import { isSuccess } from './user.ts';
 import { lasting } from './variables.ts';
 
 /**
- * Flows at the rate of the scenario, as operations on keys with numbers as values.
+ * Keeps sending randomly chosen flows (sequences of requests) at the scenario's rate, as operations on keys with numeric values.
  * @param isStore whether all requests are operations of the model `kv` on a key
  */
 export async function runAtRate(
@@ -58,11 +58,11 @@ export async function runAtRate(
 
 /** The final reads: sends each read of the scenario, for every key that an operation has named. */
 export async function readBack({ history, ask }: FinalReads, user: UserView): Promise<void> {
-  // Whether the service keeps its sessions has been judged by now.
+  // From now on, treat every refusal as an expired session. Whether the service loses sessions has already been checked.
   user.logins?.trust();
   const keys = [...new Set(history.flatMap(({ key }) => key ?? []))];
   for (const { name: f, isRead, variables } of usable(user, user.plan.flows).flatMap(({ steps }) => steps)) {
-    // Some services take their writes with GET.
+    // Recognise writes by their name and variables, since some services accept writes through GET.
     const writes = f === 'delete' || variables.some((name) => name === 'value' || name === 'to');
     if (writes || !(isRead || f === 'get' || f === 'read')) continue;
     for (const key of variables.includes('key') ? keys : [undefined]) await ask({ f, ...(key && { key }) });

@@ -135,7 +135,7 @@ export async function runTurns(
   const send = requesterOf(user, ask, context);
   for (;;) {
     await think();
-    // A turn keeps the session with which it begins.
+    // Renew the login before the turn, if that is due, because a turn uses the same session throughout.
     if (user.logins?.isDue) await ask({ f: logInAgain }, { isOptional: true });
     const labels: string[] = [];
     let hasFailed = false;
@@ -159,6 +159,6 @@ export async function runTurns(
   }
 }
 
-/** `DELETE /orders/*`. */
+/** Names a request by its method and path, with `*` for segments that look like ids: `DELETE /orders/*`. */
 const nameOf = ({ method, url }: Outgoing): string =>
   `${method} ${new URL(url).pathname.replace(/(?<=\/)(?!v\d+\/)[^/]*\d[^/]*/g, '*')}`.slice(0, 100);

@@ -15,11 +15,11 @@ export class Identity {
   jar = new CookieJar();
   /** The cookies that the client had before its first operation. */
   firstJar?: CookieJar;
-  /** What its steps have captured. */
+  /** The variables captured by the client's set-up or login steps. */
   readonly values: Record<string, unknown> = {};
   /** References to the later responses that have replaced some of these values, such as a token that rotates. */
   renewed: Record<string, unknown> = {};
-  /** Its steps by their names, so that those of a login can be repeated. */
+  /** The client's successful steps by name, kept so that a login can be repeated. */
   readonly steps = new Map<string, AnsweredStep>();
   operations = 0;
   uuids = 0;

@@ -89,7 +89,7 @@ export class Logins {
   /** Logs in again if that is due. */
   async renew(): Promise<void> {
     if (this.#login === undefined) return;
-    // A session can then expire at any age.
+    // Once a clock has been wrong, a session can expire at any age, so treat every refusal as an expiry.
     if (this.#context.hadWrongClock) this.trust();
     await this.#expiry.renew(this.#login, this.#context.isRecovering === true, () => this.#logIn());
   }
@@ -118,7 +118,10 @@ export class Logins {
     };
   }
 
-  /** If each client repeated the logins of the set-up, they would use up the rate limit, and might end each other's sessions. */
+  /**
+   * Shares the renewed tokens of the set-up's users with all clients. If each client repeated those logins, they would use up the rate
+   * limit, and might end each other's sessions.
+   */
   #shareSetUpTokens(): void {
     const [{ plan, memory }, { values }] = [this.#user, this.#holder];
     for (const name of this.#functions ? [] : this.#tokens) {
@@ -167,7 +170,7 @@ export class Logins {
       ...this.#tokens.flatMap((name) =>
         values[name] === undefined ? [] : tokenEndMs(JSON.stringify(values[name])),
       ),
-      // A cookie that an operation has set or removed may stand for a logout.
+      // Only the login's cookies have a known end. One that a later operation has set or removed may mean a logout rather than an expiry.
       ...jar.cookies.map(({ value, expiresMs, from }) =>
         from === undefined ? Math.min(expiresMs, tokenEndMs(value)) : Number.POSITIVE_INFINITY,
       ),

@@ -5,7 +5,7 @@
 import { getOrCreate } from '../../../check/collections.ts';
 import type { LoginResponse } from './expiry.ts';
 
-/** A later refusal may be due to the time that experiments have let pass. */
+/** How long after a failed renewal a 401 or 403 is blamed on it. A later one may just be due to the time that passes during experiments. */
 const telltaleMs = 10_000;
 
 interface OldSession {

@@ -22,7 +22,7 @@ interface Source extends Reference {
 interface Place {
   /** The parameter, header or field; in the path of a URL, the segment before. */
   readonly name: string;
-  /** A segment of the path addresses something, so whatever the function has read may be there. */
+  /** Set for a segment of the URL's path. A segment identifies a resource, so any value that the function has read may be its source. */
   readonly isAddress?: boolean;
 }
 
@@ -47,7 +47,7 @@ const createObservations = () => ({
   everUsed: new Set<Source>(),
 });
 
-/** Such text is unlikely to be in a request by coincidence. */
+/** Whether a text looks like a random id or token, and so is unlikely to appear in a request by coincidence. */
 const isDistinctive = (text: string): boolean =>
   text.length >= 6 && !/\s/.test(text) && /\d|[a-z][A-Z]/.test(text);
 
@@ -63,7 +63,7 @@ export class References {
     this.#observations = context.shared!(createObservations);
   }
 
-  /** The response for a function. It notes which of its values the function reads. */
+  /** Builds the `Response` that the workload's function receives, instrumented to record which values the function reads from it. */
   watched(from: string, { status, headers, bytes, body }: Received): Response {
     const { received, read } = this.#observations;
     const sourceOf = (at: string, value: unknown, steps: readonly PathStep[] = []): Source[] =>
@@ -174,7 +174,7 @@ export class References {
     }
     const isCopied = (source: Source) => source.steps.at(-1) === place.name;
     const isAtHand = (source: Source) => turn.includes(source.from) || noteOf(source).isSetUp === true;
-    // What was read from an address and is sent back to it, such as a version or a balance, is the state of that thing.
+    // A value that is read from a URL and sent back to it, such as a version or a balance, is state rather than an id. Keep it literal.
     const isState = (source: Source) =>
       noteOf(source).isRead && noteOf(source).url === url && source.steps.length > 0 && !used.has(source);
     // Where the function has also sent values of its own, a source only counts if it was read for nothing else.
@@ -191,7 +191,7 @@ function urlTemplate({ origin, pathname, search }: URL, replace: Replace): strin
   // The whole path may be a `Location`.
   const whole = isDistinctive(pathname) ? replace(pathname, { name: '' }, pathname) : pathname;
   const segments = pathname.split('/');
-  // The last id is most likely the one that was read last.
+  // Match the segments from right to left, since the last id in the path is most likely the value that was read last.
   const inSegments = () =>
     segments
       .map((segment, index) => ({ segment, name: segments[index - 1] ?? '' }))

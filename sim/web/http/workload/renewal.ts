@@ -9,7 +9,7 @@ import type { Values } from '../template.ts';
 import type { Identity } from './identity.ts';
 import { isSuccess } from './user.ts';
 
-/** Hardly any session is shorter. */
+/** The shortest session lifetime that is worth allowing for. */
 const sessionMsMin = 10_000;
 
 /** Whether a wait is long enough for a client to doubt its session afterwards. */
@@ -33,8 +33,8 @@ export interface Secrets {
 }
 
 /**
- * Other requests of a login may create data, which must not happen twice. So this repeats only the last request that has given each
- * token or cookie, and the reads before it. If one of them is refused, as a second sign-up is, the requests after it may log in.
+ * Signs in again by repeating only the last request that produced each token or cookie, and the reads before it, since other login steps
+ * may create data. If a repeated request is refused, as a second sign-up is, the steps after it are tried as well.
  * @param send resolves with undefined if there is no response
  * @returns the new sessions, or what has gone wrong
  */
@@ -73,13 +73,13 @@ export async function renewSessions(
     if (response === undefined || response.status > 500) break;
     const hasToken = hasWorked && capture(request, response, tokens, secrets);
     if (hasWorked && !request.isRead && (hasToken || jar.cookies.length > 0)) failure = undefined;
-    // A page that sets a cookie may come before a login that keeps the cookie.
+    // Keep going after a failure, or if the last cookie came from a read: a later login step may still have to authenticate that cookie.
     isUnfinished = failure !== undefined || (request.isRead && at === last && response.changesCookies);
   }
   return failure ?? secrets;
 }
 
-/** A rolling session sends the same cookie with every response, which does not count. */
+/** The cookies that a response sets, as `name=`. Empty if it changes none, as when a rolling session sends the same cookie again. */
 const cookiesGivenBy = (response: Received | undefined): string[] =>
   response?.changesCookies ? response.headers.getSetCookie().map((cookie) => cookie.replace(/=.*/, '=')) : [];
 

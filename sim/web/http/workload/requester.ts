@@ -1,4 +1,4 @@
-/** How the generator of the workload `http` has requests sent. */
+/** Lets the generator of the `http` workload ask its client to send requests. */
 import type { ClientCommand } from '../../../engine/scenario/catalogue/session.ts';
 import type { Ask } from '../../../engine/scenario/catalogue/workload.ts';
 import type { RequestTemplate } from '../requests/plan.ts';
@@ -22,7 +22,10 @@ type Requester = (
   command: ClientCommand,
 ) => Promise<Sent | undefined>;
 
-/** A service must cope with any request at any time, so shrinking may remove each one by itself. */
+/**
+ * Creates the function that sends a request. Each request is marked optional, so it can be dropped on its own when a failing run is
+ * minimised: a service must cope with any request at any time.
+ */
 export const requesterOf =
   (user: UserView, ask: Ask, chooser: Chooser): Requester =>
   async (request, given, wanted) => {

@@ -15,7 +15,7 @@ import { createMemory } from './memory.ts';
 import type { Described } from './user.ts';
 import { freshVariables, uuidOf } from './variables.ts';
 
-/** So many values of a range are used: the first ones, with the largest in third place. */
+/** How many values are taken from the start of a range. The range's maximum is always used too, in third place. */
 const rangeValuesMax = 16;
 
 export function serialSupportOf(plan: RequestPlan, spec: WorkloadSpec): SerialSupport<WorkloadContext> {
@@ -81,7 +81,7 @@ function fieldsOf(request: Outgoing): unknown {
   return isGraphQl({ url: request.url, body: text }) ? Object(fields).variables : fields;
 }
 
-/** Undefined for a variable whose value each client knows by itself. */
+/** Describes where a request's variable gets its values. Undefined if each client already knows the value, as with a login's token. */
 function variableOf(
   name: string,
   { url }: RequestTemplate,

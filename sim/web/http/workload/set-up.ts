@@ -1,4 +1,4 @@
-/** The requests before a run, and a trial of the others. What goes wrong here is a mistake in the scenario. */
+/** Sends the `setup` and `login` requests before a run, and tries out the other requests. Failures here are mistakes in the scenario. */
 import { isServerFailure } from '../../../check/index.ts';
 import type { SetUpFailure } from '../../../engine/scenario/catalogue/workload.ts';
 import { deliver, listens, startMs } from '../client/exchange.ts';
@@ -12,10 +12,10 @@ import type { Identity } from './identity.ts';
 import type { Bindings } from './memory.ts';
 import { isSuccess, type User } from './user.ts';
 
-/** A machine that has not booted yet would ignore a connection, which is then tried again only after a second. */
+/** How long to let machines boot before connecting. An earlier connection would be ignored, and only retried after a second. */
 const bootMs = 10;
 
-/** Waits until the programs listen that the requests name. */
+/** Waits until every program that the requests address is listening. */
 export async function awaitPrograms(user: User): Promise<SetUpFailure | undefined> {
   const { targets, setup, login } = user.plan;
   const requests = [...setup, ...login, ...stepsOf(user.plan)];
@@ -56,13 +56,13 @@ export async function sendUnrecorded(
     awaitLimit: (ms) => user.waitInSetUp(ms),
   });
   if (response === undefined) throw error;
-  // What refers to the first login keeps its value if a repetition is refused.
+  // Do not store the response to a failed re-login, so that references to the earlier login keep their values.
   if (!isLate || isSuccess(response))
     user.memory.notes.set(label, { label, url: request.url, isRead: false, isSetUp: true, response });
   return response;
 }
 
-/** Accepting the answer of a rate limit would leave a client signed out. */
+/** The hint for a refused set-up request. It does not suggest accepting a 429, because that would leave the client signed out. */
 export const refusalHint = (status: number): string =>
   status === 429
     ? "the service's rate limit does not let all clients sign in, even after a wait: raise it for tests, or lower workload.clients in your scenario"
@@ -124,7 +124,10 @@ export async function tryCaptures(user: User): Promise<SetUpFailure | undefined>
   }
 }
 
-/** @param isNeeded whether an empty list is a mistake, too */
+/**
+ * Returns a failure for the first capture that matches nothing in the response.
+ * @param isNeeded whether an empty list also counts as a failure
+ */
 function missingCapture(
   request: RequestTemplate,
   response: Received,

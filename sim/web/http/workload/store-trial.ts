@@ -1,4 +1,4 @@
-/** Checks in the trial that the requests of a store fit its responses, once a write has succeeded. */
+/** Checks that a scenario describes a key-value store's responses correctly. This is part of the trial run, after a write has succeeded. */
 import { isMap } from '../../../check/plain.ts';
 import { misreadAbsence, unwrittenKey } from '../../../engine/scenario/catalogue/unwritten-key.ts';
 import type { SetUpFailure } from '../../../engine/scenario/catalogue/workload.ts';
@@ -14,7 +14,9 @@ import { placeOf } from '../responses/replies.ts';
 import { fillText } from '../template.ts';
 import { isSuccess, type User } from './user.ts';
 
-/** No term, version or count of a young cluster is this large, so a field with this value has got it from the write. */
+/**
+ * A recognisable value to write. No term, version or count in a new cluster is this large, so a field that has it got it from the write.
+ */
 const tellingValue = 7351;
 const readsMax = 6;
 /** Followers need a moment to apply a write, and to learn who leads. */
@@ -22,7 +24,10 @@ const pauseMs = 200;
 
 type Mistake = Promise<SetUpFailure | undefined>;
 
-/** @param key that of the write which has succeeded */
+/**
+ * Returns the first mistake found in the scenario's `put` and `get` requests.
+ * @param key the key of the write that succeeded
+ */
 export async function tryStore(user: User, key: string): Mistake {
   const [put, get] = ['put', 'get'].map(
     (name) => user.plan.flows.find(({ weight, steps }) => weight > 0 && steps[0]!.name === name)?.steps[0],
@@ -63,8 +68,8 @@ async function tryUnwrittenKey(user: User, get: RequestTemplate, writtenKey: str
 }
 
 /**
- * A read that finds no value may be the fault of the store. So the scenario is only blamed if its path leads nowhere in any response, and
- * the value that was just written is in another field.
+ * Checks that `get` takes the value from the right field of the response. A missing value may be the store's fault, so the scenario is only
+ * blamed if its path matches nothing in any response and the value just written is in another field.
  */
 async function tryResultPath(user: User, put: RequestTemplate, get: RequestTemplate, key: string): Mistake {
   if (typeof (await read(user, get, key)).value === 'number') return undefined;
@@ -137,7 +142,10 @@ async function tryRefusals(user: User, request: RequestTemplate, key: string): M
   );
 }
 
-/** The store may have other ways to say that there is no value, such as one for deleted keys. So this is only a warning. */
+/**
+ * Checks that the `missing` condition matches the response for an unwritten key. A mismatch is only a warning, since the condition may be
+ * meant for another response, such as that for deleted keys.
+ */
 async function tryMissing(user: User, get: RequestTemplate): Mistake {
   const missing = get.meanings?.missing;
   if (missing === undefined) return undefined;

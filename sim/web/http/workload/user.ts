@@ -69,7 +69,7 @@ export const unlisted = (name: string, request: Template, variables: readonly st
   variables,
 });
 
-/** A machine has one network stack for each boot. */
+/** The cache of network clients, by host. A machine must use a single network stack for each boot. */
 const createClients = () => new Map<Host<never>, ProgramClient>();
 
 /** @param timeoutMs default: the workload's `timeout` */
@@ -121,7 +121,7 @@ export class User {
   readonly #choice: ServerChoice | undefined;
   readonly #connection: Connection;
   readonly #identity: Identity;
-  /** A session records one operation at a time. */
+  /** Records this client's operations in the history, one at a time. */
   readonly #session: Session;
 
   constructor(
@@ -134,7 +134,7 @@ export class User {
     this.plan = plan;
     this.#recordsResponses = recordsResponses;
     this.#hasModel = hasModel;
-    // A client that kept its connection would show a model only one replica.
+    // Choose among the servers explicitly. If the client simply kept its connection, the model would only ever check one replica.
     this.#choice = context.isCluster || hasModel ? new ServerChoice(context, host) : undefined;
     this.memory = context.shared!(createMemory);
     this.variables = new Variables(context, plan);
@@ -311,7 +311,7 @@ export class User {
       });
     };
     const sentMs = this.#context.elapsedMs();
-    // A system that never works is explained by what was sent and what came back.
+    // Attach the request and its response to the error, so that a report can explain why a system never works.
     const explained = (error: Error): never => {
       const url = request.isRelative ? outgoing.url.slice(plan.target.length) : outgoing.url;
       throw Object.assign(error, { exchange: exchangeText({ ...outgoing, url }, result.response ?? error) });
@@ -328,7 +328,7 @@ export class User {
     const observed = { f, isRead, sentMs, status: response.status, isSuccess: isSuccess(response) };
     if (this.logins) this.logins.observe(observed);
     else this.#context.shared!(createOldSessions).observe(this.host.id, observed);
-    // A function keeps the session with which its turn has begun.
+    // Do not log in again after a request from a workload function: the function keeps the session with which it began its turn.
     if (described.request === undefined) await this.logins?.renew();
     note.result = { label, bindings: { ...chosen, ...captured }, response, reply };
     return note.result;
@@ -356,7 +356,10 @@ export class User {
     };
   }
 
-  /** What a login captures stays with its client. Everything else is for all clients. */
+  /**
+   * Stores the values that a request captures from its response. New values for the login's variables, such as tokens, stay with this
+   * client. All others are shared between clients.
+   */
   #capture(request: RequestTemplate, label: string, bindings: Bindings, note: Note): Bindings {
     const found = Object.entries(request.capture).map(([name, query]) => ({
       name,
@@ -430,7 +433,7 @@ function identityOf(outgoing: Outgoing): Readonly<Record<string, string>> {
   return { method, url: pathname + search, ...bodyHash };
 }
 
-/** It has a label where one path serves all operations, as with GraphQL and JSON-RPC. */
+/** The route of a request. Where one path serves all operations, as with GraphQL and JSON-RPC, the request's name is added as a label. */
 function routeOf({ name, method, url, path }: RequestTemplate, outgoing: Outgoing): Route {
   // The requests of a function are named after their routes already.
   if (path[1] === 'run') return { name };

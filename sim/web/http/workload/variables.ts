@@ -9,7 +9,7 @@ import { type Bindings, createMemory, isReference, type Memory } from './memory.
 /** The client for which values are drawn, and its random numbers. */
 export type Chooser = Pick<Host<never>, 'id' | 'random'>;
 
-/** Requests choose among so many of the latest captures. */
+/** A request picks a captured value from only this many of the most recent ones. */
 const latestCaptures = 2;
 
 /** Variables with a new value in every request. */
@@ -32,7 +32,7 @@ export class Variables {
     this.#pools = { key: [...context.keys], ...plan.pools };
   }
 
-  /** What a client knows without a choice: its name, and the captures of the set-up and of its login. */
+  /** The variables that have a fixed value for a client: its name, and the values captured during the set-up and its login. */
   knownValues(client: string): Bindings {
     return { client, ...this.#memory.setup.values, ...this.#memory.identityOf(client).values };
   }
@@ -73,7 +73,10 @@ export class Variables {
     return Object.assign({}, ...variables.map(first));
   }
 
-  /** A variable that the set-up has captured is chosen as soon as requests capture more. */
+  /**
+   * The variables of a request for which a value must be chosen. This includes one that the set-up captured, if ordinary requests capture
+   * further values for it.
+   */
   #chosenIn({ variables }: RequestTemplate, client: string): string[] {
     const known = this.knownValues(client);
     return variables.filter((name) => !(name in known) || this.#isShared(name, client));
@@ -112,7 +115,10 @@ export class Variables {
   }
 }
 
-/** What belongs to a captured value: the variables in the URL that it came from, and the other references. */
+/**
+ * The bindings to store with a captured value, such as the id of its parent: the request's URL variables (except fresh ones), and its
+ * references to other captured values.
+ */
 export const contextOf = ({ url }: RequestTemplate, bindings: Bindings): Bindings =>
   Object.fromEntries(
     Object.entries(bindings).filter(
@@ -131,6 +137,6 @@ function agree(left: Bindings, right: Bindings, memory: Memory): boolean {
   );
 }
 
-/** It does not depend on the seed, so that runs with the same requests are the same. */
+/** Builds a client's nth UUID. It does not depend on the seed, so that runs with the same requests are identical. */
 export const uuidOf = (client: number, count: number): string =>
   `${String(client).padStart(4, '0')}${String(count).padStart(4, '0')}-0000-4000-8000-000000000000`;

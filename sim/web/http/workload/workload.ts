@@ -40,7 +40,7 @@ interface View {
   readonly functions: WorkloadFunctions | undefined;
 }
 
-/** What the workload is in any scenario. Its clients have nothing to do until it is configured. */
+/** The parts of the workload that are the same in every scenario. Its clients do nothing until it is configured. */
 const unconfigured: Workload<ProgramClient> = defineWorkload({
   name: 'http',
   about: 'The HTTP requests that the scenario lists, on a few keys.',
@@ -80,10 +80,11 @@ function configure(
   const clientOf = ({ run, host, operate }: HandlerContext<ProgramClient>) => {
     const context = run as Context;
     const user = new User(context, host, { plan, recordsResponses, hasModel }, { operate });
-    // A login would disturb an experiment. Once sessions have run out, experiments go on in a new world.
+    // Clients do not renew their logins during a race experiment, as that would disturb it. When sessions expire, the experiments continue
+    // in a new simulation instead.
     if (hasLogin && !(recordsResponses && run.isExperiment))
       user.logins = new Logins(context, user, functionsOf(context));
-    // `model: self` does not check progress, and finds lost sessions in its experiments.
+    // Assume that a refused session has just expired. `model: self` does not check progress, and its experiments detect lost sessions.
     if (recordsResponses) user.logins?.trust();
     return user;
   };

@@ -24,15 +24,15 @@ import { answerIn, changedPart, type Declarations, namedValuesIn, parsed } from 
 /** Two replicas have given different answers to one read. */
 export interface Disagreement {
   readonly calls: readonly [Call, Call];
-  /** `serial` is what the first has returned, and `observed` the second. Absent if their statuses differ. */
+  /** How the bodies differ: `serial` holds the first replica's value, and `observed` the second's. Absent if the statuses differ. */
   readonly mismatch?: Mismatch | undefined;
 }
 
-/** Runs that say what may differ. The fewer there are, the more remains unexplained. */
+/** Reference runs that show which differences between replicas are harmless. With fewer runs, more differences remain unexplained. */
 export interface AgreementEvidence {
   /** The controls of other experiments. */
   readonly known?: readonly Observed[];
-  /** The experiment without its round. Later ones have run at other times, and with other random numbers. */
+  /** Runs of this experiment without its write. Those after the first use different times and random numbers. */
   readonly controls: readonly Observed[];
   /**
    * The whole experiment, with all of its probes sent to one replica. It shows what reading itself changes, as when it marks a message as
@@ -43,7 +43,7 @@ export interface AgreementEvidence {
 
 const isAnswered = (call: Call): boolean => !isTurnedAway(call) && call.operation.answer?.label !== undefined;
 
-/** The calls that are equal apart from their replicas, in the order in which they were sent. */
+/** Groups the answered reads that are identical apart from the replica they went to. Each group is in the order of sending. */
 const readsAmong = (calls: readonly Call[]): Call[][] => [
   ...groupBy(
     calls.filter((call) => call.isRead && replicaOf(call.operation) !== undefined && isAnswered(call)),
@@ -68,14 +68,17 @@ const pathOf = ({ calls: [{ operation }], mismatch }: Disagreement): string[] =>
 ];
 const keyOf = (disagreement: Disagreement): string => JSON.stringify(pathOf(disagreement));
 
-/** A number that differs anyway, such as the time until a deadline, is stale if it now differs this many times as much. */
+/**
+ * A number that differs between replicas even without the write, such as the time until a deadline, counts as stale if the gap grows by
+ * more than this factor.
+ */
 const farFactor = 1_000;
 
 /** NaN unless both sides are numbers. */
 const distanceOf = ({ mismatch: { serial, observed } = {} as Mismatch }: Disagreement): number =>
   typeof serial === 'number' && typeof observed === 'number' ? Math.abs(serial - observed) : Number.NaN;
 
-/** The words that only one side has. A value that is no text is a single word. */
+/** The words that appear in only one of the two answers. A non-string value, such as a number, counts as one word. */
 function differingWords({ mismatch }: Disagreement): string[] {
   const [left, right] = [mismatch?.serial, mismatch?.observed].map(
     (side) => wordsOf(side) ?? scalarsIn(side),
@@ -83,7 +86,10 @@ function differingWords({ mismatch }: Disagreement): string[] {
   return [...left, ...right].filter((word) => !(left.includes(word) && right.includes(word)));
 }
 
-/** In the text at a field: how many words a replica always has, beyond those that another one ever has. A nonce is not among them. */
+/**
+ * Counts the words in a text field that one replica always returns more often than another ever does. Words that change on every read, such
+ * as a nonce, do not count.
+ */
 function countExclusiveWords(calls: readonly Call[], field: FieldPath, declarations: Declarations): number {
   const countsIn = (call: Call) =>
     groupBy(
@@ -117,12 +123,12 @@ function writtenWords(seen: Observed): Set<string> {
 }
 
 /**
- * Compares the first answer of each replica with that of the first replica.
+ * Compares each replica's first answer with that of the first replica.
  *
- * A field may differ if it also does without the write, as the name of a replica or the age of an entry does, or if reading changes it.
- * Otherwise, a value that the write has sent or stored must be the same everywhere. So must any other, unless it changes from one read
- * to the next, or is only there after the write.
- * @returns the disagreements that nothing explains, and what was let pass
+ * A field may differ if it also differs without the write, like a replica's name or a cache entry's age, or if reading changes it.
+ * Otherwise, values that the write sent or stored must match on all replicas. Other values must match too, unless they change between reads
+ * or only exist after the write.
+ * @returns the unexplained disagreements, and the differences that were tolerated
  */
 export function judgeAgreement(
   seen: Observed,
@@ -153,7 +159,7 @@ export function judgeAgreement(
       return true;
     if ((wordsOf(serial)?.length ?? 0) < 2)
       return namedValuesIn([{ [name]: serial }, { [name]: observed }]).some(({ key }) => sent.includes(key));
-    // A page may name its replica next to the data.
+    // Compare longer texts word by word, since a page may contain both the replica's name and the data.
     const usualWords = usual.get(keyOf(disagreement))!.flatMap(differingWords);
     const countIn = (answers: readonly Call[]) =>
       answers[0]!.operation.f === calls[0].operation.f
@@ -174,11 +180,12 @@ export function judgeAgreement(
         (other) => keyOf(other) === keyOf(disagreement),
       );
     if (usual.has(keyOf(disagreement)) && !showsData(disagreement)) return 'replica';
-    // A text that has a nonce differs in any case.
+    // Only blame the order of reads if the field matches in the controls. A text with a nonce differs whatever the order.
     if (isDueToOrder && !usual.has(keyOf(disagreement))) return 'varying';
     const before = controls[0]?.probes[places[0]!];
     if (before === undefined || usual.has(keyOf(disagreement))) return undefined;
-    // Without the write, a read of what it creates cannot be sent.
+    // If the read needs something that the write creates, the control could not send it. Different statuses are then tolerated, unless one
+    // replica found the resource and another did not.
     if (mismatch === undefined) return before.isUnsent && !isMissingOnOne(calls) ? 'replica' : undefined;
     if (differingWords(disagreement).some((word) => written.has(word))) return undefined;
     if (drifting.includes(keyOf(disagreement))) return 'varying';

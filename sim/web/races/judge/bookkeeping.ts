@@ -1,4 +1,7 @@
-/** Tells the bookkeeping of a service from its own data. These are the conditions of rows in `excuses.ts`. */
+/**
+ * Distinguishes a service's bookkeeping, such as caches and rate limits, from its real data. The rules in `excuses.ts` use these predicates
+ * to tolerate differences between a run and a serial run of the same requests.
+ */
 
 import type { Change } from '../../../engine/world/programs/changes.ts';
 import {
@@ -43,7 +46,10 @@ export function isDeadEntry({ store, place, after }: Change, seen: Observed): bo
   );
 }
 
-/** Whether a row or key differs only in what reads change, too. A request that has not got through may or may not have done that. */
+/**
+ * Whether a row or key differs only in data that read requests also change, such as a session's last use. A failed request may or may not
+ * have got far enough to update it.
+ */
 export function isRoutine(difference: DataDifference, evidence: ComparisonEvidence): boolean {
   const [{ observed, serial }, { routine }] = [difference, evidence];
   // A removed key counts as queried, so that the lenient rule for statistics cannot excuse a deletion.
@@ -63,7 +69,10 @@ export function isRoutine(difference: DataDifference, evidence: ComparisonEviden
   );
 }
 
-/** Whether a table is as another order leaves it. A request may be the first to be noted in a session, and the second to get a lock. */
+/**
+ * Whether the differing table matches another serial order of the same requests. The order can vary between tables: a request may be the
+ * first to update a session, but the second to get a lock.
+ */
 export function followsOtherOrder(
   difference: DataDifference,
   { serial, result, orders }: ComparisonEvidence,
@@ -84,7 +93,10 @@ export function isOnlyWritten(difference: DataDifference, evidence: ComparisonEv
   );
 }
 
-/** Whether the usual writes have stored numbers that no request queries, and that are higher by at most one for each rival. */
+/**
+ * Whether the differing numbers seem to count concurrent requests: they are too high by at most one for each other request, both runs wrote
+ * them equally often, and no request queries them.
+ */
 export function measuresOverlap(difference: DataDifference, evidence: ComparisonEvidence): boolean {
   const found = differingValues(difference);
   return (
@@ -94,12 +106,12 @@ export function measuresOverlap(difference: DataDifference, evidence: Comparison
   );
 }
 
-/** No window of a rate limit is shorter. */
+/** The shortest window that a rate limit is assumed to have. */
 const windowMsMin = 1000;
 
 /**
- * Whether the same writes have left a lower count in a younger key, which no request queries. Requests take longer one at a time, so the
- * window of a rate limit may end during one run and not during the other.
+ * Whether a counter differs only because a rate limit began a new window in one of the runs, which take different amounts of time. The sign
+ * is a lower count in a newer key, which both runs wrote equally often and no request queries.
  */
 export function hasBegunNewWindow(difference: DataDifference, evidence: ComparisonEvidence): boolean {
   const countIn = ({ after }: Change) => Number(Object(after).value);
@@ -151,7 +163,8 @@ export function isOnlyTouched(difference: DataDifference, evidence: ComparisonEv
   const written = changes.flatMap(({ before, after }) =>
     leavesOf(changedPart(parsed(before, false), parsed(after, false))),
   );
-  // A random value may be the id of something that the request has not created, or a secret that its client has not received.
+  // Only timestamps count as noise. Other varying values may matter, such as the id of something never created, or a secret never
+  // delivered.
   const isTimestamp = (field: FieldPath) =>
     written.every((leaf) => leaf.field.join() !== field.join() || isTime(leaf.value));
   const isNoise = (field: FieldPath) => isTimestamp(field) && varies(changes[0]!, field, evidence);
@@ -203,8 +216,8 @@ function countsAttempts({ observed, serial }: DataDifference, { seen }: Comparis
 }
 
 /**
- * Whether a request keeps its own data in several keys that expire, including this one, and in no lasting place that matters. An item that
- * it loses between two of them is lost for as long as those keys have a use.
+ * Whether an expiring key holds a request's real data: the request writes several such keys, and nothing permanent that matters. Expiry
+ * then repairs nothing, since an item that is lost between two of the keys stays lost for as long as they are in use.
  */
 function isMainEffect({ place }: Change, evidence: ComparisonEvidence): boolean {
   const { orders, routine, seen } = evidence;

@@ -36,7 +36,8 @@ export class BurstComparison extends Comparison {
       resultLike(runs.samples[0]!, seen, this.system),
     );
     const fit = super.fitTo(seen, withCommonNoise(serialRunsOf(order, samples, this.system)));
-    // Warnings are left to the collisions of two requests. A surplus row is an error if a failed request has had the effect of a success.
+    // Drop warnings, which the two-request experiments report. The exception is an extra row when a failed request had the full effect of a
+    // successful one: that becomes an error.
     const deviations = fit.deviations.flatMap((wrong): Deviation[] => {
       if (wrong.severity !== 'warning') return [wrong];
       const isRow = wrong.part === 'data' && isSql(changeOf(wrong)) && wrong.serial === undefined;

@@ -1,6 +1,7 @@
 /**
- * A list in Redis that only keeps the latest requests drops its entries in the order of their arrival, which need not be the order in
- * which those requests take effect. This file has the condition and the control run of the row `capped` in `excuses.ts`.
+ * Recognises a Redis list that keeps only the entries of the latest requests. It drops entries in order of arrival, which need not be the
+ * order in which the requests take effect, so it may differ from a serial run without any bug. The rule `capped` in `excuses.ts` takes its
+ * condition and its confirming run from here.
  */
 
 import type { Change } from '../../../engine/world/programs/changes.ts';
@@ -15,13 +16,16 @@ import { mismatches } from './noise.ts';
 import { parsed } from './result.ts';
 import type { Order } from './serial-runs.ts';
 
-/** Empty unless one side of a change is a list. */
+/** The entries of the list before or after a change. Empty if the value is not a list. */
 function entriesIn(side: Change['after']): unknown[] {
   const { value } = Object(parsed(side, false));
   return Array.isArray(value) ? value : [];
 }
 
-/** Whether a list that no request queries is equally long after the same number of writes, and too short to have an entry from each writer. */
+/**
+ * Whether a difference is in a Redis list that looks capped: it is equally long in both runs, after equally many writes, yet too short to
+ * have gained an entry from each writer. No request may query it.
+ */
 export function isCappedList(difference: DataDifference, evidence: ComparisonEvidence): boolean {
   const [{ store, place, before, after }, { seen }] = [changeOf(difference), evidence];
   const { length } = entriesIn(after);
@@ -34,8 +38,8 @@ export function isCappedList(difference: DataDifference, evidence: ComparisonEvi
 }
 
 /**
- * Each entry must also be in the list one at a time, and as often. To see entries before they are dropped, this plays the probes alone,
- * and ever shorter beginnings of the serial order.
+ * Confirms that each entry in the list also appears, at least as often, when the requests are sent one at a time. To see entries before
+ * they are dropped, it runs the follow-up reads (`probes`) alone, and then shorter and shorter prefixes of the serial order.
  */
 export const addedAndDropped: Control = {
   subjectOf: (difference, { experiment, serial }) =>

@@ -1,4 +1,4 @@
-/** Judges the schedules of one round, and performs only as many serial runs as that takes. */
+/** Compares concurrent runs of a set of requests with serial runs of the same requests. Serial runs are only performed as needed. */
 
 import type { Experiment } from '../experiment.ts';
 import type { InTurn } from '../lab/bench.ts';
@@ -23,11 +23,11 @@ export interface ComparisonMeans {
   readonly sample: SerialSampler;
   readonly others: OtherRequests;
   readonly controls: ControlRuns;
-  /** Default: all. */
+  /** The rules that may accept a difference as harmless. Default: `allExcuses`. */
   readonly excuses?: readonly Excuse[];
 }
 
-/** Before a value counts as wrong, its order is repeated this often. */
+/** How many times a serial order is repeated, to see which values vary anyway, before a differing value counts as wrong. */
 export const repetitionsMax = 3;
 
 /** A serial order with its runs so far. */
@@ -38,7 +38,7 @@ interface Sampled {
 }
 
 export class Comparison {
-  /** False once a repetition of an order has taken another course that its slowness does not explain. */
+  /** False once a repeated serial run has behaved differently from the first, unless the repetition's slower pace explains that. */
   isRepeatable = true;
   protected readonly system: TestedSystem;
   readonly #experiment: Experiment;
@@ -47,7 +47,7 @@ export class Comparison {
   protected awaitsBackground: boolean;
   /** Whether the requests can be sent in the opposite order, and may then give another result. */
   protected readonly isReversible: boolean = true;
-  /** False once other random numbers have made an order take another course. */
+  /** Whether repetitions may use different random numbers. Turned off once that has changed what the requests do. */
   #mayFlipCoins = true;
   readonly #byChance: string[] = [];
   readonly #sampled = new Map<string, Sampled>();
@@ -92,7 +92,9 @@ export class Comparison {
     return marked === seen ? fit : closestOf([fit, await this.#fitAfterControls(marked, played)]);
   }
 
-  /** The closest fit whose excuses withstand their control runs. */
+  /**
+   * Finds the closest serial order, and checks with control runs that the differences it excused are harmless. Tries again if one is not.
+   */
   async #fitAfterControls(seen: Observed, played: Experiment): Promise<Fit> {
     for (;;) {
       const fit = await this.closestFit(seen);
@@ -129,7 +131,8 @@ export class Comparison {
       if (await explains(candidate, 1)) return fitTo(candidate);
       candidates.push(candidate);
     }
-    // A request may notice that the work of the one before is pending. That is no race, as it needs no overlap.
+    // Also try serial runs that do not wait for background work. A request may see that the previous one's work is still pending, which is
+    // not a race because it happens without any overlap.
     for (const awaiting of this.awaitsBackground && !hasFault(seen)
       ? candidates.filter(({ runs }) => runs.order.length > 1)
       : []) {
@@ -152,8 +155,9 @@ export class Comparison {
   }
 
   /**
-   * Repeats each of some orders only once, until none of them explains an observation, and only then as often as it takes.
-   * @param orders each with whether it awaits the background
+   * Finds the closest of the given serial orders. To save runs, each is repeated at most once at first, and more often only if none of them
+   * explains the observation.
+   * @param orders pairs of an order and whether each request waits for the background work of the previous one
    */
   protected async closestAmong(seen: Observed, orders: readonly (readonly [Order, boolean])[]): Promise<Fit> {
     for (const repetitions of [1, repetitionsMax])
@@ -165,7 +169,7 @@ export class Comparison {
       }
     const fits: Fit[] = [];
     for (const order of orders) fits.push(this.fitTo(seen, (await this.runsOf(...order)).runs));
-    // A wrong result is best shown by what it has changed, rather than by a status.
+    // Prefer orders in which the same requests succeed, since differing data explains a bug better than a differing status.
     const plausible = fits.filter((fit) => !isRefuted(fit));
     return closestOf(plausible.length > 0 ? plausible : fits);
   }
@@ -230,7 +234,8 @@ export class Comparison {
       return last;
     };
     const repeated = await repeatRun(samples[0]!, play, this.#mayFlipCoins);
-    // A repetition is slower, and may outlast the window of a rate limit. After a failed undo, that limit would turn away more, not fewer.
+    // Tolerate a repetition in which fewer requests are rate-limited: it runs more slowly and may outlast the limit's window. A failed
+    // rollback would cause more refusals, not fewer.
     this.isRepeatable &&=
       repeated !== undefined || turnedAwayByStoreIn(last) < turnedAwayByStoreIn(samples[0]!);
     if (repeated === undefined) return;
@@ -244,8 +249,8 @@ export class Comparison {
 }
 
 /**
- * Whether requests that do not wait for each other's background work answer differently than those that do. That does not count
- * if they have overlooked each other, and have therefore left other data or got some successful status more often.
+ * Whether requests answer differently when they do not wait for each other's background work. False if their background work actually
+ * raced, leaving different data or producing extra successes.
  */
 function noticesPendingWork(
   { samples: [hurried], results: [result] }: SerialRuns,

@@ -1,6 +1,6 @@
 /**
- * A service that handles a conflict well may count it: the attempts of a retry, or the refusals in its statistics. No serial order has
- * that conflict, so the count is reported. But nothing shows that it is a bug, and the report must not name one.
+ * Recognises counters of conflicts, such as retry attempts or refusal statistics, which a correct service may keep. Serial runs have no
+ * conflicts, so these counters are reported as differences. Nothing shows that they are wrong, so the report must not call them a bug.
  */
 
 import { distinctBy } from '../../../check/collections.ts';
@@ -33,8 +33,8 @@ function conflictsOf(call: Call): Access[] {
 }
 
 /**
- * The entries for `ignore` of a new row or key, or of numbers that have grown by at most one for each conflict. Empty for any other change,
- * and for a call to a service.
+ * Returns the `ignore` entries for a difference that could be a conflict count: a new row or key, or numbers that grew by at most one per
+ * conflict. Empty for any other change, and for calls to services.
  */
 function grownIn(difference: DataDifference, conflicts: number): string[] {
   const { observed, serial } = difference;
@@ -50,7 +50,7 @@ function grownIn(difference: DataDifference, conflicts: number): string[] {
     : [];
 }
 
-/** Whether a row or key is new, or none of its numbers differs by more than one for each of some requests. */
+/** Whether a row or key is new, or none of its numbers differs from the serial run by more than `requests`. */
 const differsByCount = (difference: DataDifference, requests: number): boolean =>
   changeOf(difference).before === undefined ||
   !differingValues(difference).some((each) => Math.abs(growthOf(each)) > requests);
@@ -88,7 +88,7 @@ export function conflictCountersIn(
       wrong.part === 'data' && contested.includes(changeOf(wrong).place) && isInSpareColumn(wrong),
   );
   const counted = [...counters, ...inRow.map((wrong) => changeOf(wrong).place)];
-  // A request that is refused in any case has made its usual writes, but may be counted under another reason.
+  // A request that is refused in the serial run too makes the same number of writes, but may count its refusal under a different reason.
   const [sample] = serial.samples as [Observed];
   const isRefusedAnyway = (loser: Call) =>
     [loser, sample.calls[seen.calls.indexOf(loser)]].every((call) => call && !hasSucceeded(call));

@@ -1,4 +1,4 @@
-/** Decides whether the excuses that need a control run hold. */
+/** Uses control runs to verify excuses, which are harmless explanations for why a concurrent run differs from a serial one. */
 
 import type { Lab } from '../lab/lab.ts';
 import { unlessAbandoned } from '../lab/lab.ts';
@@ -27,7 +27,7 @@ export class ControlRuns {
     );
   }
 
-  /** Whether the control runs bear out all excuses that a fit rests on. One that violates another check bears out nothing. */
+  /** Whether control runs confirm every excuse that a comparison relied on. A control run that violates another check confirms nothing. */
   async bearOut({ excused }: Pick<Fit, 'excused'>, compared: ComparedRuns): Promise<boolean> {
     for (const {
       by: { name, control },

@@ -1,4 +1,7 @@
-/** The control runs that some excuses need. Each takes a fresh start or a long wait, so they are only played on demand. */
+/**
+ * Control runs test an excuse, that is, a harmless explanation for why a concurrent run differs from a serial one. Each needs a fresh start
+ * or a long wait, so they only run on demand.
+ */
 
 import { answerOf } from '../../../check/index.ts';
 import type { Experiment, Round } from '../experiment.ts';
@@ -12,7 +15,7 @@ import { changeOf, changesOf } from './difference.ts';
 import type { SerialRuns } from './serial-runs.ts';
 
 export interface Control {
-  /** Is equal for the differences that one run decides. */
+  /** The cache key for the result of this control. Differences with the same key are decided by a single run. */
   subjectOf(difference: SerialDifference, compared: Omit<ComparedRuns, 'played'>): string;
   holds(difference: SerialDifference, compared: ComparedRuns, lab: Lab): Promise<boolean>;
 }
@@ -26,9 +29,9 @@ export interface ComparedRuns {
   readonly serial: SerialRuns;
 }
 
-/** Plays the side that has the key again, waits for as long as that has to live, and looks whether it is gone. */
+/** Checks that a leftover key really expires: replays the run that left it (concurrent or serial), waits out its TTL, and looks again. */
 export const goneAfterWaiting: Control = {
-  // A lease that expires after a crash may be renewed for ever by a program that has only lost its connection.
+  // Include the faults in the cache key: a lease that expires after a crash may be renewed forever after a mere disconnect.
   subjectOf: (difference, { seen }) =>
     `${patternOf(changeOf(difference as DataDifference).place)} ${callsOf(seen).flatMap(({ fault }) => fault?.by ?? [])}`,
   async holds(difference, { played, experiment, serial: { order } }, lab) {
@@ -51,7 +54,7 @@ export const goneAfterWaiting: Control = {
   },
 };
 
-/** The requests that only one side has rejected, as happens once a session has ended, in the order of time. */
+/** The requests that were rejected in only one of the two runs (concurrent or serial), as when a session expires. Sorted by time. */
 export function rejectionsIn(seen: Observed, { samples: [sample] }: SerialRuns) {
   const rejections = (['calls', 'probes'] as const).flatMap((part) =>
     [
@@ -73,8 +76,8 @@ export function rejectionsIn(seen: Observed, { samples: [sample] }: SerialRuns) 
 }
 
 /**
- * Serial runs take another time than a collision does, so a session may end in only one of them. The request must then also be rejected at
- * that time if nothing else is sent.
+ * Checks that a rejection is caused by the passage of time alone. Serial and concurrent runs differ in length, so a session may expire in
+ * only one of them. If so, the request is also rejected when sent by itself after the same delay.
  */
 export const rejectedByTime: Control = {
   subjectOf(_, { experiment: { state, round, probes }, seen, serial }) {
@@ -96,7 +99,7 @@ export const rejectedByTime: Control = {
       );
       return statusOf(alone.calls[0] ?? alone.probes[0]!) === statusOf(call);
     };
-    // A request that is rejected from the beginning needs another one before it.
+    // Also check without the delay: if the request is rejected then too, it depends on an earlier request, and time is not the cause.
     return (await isRejectedIn([], afterUs, [move])) && !(await isRejectedIn([move], 0, []));
   },
 };

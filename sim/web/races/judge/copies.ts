@@ -1,6 +1,6 @@
 /**
- * A burst is one request, sent many times at once. Its copies are interchangeable, so it has as many serial orders as there are numbers
- * of requests that may have got through, instead of one for each permutation.
+ * A burst is one request sent many times at once. The copies are interchangeable, so it only needs one serial order for each possible
+ * number of successes, instead of one for each permutation.
  */
 
 import { distinctBy } from '../../../check/collections.ts';
@@ -17,11 +17,11 @@ import { timeOf } from './times.ts';
 
 /** A burst is doubled until a pool runs out of connections, up to this size. Postgres allows 100 by default. */
 export const sizeMax = 96;
-/** The positions from which the copies take their UUIDs. No walk is this long. */
+/** The index at which the copies start in the sequence of generated UUIDs. It is high enough not to clash with earlier requests. */
 const firstPosition = 1_000;
 
 /**
- * Each copy has its own `{uuid}`, since a service would take the others for retries.
+ * Builds a burst of `size` copies of a request. Each gets its own `{uuid}`, or the service would treat them as retries.
  * @param number tells several bursts in one script apart
  */
 export function burstOf(
@@ -82,7 +82,7 @@ export const uuidsOf = (round: Round): string[] =>
 const isUnanswered = ({ operation }: Call): boolean =>
   operation.type === 'info' && operation.answer?.label === undefined;
 
-/** Whether a request that has not succeeded has changed the same things as one that has. That is more than a record of its attempt. */
+/** Whether a failed request changed the same tables, keys or files as a successful one, and so did more than just log the attempt. */
 export function hasFailureWithFullEffect(seen: Observed): boolean {
   const [done, failed] = [true, false].map((isSuccess) =>
     callsOf(seen).flatMap((call) =>
@@ -106,8 +106,8 @@ export const completeOrderOf = (seen: Observed): Order => [
 ];
 
 /**
- * The orders that leave out what overload has turned away. A refusal that also occurs one at a time may have its usual effects, and a
- * request without a response may have been carried out.
+ * Returns serial orders that omit requests rejected because of overload. They cover both possibilities for ordinary refusals, which may
+ * have side effects, and for unanswered requests, which may have been carried out.
  * @param complete a run of `completeOrderOf`
  */
 export function partialOrdersOf(seen: Observed, complete: Observed): Order[] {
@@ -122,8 +122,8 @@ export function partialOrdersOf(seen: Observed, complete: Observed): Order[] {
 }
 
 /**
- * The order in which responses arrive need not be that in which their requests took effect. This gives each place of a serial order to
- * the copy that has got its answer, and returns the samples as if the copies had been sent in that order.
+ * Matches each position in a serial order to the copy that got the same response in the burst, and returns the samples as if the copies had
+ * been sent in that order. This is needed because responses may arrive in a different order from the one in which requests took effect.
  */
 export function realigned(
   { order, samples, results, template }: SerialRuns,
@@ -158,8 +158,8 @@ export function realigned(
 }
 
 /**
- * A field that varies for one copy may vary for all. One at a time, only some of them meet the tick of a countdown, or a cold cache that
- * makes them slow.
+ * Treats a field as noise for all copies if it varies for any of them. In a serial run, only some copies happen to see a countdown tick or
+ * a cold cache, but in a burst any of them might.
  */
 export function withCommonNoise(runs: SerialRuns): SerialRuns {
   const columnOf = (field: FieldPath) => (field[0] === 'answers' ? field.toSpliced(1, 1) : field).join();

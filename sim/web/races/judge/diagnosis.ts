@@ -1,6 +1,7 @@
 /**
- * Says which operation is to blame for a group that no order explains. That is usually one which has acted on something that another
- * had changed in the meantime, so a handler that lacks a lock is one bug, however many other operations can get in its way.
+ * Decides which operation to blame when no serial order explains the result of concurrent operations. It is usually one that acted on data
+ * which another had changed in the meantime. That way, a handler that lacks a lock counts as one bug, however many operations can race with
+ * it.
  */
 
 import { addTo } from '../../../check/collections.ts';
@@ -24,11 +25,11 @@ export interface Diagnosis {
   readonly cause: Cause;
   /** The accesses that conflict. Empty if the log shows none, as when the data is in a program's memory. */
   readonly conflicts: readonly Conflict[];
-  /** The one to blame first. */
+  /** The operations involved, starting with the one to blame. */
   readonly culprits: readonly Call[];
 }
 
-/** The entry of each machine, such as `api` for `api2`. */
+/** Maps each machine to the name under which the scenario declares it, such as the replica `api2` to `api`. */
 type Entries = ReadonlyMap<string, string>;
 
 /** What no serial order explains. */
@@ -46,14 +47,17 @@ const deadlockCode = '40P01';
 const sorted = (names: readonly string[]): string[] => [...new Set(names)].sort();
 const listed = (names: readonly string[]): string => sorted(names).join(' and ');
 
-/** Without the ids in keys, and with the entry in place of the machine, so that all copies of a program give the same name. */
+/** Normalises the names of tables, keys and files: removes ids, and replaces `api2` with `api`, so that all replicas give the same name. */
 export const dataIn = (names: readonly string[], entries: Entries): string[] =>
   sorted(names.map((name) => kindOfData(name).replace(/^[^/]+(?=\/)/, (host) => entries.get(host) ?? host)));
 
 export const dataNames = (names: readonly string[], entries: Entries): string =>
   listed(dataIn(names, entries));
 
-/** `cache/seat-#` for a request that has sent the `f` of `cache/seat-f`. The first word stays, so a role `user` does not rename that table. */
+/**
+ * Replaces the values that a request sent with `#` in the name of a key: `cache/seat-f` becomes `cache/seat-#` if it sent `f`. The first
+ * word is kept, so that sending the role `user` does not rename the table `user`.
+ */
 function withoutValuesOf({ operation: { client, key, value } }: Call, name: string): string {
   const sent = new Set(scalarsIn([client, key, value]));
   return name.replace(/(?<=\/.*[/_.-])[^/_.-]+/g, (word) => (sent.has(word) ? '#' : word));
@@ -80,7 +84,9 @@ export function diagnose(seen: Observed, { broken, places, entries }: Symptoms):
   return (!isClear && blameTasks(tasks, entries)) || race;
 }
 
-/** Each webhook and each job of a worker as a call. A job has no route, and begins with a look at the data. */
+/**
+ * Turns the background activity into a `Call` for each webhook and each worker's job. Jobs have no route, and each read starts a new job.
+ */
 function tasksIn(seen: Observed): Call[] {
   const byTask = new Map<unknown, Access[]>();
   for (const access of seen.background)
@@ -219,7 +225,7 @@ function raceOf(group: readonly Call[], broken: Call | undefined, entries: Entri
     );
     return { cause, conflicts, culprits: [call, rival] };
   }
-  // Next to two writes, a read is a bystander.
+  // If at least two of the requests are writes, do not blame the reads.
   const writers = group.filter(({ isRead }) => !isRead);
   const culprits = writers.length > 1 ? writers : group;
   const conflicts = culprits.flatMap((call) => {
@@ -230,7 +236,7 @@ function raceOf(group: readonly Call[], broken: Call | undefined, entries: Entri
     return marked(call, effective.length > 0 ? effective : contested, 'write');
   });
   const waiting = culprits.filter(({ isInstant }) => !isInstant);
-  // Without any data to tell them apart, two kinds of requests to one route may well run different code.
+  // Label the route with the request's name. No data identifies this race, and two requests to one route may run different code.
   const labelled = (call: Call): Route =>
     call.route === undefined || call.route.name === call.operation.f
       ? routeOf(call)
@@ -253,7 +259,10 @@ interface Interference {
   readonly conflicts: readonly Conflict[];
 }
 
-/** Of several writes to one table, such as an update and an insert, the later kinds are mostly about other rows. */
+/**
+ * Keeps only the writes that look like the first write to their table. Later writes of another kind, such as an insert after an update,
+ * mostly concern other rows.
+ */
 const likeTheFirst = (accesses: Footprint): Footprint =>
   accesses.filter(
     ({ reads, writes }) =>
@@ -264,8 +273,8 @@ const byLastAccess = (left: Interference, right: Interference): number =>
   left.call.footprint.at(-1)!.atUs - right.call.footprint.at(-1)!.atUs;
 
 /**
- * Undefined unless the operation with the stale read has locked what it changes, and the rival has only got in by reading that without a
- * lock.
+ * Shifts the blame to the rival if it bypassed a lock: the operation with the stale read locked the data, but the rival read it without
+ * locking. Undefined otherwise.
  */
 function bypassedLockOf({ call, rival }: Interference): Interference | undefined {
   const [locked, rivalLocked] = [call, rival].map(({ footprint }) =>
@@ -282,7 +291,8 @@ function bypassedLockOf({ call, rival }: Interference): Interference | undefined
 function staleReadOf(call: Call, rival: Call, hasBrokenDown: boolean, graceUs = 0): Interference | undefined {
   const { footprint } = call;
   const attempts = writesOf(call).filter(({ committedUs, error }) => (committedUs ?? error) !== undefined);
-  // A write that has found nothing left to change may still be what the answer rests on.
+  // What the operation did on the basis of its reads. If no write committed or failed, even one that changed nothing may have decided its
+  // answer.
   const acts = attempts.length > 0 ? attempts : hasBrokenDown ? footprint.slice(-1) : writesOf(call);
   const endUsOf = ({ atUs, committedUs = atUs }: Access) => committedUs;
   const endUs = Math.max(...[...acts, ...writesOf(call)].map(endUsOf));
@@ -297,7 +307,7 @@ function staleReadOf(call: Call, rival: Call, hasBrokenDown: boolean, graceUs = 
   if (stale.length === 0) return undefined;
   const changes = writesOf(rival).filter((write) => stale.some((read) => outdates(write, read)));
   const contested = readBy(stale).filter((name) => intersect([name], changedBy(changes)));
-  // What the operation reads and then writes does not depend on where the rival has got in.
+  // Prefer to name the data that the operation reads and then writes, since that is the same wherever the rival cuts in.
   const rewritten = plainReads.flatMap(({ reads, atUs }) =>
     reads.filter((name) => writesOf(call).some((write) => write.atUs >= atUs && write.writes.includes(name))),
   );

@@ -30,21 +30,21 @@ export interface DataDifference {
 
 export type SerialDifference = AnswerDifference | DataDifference;
 
-/** What is known from the requests that are not in the round. */
+/** What is known about the scenario's other requests, which the experiment does not send concurrently. */
 export interface OtherRequests {
   /** The tables and keys that they read. */
   readonly read: readonly string[];
-  /** The places that reads look at after a write, and so may show to clients. */
+  /** The tables, keys and files that read requests access after a write, and whose contents clients may therefore see. */
   readonly shown?: readonly string[];
   readonly routine: Routine;
 }
 
 export interface JudgeContext extends Declarations, OtherRequests {
-  /** The rows of the table that the kind of the experiment claims for itself. */
+  /** The excuses in `excuses.ts` that this kind of experiment opts in to. An excuse is a rule for tolerating a difference. */
   readonly claimed: readonly ExcuseName[];
   /** The serial orders of these requests that have been run so far. */
   readonly orders: readonly SerialRuns[];
-  /** The tables to which these requests add rows with some random numbers, and not with others. */
+  /** The tables to which these requests only sometimes add rows, depending on the random numbers that they draw. */
   readonly byChance: readonly string[];
   /** The fields that vary in any order of these requests. */
   readonly noise: readonly Omission[];
@@ -52,7 +52,7 @@ export interface JudgeContext extends Declarations, OtherRequests {
 
 export interface ComparisonEvidence extends JudgeContext {
   readonly seen: Observed;
-  /** The part of it that is compared. */
+  /** The part of `seen` that is compared with the serial runs. */
   readonly result: ComparedResult;
   readonly serial: SerialRuns;
 }
@@ -76,7 +76,7 @@ export const changesOf = ({ observed, serial }: DataDifference): Change[] =>
 export const differingFields = (difference: DataDifference): FieldPath[] =>
   difference.mismatches.flatMap(({ field, observed, serial }) => fieldsIn(observed ?? serial, field));
 
-/** The values that those fields end up with in both runs, also if the serial one has left them as they were. */
+/** The final values of the differing fields in both runs. If the serial run made no change, its side has the original values. */
 export function differingValues(difference: DataDifference): Mismatch[] {
   const { observed, serial } = difference;
   const fields = differingFields(difference).map((field) => field.slice(1).join());

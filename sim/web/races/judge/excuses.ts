@@ -1,9 +1,10 @@
 /**
- * Everything that keeps a difference from being a finding. Each row rests on something that the scenario, the protocol or the kind of experiment
- * declares, or on a control run. The name of a field and the look of a value excuse nothing. A pass lists and counts the rows that it has needed.
+ * The table of *excuses*: reasons not to report a difference between an experiment and a serial run of the same requests. Each row rests on
+ * something that the scenario, the protocol or the kind of experiment declares, or on a *control*: another run that shows the difference to
+ * be harmless. A field's name or a value's appearance is never enough, and a passing report lists and counts the rows that were used.
  *
- * To add a row, first add the service that needs it to the generator's catalogue. `excuses.test.ts` has an example that each row excuses,
- * and one that it must still report. Those for end states are in `recovery/states.test.ts`.
+ * To add a row, first add the service that needs it to the generator's catalogue. For each row, `excuses.test.ts` has an example that it
+ * excuses and one that must still be reported. The examples for end states are in `recovery/states.test.ts`.
  */
 
 import { answerOf, isServerFailure, isThrottled } from '../../../check/index.ts';
@@ -40,7 +41,10 @@ export interface Excuse extends Row {
   /** Whether the difference is still reported, as a warning. */
   readonly leavesWarning?: boolean;
   covers(difference: SerialDifference, evidence: ComparisonEvidence): boolean;
-  /** Set if its control is the survey, which a single experiment lacks. A failure file then gets entries for `ignore` in its place. */
+  /**
+   * Set if the excuse relies on the survey, which tries each request before the experiments begin. Replaying a single experiment skips the
+   * survey, so a failure file gets `ignore` entries instead.
+   */
   readonly needsSurvey?: true;
   /** A further run that must bear the excuse out. It is only played for the serial order that comes closest. */
   readonly control?: Control;
@@ -63,7 +67,7 @@ const ofPart =
     difference.part === part && covers(...callsAt(difference, evidence.seen, evidence.serial), evidence);
 const [ofAnswer, ofProbe] = [ofPart('answers'), ofPart('probes')];
 
-/** For data that a request has left which was refused or has met a fault. What it has sent to another service is never excused. */
+/** Limits an excuse to data left behind by a request that was refused or hit by a fault. Calls to other services are never excused. */
 const ofLeftovers =
   (covers: Asked<DataDifference>): Asked<SerialDifference> =>
   (difference, evidence) =>
@@ -72,7 +76,7 @@ const ofLeftovers =
     (hasFault(evidence.seen) || evidence.serial.order.length < evidence.seen.calls.length) &&
     covers(difference, evidence);
 
-/** For a row or key that exists after both runs, and that only differs in what reads change, too. */
+/** Limits an excuse to a row or key that exists after both runs, and differs only in data that even reads change, such as counters. */
 const ofRoutine =
   (covers: Asked<DataDifference>): Asked<SerialDifference> =>
   (difference, evidence) =>
@@ -103,7 +107,8 @@ export const excuseTable: readonly (Excuse | Exclusion)[] = [
     basis: 'control run',
     appliedIn: 'serial-runs.ts',
   },
-  // A schema declares its primary keys, and a scenario what it captures. Other ids must be the same in the opposite order.
+  // Ids may differ. They are known from a schema's primary keys and a scenario's captures. Any other value only counts as an id if the same
+  // values are handed out when the requests run in reverse order.
   {
     name: 'id',
     basis: 'declaration',
@@ -116,21 +121,21 @@ export const excuseTable: readonly (Excuse | Exclusion)[] = [
     basis: 'control run',
     appliedIn: 'agreement.ts',
   },
-  // Unless the consistency is strict, lists have no order. This is only counted where it differs between replicas.
+  // The order of lists is ignored unless the consistency is strict. Reports only count this row where replicas disagree on the order.
   {
     name: 'order',
     basis: 'declaration',
     appliedIn: 'result.ts',
   },
-  // The survey watches the system while it is idle.
+  // Data that changes without any request. The control is the survey's observation of the idle system.
   {
     name: 'ambient',
     basis: 'control run',
     appliedIn: 'agenda.ts',
   },
 
-  // The same read, sent again and again during the survey, and once slowly, only sometimes adds a row (`survey/sampled-logs.ts`).
-  // For a rare sample, the control is a serial order with other random numbers.
+  // A table that logs only a sample of the requests. The survey repeats a read, once slowly, and sees that it only sometimes adds a row
+  // (`survey/sampled-logs.ts`). If samples are rare, the control is a serial order with other random numbers.
   {
     name: 'sampled',
     basis: 'control run',
@@ -188,8 +193,8 @@ export const excuseTable: readonly (Excuse | Exclusion)[] = [
     basis: 'declaration',
     covers: ofAnswer(seesPartOfWrite),
   },
-  // The control is a serial order in which the request gets the same status and changes the same places. A job has several steps by
-  // design, and an answer may show any.
+  // A response may show any intermediate step of a background job. The control is a serial order in which the request gets the same status
+  // and changes the same places.
   {
     name: 'mid-job',
     basis: 'control run',
@@ -238,7 +243,7 @@ export const excuseTable: readonly (Excuse | Exclusion)[] = [
     control: rejectedByTime,
   },
 
-  // The control is the same read, sent once more.
+  // An expiring cache entry that is no longer used. The control repeats the read that filled it, which must not look at it again.
   {
     name: 'dead',
     basis: 'control run',
@@ -247,14 +252,14 @@ export const excuseTable: readonly (Excuse | Exclusion)[] = [
       (difference.observed === undefined || isDeadEntry(difference.observed, seen)) &&
       (difference.serial === undefined || isDeadEntry(difference.serial, serial.samples[0]!)),
   },
-  // The controls are the reads of the scenario, each by itself.
+  // Changes that the service makes for any request, such as counting it. The controls are the scenario's reads, which make them too.
   {
     name: 'routine',
     basis: 'control run',
     needsSurvey: true,
     covers: ofLeftovers(isRoutine),
   },
-  // The further control is another serial order of the same requests.
+  // Routine changes may follow the order of arrival. The extra control is another serial order that leaves the table in the same state.
   {
     name: 'arrival',
     basis: 'control run',
@@ -268,14 +273,14 @@ export const excuseTable: readonly (Excuse | Exclusion)[] = [
     covers: ofRoutine(isCappedList),
     control: addedAndDropped,
   },
-  // The further controls are all requests of the survey, none of which has queried such data.
+  // A number that measures how many requests overlap. The extra controls are the survey's requests, none of which has queried it.
   {
     name: 'gauge',
     basis: 'control run',
     needsSurvey: true,
     covers: ofRoutine(measuresOverlap),
   },
-  // The further control is the serial order itself, which makes just as many writes to the key.
+  // A rate limit's counter whose window ended in only one run. The extra control is the serial order, which writes the key just as often.
   {
     name: 'window',
     basis: 'control run',
@@ -285,7 +290,7 @@ export const excuseTable: readonly (Excuse | Exclusion)[] = [
       hasBegunNewWindow(difference, evidence) &&
       isRoutine(difference, evidence),
   },
-  // The control is the serial order itself, in which a worker makes the same note after each job.
+  // A worker's log has fewer copies of an entry such as "queue empty". The control is the serial order, where one follows each job.
   {
     name: 'idle-notes',
     basis: 'control run',
@@ -297,7 +302,7 @@ export const excuseTable: readonly (Excuse | Exclusion)[] = [
     leavesWarning: true,
     covers: ofLeftovers(isOnlyTouched),
   },
-  // The controls are the reads that follow, whose answers are compared as usual.
+  // A new, empty file that was left behind. The controls are the reads that follow, whose answers are compared as usual.
   {
     name: 'empty-file',
     basis: 'control run',
@@ -310,7 +315,7 @@ export const excuseTable: readonly (Excuse | Exclusion)[] = [
         observed.after.text === '',
     ),
   },
-  // The controls are all requests of the survey, none of which has queried such data.
+  // Leftover data that may only record an attempt. The controls are the survey's requests, none of which has queried it.
   {
     name: 'unread',
     basis: 'control run',
@@ -327,7 +332,8 @@ export const excuseTable: readonly (Excuse | Exclusion)[] = [
     control: goneAfterWaiting,
   },
 
-  // The last five rows only apply to end states. The control of the first two is the idle system, which shows who polls a place.
+  // The last five rows only apply to the states in which work ends after faults. The first two excuse a library's own data and a job's
+  // record of its attempts. Their control is the idle system, which shows who polls a table or key.
   {
     name: 'library',
     basis: 'control run',
@@ -338,8 +344,8 @@ export const excuseTable: readonly (Excuse | Exclusion)[] = [
     basis: 'control run',
     appliedIn: 'recovery/lens.ts',
   },
-  // The control is a wait until the key is gone, or the system is at rest without having renewed it (`recovery/study.ts`). Runs
-  // with faults do not wait for the keys that the usual course leaves, too.
+  // Keys that expire soon. The control waits until the key is gone, or the system is at rest without having renewed it
+  // (`recovery/study.ts`). Runs with faults do not wait for keys that a run without faults also leaves.
   {
     name: 'expiring',
     basis: 'control run',
@@ -351,7 +357,8 @@ export const excuseTable: readonly (Excuse | Exclusion)[] = [
     basis: 'declaration',
     appliedIn: 'recovery/lens.ts',
   },
-  // The control is the same work without a fault, in which no statement names the table or column either.
+  // History rows and version counters that triggers maintain. The control is the same work without a fault, in which no statement names the
+  // table or column either.
   {
     name: 'histories',
     basis: 'control run',
@@ -378,7 +385,10 @@ function seesPartOfWrite(
   return succeeds(other) && onlyQueries(call) && onlyQueries(other) && seen.changes.length > 0;
 }
 
-/** A request of the round that only one side has rejected may explain any difference, but a probe only what probes do. */
+/**
+ * Whether a difference may be due to a request that was rejected in only one of the two runs, as when a session expires. A request under
+ * test can explain any difference. A follow-up read (a probe) only explains its own answer and the data that it touches.
+ */
 function mayFollowFromRejection(difference: SerialDifference, { seen, serial }: ComparisonEvidence): boolean {
   const rejections = rejectionsIn(seen, serial);
   if (rejections.some(({ part }) => part === 'calls')) return true;

@@ -60,7 +60,7 @@ export function idColumns(
   const inPart = (part: string) =>
     [...stable].flatMap(([column, values]) => (column.startsWith(`["${part}"`) ? [values] : []));
   const captured = scalarsIn(calls.map((call) => call.captured));
-  // The state may have made the things beside which a list shows a single new one.
+  // The values that earlier calls of the same requests returned in a column. A list may show a single new id next to those older ones.
   const earlierIn = (column: string) =>
     observation.earlier
       .filter(({ operation }) => calls.some((call) => call.operation.f === operation.f))
@@ -89,7 +89,7 @@ export function idColumns(
   );
   const has = (values: readonly string[], id: string) =>
     values.some((value) => value === id || partsOf(value).includes(id));
-  // The parts of a varying value, such as a time, may be equal to an id by chance.
+  // Only look for the id inside values that are stable across runs. Part of a varying value, such as a time, may match it by chance.
   const shows = (column: string, id: string) =>
     all.get(column)!.includes(id) || has(stable.get(column) ?? [], id);
   // A single id may be equal to any other number, so it only counts where programs keep their data in memory.
@@ -130,7 +130,7 @@ export function repeatedIds(
     });
 }
 
-/** Shorter values may be equal by chance. */
+/** The minimum length of a value that counts as a link between two rows. Shorter values may be equal by chance. */
 const linkLengthMin = 8;
 
 /**

@@ -17,7 +17,7 @@ import { type ComparedResult, changedPart, groupedChanges, ignoreEntriesFor, res
 import type { SerialRuns } from './serial-runs.ts';
 import { wrongTimes } from './times.ts';
 
-/** A difference that nothing excuses, or that still deserves a warning. */
+/** A difference from the serial run that must be reported: either no rule in `excuses.ts` allows it, or the rule leaves a warning. */
 export type Deviation = SerialDifference & {
   readonly severity: Severity;
   /** Set if the data belongs to a library, such as a queue. */
@@ -34,7 +34,7 @@ export interface Fit {
   readonly excused: readonly { readonly difference: SerialDifference; readonly by: Excuse }[];
 }
 
-/** Returns the first row of the table that covers a difference, and that no control run has spoken against. */
+/** Returns the first rule in `excuses.ts` that allows a difference, skipping rules that a control run has disproved. */
 type ExcuseFinder = (difference: SerialDifference, evidence: ComparisonEvidence) => Excuse | undefined;
 
 /** How well one serial order explains an observation. */
@@ -61,7 +61,7 @@ export function fitOf(
 
   // A counter may turn out to be a library's, and must then not have hidden anything.
   const certain = () => deviations.filter((wrong) => wrong.part !== 'data' || !isCounter(wrong));
-  // The template admits any value in a field that varies, but not all of them are possible.
+  // The comparison above accepts any value in a field that varies between runs. Now look for impossible values, such as duplicate ids.
   if (certain().every(({ severity }) => severity === 'warning'))
     for (const wrong of [
       ...repeatedIds(result, serial.results, serial.ids),
@@ -100,7 +100,7 @@ function dataDifferences(evidence: ComparisonEvidence): SerialDifference[] {
   });
 }
 
-/** Gives each key or file the partner with its own name, if there is one, even though the value of another may be more like its own. */
+/** Re-pairs expected and observed changes so that those to the same key or file go together, even if another has a more similar value. */
 function pairedByPlace(
   pairs: readonly (readonly [number, number])[],
   expected: readonly Change[] = [],
@@ -116,7 +116,10 @@ function pairedByPlace(
   return result.filter(([left, right]) => left >= 0 || right >= 0);
 }
 
-/** @param wrong its field begins with the part of the result */
+/**
+ * Converts a mismatch in the whole result into a difference in one response or one stored change.
+ * @param wrong a mismatch whose path begins with `answers`, `probes` or `data`
+ */
 function differenceAt(wrong: Mismatch, evidence: ComparisonEvidence): SerialDifference {
   const { seen, serial, result } = evidence;
   const [part, index = '', ...rest] = wrong.field as [SerialDifference['part'], ...string[]];

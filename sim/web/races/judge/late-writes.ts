@@ -46,7 +46,7 @@ export const mayRaceAfterResponses = (seen: Observed): boolean =>
     .flatMap(lateWritesOf)
     .some(({ isLocked }) => !isLocked) || racesAfterResponses(seen);
 
-/** Whether two requests write a place back later that both have queried before either has changed it, so that neither knew of the other. */
+/** Whether two requests make late writes to the same data, and both queried it before either had changed it. */
 export function racesAfterResponses(seen: Observed): boolean {
   const calls = callsOf(seen);
   const accesses = calls.flatMap(({ footprint }) => footprint);

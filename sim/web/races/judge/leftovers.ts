@@ -1,4 +1,4 @@
-/** What a single request has left behind although it has failed by itself. */
+/** Finds the data that a request leaves behind when it fails on its own, without a fault or a concurrent request. */
 
 import { epochUs } from '../../../engine/world/machines/clock.ts';
 import type { Change } from '../../../engine/world/programs/changes.ts';
@@ -12,8 +12,8 @@ import { changedPart, isChangeIgnored, isPlainText, sidesOf } from './result.ts'
 import { timeOf } from './times.ts';
 
 /**
- * The data that the first request of a round has committed, if it has then answered 500. Other server errors, such as 502, are
- * answers that a program chooses to give. Keys that soon expire, text files, and times that have merely kept up with the clock are no data in this sense.
+ * The changes that the first request committed before it answered 500. Other server errors, such as 502, are taken to be deliberate. Leaves
+ * out keys that expire soon, text files, and timestamps that have only advanced with the clock.
  */
 export function leftoversOfError(
   { calls: [call], changes, periodUs }: Observed,
@@ -53,8 +53,9 @@ const followsClock = (oldMs: number, newMs: number, nowUs: number): boolean =>
   [oldMs, epochUs / 1000].some((fromMs) => fromMs <= newMs && newMs <= fromMs + nowUs / 1000);
 
 /**
- * The mock after whose answer a request has committed nothing more. The request may have failed because that answer is unlike the real one.
- * @param said what the program has said about its error. No answer can cause a `ReferenceError`
+ * The mock that may have caused a request's error by answering unlike the real service: the target of its last call, if it committed
+ * nothing afterwards.
+ * @param said the program's error message. A `ReferenceError` is never blamed on a mock
  */
 export function suspectMockIn(
   footprint: Footprint,

@@ -6,8 +6,8 @@ import { changesOf, isCounter } from './difference.ts';
 import type { Deviation, Fit } from './judge.ts';
 
 /**
- * A library's data never counts as damaged, so the search goes on to look for real harm. A counter only gets a warning. Any other
- * difference still fails, since it may be a lost or a second job that is not due yet.
+ * Lowers the severity of differences in a library's own data, so that the search keeps looking for damage to application data. A differing
+ * counter becomes a warning. Other differences remain errors, since they may be a lost or duplicated job that is not due yet.
  */
 export function withLibraryData(fit: Fit, belongsToLibrary: (change: Change) => unknown): Fit {
   const deviations = fit.deviations.map((wrong): Deviation => {

@@ -14,7 +14,7 @@ export class Varying {
   readonly sample: unknown;
   /** Whether some run had null or nothing. */
   readonly mayLack: boolean;
-  /** For a text of several words: those that all runs had, and undefined for the others. */
+  /** For a string: its words by position, with undefined wherever the runs differed. */
   readonly words: readonly (string | undefined)[] | undefined;
 
   constructor(sample: unknown, mayLack = false, words?: Varying['words']) {
@@ -117,10 +117,13 @@ export function mismatches(template: unknown, value: unknown, field: FieldPath =
   );
 }
 
-/** Of the elements that are not simply equal, each is compared with at most this many. */
+/** Caps the cost of matching two lists: an element without an exact match is compared with at most this many others. */
 const candidatesMax = 100;
 
-/** Returns a function that chooses among some values for a template: those that share its rarest leaf, or else the nearest ones. */
+/**
+ * Returns a function that shortlists the indexes in `free` to compare with a template. If there are too many, it picks the values that
+ * share the template's rarest leaf, and among those the nearest in position.
+ */
 function candidatesAmong(values: readonly unknown[], free: readonly number[]) {
   const keysOf = (data: unknown) => leavesOf(data).map((leaf) => JSON.stringify(leaf));
   const owners = new Map<string, number[]>();
@@ -139,8 +142,8 @@ function candidatesAmong(values: readonly unknown[], free: readonly number[]) {
 }
 
 /**
- * The indexes of the elements that remain when as many values as possible have a template of their own (Kuhn's augmenting paths). They are
- * paired by their likeness, and -1 stands in for a missing partner.
+ * Matches as many values as possible to templates that admit them (Kuhn's augmenting paths), and returns the indexes left over. The
+ * leftovers are paired by similarity, with -1 for a missing partner.
  */
 export function unmatched(
   templates: readonly unknown[],
@@ -167,7 +170,7 @@ export function unmatched(
   );
   const owners = new Map<number, number>();
   const place = (left: number, visited: Set<number>): boolean =>
-    // A value without an owner ends the search at once.
+    // Try unmatched values first, since they need no other template to be moved.
     links
       .get(left)!
       .toSorted((first, other) => Number(owners.has(first.right)) - Number(owners.has(other.right)))
@@ -178,7 +181,7 @@ export function unmatched(
         owners.set(right, left);
         return true;
       });
-  // An element that some run lacked takes what the others leave, and may go without.
+  // Optional elements, which some run lacked, are matched last and may stay unmatched.
   const isOptional = (left: number) => Number(templates[left] instanceof Varying && templates[left].mayLack);
   const lefts = new Set(
     open

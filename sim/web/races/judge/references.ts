@@ -1,4 +1,4 @@
-/** Supplies the serial runs with which an experiment is compared: cheaply during the search, and beyond doubt to confirm a suspect. */
+/** Supplies the serial runs with which an experiment is compared: cheap shared runs for the search, and fresh starts to confirm a bug. */
 
 import { distinctBy } from '../../../check/collections.ts';
 import { readBy, writtenBy } from '../../../engine/world/programs/footprints.ts';
@@ -23,7 +23,7 @@ export interface Fitted {
   readonly fit: Fit;
 }
 
-/** Values differ, but no serial order could be repeated often enough before its session expired, so nothing shows which of them vary anyway. */
+/** Thrown when values differ but might just be noise: sessions expired before the serial order had been repeated often enough to tell. */
 export class UnknownNoise extends Error {}
 
 export interface SerialReferences {
@@ -40,7 +40,7 @@ export interface SharedMeans extends Pick<ComparisonMeans, 'others' | 'controls'
 /** All schedules of the same requests share their serial runs, which the lab plays as cheaply as it can. */
 export class SharedReferences implements SerialReferences {
   readonly #context: SharedMeans;
-  /** Each comparison lists the requests as the first experiment that has needed it does. */
+  /** Cached comparisons. `round` lists the requests in the order of the first experiment that needed the comparison. */
   readonly #known = new Map<string, { readonly round: readonly string[]; readonly comparison: Comparison }>();
 
   constructor(context: SharedMeans) {
@@ -73,7 +73,7 @@ export class SharedReferences implements SerialReferences {
     return this.#known.get(key)!.comparison;
   }
 
-  /** False once a repetition of any order has taken another course. */
+  /** False once any serial order has behaved differently when repeated. */
   get areRepeatable(): boolean {
     return [...this.#known.values()].every(({ comparison }) => comparison.isRepeatable);
   }
@@ -92,9 +92,9 @@ const keyOf = ({ state, round, settleUs }: Experiment): string =>
   JSON.stringify([state, textsOf(round).sort(), settleUs]);
 
 /**
- * Each serial order begins with a fresh start, so nothing that was undone has a part in the verdict. There are two ways to repeat an
- * order, and each takes more for noise than it should: after an undo, whatever counts up in memory; with another seed, the random ids
- * of the state. So a result must be explained in both ways.
+ * Runs each serial order from a fresh start, so that an imperfect rollback cannot affect the verdict. Orders are repeated in two ways to
+ * detect noise, and each ignores too much: a rollback makes in-memory counters look like noise, and another seed does the same for the
+ * state's random ids. A result must therefore pass both comparisons.
  */
 export class FreshReferences implements SerialReferences {
   readonly #system: TestedSystem;
@@ -108,7 +108,7 @@ export class FreshReferences implements SerialReferences {
   async fit(experiment: Experiment, seen: Observed, Method: typeof Comparison): Promise<Fitted> {
     const [afterUndo, withOtherSeed] = this.#samplersFor(experiment, seen);
     const controls = new ControlRuns(this.#lab);
-    // A scenario that tolerates no warning takes all data to be read.
+    // If the scenario fails on warnings, treat all changed data as read by some request, so that no difference is excused as unread.
     const read = this.#system.scenario.warnings === 'fail' ? seen.changes.map(({ place }) => place) : [];
     const fitWith = async (routine: Routine) => {
       const judge = async (sampler: SerialSampler) => {
@@ -149,7 +149,7 @@ export class FreshReferences implements SerialReferences {
       remembered([order, awaitsBackground], async () => {
         const samples = [await lab.observe(experiment, { order, awaitsBackground }, 'cold')];
         for (let repetition = 1; repetition <= repetitionsMax; repetition += 1) {
-          // Without a change in a store, all that the requests have done is in memory, where no undo reaches.
+          // Skip the repetitions if no store changed: any effects are then in memory, which cannot be rolled back.
           if (seen.changes.length === 0 || lab.isFresh) break;
           const inTurn = { order, awaitsBackground, repetition, changesReplica: true };
           const repeated = await unlessAbandoned(
@@ -170,10 +170,13 @@ export class FreshReferences implements SerialReferences {
     ];
   }
 
-  /** A single experiment comes without a survey, so this sends each of its probes by itself. */
+  /**
+   * Learns what the service changes even on reads, by sending each of the experiment's reads alone. A replayed experiment has no earlier
+   * survey of the requests to take this from.
+   */
   async #routineOf({ state, probes }: Experiment): Promise<Routine> {
     const alone: Observed[] = [];
-    // The reads that warm a pool would leave nothing to see of a change that only the first read makes.
+    // Drop the concurrent reads that warm up a connection pool, since they would hide a change that only the first read makes.
     const writes = state.filter((round) => round.length < 2 || !round.every(this.#system.support.isRead));
     for (const move of distinctBy(probes.filter(this.#system.support.isRead), ({ f }) => f)) {
       const beginning = alone.length === 0 ? 'cold' : 'restored';
@@ -185,11 +188,11 @@ export class FreshReferences implements SerialReferences {
 
 const fails = ({ deviations }: Fit): boolean => deviations.some(({ severity }) => severity !== 'warning');
 
-/** Whether noise could explain what is wrong, and the repetitions that would show it were rejected where the first run was not. */
+/** Whether a failure might just be noise that went undetected, because repeated serial runs were rejected, as with an expired session. */
 export function lacksRepetition(fit: Fit, seen: Observed, played: readonly Observed[]): boolean {
   const [first, ...repetitions] = fit.serial.samples;
   const hasExpired = played.some((sample) => rejectionCountOf(sample) > rejectionCountOf(first!));
-  // Only a repetition on the same replica shows which parts of an answer depend on that.
+  // Only a serial run on the same replica can show which parts of a response depend on the replica.
   const isFromOtherReplica = (wrong: Deviation) =>
     wrong.part !== 'data' &&
     fit.serial.samples.every((sample) => {
@@ -200,7 +203,10 @@ export function lacksRepetition(fit: Fit, seen: Observed, played: readonly Obser
   return fails(fit) && !isRefuted(fit) && isUntried && hasExpired;
 }
 
-/** Whether only data differs that the probes look at without showing it. The first read of a client may have written that, as a session. */
+/**
+ * Whether all differences are in stored data that the final reads query but do not return. A client's first read may have written such data
+ * itself, for example a session.
+ */
 function isHiddenFromProbes({ deviations }: Fit, { probes }: Observed): boolean {
   const read = readBy(probes.flatMap(({ footprint }) => footprint));
   return (

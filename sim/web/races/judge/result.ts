@@ -15,9 +15,9 @@ export interface Declarations {
   readonly ignore: readonly string[];
 }
 
-/** A template of results has the same three parts. */
+/** The parts of a run that are compared. A template of what several runs have in common (see `noise.ts`) has the same shape. */
 export interface ComparedResult {
-  /** The outputs of the round, by the index of their move. */
+  /** The responses to the requests under test, keyed by each request's index in the experiment. */
   readonly answers: Readonly<Record<number, unknown>>;
   readonly probes: Readonly<Record<number, unknown>>;
   /** The lists of `groupedChanges`, with what is compared of each change. */
@@ -47,7 +47,9 @@ export function resultOf(observation: Observed, declarations: Declarations): Com
     : (anonymous(result, new RegExp(interchangeable.join('|'), 'g')) as ComparedResult);
 }
 
-/** Replaces some names in all texts. The fields whose own names contain one of them become a list. */
+/**
+ * Replaces every match of `names` with `{any}`, in strings and in keys. Renamed keys may clash, so their values are collected in a list.
+ */
 function anonymous(value: unknown, names: RegExp): unknown {
   if (typeof value === 'string') return value.replace(names, '{any}');
   if (Array.isArray(value)) return value.map((part) => anonymous(part, names));
@@ -60,7 +62,10 @@ function anonymous(value: unknown, names: RegExp): unknown {
   return fields;
 }
 
-/** Like `resultOf`. If the state was built in another world than that of `model`, its random ids are replaced by those that it has there. */
+/**
+ * Like `resultOf`, but comparable with `model`. If the two runs built their starting states separately, the random ids in this run's state
+ * are replaced by the corresponding ids from `model`.
+ */
 export function resultLike(
   model: Observed,
   observation: Observed,
@@ -68,7 +73,7 @@ export function resultLike(
 ): ComparedResult {
   const result = resultOf(observation, declarations);
   if (observation.earlier === model.earlier) return result;
-  // The name of a replica is no such id, even if the state has come from another one.
+  // Map replica names to themselves, so that they are not mistaken for random ids when another replica served the earlier requests.
   const names = new Map<unknown, unknown>(observation.earlier.map(({ servedBy }) => [servedBy, servedBy]));
   for (const [at, { operation }] of model.earlier.entries()) {
     const theirs = leavesOf(operation.output);
@@ -79,7 +84,10 @@ export function resultLike(
   return mapLeaves(result, (leaf) => names.get(leaf) ?? leaf) as ComparedResult;
 }
 
-/** By table or mock. Keys and files may have random names, so each of the two is one group. */
+/**
+ * Groups the changes that are not ignored by table or mock. Redis keys and files may have random names, so all keys form one group and all
+ * files another.
+ */
 export function groupedChanges(seen: Observed, { ignore }: Declarations): Map<string, Change[]> {
   const groups = new Map<string, Change[]>();
   for (const change of seen.changes.filter((each) => entryOf(each, ignore) !== undefined))
@@ -91,7 +99,7 @@ export const groupOf = (change: Change): string => (isNamed(change) ? change.sto
 
 const isNamed = ({ store }: Change): boolean => store === 'redis' || store === 'file';
 
-/** An entry such as `db/audit` or `cache/metrics:*` names whole places. */
+/** Whether `ignore` covers a whole table, key or file, with an entry such as `db/audit` or `cache/metrics:*`. */
 export const isIgnored = (place: string, ignore: readonly string[]): boolean =>
   ignore.some(
     (entry) =>
@@ -102,7 +110,7 @@ export const isIgnored = (place: string, ignore: readonly string[]): boolean =>
 export const qualifiedPlaceOf = ({ place, schema }: Change): string =>
   schema === undefined ? place : place.replace('/', () => `/${schema}.`);
 
-/** An entry may name a table with or without its schema. */
+/** Whether `ignore` covers the table, key or file of a change. An entry may name a table with or without its schema. */
 export const isChangeIgnored = (change: Change, ignore: readonly string[]): boolean =>
   isIgnored(change.place, ignore) || isIgnored(qualifiedPlaceOf(change), ignore);
 
@@ -124,7 +132,7 @@ export function ignoreEntriesFor(change: Change, columns: readonly string[]): st
   if (isSql(change) && columns.length > 0)
     return [...new Set(columns)].map((column) => `${place.split('/')[1]}.${column}`);
   if (isSql(change) || kindOfData(place) === place) return [place];
-  // All keys may have the same prefix, so the pattern reaches up to the first id, or else to the last part.
+  // For a Redis key, put the wildcard at the first id, or else at the last segment. A shorter prefix might match every key.
   return store === 'redis' && place.includes(':')
     ? [place.replace(/(?<=:)(\d.*|[^:]{16}.*|[^:]*)$/, '*')]
     : [`${kindOfData(place).split('#')[0]}*`];
@@ -140,7 +148,7 @@ export function sidesOf({ place, store, before, after }: Change, ignore: readonl
   );
 }
 
-/** Undefined if the scenario ignores all that has changed. */
+/** Reduces a change to what is compared: the data added, removed or set. Undefined if the scenario ignores everything that changed. */
 function entryOf(change: Change, ignore: readonly string[]): object | undefined {
   const { place } = change;
   if (isChangeIgnored(change, ignore)) return undefined;
@@ -153,7 +161,7 @@ function entryOf(change: Change, ignore: readonly string[]): object | undefined 
   return set === undefined ? undefined : { key, set };
 }
 
-/** Leaving out what has not changed tells a new random value from an old one that was written back. */
+/** Returns only the fields that changed, or undefined if none did. This distinguishes a new random value from an old one written back. */
 export function changedPart(before: unknown, after: unknown): unknown {
   if (!isFields(before) || !isFields(after))
     return JSON.stringify(before) === JSON.stringify(after) ? undefined : (after ?? null);
@@ -163,7 +171,7 @@ export function changedPart(before: unknown, after: unknown): unknown {
   return parts.length === 0 ? undefined : Object.fromEntries(parts);
 }
 
-/** The lines of a log are compared one by one. */
+/** Splits a multi-line text file, such as a log, into lines so that they are compared individually. */
 function inLines(file: unknown): unknown {
   const text = isFields(file) ? parsed(file.text, false) : undefined;
   return typeof text === 'string' && text.includes('\n') ? { text: text.trimEnd().split('\n') } : file;

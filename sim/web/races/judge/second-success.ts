@@ -9,8 +9,8 @@ import { isFields, leavesOf, mismatches, scalarsIn, Varying } from './noise.ts';
 import { parsed } from './result.ts';
 
 /**
- * Whether an idempotent request has succeeded where a serial order finds nothing left to do, and has given its client nothing by that.
- * A request is idempotent if its protocol says so, or if the same client has sent it twice and all that it does is to remove data.
+ * Whether an extra success is harmless: an idempotent request succeeded where a serial run finds nothing left to do, and its client gained
+ * nothing from it. A request counts as idempotent if its protocol says so, or if the same client sent it twice and it only removes data.
  */
 export function isHarmless(
   index: number,
@@ -26,7 +26,7 @@ export function isHarmless(
   const [call, other] = [seen.calls[index]!, sample!.calls[index]];
   if (other === undefined || call.setsCookie) return false;
   const { idempotence, operation } = call;
-  // What has become of a call to another program is unknown.
+  // If the request called another program and we cannot see what that changed, we cannot call it harmless.
   const called = changedBy(call.footprint.filter(({ store }) => store === 'call'));
   if (called.some((machine) => !seen.changes.some(({ place }) => place === machine))) return false;
   if (hasSucceeded(other))
@@ -51,7 +51,7 @@ export function isHarmless(
     seen.changes.map(({ before }) => before),
     seen.earlier.map(({ sent }) => sent),
   ]).filter((text) => !described.includes(text));
-  // A field that also varies in the refusal, such as the id of the request, is no token.
+  // A field that varies between runs may be a newly issued token, unless it also varies in the refusal, as a request id does.
   const varyingIn = (answer: unknown) =>
     leavesOf(answer).flatMap(({ field, value }) => (value instanceof Varying ? field.join() : []));
   const usual = varyingIn(template.answers[index]);
@@ -63,7 +63,10 @@ export function isHarmless(
   return isDone && !hasToken && !given.some((text) => stored.includes(text));
 }
 
-/** The values of the rows and keys whose id ends a URL. What a request has taken out of one, such as the head of a list, is not among them. */
+/**
+ * The stored values of the rows and keys identified by the id at the end of a URL. Values that a request took out of them, such as the head
+ * of a list, are excluded.
+ */
 function valuesAt(url: string, changes: readonly Change[]): string[] {
   const id = url.split(/[/=]/).at(-1)!;
   const isNamed = ({ store, place, key, before }: Change) =>

@@ -13,7 +13,10 @@ import { resultLike } from './result.ts';
 /** The indexes of the moves of a round, in the order in which they are sent. It may leave some out. */
 export type Order = readonly number[];
 
-/** The orders that respect real time, the complete ones first. A request that has not succeeded may have had no effect. */
+/**
+ * Lists the serial orders that could explain an observation, longest first. A request that succeeded before another began stays ahead of
+ * it. Failed requests may be left out, since they may have had no effect.
+ */
 export function ordersOf(seen: Observed): Order[] {
   const calls = callsOf(seen);
   const mustPrecede = (early: number, late: number) =>
@@ -68,16 +71,16 @@ export function serialRunsOf(
   return { order, samples, results, template, ids, noise };
 }
 
-/** A field of a result as people know it: after its request or table. */
+/** Rewrites the path of a result field for display, so that it starts with the name of its request or table. */
 function readablePathOf([part, index, ...rest]: FieldPath, { calls, probes }: Observed): FieldPath {
   if (part === 'data') return [index!, ...rest.slice(rest.length > 2 ? 2 : 1)];
   return [(part === 'answers' ? calls : probes)[Number(index)]?.operation.f ?? '', ...rest];
 }
 
 /**
- * Repeats a serial run. Other random numbers show what varies, so the same ones are only used if others change what the requests do, as
- * when a trace is sampled.
- * @returns the run, and the tables that get rows by chance. Undefined if the repetition takes another course in any case
+ * Repeats a serial run with different random numbers, to reveal which values vary. If that changes what the requests do, as when traces are
+ * sampled at random, tries again with the original numbers.
+ * @returns the run, and the tables that get rows at random. Undefined if the repetition behaves differently either way
  */
 export async function repeatRun(
   first: Observed,

@@ -1,7 +1,7 @@
 /**
- * A service may refuse a request with a successful status: `200 { "ok": false }`, or `202` while a duplicate is in progress. Such an
- * answer says something that no success does. This only marks the candidates. They are excused if a serial order without them explains
- * all else, which shows that they have had no effect.
+ * Detects refusals that have a successful status, such as `200 { "ok": false }`, or `202` while a duplicate is in progress. This file only
+ * marks candidates: responses that contain something no real success does. A candidate is accepted later if a serial order without it
+ * explains everything else, which shows that it had no effect.
  */
 
 import { distinctBy } from '../../../check/collections.ts';
@@ -18,7 +18,9 @@ const fieldsOf = ({ operation }: Call): Map<string, unknown> =>
     ),
   );
 
-/** Other numbers and texts are data, such as a balance or an id. */
+/**
+ * Whether a value could signal a refusal: a boolean, zero or plain words. Other numbers and strings are data, such as a balance or an id.
+ */
 const isSignal = (value: unknown): boolean =>
   typeof value === 'boolean' ||
   value === 0 ||
@@ -44,11 +46,12 @@ const changedKindsOf = (call: Call): string[] =>
 function mayBeRefusal(call: Call, usual: readonly Call[]): boolean {
   const most = Math.max(...usual.map((other) => changedKindsOf(other).length));
   const effective = usual.filter((other) => changedKindsOf(other).length === most);
-  // A request that has changed all that a success does was not refused. Only in memory can that not be seen.
+  // A request that changed as many kinds of data as a success was not refused. This test is skipped if the data is only kept in memory.
   const isInMemory = usual.every(({ footprint }) => footprint.length === 0);
   if (usual.length === 0 || (!isInMemory && changedKindsOf(call).length >= most)) return false;
   if (usual.every((other) => statusOf(other) !== statusOf(call))) return true;
-  // A duplicate may be told what became of the original. If that is so one at a time, a hole in its answer is no refusal.
+  // `idle` are the serial calls that had less effect, such as a duplicate that is told the original's result. If there are any, a null in
+  // the response is not a sign of a refusal.
   const idle = usual.filter((other) => !effective.includes(other) && statusOf(other) === statusOf(call));
   const novelties = noveltiesIn(call, effective).filter(([, value]) => value !== null || idle.length === 0);
   const alike = idle.filter((other) =>
@@ -59,7 +62,10 @@ function mayBeRefusal(call: Call, usual: readonly Call[]): boolean {
   );
 }
 
-/** @param serial runs of the same requests one at a time. Returns `seen` itself if it has no candidate */
+/**
+ * Marks the calls that may be refusals despite a successful status. Returns `seen` itself if there are none.
+ * @param serial runs of the same requests one at a time
+ */
 export function withSoftRefusals(seen: Observed, serial: readonly Observed[]): Observed {
   const successes = serial.flatMap(callsOf).filter(hasSucceeded);
   const isCandidate = (call: Call) =>

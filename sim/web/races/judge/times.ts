@@ -1,7 +1,7 @@
 /**
- * A value that is computed from the present time varies, but not freely. If the serial runs show that it keeps its distance from the
- * clock, it must keep that distance in a collision, too. This finds the lost extension of a subscription. The look of a value is only
- * used to read it as a time, and never excuses anything.
+ * Checks timestamps derived from the current time. If a value has a constant offset from the clock in the serial runs, it must have the
+ * same offset when requests race; this catches a lost extension of a subscription, for example. Merely looking like a time never exempts a
+ * value from comparison.
  */
 
 import { addTo } from '../../../check/collections.ts';
@@ -9,15 +9,18 @@ import type { Observed } from '../observation.ts';
 import { type FieldPath, leavesOf, type Mismatch, Varying } from './noise.ts';
 import type { ComparedResult } from './result.ts';
 
-/** How far two distances may be apart, beyond the durations of their experiments: to show that a value follows the clock, and to agree. */
+/** Tolerances for comparing clock offsets, on top of the runs' durations: between serial runs, and between a serial run and a race. */
 const slackMs = { serial: 2_000, collision: 60_000 };
-/** Two runs could agree by chance. */
+/** The minimum number of serial runs needed to tell that a value follows the clock. */
 const samplesMin = 2;
 
 const months = 'Jan Feb Mar Apr May Jun Jul Aug Sep Oct Nov Dec'.split(' ');
 const isoPattern = /^(\d{4})-(\d\d?)-(\d\d)[T ](\d\d):(\d\d):([\d.]+) ?(?:Z|([+-])(\d\d):?(\d\d)?)?$/;
 
-/** In milliseconds. It reads ISO 8601, SQL, HTTP dates, and the Unix times of this century in seconds or milliseconds. Otherwise NaN. */
+/**
+ * Parses a time into Unix milliseconds, or returns NaN. It accepts ISO 8601, SQL and HTTP dates, and this century's Unix times in seconds
+ * or milliseconds.
+ */
 export function timeOf(value: unknown): number {
   const text = String(value);
   if (/^[1-3]\d{9}(\.\d+)?$/.test(text)) return 1000 * Number(text);
@@ -36,7 +39,7 @@ export const isTime = (value: unknown): boolean => !Number.isNaN(timeOf(value));
 interface Distance {
   readonly field: FieldPath;
   readonly value: unknown;
-  /** From the beginning of the experiment, plus a constant. */
+  /** The value's offset from the start of the experiment, plus a constant that is the same in all runs. */
   readonly ms: number;
 }
 
@@ -51,7 +54,10 @@ function distancesIn(result: ComparedResult, { periodUs: [fromUs] }: Observed): 
 
 const durationMsOf = ({ periodUs: [fromUs, toUs] }: Observed): number => (toUs - fromUs) / 1000;
 
-/** The times that follow the clock in all runs of a serial order, but are far from there in `seen`. Fields begin with the part of the result. */
+/**
+ * Finds times that have a constant clock offset in all serial runs, but a very different one in `seen`. Each mismatch's path begins with
+ * `answers`, `probes` or `data`.
+ */
 export function wrongTimes(
   seen: Observed,
   result: ComparedResult,

@@ -1,4 +1,4 @@
-/** Says what no serial order explains, in the words of the workload. */
+/** Builds the violation for a run that matches no serial order of its requests, and describes it in terms of the scenario's requests. */
 
 import { type Cause, shownByOperations, type Violation } from '../../../check/index.ts';
 import { isSql, readBy, writtenBy } from '../../../engine/world/programs/footprints.ts';
@@ -24,8 +24,8 @@ const shownMax = 4;
 const columnsMax = 3;
 
 /**
- * @param entries the entry of each machine, such as `api` for `api2`
- * @param occasion what has happened, if the calls do not tell: `api1 and api2 started together`
+ * @param entries maps each machine to its name in the scenario, such as `api2` to `api`
+ * @param occasion describes what happened, if that cannot be derived from the calls: `api1 and api2 started together`
  * @param diagnosis who is to blame, if that is known
  */
 export function violationOf(
@@ -46,7 +46,7 @@ export function violationOf(
   const data = telling.filter((wrong) => wrong.part === 'data').map((wrong) => withoutNoise(wrong, fit));
   const broken =
     answer && calls[answer.index]!.operation.answer?.kind === 'error' ? calls[answer.index] : undefined;
-  // A request that has broken down may fit best if it is left out, but people want to know what it should have got.
+  // The closest order may leave out a request that got a server error. Prefer one that includes it, to show what it should have got.
   const serial = (broken && severity === 'error' && fit.completed) || fit.serial;
   const sample = serial.samples[0]!;
   const places = [
@@ -55,7 +55,7 @@ export function violationOf(
   ];
   const diagnosis = given ?? diagnose(seen, { broken, places, entries });
   const { conflicts } = diagnosis;
-  // Of a burst, two requests are shown side by side, one of which was turned away if any was.
+  // For a burst, show only two requests side by side, including one that was turned away if there is one.
   const [first, second] = diagnosis.culprits;
   const culprits =
     calls.length > 2 &&
@@ -74,13 +74,14 @@ export function violationOf(
   const leftText = data[0] ? dataText(data[0], seen, sample) : probe && readText(probe);
   const isWorse = broken !== undefined && severity === 'data';
   const additions = data[0] && additionsAt(data[0], seen, sample);
-  // The statements of the requests do not show what their jobs have done.
+  // Extra rows or calls from background jobs are mentioned in the message, since the requests' own statements do not show them.
   const hasSurplusEffect =
     additions !== undefined &&
     additions.observed > additions.serial &&
     writtenBy(seen.background).includes(places[0]!);
   const isTorn = diagnosis.cause.kind === 'partial write' && severity === 'data' && !calls.some(hasSucceeded);
-  // A version or a count of requests grows with each attempt, but so does a count that the request should only raise once.
+  // After a retry, a number that is one too high may be a harmless version or request count, or a real double increment. So it is still
+  // reported, but with advice on how to ignore it.
   const mayCountAttempts =
     calls.some(({ wasRepeated }) => wasRepeated) &&
     data.every((wrong) => isOneThing(wrong) && differingValues(wrong).every((each) => growthOf(each) === 1));
@@ -89,7 +90,7 @@ export function violationOf(
   const advice = mayBeHarmless
     ? ` (if that is harmless, write ignore: [${quotedList(ignoring(data[0]!))}] in the workload)`
     : '';
-  // Leftovers that only deserve a warning keep it, also after a conflict.
+  // Do not look for conflict counters in a mere warning, since finding one would turn it into an error.
   const counters =
     severity === 'warning' || isAboutLibrary
       ? undefined
@@ -136,7 +137,7 @@ export function violationOf(
     ...(read && { finalRead: rowOf(seen.probes[read.index]!, sample.probes[read.index], lastPlace) }),
     wrongPlace: answer ? placeOf(answer.index) : lastPlace,
     culprits: culprits.map(({ operation }) => operation.call),
-    // Marks would say that a request has acted on stale data.
+    // If only conflict counters differ, mark no accesses, since that would suggest that a request acted on stale data.
     conflicts: counters ? [] : conflicts,
     spansMachines:
       new Set(
@@ -203,7 +204,7 @@ export const quotedList = (entries: readonly string[]): string =>
 const counterAdvice = (entries: readonly string[]): string =>
   `All other data agrees, so this may only count a conflict that the service has handled. If so, write ignore: [${quotedList(entries)}] in the workload`;
 
-/** The cause has no kind, so that a report names no pattern. */
+/** The cause for a run in which only conflict counters differ. It has no `kind`, so that the report does not name a bug pattern. */
 const counterCause = (entries: readonly string[]): Cause => ({
   name: `different count of conflicts in ${entries.at(-1)}`,
   identity: { kind: 'count of conflicts', details: entries },
@@ -242,14 +243,17 @@ function withoutNoise(wrong: WrongData, { omissions }: Fit): WrongData {
   return isOneThing(wrong) ? wrong : { ...wrong, observed, serial };
 }
 
-/** Whether both sides are about one row, key or file. New rows are, whatever their keys. */
+/**
+ * Whether the observed and the serial change concern the same row, key or file. Two new rows in a table count as the same, whatever their
+ * keys.
+ */
 const isOneThing = ({ observed, serial }: WrongData): boolean =>
   observed !== undefined &&
   serial !== undefined &&
   patternOf(observed.place) === patternOf(serial.place) &&
   JSON.stringify(observed.before) === JSON.stringify(serial.before);
 
-/** Of a row that is there on both sides, only the columns that differ. */
+/** Converts a difference in data into evidence for the report. For a row that exists in both runs, only the differing columns are kept. */
 function changedData(wrong: WrongData): ChangedData[] {
   const { observed, serial, mismatches } = wrong;
   if (observed && serial && !isOneThing(wrong))
@@ -272,7 +276,7 @@ function changedData(wrong: WrongData): ChangedData[] {
     if (isSql({ store })) return Object.fromEntries(Object.entries(side).filter(([name]) => differs(name)));
     return named.includes('expires') ? side : parsed(side.value ?? side.text ?? side, false);
   });
-  // Of a hash or of JSON in a key, too, only the fields that differ are of interest.
+  // Likewise, keep only the differing fields of a Redis hash or JSON value.
   const telling = (side: unknown) =>
     store === 'redis' && isFields(side) && isFields(expected) && isFields(got)
       ? Object.fromEntries(
@@ -292,7 +296,7 @@ function changedData(wrong: WrongData): ChangedData[] {
   ];
 }
 
-/** Undefined for a key or a file, which is a place of its own. */
+/** Counts the rows that each run added to the differing table, or its calls to the differing mock. Undefined for a key or a file. */
 function additionsAt(wrong: WrongData, seen: Observed, sample: Observed): AdditionCounts | undefined {
   const { place, store } = changeOf(wrong);
   if (!isSql({ store }) && store !== 'call') return undefined;
@@ -301,7 +305,7 @@ function additionsAt(wrong: WrongData, seen: Observed, sample: Observed): Additi
   return { kind: store === 'call' ? 'call' : 'row', observed: countIn(seen), serial: countIn(sample) };
 }
 
-/** Without the counts, the side that lacks a surplus row would seem to have no row at all. */
+/** Attaches the counts to a new row or call that only one run has. Without them, the other run would seem to have added none at all. */
 function withAdditions(change: ChangedData, additions: AdditionCounts | undefined): ChangedData {
   const { before, serial, observed } = change;
   const isSurplus = before === undefined && (serial === undefined || observed === undefined);
@@ -468,7 +472,7 @@ function errorText({ operation, footprint }: Call): string {
   return ` (${error.isSql ? `SQLSTATE ${error.code}: ` : ''}${error.message})`;
 }
 
-/** A value as JSON. Of a long one, the part in which it begins to differ from the other. */
+/** Formats a value as JSON. A long one is cut down to the part where it begins to differ from `other`. */
 export function excerpt(value: unknown, other?: unknown): string {
   const [text, others] = [JSON.stringify(value), JSON.stringify(other) ?? ''];
   if (text.length <= lengthMax) return text;

@@ -1,4 +1,4 @@
-/** The *assertion* of a targeted test takes the place of the comparison with serial orders. */
+/** Experiments for tests that call `collide` with their own assertion, which replaces the usual comparison with serial orders. */
 
 import { testCheck } from '../../../engine/run/driver.ts';
 import type { Interruption } from '../../../engine/scenario/interruption.ts';
@@ -31,7 +31,7 @@ export const assertion: ExperimentKind<Experiment, Asserted> = {
   about: 'The requests of `collide` overlap, or meet a crash. The assertion of that test must hold.',
   roundSize: [1, sizeMax],
   readsEverything: false,
-  // Only a test has an assertion, and it names its requests.
+  // Nothing to propose: only a test has an assertion, and the test chooses its own requests.
   propose: () => [],
   problemWith: (_, { targeted }) =>
     targeted?.assertion
@@ -55,7 +55,10 @@ export const assertion: ExperimentKind<Experiment, Asserted> = {
   },
 };
 
-/** A schedule may begin with any request of a test, but the assertion gets them in the order in which the test lists them. */
+/**
+ * Runs the test's assertion, and returns its failure message, if any. The calls are passed in the order in which the test lists them,
+ * whichever request the schedule began with.
+ */
 async function failureOf(
   round: Round,
   calls: readonly Call[],
@@ -86,7 +89,7 @@ class AssertionSearch extends CollisionSearch {
     return { ...super.experimentOf(round), kind: assertion.name, probes: [] };
   }
 
-  /** The requests also follow each other, with and without a crash of each. */
+  /** Adds schedules that send the requests one after another, both without a crash and with a crash during each request. */
   protected override schedules(order: Order, round: Round): Round[][] {
     const { lab, allowed } = this.context;
     const { calls, background } = this.serial.get(order)!;
@@ -103,7 +106,7 @@ class AssertionSearch extends CollisionSearch {
       crashes,
       lab.restartUs,
     );
-    // An assertion sees every schedule, also after one in which a request has had to wait.
+    // Put each schedule in a group of its own, so that none is skipped because a request had to wait in an earlier one.
     return [...inTurn, ...(round.length > 1 ? super.schedules(order, round).flat() : [])].map((each) => [
       each,
     ]);
@@ -116,9 +119,9 @@ class AssertionSearch extends CollisionSearch {
 }
 
 /**
- * The schedules in which requests follow each other, which an assertion must hold for, too.
- * @param calls what they usually do, in this order
- * @param crashes the ways in which each request can crash. One of them does at a time, and the next waits `restartUs` longer
+ * The schedules that send the requests one after another. The assertion must hold for these, too.
+ * @param calls the same requests in a serial run, which gives their durations
+ * @param crashes the possible crashes of each request. A schedule has at most one, and delays the later requests by `restartUs`
  */
 function oneAtATime(
   round: Round,

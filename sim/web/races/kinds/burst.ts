@@ -56,14 +56,14 @@ import { judgeSerially, repairUs } from './serial.ts';
 const smallSizes = [3, 6];
 /** The size of a burst that meets a program which has only just started. */
 const coldSize = 4;
-/** The most faults that are each repeated until they would have used up a limiter. */
+/** The maximum number of faults to test for leaking a limiter's slots. Each is repeated once per slot. */
 const faultsMax = 8;
-/** How long a program gets to carry out the requests that have failed. */
+/** How long to wait after a burst with failed requests, since the program may still have them queued. */
 const queueUs = 5_000_000;
 
 const isCrash = ({ by }: Interruption): boolean => by === 'kill' || by === 'power-loss';
 
-/** An observation of a burst, with its stall and its use of the pool. Serial runs lack both. */
+/** An observed burst, plus its longest stall and whether the pool had connections to spare. Neither is recorded for serial runs. */
 interface ObservedBurst extends Observed {
   readonly stall?: Stall | undefined;
   readonly hasSpareConnections?: boolean;
@@ -125,7 +125,7 @@ async function play(experiment: Experiment, bench: Bench, inTurn?: InTurn): Prom
 
 /** The number of requests in a burst. Both sizes exceed the ten connections that Node's database pools have by default. */
 export const burstSizes = { small: 12, large: 20 };
-/** With a database server and more requests than this, large bursts would cost too much. */
+/** If a scenario has a database server and more kinds of requests than this, it gets small bursts, since large ones would be too slow. */
 const fewRequests = 6;
 
 interface BurstSubject extends ItemSubject {
@@ -167,12 +167,15 @@ export const burstItemLike = (experiment: Experiment, size: number): AgendaItem 
     isCompared: true,
   });
 
-/** A burst of each write, and of each read that waits for anything. A read is not compared, unless it meets a limiter. */
+/**
+ * Proposes a burst for each write, and for each read that awaits anything. A burst of reads is only compared with serial runs if it hits a
+ * limiter.
+ */
 function propose({ meetings, profiler, moves }: SurveyResult): Proposal[] {
   const { profiles, system } = profiler;
   if (system.scenario.workload.clients < 2) return [];
   const writes = distinctBy(
-    // The client of a protocol performs one operation at a time.
+    // Skip the operations of protocol clients, which have no label. Such a client performs one at a time, so it cannot send a burst.
     meetings.filter(({ round }) => round.length === 1 && labelOf(round[0]!) !== undefined),
     ({ round: [move] }) => moves.signatureOf(move!),
   );
@@ -201,8 +204,8 @@ function propose({ meetings, profiler, moves }: SurveyResult): Proposal[] {
 }
 
 /**
- * The writes that may meet something which a program sets up on demand. Each costs a fresh start, so these are only the simplest one for
- * each connection between two machines, and those that do less when they are repeated.
+ * Picks the writes that may trigger lazy initialisation in a program. Each costs a fresh start, so we only take the simplest write for each
+ * link between two machines, and the writes that do less work when repeated.
  */
 function firstUsersAmong(writes: readonly Meeting[], { profiles, lab }: Profiler): Meeting[] {
   const uses = writes
@@ -222,7 +225,7 @@ function firstUsersAmong(writes: readonly Meeting[], { profiles, lab }: Profiler
   return [...new Set(distinctBy(uses, ({ use }) => use).map(({ meeting }) => meeting))];
 }
 
-/** A small burst with distinct values, for programs that have served nothing but the logins and its state. */
+/** Sends a small burst with distinct values to freshly started programs, which have only served the logins and the preparatory requests. */
 const coldBurstItem = (item: ItemSubject): AgendaItem =>
   itemOf(item, `sending a burst of ${item.name} just after the start`, async (context, tried) => {
     const { requests } = context.system.support;
@@ -271,11 +274,12 @@ export function proposedBurst(
     isCompared,
   });
   const work = (isCompared ? 3 : 1) * size * (accessCountOf(meeting) + workOf.request);
-  // A race between workers is cheaper to find, and easier to read, with a single job.
+  // Bursts with background work are ranked like pairs, since a race between workers is cheaper to find and easier to read with a single
+  // job.
   return { item, rank: item.subject.settleUs > 0 ? ranks.pair : ranks.burst, work };
 }
 
-/** How many requests at once it has taken to empty a pool, if a smaller burst has not. */
+/** Remembers the burst size needed to exhaust the connection pool, so that later bursts start there. 0 until a burst proves too small. */
 class PoolSize {
   requests = 0;
 }
@@ -347,7 +351,10 @@ class BurstSearch {
     return retried !== undefined && isUnserved(retried.call);
   }
 
-  /** Resolves with whether the state was restored. */
+  /**
+   * Checks whether the service refuses the request forever after an experiment, and records a suspect if so. Resolves with false if the
+   * state turns out not to have been restored.
+   */
   async #examineRefusal(experiment: Experiment, times: number): Promise<boolean> {
     const found = await endlessRefusalAfter(experiment, duplicateOf(this.#move, 'r'), this.#context, {
       times,
@@ -374,7 +381,8 @@ class BurstSearch {
     const restUs = lab.restartUs;
     const faults = disturbances(this.#move, usual, allowed)
       .filter((move) => isFaulty(move) && move.interrupt?.on !== 'background')
-      // A crash resets a limiter in memory, and the client that gives up first may do so before its request has arrived.
+      // Skip crashes if the limiter is in memory, since they reset it. Keep only the last two hang-ups, since an earlier one may come
+      // before the request has arrived.
       .filter(({ interrupt }, at, all) =>
         interrupt ? isStored || !isCrash(interrupt) : at >= all.length - 2,
       )

@@ -37,7 +37,9 @@ import {
 } from './schedules.ts';
 import { judgeSerially, roundMax } from './serial.ts';
 
-/** Of a pair with more accesses, the likely schedules come first, and the others at the end of the agenda. */
+/**
+ * If two requests make more data accesses than this, only their likely schedules are tried early. The rest wait until the end of the sweep.
+ */
 const shortAccessesMax = 40;
 
 /**
@@ -96,7 +98,7 @@ function propose({ meetings, profiler, moves }: SurveyResult): Proposal[] {
     const [subject, accesses] = [subjectOf(meeting, profiler), accessCountOf(meeting)];
     const item = collisionItem({ ...subject, share, isVariant: names.has(subject.name) });
     names.add(subject.name);
-    // No undo empties the caches of replicas.
+    // Undoing changes in the stores does not clear the replicas' in-memory caches, so experiments that read them need a fresh start.
     const needsMemory = readsReplicas(meeting);
     const schedules = 2 + accesses / (share === 'likely' ? 12 : 3);
     const beginning = workOf[needsMemory || lab.alwaysStartsFresh(round) ? 'freshStart' : 'experiment'];
@@ -108,12 +110,12 @@ function propose({ meetings, profiler, moves }: SurveyResult): Proposal[] {
   });
 }
 
-/** Of the meetings of the same requests, only the first is tried on chosen replicas. */
+/** Adds variants that send the colliding requests to specific replicas. Only the first meeting of each set of requests gets them. */
 function acrossReplicas(meetings: readonly Meeting[], plan: ReplicaPlan, lab: Lab): Meeting[] {
   const firsts = distinctBy(meetings, ({ round }) => titleOfRound(round));
   return meetings.flatMap((meeting) => {
     const added = firsts.includes(meeting) ? plan.collisionsFor(meeting) : [];
-    // Two writes also meet as usual, unless that would take as many fresh starts again.
+    // For two writes, keep the original next to its one variant, unless that would double the number of fresh starts.
     const isReplaced = added.length > (lab.alwaysStartsFresh(meeting.round) ? 0 : 1);
     return isReplaced ? added : [meeting, ...added];
   });

@@ -30,7 +30,7 @@ export const endlessRefusal: ExperimentKind<EndlessRefusal, Observed & { readonl
   },
   roundSize: [1, sizeMax],
   readsEverything: false,
-  // The searches of collisions, faults and bursts come across refusals.
+  // Nothing to propose: these experiments come from refusals that turn up while searching collisions, faults and bursts.
   propose: () => [],
   itemsLike(experiment) {
     const { state, round, retry } = experiment;

@@ -51,7 +51,7 @@ export function proposeErrors({ profiler }: Pick<SurveyResult, 'profiler'>): Pro
   });
 }
 
-/** @param routine the places that reads change, too */
+/** @param routine the tables and keys to ignore, because read requests change them too */
 function itemOf(subject: Experiment, routine: readonly string[]): AgendaItem {
   const name = subject.round[0]!.f;
   return {

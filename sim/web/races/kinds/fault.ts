@@ -34,17 +34,17 @@ export const fault: ExperimentKind = {
 };
 
 interface FaultSubject extends ScheduledSubject {
-  /** Whether a `recovery` follows the work of the request. */
+  /** Whether a `recovery` experiment also tests this request, in which case the faults that it covers are skipped here. */
   readonly isFollowed?: boolean;
 }
 
 const faultItem = (subject: FaultSubject): AgendaItem => itemSearchedBy(FaultSearch, 'disturbing', subject);
 
-/** The item for all schedules of some requests. A single one can only be disturbed. */
+/** Returns the item that tries all schedules of some requests: races if there are several requests, and faults if there is only one. */
 export const schedulesOf = (subject: ItemSubject): AgendaItem =>
   (subject.subject.round.length > 1 ? collisionItem : faultItem)(subject);
 
-/** Whether a `recovery` also tries the fault of a move, and so takes its place. */
+/** Whether a `recovery` experiment also injects this kind of fault, and so makes a `fault` experiment for it redundant. */
 const breaksStep = ({ interrupt }: ClientMove): boolean =>
   ['kill', 'disconnect', 'delay', 'error', 'timeout'].includes(interrupt?.by ?? '');
 
@@ -78,8 +78,8 @@ function propose(survey: SurveyResult): Proposal[] {
 }
 
 /**
- * No transaction can include a call, so what looks like a partial write may be the record of a compensation. The request is then followed,
- * and each of its end states is judged by itself.
+ * Wraps an item so that, if it finds a partial write, the `recovery` item `following` takes over and judges each end state separately. An
+ * outside call cannot be part of a transaction, so an apparent partial write may just be the record of a compensating action.
  */
 const followedIfTorn = (item: AgendaItem, following: AgendaItem): AgendaItem => ({
   ...item,

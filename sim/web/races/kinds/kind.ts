@@ -25,27 +25,32 @@ export interface ExperimentKind<E extends Experiment = Experiment, Seen extends 
   readonly name: E['kind'];
   /** What this kind of experiment looks for. The sentence is printed in the reference of scenario files. */
   readonly about: string;
-  /** The fields that it has in a file, beyond those of all experiments. */
+  /** The extra fields that this kind has in a scenario file, beyond those common to all experiments. */
   readonly fields?: Readonly<Record<string, z.ZodType>>;
-  /** How many moves its round may have. */
+  /** The minimum and maximum number of requests in the experiment's round (the requests that are sent together). */
   readonly roundSize: readonly [least: number, most: number];
-  /** Whether all reads of the scenario follow its round when a fresh start is to confirm it. They are then not stored with it. */
+  /** Whether the run that confirms a bug sends all of the scenario's reads afterwards. If so, they are not stored with the experiment. */
   readonly readsEverything: boolean;
   /** Set if a plain script cannot reproduce this kind, so that a regression test for another check must keep the experiment. */
   readonly exceedsScripts?: true;
   /** Set if all moves of its round are copies of one request. */
   readonly sendsCopies?: true;
-  /** The rows of `judge/excuses.ts` that only apply to the kinds which claim them here. */
+  /** The opt-in rules from `judge/excuses.ts` that apply to this kind. Each rule allows some harmless difference from a serial run. */
   readonly excuses?: readonly ExcuseName[];
   /** Why an experiment that a user has written cannot be run, if it cannot. */
   problemWith?(experiment: E, system: TestedSystem): string | undefined;
   /** Returns the items that this kind adds to the agenda. Guesses are allowed here, because they only choose what is tried. */
   propose(survey: SurveyResult): Proposal[];
-  /** The items that try all other schedules of an experiment, since any change to a program moves its accesses. */
+  /**
+   * Returns items that try all other schedules of an experiment. One schedule is not enough to test a fix, since code changes shift timing.
+   */
   itemsLike(experiment: E): AgendaItem[];
-  /** The requests between its state and its probes, if there are more than those of its round. */
+  /** All requests sent after the starting state is built and before the final reads, if this kind sends more than `experiment.round`. */
   roundsOf?(experiment: E): Round[];
-  /** Says what is wrong with an observation, with the help of further runs. The confirmation calls this, and the search this or its parts. */
+  /**
+   * Finds the violations in an observed run, performing further runs as needed. Confirming a bug always calls this method; the search may
+   * call its helpers directly.
+   */
   judge(experiment: E, seen: Seen, context: JudgingContext): Promise<ExperimentJudgement>;
 }
 
@@ -95,9 +100,9 @@ export interface SearchContext extends SharedMeans {
   readonly isExhaustive: boolean;
   /** Whether the sweep ends at the first confirmed bug that damages data. */
   readonly stopsAtDamage?: boolean;
-  /** Whether two requests also get the schedules with several switches, whatever they do. */
+  /** Whether every pair of requests also gets the schedules that switch between the two several times. */
   readonly isThorough?: boolean;
-  /** Gets the record of each attempt at an item before that begins, since the search may be stopped in the middle. */
+  /** Called before each attempt at an item with the object that will collect its results, so that they survive if the search is stopped. */
   onAttempt?(tried: TriedItem): void;
   /** Confirms the item's suspects so far, so that a long search loses none if it is stopped. This may end the lab's present world. */
   confirmSoFar?(): Promise<void>;
@@ -112,13 +117,16 @@ export interface Suspect {
   readonly evidence?: Violation['evidence'];
   /** The name of the request that is to blame, if one is. */
   readonly culprit?: string | undefined;
-  /** Whether all that is wrong may be gone a little later: keys that expire, and what programs have in memory. */
+  /** Whether the damage may disappear by itself, because it only affects expiring keys or a program's memory. */
   readonly mayFade: boolean;
-  /** Entries for `ignore`. A single experiment may lack the reads which have shown that these differences are routine. */
+  /**
+   * Entries to add to `ignore` when replaying the experiment. They cover differences that other requests showed to be harmless, which a
+   * replay cannot find out by itself.
+   */
   readonly routine: readonly string[];
-  /** Set if the bug closes the service, so that further schedules of these requests would only find it again. */
+  /** Set if the bug makes the service keep refusing requests, so that further schedules would only find it again. */
   readonly closesService?: boolean;
-  /** Set if it is confirmed without the invariants of the scenario, so that their violation does not take its place. */
+  /** Set to confirm this suspect without the scenario's invariants, so that a failing invariant is not reported in its place. */
   readonly skipsInvariants?: boolean;
 }
 
@@ -143,7 +151,7 @@ export const judgementOf = (experiment: Experiment, violation: Violation | undef
 export class TriedItem {
   readonly suspects: Suspect[] = [];
   readonly omissions: Omission[] = [];
-  /** What the report says about it. */
+  /** The item's contributions to the coverage report. */
   readonly coverage: Partial<CoverageShare>[] = [];
   /** The items that it has discovered. They are tried next. */
   readonly next: AgendaItem[] = [];
@@ -153,7 +161,7 @@ export class TriedItem {
   readonly endStates: EndStateTable[] = [];
   /** Whether schedules were left out because of the suspects so far. */
   isCutShort = false;
-  /** What has ended the world, and with it the item. */
+  /** The violation of another check that ended the simulation, and with it this item's search. */
   endedBy: Concern | undefined;
 
   /** Notes that a violation of another check has ended the item. */
@@ -181,7 +189,7 @@ export async function tryUntilRestored(
   return (await unlessAbandoned(finished.then(() => true))) ? tried : tried.abandoned(name, lab);
 }
 
-/** The same item for requests that programs may remember, although the survey has not seen them do so. */
+/** Wraps an item so that its search assumes that the requests leave state in a program's memory, even though none was observed. */
 export const assumingMemory = (item: AgendaItem): AgendaItem => ({
   ...item,
   search: (context) => context.lab.assumingMemoryOf(item.subject.round, () => item.search(context)),

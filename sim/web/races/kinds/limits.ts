@@ -1,6 +1,6 @@
 /**
- * Repeats a write until something runs out. Only the requests that meet over the last unit can show a race for it.
- * This is no kind of experiment. It finds the state just before a limit, and adds collisions and bursts that begin there.
+ * Repeats a write until it hits a limit, such as a quota or empty stock, because a race for the last unit only shows up there. This is not
+ * an experiment kind itself: it finds the state just before the limit, and schedules collisions and bursts from that state.
  */
 
 import { distinctBy } from '../../../check/collections.ts';
@@ -24,11 +24,12 @@ import { assumingMemory, subjectOf, tryUntilRestored, workOf } from './kind.ts';
 const writesMax = 110;
 /** The most pairs that collide at a limit. */
 const pairsMax = 8;
-/** The waits after which a rate limit may have opened again. They add up to a little more than a minute, and a quarter of an hour. */
+/** How long to wait before each retry to see whether a rate limit has reset. In total, just over a minute and then just over 15 minutes. */
 const windowsUs = [rateWindowUs, 840_000_000];
 
 /**
- * The indexes of the first repetition that takes another course than those before it, and of the first that is refused.
+ * Finds the turning points in a sequence of requests (`walk`) that repeats one write. Returns the indexes of the first repetition that
+ * behaves differently from the earlier ones, and of the first that is refused.
  * @param known the length of the walk up to the last repetition that is known to work
  */
 export function turnsIn(walk: MoveSequence, calls: readonly Call[], known: number): number[] {
@@ -43,7 +44,10 @@ export function turnsIn(walk: MoveSequence, calls: readonly Call[], known: numbe
   return [...new Set(refusal === known - 1 ? [refusal] : [turn, refusal])].filter((at) => at !== undefined);
 }
 
-/** Work that comes long after the response is left out, since it is only recorded for a repetition that a rest follows. */
+/**
+ * Summarises what a call did, so that repetitions can be compared. Accesses long after the response are ignored, because they are only
+ * recorded for repetitions that are followed by a pause.
+ */
 function courseIn(call: Call): string {
   const endUs = (call.operation.returnUs ?? Number.POSITIVE_INFINITY) + quietUs;
   return courseOf({
@@ -52,7 +56,7 @@ function courseIn(call: Call): string {
   });
 }
 
-/** Whether two requests were turned away by the same check. Numbers in their answers may count the time. */
+/** Whether two requests were turned away by the same check. Numbers in the responses are ignored, since they may be times or countdowns. */
 export const shareLimit = (left: Call, right: Call): boolean =>
   isTurnedAway(left) &&
   distinctBy([left, right], (call) => [
@@ -60,7 +64,10 @@ export const shareLimit = (left: Call, right: Call): boolean =>
     JSON.stringify(call.operation.output)?.replace(/\d+/g, ''),
   ]).length === 1;
 
-/** Whether the last move is the first to use the values of an earlier one again. Then the scenario has run out, and not the service. */
+/**
+ * Whether the last request is the first to reuse the values of an earlier one. If so, we have merely run out of test values, and have not
+ * reached a limit of the service.
+ */
 export function reusesValues(walk: MoveSequence): boolean {
   const repetitions = walk
     .filter(({ f }) => f === walk.at(-1)!.f)
@@ -79,11 +86,11 @@ interface LimitSubject extends Omit<AgendaItem, 'search'> {
   readonly known: number;
   /** A request whose limit is sought first. If the same check turns both away, this one need not collide there. */
   readonly earlierRequest: ClientMove | undefined;
-  /** The items in which the last move of a walk meets others, and those in which it comes in a burst. */
+  /** Builds the searches to run at a limit: the last request of `walk` racing against other requests, and sent as a burst. */
   itemsAfter(walk: MoveSequence): { readonly pairs: AgendaItem[]; readonly bursts: AgendaItem[] };
 }
 
-/** A search for the limit of each write that the survey could repeat as often as it has tried. */
+/** Proposes a limit search for each write that still succeeded after the few repetitions tried during profiling. */
 export function proposeLimits({ profiler, moves }: SurveyResult): Proposal[] {
   if (profiler.system.scenario.workload.clients < 2) return [];
   const writes = distinctBy(
@@ -139,7 +146,7 @@ function seekLimit(item: LimitSubject, context: SearchContext): Promise<TriedIte
     // Earlier experiments may have used up a part of a rate limit, or of a session.
     if (!wasFresh && first.isInDoubt) return false;
     const all = [first];
-    // Another limit may lie behind a rate limit. A client that rests in time gets there.
+    // A rate limit may hide another limit. To reach that one, try again with enough pauses to stay under the rate limit.
     if (first.windowUs !== undefined && first.end > 2) {
       const stretch = Math.ceil(first.end / 2);
       const rested = walk.map((move, at) =>
@@ -176,10 +183,10 @@ async function repeat(walk: MoveSequence, item: LimitSubject, lab: Lab, beginnin
   const isRejected = refusal !== undefined && answerOf(refusal.operation) === 'rejected';
   const waitsUs = isRejected ? [roundUs] : refusal && isTurnedAway(refusal) && windowsUs;
   const retried = waitsUs ? await lab.retry(walk[end]!, waitsUs, 0) : undefined;
-  // What a new session overcomes is no limit, but the end of the old one.
+  // If the retry succeeds with a new session, the old session had simply expired, so this is not a limit.
   const hasExpired = isRejected && retried !== undefined && hasSucceeded(retried.call);
   const windowUs = !isRejected && retried && !isTurnedAway(retried.call) ? retried.waitedUs : undefined;
-  // Workers may still be busy with all those jobs, and no undo gives back what a program has counted in its memory.
+  // Tell the lab if rolling back the stores is not enough: workers may still be busy with the jobs, or the limit is counted in memory.
   const isInMemory = (call: Call) => call.footprint.length === 0;
   if (settleUs > 0 || turns.some((turn) => isInMemory(calls[turn]!))) lab.noteLastingEffects();
 
@@ -196,7 +203,8 @@ async function repeat(walk: MoveSequence, item: LimitSubject, lab: Lab, beginnin
     if (others.some((other) => shareLimit(call, other))) return [];
     const last = walk.findLastIndex(({ f }, at) => at < turn && f === walk[turn]!.f);
     const { pairs, bursts } = itemsAfter(walk.slice(0, last + 1));
-    // Each experiment at a limit in memory takes a fresh start and all repetitions. A check that never waits is tried by the burst alone.
+    // Try fewer pairs at an in-memory limit, since each experiment needs a fresh start and all the repetitions. If the program refuses
+    // without awaiting anything, only try the burst.
     const isCostly = isInMemory(call) || lab.retentionUsOf(round) > 0;
     const items = [...pairs.slice(0, isCostly ? Number(!call.isInstant) : pairsMax), ...bursts];
     return isCostly ? items.map(assumingMemory) : items;
@@ -206,7 +214,7 @@ async function repeat(walk: MoveSequence, item: LimitSubject, lab: Lab, beginnin
     end,
     /** How long it has taken a rate limit to open again. */
     windowUs,
-    /** Whether the repetitions have ended at a limit that no rest overcomes. */
+    /** Whether the repetitions ended at a permanent limit, one that waiting does not lift. */
     isFinal: limits.includes(end) && windowUs === undefined,
     isInDoubt: end < known || hasExpired || (refusal !== undefined && isTurnedAway(refusal)),
     items: limits.flatMap(itemsAt),

@@ -1,4 +1,7 @@
-/** Breaks each step of some work, then the steps of each recovery, and then does so with two pieces of work. It collects the distinct end states. */
+/**
+ * Collects the distinct states in which a request's work can end after faults. It injects a fault at each step of the work, then a second
+ * one at each step of the recovery, and finally tries faults with two requests.
+ */
 
 import { distinctBy, groupBy } from '../../../check/collections.ts';
 import type { Cause } from '../../../check/index.ts';
@@ -20,7 +23,10 @@ import { lullUs } from '../recovery/work.ts';
 import type { Omission, RecoveryGap } from '../results.ts';
 import type { SearchContext, TriedItem } from './kind.ts';
 
-/** Recoveries get as many runs as the work itself, and at least this many. A run costs much less without a database server. */
+/**
+ * The minimum budget of runs with a second fault. It rises to the number of runs with one fault, if that is higher. Runs are much cheaper
+ * without a database server.
+ */
 const secondFaultsMin = { withServers: 40, without: 150 };
 /** A state may depend on when a worker polls, so a fresh start tries to reach it by sending the work after each of these delays. */
 const phasesUs = [0, 2_700_000, 33_300_000];
@@ -41,9 +47,9 @@ interface Row {
 /** A run whose faults have all struck, and what they have caused. */
 interface Course {
   readonly faults: readonly StepFault[];
-  /** The faults for the steps that it has added. */
+  /** The second faults to try, which strike the extra steps that this run took. */
   readonly next: readonly StepFault[];
-  /** Is equal for runs that have added the same steps, and have ended alike. */
+  /** A key that is equal for runs that took the same extra steps and ended in the same state. */
   readonly path: string;
   /** Whether it has taken more changes or calls than usual. */
   readonly hasRecovered: boolean;
@@ -110,7 +116,8 @@ export class RecoverySearch {
       nameKeyOf,
     );
     if ([...changes.values()].some(({ length }) => length > alikeMax)) this.#omit('loop-steps');
-    // The first fault that leads to a state explains it, and one between two services does so best.
+    // Try faults between services first, then those at databases, then starts and connects. A report explains each state by the first fault
+    // that led to it, and one between two services is the clearest.
     const latenessOf = ({ step, callee }: StepFault) =>
       step === 'connect' || step === 'start' ? 2 : Number(this.#isDatabase(callee));
     const plans = distinctBy(faults)
@@ -120,7 +127,7 @@ export class RecoverySearch {
     for (const [at, plan] of plans.entries()) {
       const work = await this.#try({ ...plain, faults: plan }, 'once', plans.length - at);
       if (work === undefined) continue;
-      // A start is no fault by itself. It only leads to the attempts to connect.
+      // Restarting an idle program is not a fault in itself. It reveals the program's connection attempts, so queue faults for those.
       if (plan.at(-1)!.step === 'start') {
         const attempts = work.steps.filter(
           ({ kind, atUs }) => kind === 'connection' && atUs < work.calls[0]!.operation.callUs!,
@@ -144,7 +151,10 @@ export class RecoverySearch {
       await this.#try({ ...this.#study.plain, faults }, 'twice', chosen.length - at);
   }
 
-  /** A second piece may share a batch with the first, arrive in the middle of its recovery, or find the system damaged for good. */
+  /**
+   * Tries faults with the request sent twice. The second may share a batch with the first, arrive in the middle of its recovery, or find
+   * the system permanently damaged.
+   */
   async #breakPairs(courses: readonly Course[]): Promise<void> {
     const { both } = this.#task;
     const recovered = courses.filter(({ hasRecovered }) => hasRecovered);
@@ -185,7 +195,7 @@ export class RecoverySearch {
     return {
       faults,
       next: work.recurring.length > 0 ? [] : faultsFor(added, later, this.#permissions),
-      // Which of several connections has broken does not show in the steps.
+      // An idle fault is itself part of the key, since the steps do not show which of several connections it broke.
       path: JSON.stringify([
         signatures,
         keyOf(this.#study.endingOf(work)!),
@@ -211,7 +221,7 @@ export class RecoverySearch {
     const wasFresh = lab.isFresh;
     if (wasFresh) this.#earlier = [];
     let work = await unlessAbandoned(this.#study.follow(experiment, lab));
-    // The steps were chosen in a new world, whose pools and caches were empty.
+    // If no fault struck, retry in a fresh world. The steps were chosen in one, and may only occur while pools and caches are empty.
     if (work?.strikes.length === 0 && !wasFresh)
       work = await unlessAbandoned(this.#study.follow(experiment, lab, true));
     this.#tried.experiments += 1;
@@ -245,7 +255,10 @@ export class RecoverySearch {
       this.#damaging.push(work.strikes.map(({ fault }) => fault));
   }
 
-  /** A sweep that should stop at its first failure only goes on after a partial write, and only to see if one fault can do worse. */
+  /**
+   * Whether to cut the search short at this stage, because the sweep should stop at its first failure. Lost or repeated work ends it at
+   * once. After a partial write, the remaining single faults are still tried, in case one does worse.
+   */
   #endsIn(round: keyof EndStateTable['runs']): boolean {
     const { stopsAtDamage = false, isExhaustive } = this.#context;
     const verdicts = [...this.#rows.values()].flatMap(({ ending }) =>
@@ -289,7 +302,7 @@ export class RecoverySearch {
     }
     if (ending.verdict !== 'endless') return;
     this.#context.system.announce(`looking for the fault after which ${this.#task.name} never comes to rest`);
-    // Some run has started that work. It may have left a timer behind, in a state that was known to last.
+    // An earlier run in this world may have left a timer that started the endless work. Repeat the latest runs with a longer wait.
     for (const earlier of this.#earlier.slice(-culpritsMax).reverse())
       if (await reproduces(earlier, this.#study.followPatiently(earlier, lab))) return;
   }

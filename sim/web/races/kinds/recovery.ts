@@ -87,7 +87,7 @@ export const recovery: ExperimentKind<RecoveryExperiment, FollowedWork> = {
   propose,
   play(experiment, bench) {
     const { round, shownUs = lullUs } = experiment;
-    // A recovery may itself begin after nearly a whole time of rest.
+    // Allow twice the quiet period after which work counts as finished, since a recovery may only begin near the end of that period.
     const patienceUs = 2 * restUsOf(bench.system, round[0]);
     return followWork(experiment, bench, { wait: (work) => awaitTime(work, shownUs, patienceUs) });
   },
@@ -96,7 +96,7 @@ export const recovery: ExperimentKind<RecoveryExperiment, FollowedWork> = {
   judge,
 };
 
-/** The meetings of single requests whose work outlives them, or passes through other programs. */
+/** Selects the surveyed cases with a single request whose work continues after the response, or passes through other programs. */
 export const worksIn = ({ meetings, profiler }: Pick<SurveyResult, 'meetings' | 'profiler'>): Meeting[] =>
   meetings.filter(
     ({ round, situations }) =>
@@ -139,7 +139,7 @@ export function recoveryOf(
   const { profiler, moves } = survey;
   const variant = variantNameOf([...meeting.state, ...meeting.round], profiler.profiles, moves);
   const { state, round, probes } = subjectOf(meeting, profiler).subject;
-  // The stores show the same as any read that looks at them.
+  // Keep only reads that show the request's effect without using a store. The stores are inspected directly, so other reads add nothing.
   const reads = probes.filter(
     ({ f }) =>
       profiler.profiles.get(f)?.situations[0]?.call.footprint.every(({ store }) => store === 'call') &&
@@ -187,7 +187,7 @@ function recoveryItem(
     };
     await new RecoverySearch(task, study, context, tried).run();
     const further = await study.variantsAmong([...variants.keys()], lab);
-    // Hours have passed in this world.
+    // Hours of simulated time have passed, which cannot be undone, so this world must not be reused.
     lab.noteLastingEffects();
     tried.next.push(...further.map((other) => variants.get(other)!));
     return tried;
@@ -205,7 +205,10 @@ const permissionsFor: Readonly<Record<StepFault['by'], readonly Interruption['by
   timeout: ['timeout'],
 };
 
-/** The same kinds of faults on the same machines, at all steps. A regression test only looks for its own kind of end state there. */
+/**
+ * A search that tries an experiment's kinds of faults, on the same machines, at every step of the work. For a regression test, it only
+ * reports the kind of end state that the test was saved for.
+ */
 function itemsLike(experiment: RecoveryExperiment): AgendaItem[] {
   const { faults, found, round } = experiment;
   if (round.length === 0) return [];
@@ -230,14 +233,21 @@ function itemsLike(experiment: RecoveryExperiment): AgendaItem[] {
 const isFound = (ending: WorkEnding, { found }: RecoveryExperiment): boolean =>
   ending.verdict === 'open' ? hasDetailsOf(found, ending) : ending.verdict === found?.verdict;
 
-/** A single experiment has no survey, and so cannot tell whether a read shows a file. The same state keeps the verdict that its sweep gave it. */
+/**
+ * Gives an ending with leftover intermediate files the verdict that was saved with the experiment, if it is the same state. A replayed
+ * experiment has not surveyed the other requests, so it cannot tell whether any read shows those files.
+ */
 const asFound = (
   ending: WorkEnding | undefined,
   found: RecoveryExperiment['found'],
 ): WorkEnding | undefined =>
   ending?.hasDrafts && hasDetailsOf(found, ending) ? { ...ending, verdict: found!.verdict } : ending;
 
-/** @param shown has only been followed for a fixed time. Unless its state is known to last, another run follows the work until it is at rest */
+/**
+ * Judges the state in which the work ends.
+ * @param shown the run for the report, which only lasted a fixed time. Unless its state is known to be final, the work is run again until
+ * it is at rest
+ */
 async function judge(
   experiment: RecoveryExperiment,
   shown: FollowedWork,

@@ -38,7 +38,7 @@ export interface EndlessRefusal extends Experiment {
 
 export const isEndless = ({ call, waitedUs }: Retried): boolean => isUnserved(call) && waitedUs >= longWaitUs;
 
-/** The move that shows whether a round has left the service closed. Undefined if nothing suggests that it has. */
+/** The request to send again, to see whether the service keeps refusing: the first that was turned away, or else one with a fault. */
 export function retryAfter({ round }: Experiment, { calls }: Observed): ClientMove | undefined {
   const move = round.find((_, at) => isTurnedAway(calls[at]!)) ?? round.find(isFaulty);
   return move && duplicateOf(unscheduled(move), 'r');
@@ -72,14 +72,14 @@ export async function usualRetry(lab: Lab, experiment: EndlessRefusal, beginning
   return retried && !isUnserved(retried.call) ? { serial, retried } : undefined;
 }
 
-/** The suspects so far, by the name of the request. Finding out that a refusal does not end takes long. */
+/** Caches the suspected endless refusals by request name, since it takes a long time to establish one. */
 class KnownRefusals extends Map<string, Suspect> {}
 
 /**
- * To be called when a move has not been served right after an experiment.
- * @param times how often its round was sent
- * @param reachesLimits whether it has so many requests that an ordinary rate limit may hide a leak
- * @returns a suspect if the refusal does not end, and `closed before` if the service was closed before the experiment began
+ * Checks whether a request that was not served right after an experiment is still refused after long waits.
+ * @param times how often the experiment's round was sent
+ * @param reachesLimits whether the experiment has so many requests that an ordinary rate limit may hide a leak
+ * @returns a suspect if the refusal does not end, and `closed before` if the service already refused everything before the experiment
  */
 export async function endlessRefusalAfter(
   experiment: Experiment,

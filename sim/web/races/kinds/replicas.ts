@@ -42,7 +42,7 @@ const unrelatedMax = 8;
 const sentTo = (replica: string, move: ClientMove): ClientMove =>
   withValues(move, { replica, label: `${labelOf(move)}@${replica}` });
 
-/** Is equal for moves that differ only in their labels and replicas. */
+/** A key that identifies a read request, regardless of its label and of the replica that it goes to. */
 const readOf = (move: ClientMove): string => JSON.stringify(withValues(move, { label: 0, replica: 0 }));
 
 export const replicas: ExperimentKind = {
@@ -96,7 +96,7 @@ function replicasItem(item: ItemSubject, unrelated: readonly string[] = []): Age
           .filter(hasSucceeded)
           .flatMap(({ servedBy }) => lab.entries.get(servedBy!) ?? []),
       });
-      // What a replica has learnt of this write would outlast an undo.
+      // If the write has changed a replica's answer, tell the lab: restoring the stores would not reset that replica's memory.
       const isChanged = (before: Call) =>
         replicaOf(before.operation) !== undefined &&
         seen.probes.some(
@@ -121,8 +121,8 @@ export class ReplicaPlan {
   }
 
   /**
-   * Each write by itself, after reads that have filled the caches. If a cache is never told of the write, its replicas agree for as
-   * long as all have filled it. So a write that may concern one is also tried while the first replica has not.
+   * Plans an experiment for each write by itself, after reads that fill the replicas' caches. If no cache is invalidated, all replicas are
+   * equally stale and still agree. So a write that may affect a cache is also tried with the first replica's cache left empty.
    */
   writesAmong(
     meetings: readonly Meeting[],
@@ -155,8 +155,8 @@ export class ReplicaPlan {
   }
 
   /**
-   * What takes the place of a collision that may leave something stale in the memory of a replica: two writes meet on different replicas,
-   * and a read meets a write on its own replica and on another. Empty for any other meeting.
+   * Replaces a collision that may leave stale data in a replica's memory with variants that go to specific replicas. Two writes go to
+   * different replicas, while a read and a write are tried on both different replicas and the same one. Empty for any other meeting.
    */
   collisionsFor(meeting: Meeting): Meeting[] {
     const { round, situations } = meeting;
@@ -168,7 +168,7 @@ export class ReplicaPlan {
       : [];
   }
 
-  /** The reads that replicas answer, also those of what the round creates. */
+  /** The reads to send after the round, including reads of what it creates. Only those that several replicas serve are kept. */
   #readsAfter({ state, round, probes }: Meeting): ClientMove[] {
     const { profiles, lab, system } = this.#profiler;
     const listed = this.#moves.probes([...state, ...round], round, system.support.hasUsers);
@@ -223,7 +223,10 @@ class KnownControls {
   readonly runs: Observed[] = [];
 }
 
-/** Runs controls only if some answers differ in a new way. They begin cold, since a replica may remember the write after an undo. */
+/**
+ * Reports the reads on which replicas disagree. Control runs are only made for differences that earlier ones do not explain. They use a
+ * fresh start, since a replica may remember the write after the stores are restored.
+ */
 async function compareReplicas(
   experiment: Experiment,
   seen: Observed,
@@ -283,7 +286,7 @@ function staleViolation({ calls: [fresh, stale], mismatch }: Disagreement, seen:
   const lateUs = stale.operation.callUs! - Math.max(...round.map(({ operation }) => operation.returnUs ?? 0));
   const { f } = stale.operation;
   const field = mismatch?.field.findLast((name) => name !== '*');
-  // A read that has never loaded anything may describe its own process.
+  // A read that accessed no store may return data about its own process, so suggest ignoring the field.
   const exception =
     filler?.footprint.length === 0 && field
       ? `. If each replica has its own, write ignore: [${f}.${field}]`

@@ -1,4 +1,7 @@
-/** Tries the schedules of some requests. Each kind that has schedules says which, and this takes care that their state is restored. */
+/**
+ * Runs a set of requests under different schedules (timings and faults). Subclasses choose the schedules; the base class checks that the
+ * starting state is restored between them.
+ */
 
 import { distinctBy } from '../../../check/collections.ts';
 import { changedBy } from '../../../engine/world/programs/footprints.ts';
@@ -31,15 +34,15 @@ import { repairUs } from './serial.ts';
 
 /** Once this many schedules of an item have damaged data, the others can wait until that bug is fixed or accepted. */
 const suspectsMax = 2;
-/** Schedules that only give wrong answers may be followed by one that does more harm, so it takes this many of them. */
+/** The higher limit that applies while schedules have only produced wrong responses, since a later one may still damage data. */
 const wrongAnswersMax = 6;
 
-/** Whether a suspect is a reason to leave out the other schedules of its item. */
+/** Whether a suspected bug is serious enough to count towards skipping the remaining schedules of the same requests. */
 export const endsItem = ({ cause, closesService = false }: Suspect): boolean =>
   cause.severity === 'data' || closesService;
 
 export interface ScheduledSubject extends ItemSubject {
-  /** Whether an earlier item has the same requests. It is then dropped if one of them does nothing in either order. */
+  /** Whether an earlier item has the same requests. If so, this item is skipped when one of its requests succeeds in no serial order. */
   readonly isVariant?: boolean;
 }
 
@@ -55,14 +58,14 @@ export abstract class ScheduleSearch<S extends ScheduledSubject = ScheduledSubje
   protected readonly item: S;
   protected readonly context: SearchContext & JudgingContext;
   protected readonly tried: TriedItem;
-  /** Whether programs remember the requests, so that they may also meet in memory. */
+  /** Whether the requests leave state in a program's memory, so that they may race there as well as in a store. */
   protected readonly usesMemory: boolean;
-  /** For each move that may get a head start: the order that begins with it, and what that order does. */
+  /** The serial orders and their results: one order for each request that may go first. */
   protected readonly serial = new Map<Order, Observed>();
   readonly #references: SharedReferences;
   /** The comparison that has played the serial orders before any schedule. */
   readonly #usual: Comparison;
-  /** Whether each experiment begins with a fresh start, so that there is nothing to check. */
+  /** Whether each experiment restarts the system, in which case there is no need to check that the state was restored. */
   readonly #startsFresh: boolean;
 
   constructor(item: S, context: SearchContext, tried: TriedItem) {
@@ -77,15 +80,15 @@ export abstract class ScheduleSearch<S extends ScheduledSubject = ScheduledSubje
   }
 
   /**
-   * The schedules that begin with the first move of a round, in groups. Once a rival has had to wait for that move, the rest of a group is
-   * left out.
-   * @param round the moves in the given order
+   * Returns groups of schedules in which the first request of `round` goes first. Once the other request has had to wait for it, the rest
+   * of that group is skipped.
+   * @param round the requests, arranged in `order`
    */
   protected abstract schedules(order: Order, round: Round): Round[][];
 
   protected abstract judge(experiment: Experiment, seen: Observed): Promise<ExperimentJudgement>;
 
-  /** The further schedules that one which was just played suggests. They are tried next. */
+  /** Returns follow-up schedules based on the result of the one just run. They are tried next. */
   protected schedulesAfter(_: JudgedExperiment): Round[] {
     return [];
   }
@@ -96,7 +99,7 @@ export abstract class ScheduleSearch<S extends ScheduledSubject = ScheduledSubje
     return distinctBy([...round.keys()], (index) => withValues(round[index]!, { label: '' }));
   }
 
-  /** The experiment for a schedule. A fault needs time for a restart. */
+  /** Builds the experiment for a schedule. If it includes a fault, the wait afterwards is extended to allow for a restart. */
   protected experimentOf(round: Round): Experiment {
     const { system, lab } = this.context;
     const { subject } = this.item;
@@ -130,7 +133,9 @@ export abstract class ScheduleSearch<S extends ScheduledSubject = ScheduledSubje
     return { call: calls[order[0]!]!, background, isRetried, usesMemory: this.usesMemory };
   }
 
-  /** Resolves with false as soon as a state turns out not to be restored. */
+  /**
+   * Runs the serial orders, and then the schedules. Resolves with false as soon as the starting state turns out not to have been restored.
+   */
   async run(): Promise<boolean> {
     const { subject, known, isVariant } = this.item;
     const leads = this.leads();
@@ -140,7 +145,8 @@ export abstract class ScheduleSearch<S extends ScheduledSubject = ScheduledSubje
     ]);
     for (const order of orders) this.serial.set(order, await this.#usual.serial(order));
 
-    // Check that each request still works. One that a bad undo has broken fails alike in all orders, and so raises no suspect.
+    // Check that each request still works. A request broken by an incomplete rollback fails the same way in every order, so comparing
+    // results would not reveal it.
     const callsAt = (index: number) => [...this.serial.values()].map(({ calls }) => calls[index]!);
     const works = (index: number) =>
       callsAt(index).some(
@@ -193,7 +199,10 @@ export abstract class ScheduleSearch<S extends ScheduledSubject = ScheduledSubje
     return true;
   }
 
-  /** `ended`: the schedule violates another check, and the search is to go on. */
+  /**
+   * Runs and judges one schedule, and may rerun it to verify a suspected bug. Resolves with `ended` if it violated another check but the
+   * search should continue.
+   */
   protected async trySchedule(
     order: Order,
     experiment: Experiment,
@@ -201,7 +210,7 @@ export abstract class ScheduleSearch<S extends ScheduledSubject = ScheduledSubje
     const first = await this.#play(order, experiment);
     if (typeof first === 'string' || !first.suspects.some((suspect) => suspect.experiment === experiment))
       return first;
-    // The service may repair what a fault has left.
+    // Rerun with a longer wait, since the service may eventually repair what the fault left behind.
     if (experiment.round.some(isFaulty))
       return this.#play(order, { ...experiment, settleUs: Math.max(repairUs, experiment.settleUs) });
     return this.tried.suspects.length > 0 || this.#startsFresh ? first : this.#playAgain(order, first);
@@ -218,8 +227,8 @@ export abstract class ScheduleSearch<S extends ScheduledSubject = ScheduledSubje
   }
 
   /**
-   * Time goes on between experiments, and a program may behave differently once a new minute or day has begun. If the same interleaving
-   * agrees with new serial runs, the schedule was not the cause of the difference.
+   * Reruns a suspicious schedule against new serial runs, since a program may behave differently once a new minute or day has begun. If the
+   * same interleaving now agrees with them, the schedule did not cause the difference.
    */
   async #playAgain(order: Order, first: JudgedExperiment): Promise<JudgedExperiment | 'not restored'> {
     if (!this.#references.comparisonFor(first.experiment).isRepeatable) return 'not restored';
@@ -235,7 +244,10 @@ export abstract class ScheduleSearch<S extends ScheduledSubject = ScheduledSubje
     return { ...second, omissions: [...second.omissions, ...dropped] };
   }
 
-  /** If a serial order violates another check, there is nothing to compare with, and so even an exhaustive search is abandoned. */
+  /**
+   * Runs an experiment once and judges it. An exhaustive search continues if the experiment violates another check, but is abandoned if a
+   * serial order does, because there is then nothing to compare with.
+   */
   async #play(order: Order, experiment: Experiment): Promise<JudgedExperiment | 'ended' | 'not restored'> {
     const { lab, isExhaustive } = this.context;
     const { subject } = this.item;

@@ -62,7 +62,10 @@ export function switchPoints(footprint: Footprint, rivals: Footprint): Footprint
 export interface HoldOptions {
   /** Whether the requests may also meet in memory, so that each access is a chance to overtake. */
   readonly usesMemory: boolean;
-  /** `likely`: only after the last read before each write, where the most has become stale. `rest`: everywhere else. Default: both. */
+  /**
+   * Where to hold the request. `likely`: only after the last read before each write, where the most data can become stale. `rest`: at all
+   * other points. Default: both.
+   */
   readonly share?: 'likely' | 'rest' | undefined;
 }
 
@@ -149,7 +152,7 @@ export function lockCheckIn(footprint: Footprint): Access | undefined {
   );
 }
 
-/** The first reads that a request makes under such a lock, and that a rival can make stale. */
+/** The first few reads that a request makes after its lock check (see `lockCheckIn`), and that a rival can make stale. */
 export function lockedReadsIn(footprint: Footprint, rivals: Footprint): Footprint {
   const check = lockCheckIn(footprint);
   const later = check ? footprint.slice(footprint.indexOf(check) + 1) : [];
@@ -231,11 +234,11 @@ export const allowedIn =
   (host) =>
     faultsOn(host, lab.entries.get(host) ?? host, scenario);
 
-/** A targeted test says itself whether it wants crashes. */
+/** The faults allowed in a system. A test that targets specific requests only gets crashes, if it asks; otherwise the scenario decides. */
 export const allowedFor = ({ scenario, targeted }: TestedSystem, lab: Pick<Lab, 'entries'>): AllowedFaults =>
   targeted === undefined ? allowedIn(scenario, lab) : () => (targeted.crashes ? ['kill'] : []);
 
-/** The kinds of faults that some moves have, on any machine. */
+/** Allows, on every machine, the kinds of faults that the given moves already have. */
 export const allowedLike =
   (moves: Round): AllowedFaults =>
   () =>
@@ -298,7 +301,8 @@ export function disturbances(
       .filter((by) => fitting.includes(by))
       .map((by): Interruption => ({ by, ...point }));
   };
-  // All crashes within one transaction leave the same. A lost connection does not, since the program goes on.
+  // Within a transaction, a crash leaves the same state wherever it strikes, so only try the points where writes become visible. A lost
+  // connection is tried after every write, since the program keeps running.
   const ofRequest = writes.flatMap((access) =>
     strikes(access, pointOf(access, writes)).filter(({ by }) => by === 'disconnect' || publishes(access)),
   );
@@ -376,8 +380,8 @@ const heldAt = (move: ClientMove, [after, ...again]: readonly number[]): ClientM
 });
 
 /**
- * The interleavings of two requests in which both are held, those with the fewest switches first. Together with those that hold only the
- * first, these are all that begin with it. There may be millions, so they are made on demand.
+ * The interleavings of two requests in which both are held, ordered by their number of switches. Together with the schedules that hold only
+ * the first request, they cover every interleaving that it starts. There may be millions, so they are generated lazily.
  * @param points for each request, the numbers of the accesses after which a switch makes a difference
  */
 export function* interleavings(

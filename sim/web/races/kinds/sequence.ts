@@ -10,7 +10,7 @@ export const sequence: ExperimentKind = {
   about: 'Requests follow each other. Only the other checks apply.',
   roundSize: [0, sizeMax],
   readsEverything: false,
-  // The search for limits sends long sequences of each write.
+  // `proposeLimits` belongs to this kind because it repeats each write sequentially until something, such as stock, runs out.
   propose: proposeLimits,
   itemsLike: () => [],
   judge: async () => nothingWrong,

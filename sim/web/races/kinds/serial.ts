@@ -1,4 +1,4 @@
-/** The judgement that several kinds share: some serial order of the same requests must explain what has happened. */
+/** The check shared by several kinds of experiment: the result must match some serial order of the same requests. */
 
 import { distinctBy } from '../../../check/collections.ts';
 import { isClient } from '../../../engine/scenario/hosts.ts';
@@ -20,13 +20,16 @@ import { KnownLibraries } from '../recovery/idle.ts';
 import type { Omission } from '../results.ts';
 import type { ExperimentJudgement, JudgingContext } from './kind.ts';
 
-/** Long enough for the usual retries, and for a queue to notice that a worker has gone. */
+/** How long a service gets to recover from a fault: enough for the usual retries, and for a queue to notice that a worker has gone. */
 export const repairUs = 65_000_000;
 
-/** More requests at once have too many orders, unless they are a burst. */
+/** The maximum number of concurrent requests. More would have too many serial orders, unless they are all copies of one request. */
 export const roundMax = 4;
 
-/** @param describe puts into words what no order explains */
+/**
+ * Compares a run with the closest serial order, and reports what still differs as a suspected bug.
+ * @param describe turns those differences into a violation
+ */
 export async function judgeSerially(
   experiment: Experiment,
   played: Observed,
@@ -52,7 +55,10 @@ export async function judgeSerially(
   return { seen, fit, suspects: [suspect], omissions: fit.omissions };
 }
 
-/** Only looks for libraries if requests have raced without a fault, and the stored data differs while a worker is active. */
+/**
+ * Reassesses differences in data that belongs to a library, such as a job queue. It only looks for libraries if requests raced without a
+ * fault, stored data differs, and background work changed something.
+ */
 async function weighLibraries(
   experiment: Experiment,
   { seen, fit }: Fitted,

@@ -24,8 +24,8 @@ import type { AgendaItem, ExperimentKind, Proposal, SearchContext, SurveyResult 
 import { judgementOf, TriedItem } from './kind.ts';
 
 /**
- * The usual lifetimes of entries, in seconds. A burst comes just after each, since a cache may treat an entry that has only just expired
- * in another way.
+ * Common lifetimes of cache entries, in seconds. We send a burst just after each one has passed, because a cache may handle an entry that
+ * has only just expired differently from an older one.
  */
 const lifetimes = [
   ...[0.1, 0.25, 0.5, 1, 2, 3, 5, 10, 15, 20, 30, 45],
@@ -38,7 +38,10 @@ const lateLoadUs = 1_000_000;
 /** Three requests fit side by side in a report. */
 const sizes = { small: 3, cold: 12 };
 
-/** The loads beyond those of a hit that several calls have made on one machine, in groups of the same kind. */
+/**
+ * Finds the loads that several calls duplicated on the same machine, grouped by machine and data source. Loads that also happen on a cache
+ * hit (`hit`) are ignored.
+ */
 function repeatedLoads(calls: readonly Call[], hit: Call): Access[][] {
   const misses = calls.flatMap((call) => loadsBeyond(call, hit));
   const groups = groupBy(misses, (load) => `${load.host} ${kindOfLoad(load)}`);
@@ -66,7 +69,7 @@ const stampedeCause = (read: Call, loads: readonly Access[], entries: Lab['entri
 interface CachedRead {
   /** The read, which names the machine that it is sent to. */
   readonly move: ClientMove;
-  /** What it does when it finds the entry. Absent if that is not known. */
+  /** What the read does on a cache hit, if known. */
   readonly hit?: Call;
 }
 
@@ -96,7 +99,10 @@ export const stampede: ExperimentKind = {
   },
 };
 
-/** An item for the reads that need the same state, and that load less when they are repeated, or may answer from memory. */
+/**
+ * Proposes stampede searches for the reads that look cached: they load less when repeated, or may answer from memory. Reads that need the
+ * same starting state share one search.
+ */
 function propose({ profiler, moves }: SurveyResult): Proposal[] {
   const { profiles, system } = profiler;
   if (system.scenario.workload.clients < 2) return [];
@@ -124,8 +130,8 @@ function propose({ profiler, moves }: SurveyResult): Proposal[] {
 }
 
 /**
- * Sends a burst of each read to a system that has just started, and then again after each of the usual lifetimes, until it loads once more.
- * All of that takes one world, so a cache that several reads share is tried with the first of them.
+ * Sends a burst of each read to a freshly started system, then another after each of the `lifetimes`, until the read reloads its data. All
+ * this happens in one simulation, so a cache that several reads share is tested only through the first of them.
  */
 function stampedeItem(state: readonly Round[], reads: readonly CachedRead[]): AgendaItem {
   const name = reads.map(({ move }) => move.f).join(', ');
@@ -147,7 +153,7 @@ function stampedeItem(state: readonly Round[], reads: readonly CachedRead[]): Ag
 /** Follows one read through its bursts. */
 interface Watched extends Required<CachedRead> {
   readonly cold: readonly Call[];
-  /** One for each lifetime so far. Their footprints may still grow. */
+  /** The bursts after the cold one, one for each lifetime tried so far. Background loads may still be added to their footprints. */
   readonly later: Call[][];
 }
 
@@ -227,7 +233,7 @@ class StampedeSearch {
     const { move, cold, later } = read;
     const served = later.filter(isServed);
     const [loaded, reloaded] = [kindsLoadedBy(cold, read), kindsLoadedBy(served.flat(), read)];
-    // An entry that was there from the beginning has aged since then.
+    // If the cold burst loaded nothing, the entry was already cached, so measure its age from the start of the search.
     const filledUs = loaded.length > 0 ? beginUsOf(cold) : this.#beginUs;
     const isSettled =
       this.#suspect(read, cold) ||
@@ -240,7 +246,10 @@ class StampedeSearch {
     return isSettled;
   }
 
-  /** A burst after all earlier ones of its read, at the same intervals. Any of those may have changed the age that a cache gives its entry. */
+  /**
+   * Builds an experiment that reproduces a burst as we saw it: after all earlier bursts of the same read, at the same intervals. Any of
+   * those may have affected when the cache entry expires.
+   */
   #asSeen(read: Watched, calls: readonly Call[]): Experiment {
     const all = [read.cold, ...read.later];
     const earlier = all.slice(0, all.indexOf(calls)).map((burst, at): Round => {
@@ -274,9 +283,9 @@ class StampedeSearch {
 }
 
 /**
- * The violation for a burst of reads in which one machine has made a load more often than all machines do one at a time.
- * @param serial the same reads one at a time
- * @param hit one that has found the entry
+ * Returns a violation if one machine ran a load more often during a burst than all machines together do when the reads come one at a time.
+ * @param serial the same reads, sent one at a time
+ * @param hit a call that hit the cache
  */
 export function stampedeViolation(
   seen: Observed,

@@ -1,4 +1,6 @@
-/** In a *start-up*, two replicas of a program start together. They must leave the data that they do if one starts after the other. */
+/**
+ * In a *start-up* experiment, two replicas of a program start together. They must leave the same data as when one starts after the other.
+ */
 
 import type { Violation } from '../../../check/index.ts';
 import { isOn } from '../../../engine/run/drivers/interruptions.ts';
@@ -36,7 +38,7 @@ export const startUp: ExperimentKind = {
   roundSize: [0, roundMax],
   readsEverything: false,
   exceedsScripts: true,
-  // The start of a replica is no request.
+  // Starting a replica is not a request, so there are no rounds of requests to list.
   roundsOf: () => [],
   holdBoot,
   play,
@@ -64,7 +66,10 @@ export const startUp: ExperimentKind = {
   judge: (experiment, seen, context) => judgeSerially(experiment, seen, context, { describe }),
 };
 
-/** Changes are recorded before the set-up of the clients writes anything. The probes only show whether each replica works. */
+/**
+ * Starts the replicas and records their changes before the clients' set-up writes anything. The probe requests that follow only check that
+ * each replica works, so their bodies are discarded.
+ */
 async function play(experiment: Experiment, bench: Bench, inTurn?: InTurn): Promise<Observed> {
   const { round, probes, settleUs } = experiment;
   const startUps = new StartUps(bench);
@@ -130,7 +135,7 @@ function describe(seen: Observed, fit: Fit, entries: Lab['entries']): Violation 
 }
 
 class StartUpSearch extends ScheduleSearch {
-  /** Replicas are all alike. */
+  /** The replicas are identical, so it is enough to try the schedules in which the first one leads. */
   protected override leads(): number[] {
     return [0];
   }
@@ -155,7 +160,7 @@ class StartUpSearch extends ScheduleSearch {
 /** The most points at which a starting replica is held. The number is small because each schedule needs a fresh start. */
 const startUpPointsMax = 6;
 
-/** The schedules in which two replicas start together. The first is held after the reads on which its writes are likeliest to rest. */
+/** The schedules in which two replicas start together. The first is paused after the reads that its writes most likely depend on. */
 function startUpSchedules(round: Round, lead: Call): Round[] {
   const footprint = upToLastChange(lead.footprint);
   const resumptions = footprint.filter(
@@ -168,7 +173,8 @@ function startUpSchedules(round: Round, lead: Call): Round[] {
         const { after, on } = first!.interrupt ?? {};
         const point = after && footprint.filter((access) => isOn(access, on))[after - 1];
         if (!point) return [];
-        // A start may take longer than a hold lasts, so the second is timed to come out of its last pause just after that point.
+        // Starting up may take longer than we can hold the first replica. So delay the second one such that it finishes the preceding idle
+        // stretch of its start-up just after the first reaches the hold point.
         const { atUs } = resumptions.findLast((access) => access.atUs <= point.atUs)!;
         return [[first!, { ...second!, delayUs: point.atUs - atUs + unholdableUs }]];
       });

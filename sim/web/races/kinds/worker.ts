@@ -83,7 +83,10 @@ export const worker: ExperimentKind<WorkerExperiment> = {
     }),
 };
 
-/** One at a time, the request comes after the job if the order awaits the background, and otherwise before the worker has seen the job. */
+/**
+ * Runs the experiment. In a serial run (`inTurn`), the second request is sent after the job if `awaitsBackground` is set, and otherwise
+ * before the worker has seen the job.
+ */
 async function play(experiment: WorkerExperiment, bench: Bench, inTurn?: InTurn): Promise<Observed> {
   if (inTurn?.awaitsBackground) return bench.playRound(experiment, inTurn);
   const { round, places, steps, settleUs } = experiment;
@@ -101,7 +104,7 @@ async function play(experiment: WorkerExperiment, bench: Bench, inTurn?: InTurn)
     if (inTurn) return bench.send(unscheduled(meeting));
     if (steps !== undefined)
       return workers.after(steps, places, meeting.interrupt ? sendHeld : () => bench.send(meeting));
-    // A request is only held for a moment, so one that meets a slow poll begins shortly before that.
+    // A request can only be held briefly, so if the worker polls rarely, delay the request until just before the next poll.
     if (meeting.delayUs) workers.release();
     await bench.sleep(meeting.delayUs ?? 0);
     return sendHeld();
@@ -132,7 +135,10 @@ function jobOf({ call, background }: Pick<Situation, 'call' | 'background'>): Fo
   return first < 0 ? [] : upToLastChange(later.slice(first));
 }
 
-/** Each write that queues a job meets the writes that use the job's data, and those that have never worked once the job was done. */
+/**
+ * Proposes experiments for each write that queues a job. The job is raced against the writes that use its data, and against those that have
+ * never succeeded, since they may only work while the job is unfinished.
+ */
 function propose({ profiler, moves }: SurveyResult): Proposal[] {
   const { profiles, system } = profiler;
   if (system.scenario.workload.clients < 2) return [];
@@ -241,7 +247,7 @@ const wasKeptAway = ({ calls, background }: Observed, places: readonly string[])
   );
 
 /**
- * The worker waits for the request after each step that matters to it, and the request for the worker.
+ * Lists the schedules to try: pause the worker after each step that could conflict and run the request, and the other way round.
  * @param alone the job without the request
  * @param request what the request does before the job
  * @returns undefined if no worker has taken the job
@@ -259,7 +265,7 @@ function schedulesFor(
     ),
   );
   if (job.length === 0) return undefined;
-  // A call to another service conflicts with nothing, but it is what cannot be taken back.
+  // Also pause after each call to another service. Such a call conflicts with no data, but it cannot be undone.
   const points = switchPoints(job, request.footprint);
   const steps = job
     .slice(0, -1)

@@ -1,6 +1,6 @@
 /**
- * One running world, directed from outside. Its methods resolve within the world's events, so code that awaits nothing else is as
- * deterministic as the world itself.
+ * Controls one running simulation (a *world*) from outside. The methods resolve during simulated events, so code that awaits nothing else
+ * is as deterministic as the simulation itself.
  */
 
 import { distinctBy } from '../../../check/collections.ts';
@@ -42,7 +42,7 @@ export interface InTurn {
   readonly repetition?: number;
   /** Whether the requests get other numbers from `Math.random` than they do in all other runs. */
   readonly flipsCoins?: boolean;
-  /** Whether the sequences of databases and mocks leave out a number first. */
+  /** Whether the id sequences of databases and mocks skip a number first, so that this run gets different ids. */
   readonly skipsIds?: boolean;
   /** Whether the repetition sends its requests to another replica than the one before it, unless they name one. */
   readonly changesReplica?: boolean;
@@ -63,11 +63,11 @@ export interface Staging<E extends Experiment = Experiment, Seen extends Observe
   holdBoot?(run: Run): void;
   /** Plays an experiment from the saved state: as it is scheduled, or else one move at a time. Default: `Bench.playRound`. */
   play?(experiment: E, bench: Bench, inTurn?: InTurn): Promise<Seen>;
-  /** The experiment that a serial run amounts to. Default: a sequence of its moves. */
+  /** Returns an experiment equivalent to running this one serially in `order`. Default: a plain sequence of its requests. */
   serialOf?(experiment: E, order: Order): Experiment;
 }
 
-/** Performs one run. `watch` gets its parts before the first event. */
+/** Performs one run. `watch` is called with the `Run` before the first event. */
 export type LaunchWorld = (
   scenario: Scenario,
   seed: string,
@@ -96,11 +96,11 @@ export const quietUs = 50_000;
 /** The longest wait for a request, a store, or work that keeps going. */
 export const patienceUs = 30_000_000;
 export const busyUsMax = 1_000_000;
-/** What each repetition adds to a request, and to each of its accesses. */
+/** The delay that each repetition of a serial run adds to a request, and to each of its accesses to a store. */
 export const slownessUs = { request: 37_000, access: 700 };
 /** The number of reads that go to each replica while its answer may still be stale. */
 const readsWhileStale = 7;
-/** A wait beyond `longWaitUs` is left out if the idle system would need more events for it. */
+/** Once `retry` has waited for `longWaitUs`, it skips any further wait that would take more events than this to simulate. */
 const idleEventsMax = 40_000;
 /** `sendAt` gives up on a wait that would take the idle system more events than this. With Redis, that allows about five minutes. */
 const waitEventsMax = 3_500;
@@ -109,15 +109,15 @@ export const programsIn = ({ world, scenario }: Run): Machine[] =>
   world.serverMachines.filter(({ entry }) => scenario.machines[entry]?.kind === 'program');
 
 /**
- * The ways to send requests, and to record what they do. `EngineBench` supplies a simulated world, and tests one in memory.
- * All methods that let time pass must be called within `guarded`.
+ * Sends requests and records what they do. `EngineBench` implements this on a simulated world, while tests use an in-memory fake. All
+ * methods that let time pass must be called within `guarded`.
  */
 export abstract class Bench {
   readonly system: BenchedSystem;
   readonly isJudged: boolean;
   /** The virtual time that the system has needed to start. */
   startUs = 0;
-  /** The entries of the programs that have written something beyond their own disks while they started. */
+  /** The scenario's names for the programs that wrote to something other than their own disks during start-up. */
   startWriters: readonly string[] = [];
   /** Requests are slowed down by this multiple of `slownessUs`, until the end of the experiment. */
   slowness = 0;
@@ -178,7 +178,7 @@ export abstract class Bench {
   /** Makes the sequences of databases and mocks leave out some numbers. */
   protected abstract skipIds(count: number): Promise<void>;
 
-  /** The entry of each machine. */
+  /** Maps each machine's id to its entry in the scenario, such as `api2` to `api`. */
   get entries(): ReadonlyMap<string, string> {
     return new Map(this.run.world.machines.map(({ id, entry }) => [id, entry]));
   }
@@ -202,7 +202,7 @@ export abstract class Bench {
     return true;
   }
 
-  /** Plays an experiment from the saved state, in the way of its kind. */
+  /** Runs an experiment from the saved state, using its kind's own `play` if there is one. */
   observe(experiment: Experiment, inTurn?: InTurn): Promise<Observed> {
     const staging = this.system.stagingOf(experiment);
     return staging.play?.(experiment, this, inTurn) ?? this.playRound(experiment, inTurn);
@@ -251,7 +251,7 @@ export abstract class Bench {
   /** Sends some moves with their schedule, and waits for all responses. */
   sendTogether(round: Round): Promise<Call[]> {
     const restore = this.keepCredentials();
-    // The last request of a burst may have to wait for all others.
+    // Scale the timeout for a burst, since its last request may have to wait for all the others.
     const patience = round.length > 2 ? round.length : 1;
     const send = (move: ClientMove, at: number) => {
       if (at > 0) restore();
@@ -276,7 +276,7 @@ export abstract class Bench {
     const running: Promise<Call>[] = [];
     for (const [at, move] of round.entries()) {
       if (at > 0) {
-        // The move before must have begun, so that it is known whether to wait for it.
+        // Sleep at least 1 µs so that the previous request has begun. Only then can `turn` tell whether to wait for it.
         await this.sleep(Math.max(1, startUs + (move.delayUs ?? 0) - world.nowUs));
         await turn?.();
       }
@@ -319,14 +319,14 @@ export abstract class Bench {
     return result;
   }
 
-  /** Sends reads one at a time. One that may be stale waits until it must not be. */
+  /** Sends reads one at a time. A read that is allowed to return stale data is delayed until that allowance has run out. */
   async probe(probes: readonly ClientMove[]): Promise<Call[]> {
     const { world } = this.run;
     const fromUs = world.nowUs;
     const dueUsOf = ({ f }: ClientMove) =>
       fromUs + (this.system.support.requests.find(({ name }) => name === f)?.staleUs ?? 0);
     const calls = new Map<ClientMove, Call>();
-    // An entry whose lifetime begins anew with each read only stays stale as long as there are reads.
+    // Keep reading during the delay. A cache entry whose TTL is reset by each read only stays stale while reads keep coming.
     const meanwhile = distinctBy(probes.filter(replicaOf), (probe) =>
       withValues(probe, { label: '' }),
     ).flatMap((probe) =>
@@ -357,7 +357,7 @@ export abstract class Bench {
   }
 
   /**
-   * Sends a move after each of some waits, until it is served. Its client logs in again if it is rejected after a wait.
+   * Resends a request after each wait in `waitsUs` until it is served. If it is rejected after a wait, its client logs in again.
    * @param settleUs how long work in the background may take after that
    */
   async retry(move: ClientMove, waitsUs: readonly number[], settleUs: number): Promise<Retried> {
@@ -383,7 +383,8 @@ export abstract class Bench {
   }
 
   /**
-   * Sends a round at a given time, or else at once, and waits for its responses and then for `settleUs`. Its calls go on to collect their accesses.
+   * Sends a round at `atUs`, or at once if that has passed, then waits for the responses and for `settleUs`. The returned calls keep
+   * recording any later accesses.
    * @returns undefined if the wait would take too many events, since the system is never quite idle
    */
   async sendAt(atUs: number, round: Round, settleUs: number): Promise<Call[] | undefined> {

@@ -29,8 +29,8 @@ const warmUpUs = { programs: 1_000_000, protocols: 3_000_000, workers: 5_000_000
 const sequenceShift = 1_000;
 
 /**
- * Whether a program may be a service that is still starting. One that uses a store is taken for a worker, unless the environment of another
- * names its host. Logins might expire during a wait for a worker.
+ * Whether a program that is not listening yet may be a service that is still starting. One that already uses a store is assumed to be a
+ * worker, unless another program's environment names its host. Waiting for a worker would be pointless, and logins might expire meanwhile.
  */
 export function mayYetListen(
   { id, entry, up, listened }: Pick<Machine, 'id' | 'entry' | 'up' | 'listened'>,
@@ -106,7 +106,7 @@ export class EngineBench extends Bench {
       if (letGo) world.at(world.nowUs + this.slowness * slownessUs.access, letGo);
     });
     await this.settle(warmUpUs[runsProcesses(scenario.machines) ? 'programs' : 'protocols'] - world.nowUs);
-    // Workers may still have jobs from the logins, which would otherwise come back with each undo.
+    // Let workers finish the jobs that the logins have queued. Otherwise those would run again each time the saved state is restored.
     if (world.programs.accesses.log.some(({ atUs }) => atUs > this.startUs + quietUs))
       await this.settle(warmUpUs.workers);
     await this.#awaitInnerServices();
@@ -123,7 +123,7 @@ export class EngineBench extends Bench {
     this.#credentials.first = this.#credentials.saved;
   }
 
-  /** Clients only wait for the programs that they call. */
+  /** Waits for internal services to start listening, since clients only wait for the programs that they call directly. */
   async #awaitInnerServices(): Promise<void> {
     const { world, scenario } = this.run;
     const untilUs = this.startUs + warmUpUs.workers;
@@ -156,7 +156,7 @@ export class EngineBench extends Bench {
     const { workload, world, recorder } = this.run;
     const { support } = this.system;
     return this.#clients.on(client, async (host) => {
-      // A session takes one operation at a time.
+      // Take the client's session out of the map while it is in use, since it can only perform one operation at a time.
       const idle = this.#performers.get(client);
       this.#performers.delete(client);
       const perform = idle ?? (await startClient(workload, inExperiment(context), host)).perform;
@@ -293,7 +293,7 @@ export class EngineBench extends Bench {
 
   async changes(): Promise<Change[]> {
     const stored = await this.#world.changes();
-    // What a protocol has on its disk is its own business.
+    // Only report files on the shared disk and on the disks of programs. The files of a protocol node are internal to it.
     const disks = ['shared', ...programsIn(this.run).map(({ id }) => id)];
     return [
       ...stored.filter(({ store, place }) => store !== 'file' || disks.includes(place.split('/')[0]!)),

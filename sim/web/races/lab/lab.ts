@@ -27,7 +27,7 @@ const repetitionUs = 1_234_567;
 
 const hitBurstSize = 6;
 
-/** An experiment that may violate a check which needs no comparison. */
+/** An experiment that may violate a check, such as an invariant, that needs no comparison with serial runs. */
 export interface Concern {
   readonly check: string;
   readonly experiment: Experiment;
@@ -37,7 +37,7 @@ export interface Concern {
   readonly invariants?: readonly string[];
 }
 
-/** A violation has ended the world during an experiment. It is among the `concerns`. */
+/** Thrown when a violation ends the simulation during an experiment. The violation is recorded in `Lab.concerns`. */
 export class Abandoned extends Error {}
 
 /** Undefined if the task was abandoned. */
@@ -48,10 +48,10 @@ export const unlessAbandoned = <T>(task: Promise<T>): Promise<T | undefined> =>
   });
 
 /**
- * How exact the beginning of an experiment must be.
- * - `restored`: the stores are in its state, and programs have forgotten the experiments before it.
- * - `cold`: moreover, programs have nothing in their memory but what that state has put there.
- * - `approximate`: it may build on the last experiment, if that has led to its state.
+ * How exactly an experiment's starting state must be reproduced.
+ * - `restored`: the stores hold that state, and programs have forgotten earlier experiments.
+ * - `cold`: in addition, programs have nothing in memory except what building the state put there.
+ * - `approximate`: the experiment may continue from the previous one, if that led to the right state.
  */
 type Beginning = 'restored' | 'cold' | 'approximate';
 
@@ -74,7 +74,7 @@ export class Lab {
   readonly #system: TestedSystem;
   readonly #seed: string;
   #bench: Bench | undefined;
-  /** Whether the present world serves for no further experiment. */
+  /** Whether the current simulation can no longer be reused, so that the next experiment needs a fresh start. */
   #isSpoilt = false;
   /** The rounds of the saved state, and the last one that was played from it. */
   #state: readonly Round[] = [];
@@ -110,9 +110,9 @@ export class Lab {
     return this.#retentionsUs;
   }
 
-  /** The longest retention of some requests. */
+  /** The longest time for which programs remember any of these requests after an undo. */
   retentionUsOf(moves: readonly Pick<ClientMove, 'f'>[]): number {
-    // Nothing tells what a protocol keeps in memory, and what on its disk.
+    // A `protocol` machine always needs a fresh start, since there is no way to tell what it keeps in memory and what on disk.
     if (entriesOf(this.#system.scenario.machines, 'protocol').length > 0) return forever;
     return Math.max(0, ...moves.map(({ f }) => this.#retentionsUs.get(f) ?? 0));
   }
@@ -174,8 +174,8 @@ export class Lab {
   }
 
   /**
-   * Plays an experiment as it is scheduled, or else one request at a time. If earlier experiments may have used up a rate limit, it waits
-   * for that to end, and plays the experiment again with its whole state. What the limit refuses then is the experiment's own doing.
+   * Runs an experiment as scheduled, or one request at a time if `inTurn` is given. If earlier experiments may have used up a rate limit,
+   * it waits for the limit to reset, rebuilds the state and runs again. Any throttling that remains is caused by the experiment itself.
    */
   async observe(experiment: Experiment, inTurn?: InTurn, beginning?: Beginning): Promise<Observed> {
     const played = () =>
@@ -197,7 +197,7 @@ export class Lab {
     }
   }
 
-  /** Like `observe`, for a caller that knows more about how to play an experiment than its data says. */
+  /** Like `observe`, but the caller supplies the function that runs the experiment, and rate limits are not waited out. */
   async observeWith<Seen extends Observed>(
     play: (bench: Bench) => Promise<Seen>,
     experiment: Experiment,
@@ -267,14 +267,14 @@ export class Lab {
   /** Goes on from the last experiment, as `Bench.sendAt` does. Undefined if its world is closed, or the wait would take too many events. */
   async sendAt(atUs: number, round: Round, settleUs = 0): Promise<Call[] | undefined> {
     const sent = sequenceOf([...this.#state, round], settleUs);
-    // No undo takes back the time, or what these requests put into caches.
+    // After a wait, the simulation cannot be reused: an undo neither turns back the clock nor removes what these requests cached.
     this.#isSpoilt ||= atUs > 0;
     return this.#goOn(sent, (bench) => bench.sendAt(atUs, round, settleUs));
   }
 
   /**
-   * Sends a read that has just been sent a few more times at once, and returns the call that has loaded the most. A query with which a
-   * program sets up each new connection then shows, and is not taken for the load of a cache.
+   * Sends several concurrent copies of a read that was just sent, and returns the call that loaded the most. This reveals queries that
+   * merely set up a new connection, so that they are not mistaken for filling a cache.
    */
   async hitInBurst(move: ClientMove): Promise<Call | undefined> {
     const calls = await this.sendAt(
@@ -293,7 +293,10 @@ export class Lab {
     return retried;
   }
 
-  /** @param sent the experiment that the task amounts to */
+  /**
+   * Runs a task in the current simulation without restoring its state. Undefined if none is running.
+   * @param sent the equivalent experiment, which is recorded if the task causes a violation
+   */
   async #goOn<T>(sent: Experiment, task: (bench: Bench) => Promise<T>): Promise<T | undefined> {
     const bench = this.#bench;
     this.#reached = undefined;
@@ -316,7 +319,9 @@ export class Lab {
     if (bench !== undefined) this.outcomes.push(await bench.close());
   }
 
-  /** Goes back to the saved state if it is on the way to the wanted one, and otherwise to the first. False if that is impossible. */
+  /**
+   * Rolls back to the saved state if its rounds are a prefix of `state`, and otherwise to the initial state. False if that is impossible.
+   */
   async #return(state: readonly Round[], leastUs: number): Promise<boolean> {
     const quotaWaitUs = this.#quotaWaitUs;
     this.#quotaWaitUs = 0;
@@ -332,11 +337,14 @@ export class Lab {
     const waitUs = Math.max(retentionUs, quotaWaitUs) + leastUs;
     if (waitUs === 0) return true;
     await bench.guarded(() => bench.sleep(waitUs));
-    // Keys may have expired in the meantime.
+    // Undo again, to bring back any keys that expired during the wait.
     return bench.undo('saved');
   }
 
-  /** Random values that a program has drawn in advance cannot be changed, so a repetition from a fresh start takes another seed. */
+  /**
+   * Starts a new simulation. Each repetition uses a different seed, since nothing else changes the random values that a program draws in
+   * advance.
+   */
   async #start(repetition: number, holdBoot: Staging['holdBoot']): Promise<void> {
     await this.close();
     this.#isSpoilt = repetition > 0 || holdBoot !== undefined;
@@ -351,6 +359,6 @@ export class Lab {
   }
 }
 
-/** What a serial run amounts to, as an experiment of its own. */
+/** Builds the experiment that sends the same requests one at a time, in `order`. */
 const sentInTurn = ({ state, round, probes, settleUs }: Experiment, order: Order): Experiment =>
   sequenceOf([...state, ...order.map((index) => [unscheduled(round[index]!)])], settleUs, probes);

@@ -1,11 +1,16 @@
-/** An undo does not give back what an experiment has used of a rate limit in memory, so that limit may refuse the next experiment. */
+/**
+ * Works out how long to wait for an in-memory rate limit to reset. Rolling back the stores after an experiment does not reset such a limit,
+ * so it may refuse the next experiment.
+ */
 import { rateWindowUs } from '../experiment.ts';
 import { callsOf, type Observed } from '../observation.ts';
 
-/** More requests at once may well use up a limit by themselves. */
+/** Refusals in a round with more requests than this are ignored, since such a round may exhaust a limit by itself. */
 const roundSizeMax = 2;
 
-/** How long such a limit has asked the requests of an experiment to wait. 0 if none has, or if a fresh start is cheaper than the wait. */
+/**
+ * The longest wait that an in-memory rate limit asked for during an experiment. 0 if none did, or if a fresh start is cheaper than waiting.
+ */
 export function quotaWaitUsOf(seen: Observed): number {
   const calls =
     seen.calls.length > roundSizeMax ? seen.earlier : [...seen.earlier, ...callsOf(seen), ...seen.probes];

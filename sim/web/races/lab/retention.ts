@@ -3,10 +3,13 @@
  * it after that, in virtual microseconds.
  */
 
-/** Only a fresh start makes programs forget such a request. A restart of the programs alone would cost nearly as much. */
+/**
+ * The retention of a request that programs only forget when the whole system starts afresh. Restarting just the programs would cost nearly
+ * as much.
+ */
 export const forever = Number.POSITIVE_INFINITY;
 
-/** No time at all, a little more than the two usual lifetimes of a cache, and for ever. */
+/** The retentions to try, in order: none, a little over the two usual cache lifetimes, and forever. */
 const retentionsUs = [0, 61_000_000, 361_000_000, forever];
 
 /** The retention to assume once another has turned out to be too short. */

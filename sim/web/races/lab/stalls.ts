@@ -8,13 +8,13 @@ import { roundUs } from '../experiment.ts';
 import type { Call } from '../observation.ts';
 import { hasSucceeded, isUnserved } from '../observation.ts';
 
-/** The longest time in which nothing has moved, since requests waited for a second connection or for each other. */
+/** The longest period without progress while requests were waiting for a second connection or for each other. */
 export interface Stall {
   readonly violation: Violation;
   readonly silentUs: number;
 }
 
-/** A request that can go on without the others is never silent for longer than it takes by itself. */
+/** Whether a stall is long enough to be a deadlock: clearly longer than `usualUs`, the time that the request takes by itself. */
 export const isDeadlock = (stall: Stall | undefined, usualUs: number): stall is Stall =>
   stall !== undefined && stall.silentUs > usualUs + roundUs;
 
@@ -73,9 +73,9 @@ export function hasSpareConnections({ world, scenario }: Run, calls: readonly Ca
 }
 
 /**
- * A semaphore that is merely full lets its holders finish. If a burst has been silent at some time, and then a request fails before any
- * has succeeded, only a timeout has ended the wait.
- * @returns how long that silence has lasted, or 0
+ * Measures the silence around `silentAtUs`, if a request then failed before any had succeeded. That suggests a deadlock which only a
+ * timeout ended, since a semaphore that is merely full would let its holders finish.
+ * @returns the length of the silence, or 0 if it did not end that way
  */
 export function silenceUntilFailureUs(calls: readonly Call[], silentAtUs: number): number {
   const endUsOf = ({ operation }: Call) => operation.returnUs ?? Number.POSITIVE_INFINITY;

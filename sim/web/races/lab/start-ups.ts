@@ -7,14 +7,19 @@ import type { ClientMove, Round } from '../experiment.ts';
 import type { Call } from '../observation.ts';
 import { type Bench, programsIn } from './bench.ts';
 
-/** A start is only over when it has written nothing for this long. That is longer than an operation is ever held. */
+/** How long a replica must go without writing for its start-up to count as over. It exceeds the longest time an operation is held back. */
 const silenceUs = 600_000;
-/** A program is taken to do its usual work this long after it has listened, or after it has booted if only other programs listen. */
+/**
+ * How long after a program begins to listen it is assumed to be running normally. For a worker, which never listens, this counts from boot.
+ */
 const workingUs = 5_000_000;
 /** A replica that does not listen by then is stuck. */
 const stuckUs = 60_000_000;
 const pollUs = 50_000;
-/** Replicas connect a few milliseconds apart. Commits must take longer than that, or even their first statements could not overlap. */
+/**
+ * How long a disk sync takes during start-up. Replicas connect a few milliseconds apart, so commits must take longer than that for their
+ * first statements to overlap.
+ */
 const syncUs = 15_000;
 
 /** The programs and the clients. */
@@ -100,7 +105,7 @@ export class StartUps {
       const footprint = this.#bench.interruptions.footprintOf(id);
       const listeners = this.#waiting.filter(({ listened }) => listened.length > 0);
       const isWorker = listeners.length > 0 && listeners.every(({ entry }) => entry !== machine.entry);
-      // A program that has yet to listen may wait for a lock, or sleep between two attempts to get it.
+      // Keep waiting if a server is not listening yet: it may be quiet only because it is waiting for a lock, or sleeping between retries.
       if (listenedUs === undefined && !(isWorker && world.nowUs >= fromUs + workingUs)) continue;
       const writtenUs =
         footprint.findLast(({ writes, isCommit }) => writes.length > 0 || isCommit)?.atUs ?? 0;

@@ -1,4 +1,4 @@
-/** Keeps a worker away from a job, or stops it in the middle of one, so that a request can meet it at each of its steps. */
+/** Keeps a worker from taking a job, or pauses it partway through one, so that a request can be raced against each step of the job. */
 
 import type { Machine } from '../../../engine/world/machines/machine.ts';
 import type { Access } from '../../../engine/world/programs/accesses.ts';
@@ -10,7 +10,7 @@ import type { World } from '../../../engine/world/world.ts';
 const pollUsMax = 16_000_000;
 /** A held result also delays the requests that share its connection, so a worker is not kept away for longer than this. */
 const awayUsMax = 2_000_000;
-/** A worker in the middle of a job may hold a lock that the request needs. */
+/** The longest time that a worker is paused partway through a job, since it may hold a lock that the request needs. */
 const heldUsMax = 450_000;
 
 export const isOfWorker = ({ task }: Access): boolean =>
@@ -19,7 +19,7 @@ export const isOfWorker = ({ task }: Access): boolean =>
 export const touches = ({ reads, writes }: Access, places: readonly string[]): boolean =>
   intersect([...reads, ...writes].map(kindOfData), places);
 
-/** The steps among some accesses, from the first one to the data of the job. */
+/** Returns a job's steps: the workers' commits and accesses to `places`, starting at the first such access. */
 export function stepsIn(accesses: Footprint, places: readonly string[]): Footprint {
   const steps = accesses.filter(
     (access) => isOfWorker(access) && (touches(access, places) || access.isCommit),
@@ -28,7 +28,7 @@ export function stepsIn(accesses: Footprint, places: readonly string[]): Footpri
   return first < 0 ? [] : steps.slice(first);
 }
 
-/** Some accesses up to their last change. What follows is mostly a worker that polls. */
+/** Drops the accesses after the last committed change, which are mostly a worker polling. */
 export const upToLastChange = (accesses: Footprint): Footprint =>
   accesses.slice(
     0,
@@ -38,7 +38,7 @@ export const upToLastChange = (accesses: Footprint): Footprint =>
 export class WorkerHolds {
   readonly #world: World;
   readonly #sleep: (us: number) => Promise<void>;
-  /** Is told of each access of a worker, and says whether to hold back its result. */
+  /** Called for each access by a worker. Returns whether to hold back its result. */
   #holds: ((access: Access) => boolean) | undefined;
   #held: (() => void)[] = [];
   /** Stops watching the workers. */
@@ -54,9 +54,9 @@ export class WorkerHolds {
   }
 
   /**
-   * Keeps the workers from noticing new jobs, until `release`. One that shares its process with a server cannot be paused, so the result of
-   * its next poll is held back.
-   * @param machines those that run nothing but a worker
+   * Keeps workers from noticing new jobs until `release`. A worker that shares its process with a server cannot be paused, so the result of
+   * its next poll is held back instead.
+   * @param machines the machines that only run a worker, and so can be paused
    */
   async keepAway(places: readonly string[], machines: readonly Machine[]): Promise<void> {
     for (const machine of machines) {

@@ -12,7 +12,7 @@ import type { WorkStep } from './steps.ts';
 import { changedIn, isActivity, isInBackground, isVisible, nameKeyOf, stepNameOf } from './steps.ts';
 import type { FollowedWork } from './work.ts';
 
-/** Of the steps with one name, as in a loop, only this many are broken. */
+/** When a step occurs many times under the same name, as in a loop, faults are injected into only this many occurrences. */
 export const alikeMax = 8;
 
 export interface FaultScope {
@@ -23,7 +23,7 @@ export interface FaultScope {
 
 type Way = readonly [by: StepFault['by'], when: 'before' | 'after'];
 
-/** Whether a service takes a step for a call that it has already answered. */
+/** Whether a service performs this step on behalf of a call that it has already answered. */
 const followsAnswer = ({ host, access }: WorkStep, earlier: readonly WorkStep[]): boolean =>
   earlier.some(
     ({ kind, server, step }) => kind === 'call' && server === host && step === stepNameOf(access!.task.name),
@@ -44,7 +44,7 @@ function waysFor(step: WorkStep, earlier: readonly WorkStep[], { allowed, machin
       ...only(mayReset && isDatabase, ['reset', 'after']),
       ...only(mayDelay && isDatabase, ['delay', 'after']),
     ];
-  // All crashes within one transaction leave the same.
+  // A crash has the same result anywhere inside a transaction, so only crash after a response or after a change that others can see.
   const crashes = only(onCaller('kill') && (kind === 'response' || isVisible(step)), [
     'caller-crash',
     'after',
@@ -54,7 +54,7 @@ function waysFor(step: WorkStep, earlier: readonly WorkStep[], { allowed, machin
   return [
     ...only(mayDelay && isLasting, ['delay', 'after']),
     ...crashes,
-    // The step with which a worker takes a job may look like any other poll.
+    // Also crash a worker before its first change. We cannot target the step that takes the job, as it may look like any other poll.
     ...only(
       onCaller('kill') &&
         changes &&
@@ -64,7 +64,7 @@ function waysFor(step: WorkStep, earlier: readonly WorkStep[], { allowed, machin
         step.access!.task.name === 'background',
       ['caller-crash', 'before'],
     ),
-    // Nothing but its memory may remind the service of such a step.
+    // Also crash before a change that follows the response: the pending work may exist only in the service's memory.
     ...only(onCaller('kill') && changes && followsAnswer(step, earlier), ['caller-crash', 'before']),
     ...only(mayReset, ['reset', 'after']),
     ...only(mayReset && isLasting && changes, ['reset', 'before']),
@@ -92,8 +92,8 @@ function tablesCommittedBy(commit: WorkStep, steps: readonly WorkStep[]): string
 }
 
 /**
- * The faults for some steps of a run.
- * @param steps all steps since the last fault, since they decide the number of each
+ * Lists the faults to try at each of the `chosen` steps.
+ * @param steps all steps since the last fault, needed to work out which occurrence (`nth`) a chosen step is
  */
 export function faultsFor(
   chosen: readonly WorkStep[],
@@ -159,12 +159,12 @@ export function idleFaultsFor({ connections, steps }: FollowedWork, { allowed }:
   return [...resets, ...starts];
 }
 
-/** A recovery may repeat one statement for each of its statuses, and this many of those are broken. */
+/** A recovery may run the same statement once for each status that it sets. Faults are injected into at most this many of those. */
 const statusesMax = 4;
 
 /**
- * The steps of the recovery from the last fault of a run: those that occur more often than without it, and all changes before them. A usual
- * statement may have other values there, such as the status `cancelled`.
+ * Finds the steps that recover from a run's last fault: those that occur more often than without the fault, and all writes before them. The
+ * writes are included because an ordinary statement may now store different values, such as the status `cancelled`.
  */
 export function addedSteps(
   work: readonly WorkStep[],
@@ -186,9 +186,9 @@ export function addedSteps(
 }
 
 /**
- * Chooses among plans whose last fault strikes a recovery. First come those in which a retry fails as the first attempt did, since that uses up
- * a limit of attempts. The others differ as much as possible in their step, their fault and the recovery. Beyond `count`, each step is
- * still broken once, and each crash of its caller is tried once.
+ * Picks a varied subset of the plans whose last fault hits a recovery. Plans in which a retry fails like the first attempt come first,
+ * since they exhaust retry limits; the rest differ as much as possible in step, fault and recovery. The result exceeds `count` if that is
+ * needed to give every step one fault and to try every caller crash once.
  */
 export function mostVaried(
   plans: readonly (readonly StepFault[])[],

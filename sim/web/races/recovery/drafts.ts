@@ -1,6 +1,6 @@
 /**
- * A *draft* is a new file that the usual course of some work goes on to rewrite or remove, and that no read shows: the status of a
- * transaction, or a message that waits for its commit. One that a fault leaves behind shows how far the work has got, but is no result of it.
+ * A *draft* is a new file that a request or job normally rewrites or removes later, and that clients cannot read, such as a transaction's
+ * status file. A draft left behind by a fault shows how far the work got, but does not count as one of its results.
  */
 
 import type { Change } from '../../../engine/world/programs/changes.ts';

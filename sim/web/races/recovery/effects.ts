@@ -13,33 +13,33 @@ import { generalPlace, withoutIds } from './steps.ts';
 export type Scalar = string | number | boolean | null;
 
 export interface Field {
-  /** The path to it, with dots. */
+  /** The field's dot-separated path. */
   readonly name: string;
   /** `key`: it says which row was changed. `growth`: its value is what was added to a number. */
   readonly role: 'key' | 'value' | 'growth';
   readonly value: Scalar;
-  /** What a table shows, if `value` only stands in for something that is not compared. */
+  /** The real value to show in the report, if `value` was replaced so that this field does not affect comparisons. */
   readonly actual?: Scalar;
 }
 
 export interface WorkEffect extends Pick<ShownEffect, 'place' | 'noun' | 'change' | 'owner'> {
   readonly fields: readonly Field[];
-  /** The change that it is a part of. Absent for what a read has shown. */
+  /** The change that this effect comes from. Absent if the effect was seen in the response to a read. */
   readonly source?: Change | undefined;
 }
 
-/** Is equal for effects that differ at most in their owners. */
+/** Returns a key that is equal for effects that differ at most in their `owner`. */
 export const effectKeyOf = ({ place, change, fields }: WorkEffect): string =>
   JSON.stringify([place, change, fields.map(({ name, role, value }) => [name, role, value])]);
 
-/** The place of an effect as steps name it, which is without the schema of a table. */
+/** The table, key or file of an effect, named as in recorded accesses: without the table's schema. */
 export const accessedPlaceOf = ({ place, source }: WorkEffect): string =>
   source?.schema ? source.place : place;
 
 export const fieldOf = ({ fields }: WorkEffect, { name, role }: Field): Field | undefined =>
   fields.find((other) => other.name === name && other.role === role);
 
-/** The items that remain if each of `others` takes away one with its key. */
+/** Multiset difference: each element of `others` removes one item with the same key. */
 export function without<T>(items: readonly T[], others: readonly T[], keyOf: (item: T) => string): T[] {
   const counts = new Map<string, number>();
   for (const key of others.map(keyOf)) counts.set(key, (counts.get(key) ?? 0) + 1);
@@ -88,7 +88,7 @@ export function effectsOfChange(source: Change, ignore: readonly string[]): Work
   return fields.length === 0 ? [] : [{ ...row, change: 'changed', fields: [...keys, ...fields] }];
 }
 
-/** What a read shows that it does not show without the work. */
+/** Returns the effects visible in a read's response, by comparing it with `usual`, the same read without the work under test. */
 export function effectsOfRead(usual: Call, call: Call, ignore: readonly string[]): WorkEffect[] {
   return effectsWithin(routeTextOf(call), outputOf(usual, ignore), outputOf(call, ignore));
 }
@@ -96,7 +96,10 @@ export function effectsOfRead(usual: Call, call: Call, ignore: readonly string[]
 export const outputOf = (call: Call, ignore: readonly string[]): unknown =>
   answerIn(call, { consistency: 'relaxed', ignore });
 
-/** Each element of a list, or of a map whose names are ids, is an effect of its own. All other fields together are one. */
+/**
+ * Splits the difference between two values into effects. Each added or removed element of a list, or of a map keyed by ids, is one effect;
+ * all other changed fields together form another.
+ */
 function effectsWithin(place: string, before: unknown, after: unknown): WorkEffect[] {
   const [old, now] = [partsOf(before), partsOf(after)];
   const entry =
@@ -128,7 +131,7 @@ function partsOf(data: unknown, path = ''): { fields: Field[]; elements: Field[]
 
 const pathTo = (name: string, path: string): string => (path === '' ? name : `${path}.${name}`);
 
-/** Redis stores numbers as text, so a text that is a short number counts as one. */
+/** Flattens data into a list of fields. Short numeric strings become numbers, since Redis stores numbers as text. */
 export function fieldsIn(data: unknown, path = ''): Field[] {
   if (data === undefined) return [];
   if (typeof data === 'object' && data !== null)

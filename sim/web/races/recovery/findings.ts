@@ -25,7 +25,7 @@ export interface WorkEnding extends JudgedState {
   readonly variant?: string | undefined;
   readonly state: WorkState;
   readonly usual: WorkState;
-  /** Set if it is `open` because it would pass without its drafts; see `drafts.ts`. */
+  /** Set if the verdict is `open` because only leftover intermediate files keep the state from passing; see `drafts.ts`. */
   readonly hasDrafts?: true;
   /** As in `WorkSoFar`. */
   readonly recurring: readonly WorkStep[];
@@ -126,7 +126,10 @@ function differencesOf({ state, usual }: WorkEnding): { lines: string[]; values:
   return { lines: [...[...ofSurplus, ...ofMissing].sort(), ...ownerLinesOf(state, usual)], values };
 }
 
-/** Which of several owners have the unusual effects, and which the usual ones. */
+/**
+ * If the work has created several rows that own other effects, such as orders with their charges: a line for each owner that lists its
+ * effects and marks the unusual ones. Lines that the usual state also has are left out.
+ */
 function ownerLinesOf({ effects }: WorkState, usual: WorkState): string[] {
   const keys = new Set(usual.effects.map(effectKeyOf));
   const linesOf = (all: readonly WorkEffect[]) =>
@@ -266,7 +269,7 @@ function messageOf(ending: WorkEnding, occasion: string, differences: string, re
   }
 }
 
-/** A compensation that is missing shows in what is still as usual. */
+/** A clause that names the places whose effects are the same as without a fault. They may show where a compensation is missing. */
 function unchangedTextOf({ state, usual }: WorkEnding): string {
   const keyIn = ({ effects }: WorkState, place: string) =>
     effectsKeyOf(effects.filter((effect) => effect.place === place));

@@ -1,4 +1,4 @@
-/** What a system does without any work: the steps that do not disturb its rest, its queues, and the data that belongs to libraries. */
+/** Observes a system that gets no requests, to learn its normal background activity, its queues, and which data belongs to libraries. */
 
 import { distinctBy, groupBy } from '../../../check/collections.ts';
 import type { CallingLine } from '../../../engine/world/programs/accesses.ts';
@@ -16,7 +16,7 @@ export interface IdleSystem {
   readonly changes: readonly Change[];
   /** The tables and keys in which programs look for work. */
   readonly polled: ReadonlySet<string>;
-  /** Those of them at which only packages look, without any line of the user's code having asked for it. */
+  /** The polled tables and keys that only npm packages access, with none of the user's code on the call stack. */
   readonly ofPackages: readonly string[];
   /** The names of those packages. */
   readonly packages: readonly string[];
@@ -29,11 +29,11 @@ const placesOf = ({ access }: WorkStep): string[] =>
 
 const callersOf = ({ access }: WorkStep): CallingLine[] => access?.remote?.callers?.() ?? [];
 const isOfUser = (step: WorkStep): boolean => callersOf(step).some(({ quoted }) => !quoted);
-/** The packages of one scope count as one. */
+/** The npm packages on a step's call stack. All packages in one scope count as one. */
 const packagesBehind = (step: WorkStep): string[] =>
   callersOf(step).flatMap(({ file }) => /.*node_modules[\\/]([^\\/]+)/.exec(file)?.[1] ?? []);
 
-/** Finding out who has asked for a statement is slow, so it is only done for the first few of a kind. */
+/** How many steps with the same signature have their call stacks inspected. Doing that for all of them would be slow. */
 const askedMax = 4;
 
 /** Sends some requests after a fresh start, and notes whose code takes each step. */
@@ -98,9 +98,10 @@ export function idleSystemOf({ steps, changes }: Pick<WorkSoFar, 'steps' | 'chan
 }
 
 /**
- * Returns a function that names the data of a library to which a change belongs, if there is one. That is a table or key that only a package
- * polls or that only such a package writes, and any other with its schema or prefix, unless the user's code changes it without that package.
- * @param usual some work without a fault
+ * Returns a function that gives the table, key or key pattern of a change if it belongs to a library, and otherwise undefined. A library
+ * owns what only its package polls or writes, and anything with the same schema or prefix as what it polls, unless the user's code changes
+ * that directly.
+ * @param usual a run of the work without a fault
  */
 export function librariesIn(
   { ofPackages, packages }: IdleSystem,
@@ -134,10 +135,13 @@ export function librariesIn(
 }
 
 const unitsUs = { minute: 60e6, hour: 3_600e6 };
-/** Longer times are mostly those for which finished work is kept. */
+/** The longest interval that is treated as a job's lease. Longer ones are usually retention periods for finished jobs. */
 const leaseUsMax = 6 * unitsUs.hour;
 
-/** The longest interval that a poll of some tables spells out. It may be a lease, so this guess only makes a wait longer. */
+/**
+ * Guesses a job's lease from the longest interval, such as `'5 minutes'`, in the queries that poll these tables. The guess is only used to
+ * lengthen a wait.
+ */
 export function leaseUsOn(places: readonly string[], { steps }: IdleSystem): number {
   const intervalsUs = steps
     .filter((step) => placesOf(step).some((place) => places.includes(place)))

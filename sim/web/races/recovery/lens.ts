@@ -1,6 +1,6 @@
 /**
- * Turns what some work has left into its *state*: the answers and effects that matter. Everything that an end state leaves out is left out
- * here, and listed in `omissions`.
+ * Reduces the outcome of some work (a request and all that it triggers) to its *state*: the answers and effects that matter. All filtering
+ * of end states happens here, and `omissions` lists what was left out.
  */
 
 import { distinctBy, groupBy } from '../../../check/collections.ts';
@@ -44,7 +44,7 @@ import type { WorkSoFar } from './work.ts';
 export const lastArrival: Field = { name: 'arrival order', role: 'value', value: 'last' };
 
 export interface WorkState {
-  /** As in `EndState`. */
+  /** What each request told its client: `success`, `no success`, or an unusual answer with a successful status. */
   readonly told: readonly string[];
   readonly effects: readonly WorkEffect[];
 }
@@ -53,7 +53,7 @@ export interface LensBasis {
   readonly idle: IdleSystem;
   /** One piece of work without a fault. */
   readonly usual: WorkSoFar;
-  /** What the reads show without any work. */
+  /** The results of the read requests when the work has not been done. */
   readonly reads: readonly Call[];
   readonly others: OtherRequests;
   readonly ignore: readonly string[];
@@ -152,7 +152,10 @@ export class Lens {
     return places.length > 0 && places.every((place) => this.#libraryOf(changeIn(place)));
   }
 
-  /** The jobs that the request usually queues, but not this time. One that is due tomorrow leaves no other trace within a run. */
+  /**
+   * The jobs that the request usually queues, but did not in this run. If a job is not due until tomorrow, nothing else would show its
+   * loss.
+   */
   unqueuedIn(progress: WorkSoFar): WorkEffect[] {
     const { usual } = this.#basis;
     if (without(this.bookkeepingIn(usual), this.bookkeepingIn(progress), String).length === 0) return [];
@@ -221,8 +224,8 @@ export class Lens {
   }
 
   /**
-   * Whether a trigger has recorded a version of a row that the state shows anyway: the new row has all columns of that one, and is in a table
-   * that neither the work nor a worker names.
+   * Whether a new row looks like a history entry written by a trigger: it has all the columns of a row that the work wrote, and neither the
+   * work nor a worker accesses its table directly.
    */
   #isHistory(change: Change, { changes, steps }: WorkSoFar): boolean {
     const [{ usual, idle }, { place }] = [this.#basis, change];
@@ -286,9 +289,9 @@ export class Lens {
   }
 
   /**
-   * A trigger may count the updates of a row, including a repeated one that changes nothing else. Such a count gets its usual value if it
-   * is all that differs, if no statement names it, if the updates account for both its values, and if no stored function, which may write
-   * anything, was called more often than usual.
+   * Resets a version column to its usual value, since a trigger may also count a repeated update that changes nothing else. This only
+   * applies if nothing else in the row differs, no statement names the column, the updates account for both values, and no stored function
+   * (which could write anything) was called more often than usual.
    */
   #withUsualVersion(
     effect: WorkEffect,
@@ -336,8 +339,8 @@ export class Lens {
   }
 
   /**
-   * HTTP declares that a second PUT or DELETE has no further effect. A second copy of a message in a stream that a worker polls has none
-   * by itself, either: what counts is what the worker makes of it.
+   * Drops duplicates that are harmless in themselves: a repeated PUT or DELETE, which HTTP defines as idempotent, and a second copy of a
+   * message in a stream that a worker polls. For the latter, only what the worker does with it counts.
    */
   #withoutCopies(effects: readonly WorkEffect[], raw: readonly WorkEffect[]): WorkEffect[] {
     const identityOf = (at: number) => {
@@ -363,7 +366,10 @@ export class Lens {
     };
   }
 
-  /** A successful status is no promise if the words or flags of the answer are unusual, as in `200 { "status": "failed" }`. */
+  /**
+   * Summarises what a response told the client. A successful status with unusual text or flags, as in `200 { "status": "failed" }`, does
+   * not count as a plain success.
+   */
   #toldBy(call: Call): string {
     if (!hasSucceeded(call)) return noSuccess;
     const usualCall = this.#basis.usual.calls[0]!;
@@ -389,7 +395,10 @@ export class Lens {
   }
 }
 
-/** The places in the order in which some work changes them. Of tables with one name, that whose schema a statement spells out comes first. */
+/**
+ * The tables, keys and files in the order in which the work changes them. If tables in several schemas share a name, the one whose schema
+ * the statement names comes first.
+ */
 function placesInOrder({ steps, changes }: WorkSoFar): string[] {
   const places = steps.flatMap(({ access }) =>
     (access ? changedIn(access) : []).flatMap((place) => {

@@ -1,13 +1,14 @@
 /**
- * Tells hidden ids apart by where they come from. A refund of the order's `payment` is not the same as a refund of the order's own `id`,
- * although both are UUIDs. A *link* leads from such a value to the column that holds it in the first table that the work adds to.
+ * Distinguishes ids that are masked in end states by where they come from: refunding an order's `payment` differs from refunding its `id`,
+ * although both are UUIDs. A *link*, such as `<orders.payment>`, names the column that holds the id in the first table that the work
+ * inserts into.
  */
 
 import { hiddenValue } from '../../end-states.ts';
 import { isTime } from '../judge/times.ts';
 import { effectKeyOf, type Field, type WorkEffect } from './effects.ts';
 
-/** Shorter values, such as the numbers of sequences, may be equal by chance. */
+/** The minimum length of a value that is treated as an id. Shorter values, such as sequence numbers, may be equal by chance. */
 const idLengthMin = 12;
 const inPath = 'id in the path';
 
@@ -49,7 +50,7 @@ export function withUnusualLinks(
     const unusualLinkOf = (name: string) => {
       const link = links[at]!.get(name);
       if (normal.some((other) => !other.has(name) || other.get(name) === link)) return undefined;
-      // Beside the usual effect, one with a new id is a repetition, and must look the same.
+      // Only show `<another id>` if no matching effect has a link. Otherwise this effect is a duplicate, and must look like the original.
       const isAlone = links.every(
         (other, index) => effectKeyOf(masked[index]!) !== effectKeyOf(effect) || !other.has(name),
       );

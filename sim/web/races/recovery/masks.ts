@@ -21,14 +21,15 @@ export class Masks {
     this.#entries = entries;
   }
 
-  /** Whether it is known for all values of some effects if they vary. */
+  /** Whether `learn` has already determined, for every column of these effects, whether its values vary between runs. */
   knows(effects: readonly WorkEffect[]): boolean {
     return [...this.#columnsIn(effects).keys()].every((column) => this.#varying.has(column));
   }
 
   /**
-   * Learns from two runs that should have the same values. What is known about a column stays, so that no state changes its name.
-   * @param isSameCourse false if the runs have taken other steps. Their statuses may then differ, too, and must not be hidden
+   * Learns which columns vary, from two runs that should have the same values. A column is never reclassified, so that the names of end
+   * states stay stable.
+   * @param isSameCourse false if the runs took different steps. Only ids are then hidden, since a status may really differ
    */
   learn(effects: readonly WorkEffect[], others: readonly WorkEffect[], isSameCourse = true): void {
     const theirs = this.#columnsIn(others);

@@ -1,6 +1,6 @@
 /**
- * Keeps rows together although their ids are hidden. If some work has made two orders, it matters which of them a charge is for. The rows of
- * the first table that the work adds to are the *owners* of all effects that contain their ids.
+ * Preserves which effects belong together when ids are masked: if a request has created two orders, it matters which one a charge is for.
+ * The new rows in the first table that it adds to are the *owners* of all effects that contain their ids.
  */
 
 import { groupBy } from '../../../check/collections.ts';
@@ -28,7 +28,7 @@ export function withOwners(
   const ids = roots.map((root) => String(keyOf(root)[0]![1]));
   const rootOf = (effect: WorkEffect, at: number) => {
     if (roots.includes(effect)) return roots.indexOf(effect);
-    // Sequences run in step, so a row's own number says nothing.
+    // Ignore a row's own numeric id. Sequences of different tables advance together, so it may equal an owner's id by coincidence.
     const references = effect.fields.filter(
       ({ name, role, value }, place) =>
         role === 'value' &&

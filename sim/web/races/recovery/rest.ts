@@ -1,6 +1,6 @@
 /**
- * The definition of rest. A system is *at rest* when its faults are over, and it has made no change, no call and no failing statement for
- * `restUs`, except for those that it also makes without any work. Rest cannot be detected any sooner, because a lease may be a time in a row.
+ * Waits for a system to be *at rest*: its faults are over, and for `restUs` it has made no change, call or failing statement beyond those
+ * that it makes when idle. Rest cannot be detected sooner, because a pending lease may be just a timestamp in a database row.
  */
 
 import { addTo } from '../../../check/collections.ts';
@@ -10,8 +10,8 @@ import type { RunningWork, WorkSoFar } from './work.ts';
 import { lullUs, sleepUntil } from './work.ts';
 
 /**
- * How often a step must occur for work to be endless: over more than three times `restUs`, in a loop that hardly pauses, and if that step has never
- * ended in an earlier run.
+ * How often a step must repeat before the work counts as endless. `slow` applies if the repetitions span more than three times `restUs`,
+ * `known` if the step was endless in an earlier run, and `fast` otherwise, as in a tight loop.
  */
 const repetitionsMin = { slow: 10, fast: 20_000, known: 50 };
 
@@ -21,14 +21,14 @@ export const ignoredRepetitionsMax = 8;
 export interface RestRule {
   /** False for the steps that the system also takes without any work. */
   isWork(step: WorkStep): boolean;
-  /** Whether a step only changes ignored data. It is then only endless in a loop that hardly pauses. */
+  /** Whether a step only changes ignored data. Such a step only counts as endless if it repeats in a tight loop. */
   isIgnored(step: WorkStep): boolean;
   /** The signatures of the steps that have never ended in earlier runs. */
   readonly endless: ReadonlySet<string>;
   readonly restUs: number;
-  /** After how long a silence the state is looked at. */
+  /** How long the system must be quiet before its state is read and passed to `silenceUsIn`. */
   readonly lookUs: number;
-  /** How long a silence must last in a state. 0 if an earlier run has shown that nothing follows it. */
+  /** How long the system must stay quiet in this state to be at rest. 0 if an earlier run has shown that nothing follows the state. */
   silenceUsIn(progress: WorkSoFar): number;
 }
 

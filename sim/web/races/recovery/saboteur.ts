@@ -1,4 +1,4 @@
-/** Watches the steps of some work, and breaks those that an experiment names, one after the other. */
+/** Records the steps (statements, calls, connections) that a request triggers, and injects an experiment's faults at them, in order. */
 
 import { getOrCreate } from '../../../check/collections.ts';
 import type { Run } from '../../../engine/run/build.ts';
@@ -33,7 +33,7 @@ type Ends = Pick<WorkStep, 'host' | 'server'>;
 export interface Strike {
   readonly fault: StepFault;
   readonly atUs: number;
-  /** How many steps were taken before it, including one after which it has struck. */
+  /** The number of steps taken before the fault. If it struck right after a step, that step is included. */
   readonly steps: number;
 }
 
@@ -61,7 +61,7 @@ export class Saboteur {
   readonly #outagesUs = new Map<string, number>();
   /** When each program that has crashed starts again. */
   readonly #bootsUs = new Map<string, number>();
-  /** Until when the programs whose start was disturbed may give up. */
+  /** Until this time, a program that was hit by a fault while starting is allowed to exit. */
   #forgivenUs = 0;
   #ofMock: StepFault | undefined;
 
@@ -209,14 +209,15 @@ export class Saboteur {
       message.disconnect?.();
       if (fault.by === 'callee-crash') world.at(world.nowUs, () => this.#takeDown(server));
     }
-    // A single crash disturbs nobody's start.
+    // Only a second or later fault can hit a program that is still restarting after a crash.
     if (this.strikes.length > 1) world.at(world.nowUs, () => this.#forgiveStarts(this.endUs));
   }
 
   #crashCaller(host: string, { when }: StepFault, message: PendingResult): void {
     const kill = () => this.#kill(host, lengthsUs['caller-crash']);
     const letGo = when === 'after' ? message.hold?.() : undefined;
-    // The program must neither learn of the reset, nor go on after a synchronous call.
+    // Unless a reply is being held back, kill the program at once, so that it neither sees the reset nor continues after a synchronous
+    // call.
     if (letGo === undefined) kill();
     else
       this.#world.at(this.#world.nowUs, () => {
@@ -226,7 +227,9 @@ export class Saboteur {
     if (when === 'before') message.disconnect?.();
   }
 
-  /** A database keeps running, so that it keeps its data. It only loses its connections, and refuses new ones. */
+  /**
+   * Takes a server down for a while. A program is killed, whereas a database only drops and refuses connections, so that it keeps its data.
+   */
   #takeDown(server: string): void {
     if (this.#isProgram(server)) {
       this.#kill(server, lengthsUs['callee-crash']);

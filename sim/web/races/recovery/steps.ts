@@ -17,7 +17,7 @@ export interface WorkStep extends StepName {
   readonly atUs: number;
   /** Whether it has changed something, or has committed a change. */
   readonly changes: boolean;
-  /** Is equal for steps with the same name that have done the same: a poll that takes a job differs from one that finds none. */
+  /** A key that is equal for steps with the same name and effect. A poll that takes a job differs from one that finds none. */
   readonly signature: string;
   readonly access?: Access;
 }
@@ -31,7 +31,7 @@ export const withoutIds = (text: string): string =>
     return isRandom || (/\d/.test(word) && !/^v\d$/.test(word)) ? hiddenValue : word;
   });
 
-/** The same for all keys or files of a kind. Tables and machines keep their names. */
+/** Masks the ids in the name of a key or file, so that all of one kind get the same name. Tables and machines keep their names. */
 export const generalPlace = (place: string, store: Access['store']): string =>
   isSql({ store }) ? place : place.replace(/\/.*/s, withoutIds);
 
@@ -74,6 +74,9 @@ export const isInBackground = ({ access }: WorkStep): boolean =>
 /** Whether others can see a change as soon as the step is carried out. */
 export const isVisible = ({ changes, access }: WorkStep): boolean => changes && publishes(access!);
 
-/** Whether a step keeps a system from being at rest, unless the idle system takes it, too. */
+/**
+ * Whether a step suggests that the system is still busy: a change, a call or a failed statement. Callers must exclude the steps that an
+ * idle system also takes.
+ */
 export const isActivity = ({ changes, kind, access }: WorkStep): boolean =>
   changes || kind === 'call' || (kind === 'statement' && access!.error !== undefined);

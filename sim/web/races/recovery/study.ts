@@ -1,4 +1,7 @@
-/** A *study* knows what some work does without a fault, from fresh starts. With that, it follows the work after faults and judges its end. */
+/**
+ * A *study* records what a piece of *work* (a request and all that it triggers) does from a fresh start without faults. It then runs the
+ * work with faults, and judges the end state against that baseline.
+ */
 
 import { distinctBy, getOrCreate, groupBy } from '../../../check/collections.ts';
 import { answerOf } from '../../../check/index.ts';
@@ -33,7 +36,7 @@ import { effectsKeyOf, isSumOfTwo, judgeState } from './verdicts.ts';
 import type { FollowedWork, Following, RecoveryExperiment, WorkSoFar } from './work.ts';
 import { followWork, lullUs, restUsOf } from './work.ts';
 
-/** How many moments of the usual course are looked at. */
+/** The maximum number of intermediate states that are recorded during the fault-free run. */
 const stagesMax = 100;
 /** After this time, the usual pools have closed their idle connections, so that the next run begins as the first one did. */
 const poolIdleUs = 11_000_000;
@@ -41,7 +44,7 @@ const poolIdleUs = 11_000_000;
 const elsewhere: InTurn = { order: [0], repetition: 1, flipsCoins: true };
 
 class Studies extends Map<string, Study> {}
-/** By the time for which the system was watched. */
+/** Caches what the system does when idle, keyed by how long it was watched. */
 class IdleSystems extends Map<number, IdleSystem> {}
 
 /** The study of an experiment's first piece of work. It is only made once for a seed. */
@@ -54,7 +57,7 @@ export async function studyOf(
   const { state, round, probes, settleUs, reads, variant } = experiment;
   const [studies, idles] = [system.established.of(Studies), system.established.of(IdleSystems)];
   const [move, restUs] = [unscheduled(round[0]!), restUsOf(system, round[0]!)];
-  // A confirmation has the same move, with a note of the cookies that its client has chosen.
+  // Leave `cookiesFrom` out of the cache key: a run that confirms a finding sends the same request with this field added.
   const { cookiesFrom: _, ...values } = valuesOf(move);
   const key = JSON.stringify([state, move.client, move.f, Object.entries(values).sort()]);
   if (!studies.has(key)) {
@@ -99,18 +102,18 @@ export class Study {
   usual!: FollowedWork;
   lens!: Lens;
   #references!: ReferenceStates;
-  /** The places that reads show to clients. */
+  /** The tables, keys and files whose contents read requests may show to clients. */
   #shown: readonly string[] = [];
   readonly #ignore: readonly string[];
   readonly #idleSignatures: Set<string>;
   readonly #endless = new Set<string>();
   /** The keys of the states after which nothing has happened for a whole `restUs`. */
   readonly #final = new Set<string>();
-  /** The effects at each moment of the usual course. */
+  /** The effects in all intermediate states of the fault-free run, and in its end state. */
   #stages: WorkEffect[] = [];
-  /** The places that the usual course has changed when it falls silent, including the keys that expire afterwards. */
+  /** The tables, keys and files that the fault-free run has changed by the time it goes quiet, including keys that expire later. */
   #usualPlaces: string[] = [];
-  /** The states that single pieces have left so far. */
+  /** The distinct end states seen so far in runs with a single piece of work. */
   readonly #singles = new Map<string, WorkState>();
   #pair: Pair | undefined;
   /** For how long the idle system has been watched. */
@@ -128,7 +131,7 @@ export class Study {
     const nothing: WorkSoFar = isBare
       ? { calls: [], changes: [], probes: [], steps: [], strikes: [], recurring: [] }
       : await this.#play({ ...plain, round: [] }, lab, () => restUs, { isCold: true });
-    // What the requests of the state keep going is no part of this work.
+    // Recurring steps that were started by the preparatory requests (`state`) count as idle activity, not as part of this work.
     for (const { signature } of nothing.recurring) this.#idleSignatures.add(signature);
     const stages: Promise<readonly Change[]>[] = [];
     const onStep: Following['onStep'] = (step, bench) => {
@@ -192,7 +195,10 @@ export class Study {
     return this.#pair.usual;
   }
 
-  /** Whether a step belongs to the work, rather than to the idle system. A write to ignored data only does if workers have a part in it. */
+  /**
+   * Whether a step belongs to the work, rather than to the idle system. A write to ignored data only counts if it is made in the
+   * background, or a worker polls that data.
+   */
   isWork = (step: WorkStep): boolean => {
     if (step.access === undefined) return true;
     if (this.#idleSignatures.has(step.signature)) return false;
@@ -214,14 +220,17 @@ export class Study {
   }
 
   /**
-   * Follows an experiment until it is at rest. Only the first run that reaches a state waits to see that nothing follows. But each run waits
-   * for its leftover keys, since no state shows whether a timer still renews them.
+   * Runs an experiment until the system is at rest, skipping the final wait if an earlier run has shown that nothing follows this state. It
+   * still waits for leftover keys to expire, since the state does not show whether a timer is renewing them.
    */
   follow(experiment: RecoveryExperiment, lab: Lab, isCold = false): Promise<FollowedWork> {
     return this.#follow(experiment, lab, isCold, (progress) => this.isFinal(progress));
   }
 
-  /** Follows an experiment from a fresh start, and waits even in a state that has lasted before. That shows the timers which it leaves behind. */
+  /**
+   * Like `follow`, but from a fresh start, and it waits even in a state that is known to be final. This reveals timers that are still
+   * pending.
+   */
   followPatiently(experiment: RecoveryExperiment, lab: Lab): Promise<FollowedWork> {
     return this.#follow(experiment, lab, true, () => false);
   }
@@ -244,7 +253,10 @@ export class Study {
     return work;
   }
 
-  /** Does the work without a fault in the present world, which earlier faults may have damaged. Its sessions may also have run out. */
+  /**
+   * Checks whether the running system is still usable, by doing the work without a fault. `expired` means that the request was rejected, as
+   * when sessions run out, and `damaged` that its effects differ from the usual ones.
+   */
   async healthOf(lab: Lab): Promise<'good' | 'expired' | 'damaged'> {
     const { concerns } = lab;
     const known = concerns.length;
@@ -256,7 +268,10 @@ export class Study {
       : 'damaged';
   }
 
-  /** Whether a run without a fault has anything to break. A refusal counts only if it changes data and involves others, as a compensation does. */
+  /**
+   * Whether a fault-free run does anything worth injecting faults into. A refused request only counts if it changes data and also makes an
+   * outgoing call or a background write, as a compensating action does.
+   */
   hasWork(work: WorkSoFar): boolean {
     const [call, steps] = [work.calls[0]!, this.workIn(work)];
     const involvesOthers = steps.some(
@@ -279,7 +294,7 @@ export class Study {
       const work = await unlessAbandoned(
         this.#play({ ...this.plain, round: [move] }, lab, () => this.restUs, { isCold: true }),
       );
-      // If another check has ended the run, the search of that variant says so.
+      // Also keep a request whose run was ended by another check, so that the search of that variant reports the failure.
       if (work === undefined || this.hasWork(work)) getOrCreate(byKey, work && keyOf(work), () => move);
     }
     return [...byKey.values()].slice(1);
@@ -290,7 +305,10 @@ export class Study {
     return this.#final.has(this.#keyOf(progress));
   }
 
-  /** Undefined if two pieces of work have each ended as a single one can. Those need `pairUp` first. */
+  /**
+   * Judges the end state of a run. For two pieces of work, call `pairUp` first; the result is then undefined if each ended in a way that a
+   * single piece can.
+   */
   endingOf(work: WorkSoFar): WorkEnding | undefined {
     const { calls, recurring } = work;
     const pair = calls.length > 1 ? this.#pair! : undefined;
@@ -324,7 +342,10 @@ export class Study {
     return { ...common, usual, verdict: hasSucceeded(first) ? 'lost' : 'partial', telling: unqueued };
   }
 
-  /** Whether the work would be done or undone without its drafts. Only the owner knows whether those are litter, or block something. */
+  /**
+   * Whether the end state would pass if its drafts (intermediate files; see `drafts.ts`) were left out. Only the service's owner can tell
+   * whether such files are harmless or block something.
+   */
   #onlyLeavesDrafts(work: WorkSoFar, references: ReferenceStates): boolean {
     const changes = withoutDrafts(work.changes, this.usual.changes, this.#shown);
     const state = changes && this.lens.stateOf({ ...work, changes });
@@ -346,7 +367,7 @@ export class Study {
     const singles = [...this.#singles.values()];
     const repeats = (some: WorkState, references: ReferenceStates) =>
       judgeState(some, references, false).verdict === 'repeated';
-    // The masks also hide how much two pieces have added to one number.
+    // Check for a repeated effect before masking, since the masks hide how much the two pieces have added to a shared number.
     if (
       repeats(state, { ...this.#references, complete }) &&
       !singles.some((each) => repeats(each, this.#references))
@@ -355,7 +376,10 @@ export class Study {
     return isSumOfTwo(general(state), singles.map(general), new Set(shared.map(effectKeyOf)));
   }
 
-  /** What varies in a row that the work only has for a while may have been learnt since, so the masks are applied again. */
+  /**
+   * Whether an effect also occurs at some stage of the fault-free run. The masks are applied again, since more varying fields may have been
+   * found after the stages were recorded.
+   */
   #isOnTheWay(effect: WorkEffect, masks = this.lens.masks): boolean {
     const keyOf = (some: WorkEffect) => effectKeyOf(masks.apply(this.lens.masks.apply(some)));
     return this.#stages.some((stage) => stage.place === effect.place && keyOf(stage) === keyOf(effect));
@@ -382,19 +406,22 @@ export class Study {
   }
 
   /**
-   * How long a silence must last to show that nothing renews the unusual keys which a state leaves out, such as a lock that was not released,
-   * and that nothing follows their expiry. 0 if there are none.
+   * How long to wait for expiring keys that the fault-free run does not leave behind, such as an unreleased lock. The wait shows that
+   * nothing renews them or reacts to their expiry. 0 if there are none.
    */
   #expiryUsIn(progress: WorkSoFar): number {
     const waitsUs = this.lens
       .expiringIn(progress)
       .filter(({ place, store }) => !this.#usualPlaces.includes(generalPlace(place, store)))
-      // One lull has passed already, and the other follows the expiry.
+      // Add `lullUs` twice: once for the silence that has already passed, and once to watch what follows the expiry.
       .map(({ lifetimeMs }) => Math.ceil(1000 * lifetimeMs!) + 2 * lullUs);
     return Math.min(this.restUs, Math.max(0, ...waitsUs));
   }
 
-  /** What decides whether anything follows a state. A usual command that is missing may be an acknowledgement, which the data of a stream does not show. */
+  /**
+   * The key of a state in `#final`, made of everything that decides whether more activity can follow. That includes the usual Redis writes
+   * that are still missing, since an acknowledgement does not show in a stream's data.
+   */
   #keyOf(progress: WorkSoFar): string {
     const taken = new Set(progress.steps.filter(({ changes }) => changes).map(nameKeyOf));
     const missing = this.workIn(this.usual).filter(
@@ -408,11 +435,11 @@ export class Study {
     ]);
   }
 
-  /** A recovery may take longer than the idle system was watched, and so meet a job that runs every hour anyway. */
+  /** Watches the idle system for longer if a long recovery has changed unexpected data. The cause may be an hourly job that runs anyway. */
   async #ruleOutIdleChanges(work: FollowedWork, lab: Lab): Promise<void> {
     const [fromUs, toUs] = work.periodUs;
     const isStrange = ({ place }: WorkEffect) => this.#stages.every((stage) => stage.place !== place);
-    // In an older world, the state is reached again from a fresh start first.
+    // Skip work that began long after the system started: its end state will be reproduced from a fresh start first.
     if (fromUs > this.restUs || toUs < 1.2 * this.#idleUs || !this.lens.stateOf(work).effects.some(isStrange))
       return;
     this.#idleUs = toUs;
@@ -501,7 +528,7 @@ function callsInDoubt({ strikes, steps }: WorkSoFar): string[] {
       made.length === fault.nth &&
       fault.by !== 'caller-crash' &&
       (fault.when === 'after' || fault.by === 'timeout');
-    // A caller without a timeout does not notice a delay.
+    // Keep delays apart from other faults in the key, since a caller without a timeout does not notice them.
     return isInDoubt ? `${nameKeyOf(fault)} ${fault.by === 'delay'}` : [];
   });
 }

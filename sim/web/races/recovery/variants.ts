@@ -1,6 +1,6 @@
 /**
- * The *variants* of a route are the ways in which its work goes without a fault: with a card that is accepted, or with one that is declined.
- * Each has a usual state of its own, and so a table of its own.
+ * The *variants* of a route are the different paths that its work takes without a fault, such as for an accepted or a declined card. Each
+ * has its own normal end state, and so gets its own table of end states.
  */
 
 import { groupBy } from '../../../check/collections.ts';
@@ -15,7 +15,7 @@ import type { WorkStep } from './steps.ts';
 import { withoutIds } from './steps.ts';
 
 /**
- * Is equal for runs that have taken the same steps, each either once or repeatedly.
+ * Returns a key that is equal for runs with the same steps. It records whether a step was repeated, but not how often.
  * @param moves the requests of all runs that are compared. Their values may be a part of keys and addresses, and are left out
  */
 export function variantKeyOf(steps: readonly WorkStep[], moves: readonly ClientMove[]): string {
@@ -33,14 +33,17 @@ export function variantKeyOf(steps: readonly WorkStep[], moves: readonly ClientM
     .join();
 }
 
-/** How the last request of a walk differs from the first one of its route, such as `with card "declined"`. Empty for that one. */
+/**
+ * Names a variant by how the last request in `walk` differs from its route's first known request, such as `with card "declined"`. Empty if
+ * they do not differ.
+ */
 export function variantNameOf(
   walk: MoveSequence,
   profiles: ReadonlyMap<string, RequestProfile>,
   moves: Moves,
 ): string {
   const move = walk.at(-1)!;
-  // What a client program has sent before is a matter of chance.
+  // Leave a request from a client program unnamed, because the requests that preceded it are a matter of chance.
   if (!moves.requestOf(move)?.isChosen) return '';
   const plainest = profiles.get(move.f)!.situations[0]!;
   const [firstOfRoute] = [...profiles].find(

@@ -8,11 +8,11 @@ import { effectKeyOf, fieldOf, without } from './effects.ts';
 import type { WorkState } from './lens.ts';
 
 export interface ReferenceStates {
-  /** The states that the work leaves without a fault. Two pieces may leave several, depending on when the second is sent. */
+  /** The end states without a fault. With two requests there may be several, depending on when the second is sent. */
   readonly complete: readonly [WorkState, ...WorkState[]];
-  /** The effects that the passing of time has without the work. */
+  /** The effects that occur over the same period when the request is not sent at all. */
   readonly nothing: readonly WorkEffect[];
-  /** Whether the work has an effect at some moment of its usual course, if only for a while. */
+  /** Whether this effect appears at some point in a fault-free run, even if only temporarily. */
   isOnTheWay(effect: WorkEffect): boolean;
   /** Whether the work is usually finished before its response. A success then promises all of its effects. */
   readonly isSynchronous: boolean;
@@ -26,7 +26,7 @@ export interface JudgedState {
 
 const ownedKeyOf = (effect: WorkEffect): string => `${effectKeyOf(effect)} ${effect.owner}`;
 
-/** Is equal for the same effects in any order. */
+/** Returns a key that is equal for the same effects in any order. */
 export const effectsKeyOf = (effects: readonly WorkEffect[]): string => effects.map(ownedKeyOf).sort().join();
 
 /** @param hasReacted whether a program has changed the application's data in a way that it does not without the fault */
@@ -75,7 +75,7 @@ function repeatedIn(
   });
 }
 
-/** Whether an effect only differs from the usual one in numbers that further pieces of work would have added. */
+/** Whether an effect is the usual one with its numbers scaled up, as if the work had run more than `pieces` times. */
 function isMultiple(effect: WorkEffect, usual: WorkEffect, pieces: number): boolean {
   if (
     effect.place !== usual.place ||
@@ -83,7 +83,7 @@ function isMultiple(effect: WorkEffect, usual: WorkEffect, pieces: number): bool
     effect.fields.length !== usual.fields.length
   )
     return false;
-  // A version that has grown twice while the stock beside it has shrunk once is no repetition.
+  // All numbers must scale by the same factor. A version incremented twice while the stock fell only once is not repeated work.
   const factors = effect.fields
     .filter((field) => field.role === 'growth' || field.value !== fieldOf(usual, field)?.value)
     .map((field) =>

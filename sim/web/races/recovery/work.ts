@@ -1,4 +1,4 @@
-/** Sends one piece of work or two, breaks some of its steps, and follows it for as long as the caller wants. */
+/** Sends one or two requests, injects faults into the work that they cause, and follows that work for as long as the caller wants. */
 
 import { answerOf } from '../../../check/index.ts';
 import type { EndVerdict, StepFault } from '../../end-states.ts';
@@ -11,10 +11,10 @@ import type { WorkStep } from './steps.ts';
 
 export const secondMoments = ['at-once', 'during-the-fault', 'afterwards'] as const;
 
-/** Each move of its round is a piece of work. */
+/** An experiment that injects faults into the work caused by the requests in `round`. Each request starts one piece of work. */
 export interface RecoveryExperiment extends Experiment {
   readonly kind: 'recovery';
-  /** Each waits for the one before it. */
+  /** The faults to inject, in order. Each can only strike after the previous one has. */
   readonly faults: readonly StepFault[];
   /** When the second move is sent. Default: at once, which is as soon as the first has been answered. */
   readonly second?: (typeof secondMoments)[number] | undefined;
@@ -56,7 +56,7 @@ export interface Following {
   /** Resolves with the last look at the work. */
   wait(work: RunningWork): Promise<WorkSoFar>;
   onStep?(step: WorkStep, bench: Bench): void;
-  /** Whether the first steps know whose code has asked for them. That is slow. */
+  /** Whether to record, for the early steps, which code has made them. That is slow. */
   readonly notesCallers?: boolean | undefined;
 }
 
@@ -70,7 +70,10 @@ export const restUsOf = ({ support }: BenchedSystem, move: ClientMove | undefine
 /** Longer than the usual timeouts, backoffs and checks for stalled jobs, which take up to 30 seconds. */
 export const lullUs = 35_000_000;
 
-/** A client waits this many times as long as usual, since what a service answers in the end may be a promise that it does not keep. */
+/**
+ * The factor by which the client's timeout is extended. Even a very late response matters, since it may report a success for work that is
+ * never done.
+ */
 const patience = 60;
 
 export async function followWork(
@@ -137,13 +140,13 @@ async function sendPieces(
   return calls;
 }
 
-/** @param dueUs may move on meanwhile */
+/** @param dueUs returns the time to wake up, which may move later during the sleep */
 export async function sleepUntil(dueUs: () => number, bench: Bench): Promise<void> {
   const { world } = bench.run;
   while (world.nowUs < dueUs()) await bench.sleep(dueUs() - world.nowUs);
 }
 
-/** A session may have run out while the work was followed. Its client then logs in again. */
+/** Sends a request after a long wait. If its client's session has expired in the meantime, the client logs in again. */
 const sendLate = async (move: ClientMove, bench: Bench): Promise<Call> =>
   (await bench.retry(move, [1], 0)).call;
 

@@ -17,7 +17,7 @@ import { namedValuesIn, parsed } from '../judge/result.ts';
 import { isTime } from '../judge/times.ts';
 import type { Call, Observed } from '../observation.ts';
 
-/** A write, with the places that it has changed, only added to, and changed as every request does. */
+/** A write request, with the tables, keys and files that it has `changed` or only `appended` to. Any request changes those in `routine`. */
 interface Write extends Readonly<Record<'changed' | 'appended' | 'routine', readonly string[]>> {
   readonly call: Call;
 }
@@ -32,8 +32,8 @@ interface Reads {
 }
 
 /**
- * The fields of a write's body that have been there with the same values. That takes an update which changes nothing but times, tables
- * that no read looks at, and entries that reads fill, too. Or it takes a request that replaces something, after which no read shows a difference.
+ * The fields of a write's body whose values were already stored, or undefined if the write had a real effect. It has none if it only
+ * changes timestamps, log tables that no read uses, and caches, or if it replaces a resource and no read shows a difference.
  * @param samples two runs of the write, at different times
  */
 export function idleFieldsOf(
@@ -42,7 +42,9 @@ export function idleFieldsOf(
   reads: Reads,
 ): string[] | undefined {
   const changesIn = ({ changes }: Observed, place: string) => changes.filter((each) => each.place === place);
-  /** A time that the request has sent is the same in both runs. */
+  /**
+   * Whether only timestamps have changed in a place. They must differ between the two runs, which rules out a time that the request sent.
+   */
   const isOnlyTouched = (place: string) =>
     changesIn(samples[0]!, place).length === changesIn(samples[1]!, place).length &&
     changesIn(samples[0]!, place).every(({ before, after }, at) => {
@@ -65,18 +67,19 @@ export function idleFieldsOf(
   const onlyTouches =
     changed.every((place) => isLog(place) || isCache(place) || isOnlyTouched(place)) &&
     !updated.every(isCache);
-  // It may have stored what was the default so far, or keep its data in memory.
+  // A PUT that no read notices may still be idle: it may have stored the previous default, or the service may keep its data in memory.
   if (!onlyTouches && (call.idempotence !== 'replaces' || reads.areChanged)) return undefined;
 
   const { changes } = samples[0]!;
   const present = namedValuesIn([onlyTouches && changes.map(({ before }) => before), reads.answers]).map(
     ({ key }) => key,
   );
-  // A key says which row is meant, and is not stored.
+  // Leave out the fields that hold a primary key. They select the row, and are not values to store.
   const keys = namedValuesIn(changes.map(({ key }) => key)).map(({ key }) => key);
   const sent = namedValuesIn(call.body).filter(({ key }) => !keys.includes(key));
   const stored = sent.filter(({ key }) => present.includes(key));
-  // An update that has found its row and left it as it was is evidence enough. Otherwise, a field that is new may be the point, as a password is.
+  // An update that found its row and left it unchanged is certainly idle. Otherwise every field must have been there before, since a new
+  // one, such as a password, may be the purpose of the write.
   const isNoOp = changed.length === 0 && intersect(updated, tables);
   if (stored.length < sent.length && !isNoOp) return undefined;
   const fields = stored.length > 0 ? stored : sent;

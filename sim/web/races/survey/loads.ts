@@ -12,10 +12,10 @@ import {
 import type { Call } from '../observation.ts';
 import { patternOf } from './routine.ts';
 
-/** Drivers read these tables once for each connection. */
+/** Whether a table is a system catalogue. Drivers read those once per connection, so such queries do not count as loads. */
 const isCatalogue = (place: string): boolean => /\/(pg|sqlite)_/.test(place);
 
-/** What a read looks up and then writes is the cache itself. */
+/** The successful queries and outgoing calls of a request. Lookups of data that it also writes are left out: that is the cache itself. */
 export function loadsOf({ footprint }: Pick<Call, 'footprint'>): Access[] {
   const written = writtenBy(footprint.filter(({ store }) => store !== 'call'));
   const isQuery = ({ reads, writes }: Access) =>
@@ -25,10 +25,10 @@ export function loadsOf({ footprint }: Pick<Call, 'footprint'>): Access[] {
   );
 }
 
-/** Is equal for loads from the same tables or the same service. */
+/** A key that is equal for loads from the same tables or the same service. */
 export const kindOfLoad = ({ reads }: Access): string => reads.map(kindOfData).sort().join();
 
-/** The loads of a read beyond those of another that has found its entry in the cache. */
+/** The extra loads that a read makes on a cache miss, compared with a cache hit. */
 export function loadsBeyond(
   miss: Pick<Call, 'footprint'>,
   hit: Pick<Call, 'footprint'> | undefined,

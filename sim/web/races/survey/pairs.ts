@@ -1,4 +1,7 @@
-/** Chooses which listed requests meet, in which states, and with which clients and values. */
+/**
+ * Chooses which of the scenario's requests are sent concurrently, from which states, and with which clients and values. A *move* is one
+ * client's request, a *walk* is a sequence of moves, and a *situation* is a state in which a request succeeds.
+ */
 import { distinctBy } from '../../../check/collections.ts';
 import { intersect, isSql, kindOfData, readBy } from '../../../engine/world/programs/footprints.ts';
 import type { ClientMove } from '../experiment.ts';
@@ -25,7 +28,7 @@ export interface Meeting {
   readonly rank: number;
 }
 
-/** Places in the agenda, the lowest first. Within a rank, the plainest clients and values come first. */
+/** The order in which the kinds of experiments are tried, lowest first. Within a rank, the simplest clients and values come first. */
 export const ranks = {
   error: -2,
   replicas: -1,
@@ -44,7 +47,7 @@ export const ranks = {
 };
 const probesMax = 12;
 
-/** @param only a situation that the profiles lack. Only its meetings are returned */
+/** @param only an extra situation that is not in `profiles`. If it is given, only the meetings that involve it are returned */
 export function meetingsOf(
   { profiles, cachedReads, lab, system }: Pick<Profiler, 'profiles' | 'cachedReads' | 'lab' | 'system'>,
   moves: Moves,
@@ -76,7 +79,9 @@ export function meetingsOf(
   );
   const hasUsers = system.support.hasUsers || known.some(({ situation }) => situation.call.setsCookie);
 
-  /** A read that only queries tables shows nothing that the changed rows do not. */
+  /**
+   * Chooses the reads to send after a round. Skips those that only query tables, since the changed rows already show all that they would.
+   */
   const probesFor = (state: MoveSequence, round: MoveSequence): MoveSequence => {
     const usesMemory = lab.retentionUsOf(round) > 0;
     const isTelling = ({ f }: ClientMove) => {
@@ -107,7 +112,7 @@ export function meetingsOf(
       const shareMemory = first.usesMemory && second.usesMemory;
       const isSeen = affects(first.data, second.data) || first.shownBy.includes(second.f);
       const { footprint, isInstant } = second.situation.call;
-      // A read may see a part of a write. But it can also break down over that, or leave it behind in a cache.
+      // Merely seeing a half-finished write is allowed, unless consistency is strict. So look for reads that could fail on it, or cache it.
       const { changed, appended } = first.situation;
       const queries = footprint.filter(({ reads }) => intersect(reads, changed)).length;
       const mayBeHurt =
@@ -140,7 +145,8 @@ export function meetingsOf(
           ? ranks[isLikely ? 'unguardedTwin' : 'twin']
           : ranks[isLikely ? 'unguardedPair' : 'pair']
         : ranks.read;
-      // The last step of a flow has the most at stake. States that other requests have made come later.
+      // Try a flow's last step before its earlier ones, since it has the most at stake. Postpone states that other requests have to
+      // prepare.
       const isRepetition = first.situation.walk.at(-2)?.f === first.f;
       const lateness = (earlySteps.has(first.f) ? 2 : 0) + (first.isSimplest || isRepetition ? 0 : 3);
       const urgency = [first, second].some(({ situation }) => hasStake(situation.call.footprint)) ? 0.5 : 0;
@@ -156,7 +162,8 @@ export function meetingsOf(
         );
     }
   }
-  // A check may pass for one value and fail for another, with the same statements. So each listed value meets itself.
+  // Also race each write against itself with each of its other listed values. A check in the handler may pass for one value and fail for
+  // another, even though the statements are the same.
   const ofValues = known.flatMap(({ f, situation: first, isSimplest, isWrite, data, usesMemory }) =>
     isSimplest &&
     isWrite &&
@@ -165,7 +172,8 @@ export function meetingsOf(
     (usesMemory || isUnguarded(data, data))
       ? (profiles.get(f)!.otherValues ?? []).flatMap((situation) => {
           const walks = walksOf(situation.walk, situation.walk, moves, { isTwin: true, hasUsers });
-          // The first value may only have stored what was there, and its meetings then say nothing about that data.
+          // Try all walks if this value changes data that the first value did not, since the first may only have stored what was already
+          // there.
           const changesMore = situation.changed.some(
             (place) => !first.changed.map(kindOfData).includes(kindOfData(place)),
           );
@@ -175,7 +183,7 @@ export function meetingsOf(
         })
       : [],
   );
-  // Each meeting tries both orders, so two that differ in nothing else are the same.
+  // The key for removing duplicates. It ignores the order of two different requests, since each meeting tries both orders anyway.
   const keyOf = ({ state, round, situations }: Meeting) => {
     const [mine, other = mine] = round.map(valuesOf) as [ReturnType<typeof valuesOf>];
     const differing = Object.keys(mine).filter(
@@ -220,7 +228,10 @@ export function walksOf(
   const { variables, predecessors } = moves.requestOf(usual);
   const pools = moves.poolsOf(usual);
 
-  /** The second request is for the same things as the first, unless it has prepared its own. */
+  /**
+   * Builds a walk that ends with both requests. The second takes over the first one's values, except for resources that its own walk has
+   * created.
+   */
   const walkWith = (
     places: number,
     change = (move: ClientMove) => move,
@@ -268,9 +279,9 @@ export function walksOf(
     walkWith(1, undefined, inFlow),
     ...(isTwin ? [[...first, duplicateOf(lead)]] : []),
     walkWith(sameUser, withOtherData),
-    // A deadlock needs two values to change places.
+    // Swap two values in the second request, since a deadlock needs resources to be locked in opposite orders.
     ...swaps.map((swap) => walkWith(sameUser, swap)),
-    // Write skew needs one of them to differ.
+    // Change one value at a time in the second request, since write skew needs the requests to differ in one.
     ...pools
       .filter(({ isAddress }) => isTwin || (maySkew && isAddress))
       .map((pool) => walkWith(sameUser, (move) => moves.shifted(move, [pool]))),

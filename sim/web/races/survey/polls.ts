@@ -4,13 +4,13 @@ import type { Footprint } from '../../../engine/world/programs/footprints.ts';
 import { changedBy, intersect } from '../../../engine/world/programs/footprints.ts';
 import type { Call, Observed } from '../observation.ts';
 
-/** The longest time for which an idle system has not looked at any of some places. Infinite if it never has. */
+/** The longest interval between two polls of the given tables or keys while the system is idle. Infinite if they are never polled. */
 export function pollPeriodUsOf(places: readonly string[], idle: Observed | undefined): number {
   const polls =
     idle?.background.filter(({ reads, writes }) => intersect([...reads, ...writes], places)) ?? [];
   if (polls.length === 0) return Number.POSITIVE_INFINITY;
   const [fromUs, toUs] = idle!.periodUs;
-  // The period of a single poll may reach beyond either end.
+  // Accesses this close together may be a single poll, whose interval is unknown. Use the length of the whole observation.
   if (polls.at(-1)!.atUs - polls[0]!.atUs < (toUs - fromUs) / 4) return toUs - fromUs;
   return polls.slice(1).reduce((longest, { atUs }, at) => Math.max(longest, atUs - polls[at]!.atUs), 0);
 }

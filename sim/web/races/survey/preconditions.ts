@@ -21,7 +21,7 @@ interface KnownRequests {
   readonly requests: readonly ListedRequest[];
   /** Those that work, by their names. */
   readonly profiles: ReadonlyMap<string, WorkingRequest>;
-  /** What a request has used in its last attempt. */
+  /** The data that a request read and wrote in its last attempt. */
   refusalOf(name: string): RefusedRequest;
 }
 
@@ -30,7 +30,10 @@ export const refusalIn = (footprint: Footprint): RefusedRequest => ({
   written: writtenBy(footprint),
 });
 
-/** What must work before a request can be sent: one of each list. These are the step before it, and the requests that capture each variable. */
+/**
+ * The prerequisites of a request, as lists of alternatives: one request from each list must work first. There is a list for the previous
+ * step of its flow, and one for each variable that has to be captured.
+ */
 export const prerequisitesOf = (
   { predecessors, variables }: ListedRequest,
   requests: readonly ListedRequest[],
@@ -54,7 +57,7 @@ export class PreconditionSearch {
     this.#requests = known.requests;
   }
 
-  /** The first walk with which a request has worked. */
+  /** The first *walk* with which a request has worked: the requests that prepare its state, followed by the request itself. */
   walkOf(name: string): MoveSequence | undefined {
     return this.#known.profiles.get(name)?.situations[0]?.walk;
   }
@@ -86,7 +89,7 @@ export class PreconditionSearch {
     const client = previous === undefined ? 'c1' : this.walkOf(previous)!.at(-1)!.client;
     const after = (state: MoveSequence, sender = client): MoveSequence[] => {
       const move = moves.next(state, request.name, sender)!;
-      // Writing the value that is there shows nothing.
+      // First try values that differ from those of the earlier requests, since writing the value that is already there shows nothing.
       const isSet = (name: string) => state.some((earlier) => name in valuesOf(earlier));
       const stored = moves.poolsOf(move).filter(({ name, isAddress }) => !isAddress && isSet(name));
       return [moves.shifted(move, stored), move].map((last) => [...state, last]);
@@ -102,16 +105,20 @@ export class PreconditionSearch {
           yield* after(other);
       if (varies === 'sender') yield* after(state, moves.clientAfter(client));
       if (varies !== 'sender' || writes.length > 0) continue;
-      // These need no other state either, so they are cheaper than the remedies that follow.
+      // Also try a third client and pairs of other values now. They need no extra writes, so they are cheaper than the remedies that
+      // follow.
       yield* after(base, moves.clientAfter(client, 2));
       yield* this.#withOtherPairsOfValues(after(base)[1]!);
-      // The first `{value}` may happen to be the one that is there.
+      // The first generated `{value}` may happen to equal the stored one, so send the request a second time with a new value.
       if (request.variables.some(({ source }) => source === 'fresh') && isIdle())
         yield* after(after(base)[1]!);
     }
   }
 
-  /** The walks of the writes that work: the nearest in the list, and then the others by their bearing on the last attempt of a request. */
+  /**
+   * The walks of the working writes that might enable a request. The nearest write in the scenario's list comes first, and the others are
+   * ordered by how likely it is that their changes matter to the request's last refusal.
+   */
   #writesNear(request: ListedRequest): MoveSequence[] {
     const { profiles, refusalOf } = this.#known;
     const refused = refusalOf(request.name);
@@ -133,7 +140,7 @@ export class PreconditionSearch {
       .flatMap(([at, move]) => this.#moves.withOtherValues(move).map((other) => state.with(at, other)));
   }
 
-  /** A write that is repeated gets other values each time. */
+  /** Appends the walks of some writes to `base`. A write that is repeated gets different values each time. */
   #stateAfter(base: MoveSequence, writes: readonly MoveSequence[]): MoveSequence {
     const moves = this.#moves;
     return writes.reduce(

@@ -48,22 +48,25 @@ export interface Situation {
   readonly changed: readonly string[];
   /** The changed places in which rows were only added. */
   readonly appended: readonly string[];
-  /** The other places, which it has only changed as every request does, such as the time at which a session was last used. */
+  /** The places that the request changed only in the way that every request does, such as a session's last-used time. Not in `changed`. */
   readonly routine: readonly string[];
 }
 
 export interface RequestProfile {
   /** Where the request works: the simplest situation, and then those in which it takes another course or reaches a limit. */
   readonly situations: Situation[];
-  /** The situations in which the request has other listed values, and takes the same course as in one of `situations`. */
+  /** Situations that use other values listed in the scenario, but in which the request behaves as in one of `situations`. */
   otherValues?: Situation[];
   /** Whether it has changed a store, called a mock, or changed a later response. */
   hasEffect: boolean;
   /** Whether it has made fewer accesses when it was repeated, or none at all. */
   readonly seemsCached: boolean;
-  /** For a read: what it does when it follows itself on one machine. */
+  /** For a read: the second call when it is sent twice in a row to the same machine. */
   repeated?: Call | undefined;
-  /** For a read: whether it then makes fewer accesses without looking at a cache in a store, or none at all. So its answer is in memory. */
+  /**
+   * For a read: whether its answer is cached in memory. That is, the repeated call makes no accesses, or makes fewer without consulting a
+   * cache in a store.
+   */
   isRemembered?: boolean;
   /** For a read: whether it is remembered, or loads nothing but what most requests do, such as their session. */
   mayUseMemory?: boolean;
@@ -75,13 +78,15 @@ export interface RequestProfile {
   readonly shownBy: readonly string[];
   /** The places that reads have looked at after it, which may include the files that it has created. */
   readonly readAfterwards?: readonly string[];
-  /** Whether each repetition has moved some number on by the same step, although the stores were restored. */
+  /**
+   * Whether the request updates a counter in memory: some number changed by the same step on each repetition, despite rolled-back stores.
+   */
   readonly countsInMemory: boolean;
   /** Set if it was sent only once, so that nothing is known about what it leaves in memory. */
   readonly isSketch?: true;
   /** Whether a few repetitions have brought it to a limit. */
   isLimited?: boolean;
-  /** Set if it has still worked when it was last repeated: that situation, and how to repeat it once more. */
+  /** Set if the request still succeeded on its last repetition. Holds that situation, and a function that appends another repetition. */
   repeatable?: { readonly situation: Situation; next(walk: MoveSequence): MoveSequence } | undefined;
 }
 
@@ -101,11 +106,11 @@ export class Profiler {
   readonly system: TestedSystem;
   /** The reads that programs answer from their memory once they have looked the answer up. */
   readonly cachedReads = new Set<string>();
-  /** The requests that never succeed. An error after a write counts as their way of working. */
+  /** The requests that never succeed. For these, an attempt that writes data and then fails is profiled as if it had succeeded. */
   readonly failing = new Set<string>();
   /** The first attempt of each request and behaviour that has ended with an error after a write. */
   readonly #errors = new Map<string, { readonly walk: MoveSequence; readonly seen: Observed }>();
-  /** The requests whose sketches were rejected even after a fresh start. */
+  /** The requests that `sketch` saw rejected even after a fresh start, so an expired session is not the cause. */
   readonly #rejected = new Set<string>();
   /** What has led to the first situation of each profile. */
   readonly #observations = new WeakMap<RequestProfile, Observed>();
@@ -135,7 +140,7 @@ export class Profiler {
     ]);
   }
 
-  /** What is written by requests that a program gets from others than the clients, unless it also gets them while it is idle. */
+  /** The places written by requests that do not come from clients, such as webhooks. Requests that also arrive while idle are ignored. */
   writtenByWebhooks({ background }: Pick<Observed, 'background'>): string[] {
     return writtenBy(background.filter(({ task }) => !this.#idleTasks.has(guessRoute(task))));
   }
@@ -160,7 +165,7 @@ export class Profiler {
 
   /**
    * Looks for workers that poll less often than the scenario's `recovery` time, and for the writes that give them something to do.
-   * @param hasFaults whether such work would be followed. Otherwise, it only matters for the requests that experiments wait for
+   * @param hasFaults whether faults will be injected into background work. If not, only requests already known to finish late are checked
    */
   async findSlowWork(hasFaults: boolean): Promise<void> {
     const { recoveryUs } = this.system.scenario;
@@ -193,7 +198,10 @@ export class Profiler {
     }
   }
 
-  /** The walks whose last request has answered with an error although it has changed data, each with the places that do not count as such. */
+  /**
+   * The request sequences whose last request changed data but returned an error. `routine` lists the places whose changes are to be
+   * ignored, such as audit logs.
+   */
   get failedWrites(): { readonly walk: MoveSequence; readonly routine: readonly string[] }[] {
     return [...this.#errors.values()].flatMap(({ walk, seen }) => {
       const routine = [...Routine.forLeftovers(this.reads).placesIn(seen), ...this.#auditLogsIn(seen)];
@@ -201,7 +209,9 @@ export class Profiler {
     });
   }
 
-  /** The changed tables to which most of the writes that succeed only add rows, at least two of them, and that none of those reads. */
+  /**
+   * The changed tables that look like audit logs: most successful writes (at least two) append to them, and no successful write reads them.
+   */
   #auditLogsIn({ changes }: Observed): string[] {
     const writes = [...this.profiles.values()]
       .map(({ situations }) => situations[0]!)
@@ -253,7 +263,9 @@ export class Profiler {
     return sequenceOf([...state.map((move) => [rested(move)]), round], this.settleUsOf(round), probes);
   }
 
-  /** Sends the last move of a walk. It has no situation unless it succeeds, and finds all that it captures. */
+  /**
+   * Sends a sequence of requests and observes the last. `situation` is only set if that request succeeds and all its captures find a value.
+   */
   async attempt(walk: MoveSequence): Promise<{ call?: Call | undefined; situation?: Situation | undefined }> {
     const seen = await unlessAbandoned(
       this.lab.observe(this.experimentOf(walk.slice(0, -1), walk.slice(-1)), alone, 'approximate'),
@@ -265,8 +277,8 @@ export class Profiler {
   }
 
   /**
-   * Like `attempt`, and then checks that the move can be undone: it must do the same again, and reads must show what they did before.
-   * The lab keeps the shortest retention with which that is so.
+   * Like `attempt`, but also checks that the request can be rolled back: it must behave the same again, and reads must return what they did
+   * before. If not, raises its *retention*, the time for which programs are assumed to remember it, until the check passes.
    */
   async profile(walk: MoveSequence, reads: MoveSequence): Promise<RequestProfile | undefined> {
     const { lab } = this;
@@ -326,7 +338,10 @@ export class Profiler {
     return profile;
   }
 
-  /** Each sketch lets time pass, in which sessions may expire. So a rejection only counts once a fresh start has shown one, too. */
+  /**
+   * Runs an experiment, and retries from a fresh start if a request is rejected, since the session may have expired during earlier
+   * sketches.
+   */
   async #observeSignedIn(experiment: Experiment): Promise<Observed> {
     const [{ f }, { isFresh }] = [experiment.round[0]!, this.lab];
     const first = await this.lab.observe(experiment, alone);
@@ -336,7 +351,10 @@ export class Profiler {
     return seen;
   }
 
-  /** A write may only queue a job in another state or with other values than in its first situation. This finds the first that does. */
+  /**
+   * Looks for a situation in which a write starts background work, and marks the profile as late if there is one. A write may queue a job
+   * only in certain states or with certain values, so its first situation may not show that.
+   */
   async findLateWork(profile: RequestProfile): Promise<void> {
     const { situations, otherValues = [] } = profile;
     const [first, ...others] = situations as [Situation, ...Situation[]];
@@ -369,7 +387,10 @@ export class Profiler {
     );
   }
 
-  /** Without a database, a fresh start is cheap, and a write that stores nothing has most likely changed some memory. */
+  /**
+   * Whether to assume that a request's effect is in memory: it changed no store, and the scenario has no database server. The assumption
+   * costs little, since a fresh start is cheap without a database.
+   */
   #isInMemory({ changed }: Situation): boolean {
     return changed.length === 0 && entriesOf(this.system.scenario.machines, 'service').length === 0;
   }
@@ -385,9 +406,9 @@ export class Profiler {
   }
 
   /**
-   * Finds out whether a write leaves nothing in memory by itself, so that only the reads after it do. The retention then belongs to those
-   * reads, and collisions of writes do without both.
-   * @returns the names of the reads whose answers it changes, or undefined if it does leave something
+   * Checks whether a write only evicts cache entries, so that nothing stays in memory unless a later read refills the cache. If so, the
+   * retention is assigned to those reads, and experiments that only race writes need neither the reads nor the wait.
+   * @returns the names of the reads whose answers the write changes, or undefined if the write itself leaves something in memory
    */
   async #onlyEvicts(walk: MoveSequence, probes: MoveSequence): Promise<string[] | undefined> {
     const { lab } = this;
@@ -528,7 +549,7 @@ export class Profiler {
     }
   }
 
-  /** Whether a move gets another answer if it follows itself. */
+  /** Whether a request gets a different answer when it is sent for the second time in a row. */
   async changesItsAnswer(walk: MoveSequence, second: ClientMove): Promise<boolean> {
     const experiment = this.experimentOf(walk.slice(0, -1), [walk.at(-1)!, second]);
     const answerIn = async (order: number[], repetition: number) => {
@@ -556,7 +577,7 @@ export class Profiler {
     const telling = changes.filter(
       ({ place }) => !routine.includes(place) && (!this.ambient.includes(place) || written.includes(place)),
     );
-    // A key may have expired again by now.
+    // Take the changed Redis keys from the accesses too, since a key that has already expired is missing from `changes`.
     const keys = changedBy(call!.footprint.filter(({ store }) => store === 'redis')).filter(
       (key) => !routine.includes(key),
     );
@@ -584,13 +605,14 @@ export function dataOf({ call, background, changed, appended, routine }: Situati
   const keys = footprint
     .filter((access) => !isSql(access))
     .flatMap(({ reads, writes }) => [...reads, ...writes]);
-  // Each situation has other things, whose ids may be anywhere in a key.
+  // Mask ids wherever they occur in a key, so that keys match across situations that use different resources.
   const general = (place: string) =>
     keys.includes(place) ? ids.reduce((rest, id) => rest.replace(id, '0'), place) : place;
   const kinds = (places: readonly string[]) => [
     ...new Set([...places, ...places.map(general)].map(kindOfData)),
   ];
-  // If all keys have one prefix, they are all of one kind, and the key of a rate limit would tie each request to all others.
+  // Match routine keys by pattern rather than by kind. If all keys share a prefix they are all of one kind, and a rate-limit key would make
+  // every request depend on every other.
   const routineKeys = routine.filter((place) => keys.includes(place));
   const unlocked = call.footprint.filter(({ writes, syntax }) => writes.length === 0 && !syntax?.takesLock);
   return {
@@ -612,7 +634,7 @@ export type UsedData = ReturnType<typeof dataOf>;
 export const affects = (writer: UsedData, other: UsedData): boolean =>
   intersect(writer.writes, other.dependsOn);
 
-/** Is equal for situations in which a request sends the same kinds of statements, and gets the same kind of answer. */
+/** A key for comparing behaviour. It is the same whenever a request runs the same kinds of statements and gets the same kind of answer. */
 export function courseOf({ call, appended }: Pick<Situation, 'call' | 'appended'>): string {
   const statements = comparedAccessesOf(call).map((access) =>
     isSql(access) ? [access.reads, access.writes].join(' ') : access.store,

@@ -27,6 +27,6 @@ export function readsThenWrites(footprint: Footprint): boolean {
 export const hasStake = (footprint: Footprint): boolean =>
   footprint.some(({ syntax }) => Object.keys(syntax?.assigned ?? {}).some((name) => stakes.test(name)));
 
-/** From 0 to 3. Reading and then writing without protection counts for more than having something at stake. */
+/** Scores how likely a request is to have a race that matters: 2 for an unlocked read before a write, plus 1 for `hasStake`. */
 export const promiseOf = (footprint: Footprint): number =>
   2 * Number(readsThenWrites(footprint)) + Number(hasStake(footprint));

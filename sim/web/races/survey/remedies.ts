@@ -1,4 +1,6 @@
-/** What may make a refused request succeed, the likeliest first. `preconditions.ts` turns each remedy into walks. */
+/**
+ * Lists the remedies that may make a refused request succeed, the likeliest first. `preconditions.ts` turns them into request sequences.
+ */
 
 import { intersect } from '../../../engine/world/programs/footprints.ts';
 
@@ -9,17 +11,19 @@ interface Remedy<Write> {
   readonly varies: 'nothing' | 'values' | 'sender' | 'earlier values';
 }
 
-/** The places that a request has used before it was refused, in order. */
+/** The tables, keys and files that a request accessed before it was refused, in order. */
 export interface RefusedRequest {
   readonly read: readonly string[];
   readonly written: readonly string[];
 }
 
-/** The number of writes that are combined with a variation, and how often one is sent in a row. */
+/**
+ * How many of the most closely related writes are also tried with other values or senders. Also the most times that one write is repeated.
+ */
 const variedMax = 4;
 /** The most different writes that are sent in a row. Twice as many are tried by themselves. */
 const chainedMax = 8;
-/** A handler refuses a request because of one of its last reads. */
+/** How many of a handler's last reads are considered as the reason for a refusal. */
 const decisiveReads = 3;
 
 /** How likely a refusal is to rest on something that a write changes, from 0 to 1. Earlier reads often just check the session. */
@@ -32,7 +36,7 @@ export function bearingOn(changed: readonly string[], { read, written }: Refused
   return age < 0 ? 0 : 1 - age / decisiveReads;
 }
 
-/** @param writes those that work, the most closely related first */
+/** @param writes the write requests that are known to work, starting with the one most closely related to the refused request */
 export function* remediesAmong<Write>(writes: readonly Write[]): Generator<Remedy<Write>> {
   const closest = writes.slice(0, variedMax);
   yield { writes: [], varies: 'values' };

@@ -1,6 +1,7 @@
 /**
- * Separates a request's own work from what a service does for every request, such as counting it or renewing its session. The evidence
- * is that reads do the same. Such changes are no reason for two requests to meet, and a request that has not got through may leave them.
+ * Separates a request's own work from *routine* changes, which a service makes for every request, such as counting it or renewing its
+ * session. We recognise them by the fact that reads make them too. They are no reason to race two requests, and a failed request may leave
+ * them behind.
  */
 
 import { distinctBy } from '../../../check/collections.ts';
@@ -14,13 +15,13 @@ import { callsOf } from '../observation.ts';
 
 /** A change without its values. */
 interface ChangeShape extends Pick<Change, 'store' | 'place'> {
-  /** The same for each user and each time window: `cache/rate:#:#`. */
+  /** The place with its ids masked, so that it is the same for every user and time window: `cache/rate:#:#`. */
   readonly pattern: string;
   /** `touched`: a key was written, but has the same value as before. */
   readonly effect: 'added' | 'set' | 'removed' | 'touched';
   /** The fields that were set. */
   readonly fields: readonly string[];
-  /** By how much each of those that hold a number, other than a time, has grown. */
+  /** How much each numeric field increased, excluding timestamps. */
   readonly growth?: readonly (readonly [field: string, step: number])[];
 }
 
@@ -74,7 +75,7 @@ function shapesOf(seen: Observed): ChangeShape[] {
   ];
 }
 
-/** What the upserts that have added a row would do in a state that has this row already. */
+/** For each upsert that inserted a row, the update it would have made if the row had already existed. */
 function upsertsIn(seen: Observed): ChangeShape[] {
   const added = seen.changes.flatMap(({ place, before }) => (before === undefined ? place : []));
   return callsOf(seen)
@@ -92,8 +93,8 @@ export class Routine {
   readonly #readsMin: number;
 
   /**
-   * @param reads one observation of each
-   * @param readsMin how many of them must make a change. A single one may be a write in disguise
+   * @param reads one observation of each read request
+   * @param readsMin how many reads must make a change for it to be routine. A single one may be a write in disguise
    * @param excluded the patterns of places where no change is routine
    */
   constructor(reads: readonly Observed[] = [], readsMin = 2, excluded: readonly string[] = []) {
@@ -106,8 +107,8 @@ export class Routine {
   }
 
   /**
-   * Several reads may be writes in disguise, as `GET /up` and `GET /down` are. That shows if no write makes their change, and another
-   * read only looks at it.
+   * Builds the routine, excluding changes by reads that are really writes, such as `GET /up` and `GET /down`. A place is excluded if no
+   * write makes the same change there, and some read queries it without changing it.
    */
   static given(reads: readonly Observed[], writes: readonly Observed[]): Routine {
     const ofReads = new Routine(reads);
@@ -123,7 +124,10 @@ export class Routine {
     return new Routine(reads, 2, excluded);
   }
 
-  /** The routine that excuses leftovers. Two reads must make a change, or one if the service has no other. */
+  /**
+   * Builds the routine that decides which changes a failed request may leave behind. Two reads must make the same change, or one if the
+   * service has only one read.
+   */
   static forLeftovers(reads: readonly Observed[]): Routine {
     return new Routine(reads, reads.length > 1 ? 2 : 1);
   }
@@ -142,7 +146,10 @@ export class Routine {
     return this.#isStatistics(shape, queried.map(patternOf).includes(shape.pattern));
   }
 
-  /** Whether the fields that no read sets have only grown, and by one for each write if reads count that way. A balance does neither. */
+  /**
+   * Whether a change looks like a request counter rather than, say, a balance. Fields that no read sets must not have decreased. If reads
+   * count in steps of one, those fields must also have grown by at most `writes`.
+   */
   onlyCounts(change: Change, writes: number): boolean {
     const shape = shapeOf(change);
     const ofReads = this.#alikeByRead(shape, withoutRoute).flatMap((shapes) =>

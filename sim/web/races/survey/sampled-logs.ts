@@ -38,7 +38,7 @@ export class SampledLogs {
     getOrCreate(byWrite, behaviourBeside([table], call), () => new Set()).add(count);
   }
 
-  /** Whether a write always adds to a table, and sometimes adds more. Only those further rows can be samples. */
+  /** Whether some write always adds rows to a table, but not always equally many. The table then holds real data besides any samples. */
   #isShared(table: string): boolean {
     return [...(this.#insertions.get(table)?.values() ?? [])].some(
       (counts) => counts.size > 1 && !counts.has(0),

@@ -18,7 +18,7 @@ function traitsOf(data: unknown, path: string): string[] {
   ];
 }
 
-/** The traits that make up the shape of an answer. Each names its request, so that those of all requests can share a set. */
+/** The shape of an answer, as a list of strings. Each begins with the request's name, so that those of all requests can share one set. */
 export const shapeOf = (operation: Operation): string[] => [
   ...new Set(
     traitsOf(

@@ -1,4 +1,7 @@
-/** Collisions make requests slow, and a service may log those. The survey therefore slows some down without any rival, as a control. */
+/**
+ * Racing requests slows them down, and a service may log slow requests. This slows some requests down on their own, so that such log
+ * entries are not mistaken for the effects of a race.
+ */
 
 import { distinctBy } from '../../../check/collections.ts';
 import { isSql } from '../../../engine/world/programs/footprints.ts';
@@ -11,7 +14,7 @@ import { situationsIn } from './surroundings.ts';
 /** Lets `logs` see one slow read, and then a slow copy of each write that adds to a table which seems to be sampled. */
 export async function slowDownRequests(profiler: Profiler, logs: SampledLogs): Promise<void> {
   const situations = situationsIn(profiler);
-  // The shortest reads, such as a health check, may bypass the log.
+  // Pick the read with the most accesses, since the shortest ones, such as a health check, may bypass the log.
   const [read] = situations
     .filter((situation) => situation.call.isRead && lastQueryOf(situation) > 0)
     .sort((left, right) => lastQueryOf(right) - lastQueryOf(left));

@@ -1,4 +1,4 @@
-/** What a judge needs to know about the rest of a system, as far as its requests have been surveyed. */
+/** Summarises what the survey, which tries each request by itself, has learnt about a system. Judging an experiment needs this context. */
 
 import { kindOfData, readBy, writtenBy } from '../../../engine/world/programs/footprints.ts';
 import type { OtherRequests } from '../judge/difference.ts';
@@ -7,7 +7,7 @@ import type { Profiler, Situation } from './profiles.ts';
 import { Routine } from './routine.ts';
 import type { SampledLogs } from './sampled-logs.ts';
 
-/** The system without faults. It tells `logs` of all that it does. */
+/** A copy of the system for the survey: it has no faults, and passes every observation to `logs`. */
 export const surveyedSystem = (given: TestedSystem, logs: SampledLogs): TestedSystem => ({
   ...given,
   scenario: steadyScenario(given.scenario),
@@ -15,7 +15,7 @@ export const surveyedSystem = (given: TestedSystem, logs: SampledLogs): TestedSy
     logs.note(seen);
     given.onObserved?.(seen);
   },
-  // A sampled row would otherwise be taken for a sign that a state was not restored.
+  // Also ignore the tables that log only a sample of the requests. A stray row there would look as if a state had not been restored.
   get ignore() {
     return [...given.ignore, ...logs.tables];
   },
@@ -24,13 +24,13 @@ export const surveyedSystem = (given: TestedSystem, logs: SampledLogs): TestedSy
 export const situationsIn = ({ profiles }: Profiler): Situation[] =>
   [...profiles.values()].flatMap(({ situations }) => situations);
 
-/** What changes without any request, and is never written by one. */
+/** The tables, keys and files that change while the system is idle, and that no request or webhook writes to. */
 export function ambientIn(profiler: Profiler): string[] {
   const written = situationsIn(profiler).flatMap((each) => [
     ...writtenBy(each.call.footprint),
     ...profiler.writtenByWebhooks(each),
   ]);
-  // The key of a heartbeat may contain the random name of its process.
+  // Match such keys by their prefix where possible, since a heartbeat's key may contain the random name of its process.
   const widened = (place: string) =>
     place.startsWith(`${kindOfData(place)}:`) && !written.map(kindOfData).includes(kindOfData(place))
       ? `${kindOfData(place)}:*`

@@ -1,4 +1,8 @@
-/** Sends the listed requests one at a time, to find the states in which each of them does something. */
+/**
+ * Sends the scenario's requests one at a time, to find their *situations*: the states in which they succeed. A *walk* is a sequence of
+ * requests that ends with the one being studied. A *profile* records what a request does, and a *sketch* is a rough profile from a single
+ * attempt.
+ */
 
 import { distinctBy } from '../../../check/collections.ts';
 import { entriesOf } from '../../../engine/scenario/machines/spec.ts';
@@ -13,15 +17,17 @@ import { behaviourOf, callsOf, isTurnedAway } from '../observation.ts';
 import { PreconditionSearch, prerequisitesOf, refusalIn } from './preconditions.ts';
 import { affects, courseOf, dataOf, type Profiler, type RequestProfile, type Situation } from './profiles.ts';
 
-/** How many walks are tried for a request that is refused, for one that succeeds without a visible effect, and in a hurry. */
+/**
+ * How many walks to try for a request that is refused, for one that succeeds without a visible effect, and in the quick search of `reach`.
+ */
 const attemptsMax = { refused: 60, idle: 8, likely: 12 };
-/** In a hurry, this many of the requests that capture a variable are tried. */
+/** How many of the requests that can supply a variable are tried by `reach`. */
 const producersMax = 3;
 /** The number of variants of a request that are repeated until something runs out. */
 const variantsMax = 8;
 /** A request is repeated this often in search of the last item in stock, or the end of a quota. `limits.ts` goes on from there. */
 const repeatsMax = 12;
-/** The number of other requests after which a request is tried in search of another course. */
+/** How many other writes are tried before a request, to see whether they make it behave differently. */
 const neighboursMax = 8;
 const situationsMax = 5;
 
@@ -82,7 +88,7 @@ export class RequestSurvey {
     for (const request of missing()) await this.#introduceFailing(request);
   }
 
-  /** A request that never succeeds still collides, if it commits some data before it fails. */
+  /** Profiles a request that never succeeds, but commits data before it fails. Such a request can still race with others. */
   async #introduceFailing({ name }: ListedRequest): Promise<void> {
     const profiler = this.#profiler;
     const walk = profiler.failedWrites.find((failed) => failed.walk.at(-1)!.f === name)?.walk;
@@ -93,7 +99,7 @@ export class RequestSurvey {
   }
 
   /**
-   * Sketches one request, after those that its flow and its variables need. It only tries the likeliest walks, and others on each call.
+   * Sketches one request, after the requests that its flow and its variables depend on. Each call only tries the likeliest untried walks.
    * @param dependents the requests that are waiting for this one
    * @returns undefined if it has not worked
    */
@@ -116,7 +122,7 @@ export class RequestSurvey {
   async focus(): Promise<void> {
     const { profiles, lab } = this.#profiler;
     this.#isRough = false;
-    // The sketches may have left anything in memory.
+    // Force a fresh start, since sketching does not check what requests leave in the programs' memory.
     lab.noteLastingEffects();
     const selected = this.#requests.filter(({ isSelected }) => isSelected);
     await this.#redo(selected);
@@ -184,7 +190,7 @@ export class RequestSurvey {
         (!request.isRead || this.#profiler.lab.retentionUsOf(walk.slice(-1)) > 0)
       )
         profile.hasEffect = await this.#profiler.changesItsAnswer(walk, duplicateOf(walk.at(-1)!));
-      // What a request has made in memory often shows only when its id is used.
+      // Keep a request that captures values even without a visible effect: what it creates in memory often only shows when its id is used.
       if (profile.hasEffect || request.isRead || Object.keys(request.captures).length > 0)
         return this.#keep(request, profile);
       idle ??= profile;
@@ -205,7 +211,7 @@ export class RequestSurvey {
       profiles.get(move.f)!.hasEffect = true;
   }
 
-  /** Adds the further situations of one write, or else of each that has more than a sketch. */
+  /** Looks for more situations for the write named `only`, or by default for every write that has a full profile. */
   async deepen(only?: string): Promise<void> {
     const { profiles, lab, system } = this.#profiler;
     const writes = [...profiles].filter(([f, { hasEffect }]) => hasEffect || !system.support.isRead({ f }));
@@ -240,7 +246,10 @@ export class RequestSurvey {
     }
   }
 
-  /** If no write has shown an effect, one may still have worked by occupying a slot, so that others are turned away while it runs. */
+  /**
+   * If no write has shown an effect, looks for writes that occupy a slot while they run. Such a write counts as having an effect if copies
+   * of it are turned away in a burst, but not one at a time.
+   */
   async findOccupants(burstSize: number): Promise<void> {
     const { profiles, lab, system } = this.#profiler;
     const writes = [...profiles].filter(([f]) => !system.support.isRead({ f }));
@@ -275,7 +284,7 @@ export class RequestSurvey {
     const others: Situation[] = [];
     /** The situations in which the request has used the last of something, such as the last item in stock. */
     const lasts: Situation[] = [];
-    /** A request may have several limits, such as the stock of an item and the quota of a user. */
+    /** The kinds of refusal seen so far. A request may have several limits, such as the stock of an item and the quota of a user. */
     const refusals = new Set<string | undefined>();
     // All values of the built-in `{key}` are alike, so only the other variables change.
     const starts = this.#preconditions
@@ -304,7 +313,8 @@ export class RequestSurvey {
           refusals.add(refusal);
           lasts.push(previous);
         }
-        // A service may also put the next one on a waiting list, or refuse it with a successful status.
+        // A change in behaviour also marks a limit: the service may put the request on a waiting list, or refuse it with a successful
+        // status.
         const hasTurned = latest === undefined || (count > 0 && courseOf(latest) !== courseOf(previous));
         if (hasTurned && isSought) lasts.push(previous);
       }
@@ -333,7 +343,7 @@ export class RequestSurvey {
       ...byOthers,
       moves.shifted(move, moves.poolsOf(move)),
     ];
-    // Different things may have a limit in common, if the request counts its rows or changes more than the thing itself.
+    // Different resources may share a limit, if the request reads the table that it adds to, or changes more than the resource itself.
     const { changed, appended, call } = first;
     const sharesLimit =
       intersect(appended, readBy(call.footprint)) ||
@@ -349,7 +359,9 @@ export class RequestSurvey {
   }
 }
 
-/** Whether a request looks at what it changes before it decides, or may do so in memory. */
+/**
+ * Whether repeating a request may hit a limit, such as a stock or quota: it queries the data that it changes, or keeps data outside SQL.
+ */
 function mayRunOut({ call: { footprint }, changed }: Situation): boolean {
   const queries = footprint.filter(
     (access) => access.syntax?.command !== 'update' && access.syntax?.command !== 'delete',

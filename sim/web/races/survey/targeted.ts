@@ -7,11 +7,12 @@ import type { Meeting } from './pairs.ts';
 import type { Profiler } from './profiles.ts';
 
 const probesMax = 12;
-/** The most reads that are sent to show what is done for every request. */
+/** How many reads are sent at most to learn what the service does for every request, such as counting it or renewing its session. */
 const routineReadsMax = 3;
 
 /**
- * Learns how to undo each request of a test.
+ * Builds the starting state, the colliding requests and the follow-up reads for a test that names its requests. Each request is first tried
+ * by itself, to learn how to undo it.
  * @returns undefined if a request before the collision fails
  */
 export async function targetedMeeting(
@@ -25,7 +26,7 @@ export async function targetedMeeting(
     const reads = system.support.isRead(move) ? [] : moves.probes(walk.slice(0, -1), [move], true);
     const found = await profiler.profile(walk, reads);
     if (found === undefined) return undefined;
-    // An assertion knows best what a write should do.
+    // If the test has its own assertion, assume that the write has an effect, and leave the judgement to the assertion.
     if (!system.support.isRead(move))
       found.hasEffect ||=
         assertion !== undefined || (await profiler.changesItsAnswer(walk, duplicateOf(move)));
@@ -47,7 +48,7 @@ export async function targetedMeeting(
   const situations = [];
   for (const move of round) {
     const situation = await profile([...state, move]);
-    // It may only work after one of the others, and nothing is known about what it then leaves in memory.
+    // A request that fails by itself may still work after one of the others. Assume that it then leaves something in memory for good.
     if (situation === undefined) lab.noteRetention(move.f, forever);
     else situations.push(situation);
   }

@@ -1,4 +1,7 @@
-/** Finds meetings for clients that decide by themselves what they send: functions, and the workloads of protocols. */
+/**
+ * Finds *meetings*, the operations that are worth racing and the state to start from, by watching clients that choose their own operations:
+ * workload functions, and the workloads of protocols.
+ */
 
 import { distinctBy } from '../../../check/collections.ts';
 import type { Operation } from '../../../check/index.ts';
@@ -14,7 +17,7 @@ import type { Profiler } from './profiles.ts';
 
 const runs = 3;
 const operationsPerRun = 30;
-/** The number of later operations that each one meets. */
+/** How many of the following operations are considered as rivals for each operation. */
 const reach = 9;
 const probesMax = 8;
 
@@ -33,7 +36,7 @@ export async function watchClients(
         histories.push(await bench.watchClients(operationsPerRun));
       });
     } catch (error) {
-      // A random run reports such a violation.
+      // Ignore a failed check here, since an ordinary random run will report it.
       if (!(error instanceof WorldEnded) || error.outcome.verdict !== 'failed') throw error;
     } finally {
       outcomes.push(await bench.close());
@@ -49,7 +52,7 @@ export const moveOf = ({ client, f, key, value }: Operation): ClientMove => ({
   ...(value !== undefined && { value }),
 });
 
-/** Whether a move of a walk can be sent before the one at an index, because it uses no response from there on. */
+/** Whether `move` could be sent before `walk[index]`, which requires that it uses no response to that move or to a later one. */
 export function isReadyAt(index: number, walk: MoveSequence, move: ClientMove): boolean {
   const used = scalarsIn({ ...valuesOf(move), label: undefined });
   return walk.slice(index).every((later) => !used.includes(labelOf(later) as string));
@@ -127,7 +130,7 @@ export async function watchedMeetings(
           rival,
         );
       });
-      // The client of a protocol performs one operation at a time.
+      // Only labelled (HTTP) requests are raced against their own duplicate. The client of a protocol performs one operation at a time.
       const hasDuplicate = labelOf(move) !== undefined && system.scenario.workload.clients > 1;
       return [
         ...followers,

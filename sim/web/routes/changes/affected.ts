@@ -63,7 +63,9 @@ export function affectedBy(
   return { requests: [...new Set([...requests, ...possibleCallers(changed, [...files.values()], project)])] };
 }
 
-/** Undefined if the difference is in code that runs for no request in particular. */
+/**
+ * The functions that a difference changes. Undefined if it is in code that cannot be tied to particular requests, such as start-up code.
+ */
 function changedFunctions(
   { kind, node, around }: TreeDifference,
   { functions, tree }: TracedFile,
@@ -132,7 +134,7 @@ function isHarmless(
   now: AnyNode,
 ): boolean {
   if (node.type === 'ImportSpecifier') {
-    // Code that has the name in both versions now means something else by it, such as a global.
+    // An added or removed import matters if the other version uses that name too: there it refers to something else, such as a global.
     return !nodesIn(kind === 'added' ? old : now).some((other) => isVariable(other, node.local.name));
   }
   if (kind !== 'added' || node.type !== 'ExpressionStatement' || node.expression.type !== 'CallExpression')

@@ -1,6 +1,6 @@
 /**
- * Which requests may call a changed function on another occasion than the traced one. This follows names through the code, and ignores
- * their scopes, so it errs on the side of too many requests.
+ * Finds the requests that could call a changed function, even if they did not in the traced run. This follows names through the code and
+ * ignores their scopes, so it errs on the side of too many requests.
  *
  * A *word* is a name in the code, a function itself, or a phrase for something without a name, such as `default of /app/api.js`.
  */
@@ -32,18 +32,18 @@ interface Alias {
   readonly values: readonly Word[];
 }
 
-/** What `eval(text)` and `service[action]()` mention. */
+/** The word for a dynamic call that could reach any function, such as `eval(text)` or `service[action]()`. */
 const anyFunction = 'any function';
-/** What an import gets if its file cannot be found. */
+/** The word for the default export of an imported file that cannot be resolved. */
 const anyDefault = 'any default export';
-/** What `run(steps)` mentions besides `steps`. If that is a module, it stands for all its exports. */
+/** The word for passing on a value as a whole, like `steps` in `run(steps)`. For a module, it stands for all its exports. */
 const wholeOf = (name: string | undefined): string => `whole of ${name}`;
-/** What code mentions if it may hand an instance of a class to a package, which can call any of its methods. */
+/** The word for all methods of a class. It is used where an instance may be handed to a package, which could call any of them. */
 const methodsOf = (name: AnyNode | null | undefined): string => `methods of ${name && lastNameOf(name)}`;
 
 /**
- * The requests whose code mentions a changed function, or one that does. A mention is only innocent if the request has run it, and has
- * then called a function of that name, which is evidently another one or has not reached the change.
+ * The requests whose code mentions a changed function, directly or through other functions. A mention is ignored only if the request
+ * executed it and called a function of that name: that was evidently a different function, or did not reach the change.
  */
 export function possibleCallers(
   changed: ReadonlySet<AnyNode>,
@@ -81,7 +81,7 @@ interface Caller {
   readonly node: AnyNode;
   readonly name: string;
   readonly words: readonly Word[];
-  /** For each request that has run it, the words in the parts that it has left out. */
+  /** For each request that ran this function, the words in the parts that it did not execute. */
   readonly runs: readonly { readonly request: string; readonly skipped: readonly Word[] }[];
 }
 
@@ -194,7 +194,7 @@ class WordReader {
         case 'TaggedTemplateExpression':
           return alias(this.#valueOf(node.tag), node.quasi);
         case 'ExpressionStatement': {
-          // A function whose result is dropped is no wrapper, so it may keep its arguments itself.
+          // A call whose result is discarded may store its arguments, so the called function's name becomes an alias for them.
           const call = awaited(node.expression);
           return call.type === 'CallExpression' && !isDecoration(call)
             ? alias([nameOf(call.callee)], call)
@@ -241,7 +241,10 @@ class WordReader {
     });
   }
 
-  /** A call may keep its arguments: in its object, in another argument, or through its parameters. */
+  /**
+   * The aliases that arise because a call may store its arguments: in its receiver, in another argument, or through the callee's
+   * parameters.
+   */
   #aliasesOfCall(call: CallExpression | NewExpression): Alias[] {
     const { callee, arguments: given } = call;
     // An instance that is given to a constructor is a dependency, whose methods are followed by their names.
@@ -277,8 +280,8 @@ class WordReader {
   }
 
   /**
-   * What a wrapper such as `(handler) => (request) => handler(request)` has called on every run of its result. The trace shows who gets
-   * there, and following it by name would mix up all that is wrapped.
+   * For a wrapper such as `(handler) => (request) => handler(request)`, the callees that the returned function called on every run. They
+   * need no alias: the trace shows which requests reach them, and following them by name would mix up all wrapped handlers.
    */
   #calledByResult({ body }: FunctionNode): AnyNode[] {
     const [first] = body.type === 'BlockStatement' ? body.body : [];
@@ -327,11 +330,11 @@ class WordReader {
   /** The words that a piece of shared code may evaluate to, or hold. A function stands for itself. */
   #valueOf(node: AnyNode): Word[] {
     if (isFunction(node)) return [node];
-    // A router is not called by the code that mentions it.
+    // Leave out the handlers in a route definition, since code that mentions a router does not call them.
     if (node.type === 'ExpressionStatement' && isRoute(node.expression))
       return this.#valueOf(node.expression.callee);
     if (node.type === 'Property' && !node.computed) return this.#valueOf(node.value);
-    // A method that has run at the start may have left anything in its object.
+    // An ordinary method only counts as part of its class's value if it is shared code, which may have stored anything in the object.
     if (node.type === 'MethodDefinition' && !isReachedByClass(node))
       return this.#isForRequests(node.value) ? [] : [node.value];
     return [...this.#ownWords(node), ...this.#valueOfChildren(node)];

@@ -36,11 +36,15 @@ export function parseFile(file: string, text: string, project: ProjectSettings):
   }
 }
 
-/** Undefined if a request has run a function that is not in the tree, since nothing could be said about that request. */
+/**
+ * Matches traced functions to the file's syntax tree. Undefined if a request ran a function that is not in the tree, since nothing could
+ * then be said about that request.
+ */
 export function withTrace(source: ParsedFile, traced: readonly TracedFunction[]): TracedFile | undefined {
   const unmatched = new Set(traced);
   const functions = new Map<AnyNode, Pick<TracedFunction, 'name' | 'runs'>>();
-  // V8 starts a method at its name, so only the ends agree. In `a => b => c` both end alike, and the nearest start decides.
+  // Match by end position, since V8 starts a method at its name and acorn does not. If two ends coincide, as in `a => b => c`, take the
+  // nearest start.
   const latestFirst = traced.toSorted((left, right) => right.from - left.from);
   for (const node of nodesIn(source.tree).filter(isFunction)) {
     const found = latestFirst.find(({ from, to }) => to === node.end && from <= node.start);

@@ -8,7 +8,7 @@ export interface ChangedFile {
   /** The real absolute path. */
   readonly file: string;
   readonly isTracked: boolean;
-  /** Each is empty if the file does not exist at that time. */
+  /** The file's contents before and after the change. Empty if the file does not exist in that version. */
   before(): string;
   after(): string;
 }

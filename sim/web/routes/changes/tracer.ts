@@ -14,9 +14,9 @@ export interface Span {
 }
 
 export interface TracedFunction extends Span {
-  /** Empty if it has none. */
+  /** The function's name, or empty if it is anonymous. */
   readonly name: string;
-  /** Who has run it, and which parts they have left out. Without a request, it has run during the start, the logins or a pause. */
+  /** The requests that ran the function, and the blocks that each skipped. `request` is undefined for start-up, logins and idle time. */
   readonly runs: readonly { readonly request: string | undefined; readonly skipped: readonly Span[] }[];
 }
 
@@ -32,7 +32,7 @@ export class CodeTracer {
   readonly #takeCounts = startCounters('blocks');
   readonly #taken: (readonly [request: string | undefined, Profiler.ScriptCoverage[]])[] = [];
 
-  /** Puts what has run since the last call down to a request, or else to the start of the system. */
+  /** Attributes the code that has run since the last call to `request`, or to start-up if that is undefined. */
   readonly note = (request: string | undefined): void => {
     expectSlowEvent();
     const scripts = unguarded(this.#takeCounts);

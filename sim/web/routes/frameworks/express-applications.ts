@@ -6,7 +6,7 @@ export const definesApplications = (file: string): boolean =>
   /[/\\]node_modules[/\\]express[/\\]lib[/\\]application\.js$/.test(file);
 
 export class ExpressApplications {
-  /** By the `Function.prototype` of their thread, so that they do not outlive it. */
+  /** The applications of each thread, weakly keyed by the thread's `Function.prototype` so that they do not outlive it. */
   readonly #created = new WeakMap<object, object[]>();
 
   /** @param methods the exports of the module that defines applications */

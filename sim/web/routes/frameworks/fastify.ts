@@ -9,7 +9,7 @@ export const fastify: RouteReader = {
     readEach(
       objectsWith('maxParamLength', 'routes').flatMap(({ routes }) => routes),
       ({ method, path, store }: Untyped) => {
-        // The handlers for unknown paths have a router to themselves.
+        // Skip Fastify's not-found handlers, which it keeps in a separate router.
         if (store?.config && store.config.url === undefined) return [];
         const { body, params, querystring, headers } = store?.schema ?? {};
         const read = (schema: unknown) => schemaOf(schema, store?.server?.getSchemas());

@@ -7,7 +7,7 @@ import type { ServiceRoute } from '../route.ts';
 export const koa: RouteReader = {
   name: 'Koa',
   read({ objectsWith, mentions }) {
-    // The router of Express mentions the keys below, too.
+    // Check for a name that is specific to Koa's router first, since Express's router also mentions the keys below.
     if (!mentions('allowedMethods')) return [];
     const routers = objectsWith('stack', 'methods', 'params');
     if (routers.length === 0) return [];
