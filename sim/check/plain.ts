@@ -3,6 +3,17 @@
 export const isObject = (value: unknown): value is Readonly<Record<string, unknown>> =>
   typeof value === 'object' && value !== null;
 
+/** Whether a value is neither an object nor a function. */
+export const isPrimitive = (value: unknown): boolean => !isObject(value) && typeof value !== 'function';
+
+/** A value of unknown shape as something whose properties can be read, and must then be checked. A primitive has none. */
+export const propertiesOf = (value: unknown): Readonly<Record<string, unknown>> =>
+  isPrimitive(value) ? {} : (value as Record<string, unknown>);
+
+/** The value if it is a string, and otherwise undefined. */
+export const asString = (value: unknown): string | undefined =>
+  typeof value === 'string' ? value : undefined;
+
 export const isMap = (value: unknown): value is Readonly<Record<string, unknown>> =>
   isObject(value) && !Array.isArray(value);
 

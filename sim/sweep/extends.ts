@@ -3,7 +3,7 @@
  * by key, `null` removes a key, and everything else replaces the inherited value.
  */
 
-import { isMap } from '../check/plain.ts';
+import { isMap, propertiesOf } from '../check/plain.ts';
 import { isFunctionPath } from '../engine/scenario/invariants.ts';
 import { withPaths } from '../engine/scenario/machines/section.ts';
 import { withModulePath } from '../engine/scenario/module-path.ts';
@@ -40,13 +40,18 @@ export function extend(draft: Draft, base: Draft, relocate: (path: string) => st
   const { extends: _, ...changes } = draft.source.root as DataMap;
   const inherited = structuredClone(base.source.root) as DataMap;
   for (const key of notInherited) delete inherited[key];
-  if ('regression' in changes && ['script', 'experiment'].some((key) => key in Object(changes.workload)))
+  if (
+    'regression' in changes &&
+    ['script', 'experiment'].some((key) => key in propertiesOf(changes.workload))
+  )
     keepTested(inherited);
   // Removing the nemesis must not bring in the default one, which an empty list of faults prevents.
   if (changes.nemesis === null) inherited.faults ??= [];
   relocatePrograms(inherited, relocate);
   // A key can only be added to the long form of a request or a flow.
-  const [requests, patches] = [inherited, changes].map(({ workload }) => Object(Object(workload).requests));
+  const requestsIn = ({ workload }: DataMap): Record<string, unknown> =>
+    propertiesOf(propertiesOf(workload).requests);
+  const [requests, patches] = [requestsIn(inherited), requestsIn(changes)];
   for (const [name, patch] of Object.entries(patches))
     if (
       isMap(patch) &&

@@ -3,6 +3,7 @@
 import { type ClientKind, clientKind } from '../../protocols/clients.ts';
 import { printableInColor } from '../../reports/index.ts';
 import { nearest } from '../check/names/nearest.ts';
+import { propertiesOf } from '../check/plain.ts';
 import { defineWorkload } from '../engine/scenario/catalogue/workload.ts';
 import { readValue } from '../engine/scenario/notation/source.ts';
 import { masked } from '../programs/secrets/secrets.ts';
@@ -128,7 +129,9 @@ const anyClient: ClientKind<null> = { ...clientKind('any'), of: () => () => null
 /** The keys that remove the workload of the scenarios that a test extends, since the body takes its place. */
 async function withoutWorkloadOf(bases: BodyOptions['extends']): Promise<Record<string, null>> {
   const { source } = await withBases(readValue({ ...(bases && { extends: bases }) }, ''), '.');
-  return Object.fromEntries(Object.keys(Object(Object(source.root).workload)).map((key) => [key, null]));
+  return Object.fromEntries(
+    Object.keys(propertiesOf(propertiesOf(source.root).workload)).map((key) => [key, null]),
+  );
 }
 
 /** The options of a body that are not keys of its scenario. */

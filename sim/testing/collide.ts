@@ -3,6 +3,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { omissionLines } from '../../reports/index.ts';
 import { hintFor } from '../check/names/nearest.ts';
+import { propertiesOf } from '../check/plain.ts';
 import { clientIds } from '../engine/scenario/hosts.ts';
 import { postgresPrimaries } from '../engine/scenario/invariants.ts';
 import { workloadOf } from '../engine/scenario/notation/workload-model.ts';
@@ -206,7 +207,7 @@ async function workloadIn(file: string): Promise<RequestSettings> {
       'skerry init writes it, and the option scenario names another file',
     );
   });
-  return Object(Object(draft.source.root).workload);
+  return propertiesOf(propertiesOf(draft.source.root).workload);
 }
 
 /** The `setup` and `login` of the scenario, followed by those of the test. */

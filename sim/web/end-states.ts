@@ -22,7 +22,7 @@ export interface StepFault {
   readonly caller: string;
   /** The entry of the machine that carries it out. */
   readonly callee: string;
-  /** The statement or call without its values, `connect`, or `respond`. */
+  /** The statement or call without its values, or else `start`, `connect` or `respond`. */
   readonly step: string;
   /**
    * Which occurrence of the step the fault strikes, counted from 1 since the previous fault. If `when` is `after`, only steps that change

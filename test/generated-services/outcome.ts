@@ -1,5 +1,6 @@
 /** Compares the verdict of a sweep with the label of its service. */
 import type { Violation } from '../../sim/check/index.ts';
+import { propertiesOf } from '../../sim/check/plain.ts';
 import type { EndState, EndStateEvidence } from '../../sim/web/end-states.ts';
 import type { ChangedData, SerialEvidence } from '../../sim/web/evidence.ts';
 import { features } from './catalogue/features.ts';
@@ -86,8 +87,8 @@ function differsOnlyInNoise({ rows, finalRead, wrongPlace, differences, changes 
     noisePlace.test(place) ||
     (serial !== undefined &&
       observed !== undefined &&
-      Object.keys(Object(observed)).length > 0 &&
-      Object.keys(Object(observed)).every((column) => noiseFields.includes(column)));
+      Object.keys(propertiesOf(observed)).length > 0 &&
+      Object.keys(propertiesOf(observed)).every((column) => noiseFields.includes(column)));
   return (
     !hasOtherStatus &&
     differences.length + changes.length > 0 &&

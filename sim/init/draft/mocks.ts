@@ -1,5 +1,6 @@
 /** Adds mocks for the outside hosts and mail servers that a service calls during its trial. */
 
+import { asString, propertiesOf } from '../../check/plain.ts';
 import type { Absence } from '../../engine/world/programs/absences.ts';
 import type { World } from '../../engine/world/world.ts';
 import { mailConnectionEvent } from '../../web/http/servers/mock.ts';
@@ -125,13 +126,13 @@ export const mocksText = (mocks: readonly DraftMock[]): string =>
 
 /** Reads the mocks back from the `machines` section that `mocksText` wrote. */
 export const mocksIn = (machines: unknown): DraftMock[] =>
-  Object.entries(Object(machines)).map(([name, entry]) => {
-    const { host, smtp, issuer, routes = {} } = Object(entry);
+  Object.entries(propertiesOf(machines)).map(([name, entry]) => {
+    const { host, smtp, issuer, routes } = propertiesOf(entry);
     return {
       name,
       absence: { kind: host ? 'host' : 'mail', name: String(host ?? smtp) },
-      routes: Object.keys(routes),
-      issuer,
+      routes: Object.keys(propertiesOf(routes)),
+      issuer: asString(issuer),
     };
   });
 

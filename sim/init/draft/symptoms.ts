@@ -1,4 +1,6 @@
 /** Watches a trial for the facts that explain why a service fails as a whole. */
+
+import { propertiesOf } from '../../check/plain.ts';
 import type { Access } from '../../engine/world/programs/accesses.ts';
 import type { World } from '../../engine/world/world.ts';
 import { guesses } from '../../web/guesses.ts';
@@ -54,7 +56,8 @@ export function watchSymptoms(world: World, symptoms: Symptoms): void {
   const { accesses, inspectors } = world.programs;
   const variables = new Map<string, () => object>();
   inspectors.push({
-    started: ({ host, builtin }) => variables.set(host, () => Object(builtin('process')).env),
+    started: ({ host, builtin }) =>
+      variables.set(host, () => propertiesOf(propertiesOf(builtin('process')).env)),
     unreached(machine, address) {
       if (symptoms.unreached.some(({ host, port }) => host === address.host && port === address.port)) return;
       const variable = holderOf(variables.get(machine)?.() ?? {}, address);

@@ -1,6 +1,6 @@
 /** Learns the service in the working directory: starts it, finds out what each route can do, and writes that down for its scenario. */
 
-import { isMap } from '../../check/plain.ts';
+import { isMap, propertiesOf } from '../../check/plain.ts';
 import type { DataMap } from '../../engine/scenario/notation/source.ts';
 import { parseDuration } from '../../engine/scenario/notation/units.ts';
 import type { Problem } from '../../engine/scenario/problem.ts';
@@ -109,7 +109,7 @@ export async function readService(file: string, findProject: () => ServiceProjec
     run,
     type = 'http',
     model = requests && !files.wasLearnt ? 'none' : 'self',
-  } = Object(files.written.workload);
+  } = propertiesOf(files.written.workload);
   const hasProgram = Object.values(machinesIn(files)).some((entry) => 'run' in entry);
   if (
     model !== 'self' ||
@@ -185,7 +185,7 @@ export async function learnService(
   const keepsAll = keepsWorkload || trial.port === undefined;
   // Keep an earlier mock if the user's scenario overrides part of it, since the override depends on the rest of its definition.
   const kept = files.earlierMocks.filter(
-    ({ name }) => keepsAll || isLate || name in Object(files.written.machines),
+    ({ name }) => keepsAll || isLate || name in propertiesOf(files.written.machines),
   );
   await files.writeLearnt(
     [...new Map([...kept, ...(trial.mocks ?? [])].map((mock) => [mock.name, mock])).values()],
@@ -338,7 +338,7 @@ async function loadDraft(
 
 /** The owner's `timeout`, if it is a duration. A mistake in it is reported later, with its line. */
 function timeoutIn({ written }: ScenarioFiles): string | undefined {
-  const timeout = String(Object(written.workload).timeout);
+  const timeout = String(propertiesOf(written.workload).timeout);
   return parseDuration(timeout).ok ? timeout : undefined;
 }
 
@@ -348,7 +348,9 @@ function settingsForTrial(files: ScenarioFiles): string[] {
   const requests = { home: `GET http://${programs[0]![0]}/` };
   return [
     ...programs.flatMap(([name, { run, restart }]) => [
-      ...(isMap(Object(files.written.machines)[name]) ? [] : [`machines.${name}=${JSON.stringify({ run })}`]),
+      ...(isMap(propertiesOf(files.written.machines)[name])
+        ? []
+        : [`machines.${name}=${JSON.stringify({ run })}`]),
       `machines.${name}.mayCrash=true`,
       ...(restart === undefined ? [] : [`machines.${name}.restart=100ms`]),
     ]),

@@ -1,6 +1,7 @@
 /** Finds the services and workers among the packages of a workspace. */
 import { basename } from 'node:path';
 import { parseDocument } from 'yaml';
+import { propertiesOf } from '../../check/plain.ts';
 import { UsageError } from '../../platform/usage-error.ts';
 import { foldersBelow, isFile, textIn } from '../../programs/commands/files.ts';
 import { guesses } from '../../web/guesses.ts';
@@ -29,7 +30,7 @@ function packageFolders(): string[] {
   const { workspaces } = readManifest();
   const listed =
     parseDocument(textIn('pnpm-workspace.yaml')).toJS()?.packages ??
-    Object(workspaces).packages ??
+    propertiesOf(workspaces).packages ??
     workspaces;
   const globs = Array.isArray(listed) ? listed.map(String) : [];
   const isListed = (folder: string) =>

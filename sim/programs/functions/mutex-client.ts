@@ -2,6 +2,7 @@
 
 import { lockContract } from '../../../protocols/contracts/lock.ts';
 import { type LockHold, type LockLog, shouldGoOn } from '../../check/index.ts';
+import { propertiesOf } from '../../check/plain.ts';
 import { programmingErrorIn } from '../../engine/run/judging/programming-errors.ts';
 import type { Invocation, Session } from '../../engine/scenario/catalogue/session.ts';
 import type { HandlerContext } from '../../engine/scenario/catalogue/workload.ts';
@@ -115,7 +116,7 @@ export class MutexClient {
 }
 
 function tokenOf(lock: unknown): LockHold['token'] {
-  const { fencingToken } = Object(lock) as { readonly fencingToken?: unknown };
+  const { fencingToken } = propertiesOf(lock) as { readonly fencingToken?: unknown };
   if (typeof fencingToken === 'string') return /^\d+$/.test(fencingToken) ? BigInt(fencingToken) : Number.NaN;
   const isNumber = typeof fencingToken === 'number' || typeof fencingToken === 'bigint';
   return isNumber || fencingToken === undefined ? fencingToken : Number.NaN;

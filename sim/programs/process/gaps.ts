@@ -5,6 +5,7 @@
  * still give their real answers, and nothing happens to programs that never get there.
  */
 
+import { isPrimitive } from '../../check/plain.ts';
 import { knownNodes } from '../../platform/installation.ts';
 import { unsupported } from '../../sandbox/guards/unsupported.ts';
 
@@ -54,7 +55,7 @@ function fill(simulated: object, key: string, real: unknown, owner: string): voi
   function refuse(): never {
     return unsupported(`${owner}.${key} of the internals of Node ${node}`, insteadKnownNode);
   }
-  const isConstant = key === 'constants' || Object(real) !== real;
+  const isConstant = key === 'constants' || isPrimitive(real);
   const value = isConstant ? real : typeof real === 'function' ? refuse : new Proxy({}, { get: refuse });
   Reflect.defineProperty(simulated, key, { value, writable: true, configurable: true });
 }

@@ -1,4 +1,6 @@
 /** One ES module in one process: its variables, and the order in which it runs (ECMA-262, "Cyclic Module Records"). */
+
+import { propertiesOf } from '../../check/plain.ts';
 import type { Linked } from './graph.ts';
 import type { SourceFile } from './sources.ts';
 import { type Imported, names } from './syntax.ts';
@@ -214,7 +216,7 @@ export class ForeignModule implements Importable {
 
   get #exports(): Record<string, unknown> {
     this.evaluate();
-    return Object(this.#loaded!.exports);
+    return propertiesOf(this.#loaded!.exports);
   }
 
   getter(name: string): (() => unknown) | undefined {

@@ -4,6 +4,7 @@ import { fileURLToPath } from 'node:url';
 import { isDeepStrictEqual } from 'node:util';
 import type { BaselineEntry } from '../../../reports/result.ts';
 import type { BugIdentity, Cause } from '../../check/index.ts';
+import { propertiesOf } from '../../check/plain.ts';
 import type { Scenario } from '../../engine/scenario/scenario.ts';
 import { relativePath } from '../../platform/paths.ts';
 import { readSource } from '../../sandbox/modules/whole-file.ts';
@@ -40,7 +41,7 @@ export function traitsOf({ name, identity }: Cause, scenario: Scenario, folder: 
 /** @param label `book`, or `checkout/2` for a step of a flow */
 function hashOfRequest(label: string, { workload }: Scenario): string {
   const [name, step = '1'] = label.split('/');
-  return hashOf([Object(workload.settings?.requests)[name!] ?? name, step]).slice(0, 8);
+  return hashOf([propertiesOf(workload.settings?.requests)[name!] ?? name, step]).slice(0, 8);
 }
 
 function sourceAt({ file, line }: NonNullable<BugIdentity['thrownAt']>, folder: string): Traits['source'] {
@@ -99,7 +100,7 @@ function haveSameRequests(
   scenario: Scenario,
 ): boolean {
   if (written === undefined) return true;
-  const names = Object.keys(Object(scenario.workload.settings?.requests));
+  const names = Object.keys(propertiesOf(scenario.workload.settings?.requests));
   const isListed = (label: string, hash: string) =>
     names.some(
       (name) =>
@@ -141,7 +142,7 @@ export function likenessOf(entry: Traits, seen: Traits, scenario: Scenario): num
   if (
     missing.length === 0 &&
     !haveSameRequests(entry, seen, scenario) &&
-    labels.every((label) => label in Object(workload.settings?.requests))
+    labels.every((label) => label in propertiesOf(workload.settings?.requests))
   )
     return 0;
   const [before, now] = [entry, seen].map(({ routes = [], data = [], requests = {} }) =>

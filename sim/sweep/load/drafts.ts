@@ -3,7 +3,7 @@
 import { readFile, realpath } from 'node:fs/promises';
 import { basename, dirname, isAbsolute, join, resolve } from 'node:path';
 import { didYouMean, nearest } from '../../check/names/nearest.ts';
-import { isMap } from '../../check/plain.ts';
+import { isMap, propertiesOf } from '../../check/plain.ts';
 import { type Draft, readValue, Source } from '../../engine/scenario/notation/source.ts';
 import { readYaml } from '../../engine/scenario/notation/yaml.ts';
 import type { ProblemDetails } from '../../engine/scenario/problem.ts';
@@ -25,7 +25,7 @@ export async function isProtocolModule(file: string): Promise<boolean> {
   if (!isModule(file) || !/\broles\b|\bconst protocol\b/.test(await readFile(file, 'utf8'))) return false;
   const loaded = await loadModule(file, { watch: watchLoading }).catch(() => undefined);
   const { scenario, default: standard, protocol } = loaded?.exports ?? {};
-  return 'roles' in Object(scenario ?? standard ?? protocol);
+  return 'roles' in propertiesOf(scenario ?? standard ?? protocol);
 }
 
 /**
@@ -53,7 +53,10 @@ export async function readDraft(file: string, extending: readonly string[] = [])
     },
   );
   const value = exports.scenario ?? exports.default;
-  if (mayBeService && !['schema', 'extends', 'machines', 'protocol'].some((key) => key in Object(value)))
+  if (
+    mayBeService &&
+    !['schema', 'extends', 'machines', 'protocol'].some((key) => key in propertiesOf(value))
+  )
     throw new ModuleError([{ file, code: 'invalid-file', message: 'it exports no scenario', hint }]);
   return withBases(readValue(value, file), dirname(file), chain);
 }

@@ -2,6 +2,7 @@
 import { readFileSync, realpathSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
+import { propertiesOf } from '../../check/plain.ts';
 import { readYaml } from '../../engine/scenario/notation/yaml.ts';
 import { relativePath } from '../../platform/paths.ts';
 import { sha256 } from '../../platform/program-hash.ts';
@@ -56,7 +57,7 @@ export async function affectedSince(loaded: Loaded, revision: string): Promise<A
     const path = relativePath(folder, changed.file);
     const isRegression =
       /\.ya?ml$/.test(path) &&
-      [changed.after(), changed.before()].some((text) => Object(rootOf(text)).regression);
+      [changed.after(), changed.before()].some((text) => propertiesOf(rootOf(text)).regression);
     return (
       harmless.tracked.test(path) || (!changed.isTracked && harmless.untracked.test(path)) || isRegression
     );
@@ -97,9 +98,13 @@ export function changedEntries({
   after,
 }: Pick<ChangedFile, 'before' | 'after'>): string[] | undefined {
   const partsOf = (text: string) => {
-    const { workload, ...others } = Object(rootOf(text));
-    const { requests = {}, variables = {}, leftOut, unsent, ...rest } = Object(workload);
-    return { requests: Object(requests), variables: Object(variables), shared: [others, rest, leftOut] };
+    const { workload, ...others } = propertiesOf(rootOf(text));
+    const { requests = {}, variables = {}, leftOut, unsent, ...rest } = propertiesOf(workload);
+    return {
+      requests: propertiesOf(requests),
+      variables: propertiesOf(variables),
+      shared: [others, rest, leftOut],
+    };
   };
   const [old, now] = [partsOf(before()), partsOf(after())];
   const differ = (part: 'requests' | 'variables', name: string) =>

@@ -1,5 +1,6 @@
 /** An experiment is a state, a few requests and a schedule. All of it is plain data. */
 
+import { asString, propertiesOf } from '../../check/plain.ts';
 import type { ScriptedOperation } from '../../engine/scenario/scenario.ts';
 
 /** A request of one client. Its `interrupt` and `delayUs` are its part of the schedule. */
@@ -49,9 +50,10 @@ export const isDisturbed = (round: Round): boolean =>
   round.length > 1 || round.some((move) => move.interrupt !== undefined || hangsUp(move));
 
 /** The machine that a move or an operation names. Undefined if its client is free to reach any replica. */
-export const replicaOf = ({ value }: Pick<ClientMove, 'value'>): string | undefined => Object(value).replica;
+export const replicaOf = ({ value }: Pick<ClientMove, 'value'>): string | undefined =>
+  asString(propertiesOf(value).replica);
 
-export const hangsUp = ({ value }: ClientMove): boolean => Object(value).hangUpMs !== undefined;
+export const hangsUp = ({ value }: ClientMove): boolean => propertiesOf(value).hangUpMs !== undefined;
 export const isFaulty = (move: ClientMove): boolean =>
   hangsUp(move) || (move.interrupt?.by ?? 'others') !== 'others';
 
@@ -61,7 +63,7 @@ export const kindOfSchedule = (round: Round): 'collision' | 'fault' =>
 
 /** The same request without its part of the schedule. */
 export function unscheduled({ interrupt: _, delayUs: __, ...move }: ClientMove): ClientMove {
-  const { hangUpMs, ...value } = Object(move.value);
+  const { hangUpMs, ...value } = propertiesOf(move.value);
   return hangUpMs === undefined ? move : { ...move, value };
 }
 

@@ -3,6 +3,7 @@
  * sequence of moves. The values are guesses: they choose what is tried, and never decide a verdict.
  */
 import { distinctBy } from '../../check/collections.ts';
+import { propertiesOf } from '../../check/plain.ts';
 import type { ListedRequest, RequestVariable } from '../serial-support.ts';
 import type { ClientMove } from './experiment.ts';
 
@@ -12,7 +13,7 @@ export type MoveSequence = readonly ClientMove[];
 type Values = Readonly<Record<string, unknown>>;
 type Pool = RequestVariable & { readonly source: 'pool' };
 
-export const valuesOf = ({ value }: ClientMove): Values => Object(value);
+export const valuesOf = ({ value }: ClientMove): Values => propertiesOf(value);
 export const withValues = (move: ClientMove, values: Values): ClientMove => ({
   ...move,
   value: { ...valuesOf(move), ...values },
@@ -21,7 +22,7 @@ export const labelOf = (move: ClientMove): unknown => valuesOf(move).label;
 /** The label of a move that follows a given number of others. */
 export const labelAfter = (count: number, client: string): string => `${client}.${count + 1}`;
 /** The label of the move from whose response a value comes. */
-export const sourceOf = (value: unknown): unknown => Object(value).from;
+export const sourceOf = (value: unknown): unknown => propertiesOf(value).from;
 
 /** The same request once more, including what is usually new in each one, such as an idempotency key. */
 export const duplicateOf = (move: ClientMove, suffix = 'b'): ClientMove =>
@@ -141,7 +142,7 @@ export class Moves {
       }
       const moved = references.map(([name, value]) => [
         name,
-        { ...Object(value), from: labels.get(sourceOf(value)) },
+        { ...propertiesOf(value), from: labels.get(sourceOf(value)) },
       ]);
       const copy = withValues(
         { ...move, client: this.clientAfter(move.client, places) },

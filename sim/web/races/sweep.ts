@@ -1,5 +1,6 @@
 /** Which seeds a sweep with `model: self` runs. */
 
+import { propertiesOf } from '../../check/plain.ts';
 import { causeOf } from '../../engine/run/judging/causes.ts';
 import type { Outcome } from '../../engine/run/outcome.ts';
 import { withoutMachineFaults } from '../../engine/scenario/machines/spec.ts';
@@ -32,7 +33,7 @@ function hasPreview({
 }: Scenario): boolean {
   const selectsNothing = Array.isArray(routes) && routes.length === 0;
   return (
-    Object.keys(Object(requests)).length > fewRequests &&
+    Object.keys(propertiesOf(requests)).length > fewRequests &&
     clients > 1 &&
     rounds === undefined &&
     !selectsNothing

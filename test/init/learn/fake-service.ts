@@ -1,5 +1,6 @@
 /** A service that is only a table of functions in the test's own process. The learner can try it without a simulation. */
 
+import { propertiesOf } from '../../../sim/check/plain.ts';
 import { noKnowledge, type ServiceKnowledge } from '../../../sim/init/learn/knowledge.ts';
 import { type GivenRequests, Learner } from '../../../sim/init/learn/learner.ts';
 import type { Reaction, ServiceProbe } from '../../../sim/init/learn/requests/reaction.ts';
@@ -53,7 +54,7 @@ const sign: FakeHandler = ({ body }) => ({ token: Buffer.from(JSON.stringify(bod
 
 /** What a token was made from. Empty if there is none. */
 export const signed = (token = ''): Untyped =>
-  Object(parsed(Buffer.from(String(token).replace('Bearer ', ''), 'hex').toString()));
+  propertiesOf(parsed(Buffer.from(String(token).replace('Bearer ', ''), 'hex').toString()));
 
 function respond(handlers: FakeHandlers, request: Outgoing): Reaction {
   const line = `${request.method} ${new URL(request.url).pathname}`;
@@ -76,7 +77,7 @@ function respond(handlers: FakeHandlers, request: Outgoing): Reaction {
       },
     });
   const handler = /\bskerry[:/]sign$/.test(request.url) ? sign : (handlers[title!] ?? (() => 404));
-  const body = watched(Object(parsed(bodyText(request) ?? '')), 'body');
+  const body = watched(propertiesOf(parsed(bodyText(request) ?? '')), 'body');
   const reply = handler({ body, headers: watched(request.headers, 'headers'), id, seen });
   const [status, content] = typeof reply === 'number' ? [reply] : Array.isArray(reply) ? reply : [200, reply];
   return { ...reactionOf(status, content), ...seen };

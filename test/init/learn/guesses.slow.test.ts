@@ -1,6 +1,7 @@
 /** Each row of the table of guesses is useful: the code that uses it does the right thing with its example, and does not without the row. */
 
 import { describe, expect, test } from 'vitest';
+import { propertiesOf } from '../../../sim/check/plain.ts';
 import { rateLimitAdvice } from '../../../sim/cli/init/advice.ts';
 import { tryWithRepairs } from '../../../sim/init/draft/repairs.ts';
 import { holderOf } from '../../../sim/init/draft/symptoms.ts';
@@ -54,7 +55,7 @@ const db = { name: 'db', service: 'postgres', user: 'ann', database: 'shop', ini
 
 const withScript = (read: () => unknown) => (name: string) =>
   inProject({ 'package.json': JSON.stringify({ scripts: { [name]: 'node task.js' } }), 'task.js': '' }, read);
-const started = () => Object(startProgram()).run;
+const started = () => propertiesOf(startProgram()).run;
 const preparedBy = (...files: string[]) =>
   inProject(Object.fromEntries(files.map((file) => [file, ''])), () => preparations(undefined)[0]);
 const passwordsIn = (file: string, text: string) =>
@@ -291,7 +292,7 @@ const cases: Record<keyof typeof guesses, Case> = {
   documentPath: [(path) => titles(routesBy(openApi, { [path]: document })), ['GET /shows']],
   documentFolder: [(folder) => inProject({ [`${folder}/openapi.json`]: JSON.stringify(document) }, () => titles(routesBy(openApi, {}))), ['GET /shows']],
   graphqlRoute: [(path) => titles(routesBy(graphql, { [path]: introspection('id') }, [`POST ${path}`])), ['POST /v2/gql (show)']],
-  essentialField: [async (name) => Object((await routesBy(graphql, { '/graphql': introspection('a', 'b', 'c', 'd', name) }))[0]!.encoding).document, 'query { show { a b c accessToken } }'],
+  essentialField: [async (name) => propertiesOf((await routesBy(graphql, { '/graphql': introspection('a', 'b', 'c', 'd', name) }))[0]!.encoding).document, 'query { show { a b c accessToken } }'],
 
   verb: [subjectOf, 'post'],
   update: [(path) => triedLast(`POST ${path}`, 'POST /team/shared/notes'), 'POST /notes/update'],

@@ -3,6 +3,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { beforeEach, expect, test } from 'vitest';
+import { propertiesOf } from '../../../sim/check/plain.ts';
 import { coverageOf } from '../../../sim/init/learn/coverage.ts';
 import { type LearntRequest, noKnowledge, unobserved } from '../../../sim/init/learn/knowledge.ts';
 import { ScenarioFiles } from '../../../sim/init/learn/scenario/files.ts';
@@ -59,7 +60,7 @@ test('the scenario and its own base override what was learnt, which is no scenar
     [],
     'workload: { keys: 8, requests: { a: GET /, b: { request: PUT /, json: { n: 1, m: 1 } }, c: GET /c } }',
   );
-  expect(Object((await readDraft('skerry.yaml')).source.root).workload).toEqual({
+  expect(propertiesOf((await readDraft('skerry.yaml')).source.root).workload).toEqual({
     keys: 2,
     requests: { b: { request: 'PUT /', json: { n: 2, m: 1 } }, c: { request: 'GET /c', stale: '1s' } },
   });
@@ -113,7 +114,9 @@ test('a draft keeps the earlier mocks, and never breaks the scenario or replaces
   await files.writeMachines(machines('./a.js'));
   for (const sql of ['other', undefined]) await files.writeSchema(sql);
   expect(readFileSync('skerry.schema.sql', 'utf8')).toBe('mine');
-  expect(Object.keys(Object((await readDraft('skerry.yaml')).source.root).machines)).toEqual(['pay', 'app']);
+  expect(
+    Object.keys(propertiesOf(propertiesOf((await readDraft('skerry.yaml')).source.root).machines)),
+  ).toEqual(['pay', 'app']);
   writeFileSync('skerry.yaml', '{ name: a }');
   await expect((await read()).writeMachines(machines('./a.js'))).rejects.toThrow('machines cannot be added');
   expect(text()).toBe('{ name: a }');

@@ -9,6 +9,7 @@ import { diagramOfSteps } from '../../../reports/diagram.ts';
 import type { CheckReport, Result } from '../../../reports/index.ts';
 import type { PageData, PageRun } from '../../../reports/page/data.ts';
 import { isImplied } from '../../../reports/words/slice.ts';
+import { propertiesOf } from '../../../sim/check/plain.ts';
 import {
   buildFinding,
   historyOf,
@@ -67,7 +68,7 @@ test('it fits into 700 kB without its data', async () => {
 });
 
 test('only a page for model: self has the code for experiments', async () => {
-  const codeFor = async (...names: string[]) => Object(await bundleSimulator(['raft', ...names])).code;
+  const codeFor = async (...names: string[]) => propertiesOf(await bundleSimulator(['raft', ...names])).code;
   expect(await codeFor()).not.toContain('confirming from a fresh start');
   expect(await codeFor('serial-equivalence')).toContain('confirming from a fresh start');
 });

@@ -1,6 +1,7 @@
 /** The rules by which failed requests are blamed on a deployment, on plain data. */
 import { expect, test } from 'vitest';
 import type { Operation } from '../../../sim/check/index.ts';
+import { propertiesOf } from '../../../sim/check/plain.ts';
 import { judgeDeployments } from '../../../sim/web/http/deployments.ts';
 import type { Forwarded, Release } from '../../../sim/web/http/forwarding.ts';
 
@@ -47,7 +48,9 @@ function judged(requests: readonly Request[]) {
     return { ...times, type: 'info', ...(result && { answer: { kind: 'error', label: '502' } }) };
   });
   const verdict = judgeDeployments(forwarded, history);
-  return verdict.verdict === 'failed' ? Object(verdict.violations[0]!.evidence).mistake : verdict.verdict;
+  return verdict.verdict === 'failed'
+    ? propertiesOf(verdict.violations[0]!.evidence).mistake
+    : verdict.verdict;
 }
 
 test.each<[string, string, Request[]]>([

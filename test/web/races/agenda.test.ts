@@ -1,6 +1,7 @@
 /** Which requests meet, with which schedules, and in which seeds. */
 
 import { describe, expect, test } from 'vitest';
+import { propertiesOf } from '../../../sim/check/plain.ts';
 import type { Outcome, Scenario } from '../../../sim/engine/index.ts';
 import { createCatalogue } from '../../../sim/engine/scenario/catalogue/catalogue.ts';
 import type { Interruption } from '../../../sim/engine/scenario/interruption.ts';
@@ -85,7 +86,7 @@ describe('requests meet', () => {
     const walk = [...made, moves.next(made, 'pay')!];
     const rivalOf = (all: MoveSequence) => {
       const [lead, { id, payer, payee, value }] = [valuesOf(all.at(-2)!), valuesOf(all.at(-1)!)];
-      return `${all.at(-1)!.client} ${Object(id).from} ${payer}→${payee}${value === lead.value ? ' again' : ''}`;
+      return `${all.at(-1)!.client} ${propertiesOf(id).from} ${payer}→${payee}${value === lead.value ? ' again' : ''}`;
     };
     expect(walksOf(walk, walk, moves, { isTwin: true, hasUsers: true }).map(rivalOf)).toEqual(
       expect.arrayContaining([

@@ -1,6 +1,7 @@
 /** For each row of the table of excuses: what it excuses, and what it must still report. */
 
 import { describe, expect, test } from 'vitest';
+import { propertiesOf } from '../../../sim/check/plain.ts';
 import type { Change } from '../../../sim/engine/world/programs/changes.ts';
 import type { Experiment } from '../../../sim/web/races/experiment.ts';
 import { judgeAgreement } from '../../../sim/web/races/judge/agreement.ts';
@@ -1206,6 +1207,6 @@ describe('a counter of conflicts', () => {
 });
 
 test('each row of the table has examples here, unless it only applies to end states', () => {
-  const rows = excuseTable.filter((each) => Object(each).appliedIn !== 'recovery/lens.ts');
+  const rows = excuseTable.filter((each) => propertiesOf(each).appliedIn !== 'recovery/lens.ts');
   expect(rows.map(({ name }) => name).sort()).toEqual(Object.keys(examples).sort());
 });

@@ -1,5 +1,6 @@
 /** Observations as plain data, written in a few words each. */
 
+import { propertiesOf } from '../../../sim/check/plain.ts';
 import type { Access } from '../../../sim/engine/world/programs/accesses.ts';
 import type { Change } from '../../../sim/engine/world/programs/changes.ts';
 import { classify } from '../../../sim/web/http/responses/classify.ts';
@@ -61,7 +62,7 @@ export function call(status: number, output?: unknown, more: Partial<Call> = {})
 export const row = (table: string, before: object | undefined, after: object | undefined): Change => ({
   store: 'postgres',
   place: `db/${table}`,
-  key: { id: Object(before ?? after).id ?? 1 },
+  key: { id: propertiesOf(before ?? after).id ?? 1 },
   before,
   after,
 });

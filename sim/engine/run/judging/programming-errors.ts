@@ -1,4 +1,5 @@
 /** Tells a bug in client code from an error with which a client says that an operation has failed. */
+import { propertiesOf } from '../../../check/plain.ts';
 
 /** What JavaScript and Node throw at code that is wrong. Names are compared, because programs have classes of their own realm. */
 const names = ['TypeError', 'ReferenceError', 'RangeError', 'SyntaxError', 'URIError', 'AssertionError'];
@@ -18,7 +19,7 @@ const depthMax = 4;
 export const programmingErrorIn = (error: unknown): Error | undefined => errorNamed(names, error, 0);
 
 function errorNamed(wanted: readonly string[], error: unknown, depth: number): Error | undefined {
-  const { name = '', message = '', errors, cause } = Object(error) as Partial<AggregateError>;
+  const { name = '', message = '', errors, cause } = propertiesOf(error) as Partial<AggregateError>;
   if (depth > depthMax || (name === 'TypeError' && fetchFailures.includes(message))) return undefined;
   if (wanted.includes(name)) return error as Error;
   if (name === 'AggregateError' && Array.isArray(errors))

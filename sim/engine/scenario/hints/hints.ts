@@ -1,7 +1,7 @@
 /** Adds the cure to what is wrong with a scenario: where a key belongs, or an example of the right shape. */
 import { distinctBy } from '../../../check/collections.ts';
 import { distances, listed, nameDistance } from '../../../check/names/nearest.ts';
-import { isMap, isObject } from '../../../check/plain.ts';
+import { isMap, isObject, propertiesOf } from '../../../check/plain.ts';
 import type { Catalogue } from '../catalogue/catalogue.ts';
 import { notationsOf } from '../catalogue/plugin.ts';
 import { formatPath, type Issue, type Path } from '../problem.ts';
@@ -26,10 +26,10 @@ const curedMax = 50;
 
 /** The examples that suit a scenario as it is written. */
 export function examplesFor(written: unknown, catalogue: Catalogue): string[] {
-  const { protocol: name, workload: section, machines, invariants } = Object(written);
-  const protocol = catalogue.protocols.get(name);
+  const { protocol: name, workload: section, machines, invariants } = propertiesOf(written);
+  const protocol = catalogue.protocols.get(String(name));
   const workload =
-    catalogue.workloads.get(section?.type) ??
+    catalogue.workloads.get(String(propertiesOf(section).type)) ??
     [...catalogue.workloads.values()].find(({ needs }) => protocol && needs.of(protocol));
   const mayHavePrograms = name === undefined || (machines ?? invariants) !== undefined;
   return [
@@ -133,7 +133,7 @@ class Hints {
     const inner = isMap(value) ? Object.keys(value) : [];
     if (suggestion === undefined && inner.length > 0 && inner.every((key) => known.includes(key)))
       return { ...issue, hint: `write ${listed(inner)} in its place, one level up` };
-    const siblings = Object.entries(Object(this.#valueAt(map))).map(([key, other]) =>
+    const siblings = Object.entries(propertiesOf(this.#valueAt(map))).map(([key, other]) =>
       known.includes(key) ? key : (keyNamedBy(other) ?? key),
     );
     const home = homeOf(name, map, siblings, this.#places);
@@ -186,7 +186,7 @@ class Hints {
   }
 
   #valueAt(path: Path): unknown {
-    return path.reduce((value, step) => Object(value)[step], this.#written);
+    return path.reduce((value, step) => propertiesOf(value)[step], this.#written);
   }
 }
 

@@ -167,7 +167,8 @@ class HolderStops {
     ];
     return faults.filter(
       (fault) =>
-        Object(fault).targets.length > 0 &&
+        'targets' in fault &&
+        fault.targets!.length > 0 &&
         permissions.allows(fault.kind, fault.kind === 'clock' ? 'offset' : undefined),
     );
   }

@@ -1,6 +1,7 @@
 /** Reads requests and responses in HAR 1.2 format, as exported by a browser or written by skerry's own recorder. */
 import { readFile } from 'node:fs/promises';
 import { z } from 'zod';
+import { propertiesOf } from '../../../check/plain.ts';
 import { fileTrouble, UsageError } from '../../../platform/usage-error.ts';
 import { parsed } from '../../../web/http/messages.ts';
 import { parseBody } from '../../../web/http/servers/routes.ts';
@@ -36,7 +37,7 @@ const entrySchema = z.object({
 
 /** Parses HAR entries, skipping failed requests, pages, assets and invalid entries. Of several with the same id, the last counts. */
 export const exchangesOf = (entries: readonly unknown[]): RecordedExchange[] =>
-  [...new Map(entries.map((entry, at) => [Object(entry)._skerryId ?? at, entry])).values()].flatMap(
+  [...new Map(entries.map((entry, at) => [propertiesOf(entry)._skerryId ?? at, entry])).values()].flatMap(
     (entry) => {
       const { request, response } = entrySchema.safeParse(entry).data ?? {};
       if (request === undefined || response === undefined) return [];
@@ -64,7 +65,7 @@ export async function readHar(file: string): Promise<RecordedExchange[]> {
   const json = await readFile(file, 'utf8').catch((error) => {
     throw new UsageError(`${file} could not be read: ${fileTrouble(error)}`);
   });
-  const entries = Object(parsed(json.trim())).log?.entries;
+  const { entries } = propertiesOf(propertiesOf(parsed(json.trim())).log);
   if (Array.isArray(entries)) return exchangesOf(entries);
   throw new UsageError(
     `${file} is not a HAR file: it should be JSON with a list at log.entries`,

@@ -1,7 +1,7 @@
 /** Turns recorded requests into routes, without their credentials and personal data. */
 
 import { unescape as decoded } from 'node:querystring';
-import { isObject } from '../../../check/plain.ts';
+import { isObject, propertiesOf } from '../../../check/plain.ts';
 import { parametersIn, shapeOf } from '../../../web/routes/paths.ts';
 import { type ServiceRoute, titleOf } from '../../../web/routes/route.ts';
 import { usualHeader } from '../requests/names.ts';
@@ -121,14 +121,14 @@ function requestOf(
     headers: Object.fromEntries(custom),
     body,
   };
-  const { query, variables } = Object(body);
+  const { query, variables } = propertiesOf(body);
   if (typeof query !== 'string' || !/^\s*(#|\{|(query|mutation|fragment)\b).*\}/s.test(query)) {
     if (route.operation !== undefined) return undefined;
     const type = headers['content-type'] ?? '';
     const kind = type.includes('multipart') ? 'multipart' : type.includes('urlencoded') && 'form';
     return { route: { ...route, ...(kind && { encoding: { kind } }) }, parts };
   }
-  const { data, errors } = Object(response.body);
+  const { data, errors } = propertiesOf(response.body);
   const document = data && !errors ? documentOf(query, vocabulary) : '';
   const operation = /(?:^|\b(?:query|mutation)\b(?:\(.*?\))? ?)\{ ?(?:\w+ ?: ?)?([a-z]\w*)/i.exec(
     document,

@@ -20,6 +20,7 @@ import { connect, createServer, type Server } from 'node:net';
 import { hostname } from 'node:os';
 import { join } from 'node:path';
 import { pipeline } from 'node:stream';
+import { propertiesOf } from '../../../check/plain.ts';
 
 export interface SandboxPlan {
   readonly command: string;
@@ -66,8 +67,8 @@ try {
     process.exit(status ?? 1),
   );
 } catch (error) {
-  const { code, path, stderr, message } = Object(error);
-  process.stderr.write(code === 'ENOENT' ? `${path} is missing` : (stderr ?? message));
+  const { code, path, stderr, message } = propertiesOf(error);
+  process.stderr.write(code === 'ENOENT' ? `${path} is missing` : String(stderr ?? message));
   process.exit(1);
 }
 

@@ -1,5 +1,6 @@
 /** Finds out from error messages which fields a service objects to. A wrong reading only costs another attempt. */
 
+import { propertiesOf } from '../../../check/plain.ts';
 import { fieldName, fieldNames, guesses } from '../../../web/guesses.ts';
 import { parsed } from '../../../web/http/messages.ts';
 import { loggedMessage, plainText, type Reaction } from './reaction.ts';
@@ -19,7 +20,7 @@ const toolPatterns = [
 const stepsIn = (place: unknown): string[] =>
   [place]
     .flat()
-    .flatMap((step) => String(Object(step).key ?? step).match(/[\p{L}\d_$-]+/gu) ?? [])
+    .flatMap((step) => String(propertiesOf(step).key ?? step).match(/[\p{L}\d_$-]+/gu) ?? [])
     .map((step) =>
       /^\d+$/.test(step) ? '0' : step.replace('querystring', 'query').replace(/^params$/, 'parameters'),
     )
@@ -91,7 +92,7 @@ function inValue(value: unknown, keys: readonly string[], depth: number): FieldC
       subjects: subjects.map((end) => [...path, ...end]),
     }));
   const text = JSON.stringify(Object.fromEntries(entries));
-  const { missingProperty, additionalProperty } = Object(error.params);
+  const { missingProperty, additionalProperty } = propertiesOf(error.params);
   const ends = [
     missingProperty ?? additionalProperty ?? error.keys ?? /required property '(.+?)'/.exec(text)?.[1] ?? [],
   ].flat();

@@ -1,5 +1,6 @@
 /** The fields of a request that is being worked out, with the values that each has had. */
 
+import { propertiesOf } from '../../../check/plain.ts';
 import { guesses, someList } from '../../../web/guesses.ts';
 import type { FullStep } from '../../../web/http/requests/notation.ts';
 import { asText, escapeTemplate, variablesIn } from '../../../web/http/template.ts';
@@ -473,8 +474,8 @@ function overlaid(below: unknown, above: unknown): unknown {
   if (Array.isArray(below))
     return below.length === 0
       ? above
-      : below.map((element) => overlaid(element, Object(above)[0] ?? element));
-  const changes = Object.entries(above).map(([key, part]) => [key, overlaid(Object(below)[key], part)]);
+      : below.map((element) => overlaid(element, propertiesOf(above)[0] ?? element));
+  const changes = Object.entries(above).map(([key, part]) => [key, overlaid(propertiesOf(below)[key], part)]);
   return { ...below, ...Object.fromEntries(changes) };
 }
 

@@ -1,5 +1,6 @@
 /** What a service has done with one request, and what that means. */
 import { isWorking } from '../../../check/index.ts';
+import { asString, propertiesOf } from '../../../check/plain.ts';
 import { guesses } from '../../../web/guesses.ts';
 import type { CookieJar } from '../../../web/http/client/cookies.ts';
 import type { Delivery } from '../../../web/http/client/exchange.ts';
@@ -132,12 +133,15 @@ export const plainText = (text: string): string =>
 
 /** The error or the message in a line of a JSON log, or else the whole line. */
 export function loggedMessage(line: string): string {
-  const { err, error = err, stack, message, msg } = Object(parsed(line));
+  const { err, error = err, stack, message, msg } = propertiesOf(parsed(line));
   const thrown = [error, stack]
-    .find((part) => typeof part === 'string' && /Error:/.test(part))
+    .map(asString)
+    .find((part) => part?.includes('Error:'))
     ?.split('\n')[0];
   return (
-    [err?.message, error?.message, thrown, message, msg].find((part) => typeof part === 'string') ?? line
+    [propertiesOf(err).message, propertiesOf(error).message, thrown, message, msg].find(
+      (part) => typeof part === 'string',
+    ) ?? line
   );
 }
 
@@ -149,7 +153,8 @@ export function obstacleIn(seen: Reaction): Obstacle {
   const { response, lacks, errors, printed } = seen;
   if (lacks !== undefined) return { kind: 'unsupported', detail: `it needs ${lacks.capability}` };
   const { status = 500, text = '', answer } = response ?? {};
-  const message = status === 200 ? Object(response?.body).errors?.[0]?.message : undefined;
+  const firstError = propertiesOf(propertiesOf(response?.body).errors)[0];
+  const message = status === 200 ? asString(propertiesOf(firstError).message) : undefined;
   const [logged] = printed.filter((line) => /Error\b/.test(line)).map(loggedMessage);
   const cause = status < 500 ? message && String(message) : (errors[0] ?? logged);
   const detail =

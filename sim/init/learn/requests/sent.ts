@@ -1,4 +1,6 @@
 /** Extracts the values that a scenario step sends in its headers, query and body, whether the step was learnt or written by hand. */
+
+import { propertiesOf } from '../../../check/plain.ts';
 import { bodyText, parsed } from '../../../web/http/messages.ts';
 import { fill } from '../../../web/http/requests/fill.ts';
 import type { FullStep } from '../../../web/http/requests/notation.ts';
@@ -33,7 +35,7 @@ function sentBy({ method, encoding }: ServiceRoute, step: FullStep): Sent[] {
     ...pairsIn('query', query),
     ...(typeof body === 'string'
       ? pairsIn('body', new URLSearchParams(body))
-      : partsOf(['body'], wrapper ? Object(body)[wrapper] : body)),
+      : partsOf(['body'], wrapper ? propertiesOf(body)[wrapper] : body)),
   ];
 }
 

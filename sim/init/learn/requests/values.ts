@@ -1,5 +1,6 @@
 /** Values to try for a field that is not a reference. Strings vary with `{key}`. */
 import { sample, stringMatching } from 'fast-check';
+import { asString, propertiesOf } from '../../../check/plain.ts';
 import { fieldValues, guesses, someList, suggestedBy, wordsOf } from '../../../web/guesses.ts';
 import { escapeTemplate } from '../../../web/http/template.ts';
 import type { Schema } from '../../../web/routes/json-schema.ts';
@@ -135,7 +136,7 @@ export function valuesFor(
     ...listed,
     ...examples,
     ...(limit < 20 ? ofLength(limit) : []),
-    ...[pattern, ...mismatches.map((other) => Object(other).source)].flatMap(generated),
+    ...[pattern, ...mismatches.map((other) => asString(propertiesOf(other).source))].flatMap(generated),
     ...(column?.samples ?? []).filter((value) => /^[a-z_]{1,12}$/i.test(String(value ?? ''))).slice(0, 1),
     ...[1, 'samplevalue{key}', 'https://example.com/{key}', someList, {}, true, dates[0]],
   ];

@@ -6,7 +6,7 @@
 import { existsSync, rmSync } from 'node:fs';
 import { isDeepStrictEqual } from 'node:util';
 import { type Document, type Node, parse, parseDocument, type YAMLMap } from 'yaml';
-import { isMap } from '../../../check/plain.ts';
+import { isMap, propertiesOf } from '../../../check/plain.ts';
 import type { DataMap } from '../../../engine/scenario/notation/source.ts';
 import { readYaml } from '../../../engine/scenario/notation/yaml.ts';
 import { badScenarios, UsageError, unwritable } from '../../../platform/usage-error.ts';
@@ -68,7 +68,7 @@ export class ScenarioFiles {
 
   /** Whether the scenario has `machines` that must stay as they are, because a person has written them or they have worked. */
   get hasMachines(): boolean {
-    return Object.keys(Object(this.written.machines)).length > 0 && this.#draft === undefined;
+    return Object.keys(propertiesOf(this.written.machines)).length > 0 && this.#draft === undefined;
   }
 
   get #draft(): string | undefined {

@@ -1,6 +1,6 @@
 /** Reads the hand-written part of a scenario, so that `skerry init` respects the owner's requests and sign-in steps while it learns. */
 import { z } from 'zod';
-import { isMap } from '../../../check/plain.ts';
+import { isMap, propertiesOf } from '../../../check/plain.ts';
 import type { DataMap } from '../../../engine/scenario/notation/source.ts';
 import { mergePatch } from '../../../sweep/extends.ts';
 import { asRequest } from '../../../web/http/requests/local-steps.ts';
@@ -10,6 +10,7 @@ import {
   type RequestSettings,
   requestKeys,
   type SetUpStep,
+  type WrittenStep,
 } from '../../../web/http/requests/notation.ts';
 import { fillJson, variablesIn } from '../../../web/http/template.ts';
 import type { SignIn } from '../knowledge.ts';
@@ -41,16 +42,23 @@ export const basePathOf = (settings: RequestSettings): string =>
 
 /** @param scenario what the owner has written */
 export function changedRequests(scenario: DataMap, earlier: RequestSettings): ChangedRequests {
-  const changes = Object(Object(scenario.workload).requests);
+  const changes = propertiesOf(propertiesOf(scenario.workload).requests);
   const complete = settingsOf(scenario)?.requests ?? {};
   return Object.fromEntries(
     Object.entries(flowsIn(earlier))
       .filter(([name]) => name in changes && !(name in complete))
       .map(([name, steps]) => {
-        const patched = (step: FullStep) => mergePatch(structuredClone(Object(step)), changes[name]);
+        const patched = (step: FullStep) =>
+          mergePatch(
+            structuredClone(step) as unknown as DataMap,
+            changes[name] as DataMap,
+          ) as unknown as FullStep;
         return [
           name,
-          { earlier: steps, steps: changes[name] === null ? [] : steps.map((step) => Object(patched(step))) },
+          {
+            earlier: steps,
+            steps: changes[name] === null ? [] : steps.map(patched),
+          },
         ];
       }),
   );
@@ -61,7 +69,7 @@ export const flowsIn = ({ requests = {}, ...settings }: RequestSettings): Record
   Object.fromEntries(
     Object.entries(requests).map(([name, written]) => [
       name,
-      [Object(written).flow ?? written]
+      [(propertiesOf(written).flow ?? written) as WrittenStep | WrittenStep[]]
         .flat()
         .map(asRequest)
         .map(prefixed(basePathOf(settings))),

@@ -1,5 +1,6 @@
 /** Signs in without a password: with tokens that are signed with a secret of the scenario, or by the mock of a provider. */
 
+import { isMap, propertiesOf } from '../../../check/plain.ts';
 import { guesses } from '../../../web/guesses.ts';
 import { CookieJar } from '../../../web/http/client/cookies.ts';
 import type { Received } from '../../../web/http/messages.ts';
@@ -95,7 +96,7 @@ export class PasswordlessSearch {
       const adminRow = (rights.length > 0 || gate.claims.has('role')) && (await this.#addUser(table, true));
       const adminSteps = adminRow ? replaced(stepsFor(adminRow, true), 'client', 'skerry-admin') : [];
       const admin = await this.#perform(
-        adminSteps.map((step) => ('sign' in Object(step) ? { ...Object(step), as: 'admin_token' } : step)),
+        adminSteps.map((step) => (isMap(step) && 'sign' in step ? { ...step, as: 'admin_token' } : step)),
         'admin',
       );
       const steps = await this.#perform(stepsFor(row, false));
@@ -162,9 +163,9 @@ export class PasswordlessSearch {
         },
       }).run(triedMax.attempts);
       const [signing] = session.signIn.example ?? [];
-      if (before.length > 0 && variablesIn(found.step).includes('id_token'))
+      if (before.length > 0 && isMap(signing) && variablesIn(found.step).includes('id_token'))
         session.signIn.example = [
-          { ...Object(signing), as: 'id_token' },
+          { ...signing, as: 'id_token' },
           { ...found.step, capture: { token: '$.token' } },
         ];
       if (credential === undefined || before.length === 0) continue;
@@ -202,7 +203,7 @@ export class PasswordlessSearch {
   /** Inserts a user and returns the row, whose columns become `user_*` variables. Undefined if the insert fails. */
   async #addUser(table: string | undefined, isAdmin: boolean): Promise<Record<string, unknown> | undefined> {
     const steps = await this.#perform(this.#rowSteps(table, isAdmin));
-    const row = steps && Object(this.#responses.get(steps[0]!)?.body);
+    const row = steps && propertiesOf(this.#responses.get(steps[0]!)?.body);
     for (const column in row) this.#session.values[`user_${column}`] = row[column];
     return row;
   }
@@ -210,7 +211,8 @@ export class PasswordlessSearch {
   /** Performs the steps under a new client name, unless they only sign tokens with a secret. Undefined if a step fails. */
   async #perform(steps: readonly SetUpStep[], role = 'user'): Promise<LearntRequest[] | undefined> {
     const session = this.#session;
-    if (steps.some((step) => !('secret' in Object(step)))) session.values.client = `new${++this.#users}`;
+    if (steps.some((step) => !('secret' in propertiesOf(step))))
+      session.values.client = `new${++this.#users}`;
     const requests = steps.map((step) => learntStep(asRequest(step), role));
     for (const request of requests) {
       const { response } = await session.perform(request);

@@ -1,4 +1,6 @@
 /** `Intl` and the methods that use it. The default locale of a simulated process is American English, whatever the real one is. */
+
+import { propertiesOf } from '../../../check/plain.ts';
 import type { Untyped } from '../../../sandbox/modules/node-internals.ts';
 import type { Global } from '../realm/intrinsics.ts';
 import type { TimeZone } from './time-zone.ts';
@@ -45,7 +47,10 @@ export function adaptIntl(global: Global, now: () => number, zoneOf: () => TimeZ
   const inZone = ([locales, options]: Untyped[]) => {
     const zone = zoneOf();
     const isSettled = zone.isReal || options === null || options?.timeZone !== undefined;
-    return [withFallback(locales), isSettled ? options : { __proto__: Object(options), timeZone: zone.name }];
+    return [
+      withFallback(locales),
+      isSettled ? options : { __proto__: propertiesOf(options), timeZone: zone.name },
+    ];
   };
   for (const name of ['toLocaleString', 'toLocaleDateString', 'toLocaleTimeString']) {
     adapt(global.Date.prototype, name, inZone);

@@ -7,6 +7,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { basename, dirname, join } from 'node:path';
+import { propertiesOf } from '../../../check/plain.ts';
 import type { Encounter } from '../../../engine/world/programs/absences.ts';
 import { unguarded } from '../../../sandbox/guards/guards.ts';
 import { framesOf, isOwnFrame, stackHere } from '../../../sandbox/guards/nondeterminism.ts';
@@ -190,7 +191,7 @@ export class Addons {
   loaded(file: string, exports: () => unknown): void {
     const members = this.#copiedMembers.get(file);
     if (members === undefined) return;
-    const copy = Object(exports());
+    const copy = propertiesOf(exports());
     Reflect.setPrototypeOf(copy, new Proxy(Object.getPrototypeOf(copy) ?? {}, members));
   }
 

@@ -1,4 +1,6 @@
 /** Applies the allow list: what a process gets for a built-in module, and for a global variable of Node. */
+
+import { isPrimitive } from '../../../check/plain.ts';
 import { findDescriptor, originalOf, unguarded } from '../../../sandbox/guards/guards.ts';
 import { mainGlobal } from '../../../sandbox/guards/main-realm.ts';
 import { insteadDefault, unsupported } from '../../../sandbox/guards/unsupported.ts';
@@ -70,7 +72,7 @@ const membersOf = (module: object): string[] =>
 
 /** Whether a member is pure without being listed. */
 const isData = (key: string, value: unknown): boolean =>
-  key === 'constants' || (value != null && Object(value) !== value);
+  key === 'constants' || (value != null && isPrimitive(value));
 
 function planFor(name: string, entry: AllowListEntry, real: object, sample: object): Step[] {
   const [simulated, pure] = [entry.simulated, entry.pure].map((list) => new Set(namesIn(list))) as [
@@ -92,7 +94,7 @@ function planFor(name: string, entry: AllowListEntry, real: object, sample: obje
     // Some members exist but are undefined, such as `fs.lchmod`, which Linux does not have.
     if ('value' in theirs && theirs.value === undefined) return [];
     const isPure = pure.has(key) || isData(key, value);
-    if (isPure && (isOwn || (ours !== undefined && Object(value) !== value && !theirs.get))) return [];
+    if (isPure && (isOwn || (ours !== undefined && isPrimitive(value) && !theirs.get))) return [];
     const { enumerable } = theirs;
     if (!isPure)
       return [

@@ -5,6 +5,8 @@
  * events. An object that has changed is *contested* from then on, and the run starts again. Changes to contested objects are
  * taken out when their process ends a turn, and put back when it begins the next.
  */
+
+import { isPrimitive } from '../../../check/plain.ts';
 import { restartRun } from '../../../sandbox/guards/restart.ts';
 import { afterSlice } from '../../../sandbox/guards/running.ts';
 import { isIntrinsic } from './intrinsics.ts';
@@ -31,7 +33,7 @@ const depthMax = 3;
 
 /** Watches an object that all processes get, and what it contains. */
 export function watch(value: unknown, depth = depthMax): void {
-  if (Object(value) !== value || objects.has(value as object) || isIntrinsic(value as object)) return;
+  if (isPrimitive(value) || objects.has(value as object) || isIntrinsic(value as object)) return;
   const object = value as object;
   if (ArrayBuffer.isView(object)) return;
   objects.add(object);

@@ -1,5 +1,6 @@
 /** Reports the statements of one connection to SQLite as a service would: as accesses, and in the trace. */
 
+import { isPrimitive } from '../../../check/plain.ts';
 import type { NamedValue } from '../../../engine/world/events.ts';
 import type { Access, StatementFootprint } from '../../../engine/world/programs/accesses.ts';
 import type { Untyped } from '../../../sandbox/modules/node-internals.ts';
@@ -173,7 +174,7 @@ const isRow = (value: unknown): value is object =>
   typeof value === 'object' && value !== null && !ArrayBuffer.isView(value);
 
 const scalarText = (value: unknown): string =>
-  ArrayBuffer.isView(value) ? `${value.byteLength} bytes` : Object(value) === value ? '…' : String(value);
+  ArrayBuffer.isView(value) ? `${value.byteLength} bytes` : !isPrimitive(value) ? '…' : String(value);
 
 function valueText(value: unknown): string {
   if (typeof value !== 'object' || value === null || ArrayBuffer.isView(value)) return scalarText(value);

@@ -3,6 +3,7 @@
  * program has asked for it, when its line is no longer on the stack. That takes a stack trace for each promise, so only recorded runs do it.
  */
 import { AsyncLocalStorage, createHook, executionAsyncResource } from 'node:async_hooks';
+import { propertiesOf } from '../../../check/plain.ts';
 import { locationText, type SourceLocation } from '../../../engine/source-location.ts';
 import type { AccessOrigin, CallingLine, Task } from '../../../engine/world/programs/accesses.ts';
 import { isInPackage } from '../../../platform/paths.ts';
@@ -61,11 +62,11 @@ const mistakes = ['TypeError', 'ReferenceError', 'RangeError'];
 /** The lines to blame for an error: the user's own on its stack, or else the last ones of the task, or else those of a package. */
 export function linesOfError(error: unknown, task: Task): SourceLocation[] {
   return unguarded(() => {
-    const { name, stack = '' } = Object(error);
+    const { name, stack = '' } = propertiesOf(error);
     const { ofUser, inPackages } = trailIn(String(stack));
     const last = trailOf(lastPromises.get(task));
     const ofPackage = framesOfCallingPackage(inPackages);
-    const isMistake = mistakes.includes(name);
+    const isMistake = mistakes.includes(String(name));
     const choices = [ofUser, isMistake ? ofPackage : [], last.ofUser, ofPackage, inPackages.flat()];
     return linesIn(choices.find(({ length }) => length > 0) ?? []);
   });

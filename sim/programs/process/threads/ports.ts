@@ -1,5 +1,6 @@
 /** `MessageChannel` and `BroadcastChannel`. A message is copied when it is posted, and arrives in the poll phase of its receiver. */
 
+import { isPrimitive } from '../../../check/plain.ts';
 import { nodeInternals, type Untyped } from '../../../sandbox/modules/node-internals.ts';
 import type { Handle } from '../active-handles.ts';
 import type { EventLoop } from '../loop/event-loop.ts';
@@ -138,7 +139,7 @@ const cloneError = (message: string) => new DOMException(message, 'DataCloneErro
 
 function transferListOf(options: Untyped): Untyped[] {
   const list = options?.[Symbol.iterator] ? options : (options?.transfer ?? []);
-  if (Object(options ?? list) !== (options ?? list) || Object(list) !== list || !list[Symbol.iterator]) {
+  if (isPrimitive(options ?? list) || isPrimitive(list) || !list[Symbol.iterator]) {
     throw new (errors().ERR_INVALID_ARG_TYPE)('transferList', 'Iterable', list);
   }
   return [...list];

@@ -2,7 +2,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { hintFor } from '../../../check/names/nearest.ts';
-import { isMap } from '../../../check/plain.ts';
+import { isMap, propertiesOf } from '../../../check/plain.ts';
 import { check } from '../../../engine/scenario/notation/issues.ts';
 import type { DataMap, Draft } from '../../../engine/scenario/notation/source.ts';
 import { readYaml } from '../../../engine/scenario/notation/yaml.ts';
@@ -52,14 +52,14 @@ export async function planTry(file: string, requests: readonly string[]): Promis
   const draft = await draftOf(file);
   if (draft.problems.length > 0) throw badScenarios(draft.problems);
   const root = only(draft.source.root, kept.scenario);
-  const machines = Object.keys(Object(root.machines));
+  const machines = Object.keys(propertiesOf(root.machines));
   if (machines.length === 0)
     throw new UsageError(`${file} has no machines to send requests to`, 'skerry init writes them.');
-  const workload = only(Object(draft.source.root).workload, kept.workload);
-  const listed = Object.keys(Object(workload.requests));
+  const workload = only(propertiesOf(draft.source.root).workload, kept.workload);
+  const listed = Object.keys(propertiesOf(workload.requests));
   // Each request is sent once, to the first server of a cluster, and its response is shown as it is.
   if (Array.isArray(workload.target)) workload.target = workload.target[0]!;
-  for (const entry of Object.values(Object(workload.requests)).filter(isMap))
+  for (const entry of Object.values(propertiesOf(workload.requests)).filter(isMap))
     for (const key of ['refused', 'leader', 'missing']) delete (entry as DataMap)[key];
   const names = requests.map((text, at) => (listed.includes(text) ? text : `request ${at + 1}`));
   const added = Object.fromEntries(

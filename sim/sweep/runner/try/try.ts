@@ -1,6 +1,7 @@
 /** Starts a scenario once, without faults, sends some requests, and collects what each has done. */
 import type { ProgramActivity, TriedRequest, TryReport } from '../../../../reports/commands/try.ts';
 import { isWorking } from '../../../check/index.ts';
+import { propertiesOf } from '../../../check/plain.ts';
 import type { Driver } from '../../../engine/run/driver.ts';
 import { healthOf } from '../../../engine/run/judging/unhealthy.ts';
 import type { Outcome } from '../../../engine/run/outcome.ts';
@@ -55,7 +56,7 @@ export async function tryRequests(file: string, requests: readonly string[]): Pr
   return {
     stage: isReady ? 'requests' : Number.isFinite(startedUs) && unreached === undefined ? 'set-up' : 'start',
     target,
-    signsIn: ['setup', 'login', 'run'].some((key) => key in Object(scenario.workload.settings)),
+    signsIn: ['setup', 'login', 'run'].some((key) => key in propertiesOf(scenario.workload.settings)),
     requests: attempts.map((attempt, at) => {
       const statements = statementsIn(trace).filter(({ task }) => task.operation === attempt.label);
       return {
@@ -118,7 +119,7 @@ function triedOf(
       headers: Object.fromEntries(response.headers),
       body: response.body,
     },
-    error: error === undefined ? undefined : String(Object(error).message ?? error),
+    error: error === undefined ? undefined : String(propertiesOf(error).message ?? error),
     lacks,
     captured,
     uncaptured: Object.keys(request.capture).filter(

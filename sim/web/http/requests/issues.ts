@@ -21,7 +21,7 @@ import {
 } from './plan.ts';
 import { isRoutePattern, lineOf, selects, titleOf } from './routes.ts';
 
-/** @param machines the names of the entries */
+/** The mistakes in the requests of a workload. `machines` are the names in the scenario's section of that name. */
 export function requestIssues(spec: WorkloadSpec, machines: readonly string[], entries?: Machines): Issue[] {
   const settings: RequestSettings = spec.settings ?? {};
   const malformed = [...keyIssues(settings, spec), ...shapeIssues(settings)];
@@ -193,7 +193,7 @@ function shapeIssues({ requests = {}, variables = {} }: RequestSettings): Issue[
   return [...entries, ...pools];
 }
 
-/** @param machines the names of the entries */
+/** The mistakes that only show once the requests are put in order. `machines` are the names that a URL may have as its host. */
 function planIssues(plan: RequestPlan, machines: readonly string[]): Issue[] {
   const { setup, login, flows, observe } = plan;
   const known = new Set([...builtInVariables, ...Object.keys(plan.pools)]);

@@ -1,6 +1,6 @@
 /** What a response means. This is decided here, once, when it arrives. Everything else reads the result from `Received.answer`. */
 import type { AnswerKind } from '../../../check/index.ts';
-import { isMap, isObject } from '../../../check/plain.ts';
+import { isMap, isObject, propertiesOf } from '../../../check/plain.ts';
 import { bodyText, type Outgoing, percentDecoded, type Received } from '../messages.ts';
 import { isGraphQl } from '../requests/graphql.ts';
 import { meets } from './conditions.ts';
@@ -72,22 +72,26 @@ function asksTheSame(asked: URL, redirected: URL): boolean {
 
 /** Whether the envelope of a result seems to say that the request was refused. A body with an id is a resource, which may be in a failed state. */
 function saysNo(body: unknown): boolean {
-  const { success, ok, status, statusCode, code, message, msg, data } = Object(body);
+  const { success, ok, status, statusCode, code, message, msg, data } = propertiesOf(body);
   const isResource = ({ id, _id, uuid }: Readonly<Record<string, unknown>>) =>
     (id ?? _id ?? uuid) !== undefined;
-  if (isResource(Object(body))) return false;
+  if (isResource(propertiesOf(body))) return false;
   // GraphQL has the errors of a mutation in its payload.
-  const payloads = [body, ...Object.values(Object(data))].map(Object).filter((part) => !isResource(part));
+  const payloads = [body, ...Object.values(propertiesOf(data))]
+    .map(propertiesOf)
+    .filter((part) => !isResource(part));
   return (
-    [success, ok, status].some((flag) => [false, 'error', 'fail'].includes(flag)) ||
-    [statusCode, status, code].some((number) => number >= 400 && number < 600 && (message ?? msg)) ||
+    [success, ok, status].some((flag) => flag === false || flag === 'error' || flag === 'fail') ||
+    [statusCode, status, code]
+      .map(Number)
+      .some((number) => number >= 400 && number < 600 && (message ?? msg)) ||
     ((success ?? ok) !== true &&
       payloads.some(
         (part) =>
           part.error ||
-          /[^0]/.test(part.errorCode ?? '') ||
-          part.errors?.length > 0 ||
-          /Error$/.test(part.__typename),
+          /[^0]/.test(String(part.errorCode ?? '')) ||
+          ((Array.isArray(part.errors) || typeof part.errors === 'string') && part.errors.length > 0) ||
+          /Error$/.test(String(part.__typename)),
       ))
   );
 }

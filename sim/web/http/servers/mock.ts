@@ -5,6 +5,7 @@ import type http from 'node:http';
 import type { Socket } from 'node:net';
 import querystring from 'node:querystring';
 import type { SecureContext } from 'node:tls';
+import { propertiesOf } from '../../../check/plain.ts';
 import type { RecordedCall } from '../../../engine/scenario/catalogue/content.ts';
 import type { ProcessHost } from '../../../engine/world/programs/process-host.ts';
 import type { AttachedProgram } from '../../../engine/world/world.ts';
@@ -220,7 +221,10 @@ class Mock {
     };
     const found = findRoute(this.#spec.routes, method, url.split('?')[0]!);
     const body = parseBody(bytes.toString(), headers['content-type']);
-    const provided = found === undefined ? this.#provider?.replyTo(request, Object(body)) : undefined;
+    const provided =
+      found === undefined
+        ? this.#provider?.replyTo(request, propertiesOf(body) as Record<string, string>)
+        : undefined;
     if (provided !== undefined) return respond(...provided);
     if (found === undefined && hasOutsideAddress(this.#spec))
       return void this.#withoutRoute(request).then((reply) => respond(...reply));

@@ -6,6 +6,7 @@ import { createPrivateKey, createPublicKey } from 'node:crypto';
 import type http from 'node:http';
 import querystring from 'node:querystring';
 import jws from 'jws';
+import { propertiesOf } from '../../../check/plain.ts';
 import { entriesOf, type Machines } from '../../../engine/scenario/machines/spec.ts';
 import type { ProcessHost } from '../../../engine/world/programs/process-host.ts';
 import { rsaSecret } from '../../../programs/process/crypto/keys.ts';
@@ -109,7 +110,7 @@ export class OpenIdProvider {
     const [scheme = '', credentials = ''] = request.headers.authorization?.split(' ') ?? [];
     const client = this.#host.sockets.nameOf(socketBelow(request.socket)!.remote.address)!;
     if (pathname === signPath) {
-      this.#users.set(client, Object(body.sign));
+      this.#users.set(client, propertiesOf(body.sign));
       return [200, { token: this.#sign(this.#userOf(client)) }];
     }
     switch (endpointAt(pathname)) {

@@ -1,4 +1,6 @@
 /** How clients log in again. `expiry.ts` decides when. */
+
+import { propertiesOf } from '../../../check/plain.ts';
 import type { SetUpFailure, WorkloadContext } from '../../../engine/scenario/catalogue/workload.ts';
 import type { CookieJar } from '../client/cookies.ts';
 import { parsed } from '../messages.ts';
@@ -26,7 +28,7 @@ export function expiryOf(context: WorkloadContext): Expiry {
 function tokenEndMs(text = ''): number {
   const claims = /eyJ[\w-]+\.(eyJ[\w-]+)\./.exec(text)?.[1];
   try {
-    const { exp } = Object(parsed(atob(claims!.replaceAll('-', '+').replaceAll('_', '/'))));
+    const { exp } = propertiesOf(parsed(atob(claims!.replaceAll('-', '+').replaceAll('_', '/'))));
     return typeof exp === 'number' ? exp * 1000 : Number.POSITIVE_INFINITY;
   } catch {
     return Number.POSITIVE_INFINITY;

@@ -1,5 +1,6 @@
 /** Describes the requests of a scenario for `model: self`. */
 
+import { propertiesOf } from '../../../check/plain.ts';
 import { keyNames } from '../../../engine/scenario/catalogue/key-writes.ts';
 import type { WorkloadContext } from '../../../engine/scenario/catalogue/workload.ts';
 import type { WorkloadSpec } from '../../../engine/scenario/scenario.ts';
@@ -78,7 +79,7 @@ function fieldsOf(request: Outgoing): unknown {
   const text = bodyText(request) ?? '';
   const isForm = request.headers['content-type']?.includes('urlencoded');
   const fields = isForm ? Object.fromEntries(new URLSearchParams(text)) : parsed(text);
-  return isGraphQl({ url: request.url, body: text }) ? Object(fields).variables : fields;
+  return isGraphQl({ url: request.url, body: text }) ? propertiesOf(fields).variables : fields;
 }
 
 /** Describes where a request's variable gets its values. Undefined if each client already knows the value, as with a login's token. */

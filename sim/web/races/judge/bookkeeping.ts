@@ -3,6 +3,7 @@
  * to tolerate differences between a run and a serial run of the same requests.
  */
 
+import { propertiesOf } from '../../../check/plain.ts';
 import type { Change } from '../../../engine/world/programs/changes.ts';
 import {
   changedBy,
@@ -34,7 +35,7 @@ import { isTime } from './times.ts';
 
 /** Whether a read has filled an entry of a cache that expires, and no longer looks at that entry when it is repeated. */
 export function isDeadEntry({ store, place, after }: Change, seen: Observed): boolean {
-  if (store !== 'redis' || Object(after).expires !== true) return false;
+  if (store !== 'redis' || propertiesOf(after).expires !== true) return false;
   const writers = callsOf(seen).filter(({ footprint }) => writtenBy(footprint).includes(place));
   const [filler] = writers;
   if (filler === undefined || !writers.every(({ isRead }) => isRead)) return false;
@@ -114,12 +115,12 @@ const windowMsMin = 1000;
  * is a lower count in a newer key, which both runs wrote equally often and no request queries.
  */
 export function hasBegunNewWindow(difference: DataDifference, evidence: ComparisonEvidence): boolean {
-  const countIn = ({ after }: Change) => Number(Object(after).value);
+  const countIn = ({ after }: Change) => Number(propertiesOf(after).value);
   const changes = changesOf(difference).sort((left, right) => countIn(left) - countIn(right));
   if (changes.some(({ after, lifetimeMs }) => after === undefined || lifetimeMs === undefined)) return false;
   const [lower, higher] = changes as [Change, Change?];
   const writes = writesTo(lower.place, evidence.seen);
-  const old = Number(Object(lower.before).value);
+  const old = Number(propertiesOf(lower.before).value);
   const fitsNewWindow = (count: number) => count >= 1 && count <= writes;
   // A run shows no change if its new window happens to reach the count that the old one had.
   const isNew = higher
@@ -140,7 +141,7 @@ export const varies = (change: Change, field: FieldPath, { noise }: Pick<SerialR
  */
 export function lacksIdleNotes(difference: DataDifference, evidence: ComparisonEvidence): boolean {
   const change = changeOf(difference);
-  const { value: entries } = Object(parsed(difference.observed?.after, false));
+  const { value: entries } = propertiesOf(parsed(difference.observed?.after, false));
   if (change.store !== 'redis' || !Array.isArray(entries) || queriedBy(evidence).includes(change.place))
     return false;
   // Copies may differ in their time, with which the id of an entry in a stream begins, too.
@@ -171,7 +172,7 @@ export function isOnlyTouched(difference: DataDifference, evidence: ComparisonEv
   return differingFields(difference).every(
     ([part, ...field]) =>
       (part === 'key' && changes.length === 1) ||
-      (part === 'set' && isNoise(field) && Object(changes[0]!.before)[field[0]!] !== null),
+      (part === 'set' && isNoise(field) && propertiesOf(changes[0]!.before)[field[0]!] !== null),
   );
 }
 
@@ -211,7 +212,9 @@ export const expiresSoon = ({ lifetimeMs = Number.POSITIVE_INFINITY }: Change): 
 /** Whether a key holds a number that is too high by at most one for each write, as that of a rate limit may be. */
 function countsAttempts({ observed, serial }: DataDifference, { seen }: ComparisonEvidence): boolean {
   if (observed === undefined) return false;
-  const surplus = Object(observed.after).value - (Object(serial ? serial.after : observed.before).value ?? 0);
+  const surplus =
+    Number(propertiesOf(observed.after).value) -
+    Number(propertiesOf(serial ? serial.after : observed.before).value ?? 0);
   return surplus > 0 && surplus <= writesTo(observed.place, seen);
 }
 

@@ -4,6 +4,7 @@
  * condition and its confirming run from here.
  */
 
+import { propertiesOf } from '../../../check/plain.ts';
 import type { Change } from '../../../engine/world/programs/changes.ts';
 import { writtenBy } from '../../../engine/world/programs/footprints.ts';
 import type { Experiment } from '../experiment.ts';
@@ -18,7 +19,7 @@ import type { Order } from './serial-runs.ts';
 
 /** The entries of the list before or after a change. Empty if the value is not a list. */
 function entriesIn(side: Change['after']): unknown[] {
-  const { value } = Object(parsed(side, false));
+  const { value } = propertiesOf(parsed(side, false));
   return Array.isArray(value) ? value : [];
 }
 

@@ -1,4 +1,5 @@
 import { groupBy } from '../../../check/collections.ts';
+import { propertiesOf } from '../../../check/plain.ts';
 import type { Change } from '../../../engine/world/programs/changes.ts';
 import { isSql } from '../../../engine/world/programs/footprints.ts';
 import { qualifiedPlaceOf } from './result.ts';
@@ -38,6 +39,6 @@ export function replacedRowIn(table: string, changes: readonly Change[]): unknow
 }
 
 const sharedColumns = (left: unknown, right: unknown) =>
-  Object.entries(Object(left)).filter(
-    ([name, value]) => JSON.stringify(value) === JSON.stringify(Object(right)[name]),
+  Object.entries(propertiesOf(left)).filter(
+    ([name, value]) => JSON.stringify(value) === JSON.stringify(propertiesOf(right)[name]),
   );

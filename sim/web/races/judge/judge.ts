@@ -4,6 +4,7 @@
  */
 
 import { answerOf, bySeverity, type Severity } from '../../../check/index.ts';
+import { propertiesOf } from '../../../check/plain.ts';
 import type { Change } from '../../../engine/world/programs/changes.ts';
 import type { Observed } from '../observation.ts';
 import { statusOf } from '../observation.ts';
@@ -143,7 +144,7 @@ function pathsOf(difference: SerialDifference, { calls, probes }: Observed): Fie
   const { observed, serial } = difference;
   const change = changeOf(difference);
   const { before } = change;
-  const columns = Object.keys(Object(changedPart(serial?.after ?? before, observed?.after ?? before)));
+  const columns = Object.keys(propertiesOf(changedPart(serial?.after ?? before, observed?.after ?? before)));
   return ignoreEntriesFor(change, before === undefined ? [] : columns).map((entry) => [entry]);
 }
 

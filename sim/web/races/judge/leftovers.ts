@@ -1,5 +1,6 @@
 /** Finds the data that a request leaves behind when it fails on its own, without a fault or a concurrent request. */
 
+import { propertiesOf } from '../../../check/plain.ts';
 import { epochUs } from '../../../engine/world/machines/clock.ts';
 import type { Change } from '../../../engine/world/programs/changes.ts';
 import { changedBy, type Footprint, intersect } from '../../../engine/world/programs/footprints.ts';
@@ -25,7 +26,7 @@ export function leftoversOfError(
     const [before, after] = sidesOf(change, ignore);
     const hasMovedOn = ({ field, value }: ReturnType<typeof leavesOf>[number]) =>
       followsClock(
-        timeOf(field.reduce((part, name) => Object(part)[name], before)),
+        timeOf(field.reduce((part, name) => propertiesOf(part)[name], before)),
         timeOf(value),
         periodUs[1],
       );

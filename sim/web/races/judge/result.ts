@@ -1,6 +1,7 @@
 /** The part of an observation that is compared, as JSON data. */
 
 import { addTo } from '../../../check/collections.ts';
+import { propertiesOf } from '../../../check/plain.ts';
 import { withoutSelected } from '../../../engine/scenario/json-path.ts';
 import type { Change } from '../../../engine/world/programs/changes.ts';
 import { isSql, kindOfData } from '../../../engine/world/programs/footprints.ts';
@@ -200,4 +201,4 @@ export const namedValuesIn = (data: unknown): { readonly name: string; readonly 
 
 /** Whether a change is to a file that is not JSON. That is mostly a log. */
 export const isPlainText = ({ store, after }: Change): boolean =>
-  store === 'file' && typeof parsed(Object(after).text, false) !== 'object';
+  store === 'file' && typeof parsed(propertiesOf(after).text, false) !== 'object';

@@ -1,6 +1,7 @@
 /** Builds the violation for a run that matches no serial order of its requests, and describes it in terms of the scenario's requests. */
 
 import { type Cause, shownByOperations, type Violation } from '../../../check/index.ts';
+import { propertiesOf } from '../../../check/plain.ts';
 import { isSql, readBy, writtenBy } from '../../../engine/world/programs/footprints.ts';
 import type { AdditionCounts, ChangedData, SerialEvidence, SerialRow } from '../../evidence.ts';
 import { serialEquivalenceCheck } from '../../evidence.ts';
@@ -358,7 +359,7 @@ function answerText(
       routeTextOf(other) === routeTextOf(call) &&
       statusOf(other) === statusOf(call) &&
       !mismatch?.field.includes('*') &&
-      mismatch?.field.reduce((value, name) => Object(value)[name], other.operation.output) ===
+      mismatch?.field.reduce((value, name) => propertiesOf(value)[name], other.operation.output) ===
         mismatch?.observed,
   );
   if (twin !== undefined)
@@ -373,7 +374,7 @@ function answerText(
 /** What has happened to some calls: `two POST /bookings ran at the same time`. */
 export function occasionOf(calls: readonly Call[], areWorkersToBlame = false): string {
   const left = calls.find(
-    ({ operation, wasRepeated }) => Object(operation.value).hangUpMs !== undefined && !wasRepeated,
+    ({ operation, wasRepeated }) => propertiesOf(operation.value).hangUpMs !== undefined && !wasRepeated,
   );
   if (left?.operation.type === 'info') return `a client hung up during ${shortTitleOf(left)}`;
   const struck = calls.find(({ fault }) => fault);

@@ -3,6 +3,7 @@
 import { distinctBy } from '../../../check/collections.ts';
 import type { Violation } from '../../../check/index.ts';
 import { shownByOperations } from '../../../check/index.ts';
+import { propertiesOf } from '../../../check/plain.ts';
 import type { Change } from '../../../engine/world/programs/changes.ts';
 import { intersect } from '../../../engine/world/programs/footprints.ts';
 import { serialEquivalenceCheck } from '../../evidence.ts';
@@ -101,13 +102,19 @@ function recordsError({ before, after }: Change, exception: string | undefined):
 }
 
 const changedColumnsOf = ({ before, after }: Change): string[] =>
-  before && after ? Object.keys(Object(changedPart(before, after))) : [];
+  before && after ? Object.keys(propertiesOf(changedPart(before, after))) : [];
 
 /** Whether a row was written several times, and is as it was except for times and a number that has grown by one each time, as a version does. */
 function onlyCountsWrites(change: Change, seen: Observed): boolean {
-  const [before, after, writes] = [Object(change.before), Object(change.after), writesTo(change.place, seen)];
+  const [before, after, writes] = [
+    propertiesOf(change.before),
+    propertiesOf(change.after),
+    writesTo(change.place, seen),
+  ];
   const columns = changedColumnsOf(change).filter((name) => !isTime(after[name]));
-  return writes > 1 && columns.length === 1 && after[columns[0]!] - before[columns[0]!] === writes;
+  return (
+    writes > 1 && columns.length === 1 && Number(after[columns[0]!]) - Number(before[columns[0]!]) === writes
+  );
 }
 
 function violationIn(seen: ObservedWithOutput, { ignore, scenario }: TestedSystem): Violation | undefined {

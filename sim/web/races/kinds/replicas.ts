@@ -2,6 +2,7 @@
 
 import { distinctBy } from '../../../check/collections.ts';
 import { type Cause, shownByOperations, type Violation } from '../../../check/index.ts';
+import { propertiesOf } from '../../../check/plain.ts';
 import { changedBy, intersect, readBy } from '../../../engine/world/programs/footprints.ts';
 import { serialEquivalenceCheck } from '../../evidence.ts';
 import { type ClientMove, type Experiment, replicaOf } from '../experiment.ts';
@@ -202,7 +203,7 @@ export class ReplicaPlan {
       lab.replicasFor(read.f).map((replica) => sentTo(replica, duplicateOf(read, suffix)));
     const labels = meeting.round.map(labelOf);
     const canPrecede = (read: ClientMove) =>
-      Object.values(Object(read.value)).every((value) => !labels.includes(Object(value).from));
+      Object.values(propertiesOf(read.value)).every((value) => !labels.includes(propertiesOf(value).from));
     const warmUp = reads
       .filter((read) => profiles.get(read.f)!.isRemembered && canPrecede(read))
       .flatMap((read) => everywhere(read, 'w').slice(cold));

@@ -1,6 +1,7 @@
 /** The check shared by several kinds of experiment: the result must match some serial order of the same requests. */
 
 import { distinctBy } from '../../../check/collections.ts';
+import { propertiesOf } from '../../../check/plain.ts';
 import { isClient } from '../../../engine/scenario/hosts.ts';
 import { changedBy } from '../../../engine/world/programs/footprints.ts';
 import type { SerialEvidence } from '../../evidence.ts';
@@ -88,6 +89,6 @@ function routineIn({ omissions, deviations }: Fit): string[] {
 const mayFade = ({ deviations }: Fit): boolean =>
   deviations.every((wrong) =>
     wrong.part === 'data'
-      ? [wrong.observed, wrong.serial].some((change) => Object(change?.after).expires === true)
+      ? [wrong.observed, wrong.serial].some((change) => propertiesOf(change?.after).expires === true)
       : wrong.part === 'probes',
   );

@@ -3,6 +3,7 @@
  * and `skerry init` tries its guesses in one.
  */
 
+import { propertiesOf } from '../../../check/plain.ts';
 import type { Pump } from '../../../engine/kernel/loop.ts';
 import type { Run } from '../../../engine/run/build.ts';
 import type { Driver } from '../../../engine/run/driver.ts';
@@ -177,7 +178,7 @@ export class DirectedWorld {
       try {
         return use();
       } catch (error) {
-        if (Object(error).code === undefined) throw error;
+        if (propertiesOf(error).code === undefined) throw error;
         if (waitedUs >= patienceUs) {
           const text = `the changes in a store cannot be read: ${(error as Error).message}`;
           this.#abort = () => {};

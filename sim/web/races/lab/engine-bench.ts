@@ -2,6 +2,7 @@
 
 import type { Host, HostId } from '../../../../protocols/host.ts';
 import type { Operation } from '../../../check/index.ts';
+import { propertiesOf } from '../../../check/plain.ts';
 import type { Run } from '../../../engine/run/build.ts';
 import type { Clients } from '../../../engine/run/drivers/clients.ts';
 import { startClient, unrecordedProgram } from '../../../engine/run/drivers/generators.ts';
@@ -318,7 +319,7 @@ export class EngineBench extends Bench {
 
   /** A protocol can expose its calls to the outside as `effects`, as a mock does. */
   #effectsOf(machine: Machine): readonly unknown[] {
-    const { effects } = Object(machine.state());
+    const { effects } = propertiesOf(machine.state());
     return Array.isArray(effects) && this.run.scenario.machines[machine.entry]?.kind !== 'mock'
       ? effects
       : [];

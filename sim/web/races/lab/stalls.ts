@@ -2,6 +2,7 @@
 
 import { groupBy } from '../../../check/collections.ts';
 import type { Violation } from '../../../check/index.ts';
+import { propertiesOf } from '../../../check/plain.ts';
 import type { Run } from '../../../engine/run/build.ts';
 import { poolDeadlockIn, waitInMemory } from '../../judging/hangs.ts';
 import { roundUs } from '../experiment.ts';
@@ -62,7 +63,7 @@ export function hasSpareConnections({ world, scenario }: Run, calls: readonly Ca
     ({ footprint }) => footprint.find(({ store }) => store === 'postgres')?.host ?? [],
   );
   const connections = world.machines
-    .filter(({ entry }) => Object(scenario.machines[entry]).service === 'postgres')
+    .filter(({ entry }) => propertiesOf(scenario.machines[entry]).service === 'postgres')
     .flatMap(({ database }) => database?.connections() ?? []);
   return (
     hosts.length === calls.length &&

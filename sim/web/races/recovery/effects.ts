@@ -1,5 +1,6 @@
 /** Takes the changes in stores apart into *effects*: one for each row, call, key, and element of a collection. */
 
+import { propertiesOf } from '../../../check/plain.ts';
 import type { Change } from '../../../engine/world/programs/changes.ts';
 import { isSql } from '../../../engine/world/programs/footprints.ts';
 import type { ShownEffect } from '../../end-states.ts';
@@ -54,15 +55,12 @@ export function effectsOfChange(source: Change, ignore: readonly string[]): Work
   const place = generalPlace(qualifiedPlaceOf(source), store);
   const [before, after] = sidesOf(source, ignore);
   if (store === 'call') {
-    const { method, path = '', body } = Object(after);
-    const pairs: string[] = path.split('?')[1]?.split('&') ?? [];
+    const { method, path = '', body } = propertiesOf(after);
+    const [pathname = '', search] = String(path).split('?');
+    const pairs = search?.split('&') ?? [];
     const query = Object.fromEntries(pairs.map((pair) => pair.split('=')));
     const route =
-      method === undefined
-        ? ''
-        : method === 'SMTP'
-          ? ' mail'
-          : ` ${method} ${withoutIds(path.split('?')[0])}`;
+      method === undefined ? '' : method === 'SMTP' ? ' mail' : ` ${method} ${withoutIds(pathname)}`;
     return [
       {
         place: place + route,
@@ -75,7 +73,7 @@ export function effectsOfChange(source: Change, ignore: readonly string[]): Work
   }
   if (!isSql(source)) {
     const [old, now] = [before, after].map(
-      (side) => side && (isPlainText(source) ? {} : Object(side)[store === 'redis' ? 'value' : 'text']),
+      (side) => side && (isPlainText(source) ? {} : propertiesOf(side)[store === 'redis' ? 'value' : 'text']),
     );
     return effectsWithin(place, old, now).map((effect) => ({ ...effect, source }));
   }

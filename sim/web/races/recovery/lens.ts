@@ -4,6 +4,7 @@
  */
 
 import { distinctBy, groupBy } from '../../../check/collections.ts';
+import { propertiesOf } from '../../../check/plain.ts';
 import type { Change } from '../../../engine/world/programs/changes.ts';
 import { intersect, isSql } from '../../../engine/world/programs/footprints.ts';
 import { hiddenValue, noSuccess, success } from '../../end-states.ts';
@@ -218,7 +219,9 @@ export class Lens {
       routine.mayBeStatistics(change, read) && routine.onlyCounts(change, Number.POSITIVE_INFINITY);
     if (change.store === 'call' || !(routine.includes(change) || isStatistics)) return false;
     const columns =
-      change.before && change.after ? Object.keys(Object(changedPart(change.before, change.after))) : [];
+      change.before && change.after
+        ? Object.keys(propertiesOf(changedPart(change.before, change.after)))
+        : [];
     for (const entry of ignoreEntriesFor(change, columns)) this.#omit('routine', entry);
     return true;
   }
@@ -238,7 +241,7 @@ export class Lens {
     const names = fieldsIn(sidesOf(change, [])[1]).flatMap(({ name }) => name.split('.'));
     const written = steps.flatMap(({ access }) => access?.writes ?? []);
     const isCopy = [...changes, ...usual.changes].some((other) => {
-      const columns = Object.keys(Object(other.after ?? other.before));
+      const columns = Object.keys(propertiesOf(other.after ?? other.before));
       return (
         written.includes(other.place) && columns.length > 1 && columns.every((name) => names.includes(name))
       );
@@ -414,8 +417,8 @@ function placesInOrder({ steps, changes }: WorkSoFar): string[] {
 
 /** The address whose state a PUT or a DELETE replaces. Undefined for any other effect. */
 function resourceOf({ noun, source }: WorkEffect): string | undefined {
-  const { method, path } = Object(source?.after);
-  return noun === 'call' && ['PUT', 'DELETE'].includes(method) ? `${source!.place}${path}` : undefined;
+  const { method, path } = propertiesOf(source?.after);
+  return noun === 'call' && (method === 'PUT' || method === 'DELETE') ? `${source!.place}${path}` : undefined;
 }
 
 /** Of different PUTs and DELETEs for one address, the last decides what remains there. So that one is marked, with all its copies. */

@@ -4,6 +4,7 @@
  * inserts into.
  */
 
+import { propertiesOf } from '../../../check/plain.ts';
 import { hiddenValue } from '../../end-states.ts';
 import { isTime } from '../judge/times.ts';
 import { effectKeyOf, type Field, type WorkEffect } from './effects.ts';
@@ -15,7 +16,7 @@ const inPath = 'id in the path';
 /** For each effect, the links of its fields by their names, such as `payment` to `<orders.payment>`. */
 function linksIn(raw: readonly WorkEffect[], table: string): Map<string, string>[] {
   const columns = raw
-    .flatMap(({ place, source }) => (place === table ? Object.entries(Object(source?.after)) : []))
+    .flatMap(({ place, source }) => (place === table ? Object.entries(propertiesOf(source?.after)) : []))
     .filter(([, value]) => typeof value === 'string' && value.length >= idLengthMin && !isTime(value));
   const linkOf = ([name, value]: readonly [string, unknown]) => {
     const column = columns.find(([, id]) => String(value).includes(String(id)))?.[0];
@@ -23,7 +24,7 @@ function linksIn(raw: readonly WorkEffect[], table: string): Map<string, string>
   };
   return raw.map(({ place, noun, fields, source }) => {
     const values = fields.map(({ name, value }) => [name, value] as const);
-    if (noun === 'call') values.push([inPath, Object(source?.after).path]);
+    if (noun === 'call') values.push([inPath, String(propertiesOf(source?.after).path)]);
     return new Map(place === table ? [] : values.flatMap(linkOf));
   });
 }

@@ -4,6 +4,7 @@
  */
 
 import { groupBy } from '../../../check/collections.ts';
+import { propertiesOf } from '../../../check/plain.ts';
 import type { WorkEffect } from './effects.ts';
 import { effectKeyOf } from './effects.ts';
 
@@ -36,7 +37,7 @@ export function withOwners(
         !(name === keyName && effect.noun === 'row' && typeof value === 'number'),
     );
     const { place = '', after } = effect.source ?? {};
-    const address = effect.noun === 'row' ? [] : `${place}/${Object(after).path}`.split(/[/:?=&]/);
+    const address = effect.noun === 'row' ? [] : `${place}/${propertiesOf(after).path}`.split(/[/:?=&]/);
     const words = [...references.map(({ value }) => String(value)), ...address];
     return words.map((word) => ids.indexOf(word)).find((root) => root >= 0);
   };

@@ -5,6 +5,7 @@
  */
 
 import { distinctBy } from '../../../check/collections.ts';
+import { propertiesOf } from '../../../check/plain.ts';
 import type { Change } from '../../../engine/world/programs/changes.ts';
 import { changedBy, isSql, readBy } from '../../../engine/world/programs/footprints.ts';
 import { fieldsIn, leavesOf } from '../judge/noise.ts';
@@ -39,13 +40,13 @@ function shapeOf(change: Change): ChangeShape {
   if (change.before === undefined && isSql(change)) return { ...where, effect: 'added', fields: [] };
   // The first request in a window of time creates the key that later ones change, so the two are alike.
   const [before, after] = [change.before, change.after].map((side) =>
-    parsed(store === 'redis' ? Object(side).value : side, false),
+    parsed(store === 'redis' ? propertiesOf(side).value : side, false),
   );
   const fields = fieldsIn(changedPart(before, after)).map((field) => field.join(':'));
   const growth = leavesOf(changedPart(before, after))
     .filter(({ value }) => !isTime(value))
     .map(({ field, value }) => {
-      const old = field.reduce((part, name) => Object(part)[name], before);
+      const old = field.reduce((part, name) => propertiesOf(part)[name], before);
       return [field.join(':'), Number(value) - Number(old ?? 0)] as const;
     });
   return {

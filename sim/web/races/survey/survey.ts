@@ -5,6 +5,7 @@
  */
 
 import { distinctBy } from '../../../check/collections.ts';
+import { propertiesOf } from '../../../check/plain.ts';
 import { entriesOf } from '../../../engine/scenario/machines/spec.ts';
 import { intersect, isSql, readBy } from '../../../engine/world/programs/footprints.ts';
 import type { ListedRequest } from '../../serial-support.ts';
@@ -204,7 +205,7 @@ export class RequestSurvey {
     const { profiles } = this.#profiler;
     profiles.set(name, profile);
     const { walk } = profile.situations[0]!;
-    const used = Object.values(valuesOf(walk.at(-1)!)).map((value) => Object(value).from);
+    const used = Object.values(valuesOf(walk.at(-1)!)).map((value) => propertiesOf(value).from);
     for (const move of walk.filter(
       (earlier) => used.includes(valuesOf(earlier).label) && !this.#moves.requestOf(earlier).isRead,
     ))

@@ -4,6 +4,7 @@ import { describe, expect, test } from 'vitest';
 import type { Protocol } from '../../../../protocols/protocol.ts';
 import { raft } from '../../../../protocols/raft/main.ts';
 import { exclusionTexts } from '../../../../reports/words/assumptions.ts';
+import { propertiesOf } from '../../../../sim/check/plain.ts';
 import { exclusionsFor } from '../../../../sim/engine/explain/exclusions.ts';
 import { isClient, type Outcome, readScenario, writeScenario } from '../../../../sim/engine/index.ts';
 import { Choices } from '../../../../sim/engine/kernel/choices.ts';
@@ -348,7 +349,7 @@ describe('assumes', () => {
     const outcomes = await assuming('maxSkew: 20ms').runs('clocks', 4);
     const clockFaults = (some: readonly Outcome[]) =>
       faultsOf(some).flatMap(({ fault }) =>
-        fault.kind === 'clock' ? [Math.abs(Object(fault).offsetUs)] : [],
+        fault.kind === 'clock' ? [Math.abs(Number(propertiesOf(fault).offsetUs))] : [],
       );
     expect(new Set(clockFaults(outcomes))).toEqual(new Set([10_000]));
     const skewed = outcomes.filter(({ skewUs }) => skewUs !== undefined);

@@ -1,6 +1,7 @@
 /** Sends the requests of a scenario to services in memory, and records them as the HTTP workload does. */
 
 import { type Answer, isServerFailure, type Operation } from '../../../../sim/check/index.ts';
+import { propertiesOf } from '../../../../sim/check/plain.ts';
 import type { Interruptions } from '../../../../sim/engine/run/drivers/interruptions.ts';
 import { bodyText, parsed } from '../../../../sim/web/http/messages.ts';
 import { fill } from '../../../../sim/web/http/requests/fill.ts';
@@ -63,7 +64,11 @@ export class MemoryClients {
   ): Promise<Call> {
     const { client, f, value, interrupt } = move;
     const { isRead, method, retries } = template;
-    const { label = `${client}.${f}`, hangUpMs, replica } = Object(value);
+    const {
+      label = `${client}.${f}`,
+      hangUpMs,
+      replica,
+    } = propertiesOf(value) as { label?: string; hangUpMs?: number; replica: string };
     const values = this.#valuesFor(move, template);
     if (Object.values(values).includes(undefined)) {
       const operation = { process: 0, client, f, type: 'fail', call: -1, return: -1 } as const;
@@ -107,7 +112,7 @@ export class MemoryClients {
       sent: Object.values(values),
       body: parsed(text ?? ''),
       captured: Object.values(template.capture).map((query) => this.#captured(label, query)),
-      retryAfterMs: Object(body).retryAfterMs,
+      retryAfterMs: propertiesOf(body).retryAfterMs as number | undefined,
       setsCookie: cookie !== undefined,
       ...template.accepted,
     };
@@ -116,7 +121,9 @@ export class MemoryClients {
   #valuesFor(move: ClientMove, { variables }: RequestTemplate): Incoming['values'] {
     const given: Incoming['values'] = { client: move.client, ...valuesOf(move) };
     const resolved = (value: unknown) =>
-      sourceOf(value) === undefined ? value : this.#captured(sourceOf(value), Object(value).at);
+      sourceOf(value) === undefined
+        ? value
+        : this.#captured(sourceOf(value), propertiesOf(value).at as string);
     return Object.fromEntries(variables.map((name) => [name, resolved(given[name])]));
   }
 
