@@ -20,6 +20,12 @@ export const incidentPath = 'nemesis.incident';
 /** Is equal for runs with the same kind of incident on the same machine; undefined for those without one. */
 export const incidentOf = ({ drawn }: Pick<Outcome, 'drawn'>): string | undefined => drawn?.[incidentPath];
 
+/**
+ * Seeds take turns with the kinds of incidents, and also with the strategies, only some of which allow any. Skipping a kind after this many
+ * seeds keeps the two cycles from falling into step, so that 20 seeds have every kind.
+ */
+const seedsPerSkip = 11;
+
 interface Occasion {
   readonly random: RandomStream;
   readonly targets: readonly string[];
@@ -126,7 +132,8 @@ export function drawIncident(
   const { all, databases } = targetsOf(scenario, catalogue);
   if (all.length === 0) return [];
   const random = choices.stream('draw incident');
-  const kind = kinds[Number(seed) % kinds.length] ?? random.pick(kinds);
+  const turn = Number(seed) + Math.floor(Number(seed) / seedsPerSkip);
+  const kind = kinds[turn % kinds.length] ?? random.pick(kinds);
   if (!kind.isAllowed(nemesis)) return [];
   // What matters most is how programs cope with the trouble of their databases.
   const target = random.pick(databases.length > 0 && random.chance([3, 4]) ? databases : all);
