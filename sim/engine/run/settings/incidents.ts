@@ -20,12 +20,6 @@ export const incidentPath = 'nemesis.incident';
 /** Is equal for runs with the same kind of incident on the same machine; undefined for those without one. */
 export const incidentOf = ({ drawn }: Pick<Outcome, 'drawn'>): string | undefined => drawn?.[incidentPath];
 
-/**
- * Seeds take turns with the kinds of incidents, and also with the strategies, only some of which allow any. Skipping a kind after this many
- * seeds keeps the two cycles from falling into step, so that 20 seeds have every kind.
- */
-const seedsPerSkip = 11;
-
 interface Occasion {
   readonly random: RandomStream;
   readonly targets: readonly string[];
@@ -116,8 +110,15 @@ const slowDisk: IncidentKind = {
   },
 };
 
-/** Numbered seeds take turns, so that a short sweep has every kind. */
-const kinds = [crashLoop, outage, slowDisk, badLink, badLink, outage];
+/**
+ * Numbered seeds take turns with these kinds. They also take turns with the strategies, of which only the first and the third allow an
+ * incident. In this order, the first 20 seeds have every kind for any cycle of four to nine strategies.
+ */
+const kinds = [
+  ...[crashLoop, outage, slowDisk, badLink, badLink, outage, crashLoop, outage],
+  ...[slowDisk, crashLoop, crashLoop, outage, badLink, badLink, outage, outage],
+  ...[outage, outage, badLink, slowDisk, slowDisk, outage, badLink],
+];
 
 /** No settings if the nemesis may strike no server in particular, or lacks the faults for the incident whose turn it is. */
 export function drawIncident(
@@ -132,8 +133,7 @@ export function drawIncident(
   const { all, databases } = targetsOf(scenario, catalogue);
   if (all.length === 0) return [];
   const random = choices.stream('draw incident');
-  const turn = Number(seed) + Math.floor(Number(seed) / seedsPerSkip);
-  const kind = kinds[turn % kinds.length] ?? random.pick(kinds);
+  const kind = kinds[Number(seed) % kinds.length] ?? random.pick(kinds);
   if (!kind.isAllowed(nemesis)) return [];
   // What matters most is how programs cope with the trouble of their databases.
   const target = random.pick(databases.length > 0 && random.chance([3, 4]) ? databases : all);

@@ -40,11 +40,14 @@ async function incidentsOf(more: object) {
 
 const onStore = { nemesis: { targets: [['store']] } };
 
-test('a default sweep has every kind, but most of its seeds have none', async () => {
-  const incidents = await incidentsOf(onStore);
-  expect(new Set(incidents.map(({ name }) => name)).size).toBe(4);
-  expect(incidents.length).toBeLessThan(10);
-});
+test.each([{}, { assumes: { maxSkew: '1s' } }])(
+  'a default sweep with %j has every kind, but most of its seeds have none',
+  async (more) => {
+    const incidents = await incidentsOf({ ...onStore, ...more });
+    expect(new Set(incidents.map(({ name }) => name)).size).toBe(4);
+    expect(incidents.length).toBeLessThan(10);
+  },
+);
 
 test.each([{ faults: ['pause'] }, { every: '1s' }, { lasts: '1s' }, { swarm: false }])(
   'there are none with %j',
