@@ -417,6 +417,7 @@ function spansOf(
     if (span !== undefined) spans.push({ ...span, untilUs });
     open.delete(`${host} ${is} ${label}`);
   };
+  const labels = trace.flatMap((event) => (event.type === 'fault' ? event.label : []));
   for (const event of trace) {
     const { type, atUs } = event;
     if (type === 'kill' || type === 'halt') begin(event.host, 'down', atUs);
@@ -425,6 +426,9 @@ function spansOf(
     if (type === 'resume' || type === 'kill') end(event.host, 'paused', atUs);
     if (type === 'fault') for (const host of cutOff(event)) begin(host, 'cut off', atUs, event.label);
     if (type === 'heal') for (const host of cutOff(event)) end(host, 'cut off', atUs, event.label);
+    // The recovery phase heals the links within its core, even if their partition never ends.
+    if (type === 'recovery')
+      for (const label of labels) for (const host of event.core) end(host, 'cut off', atUs, label);
   }
   for (const { host, is, fromUs } of open.values()) spans.push({ host, is, fromUs, untilUs });
   for (const mark of marks) {

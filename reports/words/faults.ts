@@ -75,8 +75,10 @@ function partitionNoun(fault: FaultOf<'partition'>): string {
       return `one-way partition from ${targetsText(fault.from)} to ${targetsText(fault.to)}`;
     case 'isolate':
       return `isolation of ${targetsText(fault.targets)}`;
+    case 'halves':
+      return 'partition into halves';
     default:
-      return `partition (${fault.shape})`;
+      return `${fault.shape} partition`;
   }
 }
 
@@ -167,7 +169,9 @@ function partitionBegan(fault: FaultOf<'partition'>, hosts: readonly string[]): 
     case 'one-way':
       return `a ${partitionNoun(fault)} began`;
     case 'isolate':
-      return `${listed(hosts)} ${hosts.length === 1 ? 'was' : 'were each'} isolated from servers, but not from clients`;
+      return hosts.length === 1
+        ? `${listed(hosts)} was isolated from servers, but not from clients`
+        : `${listed(hosts)} were isolated from each other and from servers, but not from the remaining clients`;
     case 'ring':
       return `each server ${hosts.length === 3 ? 'heard only the one before it' : 'reached only its neighbors'} in the ring ${hosts.join(', ')}`;
     case 'random':

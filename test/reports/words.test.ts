@@ -25,6 +25,42 @@ const faults: readonly (readonly [Fault, readonly string[], string, string])[] =
     'the partition {n1} | {n2} healed',
   ],
   [
+    { kind: 'partition', shape: 'isolate', targets: ['n1'] },
+    ['n1'],
+    'n1 was isolated from servers, but not from clients',
+    'the isolation of n1 ended',
+  ],
+  [
+    { kind: 'partition', shape: 'isolate', targets: ['n1', 'c1'] },
+    ['n1', 'c1'],
+    'n1 and c1 were isolated from each other and from servers, but not from the remaining clients',
+    'the isolation of n1 and c1 ended',
+  ],
+  [
+    { kind: 'partition', shape: 'random' },
+    ['n1', 'n2'],
+    'a third of the links between servers were cut, chosen at random',
+    'the random partition healed',
+  ],
+  [
+    { kind: 'partition', shape: 'halves' },
+    ['n1', 'n2'],
+    'the network was partitioned',
+    'the partition into halves healed',
+  ],
+  [
+    { kind: 'partition', shape: 'ring' },
+    ['n1', 'n2', 'n3'],
+    'each server heard only the one before it in the ring n1, n2, n3',
+    'the ring partition healed',
+  ],
+  [
+    { kind: 'partition', shape: 'ring' },
+    ['n1', 'n2', 'n3', 'n4'],
+    'each server reached only its neighbors in the ring n1, n2, n3, n4',
+    'the ring partition healed',
+  ],
+  [
     {
       kind: 'packet',
       targets: ['n1'],

@@ -8,7 +8,7 @@ import { withSidesOfDeadlock } from './deadlock.ts';
 import { isFileCall, isStackFrame } from './notes.ts';
 import type { Explainer } from './plugin.ts';
 import { rowSteps } from './rows.ts';
-import { type CounterexampleOptions, isBeforeUnanswered, Scene } from './scene.ts';
+import { type CounterexampleOptions, isServedEarlier, Scene } from './scene.ts';
 import { asProtocolTrace } from './slice/program-trace.ts';
 import { type Slice, sliceOf } from './slice/slice.ts';
 import { stallSteps } from './slice/stall.ts';
@@ -131,7 +131,7 @@ function sliceIfPossible(
     explainer?.repeatsOperation(event) === true ||
     isStackFrame(event) ||
     (isFileCall(event) && !scene.options.sharesDisk);
-  const { steps, wider } = sliceOf(scene, asProtocolTrace(trace, messageReader, isRoutine));
+  const { steps, wider } = sliceOf(scene, asProtocolTrace(scene, messageReader, isRoutine));
   return { steps: withStatements(steps, scene), wider: withStatements(wider, scene) };
 }
 
@@ -148,13 +148,13 @@ function withStatements(steps: readonly CounterexampleStep[], scene: Scene): Cou
  * happened before the violation, above all what concerns the same machines and key. Then come the statements around them.
  */
 function stepsOfService(scene: Scene, explainer: Explainer | undefined): CounterexampleStep[] {
-  const { violation, record } = scene;
-  const isServedEarlier = ({ step }: Candidate) =>
+  const { violation, record, servers } = scene;
+  const isNeedless = ({ step }: Candidate) =>
     step.type === 'event' &&
     step.event.type === 'log' &&
     explainer?.repeatsOperation(step.event) &&
-    isBeforeUnanswered(step.atUs, scene);
-  const candidates = candidatesIn(scene).filter((candidate) => !isServedEarlier(candidate));
+    isOfServedOperation(step.atUs, scene);
+  const candidates = candidatesIn(scene).filter((candidate) => !isNeedless(candidate));
   const survivors = candidates.filter(({ hasSurvived }) => hasSurvived);
   // If a plug-in brings its own operations and logs, the usual ones must not take up the room that faults need.
   const isToldByPlugin = explainer?.tellsStoryOf(violation) === true;
@@ -165,7 +165,6 @@ function stepsOfService(scene: Scene, explainer: Explainer | undefined): Counter
     ...survivors,
     ...choose(others, Math.max(othersMin, stepsMax - 1 - survivors.length)),
   ]);
-  const servers = new Set(record.hosts.flatMap(({ host, isServer }) => (isServer ? host : [])));
   const { messageReader } = scene.options;
   const calls = () => (messageReader === undefined ? [] : failingCalls(scene, servers, messageReader));
   const usualSteps = () =>
@@ -182,6 +181,14 @@ function stepsOfService(scene: Scene, explainer: Explainer | undefined): Counter
       return where ? { ...step, where } : step;
     },
   );
+}
+
+/** A log event does not name its operation, so every operation that was under way at its time must have been served. */
+function isOfServedOperation(atUs: number, scene: Scene): boolean {
+  const underWay = scene.record.history.filter(
+    ({ callUs = 0, returnUs }) => callUs <= atUs && atUs <= (returnUs ?? atUs),
+  );
+  return underWay.length > 0 && underWay.every((operation) => isServedEarlier(operation, scene));
 }
 
 /** The end of a fault makes no sense to a reader who has not seen it begin. */

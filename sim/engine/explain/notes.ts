@@ -4,6 +4,9 @@ import type { TraceEventOf } from '../world/events.ts';
 
 export type ProgramNote = TraceEventOf<'log' | 'fact'>;
 
+/** Whether a note is a fact that holds until the next one of its type replaces it. */
+export const isStanding = (note: ProgramNote): boolean => note.type === 'fact' && note.isStanding === true;
+
 /** What a note has in common with similar ones. For a printed line, that is its first words. */
 export function nameOf(note: ProgramNote): string {
   if (note.type === 'fact') return note.fact.type;

@@ -48,6 +48,8 @@ export class Scene {
   readonly evidence: readonly Operation[];
   /** The machines that the violation is about. */
   readonly hosts: ReadonlySet<string>;
+  /** All servers of the run. */
+  readonly servers: ReadonlySet<string>;
   /** Names that events and answers may share with the violation: its key and its identifiers. */
   readonly names: ReadonlySet<unknown>;
   /** The fields of logs that contain such names. */
@@ -80,6 +82,7 @@ export class Scene {
     this.seenUs = Math.max(atUs, ...this.evidence.map(({ callUs, returnUs }) => returnUs ?? callUs ?? 0));
     this.trace = record.trace.filter((event) => event.atUs <= this.seenUs);
     this.hosts = new Set(about.hosts);
+    this.servers = new Set(record.hosts.flatMap(({ host, isServer }) => (isServer ? host : [])));
     this.names = new Set([...(about.ids ?? []), ...(about.key === undefined ? [] : [about.key])]);
     this.nameFields = new Set(
       this.trace.flatMap((event) =>
@@ -106,9 +109,11 @@ export class Scene {
   }
 }
 
-/** Whether the violation is that requests went unanswered, and this time is before the first of them. */
-export const isBeforeUnanswered = (atUs: number, { evidence }: Scene): boolean =>
-  evidence.length > 0 && evidence.every(({ type, callUs = 0 }) => type === 'info' && atUs < callUs);
+/** Whether the violation is that requests went unanswered, and this operation had succeeded before the first of them. */
+export const isServedEarlier = ({ type, returnUs }: Operation, { evidence }: Scene): boolean =>
+  type === 'ok' &&
+  evidence.length > 0 &&
+  evidence.every((cited) => cited.type === 'info' && (returnUs ?? 0) <= (cited.callUs ?? 0));
 
 /**
  * The operations that contradict each other. A linearizability violation also names the one that does not fit, and the one that

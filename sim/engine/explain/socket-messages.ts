@@ -16,7 +16,7 @@ export const isPacket = (event: ReadEvent): event is PacketEnd =>
   event.type === 'deliver' || event.type === 'lost';
 
 /** Whether a packet of a program only opens or closes a connection. */
-export const isSignal = ({ ports, content }: PacketEnd): boolean =>
+export const isSignal = ({ ports, content }: Pick<PacketEnd, 'ports' | 'content'>): boolean =>
   ports !== undefined && content === undefined;
 
 type Endpoints = Pick<PacketEnd, 'from' | 'to' | 'ports'>;

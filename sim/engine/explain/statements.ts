@@ -4,7 +4,7 @@ import { groupBy } from '../../check/collections.ts';
 import type { TraceEventOf } from '../world/events.ts';
 import { intersect } from '../world/programs/footprints.ts';
 import type { Candidate } from './candidates.ts';
-import { isBeforeUnanswered, type Scene } from './scene.ts';
+import { isServedEarlier, type Scene } from './scene.ts';
 
 type StatementEvent = TraceEventOf<'statement'>;
 
@@ -45,15 +45,18 @@ export function statementsAround(chosen: readonly Candidate[], scene: Scene): Ca
     .map(({ event }) => ({ step: { type: 'event', atUs: event.atUs, event }, seq: event.seq, score: 0 }));
 }
 
-/** What earlier requests have only read does not explain why later ones got no answer. The last read stays, to show what they need. */
+/**
+ * The statements to leave out when a service has stopped answering: those of earlier requests that succeeded and only read. The last such
+ * statement is still shown, so that the reader sees which database the requests depend on.
+ */
 function needlessReads(sent: Period, scene: Scene): Set<StatementEvent> {
   const isPlainRead = ({ reads, writes, syntax, isError }: StatementEvent) =>
     reads.length > 0 && writes.length === 0 && !syntax?.takesLock && !isError;
-  const served = [...groupBy(sent, ({ task }) => task.operation)].flatMap(([operation, events]) =>
-    operation !== undefined &&
-    events.every((event) => isPlainRead(event) && isBeforeUnanswered(event.atUs, scene))
-      ? events
-      : [],
+  const ids = new Set(
+    scene.record.history.filter((operation) => isServedEarlier(operation, scene)).map(({ id }) => id),
+  );
+  const served = [...groupBy(sent, ({ task }) => task.operation)].flatMap(([id, events]) =>
+    id !== undefined && ids.has(id) && events.every(isPlainRead) ? events : [],
   );
   return new Set(served.slice(0, -1));
 }

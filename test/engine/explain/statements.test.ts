@@ -75,7 +75,15 @@ test('many faults do not push out the last statements before a violation', () =>
   const faults = trace
     .slice(0, 20)
     .map(({ atUs }) => ({ step: { type: 'event', atUs, event: { type: 'fault' } } }));
-  const scene = { trace, seenUs: 40, evidence: [], names: new Set(), about: {}, options: {} };
+  const scene = {
+    trace,
+    record: { history: [] },
+    seenUs: 40,
+    evidence: [],
+    names: new Set(),
+    about: {},
+    options: {},
+  };
   const chosen = statementsAround(faults as Candidate[], scene as unknown as Scene);
   expect(chosen.map(({ step }) => step.atUs).filter((atUs) => atUs > 20)).toEqual([35, 36, 37, 38, 39]);
 });

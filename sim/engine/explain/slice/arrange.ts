@@ -50,7 +50,7 @@ export function arranged(
   const operations = parts.filter((part) => part.type === 'operation');
   // In a stall, the point of a message is often what it lacks, and only the whole message shows that.
   const roomFor = ({ distance }: Part) =>
-    reading.scene.options.isMissing && distance <= weights.message ? roomMax : room;
+    reading.scene.options.isMissing && distance <= weights.essential ? roomMax : room;
   const single = parts
     .flatMap((part) =>
       rowsOf(part, (message) => passageWithFate(message, operations, reading, roomFor(part))),

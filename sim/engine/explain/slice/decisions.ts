@@ -1,10 +1,19 @@
 /** The log events and facts of a slice. A protocol logs its decisions, and nothing tells which of them was wrong. */
 import { groupBy } from '../../../check/collections.ts';
-import { epochFields, fieldsOf, isOfEpoch, nameOf, type ProgramNote, printedLine } from '../notes.ts';
+import {
+  epochFields,
+  fieldsOf,
+  isOfEpoch,
+  isStanding,
+  nameOf,
+  type ProgramNote,
+  printedLine,
+} from '../notes.ts';
 import { isBlank, textOf } from '../values.ts';
 import type { Distances } from './distances.ts';
 import { type Part, stepPart } from './part.ts';
 import type { ReadableRun } from './reading.ts';
+import { favouredServers } from './standstill.ts';
 import { isOnTopic } from './topic.ts';
 import type { Turn } from './turns.ts';
 import { commonness, weights } from './weights.ts';
@@ -15,8 +24,6 @@ const notesMax = 10;
 const bannerUs = 100_000;
 
 const kindOf = (note: ProgramNote) => `${note.host} ${nameOf(note)}`;
-
-export const isStanding = (note: ProgramNote): boolean => note.type === 'fact' && note.isStanding === true;
 
 /** For each note, the last one of its kind on its machine. */
 function predecessorsOf(notes: readonly ProgramNote[]): Map<ProgramNote, ProgramNote | undefined> {
@@ -82,15 +89,14 @@ export function noteParts(
   named: ReadonlySet<Turn>,
   guesses: ReadonlyMap<ProgramNote, number>,
   distances: Distances,
-  { scene, turns, topic, gists, servers }: ReadableRun,
+  { scene, turns, topic, gists }: ReadableRun,
 ): Part[] {
   const all = turns.all.flatMap(({ notes }) => notes);
   const kinds = groupBy(all, kindOf);
   const predecessors = predecessorsOf(all);
-  const stalled = scene.options.isMissing === true ? [...servers] : [];
-  const finals = new Set(
-    stalled.map((host) => all.findLast((note) => note.host === host && isStanding(note))),
-  );
+  const lastStates = new Map(all.filter(isStanding).map((note) => [note.host, note]));
+  const stalled = scene.options.isMissing === true ? favouredServers(new Set(lastStates.keys()), scene) : [];
+  const finals = new Set(stalled.map((host) => lastStates.get(host)));
   const extraOf = (note: ProgramNote): number => {
     const bearing = topic.bearingOf(fieldsOf(note));
     if (bearing !== 'none') return isOnTopic(bearing) ? 0 : weights.detour;
@@ -110,7 +116,7 @@ export function noteParts(
       const distance = Math.min(
         distances.of(turn) + (isNamed ? 0 : extraOf(note)),
         guesses.get(note) ?? Number.POSITIVE_INFINITY,
-        finals.has(note) ? weights.message : Number.POSITIVE_INFINITY,
+        finals.has(note) ? weights.essential : Number.POSITIVE_INFINITY,
       );
       const brief = named.has(turn) || finals.has(note) ? note : abridged(note, before);
       const event = brief.type === 'fact' ? { ...brief, fact: gists.ofFact(brief.fact) } : brief;

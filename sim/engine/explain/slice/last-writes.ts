@@ -1,12 +1,13 @@
 /** Where a wrong answer has come from. Messages only lead to the machine that gave it, which may have stored it long before. */
 
+import type { Operation } from '../../../check/index.ts';
 import { isMap } from '../../../check/plain.ts';
 import { isContinuing } from '../continuation.ts';
 import { printedLine } from '../notes.ts';
 import { isSignal } from '../socket-messages.ts';
 import { textOf } from '../values.ts';
 import { type Distances, isEcho } from './distances.ts';
-import type { TracedCall } from './operations.ts';
+import { sendingTurns, type TracedCall } from './operations.ts';
 import { endOf, type Part, stepPart } from './part.ts';
 import type { ReadableRun } from './reading.ts';
 import { isOnTopic } from './topic.ts';
@@ -57,9 +58,9 @@ export function startAtLastWrite(
       .findLast(carriesValue);
   const carrier = carrierTo(answering);
   if (carrier === undefined) return;
-  distances.put(carrier, weights.message);
+  distances.put(carrier, weights.essential);
   // If the machine has only looked the value up, what matters is how it got to the one that keeps it.
-  if (carrier.request && carrier.sender) distances.put(carrierTo(carrier.sender), weights.message);
+  if (carrier.request && carrier.sender) distances.put(carrierTo(carrier.sender), weights.essential);
   // A write often quotes its permission, such as a token or a version, which its receiver has handed out before.
   const quoted = numbersIn(carrier)
     .filter(([, number]) => number !== read.operation.output)
@@ -78,19 +79,26 @@ export function startAtLastWrite(
   );
 }
 
-/** Starts at the message that should have brought the last write of a violation from another server to the one that has answered. */
+/**
+ * A read may have missed a write that another server took. This follows that write from server to server, and starts at the first message
+ * that it caused to be sent to the server which answered the read.
+ */
 export function startAtReplication(
   read: TracedCall,
   calls: readonly TracedCall[],
   distances: Distances,
-  { servers }: ReadableRun,
+  { scene: { servers } }: ReadableRun,
 ): void {
   const replica = answeringTurn(read)?.host;
+  // An operation without a key may concern any key.
+  const writesKey = ({ key, value }: Operation) =>
+    value !== undefined && (key === undefined || key === (read.operation.key ?? key));
   const write = calls.findLast(
-    (call) => call !== read && call.distance <= weights.message && call.operation.value !== undefined,
+    (call) => call !== read && call.distance <= weights.essential && writesKey(call.operation),
   );
+  if (write === undefined) return;
   // The earlier requests of an operation mostly prepare the last one.
-  const effects = new Set(write?.turns.slice(0, -1).reverse());
+  const effects = new Set(sendingTurns(write).toReversed());
   for (const { host, sent, continuations } of effects) {
     const copy = sent.find(({ end }) => servers.has(host) && end.to === replica && !isSignal(end));
     if (copy !== undefined) {
@@ -120,5 +128,7 @@ export function arrearsParts(read: TracedCall, { turns, setbacks }: ReadableRun)
     .map(({ path }) => path);
   if (paths.length === 0) return [];
   const fields = Object.fromEntries(paths.map((path) => [path, state[path]]));
-  return [stepPart({ type: 'state', event, atUs, host, fields }, endOf(answering), [host], weights.message)];
+  return [
+    stepPart({ type: 'state', event, atUs, host, fields }, endOf(answering), [host], weights.essential),
+  ];
 }

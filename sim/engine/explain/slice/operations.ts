@@ -49,7 +49,7 @@ export function callsOf({ scene, turns, topic }: ReadableRun): TracedCall[] {
     // Operations that have all got stuck say the same.
     if (isAmong(evidence, operation))
       return isStall && !isAmong(evidence.slice(0, 1), operation) ? farAway : 0;
-    if (sources.includes(operation)) return weights.message;
+    if (sources.includes(operation)) return weights.essential;
     if (operation === lastWrite || isAmong(about.operations ?? [], operation)) return weights.related;
     if (!isNeeded) return Number.POSITIVE_INFINITY;
     const isClose = hosts.has(operation.client ?? '') || isOnTopic(topic.bearingOfOperation(operation));
@@ -86,11 +86,15 @@ function ownTurns(during: readonly Turn[], hasEnded: boolean): readonly Turn[] {
 /** The earlier turn of the same machine from which a turn follows, perhaps by way of a function that has run on another one. */
 const callerOf = ({ host, cause }: Turn): Turn | undefined => (cause?.host === host ? cause : cause?.cause);
 
+/** The turns in which an operation may have sent requests. The turn in which it ends may already be the first of the next one. */
+export const sendingTurns = ({ turns, end }: Pick<TracedCall, 'turns' | 'end'>): readonly Turn[] =>
+  end === undefined || turns.length === 1 ? turns : turns.slice(0, -1);
+
 /** An answer is followed back to its causes. Where there is none, the requests are followed forward. */
 export function startAtOperation({ end, turns, distance }: TracedCall, distances: Distances): void {
   const step = distance === 0 ? 0 : weights.effect;
   if (end !== undefined) distances.put(turns.at(-1), distance + step);
-  const calling = turns.slice(0, end === undefined || turns.length === 1 ? undefined : -1);
+  const calling = sendingTurns({ turns, end });
   distances.put(servingTurns(calling).at(-1), distance + step + weights.effect);
   const requests = calling
     .flatMap(({ sent }) => sent)
@@ -121,9 +125,7 @@ export function operationPart(
   { operation, begin, end, turns, distance: start }: TracedCall,
   distances: ReadonlyMap<TracedMessage, number>,
 ): Part {
-  // The last turn of an operation may be the first of the next one.
-  const last = end === undefined ? undefined : turns.at(-1);
-  const sending = turns.length > 1 && last !== undefined ? turns.slice(0, -1) : turns;
+  const sending = sendingTurns({ turns, end });
   const messages = [
     ...[...sending, ...servingTurns(sending)].flatMap(({ sent }) => sent),
     // An answer to an earlier operation may arrive during this one.

@@ -40,7 +40,7 @@ export function partsOf(reading: ReadableRun): Part[] {
     startAtLastWrite(read, distances, reading);
     startAtReplication(read, calls, distances, reading);
   }
-  const turningPoints = startAtTurningPoints(distances, reading);
+  const turningPoints = startAtTurningPoints([...named.keys()], distances, reading);
   for (const { turn } of stops) distances.put(turn, weights.related);
   const stuck = firstStuckRequests(calls, reading);
   for (const request of stuck) distances.put(request, weights.suspect);

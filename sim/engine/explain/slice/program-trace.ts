@@ -6,6 +6,7 @@ import { addTo, getOrCreate, groupBy } from '../../../check/collections.ts';
 import type { TraceEvent, TraceEventOf } from '../../world/events.ts';
 import type { MessageReader } from '../../world/sockets/bytes.ts';
 import { continuationAt, isContinuing, type ReadEvent } from '../continuation.ts';
+import type { Scene } from '../scene.ts';
 import { directionOf, isPacket, type PacketEnd, withAnswers, withReadMessages } from '../socket-messages.ts';
 
 /** What a program does within this time, after waiting for Node's thread pool or for a short timer, is still part of a reaction. */
@@ -17,7 +18,7 @@ const databaseDelayUsMin = 50_000;
 
 /** @param isRoutine whether a log event tells nothing about the cluster */
 export function asProtocolTrace(
-  trace: readonly TraceEvent[],
+  { trace, record }: Scene,
   reader: MessageReader,
   isRoutine: (event: TraceEventOf<'log'>) => boolean,
 ): ReadEvent[] {
@@ -34,7 +35,8 @@ export function asProtocolTrace(
     if (isPacket(event) && isPlumbing(event)) return [continuationAt(event, event.host)];
     return event.type === 'log' && isRoutine(event) ? [] : [event];
   });
-  return withAnswers(withWholeReactions(events));
+  const changes = record.states.filter(({ fields }) => Object.keys(fields ?? {}).length > 0);
+  return withAnswers(withWholeReactions(events, new Set(changes.map(({ event }) => event))));
 }
 
 /**
@@ -96,8 +98,9 @@ function inSequence(trace: readonly TraceEvent[]): TraceEvent[] {
 /**
  * Marks the turns that only continue another one, also that of a function which a client has called on another machine. Those which
  * do nothing but send are left out, so that a broadcast comes from one turn.
+ * @param changing the events in which a machine has changed its exposed state
  */
-function withWholeReactions(trace: readonly ReadEvent[]): ReadEvent[] {
+function withWholeReactions(trace: readonly ReadEvent[], changing: ReadonlySet<number>): ReadEvent[] {
   const sizes = new Map<number, number>();
   for (const event of trace)
     if (!isPacket(event) || event.type === 'deliver')
@@ -119,6 +122,7 @@ function withWholeReactions(trace: readonly ReadEvent[]): ReadEvent[] {
       isContinuation &&
       cause.host === host &&
       sizes.get(event.event) === 1 &&
+      !changing.has(event.event) &&
       atUs - cause.atUs < instantUsMax;
     known.set(event.event, {
       host,

@@ -10,7 +10,6 @@ import { Turns } from './turns.ts';
 /** A recorded run, with what is needed to read it. */
 export interface ReadableRun {
   readonly scene: Scene;
-  readonly servers: ReadonlySet<string>;
   readonly turns: Turns;
   readonly topic: Topic;
   readonly gists: Gists;
@@ -25,7 +24,6 @@ export function readRun(scene: Scene, trace: readonly ReadEvent[]): ReadableRun 
   const setbacks = setbacksIn(turns);
   return {
     scene,
-    servers: new Set(scene.record.hosts.flatMap(({ host, isServer }) => (isServer ? host : []))),
     turns,
     topic,
     gists: new Gists(turns, topic, setbacks),

@@ -34,7 +34,7 @@ interface Attempt {
 export function withoutRepetitions(
   parts: readonly Part[],
   unique: readonly Turn[],
-  { scene, servers }: ReadableRun,
+  { scene }: ReadableRun,
   distances: Distances,
 ): Part[] {
   const events = new Set(unique.map(({ event }) => event));
@@ -51,8 +51,8 @@ export function withoutRepetitions(
     .sort((left, right) => right.length - left.length);
   // What is still going on when a check gives up waiting, in vain or with no sign of failure. In a stall, what servers tell each other comes first.
   const stuck = {
-    failingPeers: weights.message,
-    peers: weights.message,
+    failingPeers: weights.essential,
+    peers: weights.essential,
     failing: weights.suspect,
     other: weights.background,
   };
@@ -60,8 +60,8 @@ export function withoutRepetitions(
   const isOfPeers = (part: Part) =>
     scene.options.isMissing &&
     part.type === 'message' &&
-    servers.has(part.message.end.from) &&
-    servers.has(part.message.end.to);
+    scene.servers.has(part.message.end.from) &&
+    scene.servers.has(part.message.end.to);
   for (const series of all) {
     const repetition: Repetition = {
       times: series.length,

@@ -90,7 +90,7 @@ const isPrinted = (part: Part): boolean =>
 function groupOf(part: Part): unknown {
   if (part.type === 'message') {
     const request = part.message.request ?? part.message;
-    return (request.loss ?? request).round;
+    return request.transmissions[0]!.round;
   }
   if (part.type === 'operation') return part;
   const event = part.step.type === 'event' ? part.step.event : undefined;

@@ -1,8 +1,9 @@
 /** How a system stands still although its machines keep running: the requests that got stuck first, and the states that its servers remain in. */
 import { groupBy } from '../../../check/collections.ts';
 import { isObject } from '../../../check/plain.ts';
-import { isBlank, textOf } from '../values.ts';
-import { isStanding } from './decisions.ts';
+import { isStanding } from '../notes.ts';
+import type { Scene } from '../scene.ts';
+import { textOf } from '../values.ts';
 import type { TracedCall } from './operations.ts';
 import { endOfScene, type Part, stepPart } from './part.ts';
 import type { ReadableRun } from './reading.ts';
@@ -11,12 +12,14 @@ import { weights } from './weights.ts';
 
 /** It takes two requests to deadlock. Later ones mostly queue up behind them. */
 const stuckMax = 2;
+/** The final states of more servers than this would leave no room for their causes. */
+const serversMax = 5;
 /** So many plain fields fit on a line. */
 const fieldsMax = 6;
 /** Each list or map takes a line. */
 const collectionsMax = 2;
 
-/** The first request of an operation that has arrived, and that was still unanswered when the client gave up. */
+/** The first request of an operation that reached its server, but got no answer while the client was waiting. */
 const stuckRequestOf = ({ turns, operation: { returnUs } }: TracedCall): TracedMessage | undefined =>
   turns
     .flatMap(({ sent }) => sent)
@@ -24,30 +27,38 @@ const stuckRequestOf = ({ turns, operation: { returnUs } }: TracedCall): TracedM
     .find((request) => answersTo(request).every(({ sent }) => returnUs != null && sent.atUs > returnUs));
 
 /** The first distinct requests that a server has taken and not answered in time, although it has been up ever since. */
-export function firstStuckRequests(
-  calls: readonly TracedCall[],
-  { scene, turns }: ReadableRun,
-): TracedMessage[] {
+export function firstStuckRequests(calls: readonly TracedCall[], { scene }: ReadableRun): TracedMessage[] {
   if (!scene.options.isMissing) return [];
+  const lastBoots = new Map(
+    scene.trace.filter(({ type }) => type === 'boot').map(({ host, event }) => [host, event]),
+  );
   const stuck = calls
     .filter(
       ({ operation: { type, returnUs } }) => type !== 'ok' && (returnUs ?? scene.seenUs) > scene.stallUs,
     )
     .flatMap((call) => stuckRequestOf(call) ?? [])
-    .filter(
-      ({ end }) => !turns.on(end.to).some(({ event, first }) => event > end.event && first.type === 'boot'),
-    )
+    .filter(({ end }) => end.event >= (lastBoots.get(end.to) ?? 0))
     .sort((left, right) => left.end.seq - right.end.seq);
   const distinct = groupBy(stuck, ({ end }) => textOf([end.message, end.body]));
   return [...distinct.values()].slice(0, stuckMax).map((alike) => alike[0]!);
 }
 
+/** Chooses the few servers whose final states are shown, beginning with those that the violation names. */
+export const favouredServers = (candidates: ReadonlySet<string>, { hosts, servers }: Scene): string[] =>
+  [...new Set([...hosts, ...servers])]
+    .filter((host) => servers.has(host) && candidates.has(host))
+    .slice(0, serversMax);
+
 /** The fields with which the servers of a stalled system have remained, unless they report their state as a fact. */
-export function finalStateParts({ scene, turns, gists, servers }: ReadableRun): Part[] {
+export function finalStateParts({ scene, turns, gists }: ReadableRun): Part[] {
   if (!scene.options.isMissing) return [];
-  const changing = new Set(turns.all.flatMap(({ differences }) => differences.map(({ path }) => path)));
+  const changedPaths = [
+    ...new Set(turns.all.flatMap(({ differences }) => differences.map(({ path }) => path))),
+  ];
+  const hasChanged = (field: string) => changedPaths.some((path) => `${path}.`.startsWith(`${field}.`));
   const end = endOfScene(scene);
-  return [...servers].flatMap((host) => {
+  const exposing = new Set(scene.record.states.map(({ host }) => host));
+  return favouredServers(exposing, scene).flatMap((host) => {
     const last = turns.on(host).at(-1);
     if (last === undefined || turns.on(host).some(({ notes }) => notes.some(isStanding))) return [];
     const partsWith = (entries: [string, unknown][], distance: number) => {
@@ -57,13 +68,13 @@ export function finalStateParts({ scene, turns, gists, servers }: ReadableRun): 
     };
     const state = Object.entries(turns.stateAfter(last));
     const plain = state.filter(
-      ([path, value]) => typeof value === 'number' || (changing.has(path) && !isObject(value)),
+      ([field, value]) => typeof value === 'number' || (hasChanged(field) && !isObject(value)),
     );
     const collections = state.filter(
-      ([path, value]) => changing.has(path) && isObject(value) && !isBlank(value),
+      ([field, value]) => hasChanged(field) && isObject(value) && Object.keys(value).length > 0,
     );
     return [
-      ...partsWith(plain.slice(0, fieldsMax), weights.message),
+      ...partsWith(plain.slice(0, fieldsMax), weights.essential),
       ...partsWith(collections.slice(0, collectionsMax), weights.related),
     ];
   });

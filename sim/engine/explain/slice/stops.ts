@@ -4,14 +4,14 @@
  */
 import { groupBy, upperMedian } from '../../../check/collections.ts';
 import { isMap } from '../../../check/plain.ts';
-import type { TraceEventOf } from '../../world/events.ts';
+import type { TraceEvent, TraceEventOf } from '../../world/events.ts';
 import type { Scene } from '../scene.ts';
 import { connectionOf, isPacket, isSignal } from '../socket-messages.ts';
 import type { LastingSilence } from '../steps.ts';
 import { endOfScene, type Part, stepPart } from './part.ts';
 import type { ReadableRun } from './reading.ts';
 import { affects, hasLost, isDeath, isDuring, type TracedFault } from './traced-faults.ts';
-import type { TracedMessage, Turn } from './turns.ts';
+import { answersTo, arrivalOf, type TracedMessage, type Turn } from './turns.ts';
 
 export interface Stoppage {
   readonly silence: LastingSilence;
@@ -99,26 +99,28 @@ export function stopParts(stops: readonly Stoppage[], { scene }: ReadableRun): P
 }
 
 /** The machines that are up in the end. Clients do not count, because it is the workload that makes them stop. */
-function survivors({ servers, faults }: ReadableRun): string[] {
+function survivors({ scene, faults }: ReadableRun): string[] {
   const isDown = (host: string) =>
     faults.some((fault) => isDeath(fault) && affects(fault, host) && !fault.end);
-  return [...servers].filter((host) => !isDown(host));
+  return [...scene.servers].filter((host) => !isDown(host));
 }
 
-/** By when something that has happened at these times should have happened again. */
-function overdueUs(timesUs: readonly number[]): number {
+/** How long something that has happened at these times may pause before it counts as stopped. */
+function longestPauseUs(timesUs: readonly number[]): number {
   const intervalsUs = timesUs.slice(1).map((atUs, at) => atUs - timesUs[at]!);
-  return (
-    timesUs.at(-1)! + Math.max(silenceUsMin, intervalsUs.length && intervalsMin * upperMedian(intervalsUs))
-  );
+  return Math.max(silenceUsMin, intervalsUs.length && intervalsMin * upperMedian(intervalsUs));
 }
+
+/** Whether a fault has held back a message, or the opening of a connection for one. */
+const isHeldMessage = (event: TraceEvent): event is TraceEventOf<'held'> =>
+  event.type === 'held' && (!isSignal(event) || event.message === 'tcp/connect');
 
 /** By machine: when it has last sent something that is no message of the slice, such as a statement or a packet that is still held. */
 function lastUnseenSendsUs({ scene, turns }: ReadableRun): Map<string, number> {
   const seen = new Set(turns.messages.map(({ end }) => end.packet));
   const lastUs = new Map<string, number>();
   for (const event of scene.trace)
-    if ((event.type === 'held' || (isPacket(event) && !isSignal(event))) && !seen.has(event.packet))
+    if ((isHeldMessage(event) || (isPacket(event) && !isSignal(event))) && !seen.has(event.packet))
       lastUs.set(event.from, Math.max(lastUs.get(event.from) ?? 0, event.sentUs ?? event.atUs));
   return lastUs;
 }
@@ -131,11 +133,11 @@ function silentMachines(reading: IndexedRun): Stoppage[] {
     const active = turns.on(host).filter((turn) => turn.notes.length > 0 || saidIn(turn).length > 0);
     const turn = active.at(-1);
     if (turn === undefined || (unseenUs.get(host) ?? 0) > turn.atUs + silenceUsMin) return [];
-    const dueUs = overdueUs(active.map(({ atUs }) => atUs));
+    const sinceUs = Math.max(turn.atUs, unseenUs.get(host) ?? 0);
+    const dueUs = sinceUs + longestPauseUs(active.map(({ atUs }) => atUs));
     if (dueUs > scene.seenUs) return [];
     const last = active.flatMap(saidIn).at(-1);
     const fate = last && fateOf(last, dueUs, reading);
-    const sinceUs = Math.max(turn.atUs, unseenUs.get(host) ?? 0);
     const received = turns
       .on(host)
       .filter(
@@ -165,7 +167,9 @@ function abandonedRequests(reading: IndexedRun): Stoppage[] {
   const { scene, turns } = reading;
   const up = survivors(reading);
   const requests = turns.messages
-    .filter(({ end, round, isCopy, loss }) => round.length > 0 && !isSignal(end) && !isCopy && !loss)
+    .filter(
+      ({ end, round, transmissions }) => round.length > 0 && !isSignal(end) && end === transmissions[0]!.end,
+    )
     .filter(({ end }) => up.includes(end.from) && up.includes(end.to))
     .sort((left, right) => left.sent.event - right.sent.event);
   // The later parts of a streamed answer look like messages of their own.
@@ -180,18 +184,12 @@ function abandonedRequests(reading: IndexedRun): Stoppage[] {
   );
   // A packet that is still held has been sent, too. On a connection, it may be any request.
   const ended = new Set(scene.trace.filter(isPacket).map(({ packet }) => packet));
-  const held = scene.trace.flatMap((event) =>
-    event.type === 'held' && !ended.has(event.packet) ? event : [],
-  );
+  const held = scene.trace.filter(isHeldMessage).filter(({ packet }) => !ended.has(packet));
   return [...kinds.values()].flatMap((alike): Stoppage[] => {
     const last = alike.at(-1)!;
-    const dueUs = overdueUs(alike.map(({ sent }) => sent.atUs));
+    const dueUs = last.sent.atUs + longestPauseUs(alike.map(({ sent }) => sent.atUs));
     // A round of votes does not need every answer.
-    if (
-      dueUs > scene.seenUs ||
-      last.round.some((other) => other !== last && other.answers.some(({ lost }) => !lost))
-    )
-      return [];
+    if (dueUs > scene.seenUs || last.round.some((other) => other !== last && isAnswered(other))) return [];
     const fate = fateOf(last, dueUs, reading);
     if (!fate.hasFailed) return [];
     const { from: host, to, message } = last.end;
@@ -211,7 +209,7 @@ function abandonedRequests(reading: IndexedRun): Stoppage[] {
       to,
       message,
       ...(path !== undefined && { path }),
-      times: new Set(alike.map(({ end }) => end.packet)).size,
+      times: alike.length,
       isAwaited: isAwaited(last, reading),
     };
     return [
@@ -220,7 +218,10 @@ function abandonedRequests(reading: IndexedRun): Stoppage[] {
   });
 }
 
-/** Requests with one name may ask for quite different things, which a path among their fields tells apart. Its ids become `*`. */
+/**
+ * The URL path in a request, without its query, and with `*` for each segment that looks like an id: `/db/17?full` becomes `/db/*`.
+ * It tells apart requests that have the same name but ask for different things.
+ */
 function pathOf({ end: { body } }: TracedMessage): string | undefined {
   const texts = Object.values(isMap(body) ? body : {}).filter((value) => typeof value === 'string');
   return texts
@@ -229,19 +230,15 @@ function pathOf({ end: { body } }: TracedMessage): string | undefined {
     .replace(/(?<=\/)(?!v\d\b)[^/]*\d[^/]*/g, '*');
 }
 
+const isAnswered = (request: TracedMessage): boolean => answersTo(request).some(({ lost }) => !lost);
+
 /** Whether a call has had neither an answer nor a timeout, and its caller has been up ever since. */
-function isAwaited({ end, sent, answers }: TracedMessage, { turns }: ReadableRun): boolean {
-  const hasArrived = ({ lost }: TracedMessage) => !lost;
-  if (end.role !== 'call' || answers.some(hasArrived)) return false;
-  // The answer may belong to a duplicate or a retransmission.
-  const isSame = (other: TracedMessage | undefined) => other?.end.packet === end.packet;
+function isAwaited(request: TracedMessage, { turns }: ReadableRun): boolean {
+  const { end, sent } = request;
   const endsWait = (turn: Turn) =>
-    isSame(turns.timedOutIn(turn)) ||
+    turns.timedOutIn(turn)?.end.packet === end.packet ||
     (turn.event > sent.event && turn.events.some(({ type }) => type === 'boot'));
-  return (
-    !turns.messages.some((answer) => isSame(answer.request) && hasArrived(answer)) &&
-    !turns.on(end.from).some(endsWait)
-  );
+  return end.role === 'call' && !isAnswered(request) && !turns.on(end.from).some(endsWait);
 }
 
 /**
@@ -250,7 +247,8 @@ function isAwaited({ end, sent, answers }: TracedMessage, { turns }: ReadableRun
  */
 function fateOf(message: TracedMessage, dueUs: number, reading: IndexedRun) {
   const { scene, faults, messagesOn, resetsOf } = reading;
-  const { end, sent, answers } = message;
+  const { end, sent } = message;
+  const answers = answersTo(message);
   const connection = end.isStream && connectionOf(end);
   const onConnection = (connection && messagesOn.get(connection)) || [];
   const isLater = (other: TracedMessage) => other.sent.event > sent.event;
@@ -261,7 +259,7 @@ function fateOf(message: TracedMessage, dueUs: number, reading: IndexedRun) {
     ) !== undefined;
   const sequel = isReused ? [] : onConnection.filter(isLater);
   const loss = [message, ...answers, ...sequel].find(
-    (each) => each.lost && !each.retransmission?.receiver && !isSignal(each.end),
+    (each) => arrivalOf(each) === undefined && !isSignal(each.end),
   );
   const closing = sequel.find((each) => isSignal(each.end) && !each.lost);
   const reset = resetsOf
@@ -282,7 +280,9 @@ function fateOf(message: TracedMessage, dueUs: number, reading: IndexedRun) {
   const isBroken = Boolean(connection) && !isReused && (reset ?? death) !== undefined;
   return {
     hasFailed: loss !== undefined || isBroken || isAwaited(message, reading),
-    messages: [message, ...answers, loss, reset ? undefined : closing].filter((each) => each !== undefined),
+    messages: [message, arrivalOf(message), ...answers, loss, reset ? undefined : closing].filter(
+      (each) => each !== undefined,
+    ),
     faults: cause === undefined ? [] : [cause],
     resets: reset === undefined ? [] : [reset],
   };

@@ -39,15 +39,21 @@ export interface TracedMessage {
   request?: TracedMessage | undefined;
   /** For a packet that was lost: the next attempt to deliver it. */
   retransmission?: TracedMessage;
-  /** For that attempt: the loss. */
-  loss?: TracedMessage;
+  /** All losses and arrivals of its packet, in their order, this one included. */
+  readonly transmissions: readonly TracedMessage[];
   /** For a request: those of its kind that its sender has sent at the same time, itself included. */
   round: TracedMessage[];
 }
 
-/** The answers to a request and to its duplicates. */
-export const answersTo = ({ end, round }: TracedMessage): TracedMessage[] =>
-  round.flatMap((other) => (other.end.packet === end.packet ? other.answers : []));
+/** The answers to a request, its duplicates and its retransmissions. */
+export const answersTo = ({ transmissions }: TracedMessage): TracedMessage[] =>
+  transmissions.flatMap(({ answers }) => answers);
+
+/** The first transmission of a message that was not lost. */
+export const arrivalOf = ({
+  transmissions,
+}: Pick<TracedMessage, 'transmissions'>): TracedMessage | undefined =>
+  transmissions.find(({ lost }) => !lost);
 
 /** A machine that has started again, and the last turn in which it read its disk. */
 export interface Restart {
@@ -137,8 +143,7 @@ export class Turns {
   #connect(trace: readonly ReadEvent[]): void {
     const down = new Set<string>();
     const bounces = new Set<number>();
-    const losses = new Map<number, TracedMessage>();
-    const arrived = new Set<number>();
+    const byPacket = new Map<number, TracedMessage[]>();
     const broadcasts = new Map<string, TracedMessage[][]>();
     const requestsTo = new Map<string, number>();
     for (const end of trace) {
@@ -153,22 +158,23 @@ export class Turns {
       if (end.type === 'deliver' && lost) bounces.add(end.event);
       const link = `${from} ${to} ${kind}`;
       const isRequest = role === 'send' || role === 'call';
+      const transmissions = getOrCreate(byPacket, packet, () => []);
+      const original = arrivalOf({ transmissions });
       const message: TracedMessage = {
         end,
         sent: { event: sentIn, atUs: sender?.atUs ?? sentUs },
         sender,
         receiver: lost ? undefined : this.at(end.event, to),
         lost,
-        isCopy: !lost && arrived.has(packet),
+        isCopy: !lost && original !== undefined,
+        transmissions,
         answers: [],
         round: [],
       };
-      if (!lost) arrived.add(packet);
       this.messages.push(message);
-      const earlier = losses.get(packet);
-      losses.delete(packet);
-      if (earlier) [earlier.retransmission, message.loss] = [message, earlier];
-      if (end.type === 'lost' && !arrived.has(packet)) losses.set(packet, message);
+      const earlier = transmissions.at(-1);
+      if (earlier?.end.type === 'lost' && original === undefined) earlier.retransmission = message;
+      transmissions.push(message);
       sender?.sent.push(message);
       if (message.receiver?.received !== undefined)
         message.receiver.alsoReceived.push(message.receiver.received);
@@ -177,11 +183,12 @@ export class Turns {
         const rounds = getOrCreate(broadcasts, `${message.sent.atUs} ${from} ${kind}`, () => []);
         // Two requests to one machine are not votes on the same thing.
         const receiver = `${message.sent.atUs} ${link}`;
-        const at = message.isCopy ? 0 : (requestsTo.get(receiver) ?? 0);
+        const at = requestsTo.get(receiver) ?? 0;
         if (!message.isCopy) requestsTo.set(receiver, at + 1);
-        message.round = rounds[at] ??= [];
+        rounds[at] ??= [];
+        message.round = message.isCopy ? original!.round : rounds[at];
         message.round.push(message);
-        if (call !== undefined && !(lost && arrived.has(packet))) this.#calls.set(call, message);
+        if (call !== undefined && !(lost && original)) this.#calls.set(call, message);
       } else {
         message.request = this.#calls.get(call ?? -1);
         message.request?.answers.push(message);

@@ -18,6 +18,8 @@ export const weights = {
 
   // How far something is at most, even if no link leads to it.
 
+  /** What a violation makes no sense without, such as the source of a wrong value or the state of a stalled server, ranks with its direct causes. */
+  essential: 4,
   /** What is seldom harmless, such as the last write of a wrong value or a packet that a needed fault has hit, must not lose against routine. */
   suspect: 8,
   /** What shares an identifier or a value with the violation is usually a part of its story. */

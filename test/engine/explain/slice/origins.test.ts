@@ -158,6 +158,21 @@ describe('a wrong read leads to', () => {
     expect(story.lines({ about: { operations: [put, get(story, null)] } })).toContain('n3 → n1: update');
   });
 
+  test('that message even if the write is still pending, and another key was written later', () => {
+    const story = new Story();
+    const put = story.operate('c2', { f: 'put', key: 'a', value: 7 }, (called) =>
+      story.send(story.send(story.call(called, 'n2', 'put'), 'n3', 'update'), 'n1', 'update'),
+    );
+    Object.assign(put, { type: 'info', return: null, returnUs: null });
+    const other = story.operate('c3', { f: 'put', key: 'b', value: 8 }, (called) =>
+      story.timer('c3', called),
+    );
+    crowd(story);
+    expect(story.lines({ about: { operations: [put, other, get(story, null)] } })).toContain(
+      'n3 → n1: update',
+    );
+  });
+
   test('the turn that has erased its key', () => {
     const story = new Story();
     story.timer('n1');
@@ -252,6 +267,7 @@ describe('a message', () => {
   test('has not gone unanswered if its duplicate was answered', () => {
     const story = new Story();
     const sender = story.timer('n2');
+    story.answer(story.call(sender, 'n1', 'vote', null, { packet: 99 }), true);
     const [first, copy] = [1, 1].map((packet) => story.call(sender, 'n1', 'vote', null, { packet }));
     story.answer(copy!, true);
     story.wait(1000);

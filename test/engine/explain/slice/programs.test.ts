@@ -323,3 +323,19 @@ test('the frames of a printed stack trace are left out', () => {
   const printed = linesOf(story, failed).filter((line) => line.includes('stderr'));
   expect(printed).toEqual(['n2: stderr: Error: no vote']);
 });
+
+test('a change of state is shown even if Node has made it in an event of its own', () => {
+  const story = new Story();
+  const had = story.write(story.timer('n2'), 'n1', 'hello');
+  story.expose({ cursors: { a: 1 } });
+  const dropped = story.soon(story.timer('n1'));
+  story.expose({ cursors: {} });
+  story.timer('n9');
+  const states = [
+    { ...had, value: 1 },
+    { ...dropped, value: null },
+  ].map(({ host, atUs, value }) => ({ host, sinceUs: atUs, shows: { 'cursors.a': value } }));
+  expect(
+    story.lines({ about: { hosts: ['n1'] }, evidence: { type: 'states', states } }, options).slice(-2),
+  ).toEqual(['n1: cursors.a 1', 'n1: cursors.a null']);
+});

@@ -1,9 +1,13 @@
 /** A stall is explained by what has stopped. */
 import { describe, expect, test } from 'vitest';
+import { diagramOfSteps } from '../../../../reports/diagram.ts';
+import { stopsIn } from '../../../../sim/engine/explain/slice/stops.ts';
+import { weights } from '../../../../sim/engine/explain/slice/weights.ts';
 import { messageReader } from '../../../../sim/sweep/load/message-reader.ts';
-import { Story } from './story.ts';
+import { Story, shownIn } from './story.ts';
 
 const lostInPartition = { type: 'lost', why: 'cut' };
+const stall = { isMissing: true };
 
 /** Ends a run with so many faults that none is shown without a reason. */
 function goOn(story: Story): void {
@@ -124,16 +128,6 @@ describe('a stalled system whose machines keep running', () => {
   });
 });
 
-test('of the reads that a service has served before it stopped answering, only the last is shown', () => {
-  const story = new Story();
-  for (const key of ['a', 'b', 'c']) {
-    const read = { text: `GET ${key}`, reads: [`db/${key}`], writes: [], task: { operation: key } };
-    story.turn('db', 'statement', undefined, { client: 'app', connection: 1, stage: 'done', ...read });
-  }
-  const lines = story.lines({ about: { operations: [story.askInVain('c1', 'app', 'show', null)] } });
-  expect(lines.join().match(/GET \w/g)).toEqual(['GET c']);
-});
-
 describe('a request whose connection has broken', () => {
   function linesOf(nextPath: string, isOfEnd = true, firstPath = '/db/changes?since=1'): string[] {
     const story = new Story();
@@ -236,4 +230,159 @@ test('a worker has not stopped asking its database if it goes on after a command
     { messageReader },
   );
   expect(lines.join()).not.toContain('had sent no');
+});
+
+/** What has stopped five seconds later, when only the `running` machines still log something. */
+function stopsOf(story: Story, running: readonly string[], hosts: readonly string[] = []) {
+  story.wait(5000);
+  for (const host of running) {
+    story.timer(host);
+    story.log('running');
+  }
+  return stopsIn(story.read({ about: { hosts } }, stall));
+}
+
+describe('a request has not stopped', () => {
+  test('if it was lost twice, and then delivered and answered', () => {
+    const story = new Story();
+    const sender = story.timer('n1');
+    const transmit = (fate = {}) => story.call(sender, 'n2', 'join', null, { packet: 99, ...fate });
+    transmit(lostInPartition);
+    transmit(lostInPartition);
+    story.answer(transmit(), null);
+    expect(stopsOf(story, ['n1', 'n2'])).toEqual([]);
+  });
+
+  test('if another machine has answered the same broadcast', () => {
+    const story = new Story();
+    const sender = story.timer('n1');
+    story.call(sender, 'n2', 'vote', null, lostInPartition);
+    story.answer(story.call(sender, 'n3', 'vote'), true);
+    expect(stopsOf(story, ['n1', 'n3'])).toEqual([]);
+  });
+
+  test.each([
+    ['tcp/connect', 0],
+    ['tcp/end', 1],
+  ])('if a new connection is held, as opposed to a close (%s)', (signal, count) => {
+    const story = new Story();
+    story.call(story.timer('n1'), 'n2', 'join', null, lostInPartition);
+    story.send(story.timer('n1'), 'n2', signal, null, { type: 'held', isStream: true, ports: [80, 80] });
+    expect(stopsOf(story, ['n1'])).toHaveLength(count);
+  });
+});
+
+test('a silence counts from the last packet, even if that is still held', () => {
+  const story = new Story();
+  story.call(story.timer('n1'), 'n2', 'join', null, lostInPartition);
+  story.wait(995);
+  story.send(story.timer('n1'), 'n2', 'join', null, { type: 'held' });
+  story.wait(10);
+  story.timer('n9');
+  expect(stopsIn(story.read({ about: {} }, stall))).toEqual([]);
+});
+
+test('the stops of named machines come first, and a message that was only sent once comes last', () => {
+  const story = new Story();
+  story.send(story.timer('n1'), 'n4', 'hello', null, lostInPartition);
+  for (const host of ['n2', 'n3']) story.call(story.timer(host), 'n4', 'join', null, lostInPartition);
+  expect(stopsOf(story, ['n1', 'n2', 'n3'], ['n3']).map(({ silence }) => silence.host)).toEqual(['n3', 'n2']);
+});
+
+test('a silence without a lost message is blamed on the fault during which it began', () => {
+  const story = new Story();
+  story.partition(['n1'], ['n2']);
+  story.timer('n1');
+  story.log('waiting');
+  expect(stopsOf(story, ['n2'])[0]!.faults).toHaveLength(1);
+});
+
+test('a connection that times out is blamed on the fault before it', () => {
+  const story = new Story();
+  story.call(story.timer('n1'), 'n2', 'watch', null, { isStream: true, ports: [5000, 80], content: 'watch' });
+  story.partition(['n1'], ['n2']);
+  story.turn('n1', 'reset', undefined, { from: 'n1', to: 'n2', ports: [5000, 80], failure: 'timeout' });
+  expect(stopsOf(story, ['n1'])[0]!.faults).toHaveLength(1);
+});
+
+test('a silent machine shows what started its last turn', () => {
+  const story = new Story();
+  story.call(story.send(story.timer('c1'), 'n1', 'drain'), 'n2', 'leave', null, lostInPartition);
+  goOn(story);
+  expect(story.lines({ about: {} }, stall)).toContain('c1 → n1: drain');
+});
+
+describe('the final state of a stalled system', () => {
+  test.each(['exposed', 'reported'])(
+    'is shown for only a few of 25 servers, including the named one (%s)',
+    (way) => {
+      const story = new Story();
+      for (let applied = 1; applied <= 25; applied += 1) {
+        story.timer(`n${applied}`);
+        if (way === 'exposed') story.expose({ applied });
+        else story.add('fact', { fact: { type: 'state', applied }, isStanding: true });
+      }
+      const operations = [story.askInVain('c1', 'n1', 'lock', null)];
+      const text = story.lines({ about: { hosts: ['n20'], operations } }, stall).join();
+      expect(text).toContain('applied 20');
+      expect(text).toContain('c1 → n1: lock');
+    },
+  );
+
+  test.each([
+    [{}, { a: 'c1' }, 1],
+    [[], [0], 1],
+    [{}, { n2: false }, 1],
+    [['a'], [], 0],
+  ])('includes a collection that went from %j to %j, unless it is empty', (before, after, count) => {
+    const story = new Story();
+    for (const locks of [before, after]) {
+      story.timer('n1');
+      story.expose({ locks });
+    }
+    expect(story.lines({ about: {} }, stall).filter((line) => line.includes('still had locks'))).toHaveLength(
+      count,
+    );
+  });
+});
+
+test('a request is not stuck on a server that has restarted since', () => {
+  const story = new Story();
+  story.askInVain('c1', 'n1', 'before', null);
+  story.kill('n1');
+  story.boot('n1');
+  story.askInVain('c2', 'n1', 'after', null);
+  const distanceOf = story.distances({ about: {} }, stall);
+  expect(distanceOf('after')).toBeLessThan(distanceOf('before'));
+});
+
+test('a machine that waits for ever shows what next reached it about the same key and transaction', () => {
+  const story = new Story();
+  story.timer('n1');
+  story.expose({ locks: 0 });
+  const locked = story.send(story.timer('c1'), 'n1', 'lock', { key: 'a', id: 't2' });
+  story.send(story.timer('c2'), 'n1', 'get', { key: 'a', id: 't1' });
+  for (const [at, key] of ['b', 'a'].entries()) {
+    story.send(story.timer('c2'), 'n1', 'rollback', { key, id: 't1' });
+    story.expose({ locks: 1 - at });
+  }
+  story.send(story.timer('c1'), 'n1', 'commit', { id: 't2' });
+  story.timer('n9');
+  const violation = shownIn([locked], {}, ['t2']);
+  const [waiting, other] = [story.distances(violation, { isOfEnd: true }), story.distances(violation)];
+  expect(waiting('rollback (key a')).toBeLessThan(weights.background);
+  expect(waiting('rollback (key b')).toBeGreaterThan(weights.background);
+  expect(waiting('commit')).toBeLessThan(other('commit'));
+});
+
+test('a machine is no longer drawn as cut off once the recovery phase has healed it', () => {
+  const story = new Story();
+  story.partition(['n1'], ['n2'], ['n3']);
+  const recovery = story.turn('', 'recovery', undefined, { core: ['n1', 'n2'], host: undefined });
+  const last = story.send(story.timer('n2'), 'n3', 'ping');
+  const { spans } = diagramOfSteps(story.record, story.counterexample(shownIn([last]), stall));
+  expect(spans).toMatchObject([
+    { host: 'n2', untilUs: recovery.atUs },
+    { host: 'n3', untilUs: last.atUs },
+  ]);
 });

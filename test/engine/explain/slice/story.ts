@@ -1,10 +1,15 @@
 /** Writes the record of a run by hand, turn by turn, and reads its slice as lines. */
 import { stepText } from '../../../../reports/words/counterexample.ts';
-import type { CounterexampleOptions } from '../../../../sim/engine/explain/scene.ts';
+import type { Explainer } from '../../../../sim/engine/explain/plugin.ts';
+import { type CounterexampleOptions, Scene } from '../../../../sim/engine/explain/scene.ts';
+import { arranged, roomMax } from '../../../../sim/engine/explain/slice/arrange.ts';
+import { partsOf } from '../../../../sim/engine/explain/slice/parts.ts';
+import { type ReadableRun, readRun } from '../../../../sim/engine/explain/slice/reading.ts';
 import {
   buildCounterexample,
   type Operation,
   type Outcome,
+  type RunRecord,
   type StateChange,
   type TraceEvent,
   type Violation,
@@ -102,7 +107,7 @@ export class Story {
   /** @param work gets the turn of the call, and ends in that of the return */
   operate(
     client: string,
-    request: Pick<Operation, 'f' | 'key' | 'value' | 'output'>,
+    request: Pick<Operation, 'f' | 'key' | 'value' | 'output' | 'id'>,
     work: (called: Turn) => void,
   ): Operation {
     const called = this.timer(client);
@@ -157,28 +162,76 @@ export class Story {
 
   boot = (host: string, incarnation = 2) => this.turn(host, 'boot', undefined, { incarnation });
 
-  counterexample(violation: Pick<Violation, 'about' | 'evidence'>, options?: CounterexampleOptions) {
+  /** Announces a fault that loses the next packet to a machine. */
+  loseNextPacket(to: string): void {
+    const fault = { kind: 'packet', once: true, loss: [1, 1], duplicate: [0, 1] };
+    this.turn('', 'fault', undefined, {
+      fault,
+      hosts: [to],
+      label: `fault ${this.#faults.push({ fault })}`,
+      host: undefined,
+    });
+  }
+
+  get record(): RunRecord {
     const hosts = [...new Set(this.#trace.flatMap(({ host }) => host ?? []))].map((host) => ({
       host,
       isServer: !host.startsWith('c'),
     }));
-    const record = {
+    return {
       trace: this.#trace,
       states: this.#states,
       history: this.#history,
       faults: this.#faults,
       hosts,
-    };
+    } as unknown as RunRecord;
+  }
+
+  /** The run as the slicer sees it. */
+  read(violation: Pick<Violation, 'about' | 'evidence'>, options: CounterexampleOptions = {}): ReadableRun {
+    const scene = new Scene(
+      { check: 'wrong', message: 'wrong', ...violation },
+      this.record,
+      this.#last.atUs,
+      options,
+    );
+    return readRun(scene, scene.trace);
+  }
+
+  /** Returns a function that gives the distance of the closest step containing some text, or infinity if no slice would show one. */
+  distances(
+    violation: Pick<Violation, 'about' | 'evidence'>,
+    options?: CounterexampleOptions,
+  ): (text: string) => number {
+    const reading = this.read(violation, options);
+    const steps = partsOf(reading).map((part) => ({
+      line: stepText(arranged([part], reading, roomMax).steps[0]!, false),
+      distance: part.distance,
+    }));
+    return (text) =>
+      Math.min(...steps.filter(({ line }) => line.includes(text)).map(({ distance }) => distance));
+  }
+
+  counterexample(
+    violation: Pick<Violation, 'about' | 'evidence'>,
+    options?: CounterexampleOptions,
+    explainer?: Explainer,
+  ) {
     const violations = [{ check: 'wrong', message: 'wrong', ...violation }];
     return buildCounterexample(
-      { violations, record, virtualUs: this.#last.atUs } as unknown as Outcome,
+      { violations, record: this.record, virtualUs: this.#last.atUs } as unknown as Outcome,
       options,
+      explainer,
     )!;
   }
 
   /** The steps before the violation. */
-  lines(violation: Pick<Violation, 'about' | 'evidence'>, options?: CounterexampleOptions): string[] {
-    return this.counterexample(violation, options)
+  lines(
+    violation: Pick<Violation, 'about' | 'evidence'>,
+    options?: CounterexampleOptions,
+    explainer?: Explainer,
+  ): string[] {
+    return this.counterexample(violation, options, explainer)
       .steps.slice(0, -1)
       .map((step) => stepText(step, false));
   }
