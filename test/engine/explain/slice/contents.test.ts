@@ -74,3 +74,40 @@ test('a written value says nothing if its request has the same number in many fi
   );
   expect(story.read({ about: { operations: [put] } }).topic.bearingOf({ term: 1 })).toBe('none');
 });
+
+describe('a shortened message', () => {
+  const id = 'transaction-0123456789abcdef';
+
+  function gistOf(body: unknown, room: number, known: unknown[] = [], role = 'send'): unknown {
+    const story = new Story();
+    story.send(story.timer('n1'), 'n2', 'tell', body, { role });
+    const { gists, turns } = story.read({ about: { key: 'a', ids: [id] } });
+    return gists.ofMessage(turns.messages[0]!, known, room);
+  }
+
+  test('keeps the key and the whole identifier of the violation, even without room', () => {
+    expect(gistOf({ id, key: 'a' }, 1)).toEqual({ id, key: 'a' });
+  });
+
+  test('does not give all of its room to a long list', () => {
+    expect(gistOf({ entries: Array(40).fill(1), done: [1, 2] }, 50)).toMatchObject({ done: [1, 2] });
+  });
+
+  test('is never reduced to a single zero', () => {
+    expect(gistOf({ key: 'a', at: 0 }, 50, ['a'])).toEqual({ key: 'a', at: 0 });
+  });
+
+  test('keeps the whole reason for a refusal', () => {
+    expect(gistOf('NotEnoughReplicasAfterAppend', 1, [], 'refusal')).toBe('NotEnoughReplicasAfterAppend');
+  });
+});
+
+test('a step has only the changes that fit, and none about another transaction', () => {
+  const story = new Story();
+  for (const id of ['t1', 't2']) story.send(story.timer('n1'), 'n2', 'begin', { id });
+  const { gists } = story.read({ about: { ids: ['t1'] } });
+  const changes = ['t2', 1, 2, 3, 4].map(
+    (to, at) => ({ type: 'set', path: `longNameOfField${at}`, to }) as const,
+  );
+  expect(gists.ofDifferences(changes, 'n1', 1)).toEqual(changes.slice(1, 3));
+});

@@ -339,3 +339,25 @@ test('a change of state is shown even if Node has made it in an event of its own
     story.lines({ about: { hosts: ['n1'] }, evidence: { type: 'states', states } }, options).slice(-2),
   ).toEqual(['n1: cursors.a 1', 'n1: cursors.a null']);
 });
+
+test.each([
+  [0, false],
+  [100, true],
+])('a packet to a database is only shown if it is slow (%i ms)', (ms, isShown) => {
+  const story = new Story();
+  const sender = story.timer('n1');
+  story.wait(ms);
+  const asked = story.write(sender, 'db', 'PING\n', 'tcp');
+  story.add('statement', {
+    client: 'n1',
+    connection: 1,
+    stage: 'done',
+    text: 'PING',
+    task: {},
+    reads: [],
+    writes: [],
+  });
+  expect(story.counterexample(shownIn([asked]), options).steps.some(({ type }) => type === 'exchange')).toBe(
+    isShown,
+  );
+});

@@ -255,10 +255,12 @@ describe('one of many crashes', () => {
     expect(distanceOf('n2 was killed')).toBeLessThan(distanceOf('n9 was killed'));
   });
 
-  test('is always shown if it is the last of its machine between the states in conflict', () => {
+  test('is always shown if it is the last of its machine between the states in conflict, except in a stall', () => {
     const first = story.timer('n1');
     crash('n2');
-    expect(story.distances(shownIn([first, story.timer('n3')]))('n2 was killed')).toBe(0);
+    const violation = shownIn([first, story.timer('n3')]);
+    expect(story.distances(violation)('n2 was killed')).toBe(0);
+    expect(story.distances(violation, stall)('n2 was killed')).toBe(weights.related);
   });
 });
 
@@ -284,6 +286,23 @@ describe('an operation', () => {
     serve('touch', 'b');
     const distanceOf = story.distances({ about: { operations: [serve('get')] } }, shrunk);
     expect(distanceOf('touch "a"')).toBeLessThan(distanceOf('touch "b"'));
+  });
+
+  test('of a shrunk run counts if the violation names its client', () => {
+    serve('touch');
+    story.timer('n9');
+    expect(story.distances({ about: { hosts: ['c1'] } }, shrunk)('c1: touch "a"')).toBe(weights.related);
+  });
+
+  test.each([
+    ['was never retried', ['n1'], 'put'],
+    ['went to a quorum', ['n1', 'n2'], 'lock'],
+  ])('keeps a refused request that %s', (_, servers, next) => {
+    const put = story.operate('c1', { f: 'put' }, (called) => {
+      const refusals = servers.map((to) => story.answer(story.call(called, to, 'lock'), 'busy', 'refusal'));
+      story.answer(story.call(refusals.at(-1)!, 'n3', next), null);
+    });
+    expect(story.distances({ about: { operations: [put] } })('busy')).toBeLessThan(weights.obvious);
   });
 
   test('is not shown for a late answer to an earlier one', () => {
@@ -368,8 +387,69 @@ describe('repeated messages', () => {
     expect(story.lines({ about: {} }, stall).join()).toContain('one of 3');
   });
 
+  test('that are answered with false in a stall are alike whichever client sends them', () => {
+    for (const client of ['c1', 'c2', 'c3'])
+      story.operate(client, { f: 'put' }, (called) =>
+        story.answer(story.call(called, 'n1', 'put'), { ok: false }),
+      );
+    expect(story.lines({ about: {} }, stall).join()).toContain('one of 3');
+  });
+
   test('that succeed in a stall are alike if only their counters differ', () => {
     repeat(3, (round) => ping({ round }));
     expect(story.lines({ about: {} }, stall).join()).toContain('one of 3');
   });
+});
+
+describe('a turn leads to', () => {
+  test('the last decision of its machine, the end of its write, and the arrival of its message', () => {
+    pass('n1', { role: 'backup' }, { role: 'primary' });
+    const turn = story.timer('n1');
+    story.turn('n1', 'disk', turn);
+    story.log('synced');
+    story.send(turn, 'n2', 'tell');
+    story.log('heard');
+    story.timer('n9');
+    expect(['primary', 'synced', 'heard'].map(story.distances(shownIn([turn])))).toEqual([
+      weights.memory + weights.obvious,
+      weights.message,
+      2 * weights.effect,
+    ]);
+  });
+
+  test('the turn that has set its timer, and only by a detour to messages about other transactions', () => {
+    const set = story.timer('n1');
+    story.log('granted', { id: 't1' });
+    const fired = story.timer('n1', set);
+    story.send(fired, 'n2', 'tell', { id: 't2' });
+    expect(['granted', 'tell'].map(story.distances(shownIn([fired], {}, ['t1'])))).toEqual([
+      weights.timer,
+      weights.effect + weights.detour,
+    ]);
+  });
+});
+
+test('an identifier of the violation counts more than its key', () => {
+  story.send(story.timer('n1'), 'n2', 'commit', { id: 't1' });
+  story.send(story.timer('n1'), 'n2', 'get', { key: 'a' });
+  expect(['commit', 'get'].map(story.distances({ about: { key: 'a', ids: ['t1'] } }))).toEqual([
+    weights.related,
+    weights.background,
+  ]);
+});
+
+test('the last decision of a named machine is always shown, unless something has stopped', () => {
+  story.timer('n1');
+  story.log('gave up');
+  story.wait(5000);
+  story.timer('n9');
+  const violation = { about: { hosts: ['n1'] } };
+  expect(story.distances(violation)('gave up')).toBe(0);
+  expect(story.distances(violation, stall)('gave up')).toBeGreaterThan(0);
+});
+
+test('faults for single packets do not crowd out a crash that has survived shrinking', () => {
+  crash('n1');
+  repeat(9, () => story.loseNextPacket('n2'));
+  expect(fromBystander(shrunk)('killed')).toBe(0);
 });

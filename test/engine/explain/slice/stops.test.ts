@@ -7,6 +7,7 @@ import { messageReader } from '../../../../sim/sweep/load/message-reader.ts';
 import { Story, shownIn } from './story.ts';
 
 const lostInPartition = { type: 'lost', why: 'cut' };
+const segment = { isStream: true, ports: [5000, 80], content: 'data' };
 const stall = { isMissing: true };
 
 /** Ends a run with so many faults that none is shown without a reason. */
@@ -22,7 +23,7 @@ describe('a silent machine', () => {
   const linesOf = (story: Story) => {
     story.wait(5000);
     story.timer('n9');
-    return story.lines({ about: {} }, { isMissing: true });
+    return story.lines({ about: {} }, stall);
   };
 
   test('is shown with its last request, the fault that met it, and what it waits for', () => {
@@ -74,7 +75,7 @@ test('the servers of a stalled system show the state in which they have remained
   const story = new Story();
   story.timer('n1');
   story.expose({ applied: 0, peers: ['n2'], name: 'one' });
-  expect(story.lines({ about: {} }, { isMissing: true })).toEqual(['n1 still had applied 0']);
+  expect(story.lines({ about: {} }, stall)).toEqual(['n1 still had applied 0']);
 });
 
 describe('a stalled system whose machines keep running', () => {
@@ -88,7 +89,7 @@ describe('a stalled system whose machines keep running', () => {
       story.askInVain(`c${at}`, 'n1', 'lock', { keys: [...keys] });
       story.wait(100);
     }
-    expect(story.lines({ about: {} }, { isMissing: true })).toEqual(
+    expect(story.lines({ about: {} }, stall)).toEqual(
       expect.arrayContaining([
         'c0 → n1: lock (keys [a, b]): not answered yet',
         'c2 → n1: lock (keys [b, a]): not answered yet',
@@ -109,7 +110,7 @@ describe('a stalled system whose machines keep running', () => {
       story.timer('n3');
       story.log(`noise${round}`);
     }
-    const text = story.lines({ about: {} }, { isMissing: true }).join('\n');
+    const text = story.lines({ about: {} }, stall).join('\n');
     expect(text).toContain('n2: state (lastIndex 4)');
     expect(text).toContain('commitIndex 4, entries []) → ok true; 40 times');
     expect(text).toContain('commitIndex 4, entries []) → ok false; 40 times');
@@ -124,7 +125,7 @@ describe('a stalled system whose machines keep running', () => {
     if (isHeld) story.send(story.timer('n1'), 'n2', 'join', null, { type: 'held' });
     story.wait(5000);
     story.send(story.timer('n1'), 'n2', 'ping');
-    expect(story.lines({ about: {} }, { isMissing: true }).join().includes('sent no join')).toBe(hasStopped);
+    expect(story.lines({ about: {} }, stall).join().includes('sent no join')).toBe(hasStopped);
   });
 });
 
@@ -243,6 +244,29 @@ function stopsOf(story: Story, running: readonly string[], hosts: readonly strin
 }
 
 describe('a request has not stopped', () => {
+  test('if it has always been sent at long intervals', () => {
+    const story = new Story();
+    for (const fate of [{}, lostInPartition]) {
+      story.wait(3000);
+      story.call(story.timer('n1'), 'n2', 'renew', null, fate);
+    }
+    expect(stopsOf(story, ['n1'])).toEqual([]);
+  });
+
+  test('if it arrived, and its sender has given up waiting', () => {
+    const story = new Story();
+    const { request } = story.call(story.timer('n1'), 'n2', 'join');
+    story.turn('n1', 'timeout', undefined, { call: request!.call });
+    expect(stopsOf(story, ['n1'])).toEqual([]);
+  });
+
+  test('if its connection only failed during a later request', () => {
+    const story = new Story();
+    story.answer(story.call(story.timer('n1'), 'n2', 'login', null, segment), null);
+    story.call(story.timer('n1'), 'n2', 'watch', null, { ...segment, ...lostInPartition });
+    expect(stopsOf(story, ['n1'])).toMatchObject([{ silence: { message: 'watch' } }]);
+  });
+
   test('if it was lost twice, and then delivered and answered', () => {
     const story = new Story();
     const sender = story.timer('n1');
@@ -299,7 +323,7 @@ test('a silence without a lost message is blamed on the fault during which it be
 
 test('a connection that times out is blamed on the fault before it', () => {
   const story = new Story();
-  story.call(story.timer('n1'), 'n2', 'watch', null, { isStream: true, ports: [5000, 80], content: 'watch' });
+  story.call(story.timer('n1'), 'n2', 'watch', null, segment);
   story.partition(['n1'], ['n2']);
   story.turn('n1', 'reset', undefined, { from: 'n1', to: 'n2', ports: [5000, 80], failure: 'timeout' });
   expect(stopsOf(story, ['n1'])[0]!.faults).toHaveLength(1);
@@ -313,6 +337,18 @@ test('a silent machine shows what started its last turn', () => {
 });
 
 describe('the final state of a stalled system', () => {
+  test('has at most six plain fields and two collections, and gives way to a reported state', () => {
+    const story = new Story();
+    for (const list of [[], [1]]) {
+      story.timer('n1');
+      story.expose({ a: 1, b: 1, c: 1, d: 1, e: 1, f: 1, g: 1, x: list, y: list, z: list });
+    }
+    const statesOf = () => story.lines({ about: {} }, stall).filter((line) => line.includes('still had'));
+    expect(statesOf()).toEqual([expect.stringMatching(/f 1$/), expect.stringMatching(/y \[1\]$/)]);
+    story.add('fact', { fact: { type: 'state', a: 1 }, isStanding: true });
+    expect(statesOf()).toEqual([]);
+  });
+
   test.each(['exposed', 'reported'])(
     'is shown for only a few of 25 servers, including the named one (%s)',
     (way) => {
@@ -384,5 +420,40 @@ test('a machine is no longer drawn as cut off once the recovery phase has healed
   expect(spans).toMatchObject([
     { host: 'n2', untilUs: recovery.atUs },
     { host: 'n3', untilUs: last.atUs },
+  ]);
+});
+
+test('a stall shows when the recovery phase began', () => {
+  const story = new Story();
+  story.turn('', 'recovery', undefined, { core: ['n1'], host: undefined });
+  story.timer('n1');
+  expect(story.lines({ about: {} }, stall).join()).toContain('the recovery phase began');
+});
+
+test('a request that was given up before the last success does not explain a stall', () => {
+  const story = new Story();
+  Object.assign(story.askInVain('c1', 'n1', 'lock', null), { returnUs: 2000 });
+  story.operate('c2', { f: 'get' }, (called) => story.timer('c2', called));
+  expect(story.lines({ about: {} }, stall)).toEqual([]);
+});
+
+test('an idle machine does not explain a wrong final state', () => {
+  const story = new Story();
+  story.timer('n1');
+  story.log('done');
+  goOn(story);
+  expect(stopsIn(story.read({ about: { hosts: ['n1'] } }, { isOfEnd: true }))).toEqual([]);
+});
+
+test('an unanswered request is shown with its retransmission and the closing of its connection', () => {
+  const story = new Story();
+  const sender = story.timer('n1');
+  for (const fate of [lostInPartition, {}])
+    story.call(sender, 'n2', 'watch', null, { ...segment, packet: 99, ...fate });
+  story.send(story.timer('n2'), 'n1', 'tcp/end', null, { isStream: true, ports: [80, 5000] });
+  expect(stopsOf(story, ['n1'])[0]!.messages.map(({ lost, end }) => lost ?? end.message)).toEqual([
+    'cut',
+    'watch',
+    'tcp/end',
   ]);
 });
