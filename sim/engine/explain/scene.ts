@@ -1,4 +1,6 @@
 /** What a violation is about: its operations, machines and names, the moments that matter, and its causal past. */
+
+import { answerOf } from '../../check/answers.ts';
 import type { Operation, Subject, Violation } from '../../check/index.ts';
 import type { Tape } from '../kernel/choices.ts';
 import type { RunRecord } from '../run/outcome.ts';
@@ -110,10 +112,10 @@ export class Scene {
 }
 
 /** Whether the violation is that requests went unanswered, and this operation had succeeded before the first of them. */
-export const isServedEarlier = ({ type, returnUs }: Operation, { evidence }: Scene): boolean =>
-  type === 'ok' &&
+export const isServedEarlier = (operation: Operation, { evidence }: Scene): boolean =>
+  answerOf(operation) === 'success' &&
   evidence.length > 0 &&
-  evidence.every((cited) => cited.type === 'info' && (returnUs ?? 0) <= (cited.callUs ?? 0));
+  evidence.every(({ type, callUs = 0 }) => type === 'info' && (operation.returnUs ?? 0) <= callUs);
 
 /**
  * The operations that contradict each other. A linearizability violation also names the one that does not fit, and the one that

@@ -19,13 +19,13 @@ function read(story: Story, key: string): void {
 
 test('a service that stopped answering shows the work of failed requests, but only the last read of successful ones', () => {
   const story = new Story();
-  for (const [id, type] of Object.entries({ a: 'ok', b: 'fail', c: 'info', d: 'ok' })) {
+  for (const [id, kind] of Object.entries({ a: 'success', b: 'error', c: 'conflict', d: 'success' })) {
     const operation = story.operate('c1', { f: 'show', id }, () => {
       read(story, id);
       story.log('served', { id });
       story.timer('c1');
     });
-    Object.assign(operation, { type });
+    Object.assign(operation, { answer: { kind } });
   }
   const operations = [story.askInVain('c1', 'app', 'show', null)];
   const text = story.lines({ about: { operations } }, {}, explainer).join();

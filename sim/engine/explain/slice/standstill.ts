@@ -3,7 +3,7 @@ import { groupBy } from '../../../check/collections.ts';
 import { isObject } from '../../../check/plain.ts';
 import { isStanding } from '../notes.ts';
 import type { Scene } from '../scene.ts';
-import { textOf } from '../values.ts';
+import { leavesOf, textOf } from '../values.ts';
 import type { TracedCall } from './operations.ts';
 import { endOfScene, type Part, stepPart } from './part.ts';
 import type { ReadableRun } from './reading.ts';
@@ -71,7 +71,7 @@ export function finalStateParts({ scene, turns, gists }: ReadableRun): Part[] {
       ([field, value]) => typeof value === 'number' || (hasChanged(field) && !isObject(value)),
     );
     const collections = state.filter(
-      ([field, value]) => hasChanged(field) && isObject(value) && Object.keys(value).length > 0,
+      ([field, value]) => hasChanged(field) && isObject(value) && leavesOf(value).length > 0,
     );
     return [
       ...partsWith(plain.slice(0, fieldsMax), weights.essential),

@@ -127,3 +127,14 @@ describe('a full slice', () => {
     expect(story.lines(shownIn([sender])).join()).not.toContain('lost');
   });
 });
+
+test('votes that were repeated a different number of times stay apart', () => {
+  for (const from of ['n2', 'n3', 'n2', 'n2']) story.send(story.timer(from), 'n1', 'vote', { id: 't1' });
+  expect(story.lines(shownIn([story.timer('n7')], {}, ['t1']))).toHaveLength(2);
+});
+
+test('a vote is not called too late if it agrees with those that counted', () => {
+  const asked = story.call(story.timer('c1'), 'n1', 'get');
+  const [first] = ['n2', 'n3'].map((to) => story.answer(story.call(asked, to, 'read'), 7));
+  expect(story.lines(shownIn([story.answer({ ...asked, ...first }, 7)])).join()).not.toContain('too late');
+});

@@ -111,3 +111,26 @@ test('a step has only the changes that fit, and none about another transaction',
   );
   expect(gists.ofDifferences(changes, 'n1', 1)).toEqual(changes.slice(1, 3));
 });
+
+test('a field that the violation shows is recognized inside another one', () => {
+  const story = new Story();
+  const { topic } = story.read(shownIn([story.timer('n1')], { term: 2 }));
+  expect(topic.shows({ type: 'set', path: 'raft.term', to: 2 })).toBe(true);
+});
+
+test('the name of a machine is not taken for another key', () => {
+  const story = new Story();
+  for (const name of ['a', 'n1']) story.send(story.timer('n1'), 'n2', 'find', { name });
+  expect(story.read({ about: { key: 'a' } }).topic.bearingOf({ leader: 'n1' })).toBe('none');
+});
+
+test('an identifier that is older than an operation does not belong to it', () => {
+  const story = new Story();
+  story.send(story.timer('c1'), 'n1', 'open', ['session-1']);
+  const put = story.operate('c1', { f: 'put' }, (called) =>
+    story.answer(story.call(called, 'n1', 'put', ['session-1', 'order-1']), null),
+  );
+  const { topic, turns } = story.read({ about: {} });
+  topic.adopt([put], turns);
+  expect(['session-1', 'order-1'].filter((id) => topic.isAdopted(id))).toEqual(['order-1']);
+});

@@ -1,6 +1,7 @@
 /** Which steps a slice prefers when it has no room for all of them. */
 import { beforeEach, describe, expect, test } from 'vitest';
 import { weights } from '../../../../sim/engine/explain/slice/weights.ts';
+import type { Operation } from '../../../../sim/engine/index.ts';
 import { chatter, Story, shownIn, type Turn } from './story.ts';
 
 const never = Number.POSITIVE_INFINITY;
@@ -79,6 +80,18 @@ describe('a message', () => {
       story.send(story.send(sender, to, 'ask'), 'n1', 'vote', { last }),
     );
     expect(story.distances(shownIn(votes.slice(1)))('last 0')).toBe(weights.message);
+  });
+
+  test('is a vote of the same quorum if only its voter and its verdict differ', () => {
+    const votes = ['n2', 'n3'].map((voter) =>
+      story.send(story.timer(voter), 'n1', 'vote', { voter, agrees: voter === 'n3' }),
+    );
+    expect(story.distances(shownIn(votes.slice(1)))('voter n2')).toBe(weights.message);
+  });
+
+  test('does not count for naming the violation if it answers a request about something else', () => {
+    story.answer(story.call(story.timer('n1'), 'n2', 'status', { id: 't2' }), { id: 't1' });
+    expect(fromBystander()('status')).toBeGreaterThan(weights.background);
   });
 
   test('is not late if the whole network was slow at the time', () => {
@@ -197,6 +210,30 @@ describe('a log event or a fact', () => {
     const distanceOf = guesses();
     expect(distanceOf('listening')).toBeGreaterThan(weights.background);
     expect(distanceOf('elsewhere')).toBe(never);
+  });
+
+  test('is no guess if it only says that there is nothing', () => {
+    for (const count of [1, 0]) {
+      story.timer('n1');
+      report('holds', { count });
+    }
+    const distanceOf = guesses();
+    expect(distanceOf('count 1')).toBeLessThan(distanceOf('count 0'));
+  });
+
+  test('makes way for a log event of the same turn if it is a standing fact', () => {
+    const turn = story.timer('n1');
+    story.log('elected');
+    story.add('fact', { fact: { type: 'state', term: 2 }, isStanding: true });
+    expect(story.distances(shownIn([turn]))('state')).toBe(weights.detail + weights.obvious);
+  });
+
+  test('is suspect if it keeps being repeated in a stall', () => {
+    repeat(9, () => {
+      story.timer('n1');
+      story.log('retrying');
+    });
+    expect(fromBystander(stall)('retrying')).toBe(weights.suspect);
   });
 
   test('is a better guess if it is a log event', () => {
@@ -395,6 +432,16 @@ describe('repeated messages', () => {
     expect(story.lines({ about: {} }, stall).join()).toContain('one of 3');
   });
 
+  test('that fail in a stall stay apart if only one is about the violation', () => {
+    for (const id of ['t2', 't3', 't1']) refuse('n1', 'commit', { id });
+    expect(fromBystander(stall)('id t1')).toBeLessThan(never);
+  });
+
+  test('are alike if only a random identifier differs', () => {
+    repeat(3, (round) => ping({ nonce: `0123456789abcdef0123${round}` }));
+    expect(fromBystander()('one of 3')).toBeLessThan(never);
+  });
+
   test('that succeed in a stall are alike if only their counters differ', () => {
     repeat(3, (round) => ping({ round }));
     expect(story.lines({ about: {} }, stall).join()).toContain('one of 3');
@@ -452,4 +499,51 @@ test('faults for single packets do not crowd out a crash that has survived shrin
   crash('n1');
   repeat(9, () => story.loseNextPacket('n2'));
   expect(fromBystander(shrunk)('killed')).toBe(0);
+});
+
+describe('the origin of a wrong read', () => {
+  function fromRead(...writes: Operation[]) {
+    const get = story.operate('c1', { f: 'get', key: 'a', output: 7 }, (called) => {
+      const asked = story.call(called, 'n1', 'get', { key: 'a' });
+      story.log('served');
+      story.answer(asked, { value: 7 });
+    });
+    return story.distances({ about: { operations: [...writes, get] } });
+  }
+
+  test('is not a printed line, a decision about another key, or the read itself', () => {
+    for (const [name, fields] of Object.entries({
+      elected: {},
+      stdout: { line: 'busy' },
+      evicted: { key: 'b' },
+    })) {
+      story.timer('n1');
+      story.log(name, fields);
+    }
+    expect(fromRead()('elected')).toBe(weights.suspect);
+  });
+
+  test('is not a duplicate, an acknowledgement, or an answer that only shares the value', () => {
+    const asked = story.call(story.timer('n3'), 'n1', 'lease', { key: 'a' });
+    const reply = { role: 'reply', call: asked.request!.call, packet: 98 };
+    repeat(2, () => story.send(asked, 'n3', 'granted', { token: 1 }, reply));
+    story.answer(story.call(story.timer('n4'), 'n1', 'peek', { key: 'a' }), { value: 7 });
+    const sender = story.timer('n2');
+    const fill = () => story.call(sender, 'n1', 'fill', { key: 'a', value: 7, token: 1 }, { packet: 99 });
+    story.answer(fill(), { token: 1 });
+    fill();
+    expect(['lease', 'duplicate'].map(fromRead())).toEqual([weights.suspect, never]);
+  });
+
+  test('is looked for in the last request of the write that it has missed', () => {
+    const put = story.operate('c2', { f: 'put', key: 'a', value: 8 }, (called) => {
+      let turn = called;
+      for (const phase of ['prepare', 'store']) {
+        const asked = story.call(turn, 'n2', phase);
+        story.send(asked, 'n1', phase);
+        turn = story.answer(asked, null);
+      }
+    });
+    expect(fromRead(put)('n2 → n1: store')).toBe(weights.suspect);
+  });
 });

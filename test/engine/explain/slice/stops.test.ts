@@ -370,6 +370,7 @@ describe('the final state of a stalled system', () => {
     [[], [0], 1],
     [{}, { n2: false }, 1],
     [['a'], [], 0],
+    [{ a: ['c1'] }, { a: [] }, 0],
   ])('includes a collection that went from %j to %j, unless it is empty', (before, after, count) => {
     const story = new Story();
     for (const locks of [before, after]) {
@@ -456,4 +457,19 @@ test('an unanswered request is shown with its retransmission and the closing of 
     'watch',
     'tcp/end',
   ]);
+});
+
+test('a lost request is blamed on the fault that made its link unreliable', () => {
+  const story = new Story();
+  story.turn('', 'fault', undefined, { fault: { kind: 'packet' }, hosts: ['n2'], host: undefined });
+  story.call(story.timer('n1'), 'n2', 'join', null, { type: 'lost', why: 'lost' });
+  expect(stopsOf(story, ['n1'])[0]!.faults).toHaveLength(1);
+});
+
+test('a machine that has restarted no longer waits for an answer', () => {
+  const story = new Story();
+  story.call(story.timer('n1'), 'n2', 'join');
+  story.kill('n1');
+  story.boot('n1');
+  expect(stopsOf(story, ['n1'])).toEqual([]);
 });
