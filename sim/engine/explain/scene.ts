@@ -1,4 +1,6 @@
 /** What a violation is about: its operations, machines and names, the moments that matter, and its causal past. */
+
+import { answerOf } from '../../check/answers.ts';
 import type { Operation, Subject, Violation } from '../../check/index.ts';
 import type { Tape } from '../kernel/choices.ts';
 import type { RunRecord } from '../run/outcome.ts';
@@ -48,6 +50,8 @@ export class Scene {
   readonly evidence: readonly Operation[];
   /** The machines that the violation is about. */
   readonly hosts: ReadonlySet<string>;
+  /** All servers of the run. */
+  readonly servers: ReadonlySet<string>;
   /** Names that events and answers may share with the violation: its key and its identifiers. */
   readonly names: ReadonlySet<unknown>;
   /** The fields of logs that contain such names. */
@@ -80,6 +84,7 @@ export class Scene {
     this.seenUs = Math.max(atUs, ...this.evidence.map(({ callUs, returnUs }) => returnUs ?? callUs ?? 0));
     this.trace = record.trace.filter((event) => event.atUs <= this.seenUs);
     this.hosts = new Set(about.hosts);
+    this.servers = new Set(record.hosts.flatMap(({ host, isServer }) => (isServer ? host : [])));
     this.names = new Set([...(about.ids ?? []), ...(about.key === undefined ? [] : [about.key])]);
     this.nameFields = new Set(
       this.trace.flatMap((event) =>
@@ -106,9 +111,11 @@ export class Scene {
   }
 }
 
-/** Whether the violation is that requests went unanswered, and this time is before the first of them. */
-export const isBeforeUnanswered = (atUs: number, { evidence }: Scene): boolean =>
-  evidence.length > 0 && evidence.every(({ type, callUs = 0 }) => type === 'info' && atUs < callUs);
+/** Whether the violation is that requests went unanswered, and this operation had succeeded before the first of them. */
+export const isServedEarlier = (operation: Operation, { evidence }: Scene): boolean =>
+  answerOf(operation) === 'success' &&
+  evidence.length > 0 &&
+  evidence.every(({ type, callUs = 0 }) => type === 'info' && (operation.returnUs ?? 0) <= callUs);
 
 /**
  * The operations that contradict each other. A linearizability violation also names the one that does not fit, and the one that
