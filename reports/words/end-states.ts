@@ -1,8 +1,9 @@
 /** Tables of end states, as the terminal and the page both show them. */
 
 import { distinctBy, groupBy } from '../../sim/check/collections.ts';
+import { briefList } from '../../sim/check/names/nearest.ts';
 import type { EndState, EndStateTable, EndVerdict, ShownEffect } from '../../sim/web/end-states.ts';
-import { briefList, endStateKind, hiddenValue, passes, stepFaultsText } from '../../sim/web/end-states.ts';
+import { endStateKind, hiddenValue, passes, stepFaultsText } from '../../sim/web/end-states.ts';
 import { progressIn } from '../../sim/web/races/progress.ts';
 import { counted, duration } from '../numbers.ts';
 import type { ReportedFinding, Result } from '../result.ts';
@@ -138,7 +139,11 @@ function withStanding(row: EndStateRow, state: EndState, findings: readonly Repo
 
 /** @param detailed the first one is the usual state */
 export function gridOf(detailed: readonly EndState[]): EndStateGrid {
-  const states = detailed.map((state) => ({ ...state, effects: state.effects.map(withShortLists) }));
+  const allEffects = detailed.flatMap(({ effects }) => effects);
+  const states = detailed.map((state) => ({
+    ...state,
+    effects: state.effects.map((effect) => withShortLists(effect, allEffects)),
+  }));
   const byPlace = groupBy(
     states.flatMap(({ effects }) => effects),
     ({ place }) => place,
@@ -147,7 +152,13 @@ export function gridOf(detailed: readonly EndState[]): EndStateGrid {
     told,
     ...[...byPlace].map(([place, all]) => {
       const inPlace = (some: readonly ShownEffect[]) => some.filter((effect) => effect.place === place);
-      if (isLog(inPlace(effects))) return [logText(inPlace(effects), inPlace(states[0]!.effects))];
+      if (isLog(inPlace(effects)))
+        return [
+          logText(
+            inPlace(effects),
+            states.map((state) => inPlace(state.effects)),
+          ),
+        ];
       const hasExtra = inPlace(effects).length > inPlace(states[0]!.effects).length * told.length;
       const here = inPlace(effects).map((effect) => effectText(effect, all, hasExtra));
       return here.length > 0
@@ -190,7 +201,9 @@ function effectText(
   const alike = all.filter((other) => other.change === change);
   const knownIn = (some: ShownEffect['fields']) =>
     Object.entries(some).filter(([, value]) => value !== 'null');
-  const isCommon = ([name, value]: [string, string]) => alike.every((other) => other.fields[name] === value);
+  const sharersOf = ([name, value]: [string, string]) =>
+    alike.filter((other) => other.fields[name] === value).length;
+  const isCommon = (field: [string, string]) => sharersOf(field) === alike.length;
   const known = knownIn(fields);
   const differing = known.filter((field) => !isCommon(field));
   const plain = known.filter(([, value]) => !value.includes(hiddenValue));
@@ -200,6 +213,8 @@ function effectText(
   // No run without a fault vouches for the amount of a refund, so its reader must see it.
   const telling = [...differing, ...(hasExtra ? plain.slice(0, 3 * fieldsMax) : brief)];
   const shown = known.filter((field) => telling.includes(field));
+  // If some fields must be cut, begin with those that set this effect apart.
+  if (shown.length > shownFieldsMax) shown.sort((left, right) => sharersOf(left) - sharersOf(right));
   const texts = shown.map(([name, value]) => `${name} ${value === hiddenValue ? 'set' : value}`);
   const values = texts.length > shownFieldsMax ? briefList(texts, shownFieldsMax) : texts.join(', ');
   const amount = `${count} ${count === 1 ? noun : noun === 'entry' ? 'entries' : `${noun}s`}${change === 'changed' ? ' changed' : ''}`;

@@ -52,7 +52,8 @@ const titles: Readonly<Record<Omission['reason'], string>> = {
   'other-state': 'an end state that only a sweep of the whole scenario judges',
   unconfirmed: 'suspects that a fresh start did not confirm',
   abandoned: 'the other schedules of requests that violate another check',
-  'order-dependent': 'bursts with distinct values, whose result depends on their order',
+  'order-dependent': 'what depends on the order of a large burst with distinct values',
+  'odd-answer': 'answers in random runs that were never seen one at a time, and were not investigated',
   'too-many': 'the interleavings with the most switches',
   'worker-steps':
     'requests at some steps of a job, which has too many, is taken at once, or must be followed by another request first',

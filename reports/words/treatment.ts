@@ -1,10 +1,11 @@
 /** How skerry has treated a system of programs: as a cluster or as a service, with whose ports on localhost, and how deeply. */
+
+import { briefList } from '../../sim/check/names/nearest.ts';
 import type { Outcome } from '../../sim/engine/index.ts';
 import { isClusterOfPrograms, type ServiceReason } from '../../sim/engine/scenario/cluster.ts';
 import { gainsFromEffort } from '../../sim/engine/search/effort.ts';
 import { counted, duration } from '../numbers.ts';
 import type { Result } from '../result.ts';
-import { listed } from './faults.ts';
 
 export const serviceReasons: Readonly<Record<ServiceReason, string>> = {
   'self-model': 'it is compared with itself',
@@ -27,11 +28,9 @@ export function localhostLines(outcomes: readonly Outcome[]): string[] {
   const ports = [...new Map(forwarded.some(isFixed) ? forwarded.filter(isFixed) : forwarded)]
     .sort(([left], [right]) => Number(left) - Number(right))
     .map(([port, machine]) => `${port} to ${machine}`);
-  const shown =
-    ports.length > portsMax
-      ? [...ports.slice(0, portsMax - 1), `${ports.length - portsMax + 1} more`]
-      : ports;
-  return ports.length === 0 ? [] : [`localhost: passed on over the simulated network, port ${listed(shown)}`];
+  return ports.length === 0
+    ? []
+    : [`localhost: passed on over the simulated network, port ${briefList(ports, portsMax)}`];
 }
 
 /** The seeds that a protocol gets at least in a plain run. */

@@ -46,3 +46,32 @@ test('a history in JSON is summarised by its steps and their results', () => {
   };
   expect(cellOf(added('db/saga', fields))).toEqual(['log 2 items (reserve done, charge failed)']);
 });
+
+const events = (amount: string) =>
+  ['refund', ...'abcdefgh'].map((type) => ({ type, amount: type === 'refund' ? amount : '5' }));
+
+test.each<[string, (amount: string) => ShownEffect[]]>([
+  ['a stream', (amount) => events(amount).map((fields) => added('cache/events', fields, 'entry'))],
+  [
+    'a history in JSON',
+    (amount) => {
+      const fields = events(amount).flatMap((event, at) =>
+        Object.entries(event).map(([name, value]) => [`log.${at}.${name}`, value]),
+      );
+      return [added('db/saga', Object.fromEntries(fields))];
+    },
+  ],
+  [
+    'a wide row',
+    (amount) => {
+      const flags = [...'abcdefghi'].map((name) => [name, `${amount !== '0'}`]);
+      return [added('db/saga', { ...Object.fromEntries(flags), amount })];
+    },
+  ],
+])('the summary of %s shows the amount in which two states differ', (_, effectsWith) => {
+  const { rows } = gridOf(['0', '10', '100'].map((amount) => stateWith(...effectsWith(amount))));
+  expect(rows.slice(1).map(({ cells }) => /amount \d+/.exec(cells[1]!.lines[0]!)?.[0])).toEqual([
+    'amount 10',
+    'amount 100',
+  ]);
+});

@@ -202,8 +202,8 @@ export function accountLines(
     : [];
 }
 
-const lookupText = ({ table, key }: MissingRow): string =>
-  `a lookup in ${table}${key.length > 0 ? ` by ${key.join(' and ')}` : ''} found no row`;
+const lookupText = ({ relation, key }: MissingRow): string =>
+  `a lookup in ${relation}${key.length > 0 ? ` by ${key.join(' and ')}` : ''} found no row`;
 
 const missingRowLines = (row: MissingRow): string[] => [
   `      ${lookupText(row)}. To insert one, adapt this step for "${row.stage}":`,
@@ -211,7 +211,7 @@ const missingRowLines = (row: MissingRow): string[] => [
   ...(row.step.service ? [`        service: ${row.step.service}`] : []),
 ];
 
-function routeLines(
+export function routeLines(
   { routes: all, origins, obstacles, setbacks, requests, bugs, signIn }: ServiceKnowledge,
   { working: accepted, leftOut, unsent }: RouteCoverage,
   palette: Palette,

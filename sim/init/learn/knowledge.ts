@@ -127,11 +127,15 @@ export interface Setback extends Pick<LearntRequest, 'step' | 'fields'> {
 /** A row that a handler needs. */
 export interface MissingRow {
   readonly table: string;
+  /** The table's name as written in SQL, with its schema if it needs one. */
+  readonly relation: string;
   /** The columns by which it is looked up. */
   readonly key: readonly string[];
   /** The step that inserts it. It belongs in `login` if each client needs a row of its own. */
   readonly step: StatementStep;
   readonly stage: 'setup' | 'login';
+  /** Whether its key refers to the guest, the second user that the set-up may create. */
+  readonly isOfGuest: boolean;
   /** False if it refers to a row that a new run may lack at that stage. */
   readonly isRepeatable: boolean;
 }

@@ -56,6 +56,7 @@ function emptyLookupIn(log: readonly Access[]): Reaction['emptyLookup'] {
     empty && {
       tables: empty.reads.map((name) => name.split('/').at(-1)!),
       key: empty.remote!.missedKey!,
+      statement: empty.remote!.summary,
       isLast: empty === lookups.at(-1),
     }
   );

@@ -4,19 +4,21 @@
  */
 
 import { distinctBy, groupBy } from '../../check/collections.ts';
-import { answerOf, type History, type Operation } from '../../check/index.ts';
+import { answerOf, type History, isThrottled, type Operation } from '../../check/index.ts';
 import type { Run } from '../../engine/run/build.ts';
 import { type Experiment, type Round, sequenceOf } from './experiment.ts';
 import type { Order } from './judge/serial-runs.ts';
 import { CollisionSearch } from './kinds/collision.ts';
-import { type AgendaItem, type ExperimentJudgement, nothingWrong } from './kinds/kind.ts';
+import type { AgendaItem, ExperimentJudgement } from './kinds/kind.ts';
 import { itemSearchedBy } from './kinds/schedule-search.ts';
 import { roundMax } from './kinds/serial.ts';
 import type { Observed } from './observation.ts';
+import type { Omission } from './results.ts';
 import { shapeOf, shapesIn } from './survey/shapes.ts';
 import { isReadyAt, moveOf } from './survey/watched.ts';
 
 export interface OddAnswer {
+  readonly operation: Operation;
   /** The traits of its shape that make it odd. */
   readonly traits: readonly string[];
   /** The operations that had ended before it, and those that overlap it, including its own. Both are in the order of their calls. */
@@ -36,43 +38,85 @@ export function undisturbedHistoryOf({ recorder, faults, world }: Run): History 
   return recorder.history().filter(({ returnUs }) => typeof returnUs === 'number' && returnUs < faultUs);
 }
 
+/** The operations that overlap no other, given a history in the order of its calls. */
+function solitaryIn(sorted: History): Operation[] {
+  let lastReturn = Number.NEGATIVE_INFINITY;
+  return sorted.filter((operation, at) => {
+    const nextCall = sorted[at + 1]?.call ?? Number.POSITIVE_INFINITY;
+    const isAlone = lastReturn < operation.call && operation.return! < nextCall;
+    lastReturn = Math.max(lastReturn, operation.return!);
+    return isAlone;
+  });
+}
+
 /**
- * Returns the first few odd responses, each odd in a different way. It ignores refusals, and traits that most responses to the same request
- * share.
+ * Returns a response for each way of being odd, the most promising first: refusals come last, and rare shapes before common ones.
  * @param known traits that also occur when requests are sent one at a time
  */
 export function oddAnswersIn(history: History, known: ReadonlySet<string> = new Set()): OddAnswer[] {
   const sorted = history.toSorted((left, right) => left.call - right.call);
-  const counts = groupBy(sorted.flatMap(shapeOf), String);
-  const byRequest = groupBy(sorted, ({ f }) => f);
-  const first = sorted.slice(0, earlierMax);
-  const rivalsOf = (operation: Operation) =>
-    sorted.filter(
+  const usual = new Set([...known, ...solitaryIn(sorted).flatMap(shapeOf)]);
+  const all = sorted.map((operation) => ({
+    operation,
+    traits: shapeOf(operation).filter((trait) => !usual.has(trait)),
+  }));
+  const counts = groupBy(
+    all.flatMap(({ traits }) => traits),
+    String,
+  );
+  const answers: OddAnswer[] = [];
+  const takeNew = (candidates: typeof all, isWanted: (answer: OddAnswer) => boolean) => {
+    for (const candidate of candidates) {
+      const traits = candidate.traits.filter((trait) => !usual.has(trait));
+      if (traits.length === 0) continue;
+      const answer = { ...candidate, traits, ...circumstancesOf(candidate.operation, sorted) };
+      if (!isWanted(answer)) continue;
+      for (const trait of traits) usual.add(trait);
+      answers.push(answer);
+    }
+  };
+  // Of the responses with the same shape, prefer one that can be repeated.
+  takeNew(all.slice(0, earlierMax), canBeRepeated);
+  takeNew(all, () => true);
+  const isRefusal = ({ operation }: OddAnswer) => !['success', 'error'].includes(answerOf(operation));
+  const countOf = ({ traits }: OddAnswer) => Math.min(...traits.map((trait) => counts.get(trait)!.length));
+  return answers.sort(
+    (left, right) => Number(isRefusal(left)) - Number(isRefusal(right)) || countOf(left) - countOf(right),
+  );
+}
+
+function circumstancesOf(operation: Operation, sorted: History): Pick<OddAnswer, 'earlier' | 'overlapping'> {
+  const together = [
+    operation,
+    ...sorted.filter(
       (other) => other !== operation && other.call <= operation.return! && operation.call <= other.return!,
+    ),
+  ];
+  const rivals = distinctBy(together, ({ client }) => client)
+    .filter((other) => isReadyAt(0, together.map(moveOf), moveOf(other)))
+    .slice(0, roundMax);
+  return {
+    earlier: sorted.filter((other) => other.return! < operation.call),
+    overlapping: sorted.filter((other) => rivals.includes(other)),
+  };
+}
+
+/** A response from a rate limiter cannot be repeated, since it depends on the load of the whole run. */
+const canBeRepeated = ({ operation, earlier, overlapping }: OddAnswer): boolean =>
+  overlapping.length > 1 && earlier.length < earlierMax && !isThrottled(operation);
+
+/** Picks the odd responses to pursue, and returns an omission for each of the others. */
+export function chooseAmong(answers: readonly OddAnswer[]): { pursued: OddAnswer[]; skipped: Omission[] } {
+  const pursued = answers.filter(canBeRepeated).slice(0, answersMax);
+  const skipped = answers
+    .filter((answer) => !pursued.includes(answer))
+    .map(
+      ({ operation }): Omission => ({
+        reason: 'odd-answer',
+        path: [`${operation.f} (${operation.answer?.label ?? answerOf(operation)})`],
+      }),
     );
-  const usual = new Set([
-    ...known,
-    ...first.filter((operation) => rivalsOf(operation).length === 0).flatMap(shapeOf),
-  ]);
-  const answers = first.flatMap((operation): OddAnswer[] => {
-    const isRare = (trait: string) => 2 * counts.get(trait)!.length <= byRequest.get(operation.f)!.length;
-    const traits = shapeOf(operation).filter((trait) => !usual.has(trait) && isRare(trait));
-    if (traits.length === 0 || !['success', 'error'].includes(answerOf(operation))) return [];
-    const together = [operation, ...rivalsOf(operation)];
-    const rivals = distinctBy(together, ({ client }) => client)
-      .filter((other) => isReadyAt(0, together.map(moveOf), moveOf(other)))
-      .slice(0, roundMax);
-    if (rivals.length < 2) return [];
-    for (const trait of traits) usual.add(trait);
-    return [
-      {
-        traits,
-        earlier: sorted.filter((other) => other.return! < operation.call),
-        overlapping: sorted.filter((other) => rivals.includes(other)),
-      },
-    ];
-  });
-  return answers.slice(0, answersMax);
+  return { pursued, skipped };
 }
 
 /**
@@ -125,7 +169,7 @@ export function oddAnswerItem(
 
     protected override async judge(experiment: Experiment, seen: Observed): Promise<ExperimentJudgement> {
       this.#hasRecurred ||= isOdd(seen);
-      return isOdd(seen) ? super.judge(experiment, seen) : nothingWrong;
+      return super.judge(experiment, seen);
     }
   }
   return itemSearchedBy(OddAnswerSearch, 'repeating an odd answer of a random run:', {

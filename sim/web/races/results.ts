@@ -203,7 +203,8 @@ export interface Omission {
    * - `unrecorded`: operations do not contain this part. The path is its name.
    * - `abandoned`: another check has ended one of a pair, so its other schedules were not tried.
    * - `too-many`: two requests have more interleavings than were tried.
-   * - `order-dependent`: the result of a burst with distinct values depends on the order of its requests.
+   * - `order-dependent`: a burst with distinct values has too many orders to try, and this part of its result depends on the order.
+   * - `odd-answer`: a request in a random run got a response that was never seen one at a time, and it was not investigated.
    * - `worker-steps`: a job has more steps than were tried, its worker could not be kept from taking it, or the request needs another one after it.
    * - `unconfirmed`: an experiment went wrong during the search, but not from a fresh start.
    */
@@ -215,6 +216,7 @@ export interface Omission {
     | 'abandoned'
     | 'too-many'
     | 'order-dependent'
+    | 'odd-answer'
     | 'worker-steps'
     | 'unconfirmed';
   /** The name of a request or table, followed by its fields. `*` is any element of a list. */

@@ -31,7 +31,7 @@ import { forever } from './lab/retention.ts';
 import { Moves } from './moves.ts';
 import { Notes } from './notes.ts';
 import { callsOf, hasSucceeded } from './observation.ts';
-import { oddAnswerItem, oddAnswersIn } from './odd-answers.ts';
+import { chooseAmong, oddAnswerItem, oddAnswersIn } from './odd-answers.ts';
 import { countsOf, notComparedIn, onlyKinds, totalOf, totalTally, undecided } from './outcomes.ts';
 import { needsPremise, sendInTurn } from './premise.ts';
 import { Preview } from './preview.ts';
@@ -99,11 +99,13 @@ export async function withOddAnswers(
   options: Options,
 ): Promise<Outcome> {
   if (oddAnswersIn(history).length === 0) return outcome;
+  const run = new RaceRun(scenario, plainSeed('1'), catalogue, pump, options);
   try {
-    return await new RaceRun(scenario, plainSeed('1'), catalogue, pump, options).pursue(outcome, history);
+    return await run.pursue(outcome, history);
   } catch (error) {
-    if (error instanceof WorldEnded) return { ...error.outcome, seed: outcome.seed };
-    if (error instanceof AskedToStop) return { ...outcome, isCutShort: true };
+    if (error instanceof AskedToStop) return { ...run.withPursuitSoFar(outcome), isCutShort: true };
+    if (error instanceof WorldEnded)
+      return run.hasFailed ? run.withPursuitSoFar(outcome) : { ...error.outcome, seed: outcome.seed };
     throw error;
   }
 }
@@ -293,6 +295,17 @@ class RaceRun {
     return endStates.length > 0 && hasAgenda(this.#scenario) ? { endStates } : {};
   }
 
+  get hasFailed(): boolean {
+    return this.#findings.some(isFailure);
+  }
+
+  /** Adds the findings and the unconfirmed suspects of an interrupted `pursue` to the outcome of its random run. */
+  withPursuitSoFar(passed: Outcome): Outcome {
+    const unconfirmed = this.#search?.suspected ?? [];
+    const progress = { unsent: [], blocked: [], tried: [], untried: [], unconfirmed };
+    return withFindings(unconfirmed.length > 0 ? withResults(passed, { progress }) : passed, this.#findings);
+  }
+
   cutShort(): Outcome {
     return {
       ...this.#soFar(this.#worlds, this.#findings, this.#search?.suspected ?? []),
@@ -343,12 +356,15 @@ class RaceRun {
     const system = this.#systemOf(steady);
     const lab = new Lab(system, this.#seed, retentionsUs);
     const search = this.#searchIn({ system, lab, allowed: allowedLike([]), others });
-    await search.workThrough(
-      oddAnswersIn(history, shapes).map((answer) => oddAnswerItem(answer, settleUsOf)),
-    );
+    const answers = oddAnswersIn(history, shapes);
+    if (answers.length === 0) return passed;
+    const { pursued, skipped } = chooseAmong(answers);
+    await search.workThrough(pursued.map((answer) => oddAnswerItem(answer, settleUsOf)));
     const { findings, undecidedSuspects, omissions } = search;
-    if (search.tried.size === 0) return passed;
-    const outcome = withResults(passed, { notCompared: distinctBy(omissions), undecidedSuspects });
+    const outcome = withResults(passed, {
+      notCompared: distinctBy([...omissions, ...skipped]),
+      undecidedSuspects,
+    });
     return findings.length === 0
       ? outcome
       : this.#shown(withFindings(outcome, findings), findings, undefined, steady);

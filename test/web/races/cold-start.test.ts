@@ -1,50 +1,122 @@
 /** Bursts with distinct values, which meet a program that has only just started. */
 
 import { expect, test } from 'vitest';
+import type { Scenario } from '../../../sim/engine/index.ts';
+import { withValues } from '../../../sim/web/races/moves.ts';
 import { describePairs } from './memory/pairs.ts';
-import { type Service, sleep, until, write } from './memory/steps.ts';
-import { sweepOf } from './memory/sweep.ts';
+import { increment, type Service, type Steps, sleep, spawn, until, write } from './memory/steps.ts';
+import { regressionVerdictOf, sweepOf } from './memory/sweep.ts';
+
+/** A service that connects on its first request. With the bug, it drops the writes that arrive meanwhile. */
+const lazy =
+  (
+    store: (value: unknown) => Steps,
+    { before = (_: unknown): Steps<unknown> => sleep(0), lookupMs = 0 } = {},
+  ) =>
+  (bug: boolean): Service =>
+  () => {
+    let connection = 'closed';
+    return {
+      handlers: {
+        *set({ values: { key, value = key } }) {
+          yield* before(value);
+          if (connection === 'closed') {
+            connection = 'looking up';
+            if (lookupMs > 0) yield* sleep(lookupMs);
+            connection = 'opening';
+            yield* sleep(5);
+            connection = 'open';
+          }
+          if (!bug || connection === 'looking up') yield* until(() => connection === 'open');
+          if (connection === 'open') yield* store(value);
+          return 200;
+        },
+      },
+    };
+  };
+
+const put = (value: unknown) => write(`cache/${value}`, 1);
+const setting = { hasServers: true, requests: { set: 'PUT /{value}' } };
+const dropped = { setting, kind: 'burst', finding: /^race condition: .* had nothing/ };
+const withLast = lazy(put, { before: (value) => write('db/last', `number ${value}`) });
+
+function* putLater(value: unknown): Steps {
+  yield* sleep(20);
+  yield* write(`cache/${value}`, 1, 30_000);
+}
 
 describePairs({
   'a client that drops writes while it makes its first connection': {
+    ...dropped,
+    service: lazy(put),
+    setting: { hasServers: true, requests: { set: 'PUT /{key}' } },
+    isKept: true,
+  },
+  'dropped writes beside a value that depends on the order': { ...dropped, service: withLast },
+  'dropped background writes to keys that expire within a minute': {
+    ...dropped,
+    service: lazy((value) => spawn(putLater(value))),
+  },
+  'a client that mixes up the replies to its first requests': {
     service: (bug) => () => {
-      let connection = 'closed';
+      const waiting: unknown[] = [];
+      let isOpen = false;
       return {
         handlers: {
-          *set({ values: { key } }) {
-            if (connection === 'closed') {
-              connection = 'opening';
-              yield* sleep(5);
-              connection = 'open';
-            }
-            if (!bug) yield* until(() => connection === 'open');
-            if (connection === 'open') yield* write(`cache/${key}`, 1);
-            return 200;
+          *set({ values: { value } }) {
+            const isQueued = bug && !isOpen;
+            if (isQueued) waiting.push(value);
+            yield* put(value);
+            isOpen = true;
+            return [200, { stored: `number ${isQueued ? waiting.pop() : value}` }];
           },
         },
       };
     },
-    setting: { hasServers: true, requests: { set: 'PUT /{key}' } },
+    setting,
     kind: 'burst',
-    finding: /^race condition: .* had nothing/,
-    isKept: true,
+    finding: /number/,
   },
 });
 
-test('distinct values may take effect in another order than that of their responses', async () => {
-  const service: Service = () => ({
-    handlers: {
-      *set({ values: { value } }) {
-        yield* write('db/latest', `number ${value}`);
-        yield* sleep(value === 2 ? 20 : 1);
-        return 200;
+test.each([1, 2, 3, 4])(
+  'request %i of a burst may take effect last, whenever it is answered',
+  async (last) => {
+    const service: Service = ({ randomId }) => ({
+      handlers: {
+        *set({ values: { value } }) {
+          if (value === last) yield* sleep(2);
+          // Only requests 2 and 3 compete, so that many orders agree by chance.
+          if (value === 2 || value === 3) yield* write('db/latest', `number ${value}`);
+          else yield* increment('db/others');
+          yield* sleep(10 * (Number(value) % 5));
+          return [200, { trace: randomId() }];
+        },
       },
-    },
-  });
-  const { verdict, notCompared } = await sweepOf(service, {
-    hasServers: true,
-    requests: { set: 'PUT /{value}' },
-  });
-  expect(verdict).toBe('passed');
-  expect(notCompared).toContainEqual({ reason: 'order-dependent', path: ['set'] });
+    });
+    const { verdict, notCompared } = await sweepOf(service, setting);
+    expect(verdict).toBe('passed');
+    expect(notCompared.map(({ reason }) => reason)).not.toContain('order-dependent');
+  },
+);
+
+const savedFor = async (service: Service): Promise<Scenario> =>
+  (await sweepOf(service, setting)).findings[0]!.saved;
+
+test('a regression test keeps its distinct values when it tries other timings', async () => {
+  const shifted = lazy(put, { lookupMs: 3 })(true);
+  expect(await regressionVerdictOf(await savedFor(lazy(put)(true)), shifted, setting)).toBe(
+    'failed in another schedule',
+  );
+});
+
+test('a burst with too many orders to try is still compared where the order does not matter', async () => {
+  const saved = await savedFor(withLast(true));
+  const experiment = saved.workload.experiment!;
+  const round = [1, 2, 3, 4, 5].map((value) =>
+    withValues(experiment.round[0]!, { value, label: `copy${value}` }),
+  );
+  const large = { ...saved, workload: { ...saved.workload, experiment: { ...experiment, round } } };
+  expect(await regressionVerdictOf(large, withLast(true), setting)).toBe('failed');
+  expect(await regressionVerdictOf(large, withLast(false), setting)).toBe('passed');
 });

@@ -2,6 +2,7 @@
 
 import { expect, test } from 'vitest';
 import type { Change } from '../../../sim/engine/world/programs/changes.ts';
+import { type Examiner, triage } from '../../../sim/sweep/findings/triage.ts';
 import { withLibraryData } from '../../../sim/web/races/judge/libraries.ts';
 import { violationOf } from '../../../sim/web/races/judge/violation.ts';
 import { ok } from './behaviours.ts';
@@ -28,7 +29,7 @@ test('a race is shown with its second charge, although the queue drops the dupli
     }
     return { handlers: { pay }, start: () => spawn(work()) };
   };
-  const { findings } = await sweepOf(service, {
+  const { findings, outcomes, scenario } = await sweepOf(service, {
     hasServers: true,
     mocks: { bank: {} },
     requests: { pay: 'POST /' },
@@ -36,6 +37,21 @@ test('a race is shown with its second charge, although the queue drops the dupli
   expect(findings[0]!.violation.evidence).toMatchObject({
     changes: [{ place: 'bank', additions: { serial: 1, observed: 2 } }],
   });
+
+  // The same holds if an earlier seed has only seen the wrong answer.
+  const { violation } = findings[0]!;
+  const damaged = { ...outcomes.at(-1)!, seed: '2', violations: [violation] };
+  const evidence = { ...violation.evidence, leavesNoDamage: true } as typeof violation.evidence;
+  const mild = { ...damaged, seed: '1', violations: [{ ...violation, evidence }] };
+  const examiner: Examiner = {
+    isWorthShrinking: () => false,
+    examine: async (outcome) => ({ outcome }),
+    save: async () => ({ replay: '' }),
+    commandFor: String,
+    mayGoOn: () => true,
+  };
+  const [reported] = await triage({ file: 'skerry.yaml', scenario }, [mild, damaged], examiner);
+  expect(reported!.outcome.seed).toBe('2');
 });
 
 /** The violation of two requests that leave other keys than they do one at a time. Those that begin with `queue` belong to a library. */
@@ -77,15 +93,30 @@ test('each value is shown under its own key, even if that of another key is more
 });
 
 test.each([
-  ['describe the row that their URL names', '/jobs/7', 'warning'],
-  ['hand out the head of a queue with the same id', '/queues/7/head', 'data'],
-])('two deletions that both %s (%s) have the severity %s', async (_, url, severity) => {
+  ['describe the row that their URL names', '/jobs/7', 'warning', { id: 7 }],
+  ['describe the row that their query names', '/jobs?jobId=7&force=1', 'warning', { job_id: 7 }],
+  ['describe a row with a composite key', '/queues/7/jobs/2', 'warning', { queue: 7, position: 2 }],
+  ['hand out the head of a queue with the same id', '/queues/7/head', 'data', { id: 7 }],
+  ['hand out a job whose id equals another parameter', '/jobs/next?count=1', 'data', { id: 1 }],
+  ['hand out a job whose key is only named in part', '/queues/7', 'data', { queue: 7, position: 7 }],
+])('two deletions that both %s (%s) have the severity %s', async (_, url, severity, key) => {
   const removal = () => {
     const { operation, ...rest } = call(200, { text: 'paint' }, { idempotence: 'removes' });
     return { ...rest, operation: { ...operation, request: { method: 'DELETE', url } } };
   };
-  const removed = [row('job', { id: 7, text: 'paint' }, undefined)];
+  const removed = [{ ...row('job', { ...key, text: 'paint' }, undefined), key }];
   expect(
     await verdictOf(seen([removal(), removal()], removed), () => seen([removal(), call(404)], removed)),
+  ).toBe(severity);
+});
+
+test.each([
+  ['c1', 'warning'],
+  ['c2', 'data'],
+])('if c1 and %s both use up the same voucher, the severity is %s', async (client, severity) => {
+  const second = { ...call(200), operation: { ...call(200).operation, client } };
+  const removed = [row('voucher', { id: 7 }, undefined)];
+  expect(
+    await verdictOf(seen([call(200), second], removed), () => seen([call(200), call(404)], removed)),
   ).toBe(severity);
 });

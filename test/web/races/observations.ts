@@ -85,7 +85,10 @@ export const seen = (
 export type SerialBehaviour = (count: number, repetition: number, inTurn?: InTurn) => Observed;
 
 /** What else the judge gets. */
-export interface Circumstances extends Partial<Declarations>, Pick<ComparisonMeans, 'excuses'> {
+export interface Circumstances
+  extends Partial<Declarations>,
+    Pick<ComparisonMeans, 'excuses'>,
+    Partial<Pick<ComparisonMeans, 'weigh'>> {
   /** Default: a burst for more than two requests, and otherwise a collision. */
   readonly kind?: string;
   /** What a control run shows. By default, all keys have expired and no request is rejected. */
@@ -95,14 +98,20 @@ export interface Circumstances extends Partial<Declarations>, Pick<ComparisonMea
 export function judged(
   observation: Observed,
   behave: SerialBehaviour,
-  { kind, excuses, control = () => seen([call(200)]), ...declared }: Circumstances = {},
+  {
+    kind,
+    excuses,
+    weigh = async (fits) => fits,
+    control = () => seen([call(200)]),
+    ...declared
+  }: Circumstances = {},
 ): Promise<Fit> {
   // What the reads change is what remains if no request of the round is sent.
   const reads = observation.probes.length > 0 ? [{ ...behave(0, 0), calls: [] }] : [];
   const system = {
     consistency: 'relaxed',
     ignore: [],
-    support: { requests: [] },
+    support: { requests: [], hasUsers: true },
     excusesOf,
     ...declared,
   } as unknown as TestedSystem;
@@ -120,7 +129,7 @@ export function judged(
   const Method = round.length > 2 ? BurstComparison : Comparison;
   const others = { read: [], routine: Routine.forLeftovers(reads) };
   const lab = { observe: async (run: Experiment) => control(run), noteLastingEffects() {} } as unknown as Lab;
-  const means = { sample, others, controls: new ControlRuns(lab), ...(excuses && { excuses }) };
+  const means = { sample, others, weigh, controls: new ControlRuns(lab), ...(excuses && { excuses }) };
   return new Method(system, experiment, means).judge(observation);
 }
 

@@ -205,6 +205,11 @@ test.each([
   const { system, others, controls } = contextFor(serviceOf(counting));
   const sample = async ({ repetition }: { repetition: number }) =>
     seen([call(200), call(statuses[repetition]!, undefined, { footprint: footprintOf(...accesses) })]);
-  const comparison = new Comparison(system, sequenceOf([round]), { sample, others, controls });
+  const comparison = new Comparison(system, sequenceOf([round]), {
+    sample,
+    others,
+    controls,
+    weigh: async (fits) => fits,
+  });
   expect(await comparison.repeat([0, 1])).toBe(works);
 });

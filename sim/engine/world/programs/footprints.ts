@@ -34,3 +34,9 @@ export const kindOfData = (name: string): string =>
 
 export const isSql = ({ store }: Pick<Access, 'store'>): boolean =>
   store === 'postgres' || store === 'sqlite';
+
+/** The schema with which an SQL statement first names a table, such as `billing` in `update billing.checks`. Undefined if it gives none. */
+export const schemaIn = (statement: string, table: string): string | undefined =>
+  [...statement.replaceAll('"', '').matchAll(/([\w-]+)\.([\w-]+)/g)].find(
+    ([, , name]) => name === table,
+  )?.[1];

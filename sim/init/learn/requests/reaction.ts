@@ -28,6 +28,7 @@ export interface Reaction extends Delivery, WatchedReads {
     | {
         readonly tables: readonly string[];
         readonly key: Readonly<Record<string, string>>;
+        readonly statement: string;
         readonly isLast: boolean;
       }
     | undefined;

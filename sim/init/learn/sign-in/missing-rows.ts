@@ -1,6 +1,7 @@
 /** Makes up the row that a handler has looked for in vain, such as the wallet that another service creates for each user. */
 
 import { isMap } from '../../../check/plain.ts';
+import { schemaIn } from '../../../engine/world/programs/footprints.ts';
 import { guesses } from '../../../web/guesses.ts';
 import { asRequest } from '../../../web/http/requests/local-steps.ts';
 import type { FullStep } from '../../../web/http/requests/notation.ts';
@@ -23,6 +24,15 @@ const isOfClient = (sql: string): boolean => variablesIn(sql).length > 0;
 const isAmount = ({ name, type, references }: Column): boolean =>
   numberTypes.some((start) => type.startsWith(start)) && references === null && !guesses.id.test(name);
 
+/** The table that a statement means, as it is written in SQL. Several schemas may have a table of that name. */
+function relationIn(statement: string, table: string, columns: readonly Column[]): string {
+  const qualified = `${schemaIn(statement, table)}.${table}`;
+  return (
+    columns.find(({ relation }) => relation.replaceAll('"', '') === qualified)?.relation ??
+    relationOf(table, columns)
+  );
+}
+
 const scoreOf = (seen: Reaction): number => progressOf(seen) + 10_000 * Number(hasWorked(seen));
 
 export class MissingRows {
@@ -35,9 +45,11 @@ export class MissingRows {
   /** The row that a failed request may lack: with its defaults, and with larger amounts. Empty if no lookup explains the failure. */
   async behind(seen: Reaction): Promise<MissingRow[]> {
     const { columns: all } = this.#session.probe;
-    const { tables = [], key = {}, isLast } = seen.emptyLookup ?? {};
+    const { tables = [], key = {}, statement = '', isLast } = seen.emptyLookup ?? {};
     const columnsOf = (table: string) =>
-      all.filter(({ store, relation }) => store === 'postgres' && relation === relationOf(table, all));
+      all.filter(
+        ({ store, relation }) => store === 'postgres' && relation === relationIn(statement, table, all),
+      );
     const known = tables.map(columnsOf).filter(({ length }) => length > 0);
     const columns = known.find((some) => some.some(({ name }) => name in key)) ?? known[0];
     if (columns === undefined || isUnauthorized(seen) || !(isLast || obstacleIn(seen).kind === 'missing'))
@@ -48,12 +60,18 @@ export class MissingRows {
       given.set(column.name, await this.#sqlFor(key[column.name]!, column));
     const stage = [...given.values()].some(isOfClient) ? 'login' : 'setup';
     const { signIn } = this.#session;
+    const guestNames = Object.values(signIn.identity)
+      .map(String)
+      .filter(isOfClient)
+      .map((template) => quoted(fillText(template, { ...this.#session.values, client: 'guest' })));
+    const namesGuest = (sql: string) =>
+      guestNames.some((name) => sql.toLowerCase().includes(name.toLowerCase()));
     const hasParent = ({ name, references, isRequired }: Column) => {
       const sql = given.get(name);
       if (references === null || (sql === undefined && !isRequired)) return true;
       const seeded = columnsOf(references).flatMap(({ values }) => values.map(String));
       if (sql === undefined) return seeded.length > 0;
-      const isOfSetUp = sql.startsWith('(select') && (signIn.login.length === 0 || sql.includes('guest'));
+      const isOfSetUp = sql.startsWith('(select') && (signIn.login.length === 0 || namesGuest(sql));
       return isOfClient(sql) || isOfSetUp || seeded.includes(key[name]!);
     };
     const statements = [false, true].map((isFunded) => {
@@ -67,8 +85,10 @@ export class MissingRows {
     });
     return [...new Set(statements)].map((sql) => ({
       table,
+      relation,
       key: [...given.keys()],
       stage,
+      isOfGuest: [...given.values()].some(namesGuest),
       isRepeatable: columns.every(hasParent),
       step: { sql, ...(service && { service }) },
     }));
@@ -103,7 +123,7 @@ export class MissingRows {
     await session.perform(insertion);
     await session.save();
     // Mark a row for the guest (a second user) as auxiliary, since the set-up only creates the guest if some request needs it.
-    signIn[row.stage] = [...signIn[row.stage], { ...insertion, isAuxiliary: row.step.sql.includes('guest') }];
+    signIn[row.stage] = [...signIn[row.stage], { ...insertion, isAuxiliary: row.isOfGuest }];
     signIn.addedRows = [...addedRows, row];
     return true;
   }

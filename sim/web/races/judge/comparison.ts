@@ -11,6 +11,7 @@ import type { Excuse } from './excuses.ts';
 import { allExcuses } from './excuses.ts';
 import { closestOf, type Fit, fitOf } from './judge.ts';
 import { mayRaceAfterResponses, racesAfterResponses } from './late-writes.ts';
+import type { FitWeigher } from './libraries.ts';
 import { mismatches } from './noise.ts';
 import type { Order, SerialRuns } from './serial-runs.ts';
 import { ordersOf, repeatRun, serialRunsOf } from './serial-runs.ts';
@@ -23,12 +24,16 @@ export interface ComparisonMeans {
   readonly sample: SerialSampler;
   readonly others: OtherRequests;
   readonly controls: ControlRuns;
+  readonly weigh: FitWeigher;
   /** The rules that may accept a difference as harmless. Default: `allExcuses`. */
   readonly excuses?: readonly Excuse[];
 }
 
 /** How many times a serial order is repeated, to see which values vary anyway, before a differing value counts as wrong. */
 export const repetitionsMax = 3;
+
+/** An order, and whether each request waits for the background work of the previous one. */
+export type PacedOrder = readonly [order: Order, awaitsBackground: boolean];
 
 /** A serial order with its runs so far. */
 interface Sampled {
@@ -97,7 +102,7 @@ export class Comparison {
    */
   async #fitAfterControls(seen: Observed, played: Experiment): Promise<Fit> {
     for (;;) {
-      const fit = await this.closestFit(seen);
+      const fit = closestOf(await this.#means.weigh(await this.candidateFits(seen), played, seen));
       if (
         await this.#means.controls.bearOut(fit, {
           played,
@@ -110,7 +115,8 @@ export class Comparison {
     }
   }
 
-  protected async closestFit(seen: Observed): Promise<Fit> {
+  /** The fit of one serial order that explains an observation, or else the fits from which to choose the closest. */
+  protected async candidateFits(seen: Observed): Promise<Fit[]> {
     if (this.#experiment.settleUs > 0 && seen.calls.length > 1)
       this.awaitsBackground ||= mayRaceAfterResponses(seen);
     const orders = ordersOf(seen);
@@ -124,11 +130,11 @@ export class Comparison {
         awaitsBackground === this.awaitsBackground && orders.some((order) => `${order}` === `${runs.order}`),
     )) {
       const known = fitTo({ runs });
-      if (known.deviations.length === 0) return known;
+      if (known.deviations.length === 0) return [known];
     }
     for (const order of orders) {
       const candidate = await this.runsOf(order);
-      if (await explains(candidate, 1)) return fitTo(candidate);
+      if (await explains(candidate, 1)) return [fitTo(candidate)];
       candidates.push(candidate);
     }
     // Also try serial runs that do not wait for background work. A request may see that the previous one's work is still pending, which is
@@ -141,29 +147,27 @@ export class Comparison {
       if (noticesPendingWork(hurried.runs, awaiting.runs)) candidates.push(hurried);
     }
     for (const candidate of candidates)
-      if (await explains(candidate, repetitionsMax)) return fitTo(candidate);
+      if (await explains(candidate, repetitionsMax)) return [fitTo(candidate)];
     // How severe the differences are also depends on which of them are noise.
     for (const candidate of candidates) if (candidate.repetitions === 0) await this.#addRun(candidate);
-    const closest = closestOf(candidates.map(fitTo));
-    const { order } = closest.serial;
-    const complete = candidates.find(({ runs }) => order.every((index, at) => runs.order[at] === index));
-    return {
-      ...closest,
-      completed: complete!.runs,
-      omissions: [...closest.omissions, ...candidates.flatMap(({ runs }) => runs.noise)],
-    };
+    return candidates.map(fitTo).map((fit) => ({
+      ...fit,
+      completed: candidates.find(({ runs }) =>
+        fit.serial.order.every((index, at) => runs.order[at] === index),
+      )!.runs,
+      omissions: [...fit.omissions, ...candidates.flatMap(({ runs }) => runs.noise)],
+    }));
   }
 
   /**
-   * Finds the closest of the given serial orders. To save runs, each is repeated at most once at first, and more often only if none of them
+   * Like `candidateFits`, for the given orders. To save runs, each is repeated at most once at first, and more often only if none of them
    * explains the observation.
-   * @param orders pairs of an order and whether each request waits for the background work of the previous one
    */
-  protected async closestAmong(seen: Observed, orders: readonly (readonly [Order, boolean])[]): Promise<Fit> {
+  protected async fitsAmong(seen: Observed, orders: readonly PacedOrder[]): Promise<Fit[]> {
     for (const repetitions of [1, repetitionsMax])
       for (const order of orders) {
         const candidate = await this.runsOf(...order);
-        if (await this.#explains(seen, candidate, repetitions)) return this.fitTo(seen, candidate.runs);
+        if (await this.#explains(seen, candidate, repetitions)) return [this.fitTo(seen, candidate.runs)];
         // How severe the differences are also depends on which of them are noise.
         if (repetitions > 1 && candidate.repetitions === 0) await this.#addRun(candidate);
       }
@@ -171,7 +175,7 @@ export class Comparison {
     for (const order of orders) fits.push(this.fitTo(seen, (await this.runsOf(...order)).runs));
     // Prefer orders in which the same requests succeed, since differing data explains a bug better than a differing status.
     const plausible = fits.filter((fit) => !isRefuted(fit));
-    return closestOf(plausible.length > 0 ? plausible : fits);
+    return plausible.length > 0 ? plausible : fits;
   }
 
   /** How well some runs of one order explain an observation. */
@@ -186,6 +190,7 @@ export class Comparison {
       {
         ...this.system,
         ...others,
+        hasUsers: this.system.support.hasUsers,
         orders,
         noise,
         byChance: this.#byChance,

@@ -160,11 +160,12 @@ export function realigned(
 /**
  * Treats a field as noise for all copies if it varies for any of them. In a serial run, only some copies happen to see a countdown tick or
  * a cold cache, but in a burst any of them might.
+ * @param model the runs that show which fields vary
  */
-export function withCommonNoise(runs: SerialRuns): SerialRuns {
+export function withCommonNoise(runs: SerialRuns, model = runs): SerialRuns {
   const columnOf = (field: FieldPath) => (field[0] === 'answers' ? field.toSpliced(1, 1) : field).join();
   const columns = new Set(
-    leavesOf(runs.template).flatMap(({ field, value }) => (value instanceof Varying ? columnOf(field) : [])),
+    leavesOf(model.template).flatMap(({ field, value }) => (value instanceof Varying ? columnOf(field) : [])),
   );
   const template = mapLeaves(runs.template, (leaf, field) =>
     columns.has(columnOf(field)) && scalarsIn(leaf).length > 0 ? new Varying(leaf) : leaf,

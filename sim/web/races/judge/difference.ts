@@ -40,6 +40,8 @@ export interface OtherRequests {
 }
 
 export interface JudgeContext extends Declarations, OtherRequests {
+  /** Whether the service can tell its clients apart. */
+  readonly hasUsers: boolean;
   /** The excuses in `excuses.ts` that this kind of experiment opts in to. An excuse is a rule for tolerating a difference. */
   readonly claimed: readonly ExcuseName[];
   /** The serial orders of these requests that have been run so far. */

@@ -161,12 +161,13 @@ function severityOf(difference: SerialDifference, evidence: ComparisonEvidence):
     : 'data';
 }
 
-/** The order that explains the most: first by the severity of what remains, and then by the amount. */
-export function closestOf(fits: readonly Fit[]): Fit {
-  const weightOf = ({ deviations }: Fit) =>
-    deviations.reduce((sum, { mismatches }) => sum + 1 + mismatches.length / 100, 0);
+const amountOf = ({ deviations }: Fit): number =>
+  deviations.reduce((sum, { mismatches }) => sum + 1 + mismatches.length / 100, 0);
 
-  const compare = (left: Fit, right: Fit) =>
-    bySeverity(right.deviations[0]!, left.deviations[0]!) || weightOf(left) - weightOf(right);
-  return fits.find(({ deviations }) => deviations.length === 0) ?? fits.toSorted(compare)[0]!;
-}
+/** Sorts fits that have deviations, the closest first: by the severity of what remains, and then by the amount. */
+export const byCloseness = (left: Fit, right: Fit): number =>
+  bySeverity(right.deviations[0]!, left.deviations[0]!) || amountOf(left) - amountOf(right);
+
+/** The order that explains the most. */
+export const closestOf = (fits: readonly Fit[]): Fit =>
+  fits.find(({ deviations }) => deviations.length === 0) ?? fits.toSorted(byCloseness)[0]!;

@@ -1,8 +1,15 @@
 /** Weighs the differences in the data that a library, such as a queue, keeps for itself. */
 
 import { bySeverity } from '../../../check/index.ts';
+import { isClient } from '../../../engine/scenario/hosts.ts';
 import type { Change } from '../../../engine/world/programs/changes.ts';
-import { changesOf, isCounter } from './difference.ts';
+import { changedBy } from '../../../engine/world/programs/footprints.ts';
+import { type Experiment, isFaulty } from '../experiment.ts';
+import { type Lab, unlessAbandoned } from '../lab/lab.ts';
+import type { Observed } from '../observation.ts';
+import { KnownLibraries } from '../recovery/idle.ts';
+import type { TestedSystem } from '../system.ts';
+import { changeOf, changesOf, isCounter } from './difference.ts';
 import type { Deviation, Fit } from './judge.ts';
 
 /**
@@ -17,3 +24,30 @@ export function withLibraryData(fit: Fit, belongsToLibrary: (change: Change) => 
   });
   return { ...fit, deviations: deviations.sort(bySeverity) };
 }
+
+/** Reassesses how well each of several serial orders explains a run of an experiment. */
+export type FitWeigher = (
+  fits: readonly Fit[],
+  played: Experiment,
+  seen: Observed,
+) => Promise<readonly Fit[]>;
+
+/**
+ * Returns a function that applies `withLibraryData` to each fit. Looking for libraries takes fresh starts, so it only does that if requests
+ * raced without a fault, background work changed something, every order fails, and stored data differs.
+ */
+export const libraryWeigher =
+  ({ established }: TestedSystem, lab: Lab): FitWeigher =>
+  async (fits, played, seen) => {
+    const failures = fits.map(({ deviations }) =>
+      deviations.filter(({ severity }) => severity !== 'warning'),
+    );
+    const mayBeOfLibrary =
+      played.round.every((move) => isClient(move.client) && !isFaulty(move)) &&
+      changedBy(seen.background).length > 0 &&
+      failures.every(({ length }) => length > 0) &&
+      failures.flat().some((wrong) => wrong.part === 'data' && changeOf(wrong).store !== 'call');
+    const belongsToLibrary =
+      mayBeOfLibrary && (await unlessAbandoned(established.of(KnownLibraries).behind(played, lab)));
+    return belongsToLibrary ? fits.map((fit) => withLibraryData(fit, belongsToLibrary)) : fits;
+  };

@@ -15,6 +15,7 @@ import { Comparison, isRefuted, repetitionsMax } from './comparison.ts';
 import { ControlRuns } from './control-runs.ts';
 import { callsAt, changeOf } from './difference.ts';
 import type { Deviation, Fit } from './judge.ts';
+import { libraryWeigher } from './libraries.ts';
 import { repeatRun } from './serial-runs.ts';
 
 /** An observation, and how well the closest serial order explains it. The calls of both are in the same order. */
@@ -67,6 +68,7 @@ export class SharedReferences implements SerialReferences {
         sample: (inTurn) => lab.observe(experiment, inTurn),
         others,
         controls,
+        weigh: libraryWeigher(system, lab),
       });
       this.#known.set(key, { round: textsOf(experiment.round), comparison });
     }
@@ -121,6 +123,7 @@ export class FreshReferences implements SerialReferences {
           others: { read, routine },
           controls,
           sample,
+          weigh: libraryWeigher(this.#system, this.#lab),
         }).judge(seen);
         if (lacksRepetition(fit, seen, played)) throw new UnknownNoise();
         return fit;

@@ -3,8 +3,9 @@
 import { addTo } from '../../../check/collections.ts';
 import { propertiesOf } from '../../../check/plain.ts';
 import { withoutSelected } from '../../../engine/scenario/json-path.ts';
+import type { Access } from '../../../engine/world/programs/accesses.ts';
 import type { Change } from '../../../engine/world/programs/changes.ts';
-import { isSql, kindOfData } from '../../../engine/world/programs/footprints.ts';
+import { isSql, kindOfData, schemaIn } from '../../../engine/world/programs/footprints.ts';
 import type { Consistency } from '../../serial-support.ts';
 import type { Call, Observed } from '../observation.ts';
 import { callsOf } from '../observation.ts';
@@ -108,12 +109,39 @@ export const isIgnored = (place: string, ignore: readonly string[]): boolean =>
   );
 
 /** The place of a change with the schema of its table, such as `db/billing.record`. Accesses name tables without their schemas. */
-export const qualifiedPlaceOf = ({ place, schema }: Change): string =>
+export const qualifiedPlaceOf = ({ place, schema }: Pick<Change, 'place' | 'schema'>): string =>
   schema === undefined ? place : place.replace('/', () => `/${schema}.`);
 
 /** Whether `ignore` covers the table, key or file of a change. An entry may name a table with or without its schema. */
 export const isChangeIgnored = (change: Change, ignore: readonly string[]): boolean =>
   isIgnored(change.place, ignore) || isIgnored(qualifiedPlaceOf(change), ignore);
+
+/**
+ * Whether `ignore` covers everything that an access changes. Accesses name tables without their schemas, so the schema is taken from the
+ * statement, or else from known changes to a table of that name. Without either, an entry for that name in any schema counts.
+ */
+export function isAccessIgnored(
+  access: Access,
+  ignore: readonly string[],
+  known: readonly Change[],
+): boolean {
+  const isIgnoredWithSchema = (place: string) => {
+    const schema = schemaIn(access.remote?.summary ?? '', place.slice(place.indexOf('/') + 1));
+    if (schema !== undefined) return isIgnored(qualifiedPlaceOf({ place, schema }), ignore);
+    const namesakes = known.filter((change) => change.place === place);
+    return namesakes.length > 0
+      ? namesakes.every((change) => isChangeIgnored(change, ignore))
+      : ignore.some((entry) => entry.replace(/\/[^.]+\./, '/') === place);
+  };
+  const places = access.remote?.changed ?? access.writes;
+  return (
+    ignore.length > 0 &&
+    places.length > 0 &&
+    places.every(
+      (place) => isIgnored(place, ignore) || (access.store === 'postgres' && isIgnoredWithSchema(place)),
+    )
+  );
+}
 
 /** Whether an entry of `ignore` leaves out anything that was observed. */
 export function isIgnoreUsed(entry: string, seen: Observed): boolean {
@@ -140,10 +168,15 @@ export function ignoreEntriesFor(change: Change, columns: readonly string[]): st
 }
 
 /** What was there before and after a change, without the fields that the scenario ignores. */
-export function sidesOf({ place, store, before, after }: Change, ignore: readonly string[]): unknown[] {
+export function sidesOf(
+  { place, schema, store, before, after }: Change,
+  ignore: readonly string[],
+): unknown[] {
   const name = place.slice(place.indexOf('/') + 1);
   // A short path that ignores a field of responses must not hide a whole table of the same name.
-  const paths = ignore.filter((path) => path !== name && !path.startsWith('$'));
+  const paths = ignore
+    .filter((path) => path !== name && !path.startsWith('$'))
+    .map((path) => (schema && path.startsWith(`${schema}.${name}.`) ? path.slice(schema.length + 1) : path));
   return [before, after].map((side) =>
     withoutSelected(name, parsed(store === 'file' ? inLines(side) : side, false), paths),
   );

@@ -4,13 +4,14 @@ import { answerOf } from '../../../check/index.ts';
 import type { Change } from '../../../engine/world/programs/changes.ts';
 import { changedBy } from '../../../engine/world/programs/footprints.ts';
 import { callsOf, hasSucceeded } from '../observation.ts';
+import { without } from '../recovery/effects.ts';
 import type { ComparisonEvidence } from './difference.ts';
 import { isFields, leavesOf, mismatches, scalarsIn, Varying } from './noise.ts';
-import { parsed } from './result.ts';
+import { namedValuesIn, parsed } from './result.ts';
 
 /**
  * Whether an extra success is harmless: an idempotent request succeeded where a serial run finds nothing left to do, and its client gained
- * nothing from it. A request counts as idempotent if its protocol says so, or if the same client sent it twice and it only removes data.
+ * nothing from it. A request counts as idempotent if its protocol says so, or if the same user sent it twice and it only removes data.
  */
 export function isHarmless(
   index: number,
@@ -21,6 +22,7 @@ export function isHarmless(
       template,
     },
     result,
+    hasUsers,
   }: ComparisonEvidence,
 ): boolean {
   const [call, other] = [seen.calls[index]!, sample!.calls[index]];
@@ -33,7 +35,7 @@ export function isHarmless(
     return (
       idempotence !== undefined && mismatches(template.answers[index], result.answers[index]).length === 0
     );
-  const twin = callsOf(seen).find(
+  const twins = callsOf(seen).filter(
     (rival) =>
       rival !== call && JSON.stringify(rival.operation.request) === JSON.stringify(operation.request),
   );
@@ -41,8 +43,8 @@ export function isHarmless(
   const kind = answerOf(other.operation);
   const isDone =
     (idempotence !== undefined && kind === 'missing') ||
-    (idempotence === 'removes' && kind === 'conflict' && twin !== undefined) ||
-    (onlyRemoves && twin !== undefined);
+    (idempotence === 'removes' && kind === 'conflict' && twins.length > 0) ||
+    (onlyRemoves && twins.some((twin) => !hasUsers || twin.operation.client === operation.client));
   // An answer may describe the thing that its request has named, but not hand out anything else, such as the head of a queue.
   const [given, named] = [scalarsIn(operation.output), scalarsIn(call.sent)];
   if (idempotence !== undefined && given.some((text) => named.includes(text))) return isDone;
@@ -64,18 +66,37 @@ export function isHarmless(
 }
 
 /**
- * The stored values of the rows and keys identified by the id at the end of a URL. Values that a request took out of them, such as the head
- * of a list, are excluded.
+ * Whether a URL identifies the row or key of a change. Each column of a row's key needs a query parameter with its name, or a segment of
+ * the path. Unless the query names a column, the path must end with one of them.
  */
+function identifies(url: string, { store, place, key = {}, before }: Change): boolean {
+  const [path = '', query] = url.split('?');
+  const segments = path.split('/').filter(Boolean);
+  const parameters = Object.fromEntries(new URLSearchParams(query));
+  if (store === 'redis')
+    return (
+      place.endsWith(`:${parameters.id ?? segments.at(-1)}`) &&
+      isFields(before) &&
+      !Array.isArray(before.value)
+    );
+  const inQuery = namedValuesIn(parameters).map((parameter) => parameter.key);
+  const columns = Object.entries(key);
+  const inPath = columns
+    .filter(
+      ([name, value]) => !namedValuesIn({ [name]: value }).some((column) => inQuery.includes(column.key)),
+    )
+    .map(([, value]) => String(value));
+  return (
+    without(inPath, segments, String).length === 0 &&
+    (inPath.length < columns.length || inPath.includes(segments.at(-1)!))
+  );
+}
+
+/** The stored values of the rows and keys that a URL identifies, without those that a request took out of them, such as the head of a list. */
 function valuesAt(url: string, changes: readonly Change[]): string[] {
-  const id = url.split(/[/=]/).at(-1)!;
-  const isNamed = ({ store, place, key, before }: Change) =>
-    store === 'redis'
-      ? place.endsWith(`:${id}`) && isFields(before) && !Array.isArray(before.value)
-      : scalarsIn(key).includes(id);
   return scalarsIn(
     parsed(
-      changes.filter(isNamed).map(({ before, after }) => after ?? before),
+      changes.filter((change) => identifies(url, change)).map(({ before, after }) => after ?? before),
       false,
     ),
   );

@@ -58,7 +58,8 @@ function mayBeRefusal(call: Call, usual: readonly Call[]): boolean {
     novelties.every(([field, value]) => fieldsOf(other).get(field) === value),
   );
   return (
-    novelties.length > 0 && (alike.length === 0 || alike.some((other) => shapeOf(other) === shapeOf(call)))
+    novelties.length > 0 &&
+    (alike.length === 0 || alike.some((other) => fieldTypesOf(other) === fieldTypesOf(call)))
   );
 }
 
@@ -85,7 +86,7 @@ export function withSoftRefusals(seen: Observed, serial: readonly Observed[]): O
   };
 }
 
-const shapeOf = ({ operation }: Call): string =>
+const fieldTypesOf = ({ operation }: Call): string =>
   JSON.stringify(
     leavesOf(parsed(operation.output, false)).map(({ field, value }) => [
       field,

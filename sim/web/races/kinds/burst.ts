@@ -6,6 +6,7 @@
 import { distinctBy } from '../../../check/collections.ts';
 import type { Interruption } from '../../../engine/scenario/interruption.ts';
 import { entriesOf } from '../../../engine/scenario/machines/spec.ts';
+import type { Change } from '../../../engine/world/programs/changes.ts';
 import { serialEquivalenceCheck } from '../../evidence.ts';
 import {
   type ClientMove,
@@ -16,8 +17,13 @@ import {
   type Round,
   sequenceOf,
 } from '../experiment.ts';
-import { BurstComparison, DistinctBurstComparison } from '../judge/burst-comparison.ts';
+import {
+  BurstComparison,
+  DistinctBurstComparison,
+  LargeDistinctBurstComparison,
+} from '../judge/burst-comparison.ts';
 import { areDistinct, burstOf, distinctBurstOf, sizeMax, uuidsOf } from '../judge/copies.ts';
+import { changesOf } from '../judge/difference.ts';
 import { SharedReferences } from '../judge/references.ts';
 import type { Bench, InTurn } from '../lab/bench.ts';
 import type { Stall } from '../lab/stalls.ts';
@@ -25,6 +31,7 @@ import { hasSpareConnections, isDeadlock, watchStalls } from '../lab/stalls.ts';
 import { duplicateOf, labelOf } from '../moves.ts';
 import type { Observed } from '../observation.ts';
 import { callsOf, durationUsOf, hasSucceeded, isTurnedAway, isUnserved } from '../observation.ts';
+import { changedIn, generalPlace } from '../recovery/steps.ts';
 import type { Meeting } from '../survey/pairs.ts';
 import { accessCountOf, ranks } from '../survey/pairs.ts';
 import type { Profiler } from '../survey/profiles.ts';
@@ -39,23 +46,17 @@ import type {
   SurveyResult,
   TriedItem,
 } from './kind.ts';
-import {
-  judgementOf,
-  nothingWrong,
-  stillHolds,
-  subjectLike,
-  subjectOf,
-  tryUntilRestored,
-  workOf,
-} from './kind.ts';
+import { judgementOf, stillHolds, subjectLike, subjectOf, tryUntilRestored, workOf } from './kind.ts';
 import { endlessRefusalAfter } from './refusals.ts';
 import { disturbances } from './schedules.ts';
-import { judgeSerially, repairUs } from './serial.ts';
+import { judgeSerially, repairUs, roundMax } from './serial.ts';
 
 /** A smaller burst that goes wrong in the same way is easier to read. */
 const smallSizes = [3, 6];
 /** The size of a burst that meets a program which has only just started. */
-const coldSize = 4;
+const coldSize = roundMax;
+/** When a burst with distinct values is tried again, its first request gets each of these head starts. */
+const headStartsUs = [0, 1_000, 5_000];
 /** The maximum number of faults to test for leaking a limiter's slots. Each is repeated once per slot. */
 const faultsMax = 8;
 /** How long to wait after a burst with failed requests, since the program may still have them queued. */
@@ -84,6 +85,7 @@ export const burst: ExperimentKind<Experiment, ObservedBurst> = {
       { ...experiment, state: experiment.state.filter((earlier) => !isDisturbed(earlier)) },
       experiment.round.length,
     ),
+    distinctBurstItemLike(experiment),
   ],
   async judge(experiment, seen, context) {
     if (seen.stall !== undefined) {
@@ -100,12 +102,27 @@ export const burst: ExperimentKind<Experiment, ObservedBurst> = {
   },
 };
 
-const compareBurst = (experiment: Experiment, seen: Observed, context: JudgingContext) =>
-  judgeSerially(experiment, seen, context, {
-    Method: areDistinct(experiment.round, context.system.support.requests)
-      ? DistinctBurstComparison
-      : BurstComparison,
-  });
+function compareBurst(experiment: Experiment, seen: Observed, context: JudgingContext) {
+  const { round } = experiment;
+  const Distinct = round.length > roundMax ? LargeDistinctBurstComparison : DistinctBurstComparison;
+  const Method = areDistinct(round, context.system.support.requests) ? Distinct : BurstComparison;
+  return judgeSerially(experiment, seen, context, { Method });
+}
+
+/** Plays a burst for a search. If it hangs or deadlocks, this leaves it to the check for hangs, and resolves with undefined. */
+async function unlessStuck(
+  experiment: Experiment,
+  { name, usualUs }: TimedSubject,
+  { lab }: SearchContext,
+  tried: TriedItem,
+  beginning?: 'cold',
+): Promise<ObservedBurst | undefined> {
+  const seen: ObservedBurst = await lab.observe(experiment, undefined, beginning);
+  if (!seen.hasHung && !isDeadlock(seen.stall, usualUs)) return seen;
+  if (!seen.hasHung) lab.concerns.push({ check: 'requests-answered', experiment });
+  tried.omissions.push({ reason: 'abandoned', path: [name] });
+  return undefined;
+}
 
 async function play(experiment: Experiment, bench: Bench, inTurn?: InTurn): Promise<ObservedBurst> {
   const interchangeable = uuidsOf(experiment.round);
@@ -128,10 +145,13 @@ export const burstSizes = { small: 12, large: 20 };
 /** If a scenario has a database server and more kinds of requests than this, it gets small bursts, since large ones would be too slow. */
 const fewRequests = 6;
 
-interface BurstSubject extends ItemSubject {
-  readonly size: number;
+interface TimedSubject extends ItemSubject {
   /** How long the request takes by itself. */
   readonly usualUs: number;
+}
+
+interface BurstSubject extends TimedSubject {
+  readonly size: number;
   /** Whether the burst is always compared with serial orders. Otherwise it is only compared if a limiter turns requests away. */
   readonly isCompared: boolean;
 }
@@ -196,7 +216,10 @@ function propose({ meetings, profiler, moves }: SurveyResult): Proposal[] {
   return [
     ...[...writes, ...reads].map((meeting) => proposedBurst(meeting, profiler, writes.includes(meeting))),
     ...firstUsersAmong(writes, profiler).map((meeting) => ({
-      item: coldBurstItem(subjectOf(meeting, profiler)),
+      item: coldBurstItem({
+        ...subjectOf(meeting, profiler),
+        usualUs: durationUsOf(meeting.situations[0]!.call),
+      }),
       rank: ranks.burst,
       work: workOf.freshStart + 3 * coldSize * (accessCountOf(meeting) + workOf.request),
     })),
@@ -226,37 +249,75 @@ function firstUsersAmong(writes: readonly Meeting[], { profiles, lab }: Profiler
 }
 
 /** Sends a small burst with distinct values to freshly started programs, which have only served the logins and the preparatory requests. */
-const coldBurstItem = (item: ItemSubject): AgendaItem =>
+const coldBurstItem = (item: TimedSubject): AgendaItem =>
   itemOf(item, `sending a burst of ${item.name} just after the start`, async (context, tried) => {
     const { requests } = context.system.support;
     const {
       state,
       round: [move],
     } = item.subject;
-    const send = (round: Round) => tryCold({ ...item.subject, kind: burst.name, round }, context, tried);
-    await send(distinctBurstOf(move!, coldSize, requests, state.flat().length));
-    if (tried.omissions.some(({ reason }) => reason === 'order-dependent'))
-      await send(burstOf(move!, coldSize, requests));
+    await tryCold(distinctBurstOf(move!, coldSize, requests, state.flat().length), item, context, tried);
     return true;
   });
 
-async function tryCold(experiment: Experiment, context: SearchContext, tried: TriedItem): Promise<void> {
-  const { lab } = context;
-  const compare = async (played: Experiment) => {
-    const seen = await lab.observe(played, undefined, 'cold');
-    return seen.hasHung
-      ? nothingWrong
-      : compareBurst(played, seen, { ...context, references: new SharedReferences(context) });
+/** Tries other timings of a burst with distinct values, whose bug may not show with equal copies. It does nothing for any other burst. */
+function distinctBurstItemLike(experiment: Experiment): AgendaItem {
+  const item = { ...subjectLike(experiment), name: experiment.round[0]!.f, usualUs: 0 };
+  return itemOf(item, `sending a burst of ${item.name}`, async (context, tried) => {
+    const { round } = item.subject;
+    for (const delayUs of areDistinct(round, context.system.support.requests) ? headStartsUs : []) {
+      await tryCold(
+        round.map((move, at) => (at > 0 ? { ...move, delayUs } : move)),
+        item,
+        context,
+        tried,
+      );
+      if (tried.suspects.length > 0) break;
+    }
+    return true;
+  });
+}
+
+async function tryCold(
+  round: Round,
+  item: TimedSubject,
+  context: SearchContext,
+  tried: TriedItem,
+): Promise<void> {
+  const compareAfter = async (settleUs: number) => {
+    const experiment = { ...item.subject, kind: burst.name, round, settleUs };
+    const seen = await unlessStuck(experiment, item, context, tried, 'cold');
+    return seen && compareBurst(experiment, seen, { ...context, references: new SharedReferences(context) });
   };
-  let judged = await compare(experiment);
-  // The serial orders may have met a warm program, and workers need longer for several jobs than for one.
-  if (judged.suspects.length > 0)
-    judged = await lab.assumingMemoryOf(experiment.round, () =>
-      compare({ ...experiment, settleUs: experiment.settleUs && repairUs }),
-    );
+  const { settleUs } = item.subject;
+  const first = await compareAfter(settleUs);
+  if (first === undefined) return;
   tried.experiments += 1;
-  tried.omissions.push(...judged.omissions);
-  tried.suspects.push(...judged.suspects);
+  const [suspect] = first.suspects;
+  if (suspect === undefined) return void tried.omissions.push(...first.omissions);
+  // The serial orders may have met a warm program, and workers need longer for several jobs than for one.
+  const judged = await context.lab.assumingMemoryOf(round, async () => {
+    const late = await compareAfter(settleUs && repairUs);
+    if (late === undefined || late.suspects.length > 0 || settleUs === 0 || !suspect.mayFade) return late;
+    // The keys that differed may have expired during that wait, so look again as soon as the workers have finished with them.
+    const keys = first.fit.deviations.flatMap((wrong) => (wrong.part === 'data' ? changesOf(wrong) : []));
+    const busyUs = Math.max(...[late.seen, ...late.fit.serial.samples].map((run) => busyUsOf(run, keys)));
+    return keys.length > 0 && busyUs + settleUs < repairUs ? compareAfter(busyUs + settleUs) : late;
+  });
+  const { suspects = [], omissions = [] } = judged ?? {};
+  tried.suspects.push(...suspects);
+  tried.omissions.push(...omissions);
+  if (suspects.length === 0) tried.omissions.push({ reason: 'unconfirmed', path: [suspect.cause.name] });
+}
+
+/** For how long after its last response a run kept writing to the same kinds of keys as some changes. */
+function busyUsOf(seen: Observed, changes: readonly Change[]): number {
+  const places = changes.map(({ place, store }) => generalPlace(place, store));
+  const calls = callsOf(seen);
+  const answeredUs = Math.max(seen.periodUs[0], ...calls.map(({ operation }) => operation.returnUs ?? 0));
+  return [...calls.flatMap(({ footprint }) => footprint), ...seen.background]
+    .filter((access) => changedIn(access).some((place) => places.includes(place)))
+    .reduce((longestUs, { atUs }) => Math.max(longestUs, Math.ceil(atUs - answeredUs)), 0);
 }
 
 export function proposedBurst(
@@ -302,16 +363,12 @@ class BurstSearch {
   /** Resolves with false as soon as a state turns out not to be restored. */
   async run(): Promise<boolean> {
     const { lab, notes } = this.#context;
-    const { name, known, usualUs } = this.#item;
+    const { name, known } = this.#item;
     const pool = notes.of(PoolSize);
     const size = Math.max(this.#item.size, pool.requests);
     const experiment = this.#experimentOf([this.#burstOf(size)]);
-    const seen: ObservedBurst = await lab.observe(experiment);
-    if (seen.hasHung || isDeadlock(seen.stall, usualUs)) {
-      if (!seen.hasHung) lab.concerns.push({ check: 'requests-answered', experiment });
-      this.#tried.omissions.push({ reason: 'abandoned', path: [name] });
-      return true;
-    }
+    const seen = await unlessStuck(experiment, this.#item, this.#context, this.#tried);
+    if (seen === undefined) return true;
     if (seen.hasSpareConnections && size < sizeMax) {
       pool.requests = Math.min(2 * size, sizeMax);
       return this.run();

@@ -295,8 +295,8 @@ function schedulesFor(
 class WorkerComparison extends Comparison {
   protected override readonly isReversible = false;
 
-  protected override async closestFit(seen: Observed): Promise<Fit> {
-    return this.closestAmong(
+  protected override async candidateFits(seen: Observed): Promise<Fit[]> {
+    return this.fitsAmong(
       seen,
       ordersOf(seen).flatMap((order) =>
         [true, false].map((awaitsBackground) => [order, awaitsBackground] as const),

@@ -3,8 +3,9 @@
 import { distinctBy, groupBy } from '../../../check/collections.ts';
 import type { CallingLine } from '../../../engine/world/programs/accesses.ts';
 import type { Change } from '../../../engine/world/programs/changes.ts';
-import { type Experiment, sequenceOf, unscheduled } from '../experiment.ts';
+import { type ClientMove, type Experiment, sequenceOf, unscheduled } from '../experiment.ts';
 import type { Lab } from '../lab/lab.ts';
+import { withValues } from '../moves.ts';
 import type { WorkStep } from './steps.ts';
 import { changedIn, generalPlace } from './steps.ts';
 import type { Following, RecoveryExperiment, WorkSoFar } from './work.ts';
@@ -58,24 +59,22 @@ export const watchIdle = async (lab: Lab, forUs: number): Promise<IdleSystem> =>
 /** Finds out which of the data that some requests change belongs to libraries, and remembers that, since it takes fresh starts. */
 export class KnownLibraries {
   #idle: IdleSystem | undefined;
-  readonly #byRequests = new Map<string, ReturnType<typeof librariesIn>>();
+  readonly #byRequests = new Map<string, (change: Change) => boolean>();
 
-  /** Resolves with a function like that of `librariesIn`. */
-  async behind(experiment: Experiment, lab: Lab): Promise<ReturnType<typeof librariesIn>> {
+  /** Resolves with a function that says whether a library was seen to write the data of a change, given the same state and values. */
+  async behind(experiment: Experiment, lab: Lab): Promise<(change: Change) => boolean> {
     if (this.#idle === undefined) {
       this.#idle = await watchIdle(lab, 0);
       lab.noteLastingEffects();
     }
-    if (this.#idle.ofPackages.length === 0) return () => undefined;
-    const round = distinctBy(experiment.round, ({ f }) => f).map(unscheduled);
-    const key = round
-      .map(({ f }) => f)
-      .sort()
-      .join();
+    if (this.#idle.ofPackages.length === 0) return () => false;
+    const textOf = (move: ClientMove) => JSON.stringify(withValues(move, { label: '', uuid: '' }));
+    const round = distinctBy(experiment.round.map(unscheduled), textOf);
+    const key = JSON.stringify([experiment.state, round.map(textOf).sort(), experiment.settleUs]);
     if (!this.#byRequests.has(key)) {
       const usual = await watch({ ...experiment, round }, lab, experiment.settleUs);
       lab.noteLastingEffects();
-      this.#byRequests.set(key, librariesIn(this.#idle, usual));
+      this.#byRequests.set(key, writtenByLibraries(this.#idle, usual));
     }
     return this.#byRequests.get(key)!;
   }
@@ -132,6 +131,16 @@ export function librariesIn(
     if (prefix !== undefined) return `${prefix}*`;
     return libraryPlaces.includes(place) || schemas.includes(schemaOf(change) ?? '') ? place : undefined;
   };
+}
+
+/** Narrows `librariesIn` to the data that was seen to be written, since a shared prefix or schema does not prove who owns the rest. */
+function writtenByLibraries(idle: IdleSystem, usual: WorkSoFar): (change: Change) => boolean {
+  const libraryOf = librariesIn(idle, usual);
+  const written = [...idle.steps, ...usual.steps].flatMap((step) =>
+    callersOf(step).length > 0 ? changedIn(step.access!) : [],
+  );
+  return (change) =>
+    libraryOf(change) !== undefined && written.includes(generalPlace(change.place, change.store));
 }
 
 const unitsUs = { minute: 60e6, hour: 3_600e6 };

@@ -10,7 +10,7 @@ import { noSuccess, passes } from '../../end-states.ts';
 import type { ClientMove } from '../experiment.ts';
 import { unscheduled } from '../experiment.ts';
 import type { OtherRequests } from '../judge/difference.ts';
-import { isIgnored } from '../judge/result.ts';
+import { isAccessIgnored } from '../judge/result.ts';
 import type { InTurn } from '../lab/bench.ts';
 import type { Lab } from '../lab/lab.ts';
 import { unlessAbandoned } from '../lab/lab.ts';
@@ -210,10 +210,8 @@ export class Study {
   };
 
   /** Whether a step changes nothing but what the scenario ignores. */
-  readonly #isIgnored = ({ access }: WorkStep): boolean => {
-    const places = access?.remote?.changed ?? access?.writes ?? [];
-    return places.length > 0 && places.every((place) => isIgnored(place, this.#ignore));
-  };
+  readonly #isIgnored = ({ access }: WorkStep): boolean =>
+    access !== undefined && isAccessIgnored(access, this.#ignore, this.usual?.changes ?? this.idle.changes);
 
   workIn({ steps }: WorkSoFar): WorkStep[] {
     return steps.filter(this.isWork);

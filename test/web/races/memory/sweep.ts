@@ -6,20 +6,17 @@ import type { History } from '../../../../sim/check/index.ts';
 import type { Outcome, Scenario } from '../../../../sim/engine/index.ts';
 import { parseDraft, writeScenario } from '../../../../sim/engine/index.ts';
 import type { Pump } from '../../../../sim/engine/kernel/loop.ts';
+import type { Run } from '../../../../sim/engine/run/build.ts';
 import type { MachineSpec } from '../../../../sim/engine/scenario/machines/spec.ts';
 import { readValue } from '../../../../sim/engine/scenario/notation/source.ts';
 import { parseSeed } from '../../../../sim/engine/search/seed.ts';
 import { clientOn } from '../../../../sim/web/http/client/on-machine.ts';
+import { raceMethodOf } from '../../../../sim/web/races/method.ts';
 import type { RaceControls } from '../../../../sim/web/races/options.ts';
 import { totalOf } from '../../../../sim/web/races/outcomes.ts';
 import { withPremiseOf } from '../../../../sim/web/races/premise.ts';
 import { raceCoveragesOf } from '../../../../sim/web/races/results.ts';
-import {
-  runExperiments,
-  testedSystem,
-  withOddAnswers,
-  withOneAtATime,
-} from '../../../../sim/web/races/run.ts';
+import { runExperiments, testedSystem, withOneAtATime } from '../../../../sim/web/races/run.ts';
 import type { TestedSystem } from '../../../../sim/web/races/system.ts';
 import { steadyScenario } from '../../../../sim/web/races/system.ts';
 import { unprovenByExperiments } from '../../../../sim/web/races/unproven.ts';
@@ -125,11 +122,41 @@ export async function sweepOf(service: Service, setting: Setting, controls: Race
   };
 }
 
+/** A pump that asks a run to stop once it announces an activity that matches, and the list of all that it has announced. */
+function pumpUntil(stopsAt: RegExp) {
+  const activities: string[] = [];
+  const heartbeat = {
+    isAskedToStop: false,
+    set activity(text: string) {
+      activities.push(text);
+      this.isAskedToStop ||= stopsAt.test(text);
+    },
+  };
+  return { activities, stopping: { ...pump, heartbeat } as Pump };
+}
+
 /** The outcome of a random run that has passed all other checks with this history. */
-export function randomRunOf(history: History, service: Service, setting: Setting): Promise<Outcome> {
+export function randomRunOf(
+  history: History,
+  service: Service,
+  setting: Setting,
+  { stopsAt = /$^/, faultUs = Number.POSITIVE_INFINITY } = {},
+): Promise<Outcome> {
   const { scenario, catalogue } = parsed(written(setting));
-  return withOddAnswers(totalOf('1+random', []), history, scenario, catalogue, pump, {
-    openBench: benchFor(service),
+  const run = {
+    recorder: { history: () => history },
+    faults: { started: [{ line: { atUs: faultUs } }] },
+    world: { programs: { disturbances: { periods: [] } } },
+  } as unknown as Run;
+  return raceMethodOf(scenario)!.run({
+    seed: parseSeed('1+random'),
+    catalogue,
+    pump: pumpUntil(stopsAt).stopping,
+    options: { openBench: benchFor(service) },
+    async runWorld(watch) {
+      watch?.(run);
+      return totalOf('1+random', []);
+    },
   });
 }
 
@@ -142,22 +169,9 @@ export async function seedOf(
   controls: RaceControls = {},
 ) {
   const { scenario, catalogue } = parsed(written(setting));
-  const activities: string[] = [];
-  const heartbeat = {
-    isAskedToStop: false,
-    set activity(text: string) {
-      activities.push(text);
-      this.isAskedToStop ||= stopsAt.test(text);
-    },
-  };
+  const { activities, stopping } = pumpUntil(stopsAt);
   const options = { openBench: benchFor(service), ...controls };
-  const outcome = await runExperiments(
-    scenario,
-    parseSeed(seed),
-    catalogue,
-    { ...pump, heartbeat } as Pump,
-    options,
-  )!;
+  const outcome = await runExperiments(scenario, parseSeed(seed), catalogue, stopping, options)!;
   return { outcome, activities, scenario, catalogue };
 }
 

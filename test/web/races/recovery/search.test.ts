@@ -1,6 +1,8 @@
 /** Whole searches for end states, on a service in memory whose worker charges a bank. */
 
 import { describe, expect, test } from 'vitest';
+import type { Result } from '../../../../reports/result.ts';
+import { endStateSummaries } from '../../../../reports/words/end-states.ts';
 import { passes } from '../../../../sim/web/end-states.ts';
 import { describePairs } from '../memory/pairs.ts';
 import type { Service, Steps } from '../memory/steps.ts';
@@ -412,7 +414,7 @@ describe('a search that is stopped', () => {
   });
 
   test('keeps a state that it had no time to confirm, but does not fail because of it', async () => {
-    const { outcome } = await seedOf(
+    const { outcome, scenario } = await seedOf(
       '1',
       forgetful,
       crashing,
@@ -421,6 +423,13 @@ describe('a search that is stopped', () => {
     const { endStates, progress } = outcome.methodResults!;
     expect(outcome.violations).toEqual([]);
     expect(progress!.unconfirmed).toEqual([endStates![0]!.states.at(-1)!.finding]);
+    const [summary] = endStateSummaries({
+      sweep: { outcomes: [outcome] },
+      findings: [],
+      scenario,
+    } as unknown as Result);
+    expect(summary!.about).toMatch(/stopped with \d+ faults? left to try/);
+    expect(summary!.rows.at(-1)).toMatchObject({ standing: 'open', verdict: 'unconfirmed' });
   });
 });
 
