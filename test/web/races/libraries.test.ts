@@ -59,7 +59,7 @@ test('a library only owns what it was seen to write, for requests with the same 
 
 test("an order that only differs in a library's counters is closer than one that differs in the application's data", async () => {
   const leaving = (count: number, winner: number) =>
-    seen([ok, ok], [counter('id', count), counter('total', count), counter('winner', winner)], {
+    seen([ok, ok], [counter('id', count), counter('total', count), counter('winner', 100 + winner)], {
       background: [access('w cache/shop:jobs')],
     });
   const verdict = await verdictOf(
