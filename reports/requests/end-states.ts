@@ -1,6 +1,6 @@
 /** Tables of end states for the terminal. */
 import { groupBy } from '../../sim/check/collections.ts';
-import { briefList } from '../../sim/check/names/nearest.ts';
+import { briefList } from '../../sim/web/end-states.ts';
 import type { Result } from '../result.ts';
 import { indented, type Style, wrapped } from '../style.ts';
 import type { EndStateGrid, EndStateRow } from '../words/end-states.ts';

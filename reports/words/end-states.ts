@@ -1,9 +1,8 @@
 /** Tables of end states, as the terminal and the page both show them. */
 
 import { distinctBy, groupBy } from '../../sim/check/collections.ts';
-import { briefList } from '../../sim/check/names/nearest.ts';
 import type { EndState, EndStateTable, EndVerdict, ShownEffect } from '../../sim/web/end-states.ts';
-import { endStateKind, hiddenValue, passes, stepFaultsText } from '../../sim/web/end-states.ts';
+import { briefList, endStateKind, hiddenValue, passes, stepFaultsText } from '../../sim/web/end-states.ts';
 import { progressIn } from '../../sim/web/races/progress.ts';
 import { counted, duration } from '../numbers.ts';
 import type { ReportedFinding, Result } from '../result.ts';

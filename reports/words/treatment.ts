@@ -1,9 +1,9 @@
 /** How skerry has treated a system of programs: as a cluster or as a service, with whose ports on localhost, and how deeply. */
 
-import { briefList } from '../../sim/check/names/nearest.ts';
 import type { Outcome } from '../../sim/engine/index.ts';
 import { isClusterOfPrograms, type ServiceReason } from '../../sim/engine/scenario/cluster.ts';
 import { gainsFromEffort } from '../../sim/engine/search/effort.ts';
+import { briefList } from '../../sim/web/end-states.ts';
 import { counted, duration } from '../numbers.ts';
 import type { Result } from '../result.ts';
 

@@ -1,7 +1,5 @@
 /** The states in which work comes to rest after faults, as plain JSON data for reports, failure files and baselines. */
-
 import type { Operation } from '../check/history.ts';
-import { briefList } from '../check/names/nearest.ts';
 
 export const stepFaultKinds = [
   'caller-crash',
@@ -131,6 +129,13 @@ export const detailsWithSuccess = (details: readonly string[]): string[] =>
 
 /** The name of the log event with which a fault shows in a trace. Its fields are the `StepFault`. */
 export const stepFaultEvent = 'step-fault';
+
+/** `orders and outbox`, or `orders, outbox and 3 more` if there are more than `most`. */
+export function briefList(names: readonly string[], most: number): string {
+  const parts =
+    names.length > most ? [...names.slice(0, most - 1), `${names.length - most + 1} more`] : names;
+  return [parts.slice(0, -1).join(', '), parts.at(-1)].filter(Boolean).join(' and ');
+}
 
 /** `orders crashes after PUT /charges/#`. */
 export function stepFaultText({ by, when, caller, callee, step: name, nth, commits }: StepFault): string {

@@ -38,10 +38,6 @@ export function listed(names: readonly string[], word = 'and'): string {
   return `${names.slice(0, -1).join(', ')} ${word} ${names[names.length - 1]}`;
 }
 
-/** `orders and outbox`, or `orders, outbox and 3 more` if there are more than `most`. */
-export const briefList = (names: readonly string[], most: number): string =>
-  listed(names.length > most ? [...names.slice(0, most - 1), `${names.length - most + 1} more`] : names);
-
 /** The most similar name, if any is similar. */
 export const nearest = (name: string, known: readonly string[]): string | undefined =>
   similarNames(name, known)[0];

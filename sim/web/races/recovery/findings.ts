@@ -3,10 +3,9 @@
 import { distinctBy, groupBy, maxBy } from '../../../check/collections.ts';
 import type { Cause, Violation } from '../../../check/index.ts';
 import { shownByOperations } from '../../../check/index.ts';
-import { briefList } from '../../../check/names/nearest.ts';
 import { hashText } from '../../../engine/kernel/choices.ts';
 import type { EndState, EndStateEvidence, EndVerdict, ShownEffect, StepFault } from '../../end-states.ts';
-import { endStateKind, hiddenValue, passes, stepFaultsText } from '../../end-states.ts';
+import { briefList, endStateKind, hiddenValue, passes, stepFaultsText } from '../../end-states.ts';
 import type { Route, WebBugKind } from '../../evidence.ts';
 import { routeText, serialEquivalenceCheck } from '../../evidence.ts';
 import { roughly } from '../judge/violation.ts';
