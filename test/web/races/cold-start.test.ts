@@ -41,7 +41,7 @@ const dropped = { setting, kind: 'burst', finding: /^race condition: .* had noth
 const withLast = lazy(put, { before: (value) => write('db/last', `number ${value}`) });
 
 function* putLater(value: unknown): Steps {
-  yield* sleep(20);
+  yield* sleep(200);
   yield* write(`cache/${value}`, 1, 30_000);
 }
 
@@ -56,6 +56,7 @@ describePairs({
   'dropped background writes to keys that expire within a minute': {
     ...dropped,
     service: lazy((value) => spawn(putLater(value))),
+    setting: { hasServers: true, requests: { set: { request: 'PUT /{value}', background: true } } },
   },
   'a client that mixes up the replies to its first requests': {
     service: (bug) => () => {
