@@ -1,5 +1,4 @@
 /** Copies of what a program logs or reports. Values may come from another realm, where `instanceof` fails. */
-import { propertiesOf } from '../../../check/plain.ts';
 
 /** This is deep enough for real data, and far from the end of the stack. */
 const depthMax = 100;
@@ -136,7 +135,7 @@ function storedValue(value: object | null, name: PropertyKey): unknown {
 function classesOf(value: object): unknown[] {
   const prototype = Object.getPrototypeOf(value);
   if (prototype === null) return [];
-  return [storedValue(propertiesOf(storedValue(prototype, 'constructor')), 'name'), ...classesOf(prototype)];
+  return [storedValue(Object(storedValue(prototype, 'constructor')), 'name'), ...classesOf(prototype)];
 }
 
 /** Only the source of a class shows its private fields. Private methods hold no data, so they do not count. */
