@@ -113,7 +113,7 @@ const layers: readonly Layer[] = [
   onNode('sim/sandbox/guards', ['sim/engine/kernel']),
   onNode(
     'sim/sandbox/modules',
-    ['sim/sandbox/guards', 'acorn', 'acorn-walk', 'esbuild', 'get-tsconfig'],
+    ['sim/check/plain.ts', 'sim/sandbox/guards', 'acorn', 'acorn-walk', 'esbuild', 'get-tsconfig'],
     ['sim/engine/scenario', 'sim/engine/search'],
   ),
   onNode('sim/sandbox/threads', [...sandbox, 'sim/engine/kernel', 'esbuild']),
@@ -137,6 +137,7 @@ const layers: readonly Layer[] = [
     'sim/programs/process',
     [
       'sim/check/collections.ts',
+      'sim/check/plain.ts',
       'sim/engine/scenario/called-functions.ts',
       'sim/sandbox/guards',
       'sim/sandbox/modules',
@@ -205,6 +206,7 @@ const layers: readonly Layer[] = [
     ],
     mayImport: [
       ...['jws', 'letterparser', 'node:'],
+      'sim/check/plain.ts',
       'sim/engine/kernel',
       'sim/engine/scenario',
       'sim/sandbox/guards',

@@ -135,7 +135,8 @@ function storedValue(value: object | null, name: PropertyKey): unknown {
 function classesOf(value: object): unknown[] {
   const prototype = Object.getPrototypeOf(value);
   if (prototype === null) return [];
-  return [storedValue(Object(storedValue(prototype, 'constructor')), 'name'), ...classesOf(prototype)];
+  const owner = storedValue(prototype, 'constructor');
+  return [typeof owner === 'function' ? storedValue(owner, 'name') : undefined, ...classesOf(prototype)];
 }
 
 /** Only the source of a class shows its private fields. Private methods hold no data, so they do not count. */
