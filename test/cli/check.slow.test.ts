@@ -57,26 +57,24 @@ describe('verdicts and exit codes', slow, () => {
   });
 
   test('2: unknown, with the reason', async () => {
-    const open = Array.from({ length: 30 }, (_, at) => ({
+    // No order of the 30 writes fits, and this model only finds that out at the end of each.
+    const model = `import { defineModel, illegal } from 'skerry/check';
+      export default defineModel({
+        ...{ name: 'orders', about: '', initial: [], vocabulary: { put: '' } },
+        step: (state, { value }) => (state.length < 29 ? [...state, value] : illegal),
+        isReadOnly: () => false,
+        why: () => '',
+      });`;
+    const writes = Array.from({ length: 30 }, (_, at) => ({
       process: at,
       f: 'put',
-      value: at % 3,
+      value: at,
       call: 1,
       return: 100,
     }));
-    const reads = Array.from({ length: 30 }, (_, at) => ({
-      process: 40 + at,
-      f: 'get',
-      value: at % 3,
-      call: 1,
-      return: 100,
-    }));
-    const file = write(
-      'hard.jsonl',
-      lines(...open, ...reads, { process: 99, f: 'cas', value: [1, 2], call: 1, return: 100 }),
-    );
-    const { code, report } = await judged(file, '--model', 'kv', '--budget', '1ms');
-    expect(report).toMatchObject({ verdict: 'inconclusive', budget: 'time', reason: expect.any(String) });
+    const file = write('hard.jsonl', lines(...writes));
+    const { code, report } = await judged(file, '--model', write('orders.mjs', model), '--budget', '100ms');
+    expect(report).toMatchObject({ verdict: 'inconclusive', reason: expect.stringContaining('ran out') });
     expect(code).toBe(2);
   });
 

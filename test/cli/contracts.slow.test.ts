@@ -188,14 +188,14 @@ describe('a missing part', () => {
     ['a check that the scenario names', '', 'checks: [atomic-commitment]', "'begun', 'voted' and 'decided'"],
     ['a check whose other facts are reported', voted + decided, '', "'begun', which"],
     ['a check that its absence would violate', begun + decided, '', "'voted', which no"],
-  ])('of %s ends the sweep after its first run, with a line to write', async (_, lines, scenario, facts) => {
+  ])('of %s makes the sweep inconclusive, with a line to write', async (_, lines, scenario, facts) => {
     const { code, out } = await skerry(
       'run',
       bank(`lacking-${facts.length}`, lines, { scenario }),
-      '--jobs',
-      '1',
+      '--seeds',
+      '2',
     );
-    expect(inOneLine(out)).toMatch(new RegExp(`1 seed .*atomic-commitment needs the facts? ${facts}`));
+    expect(inOneLine(out)).toMatch(new RegExp(` 2 seeds .*atomic-commitment needs the facts? ${facts}`));
     expect(inOneLine(out)).toContain(
       `host.report(commitContract, { type: ${facts.split(',')[0]}, transaction: 't7',`,
     );

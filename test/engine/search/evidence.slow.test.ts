@@ -107,9 +107,9 @@ describe('short runs', () => {
     expect(additions.filter((name) => drawn.includes(name))).toEqual([]);
   });
 
-  test('take turns with twelve strategies, and direct the clients in a fifth of the seeds or more', async () => {
+  test('take turns with thirteen strategies, and direct the clients in a fifth of the seeds or more', async () => {
     const names = seedsBetween(1, 100, (await load({})).scenario).map((seed) => seed.split('+')[1]);
-    expect(new Set(names).size).toBe(12);
+    expect(new Set(names).size).toBe(13);
     expect(names.filter((name) => name === 'steps').length).toBeGreaterThanOrEqual(20);
   });
 });
