@@ -28,7 +28,7 @@ test.each([
   [['run', 'raft/part'], ['raft/partition']],
   [
     ['run', 'raft/partition', '--sh'],
-    ['--shard', '--shrink'],
+    ['--shard', '--shrink', '--shrink-events'],
   ],
   [
     ['cluster', 's'],
