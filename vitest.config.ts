@@ -60,7 +60,7 @@ export default defineConfig({
       ...onRequest.flatMap((path) => [`${path}.test.ts`, `${path}/**`]),
       ...(onlyFast ? [slow] : []),
     ],
-    setupFiles: ['test/fixed-seed.ts', ...(isLong ? [] : ['test/one-processor.cjs'])],
+    setupFiles: ['test/fixed-seed.ts', 'test/load-esbuild.ts', ...(isLong ? [] : ['test/one-processor.cjs'])],
     // Not threads: a simulation drains the microtask queue of a main thread, and replaces globals while it does.
     pool: 'forks',
     execArgv: [...v8Flags],

@@ -5,8 +5,6 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { Writable } from 'node:stream';
 import { fileURLToPath } from 'node:url';
-// esbuild keeps the working directory in which it is first imported, which must not be a temporary one.
-import 'esbuild';
 import { afterAll, beforeAll } from 'vitest';
 import type { JsonReport } from '../../reports/formats/json.ts';
 import { program } from '../../sim/cli/program.ts';
