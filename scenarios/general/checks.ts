@@ -15,6 +15,7 @@ import {
   progress,
   serving,
   shownByOperations,
+  silentServerIn,
   type Verdict,
 } from '../../sim/check/index.ts';
 import type { Check } from '../../sim/engine/index.ts';
@@ -96,6 +97,10 @@ const makesProgress: Check = {
     if (violation && !violation.about.operations?.every(({ answer }) => answer?.kind === 'rejected'))
       return verdict;
     if (reason !== undefined) return inconclusive(reason);
+    // Any other fault could explain why a server was silent for a while.
+    const { faults = [] } = run.faultTimeline;
+    if (verdict.verdict === 'passed' && run.wallClocks !== undefined && faults.length === 1)
+      return silentServerIn(run.history, faults[0]!.fromUs);
     return violation && finding
       ? failed({ ...violation, message: `${violation.message}; ${finding}` })
       : verdict;
@@ -105,7 +110,7 @@ const makesProgress: Check = {
 type FinishedRun = Parameters<Extract<Check, { judge: unknown }>['judge']>[0];
 
 function judgeProgress(
-  { history, recoveryUs, hasRecovered, workload, faultTimeline: { faults = [] } }: FinishedRun,
+  { history, recoveryUs, hasRecovered, workload, wallClocks, faultTimeline: { faults = [] } }: FinishedRun,
   { within, grace: graceMs = 0 }: OptionValues,
 ): Verdict {
   if (hasRecovered) return passed;
@@ -114,7 +119,13 @@ function judgeProgress(
   const dueUs = Math.max(recoveryUs.from + withinUs, recoveryUs.to - lastPartUs);
   const firstFaultUs = faults[0]?.fromUs ?? Number.POSITIVE_INFINITY;
   const served = () =>
-    serving(history, { recoveryUs, dueUs, firstFaultUs, isStore: workload?.model === 'kv' });
+    serving(history, {
+      recoveryUs,
+      dueUs,
+      firstFaultUs,
+      isStore: workload?.model === 'kv',
+      areClocksWrong: wallClocks !== undefined,
+    });
   if (Number(graceMs) > 0) return served();
   const inTime = progress({ withinUs }).judge(history, recoveryUs);
   // Unless the workload classifies its answers, a refusal may be the right answer.

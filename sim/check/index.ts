@@ -118,6 +118,7 @@ export {
 export { type SagaEvents, sagaOrder, sagasEnd } from './invariants/saga.ts';
 export { either, exposing, type Selector, select, where, withRole } from './invariants/selector.ts';
 export { serving } from './invariants/serving.ts';
+export { silentServerIn } from './invariants/silent-server.ts';
 export { deletedStaysDeleted, type TableEntry, tableNeverGoesBack } from './invariants/tables.ts';
 export { eventLog } from './jepsen/event-log.ts';
 export { setFull, stableLatenciesUs } from './jepsen/set-full.ts';

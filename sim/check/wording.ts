@@ -46,3 +46,7 @@ export function returnedAt(operation: Operation): string {
   if (operation.returnUs !== undefined && operation.returnUs !== null) return showUs(operation.returnUs);
   return operation.return === null ? 'never' : String(operation.return);
 }
+
+/** What should have let a system work again: `the faults were over at 10s`. */
+export const endOfFaults = (atUs: number, areClocksWrong = false): string =>
+  `${areClocksWrong ? 'all faults but the wrong wall clocks' : 'the faults'} were over at ${showUs(atUs)}`;

@@ -20,6 +20,9 @@ export async function compare(commit: string, words: readonly string[]): Promise
     execFileSync('tar', ['-xf', 'sources.tar'], { cwd: other });
     symlinkSync(resolve('node_modules'), join(other, 'node_modules'), 'junction');
     const current = await subjectsIn(here, join(other, 'current.mjs'));
+    const names = current.map(({ name }) => name);
+    for (const word of words.filter((wanted) => !names.some((name) => name.includes(wanted))))
+      console.error(`No benchmark matches "${word}". There are: ${names.join(', ')}`);
     for (const earlier of await subjectsIn(other, join(other, 'earlier.mjs'))) {
       const now = current.find(({ name }) => name === earlier.name);
       if (now === undefined || (words.length > 0 && !words.some((word) => now.name.includes(word)))) continue;

@@ -4,6 +4,7 @@ import { groupBy } from '../collections.ts';
 import type { History, Operation } from '../history.ts';
 import { counted, showUs } from '../plain.ts';
 import { failed, inconclusive, passed, shownByOperations, type Verdict } from '../verdict.ts';
+import { endOfFaults } from '../wording.ts';
 import type { RecoveryUs } from './invariant.ts';
 
 /** The moments of a run that matter here, in virtual microseconds. */
@@ -15,10 +16,12 @@ export interface ServingTimes {
   readonly firstFaultUs: number;
   /** Whether the service is a key-value store. Its followers may always reject requests, but its data is never a reason to. */
   readonly isStore?: boolean;
+  /** Whether wall clocks have stayed wrong in the recovery phase. */
+  readonly areClocksWrong?: boolean;
 }
 
 /** Fewer failures may be a coincidence. */
-const failuresMin = 3;
+export const failuresMin = 3;
 /** It takes this many successes before the faults to tell that a missing thing is not normal. */
 const foundMin = 10;
 
@@ -86,7 +89,7 @@ function lastingFailures(
 
 function violationOf(failures: History, due: History, isOneKey: boolean, times: ServingTimes): Verdict {
   const { from, to } = times.recoveryUs;
-  const message = `${howMany(failures, due, isOneKey, times)}, although the faults were over at ${showUs(from)}`;
+  const message = `${howMany(failures, due, isOneKey, times)}, although ${endOfFaults(from, times.areClocksWrong)}`;
   const { about } = shownByOperations(failures.slice(0, failuresMin));
   return failed({ check: 'progress', message, about, atUs: to });
 }

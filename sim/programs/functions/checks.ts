@@ -6,11 +6,14 @@ import {
   failed,
   inconclusive,
   isGoingOn,
+  type LockLog,
   leasesKept,
   passed,
   shownByOperations,
 } from '../../check/index.ts';
 import { showUs } from '../../check/plain.ts';
+import { endOfFaults } from '../../check/wording.ts';
+import { asOverdue } from '../../engine/run/judging/overdue.ts';
 import type { Check } from '../../engine/scenario/catalogue/content.ts';
 import { grace } from '../../engine/scenario/catalogue/grace.ts';
 
@@ -41,13 +44,23 @@ export const keepsLeases: Check = {
 /** Only an attempt within this last part of the grace shows that a lock is stuck: an earlier one may have met a lease that later ran out. */
 const lastPartUs = 10_000_000;
 
+/** Whether nothing but the end of its lease has ever freed a lock. A wall clock that is behind delays that. */
+function isFreedOnlyByExpiry({ holds, terms: { leaseUs, marginUs } }: LockLog): boolean {
+  return (
+    leaseUs !== undefined &&
+    [...groupBy(holds, ({ key }) => key).values()].every((turns) =>
+      turns.slice(1).every(({ fromUs }, previous) => fromUs >= turns[previous]!.askedUs + leaseUs - marginUs),
+    )
+  );
+}
+
 export const grantsLocks: Check = {
   name: 'lock-granted',
   about: 'Once faults are over, every lock that clients ask for is granted to one of them.',
   kind: 'eventually',
   options: { grace },
   fits: ({ name }) => name === 'mutex',
-  judge({ history, recoveryUs }, { grace: graceMs }) {
+  judge({ history, recoveryUs, wallClocks, locks }, { grace: graceMs }) {
     if (recoveryUs === undefined) return inconclusive('the run ended before its recovery phase');
     const { from, to } = recoveryUs;
     const recent = history.filter(({ returnUs }) => (returnUs ?? from) >= from);
@@ -62,9 +75,14 @@ export const grantsLocks: Check = {
       const although = attempts.every(({ returnUs }) => returnUs === undefined)
         ? `and the acquire that ${first.client} called at ${showUs(first.callUs!)} has never returned. If it waits for a reply, give that a timeout`
         : `although clients asked for it until ${showUs(last.returnUs ?? to)}`;
-      const message = `nobody has been granted the lock "${first.key}" since the faults were over at ${showUs(from)}, ${although}`;
+      const message = `nobody has been granted the lock "${first.key}" since ${endOfFaults(from, wallClocks !== undefined)}, ${although}`;
       const { about } = shownByOperations(first === last ? [first] : [first, last]);
-      return failed({ check: 'lock-granted', message, about: { key: first.key, ...about }, atUs: to });
+      const violation = { check: 'lock-granted', message, about: { key: first.key, ...about }, atUs: to };
+      const mayBeLate =
+        wallClocks !== undefined &&
+        locks!.holds.some(({ key }) => key === first.key) &&
+        isFreedOnlyByExpiry(locks!);
+      return failed(mayBeLate ? asOverdue(violation, 'untried') : violation);
     }
     return inconclusive(
       `clients have not asked for the lock "${refused[0]![0]!.key}" for long enough to tell whether it is stuck`,

@@ -41,7 +41,7 @@ function openIn(state: unknown): (readonly [request: string, what: string])[] {
  */
 export const patientAnswers = { 'requests-answered': { grace: 180_000 } };
 
-export const answersRequests = withOptions(
+const openRequestsEnd = withOptions(
   {
     within: duration(3000, 'The maximum time to wait for a response, or between two parts of a response.'),
     grace,
@@ -86,6 +86,8 @@ export const answersRequests = withOptions(
       },
     ),
 );
+
+export const answersRequests: Check = { ...openRequestsEnd, isAboutStalls: true };
 
 type Shutdown = NonNullable<FinishedRun['shutdowns']>[number];
 

@@ -9,13 +9,13 @@ import {
   passed,
   shownByOperations,
 } from '../../check/index.ts';
+import { failuresMin } from '../../check/invariants/serving.ts';
 import { showUs } from '../../check/plain.ts';
+import { endOfFaults } from '../../check/wording.ts';
 import type { Check } from '../../engine/scenario/catalogue/content.ts';
 import { grace } from '../../engine/scenario/catalogue/grace.ts';
 
 const name = 'service-recovers';
-/** Fewer failures may be a coincidence. */
-const failuresMin = 3;
 
 /** A single write is not judged by itself: it may fail for good once its values are used up, as when every user name is taken. */
 export const serviceRecovers: Check = {
@@ -25,7 +25,7 @@ export const serviceRecovers: Check = {
   kind: 'eventually',
   needsFaults: true,
   options: { grace: { ...grace, default: 60_000 } },
-  judge({ history, recoveryUs }) {
+  judge({ history, recoveryUs, wallClocks }) {
     if (recoveryUs === undefined) return passed;
     const { from, to } = recoveryUs;
     const reads = history.filter(({ request }) => request?.method === 'GET');
@@ -44,7 +44,7 @@ export const serviceRecovers: Check = {
       return inconclusive('requests have failed since the faults were over, but too few to judge');
     const { f, answer } = failures.at(-1)!;
     const which = failures.every((other) => other.f === f) ? `${f} requests` : 'requests';
-    const message = `all ${failures.length} ${which} from ${showUs(from)} to ${showUs(to)} failed (${answer?.label ?? 'no answer'}), although the faults were over`;
+    const message = `all ${failures.length} ${which} until ${showUs(to)} failed (${answer?.label ?? 'no answer'}), although ${endOfFaults(from, wallClocks !== undefined)}`;
     return failed({ check: name, message, ...shownByOperations(failures.slice(0, failuresMin)), atUs: to });
   },
 };

@@ -6,7 +6,7 @@ import { check } from '../../results.ts';
 
 const run = fileURLToPath(new URL('fixtures/timed-store.js', import.meta.url));
 
-function checked(HABIT: string, more: object = {}) {
+function checked(HABIT: string, more: object = {}, seed = '1+step-back') {
   const scenario = {
     machines: { n: { run, count: 2, env: { HABIT } } },
     workload: { type: 'kv' },
@@ -14,13 +14,15 @@ function checked(HABIT: string, more: object = {}) {
     checks: ['progress'],
     ...more,
   };
-  return check(scenario as ScenarioValue, { seed: '1+step-back', shrink: false });
+  return check(scenario as ScenarioValue, { seed, shrink: false });
 }
 
 test('a program that waits for its clock to catch up fails, and is told which line excludes that', async () => {
   const { verdict, text } = await checked('paces');
   expect(verdict).toBe('failed');
-  expect(text).toMatch(/progress.*jumped back by 6 h.*the clocks stayed wrong.*maxSkew/s);
+  expect(text).toMatch(
+    /progress.*all faults but the wrong wall clocks were over.*jumped back by 6 h.*the clocks stayed wrong.*maxSkew/s,
+  );
   expect((await checked('paces by the monotonic clock')).verdict).toBe('passed');
 });
 
@@ -41,4 +43,27 @@ test.each([
   const { verdict, outcomes } = await checked(habit, { checks: [{ converges: 'notices.*' }] });
   expect(verdict).toBe('passed');
   expect(outcomes[0]!.violations).toMatchObject([{ cause: { identity: { kind }, severity: 'warning' } }]);
+});
+
+test('servers that still disagree while the clocks are behind are a warning', async () => {
+  const { outcomes } = await checked('none', { checks: [{ convergence: { settle: '1s' } }] });
+  expect(outcomes[0]!.violations[0]).toMatchObject({ variant: 'overdue', cause: { severity: 'warning' } });
+});
+
+const stepOfN1 = {
+  nemesis: undefined,
+  faults: [{ at: '2s', clock: { targets: ['n1'], offset: '-6h', outlastsRecovery: true } }],
+};
+
+test('a server that stalls is a warning if its clients turn to another', async () => {
+  const { outcomes } = await checked('paces', stepOfN1, '1');
+  expect(outcomes[0]!.violations).toMatchObject([
+    { variant: 'silent server', cause: { severity: 'warning' } },
+  ]);
+});
+
+test('a request that would be answered once the clock is right still fails', async () => {
+  const workload = { rate: 5, requests: { show: 'GET http://n1/' } };
+  const more = { ...stepOfN1, workload, checks: [{ 'requests-answered': { grace: '10s' } }] };
+  expect((await checked('polls', more, '1')).verdict).toBe('failed');
 });

@@ -259,7 +259,9 @@ export class CheckRunner implements FactReaders {
 
   /** The checks of the final state that have failed. If a wall clock is still behind, they may only be waiting for an expiry. */
   get overdue(): string[] {
-    return [...this.#finally.keys()].filter((name) => this.#errorsOf(name).length > 0);
+    return [...this.#finally.keys()].filter(
+      (name) => !this.#check(name).isAboutStalls && this.#errorsOf(name).length > 0,
+    );
   }
 
   /** To be called after such a clock has been corrected. An overdue check that passes now is left with a warning. */

@@ -46,6 +46,8 @@ interface CheckInfo {
    * the `holdings` that all such runs have in common, separated by a comma and a space, or else `nothing`.
    */
   readonly learns?: string;
+  /** For the kind `finally`: whether a violation leaves a client waiting. A wall clock that is behind is no excuse for that. */
+  readonly isAboutStalls?: boolean;
   /** Whether it is only a default of scenarios that have faults and no script. */
   readonly needsFaults?: boolean;
   /** Applies to every run, even if the scenario does not list it. */

@@ -1,6 +1,7 @@
 /** The check `lock-granted` on plain histories. */
 import { expect, test } from 'vitest';
 import type { Operation } from '../../../sim/check/index.ts';
+import type { FinishedRun } from '../../../sim/engine/index.ts';
 import { grantsLocks } from '../../../sim/programs/functions/checks.ts';
 
 const second = 1_000_000;
@@ -37,4 +38,23 @@ test.each([
     model: undefined,
   };
   expect('judge' in grantsLocks && grantsLocks.judge(run, { grace: 60_000 }).verdict).toBe(verdict);
+});
+
+test.each([
+  ['only its lease has ever freed', 2, second, 'wrong', 'warning'],
+  ['a release has freed', 1.2, second, 'wrong', undefined],
+  ['has no lease', 2, undefined, 'wrong', undefined],
+  ['has had the right time', 2, second, undefined, undefined],
+])('the severity of a stuck lock that %s', (_, nextGrant, leaseUs, wallClocks, severity) => {
+  const holds = [1, nextGrant].map((at) => ({ key: 'a', askedUs: at * second, fromUs: at * second }));
+  const run = {
+    history: [attempt('a', 11, 12), attempt('a', 68, 69)],
+    recoveryUs: { from: 10 * second, to: 70 * second },
+    locks: { holds, terms: { leaseUs, marginUs: 0 } },
+    wallClocks,
+  } as unknown as FinishedRun;
+  const verdict = 'judge' in grantsLocks ? grantsLocks.judge(run, { grace: 60_000 }) : undefined;
+  expect(verdict?.verdict === 'failed' && verdict.violations.map(({ cause }) => cause?.severity)).toEqual([
+    severity,
+  ]);
 });

@@ -1,0 +1,40 @@
+/** A server that has stopped answering. Clients turn to the others, so the system as a whole still makes progress. */
+import { answerOf } from '../answers.ts';
+import { groupBy } from '../collections.ts';
+import type { History, Operation } from '../history.ts';
+import { counted, showUs } from '../plain.ts';
+import { failed, passed, shownByOperations, type Verdict } from '../verdict.ts';
+
+const isUnanswered = (operation: Operation): boolean => answerOf(operation) === 'none';
+
+/**
+ * Warns of a server that has answered no request of some kind since a wall clock stepped, although every such request was answered before.
+ * It is no error, because clients stop asking that server, so nothing shows how long it stays silent.
+ */
+export function silentServerIn(history: History, stepUs: number): Verdict {
+  const ended = history.filter(
+    ({ answer, returnUs }) => answer?.by !== undefined && typeof returnUs === 'number',
+  );
+  for (const [f, kind] of groupBy(ended, (operation) => operation.f)) {
+    const before = kind.filter(({ returnUs }) => returnUs! < stepUs);
+    // Followers may ignore requests, and any server may have become one.
+    if (before.some(isUnanswered)) continue;
+    for (const [server, requests] of groupBy(kind, ({ answer }) => answer!.by!)) {
+      const since = requests.filter(({ callUs }) => callUs! >= stepUs);
+      const hasAnswered = before.some(({ answer }) => answer!.by === server);
+      if (!hasAnswered || since.length === 0 || !since.every(isUnanswered)) continue;
+      return failed({
+        check: 'progress',
+        message: `${server} has left ${counted(since.length, `${f} request`)} unanswered since a wall clock stepped at ${showUs(stepUs)}, and has answered none. Clients have turned to other servers, so it may have stalled for good`,
+        ...shownByOperations(since.slice(0, 3)),
+        cause: {
+          name: 'server that stops answering after a step of the clock',
+          identity: { kind: 'silent server', details: [f] },
+          severity: 'warning',
+        },
+        variant: 'silent server',
+      });
+    }
+  }
+  return passed;
+}
