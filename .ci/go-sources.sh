@@ -15,3 +15,7 @@ apt-get "${apart[@]}" -qq update
 apt-cache "${apart[@]}" depends --recurse --important "${products[@]}" | grep '^golang.*-dev$' | grep -v protobuf-1-3 | sort -u |
   xargs apt-get "${apart[@]}" -qq download
 for archive in *.deb; do dpkg -x "$archive" .; done
+
+# Debian leaves the major version out of this path, which the example names.
+cd usr/share/gocode/src/github.com/nats-io
+mv nats-server v2 && mkdir nats-server && mv v2 nats-server

@@ -1,5 +1,5 @@
 /** The CI configuration in the documentation: valid for its readers, with commands that skerry understands. */
-import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
+import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -44,7 +44,7 @@ describe('GitHub Actions', () => {
     ['the site', readFileSync(join(root, '.github/workflows/site.yml'), 'utf8')],
     ['pull requests', onPullRequests],
     ...readdirSync(join(root, 'examples'))
-      .filter((name) => name !== 'raft-in-go')
+      .filter((name) => !existsSync(join(root, 'examples', name, 'go.mod')))
       .map((name) => [
         name,
         readFileSync(join(root, 'examples', name, '.github/workflows/skerry.yml'), 'utf8'),

@@ -63,6 +63,16 @@ test('an interruption keeps the nodes that were found', async () => {
   expect(Object.keys(parse(read()).machines)).toEqual(['node1', 'node2', 'node3']);
 });
 
+test('the search ends with its budget', async () => {
+  const { skerry } = project('late', {
+    'README.md': '# Raft',
+    'server.js': 'for (;;);',
+    'start.sh': script!,
+  });
+  const { code, out } = await skerry('init', '--budget', '1s');
+  expect([code, out]).toEqual([2, expect.stringContaining('The time ran out')]);
+});
+
 test('a launcher is followed, and nodes that register at another one start after it', async () => {
   const { skerry, read } = project('launched', {
     'package.json': '{ "type": "module", "scripts": { "start": "node launch.js" } }',

@@ -36,7 +36,7 @@ function installedCopy(name: string, copyName = name): string {
   return copy;
 }
 
-describe.each(readdirSync('examples').filter((name) => existsSync(`examples/${name}/package.json`)))(
+describe.each(readdirSync('examples').filter((name) => !existsSync(`examples/${name}/go.mod`)))(
   'examples/%s',
   (name) => {
     const [install, ...commands] = commandsOf(fencesOf(readFileSync(`examples/${name}/README.md`, 'utf8')));

@@ -47,8 +47,11 @@ const pages = [
     .sort(),
 ];
 
-/** Commands that need a clean clone or jest. `.ci/run` runs those that the README begins with, `test/package.slow.test.ts` jest. */
-const notHere = /^npm (ci|install|test)\b|\bnpx jest\b/;
+/**
+ * Commands that need a clean clone, jest or NATS. `.ci/run` runs those that the README begins with, `test/package.slow.test.ts` jest, and
+ * `test/programs/go/products.test.ts` NATS.
+ */
+const notHere = /^npm (ci|install|test)\b|\bnpx jest\b|examples\/nats/;
 
 /** Replaces the ports in the pages, which may be in use. */
 const ports = await freePorts(3);

@@ -62,20 +62,30 @@ export interface ClusterPlace {
 
 /**
  * Undefined if the project is no cluster.
+ * @param budgetMs after this time, it writes the nodes and leaves the workload to the user
  * @throws UsageError the project cannot be read, or the scenario does not load
  */
 export async function initCluster(
   place: ClusterPlace,
   context: CommandContext,
+  budgetMs?: number,
 ): Promise<ExitCode | undefined> {
   noteProject('.');
-  const search = new ClusterSearch(place.file, context.signal);
+  // A project that may turn out to be a service must get as far as its own search, which has the same budget.
+  const deadline =
+    budgetMs !== undefined && describesCluster() ? AbortSignal.timeout(Math.ceil(budgetMs)) : undefined;
+  const search = new ClusterSearch(
+    place.file,
+    deadline ? AbortSignal.any([context.signal, deadline]) : context.signal,
+  );
   const command = new ClusterInit(place, context, search);
   try {
     return await (existsSync(place.file) ? command.resume() : command.begin());
   } catch (error) {
-    if (context.signal.aborted) return command.interrupted();
-    throw error;
+    if (context.signal.aborted) return command.stopped(exitCodes.interrupted);
+    if (!deadline?.aborted) throw error;
+    context.terminal.print('The time ran out. To search for longer, raise --budget.');
+    return command.stopped(exitCodes.inconclusive);
   } finally {
     await search.close();
   }
@@ -140,11 +150,11 @@ class ClusterInit {
   }
 
   /** Keeps the nodes that were found, so that the user can add the requests by hand. */
-  interrupted(): ExitCode {
+  stopped(code: ExitCode): ExitCode {
     const start = this.#firstStart;
-    if (start === undefined || this.#files.length > 0 || !describesCluster()) return exitCodes.interrupted;
+    if (start === undefined || this.#files.length > 0 || !describesCluster()) return code;
     this.#writeWithoutWorkload(text.machinesLines(start.source, machinesOf(start)));
-    return this.#ask(`Fill in the workload, which is marked ${text.gapMark}`, 'run', exitCodes.interrupted);
+    return this.#ask(`Fill in the workload, which is marked ${text.gapMark}`, 'run', code);
   }
 
   #writeWithoutWorkload(machines: readonly string[]): void {

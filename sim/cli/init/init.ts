@@ -39,7 +39,7 @@ export const init: Command = {
     budget: {
       value: 'TIME',
       example: '10m',
-      about: `Stop trying requests after this much real time. Default: ${budgetDefault}`,
+      about: `Stop trying requests after this much real time. Default: ${budgetDefault}, or no limit for a cluster`,
     },
     from: {
       value: 'CONTRACT',
@@ -96,8 +96,12 @@ async function initCommand(given: ParsedArgs, context: CommandContext): Promise<
   const several = (file = defaultScenario) => (isRecorded ? undefined : readStack(parse(file).name));
   const missing = (message: string) =>
     new UsageError(message, 'Specify its entry file: skerry init src/main.ts');
+  // A first build of Go alone may outlast the default.
+  const clusterBudgetMs = milliseconds('budget', given.text('budget'));
   const asCluster = async (place: ClusterPlace) =>
-    source === undefined ? (await import('./cluster.ts')).initCluster(place, context) : undefined;
+    source === undefined
+      ? (await import('./cluster.ts')).initCluster(place, context, clusterBudgetMs)
+      : undefined;
   const isScenario =
     path === undefined ? existsSync(defaultScenario) : /\.ya?ml$/.test(path) && !isComposeFile(path);
   const mayStartNodes = path === undefined || start !== undefined || isFile(path);

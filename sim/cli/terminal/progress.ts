@@ -32,7 +32,8 @@ export function progressLine(standing: Standing, columns: number, withBar: boole
   const left = timeLeftMs(standing);
   const name = count > 1 ? `${scenario} (${index} of ${count})` : scenario;
   const seeds = `${grouped(done)} of ${counted(total, 'seed')}`;
-  const rate = `${compact(elapsedMs > 0 ? (events * 1000) / elapsedMs : 0)} events/s`;
+  // The events of a seed are only counted once it has ended.
+  const rate = events > 0 && elapsedMs > 0 ? `${compact((events * 1000) / elapsedMs)} events/s` : 'running';
   const failed = isFailureExpected ? `${grouped(failures)} found` : counted(failures, 'failure');
   const start = withBar ? [bar(done / total)] : [];
   const end = left === undefined ? [] : [`${duration(left)} left`];

@@ -5,16 +5,16 @@ import { join } from 'node:path';
 import { parse } from 'shell-quote';
 import { describe, expect, test } from 'vitest';
 import { workplace } from '../../cli/skerry.ts';
-import { commandsOf, fencesOf } from '../../reports/fences.ts';
+import { commandsOf, fencesOf, fits } from '../../reports/fences.ts';
 
 const { folder, start } = workplace('built');
 const timeout = 900_000;
 
 const skerry = (within: string, ...words: string[]) => start(words, { GO111MODULE: 'off' }, within).ended;
 
-function install(name: string): void {
+function install(name: string, source = `test/programs/go/products/${name}`): void {
   const copy = join(folder, name);
-  cpSync(new URL(`products/${name}`, import.meta.url), copy, { recursive: true });
+  cpSync(source, copy, { recursive: true });
   if (name === 'memberlist') return;
   execFileSync('npm', ['install', '--ignore-scripts'], { cwd: copy });
   symlinkSync(process.cwd(), join(copy, 'node_modules/skerry'));
@@ -41,13 +41,13 @@ describe('the guide', () => {
 });
 
 test('NATS loses an acknowledged write, unless it always syncs', { timeout }, async () => {
-  install('nats');
-  expect(
-    (await skerry('nats', 'run', '--seeds', '20', '--bail', '--no-shrink', '--set', 'checks=[linearizable]'))
-      .out,
-  ).toMatch(/^✗.*\n {2}linearizable: /m);
+  install('examples/nats', 'examples/nats');
+  const commands = commandsOf(fencesOf(readFileSync('README.md', 'utf8')));
+  const shown = commands.find(({ line }) => line.includes('examples/nats'))!;
+  const { out: printed } = await skerry('.', ...(parse(shown.line).slice(2) as string[]));
+  expect(fits(printed, shown.output), printed).toBe(true);
   const { code, out } = await skerry(
-    'nats',
+    'examples/nats',
     'run',
     '--seeds',
     '20',

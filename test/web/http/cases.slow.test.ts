@@ -3,6 +3,7 @@
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import type { AssertOptions, ScenarioValue } from '../../../sim/main.ts';
+import { loadInput } from '../../../sim/testing/input.ts';
 import { violationsOf } from '../../first-violation.ts';
 import { projectOf } from '../../programs/process/projects.ts';
 import { onceUnlessRelease } from '../../release.ts';
@@ -95,4 +96,13 @@ test('an idle protocol beside a program does not make its runs longer', async ()
     return outcomes[0]!.virtualUs;
   };
   expect(await lengthWith({ store: { protocol: 'raft', count: 1 } })).toBe(await lengthWith({}));
+});
+
+test.each([
+  [true, { nemesis: {} }],
+  [false, {}],
+])('whether a service must recover by default is %s with %j', async (expected, faults) => {
+  const given = { ...serving('return 1;', { model: 'self', requests: { add: 'POST /' } }), ...faults };
+  const { scenario } = (await loadInput(given, {})).loaded;
+  expect(scenario.checks.some(({ name }) => name === 'service-recovers')).toBe(expected);
 });

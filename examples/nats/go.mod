@@ -1,0 +1,3 @@
+module example.com/nats
+
+go 1.22
