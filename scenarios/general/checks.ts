@@ -15,7 +15,6 @@ import {
   progress,
   serving,
   shownByOperations,
-  silentServerIn,
   type Verdict,
 } from '../../sim/check/index.ts';
 import type { Check } from '../../sim/engine/index.ts';
@@ -97,10 +96,6 @@ const makesProgress: Check = {
     if (violation && !violation.about.operations?.every(({ answer }) => answer?.kind === 'rejected'))
       return verdict;
     if (reason !== undefined) return inconclusive(reason);
-    // Any other fault could explain why a server was silent for a while.
-    const { faults = [] } = run.faultTimeline;
-    if (verdict.verdict === 'passed' && run.wallClocks !== undefined && faults.length === 1)
-      return silentServerIn(run.history, faults[0]!.fromUs);
     return violation && finding
       ? failed({ ...violation, message: `${violation.message}; ${finding}` })
       : verdict;

@@ -203,3 +203,5 @@ export function shownByStates(
 function unreachable(value: never): never {
   throw new Error(`unreachable: ${JSON.stringify(value)}`);
 }
+
+export const isWarning = ({ cause }: Pick<Violation, 'cause'>): boolean => cause?.severity === 'warning';

@@ -49,4 +49,4 @@ export function returnedAt(operation: Operation): string {
 
 /** What should have let a system work again: `the faults were over at 10s`. */
 export const endOfFaults = (atUs: number, areClocksWrong = false): string =>
-  `${areClocksWrong ? 'all faults but the wrong wall clocks' : 'the faults'} were over at ${showUs(atUs)}`;
+  `the faults were over at ${showUs(atUs)}${areClocksWrong ? ' (the wall clocks stayed wrong)' : ''}`;

@@ -2,8 +2,9 @@
 import { answerOf } from '../answers.ts';
 import { groupBy } from '../collections.ts';
 import type { History, Operation } from '../history.ts';
-import { counted, showUs } from '../plain.ts';
-import { failed, passed, shownByOperations, type Verdict } from '../verdict.ts';
+import { showUs } from '../plain.ts';
+import { shownByOperations, type Violation } from '../verdict.ts';
+import { failuresMin } from './serving.ts';
 
 const isUnanswered = (operation: Operation): boolean => answerOf(operation) === 'none';
 
@@ -11,7 +12,7 @@ const isUnanswered = (operation: Operation): boolean => answerOf(operation) === 
  * Warns of a server that has answered no request of some kind since a wall clock stepped, although every such request was answered before.
  * It is no error, because clients stop asking that server, so nothing shows how long it stays silent.
  */
-export function silentServerIn(history: History, stepUs: number): Verdict {
+export function silentServerIn(history: History, stepUs: number): Violation | undefined {
   const ended = history.filter(
     ({ answer, returnUs }) => answer?.by !== undefined && typeof returnUs === 'number',
   );
@@ -22,19 +23,19 @@ export function silentServerIn(history: History, stepUs: number): Verdict {
     for (const [server, requests] of groupBy(kind, ({ answer }) => answer!.by!)) {
       const since = requests.filter(({ callUs }) => callUs! >= stepUs);
       const hasAnswered = before.some(({ answer }) => answer!.by === server);
-      if (!hasAnswered || since.length === 0 || !since.every(isUnanswered)) continue;
-      return failed({
+      if (!hasAnswered || since.length < failuresMin || !since.every(isUnanswered)) continue;
+      return {
         check: 'progress',
-        message: `${server} has left ${counted(since.length, `${f} request`)} unanswered since a wall clock stepped at ${showUs(stepUs)}, and has answered none. Clients have turned to other servers, so it may have stalled for good`,
-        ...shownByOperations(since.slice(0, 3)),
+        message: `${server} has answered none of its ${since.length} ${f} requests since a wall clock stepped at ${showUs(stepUs)}, so it may have stalled for good`,
+        ...shownByOperations(since.slice(0, failuresMin)),
         cause: {
           name: 'server that stops answering after a step of the clock',
           identity: { kind: 'silent server', details: [f] },
           severity: 'warning',
         },
         variant: 'silent server',
-      });
+      };
     }
   }
-  return passed;
+  return undefined;
 }

@@ -71,9 +71,7 @@ export async function initCluster(
   budgetMs?: number,
 ): Promise<ExitCode | undefined> {
   noteProject('.');
-  // A project that may turn out to be a service must get as far as its own search, which has the same budget.
-  const deadline =
-    budgetMs !== undefined && describesCluster() ? AbortSignal.timeout(Math.ceil(budgetMs)) : undefined;
+  const deadline = budgetMs === undefined ? undefined : AbortSignal.timeout(Math.ceil(budgetMs));
   const search = new ClusterSearch(
     place.file,
     deadline ? AbortSignal.any([context.signal, deadline]) : context.signal,
@@ -84,8 +82,11 @@ export async function initCluster(
   } catch (error) {
     if (context.signal.aborted) return command.stopped(exitCodes.interrupted);
     if (!deadline?.aborted) throw error;
-    context.terminal.print('The time ran out. To search for longer, raise --budget.');
-    return command.stopped(exitCodes.inconclusive);
+    context.terminal.print(
+      'The time ran out in the search for a cluster. To search for longer, raise --budget.',
+    );
+    // The project may be a service instead, which gets a search of its own.
+    return describesCluster() ? command.stopped(exitCodes.inconclusive) : undefined;
   } finally {
     await search.close();
   }

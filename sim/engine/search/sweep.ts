@@ -20,13 +20,13 @@ import { unproven } from './unproven.ts';
 const rareSeedsMin = 20;
 
 /** Whether a violation is reported without failing its sweep. */
-export const isWarning = (
+export const isTolerated = (
   { warnings }: Pick<Scenario, 'warnings'>,
   { cause }: Pick<Violation, 'cause'>,
 ): boolean => cause?.severity === 'warning' && warnings !== 'fail';
 
 export const hasOnlyWarnings = (scenario: Scenario, { violations }: Outcome): boolean =>
-  violations.every((violation) => isWarning(scenario, violation));
+  violations.every((violation) => isTolerated(scenario, violation));
 
 /**
  * A sweep has failed if any run has, with more than warnings. Otherwise it is inconclusive if:

@@ -4,6 +4,7 @@ import {
   answerOf,
   countLostLeases,
   failed,
+  type History,
   inconclusive,
   isGoingOn,
   type LockLog,
@@ -44,13 +45,26 @@ export const keepsLeases: Check = {
 /** Only an attempt within this last part of the grace shows that a lock is stuck: an earlier one may have met a lease that later ran out. */
 const lastPartUs = 10_000_000;
 
-/** Whether nothing but the end of its lease has ever freed a lock. A wall clock that is behind delays that. */
-function isFreedOnlyByExpiry({ holds, terms: { leaseUs, marginUs } }: LockLog): boolean {
+/**
+ * Whether a lock has been seen to stay taken after its release, and has never changed hands before the end of its lease. A wall clock
+ * that is behind delays that end.
+ */
+function isFreedOnlyByExpiry({ holds, terms: { leaseUs, marginUs } }: LockLog, history: History): boolean {
+  if (leaseUs === undefined) return false;
+  const handovers = [...groupBy(holds, ({ key }) => key).values()].flatMap((turns) =>
+    turns.slice(1).map((next, at) => ({ previous: turns[at]!, next })),
+  );
   return (
-    leaseUs !== undefined &&
-    [...groupBy(holds, ({ key }) => key).values()].every((turns) =>
-      turns.slice(1).every(({ fromUs }, previous) => fromUs >= turns[previous]!.askedUs + leaseUs - marginUs),
-    )
+    handovers.every(({ previous, next }) => next.fromUs >= previous.askedUs + leaseUs - marginUs) &&
+    handovers.some(({ previous, next }) => {
+      const releasedUs = previous.release?.toUs ?? Number.POSITIVE_INFINITY;
+      return history.some(
+        ({ key, callUs, returnUs }) =>
+          key === next.key &&
+          returnUs! > releasedUs &&
+          Math.max(callUs!, releasedUs) + marginUs < next.fromUs,
+      );
+    })
   );
 }
 
@@ -69,6 +83,10 @@ export const grantsLocks: Check = {
     );
     if (refused.length === 0) return passed;
     const lateUs = from + Math.max(1000 * Number(graceMs) - lastPartUs, (to - from) / 2);
+    const mayBeLate =
+      wallClocks !== undefined &&
+      refused.every(([first]) => locks!.holds.some(({ key }) => key === first!.key)) &&
+      isFreedOnlyByExpiry(locks!, history);
     for (const attempts of refused) {
       const [first, last] = [attempts[0]!, attempts.at(-1)!];
       if (first.callUs! > lateUs || attempts.every(({ returnUs }) => (returnUs ?? to) < lateUs)) continue;
@@ -78,10 +96,6 @@ export const grantsLocks: Check = {
       const message = `nobody has been granted the lock "${first.key}" since ${endOfFaults(from, wallClocks !== undefined)}, ${although}`;
       const { about } = shownByOperations(first === last ? [first] : [first, last]);
       const violation = { check: 'lock-granted', message, about: { key: first.key, ...about }, atUs: to };
-      const mayBeLate =
-        wallClocks !== undefined &&
-        locks!.holds.some(({ key }) => key === first.key) &&
-        isFreedOnlyByExpiry(locks!);
       return failed(mayBeLate ? asOverdue(violation, 'untried') : violation);
     }
     return inconclusive(

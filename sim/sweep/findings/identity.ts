@@ -11,7 +11,7 @@ import {
 } from '../../engine/index.ts';
 import { causeOf } from '../../engine/run/judging/causes.ts';
 import { incidentOf } from '../../engine/run/settings/incidents.ts';
-import { isWarning } from '../../engine/search/sweep.ts';
+import { isTolerated } from '../../engine/search/sweep.ts';
 import type { Baseline } from './baseline.ts';
 import type { Failure } from './failure-file.ts';
 import type { FindingSubject } from './subject.ts';
@@ -59,7 +59,7 @@ const mayBeTolerated = (
   violation: Violation,
   baseline: Baseline | undefined,
 ): boolean =>
-  isWarning(subject.scenario, violation) ||
+  isTolerated(subject.scenario, violation) ||
   isOpen(subject, causeOf(violation), baseline) ||
   (subject.scenario.expect.verdict === 'passed' &&
     baseline?.find(subject, causeOf(violation), false) !== undefined);

@@ -6,7 +6,7 @@ import { buildFinding, withoutRecord } from '../../engine/index.ts';
 import { focusedOn } from '../../engine/run/judging/causes.ts';
 import { methodOf } from '../../engine/search/method.ts';
 import { asShrunk } from '../../engine/search/shrink/shrunk.ts';
-import { isWarning } from '../../engine/search/sweep.ts';
+import { isTolerated } from '../../engine/search/sweep.ts';
 import { shellArguments, shellWord } from '../../platform/shell.ts';
 import { writeWithFolder } from '../../sandbox/modules/whole-file.ts';
 import { type Failure, ownFailurePath, saveFailure } from '../findings/failure-file.ts';
@@ -142,7 +142,7 @@ export function isWorthShrinking(loaded: Loaded, outcome: Outcome, { what }: Shr
   if (what !== 'unexpected') return what === 'all';
   // Its headline says all there is to say, and every lease would pay for the search in each sweep.
   const [first] = outcome.violations;
-  if (first?.cause?.kind === 'lost lease' && isWarning(loaded.scenario, first)) return false;
+  if (first?.cause?.kind === 'lost lease' && isTolerated(loaded.scenario, first)) return false;
   // A regression was shrunk when it was found.
   return loaded.scenario.regression === undefined && isUnexpected(loaded.scenario, outcome);
 }

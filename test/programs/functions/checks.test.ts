@@ -40,15 +40,21 @@ test.each([
   expect('judge' in grantsLocks && grantsLocks.judge(run, { grace: 60_000 }).verdict).toBe(verdict);
 });
 
-test.each([
+test.each<[string, number, number | undefined, string | undefined, string | undefined, number?]>([
   ['only its lease has ever freed', 2, second, 'wrong', 'warning'],
   ['a release has freed', 1.2, second, 'wrong', undefined],
+  ['nobody has wanted within a lease', 2, second, 'wrong', undefined, 2],
   ['has no lease', 2, undefined, 'wrong', undefined],
   ['has had the right time', 2, second, undefined, undefined],
-])('the severity of a stuck lock that %s', (_, nextGrant, leaseUs, wallClocks, severity) => {
-  const holds = [1, nextGrant].map((at) => ({ key: 'a', askedUs: at * second, fromUs: at * second }));
+])('the severity of a stuck lock that %s', (_, nextGrant, leaseUs, wallClocks, severity, asked = 1.2) => {
+  const holds = [1, nextGrant].map((at) => ({
+    key: 'a',
+    askedUs: at * second,
+    fromUs: at * second,
+    release: { toUs: (at + 0.1) * second },
+  }));
   const run = {
-    history: [attempt('a', 11, 12), attempt('a', 68, 69)],
+    history: [attempt('a', asked, nextGrant, 'success'), attempt('a', 11, 12), attempt('a', 68, 69)],
     recoveryUs: { from: 10 * second, to: 70 * second },
     locks: { holds, terms: { leaseUs, marginUs: 0 } },
     wallClocks,

@@ -21,7 +21,7 @@ test('a program that waits for its clock to catch up fails, and is told which li
   const { verdict, text } = await checked('paces');
   expect(verdict).toBe('failed');
   expect(text).toMatch(
-    /progress.*all faults but the wrong wall clocks were over.*jumped back by 6 h.*the clocks stayed wrong.*maxSkew/s,
+    /progress.*the wall clocks stayed wrong.*jumped back by 6 h.*the clocks stayed wrong.*maxSkew/s,
   );
   expect((await checked('paces by the monotonic clock')).verdict).toBe('passed');
 });
@@ -66,4 +66,14 @@ test('a request that would be answered once the clock is right still fails', asy
   const workload = { rate: 5, requests: { show: 'GET http://n1/' } };
   const more = { ...stepOfN1, workload, checks: [{ 'requests-answered': { grace: '10s' } }] };
   expect((await checked('polls', more, '1')).verdict).toBe('failed');
+});
+
+test('a warning does not hide that the final reads got no answer', async () => {
+  const more = { checks: [{ converges: 'notices.*' }, 'progress'], readBack: 'restart' };
+  const { verdict, outcomes } = await checked('forgets, and hangs after a restart', more);
+  expect(verdict).toBe('failed');
+  expect(outcomes[0]!.violations).toMatchObject([
+    { variant: 'final reads' },
+    { cause: { severity: 'warning' } },
+  ]);
 });

@@ -13,6 +13,7 @@ import {
   type Verdict,
   type Violation,
 } from '../../../check/index.ts';
+import { isWarning } from '../../../check/verdict.ts';
 import { type Catalogue, entryOf } from '../../scenario/catalogue/catalogue.ts';
 import type { Check, FinishedRun } from '../../scenario/catalogue/content.ts';
 import { type Lack, lackOf } from '../../scenario/catalogue/facts.ts';
@@ -276,7 +277,7 @@ export class CheckRunner implements FactReaders {
   #errorsOf(name: string): Violation[] {
     const verdict = this.#concluded.get(name);
     return verdict?.verdict === 'failed'
-      ? verdict.violations.filter(({ cause }) => cause?.severity !== 'warning')
+      ? verdict.violations.filter((violation) => !isWarning(violation))
       : [];
   }
 

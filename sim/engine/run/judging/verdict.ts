@@ -1,6 +1,7 @@
 /** Decides whether a run has passed. */
 
-import type { Violation } from '../../../check/index.ts';
+import { silentServerIn, type Violation } from '../../../check/index.ts';
+import { isWarning } from '../../../check/verdict.ts';
 import type { Stop } from '../../kernel/loop.ts';
 import { soleProtocol } from '../../scenario/machines/spec.ts';
 import { finishedRun, type Run } from '../build.ts';
@@ -10,9 +11,10 @@ import type { RunReason } from './reason.ts';
 import { lacksVariable } from './start-up.ts';
 import { unansweredReads } from './unanswered-reads.ts';
 
+/** Reports and shrinking are about the first violation, so warnings come last. */
 const failed = (violations: readonly Violation[]): Judgement => ({
   verdict: 'failed',
-  violations,
+  violations: violations.toSorted((left, right) => Number(isWarning(left)) - Number(isWarning(right))),
   reasons: [],
 });
 
@@ -60,10 +62,14 @@ export function judge(run: Run, stop: Stop, { unsupported, nondeterminismSource 
   const data = run.invariants.finish();
   checks.violations.push(...data.violations);
   const undecided = [...data.undecided, ...checks.finish(finishedRun(run))];
-  const unanswered = checks.violations.length > 0 ? undefined : unansweredReads(run);
-  if (unanswered !== undefined && 'type' in unanswered) return passedUnless([unanswered]);
-  if (unanswered !== undefined) checks.violations.push(unanswered);
-  if (checks.violations.length > 0) return violated(run);
+  // A warning lets a sweep pass, so it must not take the place of a failure or a doubt.
+  if (checks.violations.every(isWarning)) {
+    const unanswered = unansweredReads(run);
+    if (unanswered !== undefined && 'type' in unanswered) return passedUnless([unanswered]);
+    checks.violations.push(...(unanswered === undefined ? silentServers(run) : [unanswered]));
+  }
+  const onlyWarns = checks.violations.every(isWarning) && run.scenario.warnings !== 'fail';
+  if (checks.violations.length > 0 && !(onlyWarns && undecided.some(hasGivenUp))) return violated(run);
   // A regression test only asks whether its failure still happens. It is only inconclusive if a checker ran out of budget.
   if (run.scenario.regression !== undefined) {
     return passedUnless(undecided.filter((reason) => reason.type === 'check' && reason.budget !== undefined));
@@ -73,6 +79,22 @@ export function judge(run: Run, stop: Stop, { unsupported, nondeterminismSource 
   if (first?.type === 'idle-fault' && isRecording(run))
     return { idleFault: first.fault, ...passedUnless([]) };
   return passedUnless(reasons);
+}
+
+const hasGivenUp = (reason: RunReason): boolean =>
+  reason.type === 'check' && (reason.budget !== undefined || reason.isUnreadable === true);
+
+/** Only judged if a wrong wall clock was the sole fault, because any other could explain why a server was silent for a while. */
+function silentServers(run: Run): Violation[] {
+  if (run.recovery.wallClocks === undefined || !run.checks.requires('progress')) return [];
+  const { history, faultTimeline, finalFaultsUs = Number.POSITIVE_INFINITY } = finishedRun(run);
+  const [step, ...others] = faultTimeline.faults?.filter(({ fromUs }) => fromUs < finalFaultsUs) ?? [];
+  if (step === undefined || others.length > 0) return [];
+  const silent = silentServerIn(
+    history.filter(({ callUs = 0 }) => callUs < finalFaultsUs),
+    step.fromUs,
+  );
+  return silent === undefined ? [] : [silent];
 }
 
 /**

@@ -425,7 +425,7 @@ export const scenarioFile = map({
   warnings: nameOf('setting', ['pass', 'fail'])
     .optional()
     .describe(
-      'Whether a sweep fails if it only finds warnings: a second success that changes nothing, a lost lease, or the leftovers of a ' +
+      'Whether a sweep fails if it only finds warnings, such as a second success that changes nothing, a lost lease, or the leftovers of a ' +
         'request that did not get through. Default: `pass`, but `fail` in the regression test for a failed comparison with serial orders.',
     ),
   limits: limits.prefault({}).describe('A run ends when it exceeds one of these limits.'),
