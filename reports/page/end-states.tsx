@@ -20,8 +20,8 @@ export function EndStates({ grid: { columns, rows } }: { readonly grid: EndState
           </tr>
         </thead>
         <tbody>
-          {rows.map(({ standing, verdict, cells, cause, command }) => (
-            <Fragment key={cause}>
+          {rows.map(({ standing, verdict, cells, cause, replay, command }) => (
+            <Fragment key={JSON.stringify([cause, cells])}>
               <tr class={`is-${standing}`}>
                 <th scope="row" rowSpan={2}>
                   <span aria-hidden="true">{standingSigns[standing]}</span> {verdict}
@@ -35,6 +35,7 @@ export function EndStates({ grid: { columns, rows } }: { readonly grid: EndState
               <tr>
                 <td class="cause" colSpan={columns.length}>
                   <span class="faint">{capitalized(cause)}.</span>
+                  {replay !== undefined && <CommandLine text={replay} />}
                   {command !== undefined && <CommandLine text={command} />}
                 </td>
               </tr>

@@ -78,10 +78,11 @@ export function gridLines(
   return [
     margin + palette.faint(heading),
     ...rows.flatMap((row) => {
-      const { standing, verdict, cause, command } = row;
+      const { standing, verdict, cause, replay, command } = row;
       const head = `  ${paints[standing](`${standingSigns[standing]} ${verdict}`.padEnd(headWidth))}${gap}`;
       const notes = [
         palette.faint(wrapped(cause, margin.length + 2, margin.length + 2, most)),
+        ...(replay ? [`${palette.faint('replay:')} ${palette.command(replay)}`] : []),
         ...(command ? [`${palette.faint('if that is right:')} ${palette.command(command)}`] : []),
       ];
       return [...(fits ? beside : below)(row), ...notes.map((note) => `  ${note}`)].map(

@@ -469,6 +469,7 @@ function serialRows(
 
 function changeOf({
   place,
+  qualifiedPlace = place,
   key = {},
   before,
   serial,
@@ -493,7 +494,7 @@ function changeOf({
     .map(([column, value]) => `${column} = ${textOf(value)}`)
     .join(' and ');
   return {
-    place: withShortTokens(place) + (row && ` where ${row}`),
+    place: withShortTokens(qualifiedPlace) + (row && ` where ${row}`),
     before: textOf(before, observed),
     serial: sideOf('serial', serial, observed ?? before),
     observed: sideOf('observed', observed, serial ?? before),

@@ -2,7 +2,14 @@
 
 import { distinctBy, groupBy } from '../../sim/check/collections.ts';
 import type { EndState, EndStateTable, EndVerdict, ShownEffect } from '../../sim/web/end-states.ts';
-import { briefList, endStateKind, hiddenValue, passes, stepFaultsText } from '../../sim/web/end-states.ts';
+import {
+  briefList,
+  endStateKind,
+  hiddenValue,
+  linksToNamesake,
+  passes,
+  stepFaultsText,
+} from '../../sim/web/end-states.ts';
 import { progressIn } from '../../sim/web/races/progress.ts';
 import { counted, duration } from '../numbers.ts';
 import type { ReportedFinding, Result } from '../result.ts';
@@ -27,6 +34,8 @@ export interface EndStateRow {
   }[];
   /** The simplest faults that lead there. */
   readonly cause: string;
+  /** The command that replays it, if it is a finding. */
+  readonly replay?: string;
   /** The command that accepts it, if it is for the owner to judge. */
   readonly command?: string;
 }
@@ -75,10 +84,11 @@ export function endStateSummaries({ sweep: { outcomes }, findings, scenario }: R
       ({ finding, told, effects }) => finding ?? [told, effects],
     );
     const { columns, rows } = gridOf(states);
+    const whole = alike.filter(({ isOpening }) => !isOpening);
     return {
       title: `End states of ${alike[0]!.route} ${alike[0]!.variant ?? ''}`.trimEnd(),
       about:
-        aboutText(alike.find(({ remaining }) => remaining) ?? alike[0]!) +
+        aboutText(whole.find(({ remaining }) => remaining) ?? whole[0] ?? alike[0]!) +
         (lacksModel ? '. Only the invariants judge them; to have each one judged, add model: self' : ''),
       columns,
       rows: rows.map(
@@ -91,14 +101,14 @@ export function endStateSummaries({ sweep: { outcomes }, findings, scenario }: R
   });
 }
 
-/** Whether two findings are end states of the same route with the same verdict. */
+/** Whether two findings are end states of the same route with the same verdict and pattern. */
 export const areAlikeEndStates = (
-  { cause: left }: ReportedFinding,
-  { cause: right }: ReportedFinding,
+  { cause: left, counterexample: ofLeft }: ReportedFinding,
+  { cause: right, counterexample: ofRight }: ReportedFinding,
 ): boolean =>
   [left, right].every((cause) => cause?.identity?.kind === endStateKind) &&
-  JSON.stringify([left!.kind, left!.identity!.routes]) ===
-    JSON.stringify([right!.kind, right!.identity!.routes]);
+  JSON.stringify([left!.kind, left!.identity!.routes, ofLeft?.pattern]) ===
+    JSON.stringify([right!.kind, right!.identity!.routes, ofRight?.pattern]);
 
 function aboutText({ runs: { once, twice, paired }, restUs, isCutShort, remaining }: EndStateTable): string {
   const runs = [
@@ -126,18 +136,37 @@ function remainingText({ stage, faults }: NonNullable<EndStateTable['remaining']
 function withStanding(row: EndStateRow, state: EndState, findings: readonly ReportedFinding[]): EndStateRow {
   if (passes(state.verdict)) return row;
   if (state.finding === undefined) return { ...row, standing: 'unjudged' };
-  const { accepted, isOpen, file } = findings.find(({ cause }) => cause?.name === state.finding) ?? {};
+  const { accepted, isOpen, file, replay } =
+    findings.find(({ cause }) => cause?.name === state.finding) ?? {};
   if (accepted) return { ...row, standing: 'good', verdict: 'accepted' };
-  if (state.verdict !== 'open') return row;
+  if (state.verdict !== 'open') return { ...row, replay };
   return {
     ...row,
+    replay,
     ...(isOpen ? { standing: 'open', verdict: 'yours to judge' } : { verdict: 'new' }),
     ...(file && { command: `skerry keep ${file} --accept "reason"` }),
   };
 }
 
-/** @param detailed the first one is the usual state */
-export function gridOf(detailed: readonly EndState[]): EndStateGrid {
+/** Hides the links that only say what a reader expects of a row, such as `user_id <orders.user_id>`, unless two states differ in nothing else. */
+function withoutObviousLinks(states: readonly EndState[]): readonly EndState[] {
+  const plainFieldsOf = ({ fields }: ShownEffect) =>
+    Object.fromEntries(
+      Object.entries(fields).map(([name, text]) => [name, linksToNamesake(name, text) ? hiddenValue : text]),
+    );
+  const plain = states.map((state) => ({
+    ...state,
+    effects: state.effects.map((effect) =>
+      effect.noun === 'row' ? { ...effect, fields: plainFieldsOf(effect) } : effect,
+    ),
+  }));
+  const countOf = (some: readonly EndState[]) => distinctBy(some, ({ effects }) => effects).length;
+  return countOf(plain) < countOf(states) ? states : plain;
+}
+
+/** @param linked the first one is the usual state */
+export function gridOf(linked: readonly EndState[]): EndStateGrid {
+  const detailed = withoutObviousLinks(linked);
   const allEffects = detailed.flatMap(({ effects }) => effects);
   const states = detailed.map((state) => ({
     ...state,

@@ -123,6 +123,15 @@ export const remedies: Readonly<Record<Pattern, Remedy>> = {
       'The client is told of a success, but after the fault nothing remembers the rest of the work, or nothing takes it up again.',
     fix: 'Commit the job together with the data (an outbox), mark it as done only after its effect, and retry it until then. If a lease makes the retry wait longer than skerry did, give the request that time, as in background: 2h.',
   },
+  'skipped retry': {
+    about:
+      'The work is tried again, but takes the data from its unfinished first attempt as proof that all is done.',
+    fix: 'Let a retry resume: look at how far the first attempt got, and carry out the remaining steps, including the message to the next service. Each of them must be safe to repeat.',
+  },
+  'late write': {
+    about: 'Every step is carried out, but an early one writes last, and sets the data back.',
+    fix: 'Write a status before you start the step that follows it, and only let it move forward: put the expected status in the WHERE clause.',
+  },
   'partial write': {
     about: 'The work stops between two steps, and no transaction can span both.',
     fix: 'Commit the intent with the first step (an outbox, or a status). Let a worker find what is unfinished, and retry either the remaining steps or their compensation until that succeeds. If such a worker runs rarely, give the request its interval, as in background: 2h.',

@@ -19,6 +19,8 @@ export const roleNotes: Readonly<Record<StatementRole, string>> = {
   struck: 'meets the fault here',
   repeated: 'makes this change again',
   retried: 'keeps trying this',
+  skips: 'tries again, finds what its first attempt has written, and does nothing more',
+  overwrites: 'overwrites the result of later steps',
   load: 'loads the entry',
   'repeated load': 'loads it, too',
   'takes the lock': 'takes a lock',

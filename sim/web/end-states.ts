@@ -33,6 +33,8 @@ export interface StepFault {
   readonly isRead?: boolean | undefined;
   /** For a commit: the tables that its transaction has changed. They only serve to describe the fault. */
   readonly commits?: readonly string[] | undefined;
+  /** For a step of a library, such as a queue: what reports call it, since its statement would mean nothing to the user. */
+  readonly label?: string | undefined;
 }
 
 /**
@@ -65,7 +67,7 @@ export interface ShownEffect {
   readonly place: string;
   readonly noun: 'row' | 'entry' | 'call';
   readonly change: 'added' | 'changed' | 'removed';
-  /** The text of each field: `paid`, or `+10` for a number that has grown. Ids and times are `hiddenValue`. */
+  /** The text of each field: `paid`, or `up by 10` for a number that has grown. Ids and times are `hiddenValue`. */
   readonly fields: Readonly<Record<string, string>>;
   readonly count: number;
   /** If the work began by creating several rows, such as orders: which of them this effect belongs to, counted from 1. */
@@ -73,6 +75,10 @@ export interface ShownEffect {
 }
 
 export const hiddenValue = '#';
+
+/** Whether the text of a field is a link to a column of the same name, as `<orders.user_id>` is in `user_id`. */
+export const linksToNamesake = (name: string, text: string): boolean =>
+  text.startsWith('<') && text.endsWith(`.${name}>`);
 
 export interface EndState {
   /** For each request: `success`, `no success`, or an unusual answer with a successful status. */
@@ -100,6 +106,8 @@ export interface EndStateTable {
   readonly restUs: number;
   /** Set if the search has ended at a failure, so that there may be further states. */
   readonly isCutShort?: true;
+  /** Set if only the first few faults were to be tried. Another table has the whole search, unless the sweep was stopped first. */
+  readonly isOpening?: true;
   /** Set if the search was interrupted: the kind of run that it had got to, and how many faults of that kind were left. */
   readonly remaining?: { readonly stage: 'once' | 'twice' | 'paired'; readonly faults: number };
 }
@@ -114,7 +122,7 @@ export interface EndStateEvidence {
   readonly steps: readonly {
     readonly atUs: number;
     readonly host: string;
-    readonly role?: 'struck' | 'repeated' | 'retried' | undefined;
+    readonly role?: 'struck' | 'repeated' | 'retried' | 'skips' | 'overwrites' | undefined;
   }[];
 }
 
@@ -138,7 +146,16 @@ export function briefList(names: readonly string[], most: number): string {
 }
 
 /** `orders crashes after PUT /charges/#`. */
-export function stepFaultText({ by, when, caller, callee, step: name, nth, commits }: StepFault): string {
+export function stepFaultText({
+  by,
+  when,
+  caller,
+  callee,
+  step: name,
+  nth,
+  commits,
+  label,
+}: StepFault): string {
   if (when === 'idle')
     return by === 'reset' ? `an idle connection from ${caller} to ${callee} is reset` : `${caller} starts`;
   if (name === 'respond') return `${caller} crashes right after its response`;
@@ -148,7 +165,7 @@ export function stepFaultText({ by, when, caller, callee, step: name, nth, commi
   }
   const step = commits
     ? `"COMMIT" (${nth > 1 ? `no. ${nth}, ` : ''}of ${briefList(commits, 3)})`
-    : `"${name.replace(/….*/, '…')}"${nth > 1 ? ` (no. ${nth})` : ''}`;
+    : `${label ?? `"${name.replace(/….*/, '…')}"`}${nth > 1 ? ` (no. ${nth})` : ''}`;
   return {
     'caller-crash': `${caller} crashes ${when} ${step}`,
     'callee-crash': `${callee} goes down ${when} ${step}`,

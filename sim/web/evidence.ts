@@ -104,6 +104,8 @@ export interface SerialEvidence {
 export interface ChangedData {
   /** Such as `db/account`. */
   readonly place: string;
+  /** For a table outside the default schema: its place with that schema, such as `db/billing.account`. */
+  readonly qualifiedPlace?: string;
   /** The primary key of a row that existed before. */
   readonly key?: Readonly<Record<string, unknown>>;
   readonly before?: unknown;

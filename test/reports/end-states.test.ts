@@ -2,8 +2,9 @@
 
 import { expect, test } from 'vitest';
 import { gridLines } from '../../reports/requests/end-states.ts';
+import type { Result } from '../../reports/result.ts';
 import { plainStyle } from '../../reports/style.ts';
-import { gridOf } from '../../reports/words/end-states.ts';
+import { endStateSummaries, gridOf } from '../../reports/words/end-states.ts';
 import type { EndState, ShownEffect } from '../../sim/web/end-states.ts';
 
 const added = (
@@ -74,4 +75,22 @@ test.each<[string, (amount: string) => ShownEffect[]]>([
     'amount 10',
     'amount 100',
   ]);
+});
+
+test('a link to a column of the same name is only shown if it tells two states apart', () => {
+  const reserving = (user: string, units: string) => stateWith(added('db/hold', { user, units }));
+  const cellsBeside = (other: EndState) =>
+    gridOf([reserving('<orders.user>', '1'), other]).rows.flatMap(({ cells }) => cells[1]!.lines);
+  expect(cellsBeside(reserving('#', '2'))).toEqual(['units 1', 'units 2']);
+  expect(cellsBeside(reserving('#', '1'))).toEqual(['user <orders.user>', 'user set']);
+});
+
+test('the row of a finding says how to replay it', () => {
+  const endStates = [{ states: [{ ...stateWith(), finding: 'lost' }], runs: { once: 1 }, restUs: 0 }];
+  const [summary] = endStateSummaries({
+    sweep: { outcomes: [{ methodResults: { endStates } }] },
+    findings: [{ cause: { name: 'lost' }, replay: 'skerry replay lost.json' }],
+    scenario: { workload: { model: 'self' } },
+  } as unknown as Result);
+  expect(gridLines(summary!, plainStyle).at(-1)!.trim()).toBe('replay: skerry replay lost.json');
 });

@@ -59,6 +59,7 @@ function guideTo({ pattern, steps }: Counterexample): string | undefined {
   const type = steps.find((step) => step.type === 'violation')?.violation.evidence?.type;
   const section = (page: string, heading: string) =>
     `${shippedPath(`docs/services/${page}.md`)}#${heading.replaceAll(' ', '-')}`;
+  if (pattern === 'skipped retry' || pattern === 'late write') return section('sagas', 'lost work');
   if (type === 'end-state') return section('sagas', pattern);
   if (type === 'deployment') return section('patterns', 'dropped requests');
   return illustratedPatterns.includes(pattern) ? section('patterns', pattern) : undefined;

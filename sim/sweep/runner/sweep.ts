@@ -138,6 +138,7 @@ async function runBatches(
                 ...options.settings,
                 stopsAtDamage: options.stopsAtDamage,
                 isExhaustive: options.isExhaustive,
+                hasBudget: options.budgetMs !== undefined,
               },
             }),
       ),

@@ -4,7 +4,7 @@ import type { Violation } from '../../check/index.ts';
 import type { CounterexampleStep, StatementRole } from '../../engine/explain/candidates.ts';
 import type { TraceEventOf } from '../../engine/world/events.ts';
 import { intersect } from '../../engine/world/programs/footprints.ts';
-import type { EndVerdict } from '../end-states.ts';
+import type { EndStateEvidence, EndVerdict } from '../end-states.ts';
 import type { DeploymentMistake, SerialEvidence } from '../evidence.ts';
 
 export type Pattern =
@@ -23,6 +23,8 @@ export type Pattern =
   | 'unsafe retry'
   | 'repeated effect'
   | 'lost work'
+  | 'skipped retry'
+  | 'late write'
   | 'partial write'
   | 'endless work'
   | 'compensation'
@@ -65,13 +67,18 @@ const ofEndStates: Partial<Record<EndVerdict, Pattern>> = {
   open: 'compensation',
 };
 
+function ofEndState({ state, steps }: EndStateEvidence): Pattern | undefined {
+  if (steps.some(({ role }) => role === 'skips')) return 'skipped retry';
+  return steps.some(({ role }) => role === 'overwrites') ? 'late write' : ofEndStates[state.verdict];
+}
+
 /** Undefined if the violation is not about requests, or fits no pattern. */
 export function patternOf(
   { evidence, cause }: Violation,
   steps: readonly CounterexampleStep[],
 ): Pattern | undefined {
   if (evidence?.type === 'deployment') return evidence.mistake;
-  if (evidence?.type === 'end-state') return ofEndStates[evidence.state.verdict];
+  if (evidence?.type === 'end-state') return ofEndState(evidence);
   if (evidence?.type === 'leak') return 'connection leak';
   if (evidence?.type === 'hang')
     return evidence.waitsFor === 'lock' && evidence.holders[0]?.isAbandoned

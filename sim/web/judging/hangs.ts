@@ -49,7 +49,8 @@ function traceWait(
   run: AnalysedRun,
 ): void {
   const callers = origin.callers?.();
-  // A framework is not to blame for a handler that has simply returned.
+  // A line inside a package (`quoted`) only counts if the request has made a statement or a call. Otherwise its handler has probably returned
+  // without a response, and the line would merely point into the web framework.
   const hasLine = callers?.some(({ quoted }) => !quoted || afterLastAccessUs(origin.task, run) !== undefined);
   if (peer === undefined && (waitsFor === 'pool' || !hasLine)) return;
   const spec = run.scenario.machines[run.world.machine(peer ?? host).entry];

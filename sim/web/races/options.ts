@@ -14,6 +14,8 @@ export interface RaceControls {
   readonly stopsAtDamage?: boolean;
   /** Whether to keep trying schedules for requests that have already shown a bug, since the user may have accepted that bug. */
   readonly isExhaustive?: boolean;
+  /** Whether the sweep may run out of time. A search for end states then tries its first faults before any other experiment. */
+  readonly hasBudget?: boolean;
   /** Also sends the requests of a regression test one at a time if the run fails. */
   readonly findsPremise?: boolean;
 }

@@ -9,6 +9,9 @@ import { prerequisitesOf } from './survey/preconditions.ts';
 
 type Searched = Pick<Outcome, 'methodResults'>;
 
+export const burstsTitleOf = (request: string): string => `bursts of ${request}`;
+export const faultsTitleOf = (request: string): string => `faults in ${request}`;
+
 /**
  * Lists the selected writes that were never sent: `blocked` if a request they depend on always fails, otherwise `unsent`. Requests with the
  * same signature count as one.
@@ -43,9 +46,13 @@ export function progressIn(outcomes: readonly Searched[]): SearchProgress | unde
   const all = outcomes.flatMap(({ methodResults }) => methodResults?.progress ?? []);
   if (all.length === 0) return undefined;
   const coverages = raceCoveragesOf(outcomes);
-  const joined = (list: keyof SearchProgress) => distinctBy(all.flatMap((progress) => progress[list]));
-  const collided = coverages.flatMap((coverage) => coverage.collided.map((pair) => pair.join(' × ')));
-  const tried = distinctBy([...joined('tried'), ...collided]);
+  const joined = (list: keyof SearchProgress) => distinctBy(all.flatMap((progress) => progress[list] ?? []));
+  const covered = coverages.flatMap(({ collided, bursts, struck }) => [
+    ...collided.map((pair) => pair.join(' × ')),
+    ...Object.keys(bursts).map(burstsTitleOf),
+    ...Object.keys(struck).map(faultsTitleOf),
+  ]);
+  const tried = distinctBy([...joined('tried'), ...covered]);
   const confirmed = outcomes.flatMap(({ methodResults }) => Object.keys(methodResults?.scripts ?? {}));
   const isNeverSent = (f: string) =>
     coverages.length === 0 && all.every(({ unsent, blocked }) => unsent.includes(f) || blocked.includes(f));
@@ -55,6 +62,7 @@ export function progressIn(outcomes: readonly Searched[]): SearchProgress | unde
     blocked,
     tried,
     untried: joined('untried').filter((name) => !tried.includes(name)),
+    ...(all.some(({ dueEndStates }) => dueEndStates) && { dueEndStates: joined('dueEndStates') }),
     unconfirmed: joined('unconfirmed').filter((name) => !confirmed.includes(name)),
   };
 }

@@ -41,6 +41,8 @@ export interface SearchProgress {
   readonly tried: readonly string[];
   /** The requests and pairs whose experiments are planned but have not begun. Empty until the plan is known. */
   readonly untried: readonly string[];
+  /** The requests whose search for end states is planned. `tried` and `untried` leave those searches out. Absent until the plan is known. */
+  readonly dueEndStates?: readonly string[];
   /** The bugs that experiments have shown, and that were still waiting for a fresh start to confirm them. */
   readonly unconfirmed: readonly string[];
 }

@@ -22,6 +22,7 @@ import { ControlRuns } from './judge/control-runs.ts';
 import type { OtherRequests } from './judge/difference.ts';
 import { excusesOf, kindOf } from './kinds/index.ts';
 import type { AgendaItem, SearchContext } from './kinds/kind.ts';
+import { findsEndStates, openingOf } from './kinds/recovery.ts';
 import { allowedFor, allowedLike } from './kinds/schedules.ts';
 import type { LaunchWorld } from './lab/bench.ts';
 import { WorldEnded } from './lab/bench.ts';
@@ -319,13 +320,17 @@ class RaceRun {
     findings: readonly ConfirmedBug[],
     unconfirmed: readonly string[],
   ): Outcome {
-    const namesOf = (items: Iterable<AgendaItem> = []) => distinctBy([...items].map(({ name }) => name));
+    const namesOf = (items: Iterable<AgendaItem> = []) =>
+      distinctBy([...items].flatMap((item) => (findsEndStates(item) ? [] : (item.title ?? item.name))));
     const tried = namesOf(this.#search?.tried.keys());
     const progress = {
       ...unsentWrites(this.#due ? [] : this.#system.support.requests, this.#sent),
       tried,
       untried: namesOf(this.#due).filter((name) => !tried.includes(name)),
       unconfirmed,
+      ...(this.#due && {
+        dueEndStates: distinctBy(this.#due.filter(findsEndStates).map(({ name }) => name)),
+      }),
     };
     return withFindings(
       withResults(
@@ -394,7 +399,8 @@ class RaceRun {
       allowed: allowedFor(this.#system, lab),
       others: agenda.others,
     });
-    await search.workThrough(parts[index]!);
+    const opening = index === 0 && this.#options.hasBudget ? openingOf(parts.flat()) : [];
+    await search.workThrough([...opening, ...parts[index]!]);
     const total =
       index === 0
         ? totalOf(this.#seed, [...agenda.outcomes, ...lab.outcomes])

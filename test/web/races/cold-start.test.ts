@@ -1,11 +1,15 @@
 /** Bursts with distinct values, which meet a program that has only just started. */
 
-import { expect, test } from 'vitest';
+import { expect, test, vi } from 'vitest';
 import type { Scenario } from '../../../sim/engine/index.ts';
+import { agendaOf } from '../../../sim/web/races/agenda.ts';
+import type { SearchContext } from '../../../sim/web/races/kinds/kind.ts';
+import { Lab } from '../../../sim/web/races/lab/lab.ts';
 import { withValues } from '../../../sim/web/races/moves.ts';
 import { describePairs } from './memory/pairs.ts';
-import { increment, type Service, type Steps, sleep, spawn, until, write } from './memory/steps.ts';
-import { regressionVerdictOf, sweepOf } from './memory/sweep.ts';
+import { increment, type Service, type Steps, sleep, spawn, until, update, write } from './memory/steps.ts';
+import { regressionVerdictOf, sweepOf, systemOf } from './memory/sweep.ts';
+import { seen } from './observations.ts';
 
 /** A service that connects on its first request. With the bug, it drops the writes that arrive meanwhile. */
 const lazy =
@@ -57,6 +61,30 @@ describePairs({
     ...dropped,
     service: lazy((value) => spawn(putLater(value))),
     setting: { hasServers: true, requests: { set: { request: 'PUT /{value}', background: true } } },
+  },
+  'a full buffer that drops background writes to a key which expires within a minute': {
+    service: (bug) => () => {
+      let buffered = 0;
+      function* count(): Steps {
+        yield* sleep(200);
+        yield* update('cache/seats', (old) => old + 5, 30_000);
+        buffered -= 1;
+      }
+      return {
+        handlers: {
+          *set() {
+            yield* increment('db/accepted');
+            if (bug && buffered >= 8) return 200;
+            buffered += 1;
+            yield* spawn(count());
+            return 200;
+          },
+        },
+      };
+    },
+    setting: { hasServers: true, requests: { set: { request: 'POST /', background: true } } },
+    kind: 'burst',
+    finding: /cache\/seats/,
   },
   'a client that mixes up the replies to its first requests': {
     service: (bug) => () => {
@@ -120,4 +148,16 @@ test('a burst with too many orders to try is still compared where the order does
   const large = { ...saved, workload: { ...saved.workload, experiment: { ...experiment, round } } };
   expect(await regressionVerdictOf(large, withLast(true), setting)).toBe('failed');
   expect(await regressionVerdictOf(large, withLast(false), setting)).toBe('passed');
+});
+
+test('a deadlock just after the start is handed to the check for hangs', async () => {
+  const system = systemOf(lazy(put)(false), setting);
+  const item = (await agendaOf(system)).parts.flat().findLast(({ title }) => title === 'bursts of set')!;
+  const lab = new Lab(system, '1');
+  const stalled = { ...seen([]), stall: { silentUs: 5_000_000 } };
+  const observe = vi.spyOn(lab, 'observe').mockResolvedValue(stalled);
+  const { omissions } = await item.search({ system, lab } as SearchContext);
+  expect(observe.mock.calls.map(([, , beginning]) => beginning)).toEqual(['cold']);
+  expect(lab.concerns).toMatchObject([{ check: 'requests-answered', experiment: { kind: 'burst' } }]);
+  expect(omissions).toEqual([{ reason: 'abandoned', path: ['set'] }]);
 });

@@ -8,7 +8,7 @@ import { violationOf } from '../../../sim/web/races/judge/violation.ts';
 import { ok } from './behaviours.ts';
 import { read, type Service, type Steps, send, sleep, spawn, until, write } from './memory/steps.ts';
 import { sweepOf } from './memory/sweep.ts';
-import { call, judged, row, seen, verdictOf } from './observations.ts';
+import { access, call, judged, row, seen, verdictOf } from './observations.ts';
 
 test('a race is shown with its second charge, although the queue drops the duplicate in the first schedule', async () => {
   const service: Service = () => {
@@ -119,4 +119,56 @@ test.each([
   expect(
     await verdictOf(seen([call(200), second], removed), () => seen([call(200), call(404)], removed)),
   ).toBe(severity);
+});
+
+const job = row('job', { id: 1, queue_id: 1, text: 'paint' }, undefined);
+const list: Change = {
+  store: 'redis',
+  place: 'cache/queue:1',
+  before: { value: ['{"id":1,"text":"paint"}'] },
+};
+const head = 'select * from job where "queue_id" = $1 order by id limit 1';
+
+test.each<[string, string | undefined, string, Change[]]>([
+  ['/queues/1', head, 'data', [job]],
+  ['/queues/1', undefined, 'data', [job]],
+  ['/queues/1', 'LINDEX queue:1', 'data', [list]],
+  ['/queues/1', 'DEL queue:1', 'warning', [list]],
+  [
+    '/queues/1',
+    'select * from job where queue_id = $1 order by id',
+    'warning',
+    [job, row('queue', { id: 1 }, undefined)],
+  ],
+  ['/jobs/1', 'select * from job where queue_id = $1 and id = $2 order by id', 'warning', [job]],
+  ['/jobs/1', undefined, 'warning', [job]],
+])(
+  'if two DELETE %s both return job 1 after the statement %s, the severity is %s',
+  async (url, summary, severity, removed) => {
+    const removal = () => {
+      const remote = summary === undefined ? undefined : { server: 'db', summary, changed: [] };
+      const footprint = [access(`r ${removed[0]!.place}`, 0, { remote })];
+      const { operation, ...rest } = call(
+        200,
+        { id: 1, text: 'paint' },
+        { idempotence: 'removes', sent: [1], footprint },
+      );
+      return { ...rest, operation: { ...operation, request: { method: 'DELETE', url } } };
+    };
+    expect(
+      await verdictOf(seen([removal(), removal()], removed), () => seen([removal(), call(404)], removed)),
+    ).toBe(severity);
+  },
+);
+
+test('a race names the schema of its table, which a baseline does not need', async () => {
+  const selling = (atUs: number) =>
+    call(200, 0, { footprint: [access('r db/item', atUs), access('w db/item', atUs + 5)] });
+  const leaving = (units: number) =>
+    seen([selling(1), selling(2)], [{ ...row('item', { units: 9 }, { units }), schema: 'stock' }]);
+  expect(violationOf(leaving(8), await judged(leaving(8), () => leaving(7)), new Map())).toMatchObject({
+    cause: { name: expect.stringContaining('db/stock.item'), identity: { data: ['db/item'] } },
+    message: expect.stringContaining('db/stock.item'),
+    evidence: { changes: [{ qualifiedPlace: 'db/stock.item' }] },
+  });
 });

@@ -4,6 +4,7 @@ import { expect, test } from 'vitest';
 import type { Cause, Operation } from '../../../sim/check/index.ts';
 import { type Experiment, sequenceOf } from '../../../sim/web/races/experiment.ts';
 import { type SearchContext, TriedItem } from '../../../sim/web/races/kinds/kind.ts';
+import { WorldEnded } from '../../../sim/web/races/lab/bench.ts';
 import { Lab } from '../../../sim/web/races/lab/lab.ts';
 import { chooseAmong, oddAnswersIn } from '../../../sim/web/races/odd-answers.ts';
 import { totalOf } from '../../../sim/web/races/outcomes.ts';
@@ -79,8 +80,22 @@ test('an answer after a fault is not odd', async () => {
   );
 });
 
+const later = [put('c1', 901_000, true), { ...put('c2', 901_001, true), output: {} }];
+
+test.each([
+  ['is inconclusive', /^repeating/, 'inconclusive'],
+  ['still fails if it has a finding', /^1 found/, 'failed'],
+])('a random run whose odd answer cannot be simulated again %s', async (_, endsAt, verdict) => {
+  let hasEnded = false;
+  const onActivity = (text: string) => {
+    hasEnded = endsAt.test(text);
+    if (hasEnded) throw new WorldEnded({ ...totalOf('1', []), verdict: 'inconclusive' });
+  };
+  const outcome = await randomRunOf([...history, ...later], reconnecting(true), setting, { onActivity });
+  expect([hasEnded, outcome.seed, outcome.verdict]).toEqual([true, '1+random', verdict]);
+});
+
 test('a random run that is stopped keeps its findings and its unconfirmed suspects', async () => {
-  const later = [put('c1', 901_000, true), { ...put('c2', 901_001, true), output: {} }];
   const stoppedAt = (stopsAt: RegExp) =>
     randomRunOf([...history, ...later], reconnecting(true), setting, { stopsAt });
   expect(await stoppedAt(/^confirming/)).toMatchObject({ verdict: 'failed', isCutShort: true });

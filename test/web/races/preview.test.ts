@@ -173,12 +173,15 @@ describe('a search that is stopped', () => {
     const requests = { ...first, ...setting.requests };
     const searched = await seedOf(seed, service, { ...setting, requests }, activity);
     const sweep = { outcomes: [searched.outcome], ...judgeSweep(searched, [searched.outcome]) };
-    return [sweep.verdict, ...progressLines({ sweep, stopped: 'budget' } as unknown as Result)].join('\n');
+    return [
+      sweep.verdict,
+      ...progressLines({ ...searched, sweep, stopped: 'budget' } as unknown as Result),
+    ].join('\n');
   }
 
   test('during the survey names the requests that it has not sent', async () => {
     expect(await stoppedAt('1', /what note7/)).toMatch(
-      /^inconclusive\ntried: no collision yet\n.*\nnot even sent: note8, note9\n/,
+      /^inconclusive\ntried.*: no experiment yet\n.*\nnot even sent: note8, note9\n/,
     );
   });
 
@@ -215,7 +218,7 @@ describe('a search that is stopped', () => {
 
   test.each(['preview', '1'])('in seed %s names the suspect that it could not confirm', async (seed) => {
     expect(await stoppedAt(seed, /colliding deliver/)).toMatch(
-      /^inconclusive\nsuspected, .*: race condition in POST \/deliver on db\/stock\ntried: deliver × deliver\n/,
+      /^inconclusive\nsuspected, .*: race condition in POST \/deliver on db\/stock\ntried.*: deliver × deliver\n/,
     );
   });
 
@@ -243,7 +246,7 @@ describe('a search that is stopped', () => {
 
   test('keeps what it has confirmed, and lists the rest of the agenda', async () => {
     expect(await stoppedAt('1', /^1 found.*colliding note0/)).toMatch(
-      /^failed\ntried: deliver × deliver.*\nnot tried: .*note1 × note1/,
+      /^failed\ntried.*: deliver × deliver.*\nnot tried: .*note1 × note1/,
     );
   });
 });

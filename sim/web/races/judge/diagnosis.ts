@@ -7,6 +7,7 @@
 import { addTo } from '../../../check/collections.ts';
 import type { BugIdentity, Cause } from '../../../check/index.ts';
 import type { Access } from '../../../engine/world/programs/accesses.ts';
+import type { Change } from '../../../engine/world/programs/changes.ts';
 import {
   changedBy,
   type Footprint,
@@ -20,6 +21,7 @@ import { routeText } from '../../evidence.ts';
 import type { Call, Observed } from '../observation.ts';
 import { callsOf, routeOf, routeTextOf, sortedRoutes } from '../observation.ts';
 import { scalarsIn } from './noise.ts';
+import { qualifiedPlaceOf } from './result.ts';
 
 export interface Diagnosis {
   readonly cause: Cause;
@@ -54,6 +56,17 @@ export const dataIn = (names: readonly string[], entries: Entries): string[] =>
 export const dataNames = (names: readonly string[], entries: Entries): string =>
   listed(dataIn(names, entries));
 
+/** Like `dataNames`, but a table gets its schema if the changes of the run show which one it is in. */
+function qualifiedNames(names: readonly string[], entries: Entries, changes: readonly Change[]): string {
+  const qualified = names.map((name) => {
+    const [only = name, another] = sorted(
+      changes.filter(({ place }) => place === name).map(qualifiedPlaceOf),
+    );
+    return another === undefined ? only : name;
+  });
+  return dataNames(qualified, entries);
+}
+
 /**
  * Replaces the values that a request sent with `#` in the name of a key: `cache/seat-f` becomes `cache/seat-#` if it sent `f`. The first
  * word is kept, so that sending the role `user` does not rename the table `user`.
@@ -79,9 +92,9 @@ export function diagnose(seen: Observed, { broken, places, entries }: Symptoms):
     return (!struck.wasRepeated && blameRepetition(struck, tasks, places, entries)) || disturbanceOf(struck);
   if (broken && calls.some(({ footprint }) => footprint.some(({ error }) => error?.code === deadlockCode)))
     return deadlockOf(calls);
-  const race = raceOf(calls, broken, entries);
+  const race = raceOf(calls, broken, entries, seen.changes);
   const isClear = broken !== undefined || race.conflicts.some(({ role }) => role !== 'write');
-  return (!isClear && blameTasks(tasks, entries)) || race;
+  return (!isClear && blameTasks(tasks, entries, seen.changes)) || race;
 }
 
 /**
@@ -163,13 +176,17 @@ function blameRepetition(
 }
 
 /** Undefined unless two tasks in the background have got in each other's way. */
-function blameTasks(tasks: readonly Call[], entries: Entries): Diagnosis | undefined {
+function blameTasks(
+  tasks: readonly Call[],
+  entries: Entries,
+  changes: readonly Change[],
+): Diagnosis | undefined {
   const [first] = tasks
     .flatMap((task) => tasks.flatMap((rival) => (rival !== task && staleReadOf(task, rival, false)) || []))
     .sort(byLastAccess);
   if (first === undefined) return undefined;
   const { call, names, conflicts } = first;
-  const name = `race condition ${call.route ? `in ${routeText(call.route)}` : 'between background workers'} on ${dataNames(names, entries)}`;
+  const name = `race condition ${call.route ? `in ${routeText(call.route)}` : 'between background workers'} on ${qualifiedNames(names, entries, changes)}`;
   const identity = {
     kind: 'race condition',
     routes: call.route ? [call.route] : [],
@@ -179,11 +196,16 @@ function blameTasks(tasks: readonly Call[], entries: Entries): Diagnosis | undef
 }
 
 /** Blames a request and the job that it has met together, since either of them may lack the lock. */
-export function blameMeeting(request: Call, job: Footprint, entries: Entries): Diagnosis {
+export function blameMeeting(
+  request: Call,
+  job: Footprint,
+  entries: Entries,
+  changes: readonly Change[] = [],
+): Diagnosis {
   const task: Call = { operation: { ...request.operation, id: undefined }, isRead: false, footprint: job };
   const found = staleReadOf(request, task, false) ?? staleReadOf(task, request, false);
   const data = dataIn(found?.names ?? [], entries);
-  const name = `race condition between ${routeTextOf(request)} and a worker${data.length > 0 ? ` on ${listed(data)}` : ''}`;
+  const name = `race condition between ${routeTextOf(request)} and a worker${data.length > 0 ? ` on ${qualifiedNames(found!.names, entries, changes)}` : ''}`;
   const identity = { kind: 'race condition', routes: [routeOf(request)], data, details: ['worker'] };
   return {
     cause: { name, identity, severity: 'data', kind: 'race condition' },
@@ -201,7 +223,12 @@ function deadlockOf(group: readonly Call[]): Diagnosis {
 }
 
 /** @param broken the operation that has ended in a server error, if that is what is wrong */
-function raceOf(group: readonly Call[], broken: Call | undefined, entries: Entries): Diagnosis {
+function raceOf(
+  group: readonly Call[],
+  broken: Call | undefined,
+  entries: Entries,
+  changes: readonly Change[],
+): Diagnosis {
   const causeOf = (subject: string, routes: Route[], data: string[] = []): Cause => ({
     name: `race condition in ${subject}${broken ? ', with a server error' : ''}`,
     identity: { kind: 'race condition', routes, data, details: broken ? ['server error'] : [] },
@@ -219,7 +246,7 @@ function raceOf(group: readonly Call[], broken: Call | undefined, entries: Entri
     const { call, rival, names, conflicts } = found;
     const general = names.map((name) => withoutValuesOf(call, name));
     const cause = causeOf(
-      `${routeTextOf(call)} on ${dataNames(general, entries)}`,
+      `${routeTextOf(call)} on ${qualifiedNames(general, entries, changes)}`,
       [routeOf(call)],
       dataIn(general, entries),
     );

@@ -16,7 +16,7 @@ import { changeOf, differingValues } from './difference.ts';
 import { replacedRowIn } from './joined-updates.ts';
 import type { Deviation, Fit } from './judge.ts';
 import { growthOf, isFields, type Mismatch } from './noise.ts';
-import { ignoreEntriesFor, parsed } from './result.ts';
+import { ignoreEntriesFor, parsed, qualifiedPlaceOf } from './result.ts';
 
 type WrongData = Deviation & DataDifference;
 type WrongAnswer = Deviation & AnswerDifference;
@@ -262,7 +262,7 @@ function changedData(wrong: WrongData): ChangedData[] {
       ...changedData({ ...wrong, serial: undefined }),
       ...changedData({ ...wrong, observed: undefined }),
     ];
-  const { place, key, before, store } = changeOf(wrong);
+  const { place, schema, key, before, store } = changeOf(wrong);
   const sides = [before, serial ? serial.after : before, observed ? observed.after : before];
   const [, subject, other] = sides;
   const named = isOneThing(wrong) ? mismatches.map(({ field }) => field[1]) : [];
@@ -289,6 +289,7 @@ function changedData(wrong: WrongData): ChangedData[] {
   return [
     {
       place,
+      ...(schema && { qualifiedPlace: qualifiedPlaceOf({ place, schema }) }),
       ...(key && before !== undefined && { key }),
       before: telling(first),
       serial: telling(expected),
@@ -316,7 +317,7 @@ function withAdditions(change: ChangedData, additions: AdditionCounts | undefine
 /** `db/account had balance: 5; one at a time, it has balance: 10`. */
 function dataText(wrong: WrongData, seen: Observed, sample: Observed): string {
   const change = changeOf(wrong);
-  const { place } = change;
+  const place = qualifiedPlaceOf(change);
   const added = additionsAt(wrong, seen, sample);
   const [{ serial, observed }] = changedData(wrong) as [ChangedData];
   if (added !== undefined && added.observed !== added.serial) {

@@ -31,6 +31,7 @@ import { hasSpareConnections, isDeadlock, watchStalls } from '../lab/stalls.ts';
 import { duplicateOf, labelOf } from '../moves.ts';
 import type { Observed } from '../observation.ts';
 import { callsOf, durationUsOf, hasSucceeded, isTurnedAway, isUnserved } from '../observation.ts';
+import { burstsTitleOf } from '../progress.ts';
 import { changedIn, generalPlace } from '../recovery/steps.ts';
 import type { Meeting } from '../survey/pairs.ts';
 import { accessCountOf, ranks } from '../survey/pairs.ts';
@@ -162,6 +163,7 @@ const itemOf = (
   attempt: (context: SearchContext, tried: TriedItem) => Promise<boolean>,
 ): AgendaItem => ({
   name,
+  title: burstsTitleOf(name),
   subject,
   async search(context) {
     const tried = await tryUntilRestored({ name, subject }, context, activity, (each) =>
@@ -295,19 +297,34 @@ async function tryCold(
   tried.experiments += 1;
   const [suspect] = first.suspects;
   if (suspect === undefined) return void tried.omissions.push(...first.omissions);
-  // The serial orders may have met a warm program, and workers need longer for several jobs than for one.
-  const judged = await context.lab.assumingMemoryOf(round, async () => {
-    const late = await compareAfter(settleUs && repairUs);
-    if (late === undefined || late.suspects.length > 0 || settleUs === 0 || !suspect.mayFade) return late;
-    // The keys that differed may have expired during that wait, so look again as soon as the workers have finished with them.
-    const keys = first.fit.deviations.flatMap((wrong) => (wrong.part === 'data' ? changesOf(wrong) : []));
-    const busyUs = Math.max(...[late.seen, ...late.fit.serial.samples].map((run) => busyUsOf(run, keys)));
-    return keys.length > 0 && busyUs + settleUs < repairUs ? compareAfter(busyUs + settleUs) : late;
-  });
+  // The serial orders may have met a warm program.
+  const judged = await context.lab.assumingMemoryOf(round, () =>
+    settleUs === 0 ? compareAfter(0) : afterAllJobs(first, settleUs, compareAfter),
+  );
   const { suspects = [], omissions = [] } = judged ?? {};
   tried.suspects.push(...suspects);
   tried.omissions.push(...omissions);
   if (suspects.length === 0) tried.omissions.push({ reason: 'unconfirmed', path: [suspect.cause.name] });
+}
+
+type ComparedBurst = Awaited<ReturnType<typeof compareBurst>>;
+
+/**
+ * Compares a suspicious burst again after a longer wait, since workers need longer for several jobs than for one.
+ * @param first the comparison after `settleUs`, which is enough time for one job
+ */
+async function afterAllJobs<Compared extends ComparedBurst | undefined>(
+  first: ComparedBurst,
+  settleUs: number,
+  compareAfter: (settleUs: number) => Promise<Compared>,
+): Promise<Compared> {
+  const late = await compareAfter(repairUs);
+  if (late === undefined || late.suspects.length > 0) return late;
+  // The keys that differed may have expired during that wait, so look again as soon as the workers have finished.
+  const changes = first.fit.deviations.flatMap((wrong) => (wrong.part === 'data' ? changesOf(wrong) : []));
+  if (changes.every(({ lifetimeMs }) => lifetimeMs === undefined)) return late;
+  const busyUs = Math.max(...[late.seen, ...late.fit.serial.samples].map((run) => busyUsOf(run, changes)));
+  return busyUs + settleUs < repairUs ? compareAfter(busyUs + settleUs) : late;
 }
 
 /** For how long after its last response a run kept writing to the same kinds of keys as some changes. */
@@ -477,9 +494,10 @@ class BurstSearch {
     const judge = async (subject: Experiment, known?: Observed) =>
       compareBurst(subject, known ?? (await lab.observe(subject)), { ...this.#context, references });
     let judged = await judge(experiment, seen);
-    // Workers need longer for the jobs of a burst than for one.
     if (judged.suspects.length > 0 && experiment.settleUs > 0)
-      judged = await judge({ ...experiment, settleUs: repairUs });
+      judged = await afterAllJobs(judged, experiment.settleUs, (settleUs) =>
+        judge({ ...experiment, settleUs }),
+      );
     if (!references.areRepeatable && !this.#startsFresh) return false;
     this.#tried.omissions.push(...judged.omissions);
     const [whole] = judged.suspects;

@@ -3,6 +3,7 @@
 import type { ClientMove, Experiment, Round } from '../experiment.ts';
 import type { Order } from '../judge/serial-runs.ts';
 import type { Observed } from '../observation.ts';
+import { faultsTitleOf } from '../progress.ts';
 import { accessCountOf } from '../survey/pairs.ts';
 import { isRetriedIn } from '../system.ts';
 import { collisionItem } from './collision.ts';
@@ -38,7 +39,10 @@ interface FaultSubject extends ScheduledSubject {
   readonly isFollowed?: boolean;
 }
 
-const faultItem = (subject: FaultSubject): AgendaItem => itemSearchedBy(FaultSearch, 'disturbing', subject);
+const faultItem = (subject: FaultSubject): AgendaItem => ({
+  ...itemSearchedBy(FaultSearch, 'disturbing', subject),
+  title: faultsTitleOf(subject.name),
+});
 
 /** Returns the item that tries all schedules of some requests: races if there are several requests, and faults if there is only one. */
 export const schedulesOf = (subject: ItemSubject): AgendaItem =>

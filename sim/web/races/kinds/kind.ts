@@ -68,6 +68,8 @@ export interface SurveyResult {
 export interface AgendaItem {
   /** `book × cancel`, or the name of a single request. */
   readonly name: string;
+  /** What a list of tried and untried items calls it, such as `bursts of book`. Default: its name. */
+  readonly title?: string;
   /** The item's state and requests, without a schedule. */
   readonly subject: Experiment;
   /** @throws WorldEnded the system cannot be simulated */
@@ -102,6 +104,8 @@ export interface SearchContext extends SharedMeans {
   readonly stopsAtDamage?: boolean;
   /** Whether every pair of requests also gets the schedules that switch between the two several times. */
   readonly isThorough?: boolean;
+  /** Whether a search for end states pauses after its first few faults. */
+  readonly isOpening?: boolean;
   /** Called before each attempt at an item with the object that will collect its results, so that they survive if the search is stopped. */
   onAttempt?(tried: TriedItem): void;
   /** Confirms the item's suspects so far, so that a long search loses none if it is stopped. This may end the lab's present world. */

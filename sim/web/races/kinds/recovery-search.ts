@@ -12,7 +12,14 @@ import type { ClientMove } from '../experiment.ts';
 import { unlessAbandoned } from '../lab/lab.ts';
 import { routeOf } from '../observation.ts';
 import type { FaultScope } from '../recovery/choices.ts';
-import { addedSteps, alikeMax, faultsFor, idleFaultsFor, mostVaried } from '../recovery/choices.ts';
+import {
+  addedSteps,
+  alikeMax,
+  faultsFor,
+  idleFaultsFor,
+  inOrderOfPromise,
+  mostVaried,
+} from '../recovery/choices.ts';
 import type { WorkEnding } from '../recovery/findings.ts';
 import { causeOf, endStateOf } from '../recovery/findings.ts';
 import type { WorkStep } from '../recovery/steps.ts';
@@ -28,6 +35,8 @@ import type { SearchContext, TriedItem } from './kind.ts';
  * without a database server.
  */
 const secondFaultsMin = { withServers: 40, without: 150 };
+/** How many faults the opening of a search tries. */
+const openingFaults = 12;
 /** A state may depend on when a worker polls, so a fresh start tries to reach it by sending the work after each of these delays. */
 const phasesUs = [0, 2_700_000, 33_300_000];
 /** How many different runs with one state are repeated in that way. */
@@ -66,9 +75,13 @@ export interface RecoveryTask {
 export class RecoverySearch {
   readonly #task: RecoveryTask;
   readonly #study: Study;
-  readonly #context: SearchContext;
   readonly #permissions: FaultScope;
-  readonly #tried: TriedItem;
+  /** These two are set by `run`. */
+  #context!: SearchContext;
+  #tried!: TriedItem;
+  /** The single faults that are still to be tried, and what the earlier ones have caused. */
+  readonly #plans: StepFault[][];
+  readonly #courses: Course[] = [];
   readonly #rows = new Map<string, Row>();
   /** The states that had to be reached again from a fresh start, once for each attempt. */
   readonly #doubted: WorkEnding[] = [];
@@ -79,19 +92,30 @@ export class RecoverySearch {
   /** The faults after which the same work could no longer be done. */
   readonly #damaging: (readonly StepFault[])[] = [];
 
-  constructor(task: RecoveryTask, study: Study, context: SearchContext, tried: TriedItem) {
-    [this.#task, this.#study, this.#context, this.#tried] = [task, study, context, tried];
-    this.#permissions = { allowed: context.allowed, machines: context.system.scenario.machines };
+  constructor(task: RecoveryTask, study: Study, { allowed, system }: SearchContext) {
+    [this.#task, this.#study] = [task, study];
+    this.#permissions = {
+      allowed,
+      machines: system.scenario.machines,
+      labelOf: (step) => study.lens.labelOf(step),
+    };
+    this.#plans = this.#singleFaults().map((fault) => [fault]);
   }
 
-  async run(): Promise<void> {
+  /** Adds its results to `tried`. After an opening, it can be called again to do the rest. */
+  async run(context: SearchContext, tried: TriedItem): Promise<void> {
+    [this.#context, this.#tried] = [context, tried];
+    // Other experiments have used the present world since the opening.
+    if (this.#rows.size > 0) context.lab.noteLastingEffects();
     const { plain, usual } = this.#study;
     if (!this.#study.hasWork(usual)) return this.#omit('unbroken');
     this.#note(plain, usual);
     try {
       // Without an end, there is no state to compare others with.
       if (usual.recurring.length > 0) return this.#omit('unbroken');
-      const courses = distinctBy(await this.#breakWork(), ({ path }) => path);
+      await this.#breakWork();
+      if (context.isOpening && !this.#endsIn('once')) return;
+      const courses = distinctBy(this.#courses, ({ path }) => path);
       await this.#breakRecoveries(courses);
       if (!this.#endsIn('paired')) await this.#breakPairs(courses);
       this.#remaining = undefined;
@@ -101,8 +125,8 @@ export class RecoverySearch {
     }
   }
 
-  async #breakWork(): Promise<Course[]> {
-    const { plain, usual } = this.#study;
+  #singleFaults(): StepFault[] {
+    const { usual } = this.#study;
     const polls = usual.steps.filter(
       (step) => !this.#study.isWork(step) && !step.changes && step.atUs < usual.calmUs + lullUs / 2,
     );
@@ -111,21 +135,21 @@ export class RecoverySearch {
       ...faultsFor(distinctBy(polls, nameKeyOf), usual.steps, this.#permissions),
       ...idleFaultsFor(usual, this.#permissions),
     ];
+    return inOrderOfPromise(distinctBy(faults), this.#permissions);
+  }
+
+  async #breakWork(): Promise<void> {
+    const { plain, usual } = this.#study;
     const changes = groupBy(
       this.#stepsOf(usual).filter((step) => step.changes),
       nameKeyOf,
     );
     if ([...changes.values()].some(({ length }) => length > alikeMax)) this.#omit('loop-steps');
-    // Try faults between services first, then those at databases, then starts and connects. A report explains each state by the first fault
-    // that led to it, and one between two services is the clearest.
-    const latenessOf = ({ step, callee }: StepFault) =>
-      step === 'connect' || step === 'start' ? 2 : Number(this.#isDatabase(callee));
-    const plans = distinctBy(faults)
-      .sort((left, right) => latenessOf(left) - latenessOf(right))
-      .map((fault) => [fault]);
-    const courses: Course[] = [];
-    for (const [at, plan] of plans.entries()) {
-      const work = await this.#try({ ...plain, faults: plan }, 'once', plans.length - at);
+    const plans = this.#plans;
+    const most = this.#context.isOpening ? openingFaults : Number.POSITIVE_INFINITY;
+    for (let count = 0; count < most && plans.length > 0; count += 1) {
+      const plan = plans.shift()!;
+      const work = await this.#try({ ...plain, faults: plan }, 'once', plans.length + 1);
       if (work === undefined) continue;
       // Restarting an idle program is not a fault in itself. It reveals the program's connection attempts, so queue faults for those.
       if (plan.at(-1)!.step === 'start') {
@@ -133,9 +157,8 @@ export class RecoverySearch {
           ({ kind, atUs }) => kind === 'connection' && atUs < work.calls[0]!.operation.callUs!,
         );
         plans.push(...faultsFor(attempts, work.steps, this.#permissions).map((fault) => [...plan, fault]));
-      } else courses.push(this.#courseOf(plan, work));
+      } else this.#courses.push(this.#courseOf(plan, work));
     }
-    return courses;
   }
 
   async #breakRecoveries(courses: readonly Course[]): Promise<void> {
@@ -367,8 +390,10 @@ export class RecoverySearch {
       restUs,
       ...(this.#tried.isCutShort && { isCutShort: true }),
       ...(this.#remaining && { remaining: this.#remaining }),
+      ...(this.#context.isOpening && { isOpening: true }),
     });
-    tried.coverage.push({ faults: once + twice + paired });
+    // The whole search counts the runs of its opening.
+    if (!this.#context.isOpening) tried.coverage.push({ faults: once + twice + paired });
     const unconfirmed = this.#doubted.filter((ending) => this.#isNews(ending));
     tried.omissions.push(
       ...lens.omissions,

@@ -18,8 +18,8 @@ import { duplicateOf, Moves } from '../moves.ts';
 import type { WorkEnding } from '../recovery/findings.ts';
 import { causeOf, violationOf } from '../recovery/findings.ts';
 import { awaitTime } from '../recovery/rest.ts';
-import type { WorkStep } from '../recovery/steps.ts';
 import { studyOf } from '../recovery/study.ts';
+import { timelineOf } from '../recovery/timeline.ts';
 import { variantNameOf } from '../recovery/variants.ts';
 import type { FollowedWork, RecoveryExperiment } from '../recovery/work.ts';
 import { followWork, lullUs, restUsOf, secondMoments } from '../recovery/work.ts';
@@ -57,6 +57,7 @@ const stepFault = map({
     .array(text(200))
     .optional()
     .describe('For a commit: the tables that it changes, as reports name them.'),
+  label: text(1000).optional().describe('What reports call the step.'),
 });
 
 /** About as many runs as this are needed for one request. */
@@ -162,6 +163,21 @@ export function recoveryOf(
   );
 }
 
+export const findsEndStates = ({ subject }: AgendaItem): boolean => subject.kind === recovery.name;
+
+/**
+ * The *opening* of an agenda: an item that tries the first few faults of its first search for end states. A whole search can take hours, and
+ * so can the collisions before it, so this gives both a share of a budget. Empty if no such search has to wait.
+ */
+export function openingOf(items: readonly AgendaItem[]): AgendaItem[] {
+  const item = items.find(findsEndStates);
+  if (item === undefined || item === items[0]) return [];
+  return [{ ...item, search: (context) => item.search({ ...context, isOpening: true }) }];
+}
+
+/** The searches that have paused after their opening. */
+class PausedSearches extends Map<RecoveryExperiment, RecoverySearch> {}
+
 function recoveryItem(
   experiment: RecoveryExperiment,
   isWanted: (ending: WorkEnding, context: SearchContext) => boolean,
@@ -185,8 +201,12 @@ function recoveryItem(
       both: { ...study.plain, round: [move, second] },
       isWanted: (ending: WorkEnding) => isWanted(ending, context),
     };
-    await new RecoverySearch(task, study, context, tried).run();
-    const further = await study.variantsAmong([...variants.keys()], lab);
+    const paused = context.notes.of(PausedSearches);
+    const states = paused.get(experiment) ?? new RecoverySearch(task, study, context);
+    paused.delete(experiment);
+    await states.run(context, tried);
+    if (context.isOpening && !tried.isCutShort) paused.set(experiment, states);
+    const further = context.isOpening ? [] : await study.variantsAmong([...variants.keys()], lab);
     // Hours of simulated time have passed, which cannot be undone, so this world must not be reused.
     lab.noteLastingEffects();
     tried.next.push(...further.map((other) => variants.get(other)!));
@@ -277,16 +297,10 @@ async function judge(
       suspects: [],
       omissions: [...omissions, { reason: 'other-state', path: [causeOf(ending)!.name] }],
     };
-  // What a queue does to deliver a job is only of interest if the job gets stuck.
-  const isStuck = ending.verdict === 'lost' || ending.verdict === 'endless';
-  const isTelling = (step: WorkStep) => study.isWork(step) && (isStuck || !study.lens.isBookkeeping(step));
-  const steps = shown.steps.filter(
-    (step) => isTelling(step) || shown.strikes.some(({ atUs }) => atUs === step.atUs),
-  );
   const violation = violationOf(
     ending,
     faults.slice(0, work.strikes.length),
-    { ...shown, steps },
+    { operations: shown.calls.map(({ operation }) => operation), steps: timelineOf(ending, shown, study) },
     study.restUs,
   );
   return { ...judgementOf(experiment, violation), omissions };

@@ -317,5 +317,8 @@ function describe(
     places,
   );
   const occasion = `${shortTitleOf(request)} arrived while a worker was doing the job of ${shortTitleOf(queuing)}`;
-  return violationOf(seen, fit, entries, { occasion, diagnosis: blameMeeting(request, job, entries) });
+  return violationOf(seen, fit, entries, {
+    occasion,
+    diagnosis: blameMeeting(request, job, entries, seen.changes),
+  });
 }

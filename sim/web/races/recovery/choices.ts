@@ -19,6 +19,8 @@ export interface FaultScope {
   /** The faults that may strike a machine. */
   allowed(host: string): readonly Interruption['by'][];
   readonly machines: Machines;
+  /** The `label` of the faults at a step. Undefined unless the step belongs to a library. */
+  labelOf?(step: WorkStep): string | undefined;
 }
 
 type Way = readonly [by: StepFault['by'], when: 'before' | 'after'];
@@ -111,6 +113,7 @@ export function faultsFor(
     };
     if (numbers.after > alikeMax) return [];
     const commits = tablesCommittedBy(step, steps);
+    const label = permissions.labelOf?.(step);
     return waysFor(step, chosen.slice(0, at), permissions).map(
       ([by, when]): StepFault => ({
         by,
@@ -121,10 +124,28 @@ export function faultsFor(
         nth: numbers[when],
         ...(isRead && when === 'after' && { isRead }),
         ...(commits.length > 0 && { commits }),
+        ...(label && { label }),
       }),
     );
   });
   return distinctBy(faults);
+}
+
+/**
+ * Sorts faults by how likely they are to show a bug, and how easy it is to understand, since a report explains each state by the first fault
+ * that led to it. Those between services come first, then crashes at the application's statements, then all other faults at databases, and
+ * last starts and connections.
+ */
+export function inOrderOfPromise(
+  faults: readonly StepFault[],
+  { machines }: Pick<FaultScope, 'machines'>,
+): StepFault[] {
+  const latenessOf = ({ by, when, step, callee, label }: StepFault) => {
+    if (step === 'connect' || step === 'start') return 3;
+    if (machines[callee]?.kind !== 'service') return 0;
+    return by === 'caller-crash' && when === 'after' && label === undefined ? 1 : 2;
+  };
+  return faults.toSorted((left, right) => latenessOf(left) - latenessOf(right));
 }
 
 /** The faults that come before any work: each open connection is reset, and each program starts again so that its attempts to connect can fail. */

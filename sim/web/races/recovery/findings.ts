@@ -5,7 +5,7 @@ import type { Cause, Violation } from '../../../check/index.ts';
 import { shownByOperations } from '../../../check/index.ts';
 import { hashText } from '../../../engine/kernel/choices.ts';
 import type { EndState, EndStateEvidence, EndVerdict, ShownEffect, StepFault } from '../../end-states.ts';
-import { briefList, endStateKind, hiddenValue, passes, stepFaultsText } from '../../end-states.ts';
+import { briefList, endStateKind, hiddenValue, passes, stepFaultsText, success } from '../../end-states.ts';
 import type { Route, WebBugKind } from '../../evidence.ts';
 import { routeText, serialEquivalenceCheck } from '../../evidence.ts';
 import { roughly } from '../judge/violation.ts';
@@ -13,10 +13,8 @@ import type { Field, WorkEffect } from './effects.ts';
 import { effectKeyOf, fieldOf, without } from './effects.ts';
 import type { WorkState } from './lens.ts';
 import type { WorkStep } from './steps.ts';
-import { changedIn, generalPlace, isActivity } from './steps.ts';
 import type { JudgedState } from './verdicts.ts';
 import { effectsKeyOf } from './verdicts.ts';
-import type { FollowedWork } from './work.ts';
 
 /** How some work has ended. */
 export interface WorkEnding extends JudgedState {
@@ -47,42 +45,57 @@ const lengthsMax = { value: 40, line: 300, message: 210, name: 150 };
 const shortened = (text: string, most: number): string =>
   text.length <= most ? text : `${text.slice(0, most - 5)}…${(hashText(text) >>> 16).toString(16)}`;
 
-/** Cuts a long name after a whole detail. Many states begin alike, so it takes a whole hash to keep them apart. */
-const shortName = (text: string): string =>
+/** Cuts a long name after a whole detail. Many states begin alike, so it takes a whole hash of their `identity` to keep them apart. */
+const shortName = (text: string, identity: string): string =>
   text.length <= lengthsMax.name
     ? text
-    : `${text.slice(0, lengthsMax.name).replace(/;[^;]*$/, ';')} … (${(hashText(text) >>> 0).toString(36)})`;
+    : `${text.slice(0, lengthsMax.name).replace(/;[^;]*$/, ';')} … (${(hashText(identity) >>> 0).toString(36)})`;
 
+/** A value as baselines have it, with `+10` or `-10` for the change of a number. */
 const valueTextOf = ({ role, value }: Field): string =>
   shortened(
     `${role === 'growth' && Number(value) > 0 ? '+' : ''}${value}`.replace(/\s+/g, ' '),
     lengthsMax.value,
   );
 
-const fieldTextOf = (field: Field): string =>
-  field.value === hiddenValue ? `${field.name} set` : `${field.name} ${valueTextOf(field)}`;
+/** A value as reports show it, so that nobody takes the change of a number for the number itself. */
+const shownValueOf = (field: Field): string =>
+  field.role === 'growth' && typeof field.value === 'number'
+    ? `${field.value < 0 ? 'down' : 'up'} by ${Math.abs(field.value)}`
+    : valueTextOf(field);
 
 const recurringText = ({ caller, step }: WorkStep): string =>
   `${caller} keeps sending "${step.replace(/….*/, '…')}"`;
 
 /** The step that says most about a loop: one that fails, or else a call. */
-const loopStepIn = (recurring: readonly WorkStep[]): WorkStep | undefined =>
+export const loopStepIn = (recurring: readonly WorkStep[]): WorkStep | undefined =>
   maxBy(
     recurring.toSorted((left, right) => (left.signature < right.signature ? -1 : 1)),
     ({ access, kind }) => 2 * Number(access?.error !== undefined) + Number(kind === 'call'),
   );
 
-/** A line for each way in which a state differs from the usual one, and the values of the effects that have no usual counterpart. */
-function differencesOf({ state, usual }: WorkEnding): { lines: string[]; values: Record<string, string> } {
+/** One way in which a state differs from the usual one. */
+interface StateDifference {
+  readonly place: string;
+  readonly text: string;
+}
+
+/** How a state differs from the usual one, and the values of the effects that have no usual counterpart. */
+function differencesOf(
+  { state, usual }: WorkEnding,
+  textOf: (field: Field) => string,
+): { differences: StateDifference[]; values: Record<string, string> } {
+  const fieldTextOf = (field: Field) =>
+    `${field.name} ${field.value === hiddenValue ? 'set' : textOf(field)}`;
   const missing = without(usual.effects, state.effects, effectKeyOf);
   const values: Record<string, string> = {};
   const surplus = without(state.effects, usual.effects, effectKeyOf).sort((left, right) =>
     effectKeyOf(left) < effectKeyOf(right) ? -1 : 1,
   );
-  const ofSurplus = [...groupBy(surplus, effectKeyOf)].flatMap(([key, alike]) => {
+  const surplusText = (alike: readonly WorkEffect[]) => {
     const effect = alike[0]!;
     const { place, noun, change, fields } = effect;
-    if (usual.effects.some((other) => effectKeyOf(other) === key))
+    if (usual.effects.some((other) => effectKeyOf(other) === effectKeyOf(effect)))
       return `${place} has the same ${noun} again`;
     const times = alike.length > 1 ? ', more than once' : '';
     const differing = (other: WorkEffect) => [
@@ -91,10 +104,11 @@ function differencesOf({ state, usual }: WorkEnding): { lines: string[]; values:
         fieldOf(effect, field) ? [] : `no ${change === 'changed' ? 'new ' : ''}${field.name}`,
       ),
     ];
-    const twin = maxBy(
-      missing.filter((other) => other.place === place && other.change === change),
-      (other) => -differing(other).length,
+    const candidates = missing.filter((other) => other.place === place && other.change === change);
+    const sameRows = candidates.filter((other) =>
+      fields.every((field) => field.role !== 'key' || field.value === fieldOf(other, field)?.value),
     );
+    const twin = maxBy(sameRows.length > 0 ? sameRows : candidates, (other) => -differing(other).length);
     if (twin !== undefined) {
       missing.splice(
         0,
@@ -112,8 +126,8 @@ function differencesOf({ state, usual }: WorkEnding): { lines: string[]; values:
       values[name] = shortened([values[name] ?? [], valueTextOf(field)].flat().join(', '), lengthsMax.line);
     }
     return `${place} has ${{ added: 'an extra', changed: 'a changed', removed: 'lost a' }[change]} ${noun}${times}`;
-  });
-  const ofMissing = [...groupBy(missing, ({ place }) => place)].map(([place, gone]) => {
+  };
+  const missingText = (place: string, gone: readonly WorkEffect[]) => {
     const all = usual.effects.filter((effect) => effect.place === place);
     if (gone.length === all.length)
       return `${place} ${gone[0]!.noun === 'call' ? 'is not called' : 'lacks its change'}`;
@@ -122,8 +136,36 @@ function differencesOf({ state, usual }: WorkEnding): { lines: string[]; values:
         fields.find((field) => all.some((other) => fieldOf(other, field)?.value !== field.value)) ?? [],
     );
     return `${place} lacks ${gone.length} of its ${all.length} changes${marks.length > 0 ? ` (${marks.map(fieldTextOf).sort().join(', ')})` : ''}`;
-  });
-  return { lines: [...[...ofSurplus, ...ofMissing].sort(), ...ownerLinesOf(state, usual)], values };
+  };
+  const differences = [
+    ...[...groupBy(surplus, effectKeyOf).values()].map((alike) => ({
+      place: alike[0]!.place,
+      text: surplusText(alike),
+    })),
+    ...[...groupBy(missing, ({ place }) => place)].map(([place, gone]) => ({
+      place,
+      text: missingText(place, gone),
+    })),
+  ];
+  return { differences, values };
+}
+
+/**
+ * The differences of a state for a reader, who may only see the first few. Repeated effects lead. The other places follow in the order of the
+ * work, which shows how far it got. Each place has its turn before any has a second one.
+ */
+function accountOf(ending: WorkEnding): string[] {
+  const { verdict, telling, state, usual } = ending;
+  const order = [...(verdict === 'repeated' ? telling : []), ...usual.effects, ...state.effects].map(
+    ({ place }) => place,
+  );
+  const byPlace = groupBy(differencesOf(ending, shownValueOf).differences, ({ place }) => place);
+  const groups = distinctBy(order).map((place) => byPlace.get(place)?.map(({ text }) => text) ?? []);
+  return [
+    ...groups.flatMap((texts) => texts.slice(0, 1)),
+    ...groups.flatMap((texts) => texts.slice(1)),
+    ...ownerLinesOf(state, usual),
+  ];
 }
 
 /**
@@ -149,20 +191,23 @@ function ownerLinesOf({ effects }: WorkState, usual: WorkState): string[] {
 
 /** Undefined if the ending passes. */
 export function causeOf(ending: WorkEnding): Cause | undefined {
-  const { verdict, route, variant, state, recurring } = ending;
+  const { verdict, route, variant, state, usual, recurring } = ending;
   if (passes(verdict)) return undefined;
   const loop = loopStepIn(recurring);
-  const { lines, values } = loop ? { lines: [recurringText(loop)], values: {} } : differencesOf(ending);
-  const details = [
-    ...(loop ? [] : [`${variant ? `${variant}, ` : ''}the client gets ${state.told.join(', and then ')}`]),
-    ...lines,
-  ].map((line) => shortened(line, lengthsMax.line));
+  const { differences, values } = loop ? { differences: [], values: {} } : differencesOf(ending, valueTextOf);
+  const told = `${variant ? `${variant}, ` : ''}the client gets ${state.told.join(', and then ')}`;
+  const lines = loop
+    ? [recurringText(loop)]
+    : [told, ...differences.map(({ text }) => text).sort(), ...ownerLinesOf(state, usual)];
+  const details = lines.map((line) => shortened(line, lengthsMax.line));
+  const isPlainSuccess = !variant && `${state.told}` === success && differences.length > 0;
+  const account = loop ? lines : [...(isPlainSuccess ? [] : [told]), ...accountOf(ending)];
   const extras = Object.values(values)
     .filter((value) => value !== hiddenValue)
     .join(', ');
-  const whole = `${details.join('; ')}${extras && ` (${extras})`}`;
+  const whole = `${account.join('; ')}${extras && ` (${extras})`}`;
   return {
-    name: `${verdict === 'open' ? 'end state of' : `${bugKinds[verdict]} in`} ${routeText(route)}: ${shortName(whole)}`,
+    name: `${verdict === 'open' ? 'end state of' : `${bugKinds[verdict]} in`} ${routeText(route)}: ${shortName(whole, `${details} ${extras}`)}`,
     identity: {
       kind: endStateKind,
       routes: [route],
@@ -183,27 +228,25 @@ export function endStateOf(
   const shown = [...groups.values()].map((alike): ShownEffect => {
     const { place, noun, change, owner, fields } = alike[0]!;
     const texts = Object.fromEntries(
-      fields.map((field) => [field.name, valueTextOf({ ...field, value: field.actual ?? field.value })]),
+      fields.map((field) => [field.name, shownValueOf({ ...field, value: field.actual ?? field.value })]),
     );
     return { place, noun, change, fields: texts, count: alike.length, ...(owner && { owner }) };
   });
   return { told, effects: shown, verdict, faults };
 }
 
-/** @param shown the run that a report shows, with only the steps that belong to the work */
 export function violationOf(
   ending: WorkEnding,
   faults: readonly StepFault[],
-  shown: FollowedWork,
+  { operations, steps }: Pick<EndStateEvidence, 'operations' | 'steps'>,
   restUs: number,
 ): Violation {
-  const operations = shown.calls.map(({ operation }) => operation);
   const evidence: EndStateEvidence = {
     type: 'end-state',
     usual: endStateOf(ending.usual, 'complete', []),
     state: endStateOf(ending.state, ending.verdict, faults),
     operations,
-    steps: tellingSteps(ending, shown),
+    steps,
   };
   return {
     check: serialEquivalenceCheck,
@@ -216,7 +259,7 @@ export function violationOf(
 
 /** The most detailed message that is short enough. The table of end states has all that it leaves out. */
 export function headlineOf(ending: WorkEnding, faults: readonly StepFault[], rest: string): string {
-  const { lines } = differencesOf(ending);
+  const lines = accountOf(ending);
   const { state, usual } = ending;
   const unusual = [
     ...without(state.effects, usual.effects, effectKeyOf),
@@ -228,7 +271,6 @@ export function headlineOf(ending: WorkEnding, faults: readonly StepFault[], res
     ...[3, 2, 1]
       .filter((count) => count < lines.length)
       .map((count) => `${lines.slice(0, count).join(', and ')} (and ${lines.length - count} more)`),
-    ...(places.length > 0 ? [`the result differs in ${briefList(places, 2)}`] : []),
   ];
   const occasions =
     faults.length === 0
@@ -237,19 +279,36 @@ export function headlineOf(ending: WorkEnding, faults: readonly StepFault[], res
           `if ${stepFaultsText(faults)}`,
           `after ${faults.length > 1 ? `${faults.length} faults` : 'a fault'}`,
         ];
-  const messages = occasions.flatMap((occasion) =>
-    accounts.map((differences) => messageOf(ending, occasion, differences, rest)),
-  );
+  // The fault and the first difference tell two states apart, so the words that they all share are the first to go.
+  const messages = occasions.flatMap((occasion) => [
+    ...accounts.map((differences) => messageOf(ending, occasion, differences, rest)),
+    ...accounts.flatMap((differences) => briefMessageOf(ending, occasion, differences) ?? []),
+    ...(places.length > 0
+      ? [messageOf(ending, occasion, `the result differs in ${briefList(places, 2)}`, rest)]
+      : []),
+  ]);
   return (
     messages.find(({ length }) => length <= lengthsMax.message) ??
     `${messages.at(-1)!.slice(0, lengthsMax.message - 1)}…`
   );
 }
 
+const requestTextOf = ({ state, route, variant = '' }: WorkEnding): string =>
+  `${state.told.length > 1 ? 'one of two ' : ''}${routeText(route)} ${variant}`.trimEnd();
+
+const briefVerdicts: Partial<Record<EndVerdict, string>> = {
+  lost: 'succeeds, but',
+  repeated: 'repeats a step;',
+  partial: 'stops halfway;',
+};
+
+const briefMessageOf = (ending: WorkEnding, occasion: string, differences: string): string | undefined =>
+  briefVerdicts[ending.verdict] &&
+  `${requestTextOf(ending)} ${briefVerdicts[ending.verdict]} ${occasion}, ${differences}`;
+
 function messageOf(ending: WorkEnding, occasion: string, differences: string, rest: string): string {
   const { verdict, telling, recurring, state } = ending;
-  const request =
-    `${state.told.length > 1 ? 'one of two ' : ''}${routeText(ending.route)} ${ending.variant ?? ''}`.trimEnd();
+  const request = requestTextOf(ending);
   switch (verdict) {
     case 'endless': {
       const loop = loopStepIn(recurring)!;
@@ -277,40 +336,4 @@ function unchangedTextOf({ state, usual }: WorkEnding): string {
     (place) => keyIn(state, place) === keyIn(usual, place),
   );
   return places.length === 0 ? '' : `, but the usual effect remains in ${briefList(places, 3)}`;
-}
-
-/** Of the steps with one signature, a report shows this many. */
-const alikeMax = 3;
-
-function tellingSteps(
-  { verdict, telling, recurring }: WorkEnding,
-  { steps, strikes }: FollowedWork,
-): EndStateEvidence['steps'] {
-  const places =
-    verdict === 'repeated'
-      ? telling.flatMap(({ source }) => (source ? generalPlace(source.place, source.store) : []))
-      : [];
-  const isStruck = (step: WorkStep) => strikes.some(({ atUs }) => atUs === step.atUs);
-  const groups = groupBy(
-    steps.filter((step) => step.access && (isActivity(step) || isStruck(step))),
-    ({ caller, step }) => `${caller} ${step}`,
-  );
-  const roleOf = (step: WorkStep, at: number) => {
-    if (at > 0 && step.signature === loopStepIn(recurring)?.signature) return 'retried';
-    if (
-      at > 0 &&
-      step.atUs > (strikes[0]?.atUs ?? 0) &&
-      changedIn(step.access!).some((place) => places.includes(place))
-    )
-      return 'repeated';
-    return isStruck(step) ? 'struck' : undefined;
-  };
-  return [...groups.values()].flatMap((alike) =>
-    alike.flatMap((step, at) => {
-      const role = roleOf(step, at);
-      const isEarly =
-        alike.slice(0, at).filter(({ signature }) => signature === step.signature).length < alikeMax;
-      return isEarly || isStruck(step) ? { atUs: step.atUs, host: step.host, ...(role && { role }) } : [];
-    }),
-  );
 }

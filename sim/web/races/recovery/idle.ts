@@ -28,7 +28,7 @@ const placesOf = ({ access }: WorkStep): string[] =>
     ? []
     : [...access.reads, ...access.writes].map((place) => generalPlace(place, access.store));
 
-const callersOf = ({ access }: WorkStep): CallingLine[] => access?.remote?.callers?.() ?? [];
+export const callersOf = ({ access }: WorkStep): CallingLine[] => access?.remote?.callers?.() ?? [];
 const isOfUser = (step: WorkStep): boolean => callersOf(step).some(({ quoted }) => !quoted);
 /** The npm packages on a step's call stack. All packages in one scope count as one. */
 const packagesBehind = (step: WorkStep): string[] =>

@@ -34,7 +34,7 @@ import {
   without,
 } from './effects.ts';
 import type { IdleSystem } from './idle.ts';
-import { librariesIn } from './idle.ts';
+import { callersOf, librariesIn } from './idle.ts';
 import { withUnusualLinks } from './links.ts';
 import { Masks } from './masks.ts';
 import { withOwners } from './owners.ts';
@@ -147,10 +147,31 @@ export class Lens {
 
   /** Whether a step changes nothing but the data of libraries. */
   isBookkeeping({ access }: WorkStep): boolean {
+    return this.#libraryBehind(access, access?.remote?.changed) !== undefined;
+  }
+
+  /**
+   * Describes a step that only uses the data of a library: by the user's line that has asked for the change if that is known, and otherwise
+   * by the data. Undefined for any other step.
+   */
+  labelOf(step: WorkStep): string | undefined {
+    const { access, changes } = step;
+    const places = changes ? access?.remote?.changed : access && [...access.reads, ...access.writes];
+    const data = this.#libraryBehind(access, places)?.replace(/^[^/]*\//, '');
+    if (data === undefined) return undefined;
+    if (!changes) return `a library's poll of ${data}`;
+    const caller = callersOf(step).find(({ called }) => called);
+    if (caller === undefined) return `a library's update of ${data}`;
+    const name = caller.called!.replace(/.*node_modules[\\/]|[\\/]$/g, '');
+    return `the ${name} call at ${caller.file.split(/[\\/]/).at(-1)}:${caller.line}`;
+  }
+
+  /** The table or key pattern of the library that owns the first place. Undefined unless libraries own all of the places. */
+  #libraryBehind(access: WorkStep['access'], places: readonly string[] = []): string | undefined {
     const changeIn = (place: string) =>
       this.#basis.usual.changes.find((change) => change.place === place) ?? { store: access!.store, place };
-    const places = access?.remote?.changed ?? [];
-    return places.length > 0 && places.every((place) => this.#libraryOf(changeIn(place)));
+    const libraries = places.map((place) => this.#libraryOf(changeIn(place)));
+    return libraries.includes(undefined) ? undefined : libraries[0];
   }
 
   /**

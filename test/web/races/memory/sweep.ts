@@ -123,12 +123,13 @@ export async function sweepOf(service: Service, setting: Setting, controls: Race
 }
 
 /** A pump that asks a run to stop once it announces an activity that matches, and the list of all that it has announced. */
-function pumpUntil(stopsAt: RegExp) {
+function pumpUntil(stopsAt: RegExp, onActivity?: (text: string) => void) {
   const activities: string[] = [];
   const heartbeat = {
     isAskedToStop: false,
     set activity(text: string) {
       activities.push(text);
+      onActivity?.(text);
       this.isAskedToStop ||= stopsAt.test(text);
     },
   };
@@ -140,7 +141,7 @@ export function randomRunOf(
   history: History,
   service: Service,
   setting: Setting,
-  { stopsAt = /$^/, faultUs = Number.POSITIVE_INFINITY } = {},
+  { stopsAt = /$^/, faultUs = Number.POSITIVE_INFINITY, onActivity = (_: string) => {} } = {},
 ): Promise<Outcome> {
   const { scenario, catalogue } = parsed(written(setting));
   const run = {
@@ -151,7 +152,7 @@ export function randomRunOf(
   return raceMethodOf(scenario)!.run({
     seed: parseSeed('1+random'),
     catalogue,
-    pump: pumpUntil(stopsAt).stopping,
+    pump: pumpUntil(stopsAt, onActivity).stopping,
     options: { openBench: benchFor(service) },
     async runWorld(watch) {
       watch?.(run);

@@ -18,6 +18,9 @@ const epochMs = Date.UTC(2026, 0, 1);
 /** A program has thrown an error that nothing has caught. */
 export class Crashed extends Error {}
 
+/** A fault has made a statement or a call fail. */
+export class StepFailed extends Error {}
+
 const storeOf = (place: string): DataStore =>
   place.startsWith('db/') ? 'postgres' : place.startsWith('cache/') ? 'redis' : 'file';
 
@@ -185,7 +188,7 @@ export class MemoryMachine {
     let isReset = false;
     const reset = () => {
       isReset = true;
-      world.after(latencyUs, () => resume(new Error('the connection was reset')));
+      world.after(latencyUs, () => resume(new StepFailed('the connection was reset')));
     };
     if (store !== 'file')
       programs.attempts.listener?.attempted({ host: this.id, server, summary }, { disconnect: reset });
@@ -198,7 +201,7 @@ export class MemoryMachine {
       if (hasChanged) stores.set(place, value, step.lifetimeMs);
     } else {
       const fault = ['error', 'timeout'].find((each) => programs.disturbances.isScripted(place, each));
-      if (fault !== undefined) result = new Error(fault);
+      if (fault !== undefined) result = new StepFailed(fault);
       if (fault === 'timeout') delayUs = timeoutUs;
       hasChanged = isWrite && fault !== 'error';
       if (hasChanged) stores.effects.push({ store, place, after: { body: step.effect } });
@@ -223,7 +226,7 @@ export class MemoryMachine {
       };
     };
     const disconnect = () => {
-      result = new Error('the connection was reset');
+      result = new StepFailed('the connection was reset');
     };
     const deliver = hold();
     programs.accesses.add(access, { hold, ...(store !== 'file' && { disconnect }) });

@@ -3,11 +3,13 @@
 import { describe, expect, test } from 'vitest';
 import type { Result } from '../../../../reports/result.ts';
 import { endStateSummaries } from '../../../../reports/words/end-states.ts';
+import { progressLines } from '../../../../reports/words/progress.ts';
 import { passes } from '../../../../sim/web/end-states.ts';
 import { describePairs } from '../memory/pairs.ts';
 import type { Service, Steps } from '../memory/steps.ts';
 import { increment, read, send, sleep, spawn, update, write } from '../memory/steps.ts';
 import { seedOf, sweepOf } from '../memory/sweep.ts';
+import { StepFailed } from '../memory/world.ts';
 
 /** The service takes one order. Its worker looks at the status of that order, and goes on after any error unless it is fragile. */
 const shop =
@@ -30,7 +32,8 @@ function poll(work: () => Steps, isFragile = false, periodMs = 3000): Steps {
       yield* sleep(periodMs);
       try {
         yield* work();
-      } catch {
+      } catch (error) {
+        if (!(error instanceof StepFailed)) throw error;
         if (isFragile) return;
       }
     }
@@ -73,7 +76,9 @@ const renewing = (leakyStage: 'charging' | 'paying' | undefined) =>
       yield* spawn(keepAlive());
       try {
         yield* renew();
-      } catch {}
+      } catch (error) {
+        if (!(error instanceof StepFailed)) throw error;
+      }
     }
     yield* renew();
     yield* spawn(keepAlive());
@@ -368,9 +373,9 @@ test('no end state hides another, and the repeated effect comes first', async ()
     { ...crashing, mocks: { bank: { timeout: '10%' } } },
     { stopsAtDamage: false },
   );
-  const names = findings.map(({ name }) => name.replace(' in POST /: the client gets', ','));
-  expect(names[0]).toBe('repeated effect, success; bank has the same call again');
-  expect(names).toContain('partial write, no success; bank is not called; db/order has value new');
+  const names = findings.map(({ name }) => name.replace(/ in POST \/:( the client gets)?/, ','));
+  expect(names[0]).toBe('repeated effect, bank has the same call again');
+  expect(names).toContain('partial write, no success; db/order has value new; bank is not called');
   expect(names).toContain('partial write, no success; db/order has value charging');
 });
 
@@ -449,4 +454,40 @@ test('work may keep changing a table that is ignored', async () => {
     if (status) yield* increment('db/checks');
   });
   expect((await sweepOf(service, { ...crashing, ignore: ['db/checks'] })).verdict).toBe('passed');
+});
+
+describe('a search for end states that has to wait for collisions', () => {
+  const service = shop(function* (status) {
+    if (status !== 'new') return;
+    for (const table of 'abcdefghijklmnop') yield* write(`db/${table}`, 'done');
+    yield* write('db/order', 'paid');
+  });
+  const setting = { ...crashing, clients: 2 };
+  async function reportAt(stopsAt: RegExp, hasBudget: boolean) {
+    const { outcome, scenario, activities } = await seedOf('1', service, setting, stopsAt, { hasBudget });
+    const result = { sweep: { outcomes: [outcome] }, findings: [], scenario } as unknown as Result;
+    return {
+      tables: endStateSummaries(result),
+      progress: progressLines(result).join('\n'),
+      faults: activities.filter((text) => text.startsWith('following order if')),
+      counted: outcome.methodResults!.raceCoverage?.faults,
+    };
+  }
+
+  test('is named in the report if it never began', async () => {
+    const { tables, progress } = await reportAt(/^colliding/, false);
+    expect(tables).toEqual([]);
+    expect(progress).toMatch(/end states never .*: order/);
+    expect(progress).not.toContain('--route');
+  });
+
+  test('tries its first faults before them if there is a budget', async () => {
+    const { tables, progress } = await reportAt(/^colliding/, true);
+    expect(tables).toMatchObject([{ about: expect.stringMatching(/^12 runs .* left to try/) }]);
+    expect(progress).not.toContain('no table');
+  });
+
+  test('then goes on where it has left off, and ends with the same table', async () => {
+    expect(await reportAt(/$^/, true)).toEqual(await reportAt(/$^/, false));
+  });
 });

@@ -5,7 +5,7 @@ import { gridOf } from '../../../../reports/words/end-states.ts';
 import type { Change } from '../../../../sim/engine/world/programs/changes.ts';
 import { type EndState, stepFaultText } from '../../../../sim/web/end-states.ts';
 import type { Call } from '../../../../sim/web/races/observation.ts';
-import { addedSteps, faultsFor } from '../../../../sim/web/races/recovery/choices.ts';
+import { addedSteps, faultsFor, inOrderOfPromise } from '../../../../sim/web/races/recovery/choices.ts';
 import { effectKeyOf } from '../../../../sim/web/races/recovery/effects.ts';
 import { causeOf, headlineOf } from '../../../../sim/web/races/recovery/findings.ts';
 import { idleSystemOf, leaseUsOn, librariesIn } from '../../../../sim/web/races/recovery/idle.ts';
@@ -133,6 +133,7 @@ function judge(
   });
   return {
     verdict: judged.verdict,
+    name: cause?.name,
     identity: cause?.identity,
     omitted: lens.omissions.map(({ reason }) => reason),
   };
@@ -570,4 +571,58 @@ test('a headline fits on two lines, however much is missing', () => {
   const headline = headlineOf({ ...ending, verdict: 'lost' }, [], '20m');
   expect(headline.length).toBeLessThan(220);
   expect(headline).toMatch(/db\/a+ .*20m$/);
+});
+
+test('a long headline keeps its fault and the first place at which the work went wrong', () => {
+  const long = (name: string) => row(`${name}_of_the_service_for_online_orders`, 1, {});
+  const work = workOf([long('payments'), long('bonuses')], { ok: true });
+  const usual = lensFor(work, {}).stateOf(work);
+  const route = { name: 'POST /api/v1/orders/payments' };
+  const headline = headlineOf(
+    { usual, state: { ...usual, effects: [] }, route, telling: [], recurring: [], verdict: 'lost' },
+    [
+      {
+        by: 'caller-crash',
+        when: 'after',
+        caller: 'payments-service',
+        callee: 'db',
+        step: 'x'.repeat(48),
+        nth: 1,
+      },
+    ],
+    '20m',
+  );
+  expect(headline).toMatch(/payments-service crashes .* db\/payments_\w+ lacks/);
+});
+
+test('the name of a repeated effect leads with it, and compares each row with itself', () => {
+  const taken = (id: number, units: number) => ({
+    ...row('stock', id, { units: 9 - units }),
+    before: { id, units: 9 },
+  });
+  const usual = (id: number) => [order(id, 'paid'), taken(2, 2), taken(1, 1)];
+  expect(judge([order(1, 'pending'), taken(2, 4), taken(1, 2)], { usual }).name).toMatch(
+    /orders: db\/stock has units down by 2; db\/orders .*; db\/stock has units down by 4$/,
+  );
+});
+
+test("a fault at a library's step names the user's line or else the queue, and is tried after the application's", () => {
+  const jobs = key('q:mail:wait', '');
+  const lens = lensFor(workOf([], {}), { polls: [stepOn(jobs, 'poll', 'package')] });
+  const adding = stepOn(jobs, 'EVAL add');
+  Object.assign(adding.access!.remote!, {
+    callers: () => [{ file: 'src/mail.ts', line: 7, called: '/shop/node_modules/queues' }],
+  });
+  const steps = [adding, stepOn(jobs, 'EVAL take', 'package'), stepOn(charge(1, 1), 'INSERT', 'user')];
+  for (const { access } of steps) access!.committedUs = 0;
+  const machines = { db: { kind: 'service' } } as never;
+  const faults = faultsFor(steps, steps, {
+    allowed: () => ['kill'],
+    machines,
+    labelOf: (step) => lens.labelOf(step),
+  });
+  const crashes = inOrderOfPromise(faults, { machines }).filter(
+    ({ by, when }) => by === 'caller-crash' && when === 'after',
+  );
+  expect(crashes.map(stepFaultText).join()).toMatch(/INSERT.*,.* queues call at mail.ts:7,.* of q:mail:\*$/);
 });

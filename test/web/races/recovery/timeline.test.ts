@@ -1,0 +1,72 @@
+/** Which steps explain an end state, and which pattern they show, on plain data. */
+
+import { expect, test } from 'vitest';
+import type { Violation } from '../../../../sim/check/index.ts';
+import type { EndVerdict, StepFault } from '../../../../sim/web/end-states.ts';
+import { patternOf } from '../../../../sim/web/explain/patterns.ts';
+import { effectsOfChange } from '../../../../sim/web/races/recovery/effects.ts';
+import { stepOf } from '../../../../sim/web/races/recovery/steps.ts';
+import { timelineOf } from '../../../../sim/web/races/recovery/timeline.ts';
+import { access, call, row } from '../observations.ts';
+
+/** In `api w order, worker r order`, one program writes a table and another reads it. The table `queue` belongs to a library. */
+const stepsOf = (text: string) =>
+  text.split(', ').map((each, at) => {
+    const [caller, kind, table] = each.split(' ') as [string, string, string];
+    return stepOf(access(`${kind} db/${table}`, at), { caller, callee: 'db', step: `${kind} ${table}` });
+  });
+
+/** The pattern and the timeline of a run whose fault strikes the last step of `before`, and that leaves a wrong order. */
+function explained(verdict: EndVerdict, usual: string, before: string, after: string): string {
+  const all = stepsOf(`${before}, ${after}`);
+  const { atUs, caller } = stepsOf(before).at(-1)!;
+  const steps = timelineOf(
+    { verdict, telling: effectsOfChange(row('order', undefined, {}), []), recurring: [] },
+    { calls: [call(202)], steps: all, strikes: [{ atUs, steps: atUs + 1, fault: { caller } as StepFault }] },
+    {
+      usual: { steps: stepsOf(usual) },
+      isWork: () => true,
+      lens: { isBookkeeping: ({ step }) => step === 'w queue' },
+    },
+  ).sort((left, right) => left.atUs - right.atUs);
+  const pattern = patternOf(
+    { evidence: { type: 'end-state', state: { verdict }, steps } } as unknown as Violation,
+    [],
+  );
+  return `${pattern}: ${steps.map(({ atUs, role }) => all[atUs]!.step + (role ? ` (${role})` : '')).join(', ')}`;
+}
+
+const charging = 'api w queue, worker w queue, worker r charge, worker w charge';
+const lostAfter = (after: string) =>
+  explained('lost', `${charging}, worker w mail, worker w order`, charging, after);
+
+test('a retry that stops at its check is shown with that read, and without the steps of its queue', () => {
+  expect(lostAfter('worker w queue, worker r charge, worker w queue')).toBe(
+    'skipped retry: r charge, w charge (struck), r charge (skips)',
+  );
+});
+
+test('a retry that goes on after its check is not blamed', () => {
+  expect(lostAfter('worker r charge, worker w mail')).toBe(
+    'lost work: w queue, w charge (struck), r charge, w mail',
+  );
+});
+
+test('a job that never runs again is shown with what its queue did around the fault', () => {
+  expect(lostAfter('api w queue')).toBe('lost work: w queue, w charge (struck), w queue');
+});
+
+test('the last write is only blamed if no step is missing', () => {
+  const usual = 'api w queue, api w order, worker w charge, worker w order';
+  expect(explained('lost', usual, 'api w queue', 'worker w charge, worker w order, api w order')).toBe(
+    'late write: w queue (struck), w order, w order (overwrites)',
+  );
+  expect(explained('lost', usual, 'api w queue', 'worker w order, api w order')).toMatch(/^lost work/);
+});
+
+test('the usual rounds of a loop are not marked as repeated', () => {
+  const loop = 'worker w order, worker w order';
+  expect(explained('repeated', `api w queue, ${loop}`, 'api w queue', `${loop}, ${loop}`)).toBe(
+    'repeated effect: w queue (struck), w order, w order, w order (repeated), w order (repeated)',
+  );
+});
