@@ -4,6 +4,7 @@ import { distinctBy, groupBy } from '../../sim/check/collections.ts';
 import type { EndState, EndStateTable, EndVerdict, ShownEffect } from '../../sim/web/end-states.ts';
 import {
   briefList,
+  deltaText,
   endStateKind,
   hiddenValue,
   linksToNamesake,
@@ -222,7 +223,7 @@ export function gridOf(linked: readonly EndState[]): EndStateGrid {
  * @param hasExtra whether its place has more kinds of effects than without a fault
  */
 function effectText(
-  { noun, change, fields, count, owner }: ShownEffect,
+  { noun, change, fields, deltas = [], count, owner }: ShownEffect,
   all: readonly ShownEffect[],
   hasExtra: boolean,
 ): string {
@@ -243,7 +244,10 @@ function effectText(
   const shown = known.filter((field) => telling.includes(field));
   // If some fields must be cut, begin with those that set this effect apart.
   if (shown.length > shownFieldsMax) shown.sort((left, right) => sharersOf(left) - sharersOf(right));
-  const texts = shown.map(([name, value]) => `${name} ${value === hiddenValue ? 'set' : value}`);
+  const texts = shown.map(
+    ([name, value]) =>
+      `${name} ${value === hiddenValue ? 'set' : deltas.includes(name) ? deltaText(Number(value)) : value}`,
+  );
   const values = texts.length > shownFieldsMax ? briefList(texts, shownFieldsMax) : texts.join(', ');
   const amount = `${count} ${count === 1 ? noun : noun === 'entry' ? 'entries' : `${noun}s`}${change === 'changed' ? ' changed' : ''}`;
   const text = values === '' ? amount : `${count > 1 ? `${count} × ` : ''}${values}`;

@@ -67,14 +67,19 @@ export interface ShownEffect {
   readonly place: string;
   readonly noun: 'row' | 'entry' | 'call';
   readonly change: 'added' | 'changed' | 'removed';
-  /** The text of each field: `paid`, or `up by 10` for a number that has grown. Ids and times are `hiddenValue`. */
+  /** The text of each field: `paid`, or `+10` for a number that has grown. Ids and times are `hiddenValue`. */
   readonly fields: Readonly<Record<string, string>>;
+  /** The names of the fields whose text is the change of a number, rather than its value. */
+  readonly deltas?: readonly string[];
   readonly count: number;
   /** If the work began by creating several rows, such as orders: which of them this effect belongs to, counted from 1. */
   readonly owner?: number | undefined;
 }
 
 export const hiddenValue = '#';
+
+/** `down by 1`, since a reader would take `-1` for the number itself. */
+export const deltaText = (delta: number): string => `${delta < 0 ? 'down' : 'up'} by ${Math.abs(delta)}`;
 
 /** Whether the text of a field is a link to a column of the same name, as `<orders.user_id>` is in `user_id`. */
 export const linksToNamesake = (name: string, text: string): boolean =>

@@ -5,7 +5,15 @@ import type { Cause, Violation } from '../../../check/index.ts';
 import { shownByOperations } from '../../../check/index.ts';
 import { hashText } from '../../../engine/kernel/choices.ts';
 import type { EndState, EndStateEvidence, EndVerdict, ShownEffect, StepFault } from '../../end-states.ts';
-import { briefList, endStateKind, hiddenValue, passes, stepFaultsText, success } from '../../end-states.ts';
+import {
+  briefList,
+  deltaText,
+  endStateKind,
+  hiddenValue,
+  passes,
+  stepFaultsText,
+  success,
+} from '../../end-states.ts';
 import type { Route, WebBugKind } from '../../evidence.ts';
 import { routeText, serialEquivalenceCheck } from '../../evidence.ts';
 import { roughly } from '../judge/violation.ts';
@@ -51,18 +59,17 @@ const shortName = (text: string, identity: string): string =>
     ? text
     : `${text.slice(0, lengthsMax.name).replace(/;[^;]*$/, ';')} … (${(hashText(identity) >>> 0).toString(36)})`;
 
-/** A value as baselines have it, with `+10` or `-10` for the change of a number. */
+/** A value as baselines and JSON reports have it, with `+10` or `-10` for the change of a number. */
 const valueTextOf = ({ role, value }: Field): string =>
   shortened(
     `${role === 'growth' && Number(value) > 0 ? '+' : ''}${value}`.replace(/\s+/g, ' '),
     lengthsMax.value,
   );
 
-/** A value as reports show it, so that nobody takes the change of a number for the number itself. */
+const isDelta = ({ role, value }: Field): boolean => role === 'growth' && typeof value === 'number';
+
 const shownValueOf = (field: Field): string =>
-  field.role === 'growth' && typeof field.value === 'number'
-    ? `${field.value < 0 ? 'down' : 'up'} by ${Math.abs(field.value)}`
-    : valueTextOf(field);
+  isDelta(field) ? deltaText(Number(field.value)) : valueTextOf(field);
 
 const recurringText = ({ caller, step }: WorkStep): string =>
   `${caller} keeps sending "${step.replace(/….*/, '…')}"`;
@@ -228,9 +235,18 @@ export function endStateOf(
   const shown = [...groups.values()].map((alike): ShownEffect => {
     const { place, noun, change, owner, fields } = alike[0]!;
     const texts = Object.fromEntries(
-      fields.map((field) => [field.name, shownValueOf({ ...field, value: field.actual ?? field.value })]),
+      fields.map((field) => [field.name, valueTextOf({ ...field, value: field.actual ?? field.value })]),
     );
-    return { place, noun, change, fields: texts, count: alike.length, ...(owner && { owner }) };
+    const deltas = fields.filter(isDelta).map(({ name }) => name);
+    return {
+      place,
+      noun,
+      change,
+      fields: texts,
+      ...(deltas.length > 0 && { deltas }),
+      count: alike.length,
+      ...(owner && { owner }),
+    };
   });
   return { told, effects: shown, verdict, faults };
 }

@@ -7,7 +7,7 @@ import { type EndState, stepFaultText } from '../../../../sim/web/end-states.ts'
 import type { Call } from '../../../../sim/web/races/observation.ts';
 import { addedSteps, faultsFor, inOrderOfPromise } from '../../../../sim/web/races/recovery/choices.ts';
 import { effectKeyOf } from '../../../../sim/web/races/recovery/effects.ts';
-import { causeOf, headlineOf } from '../../../../sim/web/races/recovery/findings.ts';
+import { causeOf, endStateOf, headlineOf } from '../../../../sim/web/races/recovery/findings.ts';
 import { idleSystemOf, leaseUsOn, librariesIn } from '../../../../sim/web/races/recovery/idle.ts';
 import { Lens } from '../../../../sim/web/races/recovery/lens.ts';
 import type { WorkStep } from '../../../../sim/web/races/recovery/steps.ts';
@@ -625,4 +625,11 @@ test("a fault at a library's step names the user's line or else the queue, and i
     ({ by, when }) => by === 'caller-crash' && when === 'after',
   );
   expect(crashes.map(stepFaultText).join()).toMatch(/INSERT.*,.* queues call at mail.ts:7,.* of q:mail:\*$/);
+});
+
+test('the change of a number is a number in JSON, and reads as a change in the table', () => {
+  const work = workOf([stock(8, 0)], {});
+  const state = endStateOf(lensFor(work, {}).stateOf(work), 'complete', []);
+  expect(state.effects[0]!.fields.units).toBe('-1');
+  expect(gridOf([state]).rows[0]!.cells[1]!.lines).toEqual(['id 1, units down by 1']);
 });
