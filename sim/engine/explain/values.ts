@@ -42,7 +42,12 @@ export function differencesOf(from: unknown, to: unknown, path = ''): StateDiffe
       return differencesOf(from[name], to[name], path === '' ? name : `${path}.${name}`);
     });
   }
-  if (Array.isArray(from) && Array.isArray(to)) return differencesOfLists(from, to, path);
+  if (Array.isArray(from) && Array.isArray(to)) {
+    // Recorded states share their unchanged entries, so the beginning of a long log can be skipped without reading it.
+    let shared = 0;
+    while (shared < Math.min(from.length, to.length) && from[shared] === to[shared]) shared += 1;
+    return differencesOfLists(from.slice(shared), to.slice(shared), path);
+  }
   return [{ type: 'set', path, ...(from !== undefined && { from }), to: to ?? null }];
 }
 

@@ -38,13 +38,16 @@ export function toJson(value: object): string;
 /** Undefined for what JSON leaves out. */
 export function toJson(value: unknown): string | undefined;
 export function toJson(value: unknown): string | undefined {
-  return JSON.stringify(value, (_, part: unknown) => {
-    if (typeof part === 'bigint') return String(part);
-    if (typeof part !== 'object' || part === null) return part;
-    if (part instanceof Map) return Object.fromEntries(part);
-    if (part instanceof Set) return [...part];
-    if (part instanceof Uint8Array)
-      return [...part].map((byte) => byte.toString(16).padStart(2, '0')).join('');
-    return part;
-  });
+  return JSON.stringify(value, (_, part: unknown) => jsonFormOf(part));
+}
+
+/** Converts a big integer, a map, a set or bytes to a type that JSON has. Nested values are not converted. */
+export function jsonFormOf(value: unknown): unknown {
+  if (typeof value === 'bigint') return String(value);
+  if (typeof value !== 'object' || value === null) return value;
+  if (value instanceof Map) return Object.fromEntries(value);
+  if (value instanceof Set) return [...value];
+  if (value instanceof Uint8Array)
+    return [...value].map((byte) => byte.toString(16).padStart(2, '0')).join('');
+  return value;
 }

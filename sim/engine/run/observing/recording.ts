@@ -10,6 +10,7 @@ import type { FileState, MachineState, RunRecord, StateChange } from '../outcome
 import { attributed } from './attribution.ts';
 import { toJson } from './exposed.ts';
 import { Sketchbook } from './sketchbook.ts';
+import { snapshotOf } from './snapshot.ts';
 
 /** How many bytes at the end of a file are recorded. */
 const endBytes = 60;
@@ -17,8 +18,8 @@ const endBytes = 60;
 export class Recording {
   readonly trace: TraceEvent[] = [];
   readonly #changes: StateChange[] = [];
-  /** Each machine's last state: every top-level field as JSON. */
-  readonly #last = new Map<HostId, ReadonlyMap<string, string>>();
+  /** Each machine's last state: a snapshot of every top-level field. */
+  readonly #last = new Map<HostId, ReadonlyMap<string, unknown>>();
   readonly #files = new Map<HostId, ReadonlyMap<string, SeenFile>>();
   readonly #sketchbook = new Sketchbook();
 
@@ -34,16 +35,16 @@ export class Recording {
       if (last !== undefined || files !== undefined) this.#changes.push({ ...position, fields: null });
       return;
     }
-    const now = new Map<string, string>();
+    const now = new Map<string, unknown>();
     let fields: Record<string, unknown> | undefined;
     for (const [name, value] of Object.entries(state)) {
-      // A state is a live object: only its JSON can be compared, and kept.
-      const json = toJson(value);
-      if (json === undefined) continue;
-      now.set(name, json);
-      if (last?.get(name) === json) continue;
+      const previous = last?.get(name);
+      const snapshot = snapshotOf(value, previous);
+      if (snapshot === undefined) continue;
+      now.set(name, snapshot);
+      if (snapshot === previous) continue;
       fields ??= {};
-      fields[name] = JSON.parse(json);
+      fields[name] = snapshot;
     }
     for (const name of last?.keys() ?? []) if (!now.has(name)) fields = { ...fields, [name]: null };
     if (fields === undefined && last !== undefined && files === undefined) return;
