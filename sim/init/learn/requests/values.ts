@@ -1,5 +1,6 @@
 /** Values to try for a field that is not a reference. Strings vary with `{key}`. */
 import { sample, stringMatching } from 'fast-check';
+import { getOrCreate } from '../../../check/collections.ts';
 import { asString, propertiesOf } from '../../../check/plain.ts';
 import { fieldValues, guesses, someList, suggestedBy, wordsOf } from '../../../web/guesses.ts';
 import { escapeTemplate } from '../../../web/http/template.ts';
@@ -166,6 +167,9 @@ function optionsIn(text: string): unknown[] {
   return options.slice(0, 3).map((word) => (/^-?\d+$/.test(word) ? Number(word) : word));
 }
 
+/** By pattern. Each attempt at a request asks for the same patterns again, and fast-check is slow to prepare one. */
+const samples = new Map<string, unknown[]>();
+
 /** A string that matches a regular expression. If the pattern allows it, the string contains `{key}`, so that it varies. */
 function generated(pattern: string | undefined): unknown[] {
   if (pattern === undefined || pattern.length > 200) return [];
@@ -173,11 +177,10 @@ function generated(pattern: string | undefined): unknown[] {
     const expression = new RegExp(pattern);
     if (expression.test('12:00') && !expression.test('samplea')) return ['12:00', '13:00'];
     if (expression.test('samplea') && expression.test('samplek27')) return ['sample{key}'];
-    return sample(stringMatching(expression, { size: 'xsmall' }), {
-      seed: 1,
-      numRuns: 1,
-      unbiased: true,
-    }).map(literal);
+    const options = { seed: 1, numRuns: 1, unbiased: true };
+    return getOrCreate(samples, pattern, () =>
+      sample(stringMatching(expression, { size: 'xsmall' }), options).map(literal),
+    );
   } catch {
     // fast-check supports no lookarounds.
     return [];
