@@ -349,7 +349,7 @@ test("npm installs it beside packages that BullMQ's peers conflict with", {
   const lockedPackages = async () =>
     JSON.parse(await readFile(join(project.folder, 'package-lock.json'), 'utf8')).packages;
   await project.create(others);
-  await project.output(`npm install --package-lock-only ${caching}`);
+  await project.output(`npm install --package-lock-only --no-audit ${caching}`);
   const { version } = (await lockedPackages())['node_modules/redis'];
   await project.install(others, '--package-lock-only');
   expect(await lockedPackages()).toMatchObject({
@@ -363,8 +363,11 @@ const yarnSettings =
   'YARN_NPM_REGISTRY_SERVER=$(npm config get registry) YARN_UNSAFE_HTTP_WHITELIST="*" YARN_NODE_LINKER=node-modules';
 
 describe.each([
-  ['pnpm', `npx -y pnpm@10 add -D --strict-peer-dependencies --config.hoist=false ${tarball}`],
-  ['yarn', `${yarnSettings} npx -y -p @yarnpkg/cli-dist@4 yarn add -D skerry@file:${tarball}`],
+  [
+    'pnpm',
+    `npx -y ${caching} pnpm@10 add -D ${caching} --strict-peer-dependencies --config.hoist=false ${tarball}`,
+  ],
+  ['yarn', `${yarnSettings} npx -y ${caching} -p @yarnpkg/cli-dist@4 yarn add -D skerry@file:${tarball}`],
 ])('installed by %s', (manager, command) => {
   const neighbours: [string, Record<string, string>, string][] = isRelease
     ? [

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { exitCodes } from '../../sim/cli/exit.ts';
 import { starterContracts } from '../../sim/cli/init/contract-starter.ts';
+import { firstViolation } from '../first-violation.ts';
 import { workplace } from './skerry.ts';
 
 const { folder, write, skerry, reported } = workplace();
@@ -46,8 +47,9 @@ describe.each(starterContracts)('the starter for %s', (contract) => {
     } = /To break it, replace `(.*)` with `(.*)`/.exec(source)!;
     const rest = source.slice(index + comment.length);
     write(`${name}.ts`, source.slice(0, index) + rest.replace(correct!, broken!));
-    const { report } = await reported('run', `${name}.yaml`, '--seeds', '60', '--bail', '--no-shrink');
-    expect(report.results.at(-1)!.violations[0]!.check).toBe(contractChecks[contract]![0]);
+    expect((await firstViolation(join(folder, `${name}.yaml`), 60))?.check).toBe(
+      contractChecks[contract]![0],
+    );
   });
 });
 
@@ -113,8 +115,7 @@ test.each([
   await skerry('init', name, '--from', contract);
   write(`${name}.ts`, read(`${name}.ts`).replace(correct!, wrong!));
   write(`${name}.yaml`, `protocol: ./${name}.ts\nduration: 2s\n${scenario}\n`);
-  const { report } = await reported('run', `${name}.yaml`, '--seeds', '3', '--bail', '--no-shrink');
-  expect(report.results.at(-1)!.violations[0]?.check).toBe(check);
+  expect((await firstViolation(join(folder, `${name}.yaml`), 3))?.check).toBe(check);
 });
 
 test('an unknown contract gets the names of the others', async () => {
@@ -216,9 +217,9 @@ test.each([
   ["try { report({ type: 'vote' }); } catch {}", 'has no fact of type "vote" (did you mean "voted"?)'],
   ["host.report({ type: 'voted' });", "report needs a contract from 'skerry/contracts'"],
 ])('the wrong fact in %s fails the run', async (line, message) => {
-  const { report } = await reported('run', bank(`wrong-${line.length}`, line), '--seed', '1', '--no-shrink');
-  expect(report.results[0]!.violations[0]!.message).toContain(message);
-  expect(report.results[0]!.violations[0]!.message).toMatch(/wrong-\d+\.ts:\d+/);
+  const violation = await firstViolation(join(folder, bank(`wrong-${line.length}`, line)));
+  expect(violation?.message).toContain(message);
+  expect(violation?.message).toMatch(/wrong-\d+\.ts:\d+/);
 });
 
 test('a finding says that it rests on reports', async () => {

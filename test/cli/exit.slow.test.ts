@@ -3,6 +3,7 @@
 import { existsSync, mkdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
+import { repetitions } from '../release.ts';
 import { withEnoughTime } from './enough-time.ts';
 import { failureIn, fixture, scenario, skerryIn, workplace } from './skerry.ts';
 
@@ -62,7 +63,10 @@ describe('0: as expected', slow, () => {
 
   test('the files that init writes work and are not overwritten', async () => {
     expect((await skerry('init', 'first/ledger')).code).toBe(0);
-    expect(await skerry('run', 'first/ledger.yaml', '--seeds', '10')).toMatchObject({ code: 0, error: '' });
+    expect(await skerry('run', 'first/ledger.yaml', '--seeds', `${repetitions(10)}`)).toMatchObject({
+      code: 0,
+      error: '',
+    });
     const again = await skerry('init', 'first/ledger');
     expect(again).toMatchObject({ code: 64, out: '', error: expect.stringContaining('first/ledger.yaml') });
   });
@@ -212,7 +216,7 @@ describe('130: interrupted', slow, () => {
   test('more than 100 seeds get branches on top', async () => {
     const file = write(
       'branches.yaml',
-      'protocol: raft\nnodes: 3\nduration: 1s\nrecovery: 1s\nnemesis: { every: 200ms }',
+      'protocol: raft\nnodes: 3\nduration: 1s\nrecovery: 1s\nworkload: { clients: 2, rate: 20 }\nnemesis: { every: 200ms }',
     );
     const { report } = await reported('run', file, '--seeds', '110');
     const branches = report.results.filter(({ seed }) => seed.includes('~')).length;

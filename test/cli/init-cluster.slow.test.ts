@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { parse } from 'yaml';
 import { fencesOf } from '../reports/fences.ts';
-import { workplace } from './skerry.ts';
+import { skerryIn, workplace } from './skerry.ts';
 
 const { folder, write, start } = workplace('built');
 
@@ -13,6 +13,7 @@ function project(name: string, files: Readonly<Record<string, string>>) {
     write(join(name, file), text);
   return {
     skerry: (...words: string[]) => start(words, {}, name).ended,
+    run: (...words: string[]) => skerryIn(join(folder, name), ['run', ...words]),
     read: (file = 'skerry.yaml') => readFileSync(join(folder, name, file), 'utf8'),
     write: (file: string, text: string) => write(join(name, file), text),
   };
@@ -23,7 +24,7 @@ const [server, script] = fencesOf(
 ).map(({ body }) => body);
 
 test('the cluster of the guide gets its requests, fails linearizability, and passes with the weaker line', async () => {
-  const { skerry, read, write } = project('guide', { 'server.js': server!, 'start.sh': script! });
+  const { skerry, run, read, write } = project('guide', { 'server.js': server!, 'start.sh': script! });
   const { code, out } = await skerry('init');
   expect([code, out]).toEqual([0, expect.stringContaining('only for peers: POST /replicate')]);
   expect(parse(read()).workload).toEqual({
@@ -39,9 +40,9 @@ test('the cluster of the guide gets its requests, fails linearizability, and pas
       get: 'GET /kv/{key} -> value',
     },
   });
-  expect((await skerry('run', '--bail', '--no-shrink')).out).toContain('linearizable:');
+  expect((await run('--bail', '--no-shrink')).out).toContain('linearizable:');
   write('skerry.yaml', read().replace('# checks:', 'checks:'));
-  const passed = await skerry('run', '--seeds', '2');
+  const passed = await run('--seeds', '2');
   expect(passed.out).toMatch(
     /^✓[\s\S]*cluster: 3 servers[\s\S]*thin pass: 2 seeds.*\s+.*--seeds 500[\s\S]*localhost: passed on/m,
   );
@@ -64,7 +65,7 @@ test('an interruption keeps the nodes that were found', async () => {
 });
 
 test('a launcher is followed, and nodes that register at another one start after it', async () => {
-  const { skerry, read } = project('launched', {
+  const { skerry, run, read } = project('launched', {
     'package.json': '{ "type": "module", "scripts": { "start": "node launch.js" } }',
     'launch.js': `import { fork } from 'node:child_process';
       fork('./registry.js');
@@ -79,7 +80,7 @@ test('a launcher is followed, and nodes that register at another one start after
     node1: { run: 'sleep 0.5 && node worker.js', args: ['4001'] },
     node2: { run: 'sleep 0.5 && node worker.js', args: ['4002'] },
   });
-  expect((await skerry('run')).error).toMatch(/no put has succeeded[\s\S]*TODO: write the value/);
+  expect((await run()).error).toMatch(/no put has succeeded[\s\S]*TODO: write the value/);
 });
 
 test('nodes that are not found leave a gap, and init goes on once that is filled', async () => {
@@ -171,14 +172,14 @@ test('a node that waits for an answer on stdin is pointed to modules', async () 
 });
 
 test('a warning about the scenario names its line, and the sweep goes on', async () => {
-  const { skerry } = project('misspelt', {
+  const { run } = project('misspelt', {
     'server.js': server!,
     'skerry.yaml': `machines:
   node: { run: ./server.js, env: { PORT: 80, NODES: 'node:80', OTHERS: '{peer}' } }
 workload: { model: kv, requests: { put: 'PUT http://node/kv/{key} {"value":{value}}', get: 'GET http://node/kv/{key}' } }
 duration: 1s`,
   });
-  const { out, error } = await skerry('run', '--seed', '1');
+  const { out, error } = await run('--seed', '1');
   expect([error, out]).toEqual([
     expect.stringMatching(/warning: skerry.yaml:2:.*\{peer\}/),
     expect.stringContaining('1 scenario'),
@@ -198,7 +199,7 @@ test('a part of the README is not enough if its nodes call one that it leaves ou
 });
 
 test('a store of bytes gets its keys and values in Base64, and may answer with a list', async () => {
-  const { skerry, read } = project('bytes', {
+  const { skerry, run, read } = project('bytes', {
     'package.json': twoScripts,
     'README.md': `# Raft\ncurl localhost:4001/set -d '{"key":"Zm9v","value":"YmFy"}'\ncurl localhost:4001/query -d '{"keys":["Zm9v"]}'`,
     'server.js': `import { createServer } from 'node:http';
@@ -218,11 +219,11 @@ test('a store of bytes gets its keys and values in Base64, and may answer with a
     put: { request: 'POST /set', json: { key: '{key as base64}', value: '{value as base64}' } },
     get: { request: 'POST /query -> values.0', json: { keys: ['{key as base64}'] } },
   });
-  expect((await skerry('run', '--seed', '1', '--set', 'nemesis={ faults: [pause] }')).code).toBe(0);
+  expect((await run('--seed', '1', '--set', 'nemesis={ faults: [pause] }')).code).toBe(0);
 });
 
 test('a single lock server gets a client file, and one that cannot be loaded is no finding', async () => {
-  const { skerry, read, write } = project('lock', {
+  const { skerry, run, read, write } = project('lock', {
     'package.json': '{ "type": "module", "bin": { "lockd": "./bin/lockd.js" } }',
     'README.md': '# A lock server',
     'bin/lockd.js': `import { createServer } from 'node:net'; createServer().listen(4000);`,
@@ -233,6 +234,6 @@ test('a single lock server gets a client file, and one that cannot be loaded is 
     'skerry.client.mjs',
     `import { readFileSync } from 'node:fs';\nreadFileSync('lock.proto');\n${read('skerry.client.mjs')}`,
   );
-  const { code, error } = await skerry('run');
+  const { code, error } = await run();
   expect([code, error]).toEqual([64, expect.stringContaining('lock.proto')]);
 });

@@ -8,8 +8,8 @@
  *   The README explains its run line by line, so there those lines must match, too.
  * - All TypeScript must compile, and `ts` fences that call `simulate` must pass with one seed.
  *
- * Every page runs in full for a release. Otherwise only the commands of the README do, and the scenarios of the other pages are only
- * validated, since their sweeps repeat what other tests try, with more seeds.
+ * Every page runs in full for a release. Otherwise only the commands of the README do, with at most ten `--seeds`. The scenarios of the
+ * other pages are only validated, since their sweeps repeat what other tests try, with more seeds.
  * `UPDATE_DOCS=1` writes what the commands print into the pages, to be read in review.
  */
 import { spawnSync } from 'node:child_process';
@@ -33,6 +33,7 @@ import { docstringExamples } from '../docstrings.ts';
 import { hasPackages, inPackages } from '../packages/installed.ts';
 import { hasServers } from '../programs/databases/servers.ts';
 import { isRelease } from '../release.ts';
+import { v8Flags } from '../v8-flags.ts';
 import { commandsOf, fencesOf, fits, shape, writeFences } from './fences.ts';
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
@@ -93,7 +94,7 @@ function run(command: string, folder: string, variables: Record<string, string> 
     ...variables,
   };
   // npx would take longer to find a program than most of them take to run.
-  const direct = command.replace(/^npx /, 'node_modules/.bin/');
+  const direct = command.replace(/^npx /, `node ${v8Flags.join(' ')} node_modules/.bin/`);
   return spawnSync('bash', ['-c', direct], { cwd: folder, encoding: 'utf8', env });
 }
 
@@ -198,7 +199,7 @@ describe.each(pages)('%s', (page) => {
     test(line, { timeout: 300_000, skip }, () => {
       write(after);
       const { stdout, stderr, status } = run(
-        line,
+        isRelease || update ? line : line.replace(/--seeds \d{2,}/, '--seeds 10'),
         folder,
         !isRelease && line.startsWith('npx vitest') ? { SKERRY_SEEDS: '3' } : {},
       );

@@ -45,7 +45,8 @@ async function simulatedOutputs(seeds: readonly string[]): Promise<string[]> {
 test.skipIf(!hasGo)(
   `sockets, files, clocks, signals and streams work as in a native build (${withoutGo})`,
   async () => {
-    const native = execFileSync('go', ['run', '.', ...argv], {
+    // On a fresh machine, compiling the standard library takes far longer than the test, so it is not optimised.
+    const native = execFileSync('go', ['run', '-gcflags=all=-N -l -dwarf=false', '.', ...argv], {
       cwd: folder,
       env: { ...process.env, ...env, CGO_ENABLED: '0' },
       input: `${input.join('\n')}\n`,

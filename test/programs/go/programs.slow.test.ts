@@ -146,7 +146,7 @@ describe.skipIf(!hasGo)(`Go (${withoutGo})`, () => {
     expect(replayed.out.match(/stderr: /g)?.length ?? 0).toBeLessThan(5);
 
     write('store/main.go', readFileSync(goFixture('store/main.go'), 'utf8').replace('handling', 'serving'));
-    expect((await skerry('replay', file, '--no-shrink')).error).toContain(
+    expect((await skerry('replay', file, '--until', '1ms')).error).toContain(
       'the binary of ./store had the hash',
     );
   });
@@ -167,7 +167,7 @@ describe.skipIf(!hasGo)(`Go (${withoutGo})`, () => {
     const scenario = write(
       'gateway.yaml',
       `${body}
-workload: { model: kv, target: 'http://gateway:8080', requests: { put: 'PUT /{key} {value}', get: 'GET /{key}' } }
+workload: { model: kv, clients: 3, rate: 20, target: 'http://gateway:8080', requests: { put: 'PUT /{key} {value}', get: 'GET /{key}' } }
 duration: 2s
 faults: [{ at: 500ms, for: 200ms, kill: { targets: [gateway] } }, { at: 1s, for: 200ms, partition: { isolate: [node1] } }]`,
     );
