@@ -22,6 +22,7 @@ workload:
   model: self
   clients: 1
   requests:
-    order: POST http://orders:3000/orders
+    # No timer of these services is longer than a minute, so skerry need not wait the usual 20 for more work.
+    order: { request: POST http://orders:3000/orders, background: 2m }
 # Each of the three services may crash. For late replies and broken connections as well, write nemesis: {}.
 nemesis: { faults: [kill], storage: [keep], targets: [[orders], [stock], [payments]] }
