@@ -330,6 +330,7 @@ const layers: readonly Layer[] = [
       'sim/web/end-states.ts',
       'sim/web/races/progress.ts',
       'sim/web/races/results.ts',
+      'sim/web/races/symptoms.ts',
       'sim/engine/source-location.ts',
       'sim/engine/run/observing/exposed.ts',
       'sim/engine/scenario/cluster.ts',

@@ -70,13 +70,16 @@ export function gridLines(
     return [...cellTexts([told!]), ...cellTexts(unusual), ...asUsual].map(fold);
   };
   const heading = fits
-    ? columns
-        .map((name, at) => name.padEnd(widths[at]!))
-        .join(gap)
-        .trimEnd()
-    : 'Each state begins with what differs from the first one.';
+    ? margin +
+      palette.faint(
+        columns
+          .map((name, at) => name.padEnd(widths[at]!))
+          .join(gap)
+          .trimEnd(),
+      )
+    : `  ${palette.faint('(Each state begins with what differs from the first one.)')}`;
   return [
-    margin + palette.faint(heading),
+    heading,
     ...rows.flatMap((row) => {
       const { standing, verdict, cause, replay, command } = row;
       const head = `  ${paints[standing](`${standingSigns[standing]} ${verdict}`.padEnd(headWidth))}${gap}`;

@@ -12,6 +12,7 @@ import {
   stepFaultsText,
 } from '../../sim/web/end-states.ts';
 import { progressIn } from '../../sim/web/races/progress.ts';
+import { hasSameSymptom } from '../../sim/web/races/symptoms.ts';
 import { counted, duration } from '../numbers.ts';
 import type { ReportedFinding, Result } from '../result.ts';
 import { isLog, logText, withShortLists } from './histories.ts';
@@ -73,16 +74,24 @@ export function endStateSummaries({ sweep: { outcomes }, findings, scenario }: R
   const tables = outcomes
     .flatMap(({ methodResults }) => methodResults?.endStates ?? [])
     .filter(({ states }) => states.length > 0);
+  if (tables.length === 0) return [];
   const { unconfirmed = [] } = progressIn(outcomes) ?? {};
+  const causes = outcomes.flatMap(({ violations }) => violations.flatMap(({ cause }) => cause ?? []));
+  // Two seeds may give one state different names, and its finding has only one of them.
+  const withReportedName = (state: EndState): EndState => {
+    const seen = causes.find(({ name }) => name === state.finding);
+    const reported = seen && findings.find(({ cause }) => cause && hasSameSymptom(cause, seen));
+    return reported ? { ...state, finding: reported.cause!.name } : state;
+  };
   const lacksModel = scenario.workload.model === undefined;
   return [
     ...groupBy(tables, ({ request, variant, states }) =>
-      JSON.stringify([request, variant, states[0]]),
+      JSON.stringify([request, variant, states[0]!.verdict, contentOf(states[0]!)]),
     ).values(),
   ].map((alike) => {
     const states = distinctBy(
-      alike.flatMap((table) => table.states),
-      ({ finding, told, effects }) => finding ?? [told, effects],
+      alike.flatMap((table) => table.states).map(withReportedName),
+      (state) => state.finding ?? contentOf(state),
     );
     const { columns, rows } = gridOf(states);
     const whole = alike.filter(({ isOpening }) => !isOpening);
@@ -101,6 +110,10 @@ export function endStateSummaries({ sweep: { outcomes }, findings, scenario }: R
     };
   });
 }
+
+/** A key that is equal for states with the same answers and effects, in whatever order those happened. */
+const contentOf = ({ told, effects }: EndState): string =>
+  JSON.stringify([told, effects.map((effect) => JSON.stringify(effect)).sort()]);
 
 /** Whether two findings are end states of the same route with the same verdict and pattern. */
 export const areAlikeEndStates = (

@@ -1,6 +1,8 @@
 /** What a sweep has done about the routes of a service. */
 
+import { groupBy } from '../../sim/check/collections.ts';
 import type { Interruption, Sweep } from '../../sim/engine/index.ts';
+import type { EndStateTable } from '../../sim/web/end-states.ts';
 import type { RouteRow } from '../../sim/web/index.ts';
 import { raceCoveragesOf } from '../../sim/web/races/results.ts';
 import { counted } from '../numbers.ts';
@@ -97,7 +99,7 @@ export function routeSummaries({ sweep: { routes, outcomes } }: Result): RouteSu
   const routesOf = (f: string) => rows.filter(({ requests }) => requests.includes(f)).map(nameOf);
   const followed = outcomes
     .flatMap(({ methodResults }) => methodResults?.endStates ?? [])
-    .flatMap(({ request, runs }) => (runs.once > 0 ? request : []));
+    .filter(({ runs }) => runs.once > 0);
   const hasSucceeded = (f: string) => outcomes.some(({ exercised }) => exercised?.kinds[f]?.succeeded);
   return rows.map((row) => {
     const { isWrite, standing, requests, reason } = row;
@@ -118,12 +120,22 @@ export function routeSummaries({ sweep: { routes, outcomes } }: Result): RouteSu
       rivals: [...new Set(rivals)],
       faults: [
         ...faultTexts(faults),
-        ...(requests.some((f) => followed.includes(f))
-          ? ['followed until at rest, with each step broken']
-          : []),
+        ...followedTexts(followed.filter(({ request }) => requests.includes(request))),
       ],
     };
   });
+}
+
+/** @param tables those of one route. A search has several if it was resumed, or ran in several seeds */
+function followedTexts(tables: readonly EndStateTable[]): string[] {
+  if (tables.length === 0) return [];
+  const hasTriedSingleFaults = ({ remaining, isCutShort, runs }: EndStateTable) =>
+    remaining
+      ? remaining.stage !== 'once' || remaining.faults === 0
+      : !isCutShort || runs.twice + runs.paired > 0;
+  const searches = groupBy(tables, ({ request, variant }) => `${request} ${variant}`);
+  const isFinished = [...searches.values()].every((alike) => alike.some(hasTriedSingleFaults));
+  return [`followed until at rest, with ${isFinished ? 'each step' : 'some steps'} broken`];
 }
 
 const faultNames: Readonly<Record<Interruption['by'], string>> = {

@@ -88,9 +88,31 @@ test('a link to a column of the same name is only shown if it tells two states a
 test('the row of a finding says how to replay it', () => {
   const endStates = [{ states: [{ ...stateWith(), finding: 'lost' }], runs: { once: 1 }, restUs: 0 }];
   const [summary] = endStateSummaries({
-    sweep: { outcomes: [{ methodResults: { endStates } }] },
+    sweep: { outcomes: [{ violations: [], methodResults: { endStates } }] },
     findings: [{ cause: { name: 'lost' }, replay: 'skerry replay lost.json' }],
     scenario: { workload: { model: 'self' } },
   } as unknown as Result);
   expect(gridLines(summary!, plainStyle).at(-1)!.trim()).toBe('replay: skerry replay lost.json');
+});
+
+test('two seeds whose writes come in different orders share a table and its rows', () => {
+  const effects = [added('db/order', {}), added('db/payment', {})];
+  const causeOf = (name: string) => ({ name, identity: { kind: 'end state', details: ['nothing is done'] } });
+  const outcomes = [effects, effects.toReversed()].map((usual, at) => {
+    const states = [
+      { ...stateWith(...usual), verdict: 'complete' },
+      { ...stateWith(), finding: `name ${at}` },
+    ];
+    const endStates = [{ states, runs: { once: 1 }, restUs: 0 }];
+    return { violations: [{ cause: causeOf(`name ${at}`) }], methodResults: { endStates } };
+  });
+  const findings = [{ cause: causeOf('name 1'), replay: 'again' }];
+  expect(
+    endStateSummaries({ sweep: { outcomes }, findings, scenario: { workload: {} } } as unknown as Result),
+  ).toMatchObject([{ rows: [{ verdict: 'done' }, { replay: 'again' }] }]);
+});
+
+test('the note above a narrow table is not aligned with the cells of its first row', () => {
+  const [note] = gridLines(gridOf([stateWith(added('db/payment', {}))]), { ...plainStyle, columns: 40 });
+  expect(note).toMatch(/^ {2}\(Each state/);
 });

@@ -96,6 +96,8 @@ export interface Effect {
   readonly footprint: StatementFootprint;
   /** As in `RemoteAccess`. */
   readonly summary: string;
+  /** As in `RemoteAccess`. */
+  readonly parameters?: readonly string[] | undefined;
   /** The keys that it has changed. Only for Redis. */
   changedKeys?: readonly string[];
   /** Whether it has changed rows. Only for servers whose statements overlap. */
@@ -112,6 +114,8 @@ export interface StatementListener {
   readonly isDetailed: boolean;
   /** Whether somebody reads `Effect.missedKey`. */
   readonly notesMisses?: boolean;
+  /** Whether somebody reads `Effect.parameters`. */
+  readonly notesParameters?: boolean;
   /**
    * Who has sent the bytes that are being decoded.
    * @param key that of a `Claim`, if they make the server carry out a statement

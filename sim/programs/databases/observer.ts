@@ -52,6 +52,10 @@ export class ConnectionObserver implements StatementListener {
     this.#decoder = server.dialect.decoder(this);
   }
 
+  get notesParameters(): boolean {
+    return this.#server.world.programs.accesses.notesParameters;
+  }
+
   get notesMisses(): boolean {
     return this.#server.world.programs.accesses.notesMisses;
   }
@@ -120,6 +124,7 @@ export class ConnectionObserver implements StatementListener {
       remote: {
         server: host.id,
         summary,
+        parameters: this.notesParameters ? effect.parameters : undefined,
         changed: changed.map(named),
         missedKey: effect.missedKey,
         callers: world.programs.accesses.notesCallers ? origin.callers : undefined,

@@ -1,4 +1,5 @@
 /** Decides which bug a failure shows, whether two failures show the same one, and whether a sweep tolerates it. */
+
 import type { ReportedFinding } from '../../../reports/index.ts';
 import {
   bySeverity,
@@ -12,6 +13,7 @@ import {
 import { causeOf } from '../../engine/run/judging/causes.ts';
 import { incidentOf } from '../../engine/run/settings/incidents.ts';
 import { isTolerated } from '../../engine/search/sweep.ts';
+import { hasSameSymptom } from '../../web/races/symptoms.ts';
 import type { Baseline } from './baseline.ts';
 import type { Failure } from './failure-file.ts';
 import type { FindingSubject } from './subject.ts';
@@ -80,7 +82,7 @@ export function distinctIn(
       violations.slice(0, at).map(causeOf),
     ];
     const followsLeak = evidence?.type === 'hang' && earlier.some(({ kind }) => kind === 'connection leak');
-    if (followsLeak || earlier.some(({ name }) => name === cause.name)) return false;
+    if (followsLeak || earlier.some((other) => hasSameSymptom(other, cause))) return false;
     return (
       methodResults?.scripts !== undefined ||
       cause.name !== check ||
@@ -101,7 +103,8 @@ export function isSameFinding(left: Identified, right: Identified): boolean {
   if (left.cause === undefined || right.cause === undefined) return left.cause === right.cause;
   const isVague = left.cause.faults === undefined && firstCauseOf(left.outcome).faults !== undefined;
   return (
-    isSameCause(left.cause, right.cause) &&
+    hasSameSymptom(left.cause, right.cause) &&
+    isSameCause(left.cause, { ...right.cause, name: left.cause.name }) &&
     (left.accepted === undefined) === (right.accepted === undefined) &&
     (!isVague || incidentOf(left.outcome) === incidentOf(right.outcome))
   );
@@ -109,6 +112,6 @@ export function isSameFinding(left: Identified, right: Identified): boolean {
 
 /** Whether a run fails, but only because of bugs that are known to differ from the recorded one. */
 export function showsOtherBug({ violations }: Outcome, { violations: [recorded] }: Failure): boolean {
-  const isOther = (violation: Violation) => causeOf(violation).name !== recorded!.cause!.name;
+  const isOther = (violation: Violation) => !hasSameSymptom(causeOf(violation), recorded!.cause!);
   return recorded?.cause?.kind !== undefined && violations.length > 0 && violations.every(isOther);
 }

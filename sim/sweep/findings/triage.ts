@@ -9,6 +9,7 @@ import { incidentOf } from '../../engine/run/settings/incidents.ts';
 import { shellWord } from '../../platform/shell.ts';
 import { near } from '../../sandbox/modules/module-error.ts';
 import { leavesDamage } from '../../web/races/judge/harm.ts';
+import { symptomOf } from '../../web/races/symptoms.ts';
 import type { Baseline } from './baseline.ts';
 import {
   distinctIn,
@@ -62,7 +63,7 @@ export async function triage(
   const bySymptom = new Map<string, Outcome[]>();
   for (const outcome of outcomes.filter((each) => !options.skipsExpected || isUnexpected(scenario, each))) {
     for (const violation of distinctIn(subject, outcome))
-      addTo(bySymptom, causeOf(violation).name, focusedOn(outcome, violation));
+      addTo(bySymptom, symptomOf(causeOf(violation)), focusedOn(outcome, violation));
   }
   const isExpected = scenario.expect.verdict === 'failed';
   const groups = [...bySymptom.values()];
@@ -142,8 +143,8 @@ async function findingsIn(
   examiner: Examiner,
   { baseline, isThorough }: TriageOptions,
 ): Promise<Identified[]> {
-  const { name, faults } = firstCauseOf(runs[0]!);
-  const scripted = runs.filter(({ methodResults }) => methodResults?.scripts?.[name] !== undefined);
+  const { faults } = firstCauseOf(runs[0]!);
+  const scripted = runs.filter((run) => run.methodResults?.scripts?.[firstCauseOf(run).name] !== undefined);
   const first = scripted.find(({ violations }) => leavesDamage(violations[0]!)) ?? scripted[0] ?? runs[0]!;
   const shrinks = mayShrink && examiner.isWorthShrinking(first);
   const examined = async (outcome: Outcome): Promise<Identified> => {

@@ -22,6 +22,7 @@ import { duplicateOf, Moves, valuesOf } from './moves.ts';
 import { Notes } from './notes.ts';
 import type { HiddenExperiments, Omission, UndecidedSuspect } from './results.ts';
 import { withResults } from './results.ts';
+import { hasSameSymptom, symptomOf } from './symptoms.ts';
 
 /** The most suspects of one bug that are replayed before it counts as unconfirmed. */
 const replaysMax = 4;
@@ -101,7 +102,7 @@ export class AgendaSearch {
     );
     // Deduplicate end states by identity rather than name: the same state may be reached again with a worse verdict.
     return distinctBy(sorted, ({ violation: { cause, evidence } }) =>
-      evidence?.type === 'end-state' ? cause!.identity : cause!.name,
+      evidence?.type === 'end-state' ? cause!.identity : symptomOf(cause!),
     );
   }
 
@@ -130,9 +131,15 @@ export class AgendaSearch {
     const isWaiting = (name: string) => !this.#confirmed.has(name) && !this.#replays.has(name);
     const isShown = ({ finding }: EndState) =>
       finding === undefined || found.includes(finding) || isWaiting(finding);
+    const withConfirmedName = (state: EndState): EndState => {
+      const confirming = this.#confirmed.get(state.finding ?? '');
+      return confirming?.evidence?.type === 'end-state'
+        ? { ...state, finding: confirming.cause!.name }
+        : state;
+    };
     return [...this.tried.values()]
       .flatMap(({ endStates }) => endStates)
-      .map((table) => ({ ...table, states: table.states.filter(isShown) }));
+      .map((table) => ({ ...table, states: table.states.map(withConfirmedName).filter(isShown) }));
   }
 
   get #suspects(): Suspect[] {
@@ -391,7 +398,7 @@ export class AgendaSearch {
     const confirming = violations.find(({ check, cause, evidence }) =>
       // Each end state is a finding of its own, so that one cannot stand for another.
       evidence?.type === 'end-state'
-        ? cause!.name === name
+        ? cause!.name === name || (!isHint && hasSameSymptom(cause!, suspect.cause))
         : isHint || check === serialEquivalenceCheck || cause!.severity === 'data',
     );
     if (confirming && isWorse(confirming, this.#confirmed.get(name))) this.#confirmed.set(name, confirming);

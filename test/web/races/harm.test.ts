@@ -1,14 +1,30 @@
 /** Which outcome of a race a report shows, and how much the data of a library counts. */
 
 import { expect, test } from 'vitest';
+import type { Outcome, Violation } from '../../../sim/engine/index.ts';
 import type { Change } from '../../../sim/engine/world/programs/changes.ts';
+import { isSameFinding } from '../../../sim/sweep/findings/identity.ts';
 import { type Examiner, triage } from '../../../sim/sweep/findings/triage.ts';
+import { sequenceOf } from '../../../sim/web/races/experiment.ts';
+import { Comparison } from '../../../sim/web/races/judge/comparison.ts';
 import { withLibraryData } from '../../../sim/web/races/judge/libraries.ts';
+import { FreshReferences } from '../../../sim/web/races/judge/references.ts';
 import { violationOf } from '../../../sim/web/races/judge/violation.ts';
+import { Lab } from '../../../sim/web/races/lab/lab.ts';
+import { Moves } from '../../../sim/web/races/moves.ts';
+import { totalOf } from '../../../sim/web/races/outcomes.ts';
 import { ok } from './behaviours.ts';
-import { read, type Service, type Steps, send, sleep, spawn, until, write } from './memory/steps.ts';
-import { sweepOf } from './memory/sweep.ts';
+import { read, type Service, type Steps, send, sleep, spawn, until, update, write } from './memory/steps.ts';
+import { sweepOf, systemOf } from './memory/sweep.ts';
 import { access, call, judged, row, seen, verdictOf } from './observations.ts';
+
+const examiner: Examiner = {
+  isWorthShrinking: () => false,
+  examine: async (outcome) => ({ outcome }),
+  save: async () => ({ replay: '' }),
+  commandFor: String,
+  mayGoOn: () => true,
+};
 
 test('a race is shown with its second charge, although the queue drops the duplicate in the first schedule', async () => {
   const service: Service = () => {
@@ -43,13 +59,6 @@ test('a race is shown with its second charge, although the queue drops the dupli
   const damaged = { ...outcomes.at(-1)!, seed: '2', violations: [violation] };
   const evidence = { ...violation.evidence, leavesNoDamage: true } as typeof violation.evidence;
   const mild = { ...damaged, seed: '1', violations: [{ ...violation, evidence }] };
-  const examiner: Examiner = {
-    isWorthShrinking: () => false,
-    examine: async (outcome) => ({ outcome }),
-    save: async () => ({ replay: '' }),
-    commandFor: String,
-    mayGoOn: () => true,
-  };
   const [reported] = await triage({ file: 'skerry.yaml', scenario }, [mild, damaged], examiner);
   expect(reported!.outcome.seed).toBe('2');
 });
@@ -121,43 +130,75 @@ test.each([
   ).toBe(severity);
 });
 
-const job = row('job', { id: 1, queue_id: 1, text: 'paint' }, undefined);
-const list: Change = {
-  store: 'redis',
-  place: 'cache/queue:1',
-  before: { value: ['{"id":1,"text":"paint"}'] },
-};
-const head = 'select * from job where "queue_id" = $1 order by id limit 1';
+const item = row('order_item', { id: 1, order_id: 1 }, undefined);
 
-test.each<[string, string | undefined, string, Change[]]>([
-  ['/queues/1', head, 'data', [job]],
-  ['/queues/1', undefined, 'data', [job]],
-  ['/queues/1', 'LINDEX queue:1', 'data', [list]],
-  ['/queues/1', 'DEL queue:1', 'warning', [list]],
-  [
-    '/queues/1',
-    'select * from job where queue_id = $1 order by id',
-    'warning',
-    [job, row('queue', { id: 1 }, undefined)],
-  ],
-  ['/jobs/1', 'select * from job where queue_id = $1 and id = $2 order by id', 'warning', [job]],
-  ['/jobs/1', undefined, 'warning', [job]],
+test('a deletion whose row has the same id as its parent is only a warning', async () => {
+  const removal = () => {
+    const { operation, ...rest } = call(200, item.before, { idempotence: 'removes', sent: [1] });
+    return { ...rest, operation: { ...operation, request: { method: 'DELETE', url: '/order-items/1' } } };
+  };
+  expect(
+    await verdictOf(seen([removal(), removal()], [item]), () => seen([removal(), call(404)], [item])),
+  ).toBe('warning');
+});
+
+/** A queue that refuses duplicates. Its deletion is not atomic, and removes the first `count` jobs. */
+const queueTaking =
+  (count: number): Service =>
+  () => ({
+    handlers: {
+      *add({ values: { key } }) {
+        const old = yield* update<unknown[]>('cache/queue:1', (jobs) =>
+          (jobs || []).includes(key) ? jobs : [...(jobs || []), key],
+        );
+        return (old || []).includes(key) ? 409 : [201, { queue: 1 }];
+      },
+      *take() {
+        const jobs = (yield* read<unknown[]>('cache/queue:1')) || [];
+        if (jobs.length === 0) return 404;
+        yield* write('cache/queue:1', jobs.length > count ? jobs.slice(count) : undefined);
+        return [200, { attempts: 1, jobs: jobs.slice(0, count) }];
+      },
+    },
+  });
+
+test.each([
+  ['takes the next job', '/queues/{queue}', 'data', 1],
+  ['takes the next job', '/queues/{queue}/head', 'data', 1],
+  ['clears the queue', '/queues/{queue}', 'warning', 99],
 ])(
-  'if two DELETE %s both return job 1 after the statement %s, the severity is %s',
-  async (url, summary, severity, removed) => {
-    const removal = () => {
-      const remote = summary === undefined ? undefined : { server: 'db', summary, changed: [] };
-      const footprint = [access(`r ${removed[0]!.place}`, 0, { remote })];
-      const { operation, ...rest } = call(
-        200,
-        { id: 1, text: 'paint' },
-        { idempotence: 'removes', sent: [1], footprint },
-      );
-      return { ...rest, operation: { ...operation, request: { method: 'DELETE', url } } };
-    };
-    expect(
-      await verdictOf(seen([removal(), removal()], removed), () => seen([removal(), call(404)], removed)),
-    ).toBe(severity);
+  'if a deletion that %s (%s) succeeds twice for one job, the severity is %s',
+  async (_, path, severity, count) => {
+    const add = { request: 'POST /jobs', json: { name: '{key}' }, capture: { queue: '$.queue' } };
+    const system = systemOf(queueTaking(count), {
+      hasServers: true,
+      requests: { add, take: `DELETE ${path}` },
+    });
+    const moves = new Moves(system.support.requests, 2);
+    const state = [moves.next([], 'add')!];
+    const round = ['c1', 'c2'].map((client) => moves.next(state, 'take', client)!);
+    const experiment = { ...sequenceOf([state, round]), kind: 'collision' };
+    const { fit } = await new Lab(system, '1').during(async (lab) =>
+      new FreshReferences(system, lab).fit(experiment, await lab.observe(experiment), Comparison),
+    );
+    expect(fit.deviations).toMatchObject([{ part: 'answers', severity }]);
+  },
+);
+
+test.each(['race condition', 'end state'])(
+  'one %s that two seeds name differently is one finding',
+  async (kind) => {
+    const { scenario } = systemOf(queueTaking(1), { requests: { take: 'DELETE /' } });
+    const outcomes = ['db/item', 'db/item', 'db/order'].map((place, at): Outcome => {
+      const cause = { name: `name ${at}`, severity: 'data', identity: { kind, data: [place] } } as const;
+      const violations = [{ check: 'serial-equivalence', message: '', cause } as unknown as Violation];
+      return { ...totalOf(`${at}`, []), verdict: 'failed', violations };
+    });
+    const findingsIn = (some: Outcome[]) => triage({ file: 'skerry.yaml', scenario }, some, examiner);
+    const findings = await findingsIn(outcomes);
+    expect(findings.map(({ seeds }) => seeds)).toEqual([2, 1]);
+    const [ofOtherShard] = await findingsIn([outcomes[1]!]);
+    expect(findings.map((finding) => isSameFinding(finding, ofOtherShard!))).toEqual([true, false]);
   },
 );
 

@@ -201,6 +201,23 @@ describe('a pass', () => {
     ]);
   });
 
+  const stopped = { remaining: { stage: 'once', faults: 3 } };
+  test.each([
+    ['some steps', [stopped]],
+    ['some steps', [{ isCutShort: true }]],
+    ['some steps', [{}, { ...stopped, variant: 'declined' }]],
+    ['each step', [stopped, {}]],
+    ['each step', [{ remaining: { stage: 'twice', faults: 3 } }]],
+  ])('says that it has broken %s after the searches %j', (steps, tables) => {
+    const endStates = tables.map((table) => ({
+      request: 'a',
+      runs: { once: 1, twice: 0, paired: 0 },
+      ...table,
+    }));
+    const sweep = { ...judged(['PUT /a']).sweep, outcomes: [{ methodResults: { endStates } }] };
+    expect(routeSummaries({ sweep } as never)[0]!.faults).toEqual([expect.stringContaining(steps)]);
+  });
+
   test('shows the lines that never ran, each run of them with the line before it', () => {
     const file = { file: 'a.js', lines: [1, 2, 4, 5, 9], faultFree: [1], faults: [5] };
     const [{ count, excerpts }] = unexecutedIn([file], () => [...'abcdefghi'].join('\n')) as [

@@ -218,6 +218,8 @@ interface RemoteAccess {
   readonly server: HostId;
   /** The text of the SQL, the name and first key of a Redis command, or the method and path of a call. */
   readonly summary: string;
+  /** The parameters of the SQL, or the arguments of a Redis command. Only while `Accesses.notesParameters` is set. */
+  readonly parameters?: readonly string[] | undefined;
   /** What it has changed, even if that is not committed yet. For a script, these are the keys that it has really written. */
   readonly changed: readonly string[];
   /** Only while `Accesses.notesCallers` is set. */
@@ -248,6 +250,8 @@ export class Accesses {
   notesCallers = false;
   /** Whether statements that find no row tell what they have looked for. That does not change the run. */
   notesMisses = false;
+  /** Whether statements have their `parameters`. That does not change the run. */
+  notesParameters = false;
   /** In the order in which they were carried out. */
   readonly log: Access[] = [];
   /** For each operation: the machine that has answered its client, and whether it did so at the instant of its arrival. */

@@ -128,8 +128,9 @@ export class PostgresDecoder implements Decoder {
     } else if (type === 'B') {
       const [portal, name] = [fields.text(), fields.text()];
       const prepared = this.#prepared.get(name) ?? this.#sentOf(`EXECUTE ${name}`);
+      const { isDetailed, notesMisses, notesParameters } = this.#listener;
       this.#latest =
-        this.#listener.isDetailed || this.#listener.notesMisses ? withParameters(prepared, fields) : prepared;
+        isDetailed || notesMisses || notesParameters ? withParameters(prepared, fields) : prepared;
       this.#portals.set(portal, this.#latest);
     }
   }
@@ -140,7 +141,16 @@ export class PostgresDecoder implements Decoder {
 
   #pendingOf(type: Pending['type'], sent: Sent): Pending {
     const origin = this.#listener.originOf(type === 'query' || type === 'execute' ? sent.sql : undefined);
-    return { type, sent, effect: { origin, footprint: footprintOf(sent.sql), summary: sent.sql } };
+    return {
+      type,
+      sent,
+      effect: {
+        origin,
+        footprint: footprintOf(sent.sql),
+        summary: sent.sql,
+        parameters: sent.shown.parameters,
+      },
+    };
   }
 
   #expect(type: Pending['type'], sent: Sent): void {

@@ -74,6 +74,7 @@ export class RedisDecoder implements Decoder {
         origin: this.#listener.originOf(name),
         footprint,
         summary: summaryOf(name, footprint),
+        parameters: args,
       };
       this.#pending.push({ name, args, isOffer, text, words, effect });
     }

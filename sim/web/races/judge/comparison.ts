@@ -109,6 +109,7 @@ export class Comparison {
           experiment: this.#experiment,
           seen,
           serial: fit.serial,
+          requests: this.system.support.requests,
         })
       )
         return fit;

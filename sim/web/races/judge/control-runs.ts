@@ -19,7 +19,7 @@ export class ControlRuns {
   hasRefuted(
     { name, control }: Excuse,
     difference: SerialDifference,
-    compared: Omit<ComparedRuns, 'played'>,
+    compared: Omit<ComparedRuns, 'played' | 'requests'>,
   ): boolean {
     return (
       control !== undefined &&

@@ -4,6 +4,7 @@
  */
 
 import { answerOf } from '../../../check/index.ts';
+import type { ListedRequest } from '../../serial-support.ts';
 import type { Experiment, Round } from '../experiment.ts';
 import { sequenceOf, unscheduled } from '../experiment.ts';
 import type { Lab } from '../lab/lab.ts';
@@ -16,7 +17,7 @@ import type { SerialRuns } from './serial-runs.ts';
 
 export interface Control {
   /** The cache key for the result of this control. Differences with the same key are decided by a single run. */
-  subjectOf(difference: SerialDifference, compared: Omit<ComparedRuns, 'played'>): string;
+  subjectOf(difference: SerialDifference, compared: Omit<ComparedRuns, 'played' | 'requests'>): string;
   holds(difference: SerialDifference, compared: ComparedRuns, lab: Lab): Promise<boolean>;
 }
 
@@ -27,6 +28,8 @@ export interface ComparedRuns {
   readonly experiment: Experiment;
   readonly seen: Observed;
   readonly serial: SerialRuns;
+  /** The requests that the scenario lists. */
+  readonly requests: readonly ListedRequest[];
 }
 
 /** Checks that a leftover key really expires: replays the run that left it (concurrent or serial), waits out its TTL, and looks again. */

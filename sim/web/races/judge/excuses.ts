@@ -29,6 +29,7 @@ import type { Control } from './controls.ts';
 import { goneAfterWaiting, rejectedByTime, rejectionsIn } from './controls.ts';
 import type { AnswerDifference, ComparisonEvidence, DataDifference, SerialDifference } from './difference.ts';
 import { callsAt, changeOf, isQueried, isSurplus } from './difference.ts';
+import { removesOnlyOnce } from './pops.ts';
 import { isHarmless } from './second-success.ts';
 
 interface Row {
@@ -215,6 +216,7 @@ export const excuseTable: readonly (Excuse | Exclusion)[] = [
       difference.mismatches.length === 0 &&
       answerOf(evidence.seen.calls[difference.index]!.operation) !== 'error' &&
       isHarmless(difference.index, evidence),
+    control: removesOnlyOnce,
   },
 
   // A probe that a hang has left unanswered says nothing about the data. The check `requests-answered` reports the hang.

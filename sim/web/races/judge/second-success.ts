@@ -1,10 +1,9 @@
 /** Tells a second success that does no harm, such as that of a deletion, from one that hands something out twice. */
 
 import { answerOf } from '../../../check/index.ts';
-import { propertiesOf } from '../../../check/plain.ts';
 import type { Change } from '../../../engine/world/programs/changes.ts';
 import { changedBy } from '../../../engine/world/programs/footprints.ts';
-import { type Call, callsOf, hasSucceeded } from '../observation.ts';
+import { callsOf, hasSucceeded } from '../observation.ts';
 import { without } from '../recovery/effects.ts';
 import type { ComparisonEvidence } from './difference.ts';
 import { isFields, leavesOf, mismatches, scalarsIn, Varying } from './noise.ts';
@@ -48,15 +47,8 @@ export function isHarmless(
     (onlyRemoves && twins.some((twin) => !hasUsers || twin.operation.client === operation.client));
   // An answer may describe the thing that its request has named, but not hand out anything else, such as the head of a queue.
   const [given, named] = [scalarsIn(operation.output), scalarsIn(call.sent)];
-  const url = operation.request?.url ?? '';
-  const taken = seen.changes.map((change) => takenFromCollection(call, change));
-  // If the collection itself is removed, its members are part of its description.
-  const isWhole = seen.changes.some(
-    (change, at) => !taken[at] && change.after === undefined && identifies(url, change),
-  );
-  if (!isWhole && scalarsIn(parsed(taken, false)).some((text) => given.includes(text))) return false;
   if (idempotence !== undefined && given.some((text) => named.includes(text))) return isDone;
-  const described = idempotence === undefined ? [] : valuesAt(url, seen.changes);
+  const described = idempotence === undefined ? [] : valuesAt(operation.request?.url ?? '', seen.changes);
   const stored = scalarsIn([
     seen.changes.map(({ before }) => before),
     seen.earlier.map(({ sent }) => sent),
@@ -71,50 +63,6 @@ export function isHarmless(
       .flatMap(varyingIn)
       .some((field) => !usual.includes(field));
   return isDone && !hasToken && !given.some((text) => stored.includes(text));
-}
-
-/**
- * What a request has taken out of the collection whose id ends its path, as `DELETE /queues/1` takes a job. That is an element of a list in
- * Redis, or a row whose key only happens to equal that id. Undefined for any other change.
- */
-function takenFromCollection(
-  { operation, footprint }: Call,
-  { store, place, key = {}, before, after }: Change,
-): unknown {
-  const [id, collection = ''] = (operation.request?.url ?? '')
-    .split('?')[0]!
-    .split('/')
-    .filter(Boolean)
-    .reverse();
-  const statements = footprint.flatMap(({ reads, writes, remote }) =>
-    remote && [...reads, ...writes].includes(place) ? remote.summary : [],
-  );
-  if (store === 'redis') {
-    const [old, now] = [propertiesOf(before).value, propertiesOf(after).value ?? []];
-    const isPopped =
-      place.split(':').includes(id!) && !statements.some((text) => /^(del|unlink) /i.test(text));
-    return isPopped && Array.isArray(old) && Array.isArray(now)
-      ? without(old, now, JSON.stringify)
-      : undefined;
-  }
-  const holders = Object.entries(propertiesOf(before)).flatMap(([name, value]) =>
-    String(value) === id ? name : [],
-  );
-  // The first statement shows by which column the row was found. SQLite's statements are not recorded, so there the path must name it.
-  const [lookup] = statements;
-  const selectsBy = (column: string) =>
-    lookup === undefined
-      ? collection.toLowerCase().startsWith(column.toLowerCase().replace(/(?<=.)_?id$/, ''))
-      : columnsBehindFirstRow(lookup).includes(column.toLowerCase());
-  const [keys, others] = [holders.filter((name) => name in key), holders.filter((name) => !(name in key))];
-  return keys.length > 0 && !keys.some(selectsBy) && others.some(selectsBy) ? before : undefined;
-}
-
-/** If a statement sorts rows or takes their minimum or maximum: the columns that it compares with given values, in lower case. */
-function columnsBehindFirstRow(statement: string): string[] {
-  const text = statement.toLowerCase();
-  if (!/\border\s+by\b|\b(min|max)\(/.test(text)) return [];
-  return [...text.matchAll(/(\w+)"?\s*(?:=|\sin\s*\()\s*[$'\d]/g)].map(([, column]) => column!);
 }
 
 /**

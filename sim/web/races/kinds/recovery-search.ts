@@ -17,7 +17,7 @@ import {
   alikeMax,
   faultsFor,
   idleFaultsFor,
-  inOrderOfPromise,
+  likeliestFirst,
   mostVaried,
 } from '../recovery/choices.ts';
 import type { WorkEnding } from '../recovery/findings.ts';
@@ -135,7 +135,7 @@ export class RecoverySearch {
       ...faultsFor(distinctBy(polls, nameKeyOf), usual.steps, this.#permissions),
       ...idleFaultsFor(usual, this.#permissions),
     ];
-    return inOrderOfPromise(distinctBy(faults), this.#permissions);
+    return likeliestFirst(distinctBy(faults), this.#permissions);
   }
 
   async #breakWork(): Promise<void> {
@@ -386,7 +386,7 @@ export class RecoverySearch {
       route: routeText(routeOf(call)),
       ...(plain.variant && { variant: plain.variant }),
       states,
-      runs: this.#runs,
+      runs: { once, twice, paired },
       restUs,
       ...(this.#tried.isCutShort && { isCutShort: true }),
       ...(this.#remaining && { remaining: this.#remaining }),

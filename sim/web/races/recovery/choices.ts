@@ -136,7 +136,7 @@ export function faultsFor(
  * that led to it. Those between services come first, then crashes at the application's statements, then all other faults at databases, and
  * last starts and connections.
  */
-export function inOrderOfPromise(
+export function likeliestFirst(
   faults: readonly StepFault[],
   { machines }: Pick<FaultScope, 'machines'>,
 ): StepFault[] {

@@ -71,6 +71,13 @@ const isDelta = ({ role, value }: Field): boolean => role === 'growth' && typeof
 const shownValueOf = (field: Field): string =>
   isDelta(field) ? deltaText(Number(field.value)) : valueTextOf(field);
 
+/** `down by 2 instead of 1`. Any value but the change of a number speaks for itself. */
+function comparedValueOf(field: Field, usual?: Field): string {
+  if (usual === undefined || !isDelta(field) || !isDelta(usual)) return shownValueOf(field);
+  const isSameDirection = Number(field.value) * Number(usual.value) > 0;
+  return `${shownValueOf(field)} instead of ${isSameDirection ? Math.abs(Number(usual.value)) : shownValueOf(usual)}`;
+}
+
 const recurringText = ({ caller, step }: WorkStep): string =>
   `${caller} keeps sending "${step.replace(/….*/, '…')}"`;
 
@@ -90,10 +97,10 @@ interface StateDifference {
 /** How a state differs from the usual one, and the values of the effects that have no usual counterpart. */
 function differencesOf(
   { state, usual }: WorkEnding,
-  textOf: (field: Field) => string,
+  textOf: (field: Field, usual?: Field) => string,
 ): { differences: StateDifference[]; values: Record<string, string> } {
-  const fieldTextOf = (field: Field) =>
-    `${field.name} ${field.value === hiddenValue ? 'set' : textOf(field)}`;
+  const fieldTextOf = (field: Field, counterpart?: Field) =>
+    `${field.name} ${field.value === hiddenValue ? 'set' : textOf(field, counterpart)}`;
   const missing = without(usual.effects, state.effects, effectKeyOf);
   const values: Record<string, string> = {};
   const surplus = without(state.effects, usual.effects, effectKeyOf).sort((left, right) =>
@@ -106,7 +113,9 @@ function differencesOf(
       return `${place} has the same ${noun} again`;
     const times = alike.length > 1 ? ', more than once' : '';
     const differing = (other: WorkEffect) => [
-      ...fields.filter((field) => field.value !== fieldOf(other, field)?.value).map(fieldTextOf),
+      ...fields
+        .filter((field) => field.value !== fieldOf(other, field)?.value)
+        .map((field) => fieldTextOf(field, fieldOf(other, field))),
       ...other.fields.flatMap((field) =>
         fieldOf(effect, field) ? [] : `no ${change === 'changed' ? 'new ' : ''}${field.name}`,
       ),
@@ -142,7 +151,8 @@ function differencesOf(
       ({ fields }) =>
         fields.find((field) => all.some((other) => fieldOf(other, field)?.value !== field.value)) ?? [],
     );
-    return `${place} lacks ${gone.length} of its ${all.length} changes${marks.length > 0 ? ` (${marks.map(fieldTextOf).sort().join(', ')})` : ''}`;
+    const texts = marks.map((field) => fieldTextOf(field)).sort();
+    return `${place} lacks ${gone.length} of its ${all.length} changes${marks.length > 0 ? ` (${texts.join(', ')})` : ''}`;
   };
   const differences = [
     ...[...groupBy(surplus, effectKeyOf).values()].map((alike) => ({
@@ -161,12 +171,12 @@ function differencesOf(
  * The differences of a state for a reader, who may only see the first few. Repeated effects lead. The other places follow in the order of the
  * work, which shows how far it got. Each place has its turn before any has a second one.
  */
-function accountOf(ending: WorkEnding): string[] {
+function accountOf(ending: WorkEnding, textOf: (field: Field, usual?: Field) => string): string[] {
   const { verdict, telling, state, usual } = ending;
   const order = [...(verdict === 'repeated' ? telling : []), ...usual.effects, ...state.effects].map(
     ({ place }) => place,
   );
-  const byPlace = groupBy(differencesOf(ending, shownValueOf).differences, ({ place }) => place);
+  const byPlace = groupBy(differencesOf(ending, textOf).differences, ({ place }) => place);
   const groups = distinctBy(order).map((place) => byPlace.get(place)?.map(({ text }) => text) ?? []);
   return [
     ...groups.flatMap((texts) => texts.slice(0, 1)),
@@ -208,7 +218,7 @@ export function causeOf(ending: WorkEnding): Cause | undefined {
     : [told, ...differences.map(({ text }) => text).sort(), ...ownerLinesOf(state, usual)];
   const details = lines.map((line) => shortened(line, lengthsMax.line));
   const isPlainSuccess = !variant && `${state.told}` === success && differences.length > 0;
-  const account = loop ? lines : [...(isPlainSuccess ? [] : [told]), ...accountOf(ending)];
+  const account = loop ? lines : [...(isPlainSuccess ? [] : [told]), ...accountOf(ending, shownValueOf)];
   const extras = Object.values(values)
     .filter((value) => value !== hiddenValue)
     .join(', ');
@@ -275,7 +285,7 @@ export function violationOf(
 
 /** The most detailed message that is short enough. The table of end states has all that it leaves out. */
 export function headlineOf(ending: WorkEnding, faults: readonly StepFault[], rest: string): string {
-  const lines = accountOf(ending);
+  const lines = accountOf(ending, comparedValueOf);
   const { state, usual } = ending;
   const unusual = [
     ...without(state.effects, usual.effects, effectKeyOf),

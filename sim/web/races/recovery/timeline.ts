@@ -2,13 +2,16 @@
 
 import { groupBy } from '../../../check/collections.ts';
 import { intersect } from '../../../engine/world/programs/footprints.ts';
-import type { EndStateEvidence } from '../../end-states.ts';
-import { without } from './effects.ts';
+import { type EndStateEvidence, hiddenValue } from '../../end-states.ts';
+import { scalarsIn } from '../judge/noise.ts';
+import { parsed } from '../judge/result.ts';
+import { accessedPlaceOf, effectKeyOf, type Field, fieldOf, without } from './effects.ts';
 import { loopStepIn, type WorkEnding } from './findings.ts';
 import type { WorkStep } from './steps.ts';
 import { changedIn, generalPlace, isActivity, nameKeyOf } from './steps.ts';
 import type { WorkSoFar } from './work.ts';
 
+type Ending = Pick<WorkEnding, 'verdict' | 'telling' | 'recurring' | 'state' | 'usual'>;
 type ShownStep = EndStateEvidence['steps'][number];
 
 /** What is known about the same work without a fault. */
@@ -37,10 +40,11 @@ const changesAny = (step: WorkStep, places: readonly string[]): boolean =>
   intersect(changedIn(step.access!), places);
 
 export function timelineOf(
-  { verdict, telling, recurring }: Pick<WorkEnding, 'verdict' | 'telling' | 'recurring'>,
+  ending: Ending,
   { calls, steps, strikes }: Pick<WorkSoFar, 'calls' | 'steps' | 'strikes'>,
   { usual, lens, isWork }: UsualWork,
 ): ShownStep[] {
+  const { verdict, telling, recurring } = ending;
   const ofApplication = (some: readonly WorkStep[]) =>
     some.filter((step) => step.access && isWork(step) && !lens.isBookkeeping(step));
   const [first] = strikes;
@@ -54,7 +58,7 @@ export function timelineOf(
   // With two requests, the steps of the second would look like a retry of the first.
   const loss =
     verdict === 'lost' && calls.length === 1
-      ? (lateWriteIn(application, places) ?? skippedRetryIn(application, rereads))
+      ? (lateWriteIn(application, places, ending) ?? skippedRetryIn(application, rereads))
       : undefined;
 
   const isStruck = (step: WorkStep) => strikes.some(({ atUs }) => atUs === step.atUs);
@@ -119,15 +123,49 @@ function skippedRetryIn({ before, after }: ApplicationSteps, rereads: readonly W
   return undefined;
 }
 
-/** Undefined unless the work has made all of its usual changes, and several of them to one of the `places` whose data is wrong. */
+/**
+ * Undefined unless the work has made all of its usual changes, and had already written the usual final values before its last write to one
+ * of the `places` whose data is wrong.
+ */
 function lateWriteIn(
   { before, after, usual }: ApplicationSteps,
   places: readonly string[],
+  ending: Ending,
 ): Loss | undefined {
   const isLasting = ({ changes, access }: WorkStep) => changes && access!.committedUs !== undefined;
   const made = [...before, ...after].filter(isLasting);
   const step = after.findLast((write) => isLasting(write) && changesAny(write, places));
   if (step === undefined || without(usual.filter(isLasting), made, nameKeyOf).length > 0) return undefined;
-  const related = made.filter((write) => changesAny(write, changedIn(step.access!)));
-  return related.length > 1 ? { step, role: 'overwrites', related } : undefined;
+  const overwritten = changedIn(step.access!);
+  const isRelated = (write: WorkStep) => isLasting(write) && changesAny(write, overwritten);
+  const related = made.filter(isRelated);
+  const countIn = (steps: readonly WorkStep[], field: Field) =>
+    steps.filter((write) => isRelated(write) && writesValue(write, field)).length;
+  // The usual work may give the same value to several rows.
+  const wasWritten = (field: Field) =>
+    countIn(made.slice(0, made.indexOf(step)), field) >= Math.max(1, countIn(usual, field));
+  const lost = lostFieldsOf(ending, overwritten);
+  return lost.length > 0 && lost.every(wasWritten) ? { step, role: 'overwrites', related } : undefined;
+}
+
+/** The usual final values that an end state lacks in some places, apart from ids, times and the changes of numbers. */
+function lostFieldsOf({ telling, state, usual }: Ending, places: readonly string[]): Field[] {
+  const unusual = without(state.effects, usual.effects, effectKeyOf);
+  const isKept = (place: string, field: Field) =>
+    unusual.some((effect) => effect.place === place && fieldOf(effect, field)?.value === field.value);
+  return telling
+    .filter((effect) => places.includes(accessedPlaceOf(effect)))
+    .flatMap(({ place, fields }) => fields.filter((field) => !isKept(place, field)))
+    .filter(({ role, value }) => role === 'value' && value !== hiddenValue);
+}
+
+/** Whether a statement is seen to write the value of a field. The values that go to SQLite and to files are not recorded. */
+function writesValue({ access }: WorkStep, { name, value }: Field): boolean {
+  const { summary = '', parameters = [] } = access!.remote ?? {};
+  const isAmong = (texts: unknown) => scalarsIn(parsed(texts, false)).includes(String(value));
+  const literals = [...summary.split(/\bwhere\b/i)[0]!.matchAll(/'([^']*)'/g)].map(([, text]) => text);
+  const { command, assigned } = access!.syntax ?? {};
+  if (command !== 'update') return isAmong([parameters, literals]);
+  const parameter = assigned?.[name.split('.')[0]!];
+  return parameter !== undefined && isAmong(parameter === 0 ? literals : parameters[parameter - 1]);
 }

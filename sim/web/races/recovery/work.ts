@@ -85,6 +85,7 @@ export async function followWork(
   await bench.sleep(experiment.round[0]?.delayUs ?? 0);
   const { world } = bench.run;
   const { programs } = world;
+  programs.accesses.notesParameters = true;
   programs.accesses.notesCallers = notesCallers;
   if (notesCallers)
     world.at(world.nowUs + 2 * lullUs, () => {
@@ -110,6 +111,7 @@ export async function followWork(
     return calls;
   });
   saboteur.stop();
+  programs.accesses.notesParameters = false;
   const named = connections.map(({ socket: _, ...step }) => step);
   return { ...seen, ...progress!, connections: named, calmUs: Math.max(sentUs, saboteur.endUs) };
 }

@@ -487,6 +487,11 @@ describe('a search for end states that has to wait for collisions', () => {
     expect(progress).not.toContain('no table');
   });
 
+  test('does not add its later runs to the table of its first faults', async () => {
+    const { outcome } = await seedOf('1', service, setting, /$^/, { hasBudget: true });
+    expect(outcome.methodResults!.endStates!.find(({ isOpening }) => isOpening)!.runs.once).toBe(12);
+  });
+
   test('then goes on where it has left off, and ends with the same table', async () => {
     expect(await reportAt(/$^/, true)).toEqual(await reportAt(/$^/, false));
   });

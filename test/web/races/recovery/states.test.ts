@@ -5,7 +5,7 @@ import { gridOf } from '../../../../reports/words/end-states.ts';
 import type { Change } from '../../../../sim/engine/world/programs/changes.ts';
 import { type EndState, stepFaultText } from '../../../../sim/web/end-states.ts';
 import type { Call } from '../../../../sim/web/races/observation.ts';
-import { addedSteps, faultsFor, inOrderOfPromise } from '../../../../sim/web/races/recovery/choices.ts';
+import { addedSteps, faultsFor, likeliestFirst } from '../../../../sim/web/races/recovery/choices.ts';
 import { effectKeyOf } from '../../../../sim/web/races/recovery/effects.ts';
 import { causeOf, endStateOf, headlineOf } from '../../../../sim/web/races/recovery/findings.ts';
 import { idleSystemOf, leaseUsOn, librariesIn } from '../../../../sim/web/races/recovery/idle.ts';
@@ -621,7 +621,7 @@ test("a fault at a library's step names the user's line or else the queue, and i
     machines,
     labelOf: (step) => lens.labelOf(step),
   });
-  const crashes = inOrderOfPromise(faults, { machines }).filter(
+  const crashes = likeliestFirst(faults, { machines }).filter(
     ({ by, when }) => by === 'caller-crash' && when === 'after',
   );
   expect(crashes.map(stepFaultText).join()).toMatch(/INSERT.*,.* queues call at mail.ts:7,.* of q:mail:\*$/);
@@ -632,4 +632,18 @@ test('the change of a number is a number in JSON, and reads as a change in the t
   const state = endStateOf(lensFor(work, {}).stateOf(work), 'complete', []);
   expect(state.effects[0]!.fields.units).toBe('-1');
   expect(gridOf([state]).rows[0]!.cells[1]!.lines).toEqual(['id 1, units down by 1']);
+});
+
+test('a headline says by how much a number usually changes', () => {
+  const work = workOf([stock(8, 0)], {});
+  const lens = lensFor(work, {});
+  const [usual, state] = [lens.stateOf(work), lens.stateOf(workOf([stock(7, 0)], {}))];
+  const route = { name: 'POST /orders' };
+  expect(
+    headlineOf(
+      { usual, state, route, telling: state.effects, recurring: [], verdict: 'repeated' },
+      [],
+      '20m',
+    ),
+  ).toMatch(/units down by 2 instead of 1$/);
 });

@@ -9,19 +9,47 @@ import { stepOf } from '../../../../sim/web/races/recovery/steps.ts';
 import { timelineOf } from '../../../../sim/web/races/recovery/timeline.ts';
 import { access, call, row } from '../observations.ts';
 
-/** In `api w order, worker r order`, one program writes a table and another reads it. The table `queue` belongs to a library. */
+/**
+ * In `api w order paid, worker r order`, one program writes a status to a table and another reads it. The status is a parameter, unless it
+ * is in quotes. The table `queue` belongs to a library.
+ */
 const stepsOf = (text: string) =>
   text.split(', ').map((each, at) => {
-    const [caller, kind, table] = each.split(' ') as [string, string, string];
-    return stepOf(access(`${kind} db/${table}`, at), { caller, callee: 'db', step: `${kind} ${table}` });
+    const [caller, kind, table, status = ''] = each.split(' ') as [string, string, string, string?];
+    const isLiteral = status.startsWith("'");
+    const update = {
+      syntax: { command: 'update', assigned: { status: isLiteral ? 0 : 1 } },
+      remote: {
+        server: 'db',
+        summary: `update ${table} set status = ${isLiteral ? status : '$1'} where status not in ('paid', $2)`,
+        parameters: [status, 'paid'],
+        changed: [`db/${table}`],
+      },
+    } as const;
+    return stepOf(access(`${kind} db/${table}`, at, status ? update : {}), {
+      caller,
+      callee: 'db',
+      step: `${kind} ${table}`,
+    });
   });
+
+const orderIn = (status: string) => ({
+  told: [],
+  effects: effectsOfChange(row('order', undefined, { status, item: 'pen' }), []),
+});
 
 /** The pattern and the timeline of a run whose fault strikes the last step of `before`, and that leaves a wrong order. */
 function explained(verdict: EndVerdict, usual: string, before: string, after: string): string {
   const all = stepsOf(`${before}, ${after}`);
   const { atUs, caller } = stepsOf(before).at(-1)!;
   const steps = timelineOf(
-    { verdict, telling: effectsOfChange(row('order', undefined, {}), []), recurring: [] },
+    {
+      verdict,
+      telling: orderIn('paid').effects,
+      usual: orderIn('paid'),
+      state: orderIn('new'),
+      recurring: [],
+    },
     { calls: [call(202)], steps: all, strikes: [{ atUs, steps: atUs + 1, fault: { caller } as StepFault }] },
     {
       usual: { steps: stepsOf(usual) },
@@ -57,12 +85,30 @@ test('a job that never runs again is shown with what its queue did around the fa
 });
 
 test('the last write is only blamed if no step is missing', () => {
-  const usual = 'api w queue, api w order, worker w charge, worker w order';
-  expect(explained('lost', usual, 'api w queue', 'worker w charge, worker w order, api w order')).toBe(
+  const usual = 'api w queue, api w order, worker w charge, worker w order paid';
+  expect(explained('lost', usual, 'api w queue', 'worker w charge, worker w order paid, api w order')).toBe(
     'late write: w queue (struck), w order, w order (overwrites)',
   );
-  expect(explained('lost', usual, 'api w queue', 'worker w order, api w order')).toMatch(/^lost work/);
+  expect(explained('lost', usual, 'api w queue', 'worker w order paid, api w order')).toMatch(/^lost work/);
 });
+
+test.each([
+  ['new paying paid', 'paid paying', 'late write'],
+  ['new paying paid', 'paying paying', 'lost work'],
+  ["new 'paying' 'paid'", "'paid' 'paying'", 'late write'],
+  ["new 'paying' 'paid'", "'paying' 'paying'", 'lost work'],
+  ['new paid paid', 'paid new', 'lost work'],
+])(
+  'if the usual statuses are %s, and a fault is followed by %s, the pattern is %s',
+  (usual, after, pattern) => {
+    const writing = (statuses: string) =>
+      statuses
+        .split(' ')
+        .map((status) => `api w order ${status}`)
+        .join(', ');
+    expect(explained('lost', writing(usual), writing('new'), writing(after))).toContain(`${pattern}:`);
+  },
+);
 
 test('the usual rounds of a loop are not marked as repeated', () => {
   const loop = 'worker w order, worker w order';

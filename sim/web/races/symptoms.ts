@@ -1,0 +1,18 @@
+/** Recognises a race or an end state that two runs have named differently. */
+
+import type { Cause } from '../../check/cause.ts';
+import { canonical } from '../../check/plain.ts';
+import { endStateKind } from '../end-states.ts';
+
+/**
+ * A key that is equal for causes that differ at most in their faults, their severity and their wording. It is usually the name. But the
+ * name of an end state follows the order of one run's writes, and that of a race only has a table's schema if the run changed that table.
+ */
+export const symptomOf = ({ name, kind, identity }: Cause): string =>
+  identity?.kind === endStateKind || (identity?.kind === 'race condition' && identity.data?.length)
+    ? canonical([kind, identity])
+    : name;
+
+/** The name is compared as well, since older failure files record no identity. */
+export const hasSameSymptom = (left: Cause, right: Cause): boolean =>
+  left.name === right.name || symptomOf(left) === symptomOf(right);
