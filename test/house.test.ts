@@ -125,6 +125,7 @@ const layers: readonly Layer[] = [
     'sim/programs/functions',
     [
       'sim/check',
+      'sim/engine/run/judging/overdue.ts',
       'sim/engine/run/judging/programming-errors.ts',
       'sim/engine/scenario',
       'sim/engine/world/machines/copy.ts',

@@ -106,8 +106,8 @@ async function repeat(
       : { outcome, repeatedAs: run.fingerprint };
   }
   const recorded = outcome.record === undefined ? await record(loaded, outcome.seed, options) : outcome;
-  // The recorded run was aborted, presumably because the record did not fit in memory.
-  if (recorded.isAborted) return { outcome };
+  // The recorded run was interrupted, or aborted, presumably because the record did not fit in memory.
+  if (recorded === undefined || recorded.isAborted) return { outcome };
   if (recorded.fingerprint !== outcome.fingerprint) {
     return { outcome: withoutRecord(outcome), repeatedAs: recorded.fingerprint };
   }
@@ -115,9 +115,10 @@ async function repeat(
   return buildFinding(loaded.scenario, focusedOn(recorded, outcome.violations[0]), loaded.catalogue, shrunk);
 }
 
-function record(loaded: Loaded, seed: string, options: Examination): Promise<Outcome> {
+async function record(loaded: Loaded, seed: string, options: Examination): Promise<Outcome | undefined> {
   const line = options.listener?.recording?.(loaded, seed);
-  return runFully(loaded, seed, options).finally(() => line?.stop());
+  const job = { seed, settings: { record: 'full' } } as const;
+  return (await runUntil(options.signal, loaded, job, options).finally(() => line?.stop()))?.outcome;
 }
 
 /** Records the script that a search has confirmed. It is not judged again if time is short, or if that takes long, as for an end state. */
@@ -155,6 +156,7 @@ async function shrunkFailure(
   { seed, violations }: Outcome,
   { pool, signal, shrink: { budget }, listener, deadline }: ExamineOptions,
 ) {
+  if (signal?.aborted) return undefined;
   const leftMs = deadline?.leftMs ?? Number.POSITIVE_INFINITY;
   if (leftMs === 0) {
     listener?.notShrunk?.(loaded, seed, 'no-time');

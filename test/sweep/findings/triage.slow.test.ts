@@ -215,3 +215,14 @@ test('a listener is told while a failed run is recorded', async () => {
   expect(listener.recording).toHaveBeenCalledWith(loaded, '1');
   expect(stop).toHaveBeenCalledOnce();
 });
+
+test('an interruption while a run is recorded leaves the failure as it was found', async () => {
+  const interruption = new AbortController();
+  const recording = () => {
+    interruption.abort();
+    return { stop() {} };
+  };
+  const shrink = { what: 'all', budget: {} } as const;
+  const options = { pool: callingThread, shrink, listener: { recording }, signal: interruption.signal };
+  expect(await examinerOf(loaded, options).examine(outcomes[0]!, true)).toEqual({ outcome: outcomes[0] });
+});
