@@ -68,7 +68,8 @@ export function shrinkingLine(terminal: Terminal, scenario: string, seed: string
       // Operations that stay random are not counted.
       const scripted = operations > 0 ? [counted(operations, 'operation')] : [];
       const size = [counted(faults, 'fault'), ...scripted, counted(nodes, 'server')];
-      const text = [`shrinking ${scenario} seed ${seed}`, counted(runs, 'run'), ...size].join('   ');
+      const state = runs === 0 ? ['starting (--no-shrink skips this)'] : [counted(runs, 'run'), ...size];
+      const text = [`shrinking ${scenario} seed ${seed}`, ...state].join('   ');
       if (terminal.isLive)
         terminal.rewrite(terminal.sayPalette.faint(text.slice(0, terminal.sayColumns - 1)));
       else if (performance.now() - saidMs >= lineMs) {
