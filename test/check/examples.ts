@@ -32,6 +32,7 @@ import {
   sagasEnd,
   serving,
   siblingsKept,
+  silentServerIn,
   successiveQuorumsMeet,
   sumConserved,
   type TableEntry,
@@ -242,6 +243,12 @@ export const violationsOfInvariants: Readonly<Record<string, () => Violation | u
       (put) => ({ ...put, type: 'info', answer: { kind: 'error', label: '500' } }) as const,
     );
     return violationOf(serving(history, { recoveryUs: { from: 0, to: 90_000 }, dueUs: 0, firstFaultUs: 0 }));
+  },
+  silentServerIn: () => {
+    const history = timeline('c1: [put x 1] [put x 2] [put x 3] [put x 4]').map(
+      (put, at) => ({ ...put, answer: { kind: at === 0 ? 'success' : 'none', by: 'n1' } }) as const,
+    );
+    return silentServerIn(history, history[1]!.callUs!)!;
   },
   sagaOrder: () =>
     violationsIn(sagaOrder('saga-order', 'In order.', sagas), [
