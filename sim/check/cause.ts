@@ -63,9 +63,15 @@ export const bySeverity = (left: Pick<Cause, 'severity'>, right: Pick<Cause, 'se
 
 type Identity = Pick<Cause, 'name' | 'faults'>;
 
+const hasFaultsOf = (seen: Identity, { faults = [] }: Identity): boolean =>
+  faults.every((fault) => seen.faults?.includes(fault));
+
+export const hasSameFaults = (left: Identity, right: Identity): boolean =>
+  hasFaultsOf(left, right) && hasFaultsOf(right, left);
+
 /** Whether a run that was not shrunk may show a given bug: it has the same symptom, and all the faults that the bug needs. */
-export const mayShow = (seen: Identity, { name, faults = [] }: Identity): boolean =>
-  seen.name === name && faults.every((fault) => seen.faults?.includes(fault));
+export const mayShow = (seen: Identity, bug: Identity): boolean =>
+  seen.name === bug.name && hasFaultsOf(seen, bug);
 
 export const isSameCause = (left: Identity, right: Identity): boolean =>
-  mayShow(left, right) && mayShow(right, left);
+  left.name === right.name && hasSameFaults(left, right);

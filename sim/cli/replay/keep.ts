@@ -3,6 +3,7 @@
 import { existsSync } from 'node:fs';
 import { causeText, counted, type Result, statusOf, violationText } from '../../../reports/index.ts';
 import { engineLimits } from '../../../reports/words/engines.ts';
+import { isWarning } from '../../check/verdict.ts';
 import { asRegression, type Scenario, type Violation } from '../../engine/index.ts';
 import { causeOf } from '../../engine/run/judging/causes.ts';
 import { joinPath } from '../../platform/paths.ts';
@@ -131,7 +132,7 @@ async function writeRegression(given: ParsedArgs, context: CommandContext): Prom
     name: title,
     about: `Found as seed ${seed} of ${loaded.name}. ${violationText(masked(violation))}`.slice(0, 1000),
     seeds: [shrunk?.seed ?? seed],
-    ...(causeOf(violation).severity === 'warning' && { warnings: 'fail' }),
+    ...(isWarning(violation) && { warnings: 'fail' }),
   };
   const regression = await withPremise({ ...loaded, scenario: script }, violation, stillFails, context);
   const base = await baseOf(

@@ -1,8 +1,7 @@
 /** Combines the runs of a scenario into one verdict. */
 
 import { distinctBy } from '../../check/collections.ts';
-import type { Violation } from '../../check/index.ts';
-import { causeOf } from '../run/judging/causes.ts';
+import { causeOf, isTolerated } from '../run/judging/causes.ts';
 import { hasLostDatabase } from '../run/judging/reason.ts';
 import type { Outcome } from '../run/outcome.ts';
 import { hasShortRuns } from '../scenario/cluster.ts';
@@ -18,12 +17,6 @@ import { unproven } from './unproven.ts';
 
 /** So many seeds are enough to expect that everything rare has happened at least once. */
 const rareSeedsMin = 20;
-
-/** Whether a violation is reported without failing its sweep. */
-export const isTolerated = (
-  { warnings }: Pick<Scenario, 'warnings'>,
-  { cause }: Pick<Violation, 'cause'>,
-): boolean => cause?.severity === 'warning' && warnings !== 'fail';
 
 export const hasOnlyWarnings = (scenario: Scenario, { violations }: Outcome): boolean =>
   violations.every((violation) => isTolerated(scenario, violation));

@@ -1,18 +1,17 @@
 /** Decides which bug a failure shows, whether two failures show the same one, and whether a sweep tolerates it. */
 
 import type { ReportedFinding } from '../../../reports/index.ts';
+import { hasSameFaults } from '../../check/cause.ts';
 import {
   bySeverity,
   type Cause,
   type Finding,
-  isSameCause,
   type Outcome,
   type Scenario,
   type Violation,
 } from '../../engine/index.ts';
-import { causeOf } from '../../engine/run/judging/causes.ts';
+import { causeOf, isTolerated } from '../../engine/run/judging/causes.ts';
 import { incidentOf } from '../../engine/run/settings/incidents.ts';
-import { isTolerated } from '../../engine/search/sweep.ts';
 import { hasSameSymptom } from '../../web/races/symptoms.ts';
 import type { Baseline } from './baseline.ts';
 import type { Failure } from './failure-file.ts';
@@ -104,7 +103,7 @@ export function isSameFinding(left: Identified, right: Identified): boolean {
   const isVague = left.cause.faults === undefined && firstCauseOf(left.outcome).faults !== undefined;
   return (
     hasSameSymptom(left.cause, right.cause) &&
-    isSameCause(left.cause, { ...right.cause, name: left.cause.name }) &&
+    hasSameFaults(left.cause, right.cause) &&
     (left.accepted === undefined) === (right.accepted === undefined) &&
     (!isVague || incidentOf(left.outcome) === incidentOf(right.outcome))
   );

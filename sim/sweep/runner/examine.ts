@@ -3,10 +3,9 @@
 import type { ReportedFinding } from '../../../reports/index.ts';
 import type { Finding, NotShrunkReason, Outcome, ShrinkBudget, ShrinkProgress } from '../../engine/index.ts';
 import { buildFinding, withoutRecord } from '../../engine/index.ts';
-import { focusedOn } from '../../engine/run/judging/causes.ts';
+import { focusedOn, isTolerated } from '../../engine/run/judging/causes.ts';
 import { methodOf } from '../../engine/search/method.ts';
 import { asShrunk } from '../../engine/search/shrink/shrunk.ts';
-import { isTolerated } from '../../engine/search/sweep.ts';
 import { shellArguments, shellWord } from '../../platform/shell.ts';
 import { writeWithFolder } from '../../sandbox/modules/whole-file.ts';
 import { type Failure, ownFailurePath, saveFailure } from '../findings/failure-file.ts';

@@ -2,6 +2,7 @@
 
 import { dirname } from 'node:path';
 import type { Replay } from '../../../reports/index.ts';
+import { isWarning } from '../../check/verdict.ts';
 import {
   buildFinding,
   type Finding,
@@ -109,7 +110,7 @@ export async function reproduce(subject: NamedRun, options: ReproduceOptions): P
   const stored = kept && again && withOutcome(kept, again);
   const check = failure?.violations[0]?.check;
   // Warnings count as failures if the recorded failure was one. Otherwise they may be what remains after a fix.
-  const warnings = failure?.violations[0]?.cause?.severity === 'warning' ? 'fail' : loaded.scenario.warnings;
+  const warnings = isWarning(failure?.violations[0] ?? {}) ? 'fail' : loaded.scenario.warnings;
   const verdictOf = (outcome: Outcome) =>
     outcome.verdict === 'failed' && hasOnlyWarnings({ ...loaded.scenario, warnings }, outcome)
       ? 'passed'

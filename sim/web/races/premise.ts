@@ -4,6 +4,7 @@
  */
 
 import { answerOf, type Violation } from '../../check/index.ts';
+import { isWarning } from '../../check/verdict.ts';
 import type { Outcome } from '../../engine/run/outcome.ts';
 import { entriesOf } from '../../engine/scenario/machines/spec.ts';
 import type { Scenario } from '../../engine/scenario/scenario.ts';
@@ -33,7 +34,7 @@ export const needsPremise = (scenario: Scenario, { seed, violations }: Outcome):
   canHavePremise(scenario) &&
   (scenario.premise !== undefined || isExperiment(scenario)) &&
   !seed.includes('+timing') &&
-  violations.every(({ cause }) => cause?.severity === 'warning');
+  violations.every(isWarning);
 
 /**
  * Adds a premise to a regression test, taken from its violation: the responses in the closest serial order. The premise is empty if there

@@ -2,6 +2,7 @@
 
 import { distinctBy } from '../../check/collections.ts';
 import type { Violation } from '../../check/index.ts';
+import { isWarning } from '../../check/verdict.ts';
 import type { Outcome } from '../../engine/run/outcome.ts';
 import { isClient } from '../../engine/scenario/hosts.ts';
 import type { Scenario } from '../../engine/scenario/scenario.ts';
@@ -48,7 +49,7 @@ export interface ConfirmedBug extends Replayed {
   readonly violation: Violation;
 }
 
-export const isFailure = ({ violation }: ConfirmedBug): boolean => violation.cause!.severity !== 'warning';
+export const isFailure = ({ violation }: ConfirmedBug): boolean => !isWarning(violation);
 
 /** Fails the outcome of a seed if it has findings, and adds their scripts. */
 export function withFindings(passed: Outcome, findings: readonly ConfirmedBug[]): Outcome {
@@ -71,7 +72,7 @@ type Replay = (experiment: Experiment, changes: ReplayChanges) => Promise<Replay
 const isDamage = ({ cause }: Pick<Violation, 'cause'>): boolean => cause!.severity === 'data';
 const isWorse = (violation: Violation, known: Violation | undefined): boolean =>
   known === undefined || byHarm(violation, known) < 0;
-const isWarning = ({ outcome }: Replayed): boolean => outcome.violations[0]?.cause?.severity === 'warning';
+const onlyWarns = ({ outcome }: Replayed): boolean => isWarning(outcome.violations[0] ?? {});
 
 export class AgendaSearch {
   readonly tried = new Map<AgendaItem, TriedItem>();
@@ -294,7 +295,7 @@ export class AgendaSearch {
     return (isCutShort ? suspects : [])
       .filter(endsItem)
       .flatMap(({ cause }) => this.#confirmed.get(cause.name) ?? [])
-      .find(({ cause }) => cause!.severity !== 'warning');
+      .find((violation) => !isWarning(violation));
   }
 
   /**
@@ -336,10 +337,10 @@ export class AgendaSearch {
       // A replay may downgrade the bug to a warning because, unlike the search, it sees no request that reads the data. If so, retry in
       // strict mode.
       const strict =
-        severity !== 'warning' && isWarning(first)
+        severity !== 'warning' && onlyWarns(first)
           ? await this.#replay(experiment, { ...changes, isStrict: true })
           : first;
-      return isWarning(strict) ? first : strict;
+      return onlyWarns(strict) ? first : strict;
     });
     const warm = closesService ? undefined : this.#withWarmPool(experiment);
     if (warm !== undefined) await this.#confirm(name, suspect, () => this.#replay(warm, changes));

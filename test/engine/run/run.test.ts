@@ -280,6 +280,18 @@ describe('checks of the finished run', () => {
     expect({ verdict, reasons }).toEqual({ verdict: 'failed', reasons: [] });
     expect(violations).toMatchObject([{ check: 'violated' }]);
   });
+
+  const cause = { name: 'odd', severity: 'warning' } as const;
+  const warning = checkOf('odd', () => failed({ check: 'odd', message: '', about: {}, cause }));
+  const givingUp = checkOf('hard', () => inconclusive('too many orders', 'steps'));
+
+  test.each([
+    ['has given up', givingUp, [], 'inconclusive'],
+    ['has given up, if warnings fail', givingUp, ['warnings: fail'], 'failed'],
+    ['had nothing to judge', undecided, [], 'failed'],
+  ])('decide between a warning and a check that %s', async (_, other, lines, verdict) => {
+    expect(await runOf({ checks: [warning, other], lines })).toMatchObject({ verdict });
+  });
 });
 
 test('a catalogue without an entry that the scenario names is an error of the caller', async () => {

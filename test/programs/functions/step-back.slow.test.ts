@@ -77,3 +77,11 @@ test('a warning does not hide that the final reads got no answer', async () => {
     { cause: { severity: 'warning' } },
   ]);
 });
+
+test.each([
+  [{}, 'inconclusive'],
+  [{ warnings: 'fail' }, 'failed'],
+])('without progress, unanswered reads and a warning under %j are %s', async (setting, verdict) => {
+  const more = { checks: [{ converges: 'notices.*' }], readBack: 'restart', ...setting };
+  expect((await checked('forgets, and hangs after a restart', more)).outcomes).toMatchObject([{ verdict }]);
+});

@@ -1,5 +1,7 @@
 /** Gives each violation of a run its cause, so that a sweep can tell its bugs apart without repeating any run. */
 import { type Cause, type FaultClass, faultClasses, type Violation } from '../../../check/index.ts';
+import { isWarning } from '../../../check/verdict.ts';
+import type { Scenario } from '../../scenario/index.ts';
 import type { Fault } from '../../world/spec.ts';
 import type { Run } from '../build.ts';
 import type { Outcome } from '../outcome.ts';
@@ -21,6 +23,12 @@ export function withCause(violation: Violation, run: Run): Violation {
 /** The cause of a violation. Aborted runs and older failure files record none, so it falls back on the name of the check. */
 export const causeOf = ({ check, cause }: Pick<Violation, 'check' | 'cause'>): Cause =>
   cause ?? { name: check, severity: errorChecks.includes(check) ? 'error' : 'data' };
+
+/** Whether a violation is reported without failing its sweep. */
+export const isTolerated = (
+  { warnings }: Pick<Scenario, 'warnings'>,
+  violation: Pick<Violation, 'cause'>,
+): boolean => isWarning(violation) && warnings !== 'fail';
 
 /** Moves the violation to examine to the front: the one with the wanted cause, or else any of the wanted check. */
 export function focusedOn(outcome: Outcome, wanted: Pick<Violation, 'check' | 'cause'> | undefined): Outcome {

@@ -7,6 +7,7 @@ import { soleProtocol } from '../../scenario/machines/spec.ts';
 import { finishedRun, type Run } from '../build.ts';
 import { testCheck } from '../driver.ts';
 import type { GuardReports, Judgement } from '../outcome.ts';
+import { isTolerated } from './causes.ts';
 import type { RunReason } from './reason.ts';
 import { lacksVariable } from './start-up.ts';
 import { unansweredReads } from './unanswered-reads.ts';
@@ -63,13 +64,14 @@ export function judge(run: Run, stop: Stop, { unsupported, nondeterminismSource 
   checks.violations.push(...data.violations);
   const undecided = [...data.undecided, ...checks.finish(finishedRun(run))];
   // A warning lets a sweep pass, so it must not take the place of a failure or a doubt.
+  const failsSweep = () => !checks.violations.every((violation) => isTolerated(run.scenario, violation));
   if (checks.violations.every(isWarning)) {
     const unanswered = unansweredReads(run);
-    if (unanswered !== undefined && 'type' in unanswered) return passedUnless([unanswered]);
-    checks.violations.push(...(unanswered === undefined ? silentServers(run) : [unanswered]));
+    if (unanswered === undefined) checks.violations.push(...silentServers(run));
+    else if (!('type' in unanswered)) checks.violations.push(unanswered);
+    else if (!failsSweep()) return passedUnless([unanswered]);
   }
-  const onlyWarns = checks.violations.every(isWarning) && run.scenario.warnings !== 'fail';
-  if (checks.violations.length > 0 && !(onlyWarns && undecided.some(hasGivenUp))) return violated(run);
+  if (failsSweep() || (checks.violations.length > 0 && !undecided.some(hasGivenUp))) return violated(run);
   // A regression test only asks whether its failure still happens. It is only inconclusive if a checker ran out of budget.
   if (run.scenario.regression !== undefined) {
     return passedUnless(undecided.filter((reason) => reason.type === 'check' && reason.budget !== undefined));

@@ -11,7 +11,7 @@ import { access, call, row } from '../observations.ts';
 
 /**
  * In `api w order paid, worker r order`, one program writes a status to a table and another reads it. The status is a parameter, unless it
- * is in quotes. The table `queue` belongs to a library.
+ * is in quotes. The table `queue` belongs to a library, and `session` is a hash in Redis.
  */
 const stepsOf = (text: string) =>
   text.split(', ').map((each, at) => {
@@ -26,9 +26,13 @@ const stepsOf = (text: string) =>
         changed: [`db/${table}`],
       },
     } as const;
-    return stepOf(access(`${kind} db/${table}`, at, status ? update : {}), {
+    const hset = {
+      remote: { server: 'cache', summary: 'HSET session', parameters: [table, 'status', status] },
+    };
+    const [callee, write] = table === 'session' ? ['cache', hset] : ['db', update];
+    return stepOf(access(`${kind} ${callee}/${table}`, at, status ? write : {}), {
       caller,
-      callee: 'db',
+      callee,
       step: `${kind} ${table}`,
     });
   });
@@ -38,16 +42,27 @@ const orderIn = (status: string) => ({
   effects: effectsOfChange(row('order', undefined, { status, item: 'pen' }), []),
 });
 
-/** The pattern and the timeline of a run whose fault strikes the last step of `before`, and that leaves a wrong order. */
-function explained(verdict: EndVerdict, usual: string, before: string, after: string): string {
+const sessionIn = (status: string) => ({
+  told: [],
+  effects: effectsOfChange({ store: 'redis', place: 'cache/session', after: { value: { status } } }, []),
+});
+
+/** The pattern and the timeline of a run whose fault strikes the last step of `before`, and that leaves a wrong status. */
+function explained(
+  verdict: EndVerdict,
+  usual: string,
+  before: string,
+  after: string,
+  stateIn = orderIn,
+): string {
   const all = stepsOf(`${before}, ${after}`);
   const { atUs, caller } = stepsOf(before).at(-1)!;
   const steps = timelineOf(
     {
       verdict,
-      telling: orderIn('paid').effects,
-      usual: orderIn('paid'),
-      state: orderIn('new'),
+      telling: stateIn('paid').effects,
+      usual: stateIn('paid'),
+      state: stateIn('new'),
       recurring: [],
     },
     { calls: [call(202)], steps: all, strikes: [{ atUs, steps: atUs + 1, fault: { caller } as StepFault }] },
@@ -109,6 +124,15 @@ test.each([
     expect(explained('lost', writing(usual), writing('new'), writing(after))).toContain(`${pattern}:`);
   },
 );
+
+test.each([
+  ['paid', 'late write'],
+  ['paying', 'lost work'],
+])('in Redis, a status that goes back after %s is a case of %s', (status, pattern) => {
+  const [start, usual] = ['api w queue', 'api w session new, worker w session paid'];
+  const after = `worker w session ${status}, api w session new`;
+  expect(explained('lost', `${start}, ${usual}`, start, after, sessionIn)).toContain(`${pattern}:`);
+});
 
 test('the usual rounds of a loop are not marked as repeated', () => {
   const loop = 'worker w order, worker w order';
