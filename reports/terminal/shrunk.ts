@@ -100,6 +100,11 @@ export function notShrunkLines(reason: NotShrunkReason, scenario: string, seed: 
       ];
     case 'no-time':
       return [`seed ${seed} was not shrunk: the budget ran out`, `  To shrink it: skerry replay ${words}`];
+    case 'too-slow':
+      return [
+        `seed ${seed} was not shrunk: each of its runs takes so long that shrinking would need many minutes`,
+        `  To shrink it anyway: skerry replay ${words} --budget 20m`,
+      ];
     case 'lost':
       return [
         `seed ${seed} could not be shrunk: it hangs or runs out of memory, so its faults and operations are not known`,

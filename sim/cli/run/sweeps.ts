@@ -67,7 +67,7 @@ export async function* sweeps(
       );
       terminal.say(
         terminal.sayPalette.faint(
-          `  a counterexample follows; to see this one now: ${seedCommand(loaded, seed)}`,
+          `  a counterexample follows; to see this one now: ${seedCommand(loaded, seed)} --no-shrink`,
         ),
       );
     };

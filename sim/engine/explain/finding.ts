@@ -105,7 +105,7 @@ export function withoutRecord({ record: _, ...outcome }: Outcome): Outcome {
 
 /**
  * Why a failure was not shrunk: the seed violates nothing, its script behaves differently, the small run varies, runs hang or
- * run out of memory, the program is a child process, or the budget of the command is spent.
+ * run out of memory, the program is a child process, the budget of the command is spent, or a few runs would spend it.
  */
 export type NotShrunkReason =
   | 'passes'
@@ -113,7 +113,8 @@ export type NotShrunkReason =
   | 'not-deterministic'
   | 'lost'
   | 'real-time'
-  | 'no-time';
+  | 'no-time'
+  | 'too-slow';
 
 /** How two runs of one seed differed. */
 export interface Difference {

@@ -5,6 +5,7 @@ import type { Finding, NotShrunkReason, Outcome, ShrinkBudget, ShrinkProgress } 
 import { buildFinding, withoutRecord } from '../../engine/index.ts';
 import { focusedOn, isTolerated } from '../../engine/run/judging/causes.ts';
 import { methodOf } from '../../engine/search/method.ts';
+import { shrinkBudgetDefault } from '../../engine/search/shrink/budget.ts';
 import { asShrunk } from '../../engine/search/shrink/shrunk.ts';
 import { shellArguments, shellWord } from '../../platform/shell.ts';
 import { writeWithFolder } from '../../sandbox/modules/whole-file.ts';
@@ -110,8 +111,9 @@ async function repeat(
   if (recorded.fingerprint !== outcome.fingerprint) {
     return { outcome: withoutRecord(outcome), repeatedAs: recorded.fingerprint };
   }
-  const shrunk = shrinks ? await shrunkFailure(loaded, outcome, options) : undefined;
-  return buildFinding(loaded.scenario, focusedOn(recorded, outcome.violations[0]), loaded.catalogue, shrunk);
+  const focused = focusedOn(recorded, outcome.violations[0]);
+  const shrunk = shrinks ? await shrunkFailure(loaded, focused, options) : undefined;
+  return buildFinding(loaded.scenario, focused, loaded.catalogue, shrunk);
 }
 
 async function record(loaded: Loaded, seed: string, options: Examination): Promise<Outcome | undefined> {
@@ -150,15 +152,23 @@ export function isWorthShrinking(loaded: Loaded, outcome: Outcome, { what }: Shr
 /** The share of the remaining time that shrinking gets. The rest is for the runs that confirm its result. */
 const searchPart = 0.7;
 
+/** Whatever its budget is, shrinking performs runs that take as long as about this many recorded ones. */
+const fixedRuns = 4;
+
+/** Whether the report of a recorded run would be held up for minutes by a search that has no time for any attempt. */
+const isTooSlowToShrink = ({ wallMs }: Outcome, { what, budget }: Shrinking): boolean =>
+  what === 'unexpected' && fixedRuns * wallMs > Math.max(budget.wallMs ?? 0, shrinkBudgetDefault.wallMs);
+
 async function shrunkFailure(
   loaded: Loaded,
-  { seed, violations }: Outcome,
-  { pool, signal, shrink: { budget }, listener, deadline }: ExamineOptions,
+  recorded: Outcome,
+  { pool, signal, shrink, listener, deadline }: ExamineOptions,
 ) {
   if (signal?.aborted) return undefined;
+  const [{ seed, violations }, { budget }] = [recorded, shrink];
   const leftMs = deadline?.leftMs ?? Number.POSITIVE_INFINITY;
-  if (leftMs === 0) {
-    listener?.notShrunk?.(loaded, seed, 'no-time');
+  if (leftMs === 0 || isTooSlowToShrink(recorded, shrink)) {
+    listener?.notShrunk?.(loaded, seed, leftMs === 0 ? 'no-time' : 'too-slow');
     return undefined;
   }
   const inTime = deadline && {
@@ -183,8 +193,8 @@ async function save(loaded: Loaded, finding: Finding, options: Examination): Ret
   const { describeTest, listener, shrink, pool, watchdogMs } = options;
   const { seed, verdict } = finding.outcome;
   // Without this option, `replay` would shrink the run and show something other than this report.
-  const asShown =
-    shrink.what === 'nothing' && !loaded.isRealTime && finding.shrunk === undefined ? ' --no-shrink' : '';
+  const staysWhole = shrink.what === 'nothing' || isTooSlowToShrink(finding.outcome, shrink);
+  const asShown = staysWhole && !loaded.isRealTime && finding.shrunk === undefined ? ' --no-shrink' : '';
   const unsaved = { replay: seedCommand(loaded, seed) + asShown, ...sourcesOf(finding) };
   const isRepeatable = verdict === 'failed' && finding.repeatedAs === undefined;
   if (loaded.scenario.regression !== undefined || !isRepeatable) return unsaved;

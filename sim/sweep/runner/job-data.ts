@@ -71,7 +71,7 @@ export interface JobResult {
   readonly shrunk?: Shrunk;
 }
 
-const slots = { runs: 0, faults: 1, operations: 2, nodes: 3, isStopped: 4 } as const;
+const slots = { runs: 0, gains: 1, faults: 2, operations: 3, nodes: 4, isStopped: 5 } as const;
 
 /** How far shrinking has come and whether it must stop, in memory that a worker shares with the thread that waits for it. */
 export class SharedShrinkProgress {
@@ -84,12 +84,12 @@ export class SharedShrinkProgress {
   }
 
   read(): ShrinkProgress {
-    const [runs = 0, faults = 0, operations = 0, nodes = 0] = this.#values;
-    return { runs, faults, operations, nodes };
+    const [runs = 0, gains = 0, faults = 0, operations = 0, nodes = 0] = this.#values;
+    return { runs, gains, faults, operations, nodes };
   }
 
-  write({ runs, faults, operations, nodes }: ShrinkProgress): void {
-    this.#values.set([runs, faults, operations, nodes]);
+  write({ runs, gains, faults, operations, nodes }: ShrinkProgress): void {
+    this.#values.set([runs, gains, faults, operations, nodes]);
   }
 
   get isStopped(): boolean {

@@ -1,15 +1,8 @@
 /** Shrinks a failure in a worker. */
-import type {
-  NotShrunkReason,
-  Outcome,
-  ShrinkBudget,
-  ShrinkProgress,
-  Shrunk,
-  Violation,
-} from '../../engine/index.ts';
+import type { NotShrunkReason, ShrinkBudget, ShrinkProgress, Shrunk, Violation } from '../../engine/index.ts';
 import type { Loaded } from '../load/load.ts';
 import { type JobResult, SharedShrinkProgress } from './job-data.ts';
-import { type OneRunOptions, runFully, runOne } from './one-run.ts';
+import { type OneRunOptions, runFully, runUntil } from './one-run.ts';
 
 /** How many candidate runs may hang or run out of memory before shrinking gives up. */
 const abortedRunsMax = 2;
@@ -19,13 +12,13 @@ interface ShrinkFailureOptions extends Pick<OneRunOptions, 'pool'> {
   readonly focus?: Violation | undefined;
   readonly budget?: Partial<ShrinkBudget>;
   readonly onProgress?: (progress: ShrinkProgress) => void;
-  /** Ends the search; the smallest failure so far is its result. */
+  /** Ends the search. Its result is the smallest failure so far, or the reason `no-time` if it has not found a smaller one yet. */
   readonly signal?: AbortSignal | undefined;
 }
 
 export type ShrinkResult =
-  | { readonly outcome: Outcome; readonly shrunk: Shrunk }
-  | { readonly outcome: Outcome; readonly shrunk?: undefined; readonly reason: NotShrunkReason };
+  | { readonly shrunk: Shrunk }
+  | { readonly shrunk?: undefined; readonly reason: NotShrunkReason };
 
 /**
  * Shrinks a seed's failure as far as the budget allows, then reruns the result to confirm that it fails with the same
@@ -46,21 +39,33 @@ export async function shrinkFailure(
   seed: string,
   options: ShrinkFailureOptions = {},
 ): Promise<ShrinkResult> {
-  const { outcome, shrunk } = await shrinkSeed(loaded, seed, options);
+  const result = await shrinkSeed(loaded, seed, options);
+  if (result === undefined) return { reason: 'no-time' };
+  const { outcome, shrunk } = result;
   if (shrunk === undefined) {
-    if (outcome.isAborted) return { outcome, reason: 'lost' };
-    if (loaded.isRealTime) return { outcome, reason: 'real-time' };
-    return { outcome, reason: outcome.verdict === 'failed' ? 'script-differs' : 'passes' };
+    if (outcome.isAborted) return { reason: 'lost' };
+    if (loaded.isRealTime) return { reason: 'real-time' };
+    return { reason: outcome.verdict === 'failed' ? 'script-differs' : 'passes' };
   }
   const again = await runFully({ ...loaded, scenario: shrunk.scenario }, shrunk.seed, { pool: options.pool });
-  if (again.fingerprint !== shrunk.outcome.fingerprint) return { outcome, reason: 'not-deterministic' };
-  return { outcome, shrunk };
+  if (again.fingerprint !== shrunk.outcome.fingerprint) return { reason: 'not-deterministic' };
+  return { shrunk };
 }
 
-async function shrinkSeed(loaded: Loaded, seed: string, options: ShrinkFailureOptions): Promise<JobResult> {
+/** Undefined if the search was stopped before it had found anything. */
+async function shrinkSeed(
+  loaded: Loaded,
+  seed: string,
+  options: ShrinkFailureOptions,
+): Promise<JobResult | undefined> {
   const { signal, focus, budget = {} } = options;
   const progress = new SharedShrinkProgress();
-  const stop = () => progress.stop();
+  const abandonment = new AbortController();
+  const stop = () => {
+    progress.stop();
+    // A search ends with several recorded runs, which can take minutes. They are only worth waiting for if there is something to record.
+    if (progress.read().gains === 0) abandonment.abort();
+  };
   signal?.addEventListener('abort', stop, { once: true });
   if (signal?.aborted) stop();
   const timer = setInterval(() => options.onProgress?.(progress.read()), 100);
@@ -68,10 +73,10 @@ async function shrinkSeed(loaded: Loaded, seed: string, options: ShrinkFailureOp
   const job = { seed, shrink: { budget, focus, memory: progress.memory, abortedRuns } };
   try {
     for (;;) {
-      const result = await runOne(loaded, job, options);
+      const result = await runUntil(abandonment.signal, loaded, job, options);
       const run = progress.read().runs;
       // A smaller run hung or ran out of memory. The search is repeated without it.
-      if (!result.outcome.isAborted || run <= 1 || abortedRuns.length === abortedRunsMax) return result;
+      if (!result?.outcome.isAborted || run <= 1 || abortedRuns.length === abortedRunsMax) return result;
       abortedRuns.push(run);
     }
   } finally {

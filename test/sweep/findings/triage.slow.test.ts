@@ -7,6 +7,7 @@ import { firstUntolerated } from '../../../sim/sweep/findings/identity.ts';
 import { type Examiner, triage } from '../../../sim/sweep/findings/triage.ts';
 import { Deadline } from '../../../sim/sweep/runner/deadline.ts';
 import { examinerOf } from '../../../sim/sweep/runner/examine.ts';
+import { runFully } from '../../../sim/sweep/runner/one-run.ts';
 import { callingThread } from '../../../sim/sweep/runner/perform.ts';
 import { runScenarios } from '../../../sim/sweep/runner/scenarios.ts';
 import { sweep } from '../../../sim/sweep/runner/sweep.ts';
@@ -225,4 +226,19 @@ test('an interruption while a run is recorded leaves the failure as it was found
   const shrink = { what: 'all', budget: {} } as const;
   const options = { pool: callingThread, shrink, listener: { recording }, signal: interruption.signal };
   expect(await examinerOf(loaded, options).examine(outcomes[0]!, true)).toEqual({ outcome: outcomes[0] });
+});
+
+test.each([
+  ['is reported as it was found', { what: 'unexpected', budget: { runs: 5 } }, false],
+  ['is shrunk if the user insists', { what: 'all', budget: { runs: 5 } }, true],
+  ['is shrunk if the budget is large', { what: 'unexpected', budget: { runs: 5, wallMs: 600_000 } }, true],
+] as const)('a run that takes a minute to record %s', async (_, shrink, isShrunk) => {
+  const recorded = { ...(await runFully(loaded, '1', { pool: callingThread })), wallMs: 60_000 };
+  const notShrunk = vi.fn();
+  const examiner = examinerOf(loaded, { pool: callingThread, shrink, listener: { notShrunk } });
+  const finding = await examiner.examine(recorded, true);
+  expect(finding.counterexample).toBeDefined();
+  expect(finding.shrunk !== undefined).toBe(isShrunk);
+  expect(notShrunk.mock.calls).toEqual(isShrunk ? [] : [[loaded, '1', 'too-slow']]);
+  expect((await examiner.save(finding)).replay?.endsWith('--no-shrink')).toBe(!isShrunk);
 });

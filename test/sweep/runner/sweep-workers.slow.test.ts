@@ -31,8 +31,18 @@ test('there is one outcome for each seed, in the given order', async () => {
 });
 
 test('an interrupted search returns the smallest failure so far', async () => {
-  const { shrunk } = await shrinkFailure(canary, pinned, { pool, signal: AbortSignal.abort() });
-  expect(shrunk).toMatchObject({ isCutShort: true, runs: 1 });
+  const interruption = new AbortController();
+  const { shrunk } = await shrinkFailure(canary, pinned, {
+    pool,
+    signal: interruption.signal,
+    onProgress: ({ gains }) => gains > 0 && interruption.abort(),
+  });
+  expect(shrunk).toMatchObject({ isCutShort: true });
+});
+
+test('a search that is interrupted before it has found a smaller failure performs no further run', async () => {
+  const result = await shrinkFailure(canary, pinned, { pool, signal: AbortSignal.abort() });
+  expect(result).toEqual({ reason: 'no-time' });
 });
 
 test('bail stops at the first failing seed, regardless of the number of workers', async () => {

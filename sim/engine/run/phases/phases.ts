@@ -1,4 +1,5 @@
 /** When the safety phase and the recovery phase end. The loop pauses at both. */
+import { isClusterOfPrograms } from '../../scenario/cluster.ts';
 import type { Scenario } from '../../scenario/index.ts';
 import type { Nemesis } from '../../world/faults/nemesis.ts';
 import type { World } from '../../world/world.ts';
@@ -6,11 +7,17 @@ import type { World } from '../../world/world.ts';
 /** The end is postponed by this much at a time. Once a run is older than `youngUs`, the steps grow, so that it can sleep for hours. */
 const [postponedUs, youngUs] = [1_000_000, 300_000_000];
 
+/**
+ * The most time that the recovery phase of a cluster of programs takes over from a safety phase that ends early. A run with long faults may
+ * leave minutes, in which every request is expensive. Checks that need longer have a grace period, or a longer phase of their own.
+ */
+const programsGainUsMax = 10_000_000;
+
 export class Phases {
   /** These two are virtual times in microseconds. They may move earlier during the run; only `isBusy` and `delay` move them later. */
   safetyEndUs: number;
   recoveryEndUs: number;
-  /** The sum of all delays. */
+  /** The sum of all delays. It is negative if the run has dropped more time than it has gained. */
   delayUs = 0;
   /** The earliest time to which the end of the safety phase may move. A strategy raises it to finish what it has started. */
   safetyEndUsMin = 0;
@@ -19,15 +26,14 @@ export class Phases {
   /** Whether a driver needs more time when the safety phase is due to end. Only for runs without random or timed faults. */
   isBusy: (() => boolean) | undefined;
   readonly #shortRunEvents: number | undefined;
+  readonly #recoveryUsMax: number;
   readonly #lastTasks: (() => void)[] = [];
   readonly #world: World;
   readonly #nemesis: Nemesis | undefined;
 
-  constructor(
-    world: World,
-    nemesis: Nemesis | undefined,
-    { durationUs, recoveryUs, shortRunEvents }: Scenario,
-  ) {
+  constructor(world: World, nemesis: Nemesis | undefined, scenario: Scenario) {
+    const { durationUs, recoveryUs, shortRunEvents } = scenario;
+    this.#recoveryUsMax = recoveryUs + (isClusterOfPrograms(scenario) ? programsGainUsMax : Infinity);
     this.#shortRunEvents = shortRunEvents;
     this.#world = world;
     this.#nemesis = nemesis;
@@ -60,13 +66,18 @@ export class Phases {
     this.#world.at(endUs, () => endUs === this.recoveryEndUs && this.#pause());
   }
 
-  /** Ends the safety phase at this time, unless it ends earlier anyway. The recovery phase becomes longer by as much. */
+  /** Ends the safety phase at this time, unless it ends earlier anyway. The recovery phase becomes longer by as much, up to a limit. */
   endSafetyAt(wantedUs: number): void {
     const atUs = Math.max(wantedUs, this.safetyEndUsMin);
     if (atUs >= this.safetyEndUs - 1) return;
     this.safetyEndUs = atUs;
     this.#nemesis?.endAt(atUs);
     this.#scheduleSafetyEnd();
+    const droppedUs = this.lengths.recoveryUs - this.#recoveryUsMax;
+    if (droppedUs <= 0) return;
+    this.delayUs -= droppedUs;
+    this.recoveryEndUs -= droppedUs;
+    this.#scheduleRecoveryEnd();
   }
 
   /** Moves both ends, and that of the random faults, to make up for a time in which nothing can be tested. */

@@ -25,6 +25,8 @@ export type Trial = (
 /** The number of runs so far, and the size of the smallest failure. */
 export interface ShrinkProgress {
   readonly runs: number;
+  /** How often the failure has become smaller. */
+  readonly gains: number;
   readonly faults: number;
   readonly operations: number;
   readonly nodes: number;
@@ -249,7 +251,8 @@ export class Shrinker {
     spending.runs += 1;
     this.#count.runs += 1;
     const { faults, operations, nodes } = sizeOf(this.best, { virtualUs: 0 });
-    options.onProgress?.({ runs: spending.runs, faults, operations, nodes });
+    const gains = this.passes.reduce((sum, pass) => sum + pass.gains, 0);
+    options.onProgress?.({ runs: spending.runs, gains, faults, operations, nodes });
     if (options.abortedRuns?.includes(spending.runs)) return undefined;
     try {
       const outcome = await this.#trial(scenario, seed, 'lean', replay);

@@ -1,0 +1,30 @@
+/** What becomes of the recovery phase if the safety phase ends early. */
+import { expect, test } from 'vitest';
+import { Phases } from '../../../sim/engine/run/phases/phases.ts';
+import type { Scenario } from '../../../sim/engine/scenario/index.ts';
+import { shortForm } from '../../../sim/engine/scenario/machines/spec.ts';
+import type { World } from '../../../sim/engine/world/world.ts';
+
+const secondUs = 1_000_000;
+const programs = { node: { kind: 'program', run: './node.js', count: 3, disk: 'own' } };
+
+test.each([
+  ['a protocol', 20, 65, shortForm('raft')],
+  ['a cluster of programs', 76, 9, programs],
+  ['a cluster of programs', 20, 15, programs],
+])(
+  '%s whose faults end after %i of 80 s gets %i s to recover instead of 5',
+  (_, endS, recoveryS, machines) => {
+    const scheduledUs: number[] = [];
+    const world = { at: (atUs: number) => void scheduledUs.push(atUs) } as unknown as World;
+    const scenario = { machines, workload: {}, durationUs: 80 * secondUs, recoveryUs: 5 * secondUs };
+    const phases = new Phases(world, undefined, scenario as unknown as Scenario);
+    phases.schedule();
+    phases.endSafetyAt(endS * secondUs);
+
+    expect(phases.lengths).toEqual({ durationUs: endS * secondUs, recoveryUs: recoveryS * secondUs });
+    expect(scheduledUs).toContain((endS + recoveryS) * secondUs);
+    // Checks derive the planned end of the run from this sum.
+    expect(scenario.durationUs + phases.delayUs + scenario.recoveryUs).toBe(phases.recoveryEndUs);
+  },
+);
