@@ -82,7 +82,7 @@ export function buildFinding(
   const excludedBy =
     shrunk === undefined
       ? exclusionOfStep(scenario, outcome.record?.faults ?? [])
-      : exclusionsFor(scenario, shrunk.scenario);
+      : exclusionsFor(scenario, withNeededFaults(shrunk));
   const facts = isBuiltIn(scenario, catalogue) ? undefined : check?.facts;
   return {
     outcome: withoutRecord(outcome),
@@ -94,6 +94,12 @@ export function buildFinding(
     ...(counterexample !== undefined && { counterexample }),
   };
 }
+
+/** The shrunk scenario without the faults that may not be needed, as when shrinking was interrupted before it got to them. */
+const withNeededFaults = ({ scenario, necessity }: Shrunk): Scenario => ({
+  ...scenario,
+  faults: scenario.faults.filter((_, at) => necessity[at]?.isNeeded !== false),
+});
 
 /** Whether a counterexample shows a setting anyway, through its faults and their times. */
 const isShownAnyway = (setting: ChosenSetting): boolean =>

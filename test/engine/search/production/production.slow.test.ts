@@ -6,7 +6,14 @@ import { raft } from '../../../../protocols/raft/main.ts';
 import { exclusionTexts } from '../../../../reports/words/assumptions.ts';
 import { propertiesOf } from '../../../../sim/check/plain.ts';
 import { exclusionsFor } from '../../../../sim/engine/explain/exclusions.ts';
-import { isClient, type Outcome, readScenario, writeScenario } from '../../../../sim/engine/index.ts';
+import {
+  buildFinding,
+  isClient,
+  type Outcome,
+  readScenario,
+  type Shrunk,
+  writeScenario,
+} from '../../../../sim/engine/index.ts';
 import { Choices } from '../../../../sim/engine/kernel/choices.ts';
 import { settingsOf } from '../../../../sim/engine/run/build.ts';
 import { drawSettings } from '../../../../sim/engine/run/settings/draw.ts';
@@ -330,6 +337,22 @@ describe('assumes', () => {
       name ? [name] : [],
     );
   });
+
+  test.each([
+    [true, ['clientsStayUp']],
+    [false, []],
+  ])(
+    'if it is %s that the failure needs the crash of a client, it is ruled out by %j',
+    async (isNeeded, names) => {
+      const script = subject(raft, 'nodes: 3\nduration: 1s\nfaults: [{ at: 500ms, for: 100ms, kill: [c1] }]');
+      const [outcome] = await script.runs('random', 1);
+      const { scenario, catalogue } = script;
+      const necessity = scenario.faults.map((line) => ({ line, isNeeded }));
+      const shrunk = { scenario, outcome, necessity } as unknown as Shrunk;
+      const { excludedBy = {} } = buildFinding(subject(raft, '').scenario, outcome!, catalogue, shrunk);
+      expect(Object.keys(excludedBy)).toEqual(names);
+    },
+  );
 
   test.each([
     ['', ['majorityUp']],
