@@ -14,7 +14,7 @@ import { shrinkingCaveats } from '../words/plans.ts';
 export const shrunkLine = (shrunk: Shrunk): string =>
   `  shrunk: ${sizes(shrunk)}${shrunk.hasGivenUp ? givenUpNote : ''}`;
 
-export const givenUpNote = '; stopped early, since it got nowhere';
+export const givenUpNote = '; stopped early, since its last attempts were slow and removed nothing';
 
 /** The faults during the final reads appear in a counterexample, but shrinking does not count them. */
 const finalFaults = {

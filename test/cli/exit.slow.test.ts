@@ -311,13 +311,19 @@ describe('output', slow, () => {
   });
 });
 
+const preload = write('terminal.cjs', 'process.stderr.isTTY = true;');
+const inTerminal = { NODE_OPTIONS: `--require ./${preload}`, TERM: 'xterm', CI: '', NO_COLOR: '1' };
+
+test('in a terminal, replay shows that it is busy', async () => {
+  const { error } = await start(['replay', 'sound.yaml', '--seed', '1'], inTerminal).ended;
+  expect(error).toContain('replaying the run');
+});
+
 test.each(['run', 'replay'])(
   'in a terminal, %s says that it is loading, and erases that line before an error',
   async (command) => {
-    const preload = write('terminal.cjs', 'process.stderr.isTTY = true;');
-    const environment = { NODE_OPTIONS: `--require ./${preload}`, TERM: 'xterm', CI: '', NO_COLOR: '1' };
     const file = write('unloadable.yaml', scenario('./missing.ts'));
-    const { error } = await start([command, file, '--seed', '1'], environment).ended;
+    const { error } = await start([command, file, '--seed', '1'], inTerminal).ended;
     expect(error.split('\r\x1b[2K')).toEqual([
       '',
       'preparing the simulation',

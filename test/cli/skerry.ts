@@ -28,7 +28,7 @@ export interface Ended {
 const saidIfSlow = [
   /^.* fails with seed .*\n.*a counterexample follows.*\n/gm,
   /^.* {3}\S+ of \S+ seeds? {3}.*\n/gm,
-  /^(shrinking|reading|judging) .* {3}.*\n/gm,
+  /^(recording|replaying|shrinking|reading|judging) .* {3}.*\n/gm,
   /^waiting for (?!a debugger|work,).*\n/gm,
 ];
 const withoutProgress = (text: string) => saidIfSlow.reduce((rest, lines) => rest.replace(lines, ''), text);

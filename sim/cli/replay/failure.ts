@@ -151,3 +151,12 @@ export function shrinkingVisibly(
   };
   return { shrink, pool, signal };
 }
+
+/** The same options, but the line that shows the progress of repeating a run is stopped before shrinking shows its own. */
+export const makingWayForShrinking = (options: ReproduceOptions, stop: () => void): ReproduceOptions => ({
+  ...options,
+  shrink(loaded, outcome) {
+    stop();
+    return options.shrink(loaded, outcome);
+  },
+});

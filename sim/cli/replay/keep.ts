@@ -30,7 +30,7 @@ import { checkSeed } from '../seed.ts';
 import { loadScenarios } from '../targets.ts';
 import { whileDoing } from '../terminal/progress.ts';
 import { shrinkCostDefault } from '../terminal/shrinking.ts';
-import { loadSubject, shrinkingVisibly } from './failure.ts';
+import { loadSubject, makingWayForShrinking, shrinkingVisibly } from './failure.ts';
 
 const shrinkEvents = 10_000_000;
 
@@ -76,14 +76,9 @@ async function smallestFailure(target: string, given: ParsedArgs, context: Comma
   const budget = shrinkCostDefault(shrinkEvents);
   const { outcome, finding, nondeterministic, timings } = await withWorkerPool(context.pool, (pool) => {
     const options = shrinkingVisibly(budget, pool, context);
-    return whileDoing('repeating the failure', context.terminal, (stop) => {
-      // Shrinking shows its own progress.
-      const shrink: typeof options.shrink = (...run) => {
-        stop();
-        return options.shrink(...run);
-      };
-      return reproduce(subject, { shrunk: 'any', ...options, shrink });
-    });
+    return whileDoing('repeating the failure', context.terminal, (stop) =>
+      reproduce(subject, makingWayForShrinking({ shrunk: 'any', ...options }, stop)),
+    );
   });
   if (context.signal.aborted) return undefined;
   // Even if the bug is already fixed, the failure that the file has recorded is still worth a test.

@@ -24,10 +24,10 @@ import { checkSeed } from '../seed.ts';
 import { scenarioNames, setOption } from '../targets.ts';
 import { outputOptions, ResultPrinter } from '../terminal/output.ts';
 import { printedLines } from '../terminal/printed.ts';
-import { whileLoading } from '../terminal/progress.ts';
+import { whileLoading, withProgress } from '../terminal/progress.ts';
 import { parseShrinkCost, shrinkOptions } from '../terminal/shrinking.ts';
 import { writeInto } from '../write.ts';
-import { loadSubject, shrinkingVisibly, warnOfChanges } from './failure.ts';
+import { loadSubject, makingWayForShrinking, shrinkingVisibly, warnOfChanges } from './failure.ts';
 
 export const replay: Command = {
   name: 'replay',
@@ -175,7 +175,9 @@ async function showResult(
 ): Promise<ExitCode> {
   const startMs = performance.now();
   const output = new ResultPrinter(given, context.terminal, [subject.loaded]);
-  const reproduction = await reproduce(subject, options);
+  const reproduction = await withProgress('replaying the run', context.terminal, (stop) =>
+    reproduce(subject, makingWayForShrinking(options, stop)),
+  );
   const { loaded, outcome, recorded, timings, doubts = [], nondeterministic } = reproduction;
   const hasFailed = outcome.verdict === 'failed';
   const finding: ReportedFinding = {

@@ -157,14 +157,19 @@ export function whileLoading<T>(terminal: Terminal, load: () => Promise<T>): Pro
   return load().finally(() => terminal.rewrite(''));
 }
 
+/** Like `withProgress`, but without a terminal it names the activity at once, instead of after ten seconds. */
+export const whileDoing: typeof withProgress = (activity, terminal, task) => {
+  if (!terminal.isLive) terminal.say(activity);
+  return withProgress(activity, terminal, task);
+};
+
 /** Shows what a task is doing, and for how long, until it ends or calls `stop`. */
-export function whileDoing<T>(
+export function withProgress<T>(
   activity: string,
   terminal: Terminal,
   task: (stop: () => void) => Promise<T>,
 ): Promise<T> {
   const startMs = performance.now();
-  if (!terminal.isLive) terminal.say(activity);
   const line = new ProgressLine(
     terminal,
     () => `${activity}   ${Math.floor((performance.now() - startMs) / 1000)}s`,

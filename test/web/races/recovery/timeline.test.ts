@@ -27,7 +27,12 @@ const stepsOf = (text: string) =>
       },
     } as const;
     const hset = {
-      remote: { server: 'cache', summary: 'HSET session', parameters: [table, 'status', status] },
+      remote: {
+        server: 'cache',
+        summary: 'HSET session',
+        parameters: [table, 'status', status],
+        changed: ['cache/session'],
+      },
     };
     const [callee, write] = table === 'session' ? ['cache', hset] : ['db', update];
     return stepOf(access(`${kind} ${callee}/${table}`, at, status ? write : {}), {
