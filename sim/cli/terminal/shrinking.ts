@@ -23,7 +23,7 @@ const wallMsDefault = 120_000;
 export const shrinkOptions = {
   shrink: {
     group: 'Effort',
-    about: 'Shrink a failure even if it is expected, or was shrunk before',
+    about: 'Shrink a failure even if it is expected, slow, or was shrunk before',
     conflicts: ['no-shrink'],
   },
   'no-shrink': { group: 'Effort', about: 'Show failures as they were found' },

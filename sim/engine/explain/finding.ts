@@ -111,7 +111,7 @@ export function withoutRecord({ record: _, ...outcome }: Outcome): Outcome {
 
 /**
  * Why a failure was not shrunk: the seed violates nothing, its script behaves differently, the small run varies, runs hang or
- * run out of memory, the program is a child process, the budget of the command is spent, or a few runs would spend it.
+ * run out of memory, the program is a child process, the budget of the command is spent, or a few runs would take longer than shrinking may.
  */
 export type NotShrunkReason =
   | 'passes'

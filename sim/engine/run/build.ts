@@ -131,7 +131,7 @@ export function buildRun(given: Scenario, seed: Seed, catalogue: Catalogue, opti
   checks.watch(world);
   const faults = new Faults(world, new Set(scenario.without));
   // V8 creates a function in the old generation if it is assigned to a property right away, and there it would keep the whole run alive.
-  const disturbedUntilUs = (): number => (faults.areHeld ? 0 : scenario.durationUs + context.phases.delayUs);
+  const disturbedUntilUs = (): number => (faults.areHeld ? 0 : plannedDurationUs(context));
   world.programs.absences.explainsRequests = () =>
     faults.started.length + world.programs.disturbances.periods.length === 0;
   world.programs.disturbances.untilUs = disturbedUntilUs;
@@ -228,10 +228,14 @@ export const drawsSettings = ({ strategy }: Seed, { driver }: BuildOptions): boo
 const createChoices = (seed: Seed, options?: ChoicesOptions): Choices =>
   new Choices(seed.base, Object.assign({}, seed.strategy.choices?.(seed), options));
 
+/** The latest end of the safety phase that leaves the recovery phase its length. */
+const plannedDurationUs = ({ scenario, phases }: DriverContext): number =>
+  scenario.durationUs + phases.delayUs - phases.droppedUs;
+
 /** The run so far, as checks see it. */
 export function finishedRun(run: Run): FinishedRun {
   const { scenario, workload, catalogue } = run;
-  const [durationUs, { recoveryUs }] = [scenario.durationUs + run.phases.delayUs, scenario];
+  const [durationUs, { recoveryUs }] = [plannedDurationUs(run), scenario];
   const { core, phaseUs } = run.recovery;
   const { model } = workload;
   const { faults, endUs } = createFaultTimeline(run.faults.started, run.world.nowUs);

@@ -10,9 +10,9 @@ import { asShrunk } from '../../engine/search/shrink/shrunk.ts';
 import { shellArguments, shellWord } from '../../platform/shell.ts';
 import { writeWithFolder } from '../../sandbox/modules/whole-file.ts';
 import { type Failure, ownFailurePath, saveFailure } from '../findings/failure-file.ts';
-import { isUnexpected } from '../findings/identity.ts';
+import { identify, isUnexpected } from '../findings/identity.ts';
 import { sourcesOf } from '../findings/sources.ts';
-import type { Examiner } from '../findings/triage.ts';
+import type { Examiner, TriageOptions } from '../findings/triage.ts';
 import type { Loaded } from '../load/load.ts';
 import type { Deadline } from './deadline.ts';
 import { runFully, runUntil } from './one-run.ts';
@@ -21,7 +21,7 @@ import { shrinkFailure } from './shrink.ts';
 import { withLastOperations } from './test-body.ts';
 import type { JobRunner } from './worker-pool.ts';
 
-export interface ExamineOptions {
+export interface ExamineOptions extends Pick<TriageOptions, 'baseline' | 'isThorough'> {
   readonly pool: JobRunner;
   readonly watchdogMs?: number | undefined;
   readonly signal?: AbortSignal;
@@ -155,19 +155,24 @@ const searchPart = 0.7;
 /** Whatever its budget is, shrinking performs runs that take as long as about this many recorded ones. */
 const fixedRuns = 4;
 
-/** Whether the report of a recorded run would be held up for minutes by a search that has no time for any attempt. */
-const isTooSlowToShrink = ({ wallMs }: Outcome, { what, budget }: Shrinking): boolean =>
-  what === 'unexpected' && fixedRuns * wallMs > Math.max(budget.wallMs ?? 0, shrinkBudgetDefault.wallMs);
-
-async function shrunkFailure(
+/** Whether a recorded run is reported as it is, because shrinking would take minutes before it has tried anything. */
+function isTooSlowToShrink(
   loaded: Loaded,
-  recorded: Outcome,
-  { pool, signal, shrink, listener, deadline }: ExamineOptions,
-) {
+  outcome: Outcome,
+  { shrink: { what, budget }, baseline, isThorough }: ExamineOptions,
+): boolean {
+  const limitMs = Math.max(budget.wallMs ?? 0, shrinkBudgetDefault.wallMs);
+  if (what !== 'unexpected' || fixedRuns * outcome.wallMs <= limitMs) return false;
+  // An entry of a baseline names the faults that its bug needs. Only shrinking finds those, so it decides what is accepted.
+  return !isThorough && identify(loaded, { outcome }, baseline).accepted === undefined;
+}
+
+async function shrunkFailure(loaded: Loaded, recorded: Outcome, options: ExamineOptions) {
+  const { pool, signal, shrink, listener, deadline } = options;
   if (signal?.aborted) return undefined;
   const [{ seed, violations }, { budget }] = [recorded, shrink];
   const leftMs = deadline?.leftMs ?? Number.POSITIVE_INFINITY;
-  if (leftMs === 0 || isTooSlowToShrink(recorded, shrink)) {
+  if (leftMs === 0 || isTooSlowToShrink(loaded, recorded, options)) {
     listener?.notShrunk?.(loaded, seed, leftMs === 0 ? 'no-time' : 'too-slow');
     return undefined;
   }
@@ -193,7 +198,7 @@ async function save(loaded: Loaded, finding: Finding, options: Examination): Ret
   const { describeTest, listener, shrink, pool, watchdogMs } = options;
   const { seed, verdict } = finding.outcome;
   // Without this option, `replay` would shrink the run and show something other than this report.
-  const staysWhole = shrink.what === 'nothing' || isTooSlowToShrink(finding.outcome, shrink);
+  const staysWhole = shrink.what === 'nothing' || isTooSlowToShrink(loaded, finding.outcome, options);
   const asShown = staysWhole && !loaded.isRealTime && finding.shrunk === undefined ? ' --no-shrink' : '';
   const unsaved = { replay: seedCommand(loaded, seed) + asShown, ...sourcesOf(finding) };
   const isRepeatable = verdict === 'failed' && finding.repeatedAs === undefined;

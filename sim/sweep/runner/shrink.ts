@@ -12,7 +12,7 @@ interface ShrinkFailureOptions extends Pick<OneRunOptions, 'pool'> {
   readonly focus?: Violation | undefined;
   readonly budget?: Partial<ShrinkBudget>;
   readonly onProgress?: (progress: ShrinkProgress) => void;
-  /** Ends the search. Its result is the smallest failure so far, or the reason `no-time` if it has not found a smaller one yet. */
+  /** Ends the search. Its result is the smallest failure so far. If it has not found a smaller one yet, it may give the reason `no-time` instead. */
   readonly signal?: AbortSignal | undefined;
 }
 
@@ -64,7 +64,8 @@ async function shrinkSeed(
   const stop = () => {
     progress.stop();
     // A search ends with several recorded runs, which can take minutes. They are only worth waiting for if there is something to record.
-    if (progress.read().gains === 0) abandonment.abort();
+    // But a worker with databases must live on, since it remembers their replies for the failure file.
+    if (progress.read().gains === 0 && loaded.services === undefined) abandonment.abort();
   };
   signal?.addEventListener('abort', stop, { once: true });
   if (signal?.aborted) stop();

@@ -6,7 +6,7 @@ import { Baseline } from '../../../sim/sweep/findings/baseline.ts';
 import { firstUntolerated } from '../../../sim/sweep/findings/identity.ts';
 import { type Examiner, triage } from '../../../sim/sweep/findings/triage.ts';
 import { Deadline } from '../../../sim/sweep/runner/deadline.ts';
-import { examinerOf } from '../../../sim/sweep/runner/examine.ts';
+import { type ExamineOptions, examinerOf } from '../../../sim/sweep/runner/examine.ts';
 import { runFully } from '../../../sim/sweep/runner/one-run.ts';
 import { callingThread } from '../../../sim/sweep/runner/perform.ts';
 import { runScenarios } from '../../../sim/sweep/runner/scenarios.ts';
@@ -228,14 +228,27 @@ test('an interruption while a run is recorded leaves the failure as it was found
   expect(await examinerOf(loaded, options).examine(outcomes[0]!, true)).toEqual({ outcome: outcomes[0] });
 });
 
-test.each([
-  ['is reported as it was found', { what: 'unexpected', budget: { runs: 5 } }, false],
-  ['is shrunk if the user insists', { what: 'all', budget: { runs: 5 } }, true],
-  ['is shrunk if the budget is large', { what: 'unexpected', budget: { runs: 5, wallMs: 600_000 } }, true],
-] as const)('a run that takes a minute to record %s', async (_, shrink, isShrunk) => {
+const unexpected = { what: 'unexpected', budget: { runs: 5 } } as const;
+
+test.each<[string, Partial<ExamineOptions>, boolean]>([
+  ['is reported as it was found', {}, false],
+  ['is shrunk if the user insists', { shrink: { ...unexpected, what: 'all' } }, true],
+  [
+    'is shrunk if the budget is large',
+    { shrink: { ...unexpected, budget: { runs: 5, wallMs: 600_000 } } },
+    true,
+  ],
+  ['is shrunk if that decides whether it is accepted', { baseline: accepting(['crash']) }, true],
+  ['is shrunk if it is about to be accepted', { isThorough: true }, true],
+])('a run that takes a minute to record %s', async (_, options, isShrunk) => {
   const recorded = { ...(await runFully(loaded, '1', { pool: callingThread })), wallMs: 60_000 };
   const notShrunk = vi.fn();
-  const examiner = examinerOf(loaded, { pool: callingThread, shrink, listener: { notShrunk } });
+  const examiner = examinerOf(loaded, {
+    pool: callingThread,
+    shrink: unexpected,
+    listener: { notShrunk },
+    ...options,
+  });
   const finding = await examiner.examine(recorded, true);
   expect(finding.counterexample).toBeDefined();
   expect(finding.shrunk !== undefined).toBe(isShrunk);

@@ -1,9 +1,10 @@
 /** Sweeps in workers, and the ways to end them early. */
 
 import { afterAll, expect, test } from 'vitest';
+import { SharedShrinkProgress } from '../../../sim/sweep/runner/job-data.ts';
 import { shrinkFailure } from '../../../sim/sweep/runner/shrink.ts';
 import { type SweepOptions, sweep } from '../../../sim/sweep/runner/sweep.ts';
-import { WorkerPool } from '../../../sim/sweep/runner/worker-pool.ts';
+import { type JobRunner, WorkerPool } from '../../../sim/sweep/runner/worker-pool.ts';
 import { loadedNamed, shortened } from '../../determinism/runs.ts';
 import { failingSeed } from '../../zoo/pins.ts';
 
@@ -30,19 +31,21 @@ test('there is one outcome for each seed, in the given order', async () => {
   expect(scenario).toBe('raft/churn');
 });
 
-test('an interrupted search returns the smallest failure so far', async () => {
+test.each([
+  ['returns the smallest failure so far', 1, { shrunk: { isCutShort: true, runs: 1 } }],
+  ['is abandoned if it has not found a smaller one', 0, { reason: 'no-time' }],
+])('an interrupted search %s', async (_, gains, expected) => {
   const interruption = new AbortController();
-  const { shrunk } = await shrinkFailure(canary, pinned, {
-    pool,
-    signal: interruption.signal,
-    onProgress: ({ gains }) => gains > 0 && interruption.abort(),
-  });
-  expect(shrunk).toMatchObject({ isCutShort: true });
-});
-
-test('a search that is interrupted before it has found a smaller failure performs no further run', async () => {
-  const result = await shrinkFailure(canary, pinned, { pool, signal: AbortSignal.abort() });
-  expect(result).toEqual({ reason: 'no-time' });
+  const run: JobRunner['run'] = (loaded, batch) => {
+    const memory = batch.jobs[0]!.shrink?.memory;
+    if (memory)
+      new SharedShrinkProgress(memory).write({ runs: 1, gains, faults: 1, operations: 1, nodes: 3 });
+    const running = pool.run(loaded, batch);
+    interruption.abort();
+    return running;
+  };
+  const options = { pool: { run }, signal: interruption.signal };
+  expect(await shrinkFailure(canary, pinned, options)).toMatchObject(expected);
 });
 
 test('bail stops at the first failing seed, regardless of the number of workers', async () => {

@@ -17,8 +17,10 @@ export class Phases {
   /** These two are virtual times in microseconds. They may move earlier during the run; only `isBusy` and `delay` move them later. */
   safetyEndUs: number;
   recoveryEndUs: number;
-  /** The sum of all delays. It is negative if the run has dropped more time than it has gained. */
+  /** The sum of all delays. */
   delayUs = 0;
+  /** The time that the safety phase has left unused, and that the recovery phase has not taken over. */
+  droppedUs = 0;
   /** The earliest time to which the end of the safety phase may move. A strategy raises it to finish what it has started. */
   safetyEndUsMin = 0;
   /** Ends the safety phase once a short run has reached its number of events. A strategy may replace it to wait for a better moment. */
@@ -33,7 +35,9 @@ export class Phases {
 
   constructor(world: World, nemesis: Nemesis | undefined, scenario: Scenario) {
     const { durationUs, recoveryUs, shortRunEvents } = scenario;
-    this.#recoveryUsMax = recoveryUs + (isClusterOfPrograms(scenario) ? programsGainUsMax : Infinity);
+    // Clients that stop at a given time need the whole run, or it would be judged before they have stopped.
+    const mayShorten = isClusterOfPrograms(scenario) && !('stopAfter' in scenario.workload.options);
+    this.#recoveryUsMax = recoveryUs + (mayShorten ? programsGainUsMax : Number.POSITIVE_INFINITY);
     this.#shortRunEvents = shortRunEvents;
     this.#world = world;
     this.#nemesis = nemesis;
@@ -75,7 +79,7 @@ export class Phases {
     this.#scheduleSafetyEnd();
     const droppedUs = this.lengths.recoveryUs - this.#recoveryUsMax;
     if (droppedUs <= 0) return;
-    this.delayUs -= droppedUs;
+    this.droppedUs += droppedUs;
     this.recoveryEndUs -= droppedUs;
     this.#scheduleRecoveryEnd();
   }

@@ -213,6 +213,7 @@ export class Shrinker {
     this.#best = { scenario, drawnSettings };
     this.#count.gains += 1;
     this.#note(seed, outcome);
+    this.#reportProgress();
   }
 
   /**
@@ -250,9 +251,7 @@ export class Shrinker {
     if (this.traits.isClusterOfPrograms) spending.giveUpIfSlow();
     spending.runs += 1;
     this.#count.runs += 1;
-    const { faults, operations, nodes } = sizeOf(this.best, { virtualUs: 0 });
-    const gains = this.passes.reduce((sum, pass) => sum + pass.gains, 0);
-    options.onProgress?.({ runs: spending.runs, gains, faults, operations, nodes });
+    this.#reportProgress();
     if (options.abortedRuns?.includes(spending.runs)) return undefined;
     try {
       const outcome = await this.#trial(scenario, seed, 'lean', replay);
@@ -263,6 +262,12 @@ export class Shrinker {
       this.errors = withError(this.errors, error, this.#count.name);
       return undefined;
     }
+  }
+
+  #reportProgress(): void {
+    const { faults, operations, nodes } = sizeOf(this.best, { virtualUs: 0 });
+    const gains = this.passes.reduce((sum, pass) => sum + pass.gains, 0);
+    this.options.onProgress?.({ runs: this.spending.runs, gains, faults, operations, nodes });
   }
 
   #note(seed: string, { violations: [violation], virtualUs }: Outcome): void {
