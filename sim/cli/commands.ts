@@ -27,7 +27,7 @@ export const commands: CommandTable = {
     load: async () => (await import('./check/check.ts')).check,
   },
   init: {
-    about: 'Write a scenario for your service, or a new protocol',
+    about: 'Write a scenario for your system, or a new protocol',
     load: async () => (await import('./init/init.ts')).init,
   },
   try: {

@@ -27,7 +27,7 @@ what clients saw, and replays every failure from its seed.`;
 const gettingStarted = `Getting started:
   $0 run raft/partition  \tRaft under network partitions
   $0 list  \twhat else is built in
-  $0 init  \ta scenario for your service, or a new protocol
+  $0 init  \ta scenario for your system, or a new protocol
 
 ${exitCodesHelp}
 
