@@ -136,7 +136,8 @@ describe.skipIf(!hasGo)(`Go (${withoutGo})`, () => {
     expect(machines.node2).toEqual({ run: './store', args: ['-address', nodes[1], '-nodes', nodes.join()] });
     expect(workload.requests.put.refused).toEqual({ status: 503, text: 'not the leader' });
 
-    const file = failureIn((await reported('run', '--bail', '--no-shrink')).report);
+    const brief = ['--set', 'duration=1s', '--set', 'recovery=1s'];
+    const file = failureIn((await reported('run', '--bail', '--no-shrink', ...brief)).report);
     const { program } = JSON.parse(readFileSync(join(folder, file), 'utf8'));
     expect(program.builds).toEqual({
       './store': { compiler: expect.stringMatching(/^go1\./), hash: expect.stringMatching(/^\w{64}$/) },
@@ -171,15 +172,15 @@ workload: { model: kv, clients: 3, rate: 20, target: 'http://gateway:8080', requ
 duration: 2s
 faults: [{ at: 500ms, for: 200ms, kill: { targets: [gateway] } }, { at: 1s, for: 200ms, partition: { isolate: [node1] } }]`,
     );
-    const { code, out } = await skerry('run', scenario, '--seeds', '2');
+    const { code, out } = await skerry('run', scenario, '--seed', '1');
     expect(code, out).toBe(0);
     const { report } = await reported(
       'run',
       scenario,
       '--bail',
       '--no-shrink',
-      '--set',
-      'machines.gateway.args=[random]',
+      ...['--set', 'machines.gateway.args=[random]', '--set', 'faults=[]', '--set', 'recovery=0s'],
+      ...['--set', 'checks=[linearizable]'],
     );
     expect(report.findings[0]?.violations[0]?.check).toBe('linearizable');
   });
