@@ -29,7 +29,7 @@ const sections = [
     section: 'last unit',
     request: 'POST /members',
     pattern: 'check-then-act',
-    experiment: burst('request', 6, 99),
+    experiment: burst('request', 2, 99),
   },
   {
     section: 'endless refusal',

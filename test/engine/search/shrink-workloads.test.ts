@@ -398,8 +398,8 @@ test.each<[string, Workload['generate']]>([
   );
 });
 
-test.each<[string, Workload['handlers']]>([
-  ['again and again while no time passes', () => async () => undefined],
+test.each<[message: string, handlers: Workload['handlers'], calls?: number]>([
+  ['again and again while no time passes', () => async () => undefined, Number.POSITIVE_INFINITY],
   [
     'has returned a promise as its ok or value',
     ({ operate }) =>
@@ -412,9 +412,9 @@ test.each<[string, Workload['handlers']]>([
       (command) =>
         operate(command, async () => 7 as never),
   ],
-])('a mistake in a handler is named: %s', async (message, handlers) => {
+])('a mistake in a handler is named: %s', async (message, handlers, calls = 1) => {
   const generate: Workload['generate'] = async (ask) => {
-    for (;;) await ask({ f: 'write' });
+    for (let call = 0; call < calls; call += 1) await ask({ f: 'write' });
   };
   expect(
     (await runnerOf({ ...visits, handlers, generate } as Workload)).outcome.violations[0]?.message,

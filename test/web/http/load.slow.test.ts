@@ -1,5 +1,5 @@
 /**
- * Bugs that take more than two requests, in small programs without a database. `../races/load.test.ts` has the rules of the search. These
+ * Bugs that take more than two requests, in small programs without a database. `../races/load.slow.test.ts` has the rules of the search. These
  * tests are about what only real processes and whole reports have.
  */
 

@@ -3,7 +3,7 @@
  * something that the scenario, the protocol or the kind of experiment declares, or on a *control*: another run that shows the difference to
  * be harmless. A field's name or a value's appearance is never enough, and a passing report lists and counts the rows that were used.
  *
- * To add a row, first add the service that needs it to the generator's catalogue. For each row, `excuses.test.ts` has an example that it
+ * To add a row, first add the service that needs it to the generator's catalogue. For each row, `excuses.slow.test.ts` has an example that it
  * excuses and one that must still be reported. The examples for end states are in `recovery/states.test.ts`.
  */
 
