@@ -92,7 +92,8 @@ describe.each(ofProtocols)('the workload $type', ({ type, protocol, workload }) 
 test('the workload lock, whose holders outstay their leases', async () => {
   const workload = { type: 'lock', overstay: 60, ttlMax: '200ms', asking: true };
   const scenario = { protocol: 'locks/single-node', duration: '3s', nemesis: againstClients, workload };
-  await expectLaw(await loaded(scenario), someSeeds(3));
+  // With seed 4, a slow client sleeps for no time between two operations.
+  await expectLaw(await loaded(scenario), someSeeds(4));
 });
 
 test('a plan is the same run after it has been written to a file', async () => {

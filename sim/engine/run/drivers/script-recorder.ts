@@ -75,7 +75,9 @@ export class ScriptRecorder {
         const atUs = timer.deferredUs ?? world.nowUs;
         const overlaps = open > 0 || busyUs > atUs;
         entries.push({ operation: { client, atUs, f: idle, ...(overlaps && { overlaps }) } });
-        wakingEvent = world.loop.event;
+        // An operation that is due just as its predecessor ends is replayed without a timer. So a delayed timer of no length keeps its entry.
+        const isLateZeroTimer = !overlaps && atUs === busyUs && atUs < world.nowUs;
+        wakingEvent = isLateZeroTimer ? undefined : world.loop.event;
         busyUs = world.nowUs;
       },
       /** Returns the function to call with the reply. That returns what the generator should get in its place. */

@@ -58,7 +58,9 @@ export const scriptDriver = (script: readonly ScriptedOperation[], isScripted: b
         { atUs, overlaps, interrupt, group, expects, ids, f, key, value },
       ] of entries.entries()) {
         if (overlaps !== true) await open.atMost(Number(overlaps ?? 0));
-        await (alarms[at] ?? alarmAt(atUs));
+        // Even a timer of no length is an event, for which a slow client has to wait.
+        const isZeroTimer = f === idle && overlaps === undefined && atUs === world.nowUs;
+        await (isZeroTimer ? alarm(incarnation!, 0) : (alarms[at] ?? alarmAt(atUs)));
         if (f === idle || abandoned.has(group)) continue;
         if (run.recorder.admits(host.id)) return;
         if (!translator.knows(ids)) {

@@ -35,12 +35,15 @@ describe('a service fails', () => {
     ['if a response starts and never ends', 'body-never-ends/scenario', 'requests-answered'],
     ['if most requests get a server error', 'key-value/mostly-500', 'progress'],
     ['if it refuses all writes after a crash', 'key-value/stale-lock', 'progress'],
-    ['if only its own machine can reach it', 'key-value/loopback', 'progress'],
     ['if lost data shows as a 404', 'wiped/posts', 'linearizable'],
     ['if it loses a rename', 'lost-rename/scenario', 'linearizable'],
   ])('%s', async (_, name, by) => {
     expect(await firstViolation(fileOf(name), 30)).toMatchObject({ check: by });
   });
+});
+
+test('a service that only its own machine can reach is not swept, and the error says why', async () => {
+  await expect(sweep('key-value/loopback', 1)).rejects.toThrow(/no put has succeeded.*127\.0\.0\.1/s);
 });
 
 describe('a sweep of a single seed is inconclusive', () => {
