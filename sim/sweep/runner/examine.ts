@@ -163,8 +163,8 @@ function isTooSlowToShrink(
 ): boolean {
   const limitMs = Math.max(budget.wallMs ?? 0, shrinkBudgetDefault.wallMs);
   if (what !== 'unexpected' || fixedRuns * outcome.wallMs <= limitMs) return false;
-  // An entry of a baseline names the faults that its bug needs. Only shrinking finds those, so it decides what is accepted.
-  return !isThorough && identify(loaded, { outcome }, baseline).accepted === undefined;
+  // An entry of a baseline may name the faults that its bug needs. Only shrinking finds those, so it decides what is accepted.
+  return !isThorough && identify(loaded, { outcome }, baseline).accepted?.faults === undefined;
 }
 
 async function shrunkFailure(loaded: Loaded, recorded: Outcome, options: ExamineOptions) {

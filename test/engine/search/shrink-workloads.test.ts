@@ -20,6 +20,7 @@ import {
 } from '../../../sim/engine/index.ts';
 import { firstDifference, planOf } from '../../../sim/engine/run/plan.ts';
 import { validateModule } from '../../../sim/engine/scenario/catalogue/validation.ts';
+import type { ShrinkOptions } from '../../../sim/engine/search/shrink/shrinker.ts';
 import { makePump } from '../../../sim/sandbox/guards/pump.ts';
 
 type Wire = { echo(value: number): number };
@@ -64,7 +65,7 @@ const failingAt = (f: string, more: Partial<Pick<Check, 'needsLoad'>> & { kind?:
   isViolated: (history: History) => history.some((operation) => operation.f === f && operation.output === 7),
 });
 
-async function runnerOf(workload: Workload, { isViolated, ...traits } = failingAt('none')) {
+async function runnerOf(workload: Workload, { isViolated, ...traits } = failingAt('none'), faults = '') {
   const check: Check = {
     name: 'test',
     about: 'A check of a test.',
@@ -74,8 +75,7 @@ async function runnerOf(workload: Workload, { isViolated, ...traits } = failingA
     ...traits,
   };
   const catalogue = createCatalogue({ protocols: [protocol], workloads: [workload], checks: [check] });
-  const text =
-    'protocol: echo\nduration: 1s\nrecovery: 100ms\nfaults: []\nworkload: { type: visits, clients: 2, rate: 20 }';
+  const text = `protocol: echo\nduration: 1s\nrecovery: 100ms\nfaults: [${faults}]\nworkload: { type: visits, clients: 2, rate: 20 }`;
   const parsed = parseScenario(text, { file: 'x.yaml', catalogue });
   if (!parsed.ok) throw new Error(JSON.stringify(parsed.problems));
   const pump = await makePump();
@@ -87,8 +87,13 @@ async function runnerOf(workload: Workload, { isViolated, ...traits } = failingA
     scenario,
     outcome,
     difference: async () => firstDifference(outcome, await trial(planOf(scenario, outcome), '1', 'full')),
-    shrunk: async (through = trial) =>
-      (await shrink(scenario, outcome, through, { catalogue, nowMs: () => 0, budget: { runs: 400 } }))!,
+    shrunk: async (through = trial, more: Partial<ShrinkOptions> = {}) =>
+      (await shrink(scenario, outcome, through, {
+        catalogue,
+        nowMs: () => 0,
+        budget: { runs: 400 },
+        ...more,
+      }))!,
     trial,
   };
 }
@@ -120,6 +125,25 @@ test('every run belongs to a pass, and so does every gain', async () => {
   expect(passes.filter(({ gains }) => gains > 0).map(({ name }) => name)).toEqual(
     expect.arrayContaining(['operations', 'ends of groups', 'rounder times']),
   );
+});
+
+test('a gain is reported at once, even if no further run follows', async () => {
+  const { shrunk } = await runnerOf(visits, failingAt('open'));
+  const reported: { runs: number; gains: number }[] = [];
+  await shrunk(undefined, { onProgress: (progress) => reported.push(progress), budget: { runs: 20 } });
+  const first = reported.findIndex(({ gains }) => gains > 0);
+  expect(reported[first]).toMatchObject({ gains: 1, runs: reported[first - 1]!.runs });
+});
+
+test('a plan makes a slow client wait for each sleep of no length', async () => {
+  const napping = defineWorkload({
+    ...visits,
+    async generate(ask, { sleep }) {
+      for (const value of [1, 2]) await sleep(0).then(() => ask({ f: 'write', value }));
+    },
+  });
+  const slow = '{ at: 0s, for: 500ms, slow: { targets: [c1], cost: 5ms } }';
+  expect(await (await runnerOf(napping, undefined, slow)).difference()).toBeUndefined();
 });
 
 test('a check that needs the load keeps the workload, and the report says so', async () => {

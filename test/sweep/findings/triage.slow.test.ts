@@ -43,9 +43,9 @@ beforeAll(async () => {
   expect(outcomes.filter(({ verdict }) => verdict !== 'failed')).toEqual([]);
 });
 
-const accepting = (faults: FaultClass[], program = 'zoo/no-sync') =>
+const accepting = (faults: FaultClass[] | undefined, program = 'zoo/no-sync') =>
   new Baseline('/skerry-baseline.yaml', [
-    { finding: 'linearizable', faults, reason: 'old', program, scenario: '' },
+    { finding: 'linearizable', ...(faults && { faults }), reason: 'old', program, scenario: '' },
   ]);
 
 /** The findings, and the seeds that were shrunk to get them. */
@@ -239,6 +239,7 @@ test.each<[string, Partial<ExamineOptions>, boolean]>([
     true,
   ],
   ['is shrunk if that decides whether it is accepted', { baseline: accepting(['crash']) }, true],
+  ['is not shrunk if it is accepted whatever its faults are', { baseline: accepting(undefined) }, false],
   ['is shrunk if it is about to be accepted', { isThorough: true }, true],
 ])('a run that takes a minute to record %s', async (_, options, isShrunk) => {
   const recorded = { ...(await runFully(loaded, '1', { pool: callingThread })), wallMs: 60_000 };

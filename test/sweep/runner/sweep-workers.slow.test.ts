@@ -31,10 +31,11 @@ test('there is one outcome for each seed, in the given order', async () => {
   expect(scenario).toBe('raft/churn');
 });
 
-test.each([
+test.each<[string, number, object, object?]>([
   ['returns the smallest failure so far', 1, { shrunk: { isCutShort: true, runs: 1 } }],
   ['is abandoned if it has not found a smaller one', 0, { reason: 'no-time' }],
-])('an interrupted search %s', async (_, gains, expected) => {
+  ['keeps a worker that knows the replies of databases', 0, { shrunk: { runs: 1 } }, { services: {} }],
+])('an interrupted search %s', async (_, gains, expected, more = {}) => {
   const interruption = new AbortController();
   const run: JobRunner['run'] = (loaded, batch) => {
     const memory = batch.jobs[0]!.shrink?.memory;
@@ -45,7 +46,7 @@ test.each([
     return running;
   };
   const options = { pool: { run }, signal: interruption.signal };
-  expect(await shrinkFailure(canary, pinned, options)).toMatchObject(expected);
+  expect(await shrinkFailure({ ...canary, ...more }, pinned, options)).toMatchObject(expected);
 });
 
 test('bail stops at the first failing seed, regardless of the number of workers', async () => {

@@ -64,8 +64,8 @@ export class ScriptRecorder {
   follow(client: HostId) {
     const [world, entries, finder] = [this.#world, this.#entries, this.#ids];
     let open = 0;
-    /** When an operation or a timer of this client last began or ended. */
-    let busyUs = -1;
+    /** When an operation or a timer of this client last began or ended, or else when the client started. */
+    let busyUs = world.nowUs;
     /** The event in which a timer has fired, until an operation takes the place of its entry. */
     let wakingEvent: number | undefined;
     return {
