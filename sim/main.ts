@@ -47,7 +47,7 @@ export type { ClientCommand, Invocation, Reply, Session } from './engine/scenari
 export {
   type Ask,
   defineWorkload,
-  type FinalReads,
+  type FinalOperations,
   type GeneratorContext,
   type HandlerContext,
   type Perform,

@@ -326,7 +326,7 @@ const layers: readonly Layer[] = [
       'sim/check/plain.ts',
       'sim/check/with-texts.ts',
       'sim/engine/explain/notes.ts',
-      'sim/engine/run/judging/ending.ts',
+      'sim/engine/run/judging/fatal-errors.ts',
       'sim/engine/search/undelivered.ts',
       'sim/web/end-states.ts',
       'sim/web/races/progress.ts',

@@ -162,7 +162,6 @@ function jsonResult(scenario: string, outcome: Outcome, expected: boolean): Json
       'undirected',
       'skewUs',
       'driftPpm',
-      'recoveredUs',
       'drawn',
       'damage',
       'halts',
@@ -170,7 +169,7 @@ function jsonResult(scenario: string, outcome: Outcome, expected: boolean): Json
     ),
     violations: outcome.violations.map((violation) => pick(violation, 'check', 'message', 'atUs', 'cause')),
     reasons: outcome.reasons.map(withMessage),
-    ...pick(outcome, 'operations', 'exercised'),
+    ...pick(outcome, 'checks', 'operations', 'exercised'),
     ...pick(
       outcome.methodResults ?? {},
       'raceCoverage',
@@ -189,8 +188,6 @@ function jsonResult(scenario: string, outcome: Outcome, expected: boolean): Json
       'undelivered',
       'handled',
       'sometimes',
-      'skippedChecks',
-      'joinedChecks',
       'reportedFacts',
       'isAborted',
       'isCutShort',
@@ -246,6 +243,7 @@ export function jsonSweep(result: Result): JsonSweep {
     reasons: sweep.reasons.map(withMessage),
     ...pick(
       sweep,
+      'checks',
       'medians',
       'availability',
       'coverage',

@@ -35,6 +35,7 @@ const proofAdvice: Partial<Record<SweepReason['type'], string>> = {
   'never-reached': 'Correct the port, or take that address away from the clients.',
   'lone-server':
     'Add the settings or the setup requests that tell the servers about each other, and list all of them in target.',
+  'early-faults': `Raise duration, or start the faults later, so that they strike a system that is working. ${waiver}`,
   'never-read': `Add a request that reads what the others write. ${waiver}`,
 };
 
@@ -54,6 +55,8 @@ export function adviceOn(
     return 'The seed "preview" only tries the likeliest races, so it cannot pass by itself. Run all seeds, with enough time for them.';
   if (reason.type === 'never-judged')
     return reason.facts.map(({ type, about }) => `'${type}': ${about}`).join(' ');
+  if (reason.type === 'idle-roles')
+    return `Choose a workload that uses ${reason.idle.length === 1 ? 'it' : 'them'}. If this is intended, write atLeast: { roles: [${reason.others.join(', ')}] }.`;
   if (reason.type === 'untested-routes') return untestedAdvice(reason.routes, sweep);
   if (reason.type === 'stale-baseline')
     return `Delete ${reason.findings.length === 1 ? 'that entry' : 'those entries'} from ${reason.baseline}. Otherwise, a bug that comes back would be accepted again.`;
@@ -94,6 +97,8 @@ function undeliveredAdvice({ why, kind }: UndeliveredMessage, { outcomes }: Resu
 export function adviceFor(result: Result): string[] {
   const { sweep, scenario } = result;
   const [first] = sweep.reasons.flatMap((reason) => ('first' in reason ? reason.first : []));
+  if (first?.reasons[0]?.type === 'unanswered-probes')
+    return ['If the system need not serve its clients after these faults, write probes: none.'];
   if (first?.reasons[0]?.type === 'missing-method')
     return [
       `Add it to the client. If only some operations need it, you can leave those out instead; see skerry list ${scenario.workload.type}.`,

@@ -52,6 +52,16 @@ export function reasonText(reason: RunReason | SweepReason): string {
       return 'no operation succeeded';
     case 'unanswered-reads':
       return `the final reads could not show that the data is still there: ${reason.text}`;
+    case 'unanswered-probes':
+      return `the probes could not show that the system still serves its clients: ${reason.text}`;
+    case 'not-judged':
+      return `the run ended before ${reason.check} was judged`;
+    case 'never-decided':
+      return `no seed has decided ${reason.check}`;
+    case 'early-faults':
+      return 'in every run, the faults were over before any operation had succeeded';
+    case 'idle-roles':
+      return `no machine of the ${reason.idle.length === 1 ? 'role' : 'roles'} ${listed(reason.idle)} ever exchanged a message with a client or another role`;
     case 'idle-fault':
       return idleFaultText(reason.fault);
     case 'no-seeds':

@@ -1,13 +1,13 @@
 /** What a passing sweep has shown, and what it has not: its checks, faults and clusters, and what was assumed or never happened. */
 
 import { distinctBy } from '../../sim/check/collections.ts';
-import type { FaultKind, Outcome, Scenario, Sweep } from '../../sim/engine/index.ts';
+import type { FaultKind, Outcome, Scenario } from '../../sim/engine/index.ts';
 import { whyService } from '../../sim/engine/scenario/cluster.ts';
-import { checksIn, hasJudged } from '../../sim/engine/scenario/standby-checks.ts';
 import { isBranch, nearMissOf } from '../../sim/engine/search/seed.ts';
 import { counted, duration, grouped } from '../numbers.ts';
 import type { Result } from '../result.ts';
 import { assumedText } from './assumptions.ts';
+import { checkedText } from './checked.ts';
 import { offerLines } from './facts.ts';
 import { listed } from './faults.ts';
 import { serviceReasons } from './treatment.ts';
@@ -52,36 +52,8 @@ function undirectedText(outcomes: readonly Outcome[]): string {
     : `skerry could not direct the clients in ${counted(all.length, 'seed')}, because their workload did not call think in time`;
 }
 
-const largest = (
-  outcomes: readonly Outcome[],
-  field: 'recoveredUs' | 'callsInFlight' | 'skewUs' | 'driftPpm',
-): number => outcomes.reduce((most, outcome) => Math.max(most, outcome[field] ?? 0), 0);
-
-/** A seed only passes if each of its checks had something to judge, or was skipped. Coverage points that were never true are left out. */
-function checkedText(scenario: Scenario, { outcomes, sometimes, unusedChecks = [] }: Sweep): string {
-  const checks = checksIn(scenario, outcomes);
-  const all = [...checks.map(({ name }) => name), ...Object.keys(scenario.invariants ?? {})].filter(
-    (name) => sometimes[name] !== 0 && !unusedChecks.some(({ check }) => check === name),
-  );
-  const skipped = all.filter((name) => !outcomes.some((outcome) => hasJudged(name, scenario, outcome)));
-  const recoveredUs = largest(outcomes, 'recoveredUs');
-  const names = all
-    .filter((name) => !skipped.includes(name))
-    .map((name) => {
-      if (name === 'progress' && recoveredUs > 0)
-        return `progress (recovery took up to ${duration(recoveredUs / 1000)})`;
-      const level = checks.find((check) => check.name === name)?.options.level;
-      return name === 'transactions-isolated' ? `${name} (${level})` : name;
-    });
-  const unjudged = outcomes.filter(({ verdict }) => verdict === 'inconclusive').length;
-  return [
-    names.length === 0 ? 'only uncaught errors and assertions' : names.join(', '),
-    skipped.length > 0 && `${listed(skipped)} had nothing to judge`,
-    unjudged > 0 && `too little happened in ${counted(unjudged, 'seed')}`,
-  ]
-    .filter(Boolean)
-    .join('; ');
-}
+const largest = (outcomes: readonly Outcome[], field: 'callsInFlight' | 'skewUs' | 'driftPpm'): number =>
+  outcomes.reduce((most, outcome) => Math.max(most, outcome[field] ?? 0), 0);
 
 function nearMissesText(outcomes: readonly Outcome[]): string {
   const branches = outcomes.map(({ seed }) => seed).filter(isBranch);

@@ -19,6 +19,7 @@ export function ofCurrentLeader(invariant: Invariant): Invariant {
       const watcher = invariant.start();
       let latest = { host: '', term: 0 };
       return {
+        ...watcher,
         observe(observation) {
           const { host, state } = observation;
           const term = termLed(state) ?? -1;

@@ -12,6 +12,7 @@ import {
   shownByStates,
 } from '../../sim/check/index.ts';
 import type { Check } from '../../sim/engine/index.ts';
+import { usualObligations } from '../../sim/engine/scenario/catalogue/obligation.ts';
 import { withOptions } from '../../sim/engine/scenario/catalogue/with-options.ts';
 import { madeFor } from '../general/made-for.ts';
 import { entriesStay } from './entries-stay.ts';
@@ -182,6 +183,7 @@ const followersCatchUp: Check = withOptions(
         };
       },
     ),
+  { ...usualObligations.finally, boundOption: 'within' },
 );
 
 export const replicaChecks: readonly Check[] = madeFor(

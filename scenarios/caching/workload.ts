@@ -5,7 +5,15 @@ import type { Value } from '../../protocols/clients.ts';
 import type { Random } from '../../protocols/host.ts';
 import { duration, flag, integer } from '../../protocols/options.ts';
 import { defineWorkload } from '../../sim/engine/scenario/catalogue/workload.ts';
-import { concurrency, deadline, inUse, nothing, readingKeys, weight } from '../general/workload.ts';
+import {
+  concurrency,
+  deadline,
+  inUse,
+  nothing,
+  readingKeys,
+  weight,
+  writingAndReading,
+} from '../general/workload.ts';
 
 export const cache = defineWorkload({
   name: 'cache',
@@ -48,6 +56,10 @@ export const cache = defineWorkload({
     'progress',
   ],
   readBack: readingKeys('get'),
+  probe: (operations, key, context) =>
+    context.options.puts > 0
+      ? writingAndReading<'put' | 'get'>('put', 'get')(operations, key, context)
+      : operations.attempt({ f: 'get', key }),
   handlers: ({ client, operate, host, options: { ttlMax } }) => ({
     get: ({ f, key = '' }) => operate({ f, key }, async () => ({ value: await client.get(key) })),
     put({ f, key = '', value }) {

@@ -13,6 +13,7 @@ export const stamps = defineWorkload({
   operations: ['stamp'],
   checks: ['clock-condition', 'progress'],
   readBack: asking('stamp'),
+  probe: asking('stamp'),
   handlers: ({ client, operate }) => ({
     stamp: (question) => operate(question, async () => ({ value: timestampText(await client.stamp()) })),
   }),

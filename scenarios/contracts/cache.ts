@@ -8,6 +8,7 @@ import {
   select,
 } from '../../sim/check/index.ts';
 import type { Check } from '../../sim/engine/index.ts';
+import { throughout } from '../../sim/engine/scenario/catalogue/obligation.ts';
 import { cacheDangers } from './dangers/cache.ts';
 import { fromFacts, latestFacts, mayBeIdle, ofType, reading } from './reading.ts';
 import { atRest } from './settling.ts';
@@ -49,6 +50,7 @@ const freshAsPromised: Check = {
   name: 'fresh-as-promised',
   about: 'No read returns a value that was overwritten longer ago than the cache has promised.',
   kind: 'history',
+  obligation: throughout,
   judge({ history }, _, reported) {
     // An invalidation neither reads nor writes.
     const operations = history.filter(({ f }) => f !== 'invalidate');

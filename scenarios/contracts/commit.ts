@@ -13,6 +13,7 @@ import {
   shownByStates,
 } from '../../sim/check/index.ts';
 import type { Check } from '../../sim/engine/index.ts';
+import { inTime } from '../../sim/engine/scenario/catalogue/obligation.ts';
 import { withOptions } from '../../sim/engine/scenario/catalogue/with-options.ts';
 import { commitDangers } from './dangers/commit.ts';
 import { books, moneyConserved } from './money.ts';
@@ -98,6 +99,7 @@ const inDoubt = withOptions(
         ),
       ),
     ),
+  ({ within, from }) => inTime({ within: Number(within) + Number(from) }),
 );
 
 /** AC5. A participant may block for as long as another machine has not recovered. */

@@ -12,10 +12,12 @@ import {
   type Operation,
   passed,
   shownByOperations,
-  type Verdict,
 } from '../../sim/check/index.ts';
 import { show } from '../../sim/check/plain.ts';
+import { failedForGood, type Violation } from '../../sim/check/verdict.ts';
 import type { Check } from '../../sim/engine/index.ts';
+import { startOf } from '../../sim/engine/scenario/catalogue/content.ts';
+import { onceSettled, throughout } from '../../sim/engine/scenario/catalogue/obligation.ts';
 
 export const beginning = 'beginning';
 
@@ -65,6 +67,7 @@ const kept: Check = {
   name: 'event-log',
   about: 'Every acknowledged event is kept once and in order, and consumers skip none.',
   kind: 'history',
+  obligation: throughout,
   options: {
     duplicates: flag(
       false,
@@ -137,13 +140,13 @@ function undelivered(history: History, events: readonly Acknowledged[]): Absence
   return first && { ...first, witness };
 }
 
-function missing({ partition, offset, event, send, witness }: Absence, but: string): Verdict {
+function missing({ partition, offset, event, send, witness }: Absence, but: string): Violation {
   const message = `${send.client}'s ${show(event)} was acknowledged at offset ${offset} of ${show(partition)}, but ${but}`;
-  return failed({
+  return {
     check: 'events-delivered',
     message,
     ...shownByOperations(witness ? [send, witness] : [send]),
-  });
+  };
 }
 
 const delivered: Check = {
@@ -157,40 +160,39 @@ const delivered: Check = {
     ),
   },
   fits: ({ name }) => name === 'events',
-  readsAgain: true,
+  obligation: (options) => onceSettled('reads', options),
   // A script only has final reads if it asks for them.
-  hasSubject: ({ finalReadsUs, isScripted }) => finalReadsUs !== undefined || !isScripted,
-  judge({ history, finalReadsUs, finalFaultsUs = Infinity }, { settle }) {
-    if (finalReadsUs === undefined) return inconclusive('the run had no final reads');
+  hasSubject: (run) => startOf(run, 'reads') !== undefined || !run.isScripted,
+  judge(run) {
+    const { history, stages, stall } = run;
+    const readsUs = startOf(run, 'reads');
+    if (readsUs === undefined) return inconclusive('the run had no final reads');
     const acknowledged = acknowledgedIn(history);
-    const rounds = roundsIn(history.filter(({ callUs = 0 }) => callUs > finalReadsUs)).map((round) => {
-      const atUs = round.start.callUs!;
+    const rounds = roundsIn(history.filter(({ callUs = 0 }) => callUs > readsUs)).map((round) => {
       const events = acknowledged.filter(({ send }) => send.return! < round.start.call);
-      return { atUs, events, ...absentFrom(round, events) };
+      return { atUs: round.start.callUs!, events, ...absentFrom(round, events) };
     });
     const [lost] = rounds.flatMap((round) => round.lost);
     if (lost !== undefined)
-      return missing(lost, 'a final read of that partition went past it without finding it');
-    const last = rounds.findLast(({ atUs }) => atUs < finalFaultsUs);
-    if (!last?.isComplete) return inconclusive('the final reads did not get to the end of every partition');
+      return failedForGood(missing(lost, 'a final read of that partition went past it without finding it'));
+    const last = rounds.at(-1);
+    if (stall !== undefined || !last?.isComplete)
+      return inconclusive('the final reads did not get to the end of every partition');
     const [late] = last.late;
     const absence = late ?? undelivered(history, last.events);
-    const overdue = (event: Absence, waitedUs: number, what: string): Verdict =>
-      waitedUs < Number(settle) * 1000
-        ? inconclusive('the final reads ended before the last events had arrived')
-        : missing(
-            event,
-            `${what} ${Math.floor(waitedUs / 1_000_000)} s later, although the faults were over and a client kept asking; if that may take longer, raise the option settle of this check`,
-          );
-    if (absence !== undefined) {
-      const what = late ? 'the partition still ended before it' : 'no consumer had received it';
-      return overdue(absence, last.atUs - Math.max(finalReadsUs, absence.send.returnUs!), what);
-    }
-    const afterFaults = rounds.findLast(({ isComplete }) => isComplete)!;
-    const gone = afterFaults.late.find(({ send }) => send.returnUs! < last.atUs);
-    return gone === undefined
-      ? passed
-      : overdue(gone, afterFaults.atUs - finalFaultsUs, 'the final faults removed it, and it was still gone');
+    if (absence === undefined) return passed;
+    const { name: stage, fromUs } = stages!.at(-1)!;
+    const gone =
+      stage === 'final-faults'
+        ? 'the final faults removed it, and it was still gone'
+        : 'the partition still ended before it';
+    const seconds = Math.floor((last.atUs - fromUs) / 1_000_000);
+    return failed(
+      missing(
+        absence,
+        `${late ? gone : 'no consumer had received it'} ${seconds} s later, although the faults were over and a client kept asking; if that may take longer, raise the option settle of this check`,
+      ),
+    );
   },
 };
 

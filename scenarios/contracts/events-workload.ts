@@ -1,8 +1,9 @@
 /** Clients that send events and consume those of all. `event-log.ts` describes the notation. */
 import { eventLogClients, type LogConsumer, type LoggedEvent } from '../../protocols/contracts/event-log.ts';
 import { distinctBy, groupBy } from '../../sim/check/collections.ts';
+import type { History } from '../../sim/check/index.ts';
 import { show } from '../../sim/check/plain.ts';
-import type { FinalReads, ReaderContext } from '../../sim/engine/index.ts';
+import type { FinalOperations, ReaderContext } from '../../sim/engine/index.ts';
 import { isImplemented } from '../../sim/engine/scenario/catalogue/implemented.ts';
 import { defineWorkload } from '../../sim/engine/scenario/catalogue/workload.ts';
 import { percentage } from '../general/workload.ts';
@@ -16,9 +17,8 @@ import {
   polledIn,
   receivedIn,
 } from './event-log.ts';
-import { tryToWrite } from './writes-resume.ts';
 
-type Reads = FinalReads<'send' | 'assign' | 'poll'>;
+type Reads = FinalOperations<'send' | 'assign' | 'poll'>;
 type Sending = [[f: 'send', partition: string, event: number]];
 
 const [topic, group] = ['events', 'readers'];
@@ -35,7 +35,7 @@ export const events = defineWorkload({
     writesMax: writesMax(0, 'Unless the client lists its partitions, a partition'),
   },
   operations: ['send', 'assign', 'poll'],
-  checks: ['event-log', 'events-delivered', 'writes-resume', 'progress'],
+  checks: ['event-log', 'events-delivered', 'progress'],
   view: ({ client }) => (isImplemented(client.partitions) ? client.partitions!(topic) : undefined),
   handlers({ client: log, keys, operate }) {
     let consumer: LogConsumer | undefined;
@@ -111,9 +111,8 @@ export const events = defineWorkload({
       }
     }
   },
-  async readBack(reads, { view: fixed, options, fresh, sleep }) {
-    const sends = reads.history.filter(({ f }) => f === 'send');
-    const partitions = distinctBy([...(fixed ?? []), ...sends.map(({ value }) => (value as Sending)[0][1])]);
+  async readBack(reads, { view: fixed, options, sleep }) {
+    const partitions = partitionsIn(reads.history, fixed);
     await reads.ask({ f: 'assign', key: beginning });
     const acknowledged = acknowledgedIn(reads.history).map(placeOf);
     const stored = new Set<string>();
@@ -124,18 +123,17 @@ export const events = defineWorkload({
       return options.polls > 0 ? places.filter((place) => !received.has(place)) : [];
     };
     await drain(reads, partitions, awaited([...acknowledged, ...stored]), sleep);
-    // Each partition gets one more event. That could push along one that is stuck, so it waits for a round in which all have arrived. Later
-    // rounds always send: if the final faults have lost the last events, a new one gets the offset of one of them, or leaves a gap.
-    const haveArrived =
-      acknowledged.every((place) => stored.has(place)) && awaited(acknowledged).length === 0;
-    const start = reads.history.find(({ key }) => key === beginning)!;
-    if (!haveArrived && !sends.some(({ call }) => call > start.call)) return;
-    for (const partition of partitions) {
-      const send = () => reads.attempt({ f: 'send', value: [['send', partition, fresh()]] });
-      if (!(await tryToWrite(send, sleep))) return;
-    }
   },
+  probedKeys: (history, { view: fixed }) => partitionsIn(history, fixed),
+  probe: ({ attempt }, partition, { fresh }) => attempt({ f: 'send', value: [['send', partition, fresh()]] }),
 });
+
+/** The partitions that the client lists, and those to which events were sent. */
+const partitionsIn = (history: History, fixed: readonly string[] = []): string[] =>
+  distinctBy([
+    ...fixed,
+    ...history.flatMap(({ f, value }) => (f === 'send' ? (value as Sending)[0][1] : [])),
+  ]);
 
 const isOffset = (value: unknown): boolean => Number.isSafeInteger(value) && (value as number) >= 0;
 

@@ -20,7 +20,6 @@ import { sagaChecks } from './saga.ts';
 import { storeChecks } from './store.ts';
 import { transactionChecks } from './transactions.ts';
 import { txn } from './txn-workload.ts';
-import { writesResume } from './writes-resume.ts';
 
 export const contracts: readonly Contract<unknown>[] = [
   lockContract,
@@ -45,5 +44,4 @@ export const checks = [
   ...cacheChecks,
   ...transactionChecks,
   ...eventLogChecks,
-  writesResume,
 ];

@@ -1,7 +1,8 @@
 /** Checks of what holds once a system has come to rest. */
-import { duration, flag } from '../../protocols/options.ts';
+import { duration, flag, type OptionValues } from '../../protocols/options.ts';
 import type { FinalInvariant } from '../../sim/check/index.ts';
 import type { Check } from '../../sim/engine/index.ts';
+import { type Obligation, onceSettled } from '../../sim/engine/scenario/catalogue/obligation.ts';
 
 /** The defaults of the options. */
 interface Settling {
@@ -20,15 +21,18 @@ export const settlingOptions = ({ settleMs, afterReads }: Settling) => ({
     'How long the machines may take after the recovery phase, without new operations. With 0s, the check is judged at once, and never after the final reads.',
     { min: 0 },
   ),
-  afterReads: flag(
-    afterReads,
-    'Judges the state after the final reads, so that a reader may repair it. The machines then get the time of `settle` once more.',
-  ),
+  afterReads: flag(afterReads, 'Judges the state after the final reads, so that a reader may repair it.'),
 });
+
+/** The obligation of a check with those options. */
+export const settlingObligation = (options: OptionValues): Obligation =>
+  options.settle === 0
+    ? { class: 'liveness', due: ['quiet', 'right-clocks'] }
+    : onceSettled(options.afterReads ? 'reads' : 'quiet', options);
 
 /** While the invariant fails after the recovery phase, clients stop and the run goes on. */
 export const atRest = (invariant: FinalInvariant, settling: Settling): Check => ({
   ...invariant,
-  needsQuiet: true,
+  obligation: settlingObligation,
   options: settlingOptions(settling),
 });

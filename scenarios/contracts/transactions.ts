@@ -16,7 +16,8 @@ import {
 import { show } from '../../sim/check/plain.ts';
 import { assertTransactions } from '../../sim/check/transactions/transaction.ts';
 import type { Check } from '../../sim/engine/index.ts';
-import { atRest, despiteFinalFaults, type Leftover } from '../general/at-rest.ts';
+import { throughout } from '../../sim/engine/scenario/catalogue/obligation.ts';
+import { atRest, type Leftover } from '../general/at-rest.ts';
 
 const undeclared = 'undeclared';
 
@@ -48,6 +49,7 @@ const transactionsIsolated: Check = {
   name: 'transactions-isolated',
   about: 'Transactions show no anomaly that their isolation level forbids.',
   kind: 'history',
+  obligation: throughout,
   options: { level: isolationOption('The level to check, in place of the isolation of the workload.') },
   fits: ({ operations = ['txn'] }) => operations.includes('txn'),
   complete({ level }, { isolation }) {
@@ -111,7 +113,7 @@ function committedWrites(history: History): Map<string, Write[]> {
  * The first committed write that a read lacks. Only the strong levels order the writes to a register by time, so any value will do for one.
  * @param reads the last one of each key
  */
-export function lostCommitIn(reads: ReadonlyMap<string, Operation>, history: History): Leftover | undefined {
+function lostCommitIn(reads: ReadonlyMap<string, Operation>, history: History): Leftover | undefined {
   for (const [key, writes] of committedWrites(history)) {
     const read = reads.get(key)!;
     const found = stepsOf(read.output)[0]?.[2];
@@ -134,9 +136,8 @@ const commitsKept = atRest({
     'In the end, every list has all elements that were committed, and no register that was written is empty.',
   settleMs: 30_000,
   fits: ({ name }) => name === 'txn',
-  isRead: ({ key }) => key !== undefined,
   keysOf: (history) => committedWrites(history).keys(),
   leftoverIn: lostCommitIn,
 });
 
-export const transactionChecks: readonly Check[] = [transactionsIsolated, despiteFinalFaults(commitsKept)];
+export const transactionChecks: readonly Check[] = [transactionsIsolated, commitsKept];

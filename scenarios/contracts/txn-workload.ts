@@ -8,13 +8,13 @@ import {
 } from '../../protocols/contracts/transactions.ts';
 import { Refused } from '../../protocols/host.ts';
 import { integer, type OptionValues } from '../../protocols/options.ts';
+import type { History } from '../../sim/check/index.ts';
 import { programmingErrorIn } from '../../sim/engine/run/judging/programming-errors.ts';
 import { isImplemented } from '../../sim/engine/scenario/catalogue/implemented.ts';
 import { writtenValue } from '../../sim/engine/scenario/catalogue/key-writes.ts';
 import { defineWorkload } from '../../sim/engine/scenario/catalogue/workload.ts';
 import { changingKeys, writesMax } from './changing-keys.ts';
-import { allowsLostUpdates, isolationOption, lostCommitIn } from './transactions.ts';
-import { lastWrites, tryToWrite } from './writes-resume.ts';
+import { allowsLostUpdates, isolationOption } from './transactions.ts';
 
 type Client = Extract<TransactionalClient, { begin: unknown }> &
   Extract<TransactionalClient, { execute: unknown }>;
@@ -47,7 +47,7 @@ export const txn = defineWorkload({
     writesMax: writesMax(16, 'A key'),
   },
   operations: ['txn'],
-  checks: ['transactions-isolated', 'commits-kept', 'writes-resume', 'progress'],
+  checks: ['transactions-isolated', 'commits-kept', 'progress'],
   handlers({ client: library, options, operate }) {
     const client = library as Client;
     const isOneShot =
@@ -83,25 +83,24 @@ export const txn = defineWorkload({
       await ask({ f: 'txn', value: Array.from({ length }, next) });
     }
   },
-  async readBack(reads, { options, fresh, sleep }) {
-    const steps = reads.history.flatMap(({ value }) => value as readonly TransactionStep[]);
-    const keys = new Set(steps.map(([, key]) => key));
-    for (const key of keys) await reads.ask({ f: 'txn', key, value: [['r', key, null]] });
-    // A write could push along a commit that is stuck, or repair a wrong copy. So it waits until all commits are there, and only goes to
-    // the keys that may be locked, and to those of the last transaction that wrote.
-    const { history } = reads;
-    const lastReads = new Map(history.flatMap((read) => (read.key === undefined ? [] : [[read.key, read]])));
-    if (lostCommitIn(lastReads, history) !== undefined) return;
-    const writes = lastWrites(history);
-    const lastCall = Math.max(...[...writes.values()].map(({ call }) => call));
-    for (const [key, { type, call }] of writes) {
-      if (type === 'ok' && call < lastCall) continue;
-      const write = () =>
-        reads.attempt({ f: 'txn', value: [[hasLists(options) ? 'append' : 'w', key, fresh()]] });
-      if (!(await tryToWrite(write, sleep))) return;
-    }
+  async readBack({ history, ask }) {
+    for (const key of keysOfSteps(history)) await ask({ f: 'txn', key, value: [['r', key, null]] });
   },
+  probedKeys: keysOfSteps,
+  probe: ({ attempt }, key, { options, fresh }) =>
+    attempt({
+      f: 'txn',
+      value: [
+        ['r', key, null],
+        [hasLists(options) ? 'append' : 'w', key, fresh()],
+      ],
+    }),
 });
+
+function keysOfSteps(history: History): string[] {
+  const steps = history.flatMap(({ value }) => value as readonly TransactionStep[]);
+  return [...new Set(steps.map(([, key]) => key))];
+}
 
 /** Performs the steps and commits them. Resolves with their results. */
 async function stepByStep(

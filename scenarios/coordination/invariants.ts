@@ -16,6 +16,7 @@ import {
   shownByStates,
 } from '../../sim/check/index.ts';
 import type { Check } from '../../sim/engine/index.ts';
+import { inTime, throughout } from '../../sim/engine/scenario/catalogue/obligation.ts';
 import { ofCurrentLeader } from '../building-blocks/current-leader.ts';
 import { raftLeader, stateMachine } from '../building-blocks/log-servers.ts';
 import { madeFor } from '../general/made-for.ts';
@@ -27,6 +28,7 @@ const transactionsLinearizable: Check = {
   name: 'transactions-linearizable',
   about: 'Every transaction appears to take effect at one moment between its call and its return.',
   kind: 'history',
+  obligation: throughout,
   fits: ({ operations = [] }) => operations.includes('transact'),
   judge({ history }) {
     const transactions = history.filter(({ f }) => f === 'transact' || f === 'get').map(asTransaction);
@@ -124,6 +126,7 @@ const sessionEnds: Check = {
   name: 'session-ends',
   about: 'No session stays open for longer than a bound without a renewal.',
   kind: 'always',
+  obligation: inTime,
   reads: (state) => hasAny(storeOf(state)?.sessions),
   options: {
     within: duration(

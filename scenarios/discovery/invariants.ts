@@ -12,6 +12,7 @@ import {
   shownByStates,
 } from '../../sim/check/index.ts';
 import type { Check } from '../../sim/engine/index.ts';
+import { inTime, usualObligations } from '../../sim/engine/scenario/catalogue/obligation.ts';
 import { withOptions } from '../../sim/engine/scenario/catalogue/with-options.ts';
 import { madeFor } from '../general/made-for.ts';
 import { callerView } from './workload.ts';
@@ -55,6 +56,7 @@ const deadNotCalled = withOptions(
         };
       },
     ),
+  inTime,
 );
 
 const healthyFound: Check = withOptions(
@@ -108,6 +110,7 @@ const healthyFound: Check = withOptions(
         },
       };
     }),
+  { ...usualObligations.finally, boundOption: 'within' },
 );
 
 const instanceUnhealthy = defineCoveragePoint(

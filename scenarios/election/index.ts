@@ -17,6 +17,7 @@ const questions = defineWorkload({
   operations: ['leader'],
   checks: ['election-safety', 'progress'],
   readBack: asking('leader'),
+  probe: asking('leader'),
   handlers: ({ client, operate }) => ({
     leader: (question) =>
       operate(question, async () => {

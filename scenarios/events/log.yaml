@@ -42,7 +42,6 @@ vary:
 checks:
   - event-log
   - events-delivered
-  - writes-resume
   - never-decreases-while-up: machine.committed.*.*
   - state-machine-safety
   - leader-completeness

@@ -48,7 +48,6 @@ checks:
   - same-members
   - event-log
   - events-delivered
-  - writes-resume
   - members-changed
   - never-decreases-while-up: machine.committed.*.*
   - state-machine-safety

@@ -1,6 +1,6 @@
 /** Checks that fit any protocol. */
 
-import { duration, type OptionValues } from '../../protocols/options.ts';
+import { duration } from '../../protocols/options.ts';
 import {
   available,
   type During,
@@ -12,20 +12,20 @@ import {
   type Model,
   type Operation,
   passed,
-  progress,
-  serving,
   shownByOperations,
   type Verdict,
 } from '../../sim/check/index.ts';
 import type { Check } from '../../sim/engine/index.ts';
-import { grace } from '../../sim/engine/scenario/catalogue/grace.ts';
+import { throughout } from '../../sim/engine/scenario/catalogue/obligation.ts';
 import { serialEquivalenceCheck } from '../../sim/web/evidence.ts';
+import { progress } from './progress.ts';
 
 const isLinearizable: Check = {
   name: 'linearizable',
   about:
     'The servers behave like a single copy of the data: every operation takes effect at one moment between its call and its return.',
   kind: 'history',
+  obligation: throughout,
   fits: ({ model }) => model !== undefined && model !== 'self',
   judge({ history, model, isScripted = false }) {
     if (model === undefined) return inconclusive('the workload has no model to check its history against');
@@ -65,9 +65,6 @@ function malformedAnswer(history: History, operations: History, model: Model): V
   return failed({ check: 'linearizable', message, ...shownByOperations([wrong]) });
 }
 
-/** In an extended run, only the requests of this last part are judged. */
-const lastPartUs = 10_000_000;
-
 const isSeriallyEquivalent: Check = {
   name: serialEquivalenceCheck,
   about:
@@ -78,61 +75,11 @@ const isSeriallyEquivalent: Check = {
   judge: () => passed,
 };
 
-const makesProgress: Check = {
-  name: 'progress',
-  about: 'Once faults are over, operations are answered within a bound, and do not keep failing.',
-  kind: 'eventually',
-  options: {
-    within: duration(
-      3000,
-      'The maximum time allowed for recovery, and for each response. Unless you give it, runs with random faults raise it to suit the timeouts of the system, and to at least 70 s for a protocol of your own.',
-    ),
-    grace,
-  },
-  judge(run, options) {
-    const verdict = judgeProgress(run, options);
-    const { reason, finding } = run.doubt ?? {};
-    const [violation] = verdict.verdict === 'failed' ? verdict.violations : [];
-    if (violation && !violation.about.operations?.every(({ answer }) => answer?.kind === 'rejected'))
-      return verdict;
-    if (reason !== undefined) return inconclusive(reason);
-    return violation && finding
-      ? failed({ ...violation, message: `${violation.message}; ${finding}` })
-      : verdict;
-  },
-};
-
-type FinishedRun = Parameters<Extract<Check, { judge: unknown }>['judge']>[0];
-
-function judgeProgress(
-  { history, recoveryUs, hasRecovered, workload, wallClocks, faultTimeline: { faults = [] } }: FinishedRun,
-  { within, grace: graceMs = 0 }: OptionValues,
-): Verdict {
-  if (hasRecovered) return passed;
-  if (recoveryUs === undefined) return inconclusive('the run ended before its recovery phase');
-  const withinUs = Number(within) * 1000;
-  const dueUs = Math.max(recoveryUs.from + withinUs, recoveryUs.to - lastPartUs);
-  const firstFaultUs = faults[0]?.fromUs ?? Number.POSITIVE_INFINITY;
-  const served = () =>
-    serving(history, {
-      recoveryUs,
-      dueUs,
-      firstFaultUs,
-      isStore: workload?.model === 'kv',
-      areClocksWrong: wallClocks !== undefined,
-    });
-  if (Number(graceMs) > 0) return served();
-  const inTime = progress({ withinUs }).judge(history, recoveryUs);
-  // Unless the workload classifies its answers, a refusal may be the right answer.
-  const more = history.some(({ answer }) => answer !== undefined) ? served() : passed;
-  return more.verdict === 'failed' && inTime.verdict !== 'failed' ? more : inTime;
-}
-
 const isAvailable: Check = {
   name: 'available',
   about: 'Operations succeed quickly for enough of the time, with and without faults.',
   kind: 'history',
-  needsLoad: true,
+  obligation: { class: 'rate', due: ['recovery'] },
   options: {
     within: duration(1000, 'The time within which an operation must succeed to count.'),
     share: {
@@ -180,7 +127,7 @@ const recoversGoodput: Check = {
   name: 'goodput-recovers',
   about: 'Some time after the faults, as many operations succeed per second as before them.',
   kind: 'eventually',
-  needsLoad: true,
+  obligation: { class: 'rate', due: ['recovery'], boundOption: 'within' },
   options: {
     baseline: duration(
       2000,
@@ -215,7 +162,7 @@ const everywhere = (name: string, about: string): Check => ({
 export const generalChecks: readonly Check[] = [
   isLinearizable,
   isSeriallyEquivalent,
-  makesProgress,
+  progress,
   isAvailable,
   recoversGoodput,
   everywhere('no-uncaught-error', 'No program leaves an error or a rejected promise uncaught.'),

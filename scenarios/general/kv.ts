@@ -7,6 +7,7 @@ import {
   type KeyOperation,
   operateOnKeys,
   preservingWrites,
+  probeKey,
   replicationChecks,
   writesOption,
 } from '../../sim/engine/scenario/catalogue/key-writes.ts';
@@ -59,6 +60,8 @@ export const kv = defineWorkload({
   operations: ['get', 'put', 'cas', 'delete'],
   checks: ['linearizable', ...replicationChecks, 'progress'],
   readBack: readingKeys('get'),
+  probe: (operations, key, { options: { puts, cas }, fresh }) =>
+    probeKey(operations, key, puts > 0 ? 'put' : cas > 0 ? 'cas' : undefined, fresh),
   handlers: storeHandlers,
   async generate(ask, context) {
     const { random, options, think, anyKey, choose, elapsedMs } = context;

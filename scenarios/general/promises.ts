@@ -10,6 +10,7 @@ import {
 } from '../../sim/check/index.ts';
 import type { Check, Workload } from '../../sim/engine/index.ts';
 import { atRest, type Leftover } from './at-rest.ts';
+import { throughout } from '../../sim/engine/scenario/catalogue/obligation.ts';
 
 /** An operation adds `amount` to the total called `name`, which the reads of `key` return. */
 interface Effect {
@@ -52,6 +53,7 @@ export const promisesKept: Check = {
   about:
     'A read shows every operation that was acknowledged before it began, and none that was never called.',
   kind: 'history',
+  obligation: throughout,
   fits: (workload) => 'ledger' in workload,
   judge({ history, workload, isScripted }) {
     const verdict = judgeTotals(history, ledgerOf(workload!));

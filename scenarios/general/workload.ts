@@ -1,7 +1,15 @@
 /** What the built-in workloads have in common. */
 
 import { duration, integer, type OptionTable } from '../../protocols/options.ts';
-import type { Ask, ClientCommand, FinalReads, GeneratorContext, Reply } from '../../sim/engine/index.ts';
+import type {
+  Ask,
+  ClientCommand,
+  FinalOperations,
+  GeneratorContext,
+  ReaderContext,
+  Reply,
+} from '../../sim/engine/index.ts';
+import { keysIn } from '../../sim/engine/scenario/catalogue/workload.ts';
 
 /** The option of workloads whose `generate` may go on several times at once, with one client library. */
 export const concurrency = integer(1, 'How many calls each client may have in flight.');
@@ -22,16 +30,26 @@ export const repeatedly =
 /** A `readBack` that calls these functions for each key that an operation has named. */
 export const readingKeys =
   <Name extends string>(...functions: readonly NoInfer<Name>[]) =>
-  async ({ history, ask }: FinalReads<Name>): Promise<void> => {
-    for (const key of new Set(history.flatMap(({ key }) => key ?? []))) {
+  async ({ history, ask }: FinalOperations<Name>): Promise<void> => {
+    for (const key of keysIn(history)) {
       for (const f of functions) await ask({ f, key });
     }
   };
 
-/** A `readBack` that performs one operation. */
+/** A `probe` that writes a fresh value to its key with one function, and then reads the key with another. */
+export const writingAndReading =
+  <Name extends string>(write: NoInfer<Name>, read: NoInfer<Name>) =>
+  async (
+    { attempt }: FinalOperations<Name>,
+    key: string,
+    { fresh }: Pick<ReaderContext, 'fresh'>,
+  ): Promise<unknown> =>
+    (await attempt({ f: write, key, value: fresh() })) && attempt({ f: read, key });
+
+/** A `readBack` or `probe` that performs one operation. */
 export const asking =
   <Name extends string>(f: NoInfer<Name>) =>
-  ({ ask }: FinalReads<Name>): Promise<unknown> =>
+  ({ ask }: FinalOperations<Name>): Promise<unknown> =>
     ask({ f });
 
 /** The names whose weights are not 0, or whose flags are set. */

@@ -12,6 +12,7 @@ export const ids = defineWorkload({
   operations: ['generate'],
   checks: ['unique-ids', 'progress'],
   readBack: asking('generate'),
+  probe: asking('generate'),
   handlers: ({ client, operate }) => ({
     generate: (question) => operate(question, async () => ({ value: await client.generate() })),
   }),

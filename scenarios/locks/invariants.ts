@@ -14,6 +14,7 @@ import {
   sometimesOver,
 } from '../../sim/check/index.ts';
 import type { Check } from '../../sim/engine/index.ts';
+import { inTime } from '../../sim/engine/scenario/catalogue/obligation.ts';
 import { withOptions } from '../../sim/engine/scenario/catalogue/with-options.ts';
 import { ofCurrentLeader } from '../building-blocks/current-leader.ts';
 import { madeFor } from '../general/made-for.ts';
@@ -128,6 +129,7 @@ const workStops = withOptions(
     ),
     reads: (state) => hasAny(worker(state)?.working),
   }),
+  inTime,
 );
 
 /** Without this, a run says nothing about lost locks. */
@@ -142,6 +144,7 @@ const lockFreed: Check = {
   name: 'lock-freed',
   about: 'No key stays locked for longer than a bound without a renewal.',
   kind: 'always',
+  obligation: inTime,
   reads: (state) => (tableOf(state)?.locked.length ?? 0) > 0,
   options: {
     within: duration(

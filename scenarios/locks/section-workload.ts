@@ -14,6 +14,8 @@ export const sections = defineWorkload({
   },
   operations: ['enter'],
   checks: ['sections-exclusive', 'progress'],
+  probedKeys: (_, { keys }) => keys,
+  probe: ({ attempt }, key) => attempt({ f: 'enter', value: [[key], 1] }),
   handlers: ({ client, operate }) => ({
     enter: ({ f, value }) => {
       const [keys, ms] = value as [readonly string[], number];

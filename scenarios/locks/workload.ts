@@ -2,13 +2,21 @@
 
 import { viewKind } from '../../protocols/building-blocks/view-kind.ts';
 import { lockContract } from '../../protocols/contracts/index.ts';
-import type { Random } from '../../protocols/host.ts';
+import type { Host, Random } from '../../protocols/host.ts';
 import { notFair } from '../../protocols/locks/lock.ts';
 import { type Lock, type LockOptions, lockClients } from '../../protocols/locks/main.ts';
-import { duration, flag, integer } from '../../protocols/options.ts';
-import type { GeneratorContext, Reply } from '../../sim/engine/index.ts';
+import { duration, flag, integer, type OptionTable } from '../../protocols/options.ts';
+import { getOrCreate } from '../../sim/check/collections.ts';
+import type {
+  FinalOperations,
+  GeneratorContext,
+  HandlerContext,
+  ReaderContext,
+  Reply,
+} from '../../sim/engine/index.ts';
 import { isImplemented, missingMethod } from '../../sim/engine/scenario/catalogue/implemented.ts';
-import { defineWorkload } from '../../sim/engine/scenario/catalogue/workload.ts';
+import { expires } from '../../sim/engine/scenario/catalogue/lock-options.ts';
+import { defineWorkload, keysIn } from '../../sim/engine/scenario/catalogue/workload.ts';
 import { inUse, percentage } from '../general/workload.ts';
 
 /** The state that a client exposes: its locks, and its work under them. */
@@ -87,6 +95,7 @@ export const lock = defineWorkload({
       0,
       'How many clients may hold a key at the same time, without writing. With 0, only one client may.',
     ),
+    expires,
     fair: flag(false, 'Clients get a lock in the order of their requests.'),
     asking: flag(false, 'Holders of a lock ask the service who has it.'),
     force: flag(
@@ -110,22 +119,35 @@ export const lock = defineWorkload({
   ],
   // Waiting for a lock that others keep taking is no stall. The built-in services give up after 5 s.
   checkOptions: { progress: { within: 6000 } },
-  view: ({ client: { locks } }) => ({
-    canRenew: isImplemented(locks.renew),
-    leaseMs: (key: string) => leaseMs(locks.held().find((lock) => lock.key === key)),
+  view: (context) => ({
+    unreleased: () => [...heldLocksOf(context).keys()],
+    canRenew: isImplemented(context.client.locks.renew),
+    leaseMs: (key: string) => leaseMs(context.client.locks.held().find((lock) => lock.key === key)),
   }),
-  // The other clients keep what they hold, so one attempt has to do.
-  async readBack({ history, attempt }) {
-    for (const key of new Set(history.flatMap(({ key }) => key ?? []))) {
-      await attempt({ f: 'release', key });
-      await attempt({ f: 'acquire', key });
-    }
+  // The reader holds its locks during the final faults. A crashed client may still have some, so one attempt has to do.
+  async readBack(operations, context) {
+    await releaseAll(operations, context);
+    for (const key of keysIn(operations.history)) await operations.attempt({ f: 'acquire', key });
   },
-  handlers({ client: { locks, resource }, operate, host, options, run: { noteLease } }) {
+  windDown: (operations, context) => releaseAll(operations, context),
+  async probe(operations, key, context) {
+    const { attempt } = operations;
+    if (context.options.using) return attempt({ f: 'use', key, value: context.fresh() });
+    await attempt({ f: 'release', key });
+    return (await attempt({ f: 'acquire', key })) && release(operations, key, context);
+  },
+  handlers(context) {
+    const {
+      client: { locks, resource },
+      operate,
+      host,
+      options,
+      run: { noteLease, haveStopped },
+    } = context;
     const { autoRenew, fair, limit, readers, ttlMax = 0 } = options;
     if (fair && !locks.canBeFair) throw new TypeError(notFair);
     const isReader = limit > 0 || (readers > 0 && host.random.below(100, 'reader') < readers);
-    const heldLocks = new Map<string, Lock>();
+    const heldLocks = heldLocksOf(context);
     const habits: LockOptions = {
       autoRenew,
       fair,
@@ -216,8 +238,13 @@ export const lock = defineWorkload({
       release: async ({ f, key = '' }) => {
         const lock = heldLocks.get(key);
         if (lock === undefined) return undefined;
-        heldLocks.delete(key);
-        return operate({ f, key }, async () => ({ ok: await locks.release(lock) }));
+        // Once clients have stopped, this operation may never begin, and one that fails is repeated.
+        const reply = await operate({ f, key }, async () => {
+          heldLocks.delete(key);
+          return { ok: await locks.release(lock) };
+        });
+        if (reply === undefined && haveStopped?.()) heldLocks.set(key, lock);
+        return reply;
       },
       unlock: async ({ f, key = '' }) =>
         operate({ f, key }, async () => ({ ok: await locks.forceUnlock(key) })),
@@ -258,6 +285,34 @@ export const lock = defineWorkload({
     }
   },
 });
+
+const locksByClient = () => new Map<Host<never>, Map<string, Lock>>();
+
+/** The locks that a client has been granted and has not released, by key. */
+const heldLocksOf = ({ run, host }: Pick<HandlerContext, 'run' | 'host'>): Map<string, Lock> =>
+  getOrCreate(run.shared?.(locksByClient) ?? locksByClient(), host, () => new Map());
+
+type Releasing = Pick<ReaderContext<OptionTable, { unreleased(): string[] }>, 'view' | 'sleep'>;
+
+/** The pauses before a release is tried again. It is not repeated for ever, because that of an expired lock may always be refused. */
+const releasePausesMs = [25, 100, 400];
+
+/** Resolves with whether the release was answered. */
+async function release(
+  { attempt }: FinalOperations<'release'>,
+  key: string,
+  { sleep }: Releasing,
+): Promise<boolean> {
+  for (const pauseMs of releasePausesMs) {
+    if (await attempt({ f: 'release', key })) return true;
+    await sleep(pauseMs);
+  }
+  return false;
+}
+
+async function releaseAll(operations: FinalOperations<'release'>, context: Releasing): Promise<void> {
+  for (const key of context.view.unreleased()) await release(operations, key, context);
+}
 
 /** A lock without a lease counts as one that has ended, because nobody can outstay it. */
 function leaseMs(lock: Lock | undefined): number {

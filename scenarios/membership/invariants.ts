@@ -13,6 +13,7 @@ import {
   viewsConverge,
 } from '../../sim/check/index.ts';
 import type { Check } from '../../sim/engine/index.ts';
+import { inTime } from '../../sim/engine/scenario/catalogue/obligation.ts';
 import { madeFor } from '../general/made-for.ts';
 
 const swimMember = swimView.of;
@@ -55,6 +56,7 @@ const deathsFound: Check = {
   name: 'deaths-found',
   about: 'Every member detects the failure of any other one in bounded time, whatever the network does.',
   kind: 'always',
+  obligation: inTime,
   reads: (state) => swimMember(state) !== undefined,
   options: {
     within: duration(

@@ -1,7 +1,7 @@
 /** What clients do in scenarios with `machines`, and what is guaranteed there. */
 import { programClients } from '../../protocols/clients.ts';
 import { defineWorkload } from '../../sim/engine/scenario/catalogue/workload.ts';
-import { grantsLocks, keepsLeases } from '../../sim/programs/functions/checks.ts';
+import { keepsLeases } from '../../sim/programs/functions/checks.ts';
 import { createMutexWorkload } from '../../sim/programs/functions/workloads.ts';
 import { httpChecks, httpMachineKinds, httpWorkload, patientAnswers } from '../../sim/web/http/index.ts';
 
@@ -22,5 +22,5 @@ const none = defineWorkload<unknown>({
 });
 
 export const workloads = [none, httpWorkload, createMutexWorkload()];
-export const checks = [...httpChecks, grantsLocks, keepsLeases];
+export const checks = [...httpChecks, keepsLeases];
 export const machineKinds = httpMachineKinds;

@@ -22,6 +22,8 @@ export const objects = defineWorkload({
     if (options.writesUntil === 0) await sleep(settleMsDefault + 100);
     await readingKeys('sum', 'elements', 'fields')(reads);
   },
+  probe: async ({ attempt }, key) =>
+    (await attempt({ f: 'add', key, value: 1 })) && attempt({ f: 'sum', key }),
   handlers({ client, operate }) {
     const recorded = (answer: (key: string, value: unknown) => Promise<Reply>) => (invocation: Invocation) =>
       operate(invocation, () => answer(invocation.key ?? '', invocation.value));

@@ -1,7 +1,14 @@
 import { type SiblingsClient, siblingsClients } from '../../protocols/replication/main.ts';
 import type { Invocation, Value } from '../../sim/engine/index.ts';
 import { defineWorkload } from '../../sim/engine/scenario/catalogue/workload.ts';
-import { percentage, readingKeys, repeatedly, weight, writesUntil } from '../general/workload.ts';
+import {
+  percentage,
+  readingKeys,
+  repeatedly,
+  weight,
+  writesUntil,
+  writingAndReading,
+} from '../general/workload.ts';
 
 /** A write in the history: its value (null deletes), and the values that the client had seen. */
 interface Overwriting {
@@ -24,6 +31,7 @@ export const siblings = defineWorkload({
   operations: ['get', 'put', 'delete'],
   checks: ['siblings-kept', 'progress'],
   readBack: readingKeys('get'),
+  probe: writingAndReading('put', 'get'),
   handlers({ client: store, operate }) {
     const seen = new Map<string, Seen>();
     /** A write overwrites the values that its client has read last; with `{ value, over: [] }` it overwrites nothing. */

@@ -24,6 +24,9 @@ export const moving = defineWorkload({
   async readBack({ ask }, { keys }) {
     for (const key of keys) await ask({ f: 'get', key });
   },
+  probedKeys: (_, { keys }) => keys,
+  probe: async ({ attempt }, key, { fresh }) =>
+    (await attempt({ f: 'transact', value: [['w', key, fresh()]] })) && attempt({ f: 'get', key }),
   handlers({ client: store, operate, host, keys, run: { session } }) {
     const scanners = keys.map(() => session(host));
     return {

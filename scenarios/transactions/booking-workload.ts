@@ -49,11 +49,30 @@ export const book = withLedger(
       concurrency,
     },
     isTimed: true,
+    mayRunDry: true,
     operations: ['book', 'booked'],
     checks: ['saga-order', 'sagas-end', 'promises-kept', 'all-or-nothing', 'progress'],
     view: ({ client: { services, items } }) => ({ services, items }),
     async readBack({ ask }, { view }) {
       for (const key of view.services) await ask({ f: 'booked', key });
+    },
+    // One booking involves all services. It can only be demanded while each of them has an item left.
+    probedKeys: () => ['all services'],
+    async probe({ attempt }, _, { view: { services, items }, fresh }) {
+      const steps: Step[] = [];
+      const turn = fresh();
+      for (const service of services) {
+        const reply = await attempt({ f: 'booked', key: service });
+        if (reply === undefined) return false;
+        const booked = new Set(reply.value as number[]);
+        const free = Array.from(
+          { length: Math.min(items, booked.size + 1) },
+          (_, at) => (turn + at) % items,
+        ).find((item) => !booked.has(item));
+        if (free === undefined) return true;
+        steps.push([service, free]);
+      }
+      return attempt({ f: 'book', value: steps });
     },
     handlers: ({ client, operate }) => ({
       booked: ({ f, key = '' }) => operate({ f, key }, async () => ({ value: await client.booked(key) })),

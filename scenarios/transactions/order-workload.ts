@@ -38,6 +38,7 @@ export const order = withLedger(
       concurrency,
     },
     isTimed: true,
+    mayRunDry: true,
     operations: ['place', 'orders', 'look', 'mend'],
     checks: [
       'saga-order',

@@ -40,6 +40,7 @@ export const transfer = withLedger(
       concurrency,
     },
     isTimed: true,
+    mayRunDry: true,
     operations: ['transfer', 'gained'],
     // Without in-doubt: participants may block for as long as faults last, so only a scenario can give it a bound.
     checks: [
@@ -50,9 +51,21 @@ export const transfer = withLedger(
       'all-or-nothing',
       'progress',
     ],
-    view: ({ client: { accounts } }) => ({ accounts }),
+    view: ({ client: { accounts, openingBalance } }) => ({ accounts, openingBalance }),
     async readBack({ ask }, { view }) {
       for (const key of view.accounts) await ask({ f: 'gained', key });
+    },
+    probedKeys: (_, { view }) => view.accounts,
+    // A correct bank may refuse to overdraw an account, so the money comes from one that has some.
+    async probe({ attempt }, to, { view: { accounts, openingBalance } }) {
+      const place = accounts.indexOf(to);
+      for (const from of [...accounts.slice(place + 1), ...accounts.slice(0, place)]) {
+        const gained = await attempt({ f: 'gained', key: from });
+        if (gained === undefined) return false;
+        if (openingBalance + Number(gained.value) >= 1)
+          return attempt({ f: 'transfer', value: [from, to, 1] });
+      }
+      return attempt({ f: 'gained', key: to });
     },
     handlers: ({ client, operate }) => ({
       // Reports name the client's own method, and say how its result has been changed.

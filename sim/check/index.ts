@@ -105,7 +105,6 @@ export {
   type ReplicatedLog,
 } from './invariants/logs.ts';
 export { needlessMove } from './invariants/placement.ts';
-export { progress } from './invariants/progress.ts';
 export {
   type Configuration,
   disjointQuorums,
@@ -126,6 +125,7 @@ export { uniqueIds } from './jepsen/unique-ids.ts';
 export { type Hindrance, type LeaseTerms, type LockHold, type LockLog, termsOf } from './leases/holds.ts';
 export { countLostLeases, leasesKept } from './leases/leases.ts';
 export { isGoingOn, isLong, shouldGoOn } from './leases/overtime.ts';
+export { isFreedOnlyByExpiry, orphanedLocks } from './leases/stuck.ts';
 export { linearizable } from './linearizable/linearizable.ts';
 export { casRegister, illegal, kv, type Model, modelNamed, models, register } from './models/index.ts';
 export { isolated } from './transactions/isolated.ts';

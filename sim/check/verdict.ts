@@ -66,6 +66,10 @@ export interface Violation {
 /** The check had something to judge, and found no violation. */
 export interface Passed {
   readonly verdict: 'passed';
+  /** How many operations or states it has judged. Default: all that it has seen. With 0, it counts as having had no subject. */
+  readonly judged?: number;
+  /** How long the system took to recover from its faults, in virtual microseconds, if the check measures that. */
+  readonly recoveredUs?: number;
 }
 
 /** The check found a violation. A larger budget would not change that. */
@@ -73,6 +77,8 @@ export interface Failed {
   readonly verdict: 'failed';
   /** The violations that were found. There is always at least one. */
   readonly violations: readonly Violation[];
+  /** Set by a liveness check if there is no point in waiting any longer. */
+  readonly isFinal?: true;
 }
 
 /** The budgets of checkers. */
@@ -88,8 +94,10 @@ export interface Inconclusive {
    * enough evidence.
    */
   readonly budget?: Budget;
-  /** Set if the check could not make sense of some operations, so that they may hide a violation. */
-  readonly isUnreadable?: true;
+  /** Set if the check has seen something that may be a violation, such as operations that it cannot read. No other seed makes up for that. */
+  readonly mayHideViolation?: true;
+  /** Set by a liveness check if waiting may decide it. */
+  readonly isPending?: boolean;
 }
 
 /**
@@ -142,6 +150,15 @@ export function inconclusive(reason: string, budget?: Budget): Inconclusive {
   return { verdict: 'inconclusive', reason, ...(budget !== undefined && { budget }) };
 }
 
+/** The verdict of a liveness check that waiting cannot change. */
+export const failedForGood = (...violations: readonly Violation[]): Failed => ({
+  isFinal: true,
+  ...failed(...violations),
+});
+
+/** The verdict of a liveness check that needs more time to decide. The reason is shown if it does not get that. */
+export const pending = (reason: string): Inconclusive => ({ isPending: true, ...inconclusive(reason) });
+
 /**
  * Combines verdicts: failed if any is, with all violations in order; otherwise inconclusive if any is, with all reasons;
  * otherwise passed, even if there are none.
@@ -150,7 +167,7 @@ export function combined(verdicts: Iterable<Verdict>): Verdict {
   const violations: Violation[] = [];
   const reasons: string[] = [];
   let budget: Budget | undefined;
-  let isUnreadable = false;
+  let mayHideViolation = false;
   for (const verdict of verdicts) {
     switch (verdict.verdict) {
       case 'passed':
@@ -161,7 +178,7 @@ export function combined(verdicts: Iterable<Verdict>): Verdict {
       case 'inconclusive':
         reasons.push(verdict.reason);
         budget ??= verdict.budget;
-        isUnreadable ||= verdict.isUnreadable === true;
+        mayHideViolation ||= verdict.mayHideViolation === true;
         break;
       default:
         unreachable(verdict);
@@ -169,7 +186,7 @@ export function combined(verdicts: Iterable<Verdict>): Verdict {
   }
   if (violations.length > 0) return failed(...violations);
   if (reasons.length === 0) return passed;
-  return { ...inconclusive(reasons.join('; '), budget), ...(isUnreadable && { isUnreadable }) };
+  return { ...inconclusive(reasons.join('; '), budget), ...(mayHideViolation && { mayHideViolation }) };
 }
 
 /** The subject and time of a violation that operations show: each once, by call, with the key that they share. */

@@ -26,7 +26,16 @@ import { runTest, type TestOptions, type TestResult } from './run-test.ts';
 export interface BodyOptions
   extends Omit<
       ScenarioValue,
-      'workload' | 'recovery' | 'core' | 'readBack' | 'atLeast' | 'expect' | 'seeds' | 'schema' | 'without'
+      | 'workload'
+      | 'recovery'
+      | 'core'
+      | 'readBack'
+      | 'probes'
+      | 'atLeast'
+      | 'expect'
+      | 'seeds'
+      | 'schema'
+      | 'without'
     >,
     Pick<TestOptions, 'seed' | 'seeds' | 'priorities' | 'budgetMs' | 'shrink' | 'twice' | 'signal'>,
     Omit<InputOptions, 'checks' | 'set'> {

@@ -93,10 +93,11 @@ export function matchHolds(
 }
 
 function matchSweep(
-  { outcomes, checks, verdict, reasons, text }: TestResult,
+  { outcomes, checks: totals, unusedChecks, verdict, reasons, text }: TestResult,
   check: string | undefined,
 ): MatcherResult {
-  if (check !== undefined && !checks.includes(check) && !outcomes.some((outcome) => breaks(outcome, check))) {
+  const checks = Object.keys(totals).filter((each) => !unusedChecks?.some((unused) => unused.check === each));
+  if (check !== undefined && !checks.includes(check)) {
     throw new TypeError(
       `${withSuggestion(check, checks)} was not checked; the checks were ${checks.join(', ') || 'none'}`,
     );
@@ -112,14 +113,11 @@ function matchSweep(
   );
 }
 
-const breaks = ({ violations }: Outcome, check: string): boolean =>
-  violations.some((violation) => violation.check === check);
-
 /** A run ends at the first violation, so other checks of that run are inconclusive. */
 function verdictOf(outcome: Outcome, check: string | undefined): Verdict {
   const { verdict, violations, reasons } = outcome;
   if (verdict === 'passed')
-    return check !== undefined && outcome.skippedChecks?.includes(check)
+    return check !== undefined && outcome.checks[check]?.is === 'no-subject'
       ? { verdict: 'inconclusive', reason: 'it had nothing to judge in this run' }
       : { verdict };
   if (verdict === 'inconclusive') return { verdict, reason: reasonsText(reasons) };

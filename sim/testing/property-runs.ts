@@ -2,7 +2,8 @@
 import { judgeSweep, type Outcome, type SweepReason } from '../engine/index.ts';
 import type { Searchable } from '../engine/search/method.ts';
 import { reportedIn } from '../engine/search/offers.ts';
-import { lacksEvidence, mayHideViolation, wasStruck } from '../engine/search/sweep.ts';
+import { isUnjudged, lacksEvidence } from '../engine/search/sweep.ts';
+import { wasStruck } from '../engine/search/unproven.ts';
 
 /** Fewer runs cannot tell bad luck from a scenario that shows too little. */
 const runsMin = 20;
@@ -18,7 +19,7 @@ const settledRuns = 200;
 export function endsProperty(outcome: Outcome): boolean {
   const missing = outcome.reasons.flatMap((reason) => (reason.type === 'missing-facts' ? reason.facts : []));
   return (
-    mayHideViolation(outcome, new Set(missing.map(({ id }) => id))) ||
+    isUnjudged(outcome, new Set(missing.map(({ id }) => id))) ||
     outcome.reasons.some(({ type }) => type === 'set-up')
   );
 }
@@ -51,9 +52,8 @@ export class PropertyRuns {
       this.#isEnough = isSettled || (!isFirstIdle && judge(searched, this.#outcomes).verdict === 'passed');
     }
     if (outcome.reasons.some(({ type }) => type === 'idle-fault')) this.#idle ??= outcome;
-    if (mayHideViolation(outcome)) this.#lacking ??= outcome;
-    if (this.#lacking && !mayHideViolation(this.#lacking, reportedIn(this.#outcomes)))
-      this.#lacking = undefined;
+    if (isUnjudged(outcome)) this.#lacking ??= outcome;
+    if (this.#lacking && !isUnjudged(this.#lacking, reportedIn(this.#outcomes))) this.#lacking = undefined;
     const obstacle = this.#lacking ?? (this.#hasFaultStruck ? undefined : this.#idle);
     // If only a fault had no effect, the checks have still judged the run.
     if (

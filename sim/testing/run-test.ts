@@ -85,8 +85,6 @@ export interface TestResult extends Sweep {
    * `nondeterminismSource`.
    */
   readonly nondeterministic: readonly Nondeterminism[];
-  /** The names of the checks that were applied. */
-  readonly checks: readonly string[];
   /**
    * The most severe finding or, if there is none, the first run responsible for the result. If the run violated a check, this
    * includes the paths to its failure file and HTML report. Absent if `ok` is true.
@@ -173,9 +171,6 @@ export async function runTest(
     failing: failing.map(({ seed }) => seed),
     findings: groupFailures([result]),
     nondeterministic,
-    checks: checksIn(scenario, sweep.outcomes)
-      .map((check) => check.name)
-      .filter((name) => !sweep.unusedChecks?.some(({ check }) => check === name)),
   };
   const hasCrashed = sweep.outcomes.some(({ faults }) => (faults.kill ?? 0) + (faults.restart ?? 0) > 0);
   if (common.ok && hasCrashed && loaded.sharesVariables !== undefined)

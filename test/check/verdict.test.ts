@@ -76,7 +76,7 @@ test('long values are shortened, and times are in seconds', () => {
 });
 
 test('combined verdicts are unreadable if one of them is', () => {
-  const unreadable = { ...inconclusive('odd operations'), isUnreadable: true } as const;
-  expect(combined([inconclusive('too few'), unreadable])).toMatchObject({ isUnreadable: true });
-  expect(combined([inconclusive('too few')])).not.toHaveProperty('isUnreadable');
+  const unreadable = { ...inconclusive('odd operations'), mayHideViolation: true } as const;
+  expect(combined([inconclusive('too few'), unreadable])).toMatchObject({ mayHideViolation: true });
+  expect(combined([inconclusive('too few')])).not.toHaveProperty('mayHideViolation');
 });

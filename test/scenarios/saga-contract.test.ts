@@ -144,5 +144,8 @@ describe('stages', () => {
 test('without its beginning, the order of a saga is checked as far as it can be, and its end is unknown', () => {
   expect(hostsIn(order, ['n1', [done(1), done(3)]])).toEqual([]);
   expect(hostsIn(order, ['n1', [done(1), done(3), undone(1)]])).toHaveLength(1);
-  expect(verdictOf(ends, ['n1', [done(1)]])).toMatchObject({ verdict: 'inconclusive', isUnreadable: true });
+  expect(verdictOf(ends, ['n1', [done(1)]])).toMatchObject({
+    verdict: 'inconclusive',
+    mayHideViolation: true,
+  });
 });

@@ -43,7 +43,7 @@ export function checkStatesAt(
   guarantees: PageSetup['guarantees'],
   nowUs: number,
 ): CheckState[] {
-  const { reasons, skippedChecks = [] } = outcome;
+  const { reasons, checks } = outcome;
   const seen = violations.filter(({ atUs }) => atUs <= nowUs);
   const timingOf = (name: string) => guarantees[name]?.judged ?? 'each turn';
   const isFinished =
@@ -55,8 +55,7 @@ export function checkStatesAt(
   const statusOf = (name: string): CheckState['status'] => {
     const judged = timingOf(name);
     const isUndecided = isVacuous || reasons.some((reason) => 'check' in reason && reason.check === name);
-    if (skippedChecks.includes(name) && !violations.some(({ check }) => check === name))
-      return 'nothing to judge';
+    if (checks[name]?.is === 'no-subject') return 'nothing to judge';
     if (isUnjudged) return 'not judged';
     if (nowUs < endUs) {
       if (judged === 'each turn') return isUndecided ? 'undecided' : 'holds so far';

@@ -4,7 +4,7 @@ import type { History } from '../history.ts';
 import { counted, show, showUs } from '../plain.ts';
 import { failed, inconclusive, passed, type Subject, shownByStates, type Verdict } from '../verdict.ts';
 import { formatCaller } from '../wording.ts';
-import { alwaysOver, type Invariant, type LivenessCheck, perMachine } from './invariant.ts';
+import { type Invariant, type LivenessCheck, perMachine, type Watcher } from './invariant.ts';
 import { type Beginning, RunTime } from './run-time.ts';
 import type { Selector } from './selector.ts';
 
@@ -46,7 +46,7 @@ export function pendingAtMost(
   pending: Selector<Iterable<string | Pending>>,
 ): Invariant {
   const reads = (state: unknown) => pending(state) !== undefined;
-  return alwaysOver(name, about, reads, () => {
+  const start = (): Watcher => {
     const ledgerOf = perMachine(() => new Ledger());
     const busy = new Map<string, Ledger>();
 
@@ -72,7 +72,7 @@ export function pendingAtMost(
       }
     }
 
-    return ({ host, up, stalled = false, state, atUs }) => {
+    const observe: Watcher['observe'] = ({ host, up, stalled = false, state, atUs }) => {
       const hostLedger = ledgerOf(host);
       hostLedger.time.update(up && !stalled, atUs, fromUs);
       update(hostLedger, (state !== undefined ? pending(state) : undefined) ?? [], atUs);
@@ -87,12 +87,21 @@ export function pendingAtMost(
           const message =
             `${noun} ${show(what)} has been pending at ${at} since ${showUs(sinceUs)} and still was at ` +
             `${showUs(atUs)}; it should have ended by ${missed}`;
-          return { message, ...shownByStates([{ host: at, sinceUs, shows: { pending: what } }], subject) };
+          return {
+            check: name,
+            atUs,
+            message,
+            ...shownByStates([{ host: at, sinceUs, shows: { pending: what } }], subject),
+          };
         }
       }
       return undefined;
     };
-  });
+    const pendingSinceUs = () =>
+      Math.min(...[...busy.values()].flatMap(({ open }) => [...open.values()].map(({ sinceUs }) => sinceUs)));
+    return { observe, pendingSinceUs };
+  };
+  return { name, about, kind: 'always', reads, start };
 }
 
 export interface GoodputOptions {

@@ -66,6 +66,8 @@ export interface Watcher {
   sending?(observation: Observation, answered: object | undefined): void;
   /** Why the check could not judge the run, if it could not. */
   problem?(): string | undefined;
+  /** For an invariant with a time limit: when the oldest thing began that has yet to end, in virtual microseconds. */
+  pendingSinceUs?(): number;
   readonly coverage?: Coverage;
 }
 
@@ -92,8 +94,6 @@ export interface RecoveryUs {
 interface Ending {
   readonly nowUs: number;
   readonly plannedEndUs: number;
-  /** When the faults were over, including the retransmissions that they caused. */
-  readonly faultsEndUs?: number | undefined;
   /** The operations of all clients so far. */
   readonly history?: History;
   /** Set if wall clocks have stayed wrong in the recovery phase. It says whether they still are. */
@@ -291,7 +291,7 @@ type StartFinal<State> = () => {
 
 /**
  * Creates an invariant that must hold at the end of the recovery phase, when the system has settled. If the next reader may finish
- * what is pending, use `{ ...atTheEnd(…), afterReads: true }`, which is judged after the final reads.
+ * what is pending, add `obligation: { class: 'liveness', due: ['reads'], patienceMs: 100_000 }` to the result.
  *
  * `start` is called once per run and returns a watcher, which observes the machines that match `selector`. The watcher should
  * return an inconclusive verdict if it observed nothing.

@@ -1,151 +1,156 @@
-/** Liveness: whether clients are served again once the faults are over. */
+/** Liveness: how long clients had to wait for service once the faults were over. All times are in virtual microseconds. */
+import { groupBy } from '../collections.ts';
 import type { History, Operation } from '../history.ts';
 import { counted, showUs } from '../plain.ts';
-import { failed, inconclusive, passed, shownByOperations, type Verdict, type Violation } from '../verdict.ts';
-import { namedWithKey } from '../wording.ts';
-import type { LivenessCheck, RecoveryUs } from './invariant.ts';
+import { shownByOperations, type Violation } from '../verdict.ts';
+import { endOfFaults, namedWithKey } from '../wording.ts';
+import { failuresMin, wayOf } from './serving.ts';
 
-export interface ProgressOptions {
-  /** How long the system may take to recover, and then to answer each operation, in virtual microseconds. */
+export interface ProgressTerms {
+  /** When the faults and their effects were over. */
+  readonly fromUs: number;
+  readonly nowUs: number;
   readonly withinUs: number;
+  readonly areClocksWrong?: boolean;
 }
+
+/** The operations that an outage affects: all, those of one kind, or those of one kind with one key or from one client. */
+export type Scope = 'all' | 'kind' | 'key' | 'client';
+
+/** Operations that have failed, without a success in their scope between them. */
+export interface Outage {
+  readonly scope: Scope;
+  readonly failures: readonly Operation[];
+  /** For how long clients were seen to ask in vain. */
+  readonly lengthUs: number;
+  /** Whether nothing in its scope had succeeded before it, and whether nothing has since. */
+  readonly isFirst: boolean;
+  readonly isLast: boolean;
+}
+
+/** There are many keys and clients, so on a lossy network one of them will have a few failures in a row by chance. */
+const narrowFailuresMin = 10;
+
+/** Whether an outage has too many failures to be chance. If nothing at all has succeeded since the faults, any number will do. */
+export const isTelling = ({ scope, failures, isFirst }: Outage): boolean =>
+  (scope === 'all' && isFirst) || failures.length >= (isNarrow(scope) ? narrowFailuresMin : failuresMin);
+
+export const isNarrow = (scope: Scope): boolean => scope === 'key' || scope === 'client';
 
 /**
- * Every operation that is pending when the recovery phase begins, or is invoked during it, ends within the bound. The
- * clock starts with the call, or with the phase if that is later. Operations invoked after the bound must be
- * answered, since the system has had its time to recover: none may end with its outcome unknown. A refusal is an
- * answer, but of five or more operations at least one must succeed. If others succeed, twenty of one kind, such as `put`,
- * may not all time out. Nor may ten of one kind from one client, if others succeed with three quarters of theirs.
- *
- * Operations whose bound ends after the phase are not judged one by one, but most of them must not end with their
- * outcome unknown. Those whose client was killed while it waited are not judged.
- * Inconclusive if there is nothing to judge.
+ * The outages among operations that have ended since the faults, beginning with the widest scope.
+ * @param isFailure any other operation counts as a success
  */
-export function progress({ withinUs }: ProgressOptions): LivenessCheck {
-  return {
-    name,
-    about: `Once the faults are over, every operation is answered within ${showUs(withinUs)}.`,
-    kind: 'eventually',
-    judge: (history, recoveryUs) => judge(history, recoveryUs, withinUs),
-  };
-}
-
-const name = 'progress';
-const violationsMax = 5;
-/** Fewer operations may all be refused by a system that works, such as transfers from an empty account. */
-const refusalsMin = 5;
-/** A system that has just recovered may time out on fewer operations of a rare kind. */
-const sameKindMin = 20;
-/** Like `sameKindMin`, for the operations of one client. */
-const sameClientMin = 10;
-
-function judge(history: History, recoveryUs: RecoveryUs, withinUs: number): Verdict {
-  const violations: Violation[] = [];
-  const abandoned = abandonedIn(history);
-  const due: Operation[] = [];
-  const during: Operation[] = [];
-  for (const operation of history) {
-    const { callUs, type } = operation;
-    if (callUs === undefined || abandoned.has(operation)) continue;
-    const endUs = operation.returnUs ?? Number.POSITIVE_INFINITY;
-    if (endUs < recoveryUs.from) continue;
-    during.push(operation);
-    const dueUs = Math.max(callUs, recoveryUs.from) + withinUs;
-    if (dueUs > recoveryUs.to) continue;
-    due.push(operation);
-    const hadTimeToRecover = callUs >= recoveryUs.from + withinUs;
-    if (endUs <= dueUs && !(hadTimeToRecover && type === 'info')) continue;
-    violations.push(buildViolation(operation, callUs, recoveryUs.from, dueUs));
-    if (violations.length === violationsMax) break;
-  }
-  if (violations.length > 0) return failed(...violations);
-  const noneOf = (operations: readonly Operation[], what: string, whose = ''): Verdict => {
-    const message =
-      `none of the ${counted(operations.length, what)}${whose} in the recovery phase, which began at ` +
-      `${showUs(recoveryUs.from)}, succeeded`;
-    const { about } = shownByOperations(operations.slice(0, violationsMax));
-    return failed({ check: name, message, about, atUs: recoveryUs.to });
-  };
-  const succeeded = during.filter(({ type }) => type === 'ok').length;
-  // An earlier operation may have used up its attempts during the faults.
-  const tried = during.filter(({ callUs, returnUs }) => callUs! >= recoveryUs.from && returnUs !== null);
-  const isOverdue = recoveryUs.to - recoveryUs.from > withinUs;
-  if (succeeded === 0 && isOverdue && tried.length >= refusalsMin) return noneOf(tried, 'operation');
-  if (due.length === 0) {
-    return inconclusive(
-      'no operation was due in the recovery phase, so nothing shows whether there is progress',
-    );
-  }
-  if (succeeded === 0) {
-    return inconclusive(
-      `none of ${counted(due.length, 'operation')} in the recovery phase succeeded, but that is too few to judge`,
-    );
-  }
-  const late = during.filter(
-    ({ callUs, returnUs }) => callUs! >= recoveryUs.from + withinUs && returnUs !== null,
+export function outagesIn(
+  ended: History,
+  isFailure: (operation: Operation, scope: Scope) => boolean,
+  terms: ProgressTerms,
+): Outage[] {
+  const inOrder = ended.toSorted((left, right) => left.return! - right.return!);
+  const kinds = [...groupBy(inOrder, ({ f }) => f).values()].filter((kind) =>
+    kind.some((operation) => isFailure(operation, 'kind')),
   );
-  const unknown = late.filter(({ type }) => type === 'info');
-  if (unknown.length >= sameClientMin && unknown.length * 2 > late.length) {
-    const message =
-      `${unknown.length} of ${counted(late.length, 'operation')} ended without an answer, although they began ` +
-      `${showUs(withinUs)} or more after the recovery phase did at ${showUs(recoveryUs.from)}`;
-    const { about } = shownByOperations(unknown.slice(0, violationsMax));
-    return failed({ check: name, message, about, atUs: recoveryUs.to });
-  }
-  const allTimedOut = (operations: readonly Operation[], min: number) =>
-    operations.length >= min && operations.every(({ type }) => type === 'info');
-  for (const kind of new Set(due.map(({ f }) => f))) {
-    const operations = during.filter(({ f }) => f === kind);
-    if (operations.length <= succeeded && allTimedOut(operations, sameKindMin)) {
-      return noneOf(operations, `${kind} operation`);
-    }
-    for (const client of new Set(operations.map((operation) => operation.client))) {
-      const its = operations.filter((operation) => operation.client === client);
-      if (client === undefined || !allTimedOut(its, sameClientMin)) continue;
-      const others = operations.filter((operation) => operation.client !== client);
-      const served = others.filter(({ type }) => type === 'ok').length;
-      // If others also time out often, this client may just have been unlucky.
-      if (served >= sameClientMin && served >= 0.75 * others.length) {
-        return noneOf(its, `${kind} operation`, ` of ${client}`);
+  const split = (field: 'key' | 'client') =>
+    kinds.flatMap((kind) => [...groupBy(kind, (each) => each[field]).values()]);
+  const groups = { all: [inOrder], kind: kinds, key: split('key'), client: split('client') };
+  const outages: Outage[] = [];
+  for (const scope of ['all', 'kind', 'key', 'client'] as const) {
+    for (const group of groups[scope]) {
+      let first = 0;
+      for (let at = 0; at <= group.length; at += 1) {
+        if (at < group.length && isFailure(group[at]!, scope)) continue;
+        if (at > first) {
+          const lengthUs = timeSpentOn(
+            group.slice(first, at + 1),
+            at - first,
+            group[first - 1]?.returnUs ?? 0,
+            terms,
+          );
+          outages.push({
+            scope,
+            failures: group.slice(first, at),
+            lengthUs,
+            isFirst: first === 0,
+            isLast: at === group.length,
+          });
+        }
+        first = at + 1;
       }
     }
   }
-  return passed;
+  return outages;
 }
 
-function buildViolation(operation: Operation, callUs: number, fromUs: number, dueUs: number): Violation {
-  const { returnUs, type } = operation;
-  const since =
-    callUs < fromUs ? ` and still pending when the recovery phase began at ${showUs(fromUs)},` : '';
+/**
+ * The time from the first of some failures to the success that follows them, if there is one. The system may have worked while nobody
+ * asked, so the pause before that success does not count, and no other counts for more than a quarter of the bound.
+ */
+function timeSpentOn(
+  attempts: History,
+  failures: number,
+  afterUs: number,
+  { fromUs, withinUs }: ProgressTerms,
+): number {
+  let [totalUs, reachedUs] = [0, Math.max(afterUs, fromUs)];
+  for (const [at, { callUs = 0, returnUs }] of attempts.entries()) {
+    const startUs = Math.max(callUs, reachedUs);
+    if (at > 0 && at < failures) totalUs += Math.min(startUs - reachedUs, Math.floor(withinUs / 4));
+    reachedUs = Math.max(startUs, returnUs!);
+    totalUs += reachedUs - startUs;
+  }
+  return totalUs;
+}
+
+/** How long an operation has kept its client waiting since the faults. */
+export const waitOf = ({ callUs = 0, returnUs }: Operation, { fromUs, nowUs }: ProgressTerms): number =>
+  (returnUs ?? nowUs) - Math.max(callUs, fromUs);
+
+/** An operation that is still open at its bound can no longer meet it. */
+export const isLate = (operation: Operation, terms: ProgressTerms): boolean =>
+  waitOf(operation, terms) + Number(operation.return === null) > terms.withinUs;
+
+const check = 'progress';
+
+export function lateAnswer(
+  operation: Operation,
+  { fromUs, withinUs, areClocksWrong }: ProgressTerms,
+): Violation {
+  const { callUs = 0, returnUs = null, type } = operation;
+  const dueUs = Math.max(callUs, fromUs) + withinUs;
   const outcome =
-    returnUs === undefined || returnUs === null
+    returnUs === null
       ? 'was never answered'
       : type === 'info'
         ? `ended at ${showUs(returnUs)} without an answer`
         : `was not answered until ${showUs(returnUs)}`;
-  const message =
-    `${namedWithKey(operation)}, called at ${showUs(callUs)}${since} ${outcome}; an answer was due by ` +
-    `${showUs(dueUs)}`;
-  return { check: name, message, about: shownByOperations([operation]).about, atUs: dueUs };
+  const message = `${namedWithKey(operation)}, called at ${showUs(callUs)}, ${outcome}; ${endOfFaults(fromUs, areClocksWrong)}, and an answer was due by ${showUs(dueUs)}`;
+  return { check, message, about: shownByOperations([operation]).about, atUs: dueUs };
 }
 
-/**
- * Operations that were pending when their client was killed: it later called again under another process id. A history with sessions
- * ends such operations itself, and its clients may have several calls in flight.
- */
-function abandonedIn(history: History): Set<Operation> {
-  const lastCallOf = new Map<string, Operation>();
-  for (const operation of history) {
-    if (operation.client === undefined) continue;
-    const last = lastCallOf.get(operation.client);
-    if (last === undefined || last.call < operation.call) lastCallOf.set(operation.client, operation);
-  }
-  return new Set(
-    history.filter((operation) => {
-      const { client, type, call, process } = operation;
-      const last = client === undefined ? undefined : lastCallOf.get(client);
-      const isPending = type === 'info' && operation.return === null && operation.session === undefined;
-      return isPending && last !== undefined && last.call > call && last.process !== process;
-    }),
+export function longOutage(
+  { scope, failures }: Outage,
+  { fromUs, withinUs, areClocksWrong }: ProgressTerms,
+): Violation {
+  const [first, last] = [failures[0]!, failures.at(-1)!];
+  const { f, key, client, callUs = 0 } = first;
+  const whose = {
+    all: '',
+    kind: '',
+    key: key === undefined ? '' : ` on key ${JSON.stringify(key)}`,
+    client: ` of ${client}`,
+  }[scope];
+  const subject = counted(
+    failures.length,
+    failures.every((other) => other.f === f) ? `${f} operation` : 'operation',
   );
+  const ways = [...new Set(failures.map(wayOf))].slice(0, failuresMin).join(', ');
+  const message =
+    `${subject}${whose} failed in a row from ${showUs(callUs)} until ${showUs(last.returnUs!)} (${ways}), although ` +
+    `${endOfFaults(fromUs, areClocksWrong)}, and clients must be served within ${showUs(withinUs)}`;
+  return {
+    check,
+    message,
+    about: shownByOperations([...failures.slice(0, 2), last]).about,
+    atUs: last.returnUs!,
+  };
 }

@@ -200,7 +200,7 @@ export function sagasEnd(name: string, about: string, events: Selector<SagaEvent
         if (unknown !== undefined)
           return {
             ...inconclusive(`saga ${show(unknown)} has effects, but was never reported as begun`),
-            isUnreadable: true,
+            mayHideViolation: true,
           };
         return begun.length > 0 ? passed : inconclusive('no saga took any effect');
       },

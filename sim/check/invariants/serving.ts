@@ -34,12 +34,11 @@ const foundMin = 10;
  * A request that never worked is no violation, since the mistake may be in the scenario: a sweep is inconclusive then. Nor is one
  * that the service declines because of its data, such as a booking when everything is sold out.
  *
- * @returns inconclusive if there are too few requests to tell
+ * @returns inconclusive if too few requests have failed to tell
  */
 export function serving(history: History, times: ServingTimes): Verdict {
   const ended = history.filter(({ returnUs }) => typeof returnUs === 'number');
   const isDue = ({ callUs }: Operation) => callUs! >= times.dueUs;
-  if (!ended.some(isDue)) return byLastRequest(ended, times);
   let verdict: Verdict = passed;
   for (const kind of groupBy(ended, ({ f }) => f).values()) {
     const byKey = [...groupBy(kind, ({ key }) => key).values()];
@@ -52,14 +51,6 @@ export function serving(history: History, times: ServingTimes): Verdict {
     }
   }
   return verdict;
-}
-
-/** A script, or a slow workload, may have no request that is late enough. */
-function byLastRequest(ended: History, { recoveryUs }: ServingTimes): Verdict {
-  const last = ended.at(-1);
-  return last !== undefined && last.type === 'ok' && last.callUs! >= recoveryUs.from
-    ? passed
-    : inconclusive('no request ended late in the recovery phase, so nothing shows whether there is progress');
 }
 
 const having = (operations: History, ...answers: readonly AnswerKind[]): Operation[] =>
@@ -102,7 +93,8 @@ function howMany(failures: History, due: History, isOneKey: boolean, { dueUs }: 
   return `${failures.length} of ${requests} since ${showUs(dueUs)} failed (${[...ways].join(', ')})`;
 }
 
-function wayOf({ answer, type }: Operation): string {
+/** How an operation has failed, in a few words. */
+export function wayOf({ answer, type }: Operation): string {
   if (answer?.label !== undefined) return `answer ${answer.label}`;
   if (answer?.kind === 'disconnected') return type === 'fail' ? 'connection refused' : 'connection broken';
   return type === 'fail' ? 'refused' : 'no answer';

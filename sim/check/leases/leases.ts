@@ -49,7 +49,7 @@ export function leasesKept(log: LockLog, history: History, endUs: number): Verdi
       ...inconclusive(
         'the fencingToken that acquire returns must be a number, a bigint or a string of digits',
       ),
-      isUnreadable: true,
+      mayHideViolation: true,
     };
   const judge = new Judge(log, history, endUs);
   const errors = [judge.unexplainedOverlap(), judge.unnoticedLoss(), judge.staleToken()]

@@ -22,6 +22,7 @@ import { dashed } from '../check/options.ts';
 import { allReporters } from '../terminal/output.ts';
 import { contractPage, needsOf } from './contracts.ts';
 import { type ListStyle, paragraph, section, title } from './layout.ts';
+import { obligationOf } from '../../engine/scenario/catalogue/obligation.ts';
 
 export type Kind =
   | 'protocols'
@@ -176,20 +177,14 @@ function faultPage(
   ];
 }
 
-function whenJudged({ kind, everywhere }: Check): string {
-  const always = everywhere ? ' It applies to every run, even if the scenario does not list it.' : '';
-  switch (kind) {
-    case 'always':
-      return `An invariant, checked after every step of a machine: one violation ends the run.${always}`;
-    case 'sometimes':
-      return `A coverage point: unless at least one seed of a sweep reaches it, the sweep is inconclusive.${always}`;
-    case 'eventually':
-      return `Checked during the recovery phase, after all faults have ended.${always}`;
-    case 'finally':
-      return `Checked against the state of the machines: after the recovery phase, or after the final reads if it has afterReads.${always}`;
-    case 'history':
-      return `Checked after the run has finished.${always}`;
-  }
+function whenJudged(check: Check): string {
+  if (check.everywhere) return 'It applies to every run, even if the scenario does not list it.';
+  if (check.kind === 'sometimes')
+    return 'A coverage point: unless at least one seed of a sweep reaches it, the sweep is inconclusive.';
+  if (check.kind === 'always') return 'An invariant, checked after every step of a machine: one violation ends the run.';
+  const { class: checkClass, due } = obligationOf(check);
+  if (checkClass === 'safety') return `A safety check, which judges the whole run${due.includes('probes') ? '' : ' up to its probes'}.`;
+  return `A ${checkClass} check, which is due at these stages after the faults: ${due.join(', ')}.`;
 }
 
 function optionRows(table: OptionTable = {}): [string, string][] {

@@ -128,7 +128,7 @@ export function formatScenario(workload: string, bin: string, file: string, give
 }
 
 /** Maelstrom does not limit how long a recovery takes, and asks no more of transactions than their level does. */
-const unchecked = ['progress', 'commits-kept', 'writes-resume'];
+const unchecked = ['progress', 'commits-kept'];
 
 /** The checks of the workload, as the flags change them. */
 function checksOf(type: string, timeoutMs: number, given: ParsedArgs): string[] {

@@ -27,7 +27,6 @@ import type { ActiveDriver, Driver, DriverContext } from './driver.ts';
 import { Pacing } from './drivers/pacing.ts';
 import { scriptDriver } from './drivers/script.ts';
 import { workloadDriver } from './drivers/workload.ts';
-import type { ReadsSoFar } from './judging/after-reads.ts';
 import { Assertions, uncaughtViolation } from './judging/assertions.ts';
 import { CheckRunner } from './judging/check-runner.ts';
 import { DataInvariants } from './judging/data-invariants.ts';
@@ -37,6 +36,7 @@ import { NearMisses } from './observing/near-misses.ts';
 import { Recorder } from './observing/recorder.ts';
 import { Recording } from './observing/recording.ts';
 import { StormWatch } from './observing/storm.ts';
+import { Ending } from './phases/ending.ts';
 import { Phases } from './phases/phases.ts';
 import { Recovery } from './phases/recovery.ts';
 import type { AnalysedRun, RunAnalysis } from './plugin.ts';
@@ -137,8 +137,6 @@ export function buildRun(given: Scenario, seed: Seed, catalogue: Catalogue, opti
   world.programs.disturbances.untilUs = disturbedUntilUs;
   const nemesis = scenario.nemesis && new Nemesis(world, faults, scenario.nemesis, scenario.durationUs);
   const verdictOf = (check: string) => checks.verdictOf(check, finishedRun(run));
-  const awaitsReads = () => checks.awaitsReads();
-  const judgeAfterReads = (reads: ReadsSoFar) => checks.judgeAfterReads(finishedRun(run), reads);
   const context: DriverContext = {
     given,
     scenario,
@@ -154,12 +152,11 @@ export function buildRun(given: Scenario, seed: Seed, catalogue: Catalogue, opti
     pacing: new Pacing(),
     nearMisses: new NearMisses(world, checks.facts),
     recovery: new Recovery(world, faults, scenario, given.recoveryUs),
+    ending: new Ending(),
     recorder,
     isRecorded: recording !== undefined,
     locks: scenario.workload.type === 'mutex' ? new LockRecorder(scenario, world, faults) : undefined,
     verdictOf,
-    awaitsReads,
-    judgeAfterReads,
     end,
   };
   driving = driver.start(context);
@@ -234,12 +231,11 @@ const plannedDurationUs = ({ scenario, phases }: DriverContext): number =>
 
 /** The run so far, as checks see it. */
 export function finishedRun(run: Run): FinishedRun {
-  const { scenario, workload, catalogue } = run;
-  const [durationUs, { recoveryUs }] = [plannedDurationUs(run), scenario];
+  const { workload, catalogue, ending } = run;
   const { core, phaseUs } = run.recovery;
   const { model } = workload;
   const { faults, endUs } = createFaultTimeline(run.faults.started, run.world.nowUs);
-  const { finalReadsUs, finalFaultsUs, doubt } = run.driving.report();
+  const { doubt, unexpectedReplies = 0 } = run.driving.report();
   const finished: FinishedRun = {
     isScripted: run.driver.isScripted,
     history: run.recorder.history(),
@@ -250,15 +246,17 @@ export function finishedRun(run: Run): FinishedRun {
     workload,
     model: model === undefined ? undefined : catalogue.models.get(model),
     ...(core && { healed: new Set(core.map(({ id }) => id)) }),
-    recoveryUs: phaseUs,
-    hasRecovered: run.recovery.hasEndedEarly,
-    finalReadsUs,
-    finalFaultsUs,
+    recoveryUs: phaseUs && { from: phaseUs.from, to: ending.begun[1]?.fromUs ?? run.world.nowUs },
+    stages: ending.begun,
+    finalFaults: ending.lastFaults,
+    stall: ending.stall,
+    probed: ending.probed,
+    hasDiverged: unexpectedReplies > 0,
+    isService: run.driving.context?.isCluster === false,
     wallClocks: run.recovery.wallClocks,
     doubt,
-    faultsEndUs: Math.max(durationUs, run.recovery.settledUs),
     retransmittedUs: run.recovery.settledUs,
-    plannedEndUs: Math.max((phaseUs?.from ?? 0) + recoveryUs, durationUs + recoveryUs),
+    plannedEndUs: run.phases.recoveryEndUs,
   };
   for (const analysis of run.analyses) Object.assign(finished, analysis.factsOf(run));
   return finished;

@@ -11,11 +11,10 @@ import type {
 } from '../scenario/catalogue/workload.ts';
 import type { System } from '../scenario/machines/system.ts';
 import type { ScriptedOperation } from '../scenario/scenario.ts';
-import type { ReadsSoFar } from './judging/after-reads.ts';
 import type { Recorder } from './observing/recorder.ts';
-import type { ReadBackRecord } from './outcome.ts';
+import type { Ending } from './phases/ending.ts';
 import type { Recovery } from './phases/recovery.ts';
-import type { Stage } from './strategy.ts';
+import type { RunContext } from './strategy.ts';
 
 /** The check that a run violates if its driver fails or does not finish. */
 export const testCheck = 'test';
@@ -41,8 +40,8 @@ export interface Driver {
 export interface ActiveDriver {
   /** The program of the clients, and of the driver's machine. It is called each time that one of them boots. */
   readonly boot: AnyProgram;
-  /** The step in which clients read the final state, after the recovery phase. Undefined if this run has none. */
-  finalReads?(): Step | undefined;
+  /** Present if it uses the scenario's workload. */
+  readonly lastClient?: LastClient;
   /** What it has asked the clients to do so far, if the run is recorded and the driver chooses the operations. */
   script?(): ScriptedOperation[];
   /** What its workload gets, if it uses the scenario's. */
@@ -62,24 +61,24 @@ export interface DriverReport {
   readonly unexpectedReplies?: number;
   /** Why a driver that must finish has not. */
   readonly unfinished?: string | undefined;
-  /** Present once the clients have begun to read back. */
-  readonly readBack?: ReadBackRecord | undefined;
-  /** When they began. */
-  readonly finalReadsUs?: number | undefined;
-  /** When servers were first restarted or cut off in the course of that. */
-  readonly finalFaultsUs?: number | undefined;
-  /** Present if they have ended for lack of an answer. */
-  readonly readsGivenUp?: UnansweredReads | undefined;
 }
 
-/** Since when no final read has succeeded: in virtual microseconds, and as a position in the history. */
-export interface UnansweredReads {
-  readonly sinceUs: number;
-  readonly position: number;
+/** The one client that goes on at the end of a run. */
+export interface LastClient {
+  /** Has all clients stop, and release what they hold. */
+  windDown(): void;
+  /** Runs a task that uses the methods below. Pauses the loop when that has ended, or has stalled; see `Ending.stall`. */
+  perform(task: () => Promise<void>): void;
+  /** @param hinderedUs for how long a fault may keep the reads from being served */
+  read(hinderedUs?: number): Promise<void>;
+  probe(): Promise<void>;
+  rest(us: number): Promise<void>;
+  /** The machine that has last sent it a message. */
+  readonly lastServer: string;
 }
 
 /** The parts of a run that a driver works with. */
-export interface DriverContext extends Stage {
+export interface DriverContext extends RunContext {
   readonly catalogue: Catalogue;
   readonly system: System;
   readonly workload: ConfiguredWorkload;
@@ -87,12 +86,9 @@ export interface DriverContext extends Stage {
   /** Whether the outcome will have a record. */
   readonly isRecorded: boolean;
   readonly recovery: Recovery;
+  readonly ending: Ending;
   /** The verdict of a check so far; undefined if the scenario does not apply it. */
   verdictOf(check: string): Verdict | undefined;
-  /** Whether some checks are judged after the final reads. */
-  awaitsReads(): boolean;
-  /** Judges those checks. Returns false while one fails that may still pass. */
-  judgeAfterReads(reads: ReadsSoFar): boolean;
   /** Ends the run. */
   end(violation?: Violation): void;
 }

@@ -1,9 +1,9 @@
 /** The results of runs, as plain data. */
 
 import type { HostId, Sketch } from '../../../protocols/host.ts';
-import type { Availability, ClientGap, History, Violation } from '../../check/index.ts';
+import type { Availability, ClientGap, History } from '../../check/index.ts';
 import type { Tape } from '../kernel/choices.ts';
-import type { ReadBackKind, Scenario, ScriptedOperation } from '../scenario/scenario.ts';
+import type { Scenario, ScriptedOperation } from '../scenario/scenario.ts';
 import type { SourceLocation } from '../source-location.ts';
 import type { DamageTotals } from '../world/disk/damage-ledger.ts';
 import type { FaultFacts, ScriptedFault, TraceEvent } from '../world/events.ts';
@@ -13,7 +13,7 @@ import type { Mishap } from '../world/network/network.ts';
 import type { Absence } from '../world/programs/absences.ts';
 import type { ListeningPlace } from '../world/programs/process-host.ts';
 import type { FaultKind } from '../world/spec.ts';
-import type { RunReason } from './judging/reason.ts';
+import type { CheckResult, RunVerdict } from './judging/ledger.ts';
 import type { Outage } from './observing/outages.ts';
 import type { ChosenSetting } from './settings/chosen.ts';
 
@@ -48,13 +48,9 @@ export interface Outcome extends Judgement, Measurements, Diagnostics {
 }
 
 /** Whether a run passed, and why not. */
-export interface Judgement extends GuardReports {
-  /** The run's verdict. `inconclusive` means that no violation was found, but the run did not provide enough evidence to pass. */
-  readonly verdict: 'passed' | 'failed' | 'inconclusive';
-  /** The violations that were found. Empty unless the run failed. */
-  readonly violations: readonly Violation[];
-  /** The reasons why the run is inconclusive. Empty for other verdicts. */
-  readonly reasons: readonly RunReason[];
+export interface Judgement extends RunVerdict, GuardReports {
+  /** The result of each check, by its name. Those that every run has, such as `no-uncaught-error`, only appear if they are violated. */
+  readonly checks: Readonly<Record<string, CheckResult>>;
   /** The first fault that had no effect. It is set if the run still passed because the scenario pins this exact seed. */
   readonly idleFault?: IdleFault;
 }
@@ -77,8 +73,6 @@ export interface Measurements {
   readonly clientFaults?: readonly FaultKind[];
   /** The kinds of those faults that have struck a server. Absent if there are none. */
   readonly serverFaults?: readonly FaultKind[];
-  /** How long the system took to serve clients again after the faults, in virtual microseconds. Absent unless that has ended the recovery phase. */
-  readonly recoveredUs?: number;
   /** The most calls that one client had in flight. Absent if none had more than one. */
   readonly callsInFlight?: number;
   /** Set if a run without faults has shown no timeouts, or no successful operation, so that the faults could not be scaled to the system. */
@@ -122,10 +116,6 @@ export interface Diagnostics {
   readonly exercised?: Exercised;
   /** Whether each coverage point was true in this run, by name. */
   readonly sometimes: Readonly<Record<string, boolean>>;
-  /** The checks that had nothing to judge, as `fencing-tokens` has for a lock without tokens. Absent if there are none. */
-  readonly skippedChecks?: readonly string[];
-  /** The `standbyChecks` of the scenario that were applied, because a machine reported to their contract. */
-  readonly joinedChecks?: readonly string[];
   /** The kinds of facts that were reported to the checks, such as `saga/done`. */
   readonly reportedFacts?: readonly string[];
   /** The messages that went to an unknown machine, or whose kind had no handler on any machine. Absent if there are none. */
@@ -163,6 +153,12 @@ export interface Exercised {
   readonly replicas?: readonly { readonly entry: string; readonly id: string; readonly wasAsked: boolean }[];
   /** Absent unless the system is a cluster of programs. */
   readonly contacts?: Contacts;
+  /** The number of probes that have succeeded. Absent if none has. */
+  readonly probes?: number;
+  /** Set if all faults were over before any operation had succeeded. */
+  readonly hasOnlyEarlyFaults?: true;
+  /** The roles of a cluster that have had nothing to do with a client or another role. Absent if there are none. */
+  readonly idleRoles?: readonly string[];
   /** Nothing was requested, sent or asserted. */
   readonly isIdle?: true;
 }
@@ -172,7 +168,7 @@ export interface Contacts {
   /** The addresses to which clients have connected, and those that have always refused them. */
   readonly reached: readonly string[];
   readonly refused: readonly string[];
-  /** Whether the servers may have worked together. */
+  /** Whether the servers may have worked together, or there is only one. */
   readonly arePeersConnected: boolean;
 }
 
@@ -218,14 +214,12 @@ export interface RunRecord {
   readonly script?: readonly ScriptedOperation[];
   /** The source line that responded to each request, keyed by operation id. */
   readonly responseLines?: Readonly<Record<string, SourceLocation>>;
-  /** Describes the final reads. Absent if the run had none. */
-  readonly readBack?: ReadBackRecord;
+  /** The final reads and the probes that were chosen, if any were. A violation may have ended the run before them. */
+  readonly ending: Pick<Scenario, 'readBack' | 'probes'>;
   /** The settings that the seed chose instead of the scenario's values. */
   readonly settings: readonly ChosenSetting[];
   /** The lengths of the safety and recovery phases, either of which may have ended early. */
   readonly phases: Pick<Scenario, 'durationUs' | 'recoveryUs'>;
-  /** Set if the recovery phase was cut short, because the system had recovered. */
-  readonly hasEndedEarly?: true;
   /** The checks and the bounds that they used, which may have been scaled to suit the protocol. */
   readonly checks: Scenario['checks'];
   readonly core: Scenario['core'];
@@ -254,13 +248,6 @@ export interface ClockError {
   readonly driftPpm: number;
   /** Whether its program has read a clock that was wrong. */
   readonly wasRead: boolean;
-}
-
-/** How a run has read back. */
-export interface ReadBackRecord {
-  readonly kind: ReadBackKind;
-  /** The number of operations that were called before. */
-  readonly operationsBefore: number;
 }
 
 /** What one fault affected. */

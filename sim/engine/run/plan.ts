@@ -6,8 +6,8 @@ import type { History, Operation } from '../../check/index.ts';
 import { same } from '../../check/plain.ts';
 import type { Scenario } from '../scenario/index.ts';
 import { interruptionLabel } from './drivers/interruptions.ts';
-import { isFinalFault } from './drivers/read-back.ts';
 import type { Outcome, RunRecord } from './outcome.ts';
+import { isFinalFault } from './phases/final-faults.ts';
 import { type ChosenSetting, withSettings } from './settings/chosen.ts';
 
 /**
@@ -15,9 +15,9 @@ import { type ChosenSetting, withSettings } from './settings/chosen.ts';
  * @throws TypeError if the outcome has no record
  */
 export function planOf(scenario: Scenario, outcome: Outcome): Scenario {
-  const { script, hasEndedEarly = false } = recordOf(outcome);
+  const { script } = recordOf(outcome);
   const plan = { ...withScript(faultPlanOf(scenario, outcome), script), seeds: [outcome.seed] };
-  return script === undefined ? plan : { ...plan, planned: { hasEndedEarly } };
+  return script === undefined ? plan : { ...plan, planned: true };
 }
 
 /**
@@ -29,7 +29,7 @@ export function faultPlanOf(
   outcome: Outcome,
   settings: readonly ChosenSetting[] = recordOf(outcome).settings,
 ): Scenario {
-  const { phases, checks, core, faults, readBack } = recordOf(outcome);
+  const { phases, checks, core, faults, ending } = recordOf(outcome);
   const { nemesis, shortRunEvents, killsOutsideCore, standbyChecks, ...rest } = withSettings(
     scenario,
     settings,
@@ -40,7 +40,7 @@ export function faultPlanOf(
     checks,
     core,
     faults: faults.filter(({ label }) => !isFinalFault(label) && label !== interruptionLabel),
-    ...(readBack && { readBack: readBack.kind }),
+    ...ending,
   };
 }
 

@@ -9,13 +9,14 @@ import { withLearntEndings } from './fault-free-endings.ts';
 import { measuredScenario, observeTimescales } from './fault-free-run.ts';
 import { withCause } from './judging/causes.ts';
 import { guardHooksOf, watchGuards } from './judging/guard-reports.ts';
+import { Referee } from './judging/referee.ts';
 import { tryStart } from './judging/start-up.ts';
 import { judge } from './judging/verdict.ts';
 import { describeRun, measure } from './observing/measure.ts';
 import { attachProbe } from './observing/probe.ts';
 import type { RunControls, RunHooks } from './options.ts';
 import type { Measurements, Outcome } from './outcome.ts';
-import { settle } from './phases/settle.ts';
+import { runStages } from './phases/stages.ts';
 import { needsTimescales, type Timescales } from './settings/timescales.ts';
 import { plainSeed, type Seed } from './strategy.ts';
 
@@ -91,13 +92,14 @@ export async function runOnce(
     // Safety phase: anything may break, but no invariant may be violated.
     const safetyEnd = await run.world.run(checkedPump);
 
-    // The system recovers, and clients read its final state. Those reads would distort the measurements.
+    // The system recovers, and a client reads its final state and probes it. That would distort the measurements.
     let measured: Measurements | undefined;
-    const stop = await settle(run, checkedPump, safetyEnd, () => {
+    const referee = new Referee(run);
+    const stop = await runStages(run, referee, checkedPump, safetyEnd, () => {
       measured = measure(run, options.operation);
     });
     for (const cleanUp of run.world.programs.cleanUps) cleanUp();
-    const { violations, ...judgement } = judge(run, stop, guardReports);
+    const { violations, ...judgement } = judge(run, referee, stop, guardReports);
     const explained = violations.map((violation) => withCause(violation, run));
     for (const analysis of run.analyses) analysis.finish(run);
 

@@ -34,7 +34,7 @@ export interface Strategy {
   /** How random choices are made. Default: all are drawn from the seed. */
   choices?(seed: Seed): ChoicesOptions;
   /** Called before the first event. It may only cause what the scenario allows, or its failures would not be bugs. */
-  install(stage: Stage): void;
+  install(stage: RunContext): void;
 }
 
 /** What a strategy knows when it chooses settings. */
@@ -58,7 +58,7 @@ export interface SearchSubject
 }
 
 /** A run before its first event. */
-export interface Stage {
+export interface RunContext {
   /** As it was parsed, so it tells which settings were open. */
   readonly given: Scenario;
   /** With the settings that the seed has chosen. */
@@ -78,7 +78,7 @@ export interface Stage {
 }
 
 /** Watches a run without changing it. The function that it returns is called at the end, and gives `Outcome.observed`. */
-export type Observer = (stage: Stage) => () => unknown;
+export type Observer = (stage: RunContext) => () => unknown;
 
 /** A parsed seed. It identifies one run of a scenario. */
 export interface Seed {

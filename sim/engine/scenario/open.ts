@@ -4,6 +4,7 @@ import { isMap } from '../../check/plain.ts';
 import { allowsFault } from '../world/faults/permissions.ts';
 import { alternativesOf, countsOf } from './alternatives.ts';
 import type { Catalogue } from './catalogue/catalogue.ts';
+import { classOf } from './catalogue/obligation.ts';
 import { hasShortRuns, isCluster, isClusterOfPrograms, runsClientCode } from './cluster.ts';
 import { protocolsOf, soleProtocol } from './machines/spec.ts';
 import { systemOf } from './machines/system.ts';
@@ -148,7 +149,7 @@ export function drawableSettings(scenario: Scenario, catalogue: Catalogue): stri
 
 /** Whether faults and operations are random, and no check measures time. */
 function isRandom({ nemesis, workload, checks }: Scenario, catalogue: Catalogue): boolean {
-  const measuresTime = checks.some(({ name }) => catalogue.checks.get(name)!.needsLoad);
+  const measuresTime = checks.some(({ name }) => classOf(name, catalogue) === 'rate');
   return nemesis !== undefined && !measuresTime && workload.script === undefined;
 }
 

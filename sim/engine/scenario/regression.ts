@@ -17,7 +17,7 @@ export const nothingRequired: Scenario['atLeast'] = { operations: 0, overlapping
 export function asRegression(failed: Scenario, check: string, catalogue: Catalogue): Scenario {
   const { checks } = catalogue;
   // A file has no standby checks, so it must list the one that was violated.
-  const scenario = { ...failed, checks: checksIn(failed, [{ joinedChecks: [check] }]) };
+  const scenario = { ...failed, checks: checksIn(failed, [{ checks: { [check]: 'violated' } }]) };
   const regression: Scenario = {
     ...withExistingHosts(scenario, systemOf(scenario, catalogue)),
     checks: scenario.checks.filter(({ name }) => name === check || checks.get(name)?.kind === 'always'),

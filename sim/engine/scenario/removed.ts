@@ -29,6 +29,10 @@ const replacements: ReadonlyMap<string, string> = new Map([
   ['workload txn-list-append', 'workload: { type: txn, values: lists, isolation: strict-serializable }'],
   ['workload txn-rw-register', 'workload: { type: txn, values: registers, isolation: strict-serializable }'],
   ['check messages-delivered', 'the check events-delivered'],
+  ['check lock-granted', 'the check progress'],
+  ['check service-recovers', 'the check progress'],
+  ['check writes-resume', 'the check progress'],
+  ['progress.grace', '"within", which may be longer than the recovery phase'],
 ]);
 
 /** Those that have no replacement, and what skerry does without each. */

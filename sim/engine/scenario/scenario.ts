@@ -43,13 +43,12 @@ export interface Scenario {
   readonly core: Core;
   /** The other servers are down in the recovery phase, and not only in half of the runs. Only a seed sets this. */
   readonly killsOutsideCore?: boolean;
-  /**
-   * Set in the unchanged plan of a run, which is judged as that run was, and not as leniently as a script. `hasEndedEarly` means that
-   * the recovery phase was cut short because the system had recovered. No file has this.
-   */
-  readonly planned?: { readonly hasEndedEarly: boolean };
+  /** Set in the unchanged plan of a run, which is judged as that run was, and not as leniently as a script. No file has this. */
+  readonly planned?: true;
   /** What follows the recovery phase. By default the seed decides, within what the nemesis allows. */
   readonly readBack?: ReadBackKind;
+  /** When the workload's probes run. By default the seed decides, if the scenario has the check `progress`. */
+  readonly probes?: ProbeTiming;
   readonly network: NetworkSpec;
   readonly clocks: ClockSpec;
   readonly disk: DiskSpec;
@@ -78,8 +77,8 @@ export interface Scenario {
   readonly ties: 'random' | 'fifo';
   readonly atLeast: AtLeast;
   /**
-   * The check that was violated when this scenario was saved. The run then passes unless a check is violated: it need not
-   * show anything else.
+   * The check that was violated when this scenario was saved. The run then passes if that check holds and the system
+   * serves its clients. The other checks need not have anything to judge.
    */
   readonly regression?: string;
 }
@@ -92,6 +91,11 @@ export const isScripted = ({ workload, planned }: Scenario): boolean =>
 export const readBackKinds = ['none', 'reads', 'failovers', 'restart', 'power-failure'] as const;
 
 export type ReadBackKind = (typeof readBackKinds)[number];
+
+/** `last` is after all final reads, and `twice` is before the final faults as well. */
+export const probeTimings = ['none', 'last', 'twice'] as const;
+
+export type ProbeTiming = (typeof probeTimings)[number];
 
 export const temporarySettings = [
   'network.latency',
@@ -235,4 +239,6 @@ export interface AtLeast {
   readonly overlapping: Ratio;
   /** Faults that had an effect. */
   readonly faults: number;
+  /** The roles that must take part in some run. Default: all roles of a cluster. */
+  readonly roles?: readonly string[] | undefined;
 }

@@ -7,8 +7,7 @@ import type { CheckSpec, Scenario } from './scenario.ts';
 
 /** What an outcome says about its checks. */
 interface CheckedRun {
-  readonly joinedChecks?: readonly string[];
-  readonly skippedChecks?: readonly string[];
+  readonly checks: Readonly<Record<string, unknown>>;
 }
 
 /** The checks of a scenario that wait for facts of this contract. */
@@ -31,13 +30,6 @@ export function checksIn(
   { checks, standbyChecks = [] }: Pick<Scenario, 'checks' | 'standbyChecks'>,
   outcomes: readonly CheckedRun[],
 ): CheckSpec[] {
-  const joined = new Set(outcomes.flatMap(({ joinedChecks = [] }) => joinedChecks));
-  return distinctBy([...checks, ...standbyChecks.filter(({ name }) => joined.has(name))], ({ name }) => name);
-}
-
-/** Whether a check or an invariant of a scenario was applied in a run, and had something to judge. */
-export function hasJudged(check: string, scenario: Scenario, run: CheckedRun): boolean {
-  const isNamed = ({ name }: CheckSpec) => name === check;
-  const hasWaited = scenario.standbyChecks?.some(isNamed) && !checksIn(scenario, [run]).some(isNamed);
-  return !hasWaited && !run.skippedChecks?.includes(check);
+  const joined = standbyChecks.filter(({ name }) => outcomes.some((outcome) => name in outcome.checks));
+  return distinctBy([...checks, ...joined], ({ name }) => name);
 }

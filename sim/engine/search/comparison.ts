@@ -3,6 +3,7 @@ import { servedShare } from '../../check/availability.ts';
 import type { ServiceByPeriod } from '../../check/index.ts';
 import type { Outcome } from '../run/outcome.ts';
 import type { Catalogue } from '../scenario/catalogue/catalogue.ts';
+import { classOf } from '../scenario/catalogue/obligation.ts';
 import type { Scenario } from '../scenario/index.ts';
 import { withoutOpenSettings } from '../scenario/open.ts';
 import { combinedAvailability } from './statistics.ts';
@@ -75,8 +76,7 @@ export function comparisonRow(
     ...new Set(violations.map((violation) => violation.check)),
   ]);
   for (const check of violated) {
-    const { kind, options = {} } = checks.get(check) ?? {};
-    const counts = kind === 'eventually' || 'within' in options ? late : unsafe;
+    const counts = classOf(check, { checks }) === 'safety' ? unsafe : late;
     counts[check] = (counts[check] ?? 0) + 1;
   }
   const availability = combinedAvailability(outcomes);

@@ -3,7 +3,7 @@
 import type { Outcome } from '../run/outcome.ts';
 import { isBuiltIn } from '../scenario/catalogue/catalogue.ts';
 import { described, type FactDescription, lackOf } from '../scenario/catalogue/facts.ts';
-import { checksIn, hasJudged } from '../scenario/standby-checks.ts';
+import { checksIn } from '../scenario/standby-checks.ts';
 import type { Searchable } from './method.ts';
 import type { SweepReason, UnusedCheck } from './sweep-result.ts';
 
@@ -40,7 +40,7 @@ export function neverJudged(
     // A protocol inside a larger system reports its facts, but its operations are not in the clients' history.
     const isForOtherWorkload = !scenario.checks.some(({ name }) => name === check);
     if (isForOtherWorkload && catalogue.checks.get(check)!.kind === 'history') return [];
-    if (outcomes.some((outcome) => hasJudged(check, scenario, outcome))) return [];
+    if (outcomes.some(({ checks }) => (checks[check]?.is ?? 'no-subject') !== 'no-subject')) return [];
     return [
       {
         type: 'never-judged',

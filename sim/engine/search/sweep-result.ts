@@ -7,6 +7,7 @@ import type { GapInRun, Outcome } from '../run/outcome.ts';
 import type { FactDescription } from '../scenario/catalogue/facts.ts';
 import type { UndeliveredMessage } from '../world/machines/undelivered.ts';
 import type { FaultKind } from '../world/spec.ts';
+import type { CheckTotals } from './check-totals.ts';
 import type { Coverage } from './coverage.ts';
 
 /** How far an exhaustive exploration got. */
@@ -30,6 +31,8 @@ export interface Sweep {
   readonly expected: boolean;
   /** The reasons why the verdict is inconclusive or differs from the expected one. */
   readonly reasons: readonly SweepReason[];
+  /** What the runs have shown about each check, by its name. */
+  readonly checks: Readonly<Record<string, CheckTotals>>;
   readonly medians: Medians;
   /** Set if the sweep ended during a run that had already taken far longer than the others. That run was not judged. */
   readonly abandoned?: { readonly seed: string; readonly wallMs: number };
@@ -181,6 +184,12 @@ type EngineReason =
   | MissingFacts
   /** A check has got these facts, and never found anything to judge in them. */
   | { readonly type: 'never-judged'; readonly check: string; readonly facts: readonly FactDescription[] }
+  /** A check was undecided in every run that had a subject for it. */
+  | { readonly type: 'never-decided'; readonly check: string }
+  /** In every run, the faults were over before any operation had succeeded. */
+  | { readonly type: 'early-faults' }
+  /** Some roles have taken part in no run. */
+  | { readonly type: 'idle-roles'; readonly idle: readonly string[]; readonly others: readonly string[] }
   /** A coverage point was true in no run. */
   | { readonly type: 'never-true'; readonly check: string; readonly seeds: number }
   /** The scenario has random faults, but none of them had an effect in any run. */

@@ -2,18 +2,19 @@
 
 import { distinctBy } from '../../check/collections.ts';
 import { causeOf, isTolerated } from '../run/judging/causes.ts';
-import { hasLostDatabase } from '../run/judging/reason.ts';
+import { hasLostDatabase, mayHideViolation } from '../run/judging/reason.ts';
 import type { Outcome } from '../run/outcome.ts';
 import { hasShortRuns } from '../scenario/cluster.ts';
 import type { Scenario } from '../scenario/index.ts';
 import { isMaelstromNode, protocolsOf } from '../scenario/machines/spec.ts';
 import { isOpen } from '../scenario/open.ts';
+import { checkTotalsOf } from './check-totals.ts';
 import type { Searchable } from './method.ts';
 import { methodOf } from './method.ts';
 import { neverJudged, reportedIn, unusedChecks } from './offers.ts';
 import { combinedAvailability, median, metricsOf } from './statistics.ts';
 import type { Medians, Sweep, SweepFacts, SweepReason } from './sweep-result.ts';
-import { unproven } from './unproven.ts';
+import { unproven, wasStruck } from './unproven.ts';
 
 /** So many seeds are enough to expect that everything rare has happened at least once. */
 const rareSeedsMin = 20;
@@ -28,7 +29,7 @@ export const hasOnlyWarnings = (scenario: Scenario, { violations }: Outcome): bo
  * - the baseline accepts a bug that it has shown to be gone;
  * - too few runs had anything to judge (`haveSeenTooLittle`), or the median run did less than the scenario requires (`busyRunsMin`);
  * - together they do not show that the system works (`unproven`);
- * - a check has got its facts, and never had anything to judge;
+ * - a check was never decided, or has got its facts and never had anything to judge;
  * - it asks for random faults, and no fault had an effect;
  * - it has at least 20 seeds, and a coverage point was never true.
  *
@@ -40,12 +41,21 @@ export function judgeSweep(
   facts: SweepFacts = {},
 ): Pick<
   Sweep,
-  'verdict' | 'expected' | 'reasons' | 'medians' | 'availability' | 'sometimes' | 'metrics' | 'unusedChecks'
+  | 'verdict'
+  | 'checks'
+  | 'expected'
+  | 'reasons'
+  | 'medians'
+  | 'availability'
+  | 'sometimes'
+  | 'metrics'
+  | 'unusedChecks'
 > {
   const { scenario } = searched;
   const { isPart = false, areTolerated = false, isInterrupted = false, stale } = facts;
   const method = methodOf(searched);
   const medians = mediansOf(outcomes);
+  const checks = checkTotalsOf(outcomes);
   const availability = combinedAvailability(outcomes);
   const sometimes = countSometimes(outcomes);
   const unused = unusedChecks(searched, outcomes);
@@ -63,7 +73,11 @@ export function judgeSweep(
     ? aborted
     : [
         ...searched.catalogue.plugins.flatMap((plugin) => plugin.untested?.(outcomes, facts) ?? []),
-        ...withLikelyCause(inconclusiveReasons(searched, outcomes, medians, sometimes), outcomes, endedEarly),
+        ...withLikelyCause(
+          inconclusiveReasons(searched, outcomes, { medians, sometimes, checks }),
+          outcomes,
+          endedEarly,
+        ),
         ...(stale === undefined ? [] : [{ type: 'stale-baseline' as const, ...stale }]),
       ];
   const verdict = failed.length > 0 ? 'failed' : inconclusive.length > 0 ? 'inconclusive' : 'passed';
@@ -74,6 +88,7 @@ export function judgeSweep(
     expected:
       (verdict === scenario.expect.verdict || isStillMissing) && aborted.length + unexpected.length === 0,
     reasons: [...inconclusive, ...unexpected],
+    checks,
     medians,
     ...(availability && { availability }),
     sometimes,
@@ -100,6 +115,9 @@ export function lacksEvidence(
           'idle-nemesis',
           'never-succeeded',
           'never-read',
+          'never-decided',
+          'early-faults',
+          'idle-roles',
           'ended-at-finding',
         ].includes(type);
   return verdict === 'inconclusive' && reasons.every(mayBeChance);
@@ -134,18 +152,17 @@ function abortedReasons(outcomes: readonly Outcome[]): SweepReason[] {
 function inconclusiveReasons(
   searched: Searchable,
   outcomes: readonly Outcome[],
-  medians: Medians,
-  sometimes: Readonly<Record<string, number>>,
+  { medians, sometimes, checks }: Pick<Sweep, 'medians' | 'sometimes' | 'checks'>,
 ): SweepReason[] {
   const { scenario } = searched;
   const method = methodOf(searched);
   const seeds = outcomes.length;
   if (seeds === 0) return [{ type: 'no-seeds' }];
-  const inconclusive = outcomes.filter((outcome) => outcome.verdict === 'inconclusive');
+  const inconclusive = outcomes.map(withoutFindings).filter((outcome) => outcome.verdict === 'inconclusive');
   const notShown = unproven(searched, outcomes);
   const reported = reportedIn(outcomes);
   const unjudged = inconclusive.find(
-    (outcome) => mayHideViolation(outcome, reported) || method.isShare(outcome.seed),
+    (outcome) => isUnjudged(outcome, reported) || method.isShare(outcome.seed),
   );
   const isFew = seeds < rareSeedsMin;
   if (unjudged !== undefined || haveSeenTooLittle(inconclusive, seeds, scenario)) {
@@ -168,6 +185,7 @@ function inconclusiveReasons(
   const neverTrue = Object.keys(sometimes).filter((check) => sometimes[check] === 0);
   return [
     ...notShown,
+    ...(seeds === 1 || scenario.regression !== undefined ? [] : neverDecided(checks)),
     ...(notShown.length > 0 || seeds === 1 ? [] : neverJudged(searched, outcomes)),
     ...(['operations', 'overlapping', 'faults'] as const)
       .filter(
@@ -195,33 +213,42 @@ function busyRunsMin(scenario: Scenario, seeds: number): number {
  * little in a tenth of the runs, or in half of them if their length is drawn, since most are then short on purpose.
  */
 function haveSeenTooLittle(inconclusive: readonly Outcome[], seeds: number, scenario: Scenario): boolean {
+  // Many timings of a regression test miss the moment at which its check has something to judge.
+  if (scenario.regression !== undefined) return inconclusive.length === seeds;
   const eventful = inconclusive.filter((outcome) => !isUneventful(outcome));
   return inconclusive.length === seeds || eventful.length * (isOpen(scenario, 'duration') ? 2 : 10) > seeds;
 }
 
-/**
- * Whether an inconclusive run has done things that were not judged: it exceeded a limit, or a check gave up or could not be evaluated.
- * @param reported the kinds of facts that other runs have reported. A run that lacks only those has had no occasion for them.
- */
-export const mayHideViolation = ({ reasons }: Outcome, reported?: ReadonlySet<string>): boolean =>
-  reasons.some((reason) =>
-    reason.type === 'check'
-      ? reason.budget !== undefined || reason.isUnreadable || reason.path !== undefined
-      : reason.type === 'missing-facts'
-        ? reason.isCertain && (reason.hasSuspicion || !reason.facts.every(({ id }) => reported?.has(id)))
-        : !['idle-fault', 'no-operations', 'set-up'].includes(reason.type),
+/** Whether a run has done things that were not judged; see `mayHideViolation`. */
+export const isUnjudged = ({ reasons }: Outcome, reported?: ReadonlySet<string>): boolean =>
+  reasons.some((reason) => mayHideViolation(reason, reported));
+
+/** A finding that the baseline accepts does not answer for the other checks of its run, unless it has ended the run before them. */
+function withoutFindings(outcome: Outcome): Outcome {
+  if (outcome.violations.length === 0) return outcome;
+  const reasons = Object.values(outcome.checks).flatMap((result) =>
+    result.is === 'undecided' && result.why.type === 'check' && mayHideViolation(result.why)
+      ? result.why
+      : [],
+  );
+  return reasons.length === 0 ? outcome : { ...outcome, verdict: 'inconclusive', reasons };
+}
+
+/** The checks that were undecided in some runs, and decided in none. */
+const neverDecided = (totals: Sweep['checks']): SweepReason[] =>
+  Object.entries(totals).flatMap(([check, { seeds }]) =>
+    seeds.undecided && !(seeds.held ?? seeds.violated ?? seeds.excused)
+      ? { type: 'never-decided', check }
+      : [],
   );
 
 /** Whether a run is inconclusive only because a check had too little to judge. */
 const hasSeenTooLittle = (outcome: Outcome, reported: ReadonlySet<string>): boolean =>
   outcome.reasons.every(({ type }) => type === 'check' || type === 'missing-facts') &&
-  !mayHideViolation(outcome, reported);
+  !isUnjudged(outcome, reported);
 
 const isUneventful = ({ reasons }: Outcome): boolean =>
   reasons.every(({ type }) => type === 'idle-fault' || type === 'no-operations');
-
-/** Whether a fault had an effect in a run. */
-export const wasStruck = ({ faults }: Outcome): boolean => Object.values(faults).some((count) => count > 0);
 
 /** A reason if the scenario has random faults, and no fault had an effect in any run. */
 function idleNemesis(

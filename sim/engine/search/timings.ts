@@ -7,6 +7,7 @@ import { Choices, type RandomStream } from '../kernel/choices.ts';
 import type { Outcome } from '../run/outcome.ts';
 import type { Seed, Strategy } from '../run/strategy.ts';
 import type { Catalogue } from '../scenario/catalogue/catalogue.ts';
+import { classOf } from '../scenario/catalogue/obligation.ts';
 import type { Scenario } from '../scenario/index.ts';
 import { runsProcesses } from '../scenario/machines/spec.ts';
 import type { Searchable } from './method.ts';
@@ -44,15 +45,16 @@ export function timingSeeds(searched: Searchable, outcomes: readonly Outcome[]):
 }
 
 /** The scenario and the random choices that a seed `N+timing` stands for. */
-export function retimed(scenario: Scenario, seed: Seed, { checks }: Catalogue): [Scenario, Seed] {
+export function retimed(scenario: Scenario, seed: Seed, catalogue: Catalogue): [Scenario, Seed] {
   const number = Number(seed.base) || 1;
   const random = new Choices(seed.text).stream('timing');
 
   // A check of rates says nothing about faults of other lengths.
-  if (checks.get(scenario.regression ?? '')?.needsLoad) return [scenario, seed];
+  if (classOf(scenario.regression ?? '', catalogue) === 'rate') return [scenario, seed];
   // With the pinned seed, the same server is likely to lead, so that the faults strike the right one.
   const base = (number % 2 === 0 && /^\d+/.exec(scenario.seeds[0] ?? '')?.[0]) || seed.base;
-  return [shifted(scenario, random), { ...seed, base }];
+  // The probes show that a fix has not merely stopped the system from serving.
+  return [shifted({ probes: 'last', ...scenario }, random), { ...seed, base }];
 }
 
 /** Stretches or shortens the gaps between all beginnings and ends, so that they keep their order, and then moves a few of them. */

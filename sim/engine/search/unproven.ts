@@ -3,6 +3,7 @@
 import { groupBy } from '../../check/collections.ts';
 import { sumOfCounts } from '../run/observing/exercised.ts';
 import type { KindCounts, Outcome } from '../run/outcome.ts';
+import { systemOf } from '../scenario/machines/system.ts';
 import type { ScriptedOperation } from '../scenario/scenario.ts';
 import type { Searchable } from './method.ts';
 import { methodOf } from './method.ts';
@@ -11,8 +12,9 @@ import type { SweepReason } from './sweep-result.ts';
 import { neverDelivered } from './undelivered.ts';
 
 /**
- * Why the runs do not show that the system works: a message went astray, nothing happened, a kind of operation never succeeded or not after the faults, or
- * nothing that was written was read back. The search method may ask for more. Scripts and scenarios that require no operations need not show that.
+ * Why the runs do not show that the system works: a message went astray, nothing happened, a kind of operation never succeeded or not after the faults,
+ * nothing that was written was read back, a role took no part, or no fault met a system that was working.
+ * The search method may ask for more. Scripts and scenarios that require no operations need not show that.
  */
 export function unproven(searched: Searchable, outcomes: readonly Outcome[]): SweepReason[] {
   const { scenario } = searched;
@@ -23,7 +25,12 @@ export function unproven(searched: Searchable, outcomes: readonly Outcome[]): Sw
     return gone.length > 0 ? gone : method.unproven(outcomes);
   }
   if (workload.script !== undefined || atLeast.operations === 0) return [];
-  const reasons = unexercised(outcomes) ?? unreached(outcomes) ?? method.unproven(outcomes);
+  const reasons =
+    unexercised(outcomes) ??
+    unreached(outcomes) ??
+    idleRoles(searched, outcomes) ??
+    earlyFaults(searched, outcomes) ??
+    method.unproven(outcomes);
   // If everything else works, a one-way message without a handler may be a notification that nobody needs.
   const undelivered = neverDelivered(outcomes).filter(
     ({ why, isCall }) => why === 'no-machine' || isCall || reasons.length > 0,
@@ -48,6 +55,29 @@ function unexercised(outcomes: readonly Outcome[]): SweepReason[] | undefined {
   if (unsuccessful.length > 0) return unsuccessful;
   return readsBack.has(false) && !readsBack.has(true) ? [{ type: 'never-read' }] : undefined;
 }
+
+function idleRoles(
+  { scenario }: Searchable,
+  outcomes: readonly Outcome[],
+): SweepReason[] | undefined {
+  const required = scenario.atLeast.roles ?? Object.keys(scenario.nodes);
+  const idle = required.filter((role) =>
+    outcomes.every(({ exercised }) => exercised?.idleRoles?.includes(role)),
+  );
+  return idle.length === 0
+    ? undefined
+    : [{ type: 'idle-roles', idle, others: required.filter((role) => !idle.includes(role)) }];
+}
+
+/** One seed with random faults asks for one particular run. */
+function earlyFaults({ scenario }: Searchable, outcomes: readonly Outcome[]): SweepReason[] | undefined {
+  const struck = outcomes.length === 1 && scenario.nemesis ? [] : outcomes.filter(wasStruck);
+  const areEarly = struck.length > 0 && struck.every(({ exercised }) => exercised?.hasOnlyEarlyFaults);
+  return areEarly ? [{ type: 'early-faults' }] : undefined;
+}
+
+/** Whether a fault had an effect in a run. */
+export const wasStruck = ({ faults }: Outcome): boolean => Object.values(faults).some((count) => count > 0);
 
 /** In fewer runs, a server may have been down whenever a client tried it. */
 const refusedRunsMin = 3;

@@ -2,14 +2,15 @@
 import { type KvClient, programClients, type Value } from '../../../protocols/clients.ts';
 import type { Host } from '../../../protocols/host.ts';
 import { duration } from '../../../protocols/options.ts';
-import type { Answer, Operation } from '../../check/index.ts';
+import { type Answer, answerOf, type Operation } from '../../check/index.ts';
 import { calledFunctions } from '../../engine/scenario/called-functions.ts';
-import { patientProgress } from '../../engine/scenario/catalogue/grace.ts';
 import { writtenValue } from '../../engine/scenario/catalogue/key-writes.ts';
+import { expires } from '../../engine/scenario/catalogue/lock-options.ts';
 import {
   type ConfiguredWorkload,
   defineWorkload,
   type HandlerContext,
+  type ReaderContext,
   type Workload,
   type WorkloadContext,
 } from '../../engine/scenario/catalogue/workload.ts';
@@ -17,6 +18,7 @@ import { clientIds } from '../../engine/scenario/hosts.ts';
 import { variables } from '../../engine/scenario/machines/variables.ts';
 import { text } from '../../engine/scenario/notation/values.ts';
 import type { Issue } from '../../engine/scenario/problem.ts';
+import { programProgressMs } from '../../engine/scenario/progress-bound.ts';
 import type { WorkloadSpec } from '../../engine/scenario/scenario.ts';
 import { timeoutOption } from '../../engine/scenario/temporary.ts';
 import { deepCopyOf } from '../../engine/world/machines/copy.ts';
@@ -66,12 +68,7 @@ function forPrograms(workload: Omit<ConfiguredWorkload, 'needs'>): Workload {
   const configure = ({ options: { hold = 0, lease = 0, notice = 0 } }: WorkloadSpec) => ({
     ...listed,
     isWrite,
-    checkOptions: {
-      ...patientProgress,
-      'lock-granted': {
-        grace: patientProgress.progress.grace + Number(hold) + Number(lease) + Number(notice),
-      },
-    },
+    checkOptions: { progress: { within: programProgressMs + Number(hold) + Number(lease) + Number(notice) } },
   });
   const check = ({ settings = {} }: WorkloadSpec): Issue[] =>
     'env' in settings && !('run' in settings)
@@ -104,8 +101,8 @@ function createKvWorkload(kv: Workload, startClient?: StartClient): Workload {
       return kv.handlers(withClient(context, caller, storeOf));
     },
     view: ({ run, host }) => zeroWeightsOf(callerOn(run, host)),
-    generate: (ask, context) =>
-      kv.generate(ask, { ...context, options: { ...context.options, ...(context.view as object) } }),
+    generate: (ask, context) => kv.generate(ask, withZeroWeights(context)),
+    probe: (operations, key, context) => kv.probe!(operations, key, withZeroWeights(context)),
   });
 }
 
@@ -192,6 +189,11 @@ const zeroWeightsOf = (caller: FunctionCaller) =>
     ),
   );
 
+const withZeroWeights = <Context extends ReaderContext>(context: Context): Context => ({
+  ...context,
+  options: { ...context.options, ...(context.view as object) },
+});
+
 const storeOf = (call: FunctionCall): KvClient => ({
   get: async (key) => writtenValue((await call('get', key)).result) as Value,
   put: async (key, value) => void (await call('put', key, value)),
@@ -244,13 +246,19 @@ export function createMutexWorkload(startClient?: StartClient): Workload {
         0,
         'The time after which the lock expires unless it is renewed. If you give it, two holders are accepted where a fault has cost one of them its lease.',
       ),
+      expires,
       notice: duration(
         0,
         'The time within which a holder must be told that it has lost the lock, once no fault hinders it. Unless you give it, that is 10 s more than `lease`, or than twice `hold`.',
       ),
     },
     operations: ['acquire'],
-    checks: ['lock-granted', 'lease'],
+    checks: ['lease', 'progress'],
+    // The handler also releases the lock, and has no reply.
+    async probe(operations, key) {
+      await operations.attempt({ f: 'acquire', key, value: briefHoldMs });
+      return answerOf(operations.history.at(-1)!) === 'success';
+    },
     tryOut: (context, host) => callerOn(context, host).tryOut([['acquire'], ['release']]),
     async handlers(context) {
       const caller = callerOn(context.run, context.host);

@@ -56,6 +56,18 @@ export function perIncarnation({ exports, instance }: Pick<LoadedModule, 'export
       readBack: (reads, { view: { workload, view }, ...context }) =>
         workload.readBack!(reads, { view, ...context }),
     }),
+    ...(original.windDown && {
+      windDown: (operations, { view: { workload, view }, ...context }) =>
+        workload.windDown!(operations, { view, ...context }),
+    }),
+    ...(original.probe && {
+      probe: (operations, key, { view: { workload, view }, ...context }) =>
+        workload.probe!(operations, key, { view, ...context }),
+    }),
+    ...(original.probedKeys && {
+      probedKeys: (history, { view: { workload, view }, ...context }) =>
+        workload.probedKeys!(history, { view, ...context }),
+    }),
   });
   const changed: Record<string, unknown> = {};
   const { protocols, workloads } = exports;

@@ -35,12 +35,13 @@ export function perPart(check: Check, parts: readonly Part[]): Check {
     case 'always':
       return {
         ...check,
-        start: (options) => ({
-          observe: observer(
-            groups.map(() => check.start(options)),
-            outside,
-          ),
-        }),
+        start(options) {
+          const folds = groups.map(() => check.start(options));
+          return {
+            observe: observer(folds, outside),
+            pendingSinceUs: () => Math.min(...folds.map((fold) => fold.pendingSinceUs?.() ?? Infinity)),
+          };
+        },
       };
     case 'sometimes':
       return {

@@ -33,6 +33,7 @@ import {
 } from '../../engine/index.ts';
 import type { Diagnostics } from '../../engine/run/outcome.ts';
 import { countsOf } from '../../engine/scenario/alternatives.ts';
+import { obligationOf } from '../../engine/scenario/catalogue/obligation.ts';
 import { protocolsOf, runsProcesses, soleProtocol } from '../../engine/scenario/machines/spec.ts';
 import { workloadOf } from '../../engine/scenario/notation/workload-model.ts';
 import { isOpen } from '../../engine/scenario/open.ts';
@@ -191,7 +192,7 @@ export function setupOf({
 
 function timingOf(check: Check): Guarantee['judged'] {
   if (check.kind === 'always') return 'each turn';
-  return check.kind === 'history' && !check.needsLoad && !check.readsAgain ? 'in hindsight' : 'at the end';
+  return obligationOf(check).class === 'safety' ? 'in hindsight' : 'at the end';
 }
 
 /** Includes the servers that only some seeds have. */

@@ -42,6 +42,13 @@ export function abortedOutcome(seed: string, abort: AbortedJob, loaded: Loaded):
     verdict: violation === undefined ? 'inconclusive' : 'failed',
     violations: violation === undefined ? [] : [violation],
     reasons: violation === undefined ? [reason()] : [],
+    checks: Object.fromEntries([
+      ...loaded.scenario.checks.map(({ name: check }) => [
+        check,
+        { is: 'undecided', why: { type: 'not-judged', check } },
+      ]),
+      ...(violation === undefined ? [] : [[violation.check, { is: 'violated' }]]),
+    ]),
     ...(unsupported && { unsupported }),
     fingerprint: '0'.repeat(16),
     isAborted: true,

@@ -20,6 +20,7 @@ import { withReplies } from './recorded-replies.ts';
 import { shrinkFailure } from './shrink.ts';
 import { withLastOperations } from './test-body.ts';
 import type { JobRunner } from './worker-pool.ts';
+import { failedWith } from '../../engine/run/judging/ledger.ts';
 
 export interface ExamineOptions extends Pick<TriageOptions, 'baseline' | 'isThorough'> {
   readonly pool: JobRunner;
@@ -136,7 +137,7 @@ async function runScript(
     { seed, settings: { record: 'full', isAlone: true } },
     options,
   );
-  return result && { ...result.outcome, verdict: 'failed', violations: [found!], reasons: [] };
+  return result && failedWith(result.outcome, [found!]);
 }
 
 export function isWorthShrinking(loaded: Loaded, outcome: Outcome, { what }: Shrinking): boolean {

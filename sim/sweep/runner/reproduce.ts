@@ -29,6 +29,7 @@ import { blamed } from './blame.ts';
 import { runFully } from './one-run.ts';
 import { sweep } from './sweep.ts';
 import type { JobRunner } from './worker-pool.ts';
+import { isUnjudged } from '../../engine/search/sweep.ts';
 
 /** A run that a command names. */
 export interface NamedRun {
@@ -111,12 +112,14 @@ export async function reproduce(subject: NamedRun, options: ReproduceOptions): P
   const check = failure?.violations[0]?.check;
   // Warnings count as failures if the recorded failure was one. Otherwise they may be what remains after a fix.
   const warnings = isWarning(failure?.violations[0] ?? {}) ? 'fail' : loaded.scenario.warnings;
-  const verdictOf = (outcome: Outcome) =>
-    outcome.verdict === 'failed' && hasOnlyWarnings({ ...loaded.scenario, warnings }, outcome)
-      ? 'passed'
-      : outcome.verdict;
+  const verdictOf = (outcome: Outcome, { scenario }: Loaded = small ?? loaded) => {
+    // The few operations of a test may show too little after a fix. Its other timings, which have probes, decide then.
+    const isLeftToTimings = hasTimings(scenario) && !subject.hasSeed && !isUnjudged(outcome) && outcome.reasons[0]?.type !== 'set-up';
+    const isTolerated = outcome.verdict === 'failed' ? hasOnlyWarnings({ ...loaded.scenario, warnings }, outcome) : isLeftToTimings;
+    return isTolerated ? 'passed' : outcome.verdict;
+  };
   const hasOtherBug = kept !== undefined && !standsAlone && showsOtherBug(original, failure!);
-  const verdict = hasOtherBug ? 'passed' : verdictOf(original);
+  const verdict = hasOtherBug ? 'passed' : verdictOf(original, loaded);
   const facts = {
     ...(check !== undefined && {
       recorded: {

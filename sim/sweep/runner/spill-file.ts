@@ -13,6 +13,7 @@ type Field = keyof Outcome | keyof RaceResults;
 /** The fields that are moved to the file, because they are large and are read only a few times. */
 const inFile: ReadonlySet<string> = new Set<Field>([
   'availability',
+  'checks',
   'messages',
   'drawn',
   'longestFaultsUs',
@@ -34,8 +35,6 @@ const shared: ReadonlySet<string> = new Set<Field>([
   'undelivered',
   'clientFaults',
   'serverFaults',
-  'skippedChecks',
-  'joinedChecks',
   'reportedFacts',
 ]);
 const sharedMax = 10_000;

@@ -2,8 +2,8 @@
 
 import { duration } from '../../../protocols/options.ts';
 import { atTheEnd, failed, passed, type Violation } from '../../check/index.ts';
+import { failedForGood } from '../../check/verdict.ts';
 import type { Check, FinishedRun } from '../../engine/scenario/catalogue/content.ts';
-import { grace } from '../../engine/scenario/catalogue/grace.ts';
 import { withOptions } from '../../engine/scenario/catalogue/with-options.ts';
 import { isClient } from '../../engine/scenario/hosts.ts';
 import { type OpenRequests, openRequestsView } from '../../programs/open-requests.ts';
@@ -16,8 +16,6 @@ const requestsIn = (state: unknown) =>
 interface Open {
   /** What the machine has not done yet. It changes whenever the response makes progress. */
   readonly what: string;
-  /** When the request was first seen. */
-  readonly beganUs: number;
   /** When it last made progress. */
   readonly sinceUs: number;
 }
@@ -41,10 +39,13 @@ function openIn(state: unknown): (readonly [request: string, what: string])[] {
  */
 export const patientAnswers = { 'requests-answered': { grace: 180_000 } };
 
-const openRequestsEnd = withOptions(
+export const answersRequests = withOptions(
   {
     within: duration(3000, 'The maximum time to wait for a response, or between two parts of a response.'),
-    grace,
+    grace: duration(
+      0,
+      'How long the run waits for requests that are still open when its recovery phase ends, if that is longer. Ordinary programs get three minutes, unless you set options on the check.',
+    ),
   },
   ({ within, grace: graceMs }) =>
     atTheEnd(
@@ -59,35 +60,34 @@ const openRequestsEnd = withOptions(
             const before = hosts.get(host);
             const open = openIn(state).map(([request, what]): [string, Open] => {
               const known = before?.get(request);
-              return [
-                request,
-                known?.what === what ? known : { what, beganUs: known?.beganUs ?? atUs, sinceUs: atUs },
-              ];
+              return [request, known?.what === what ? known : { what, sinceUs: atUs }];
             });
             if (open.length > 0 || before !== undefined) hosts.set(host, new Map(open));
           },
-          judge(_, healed, { nowUs, plannedEndUs, faultsEndUs = 0 }) {
-            // A request is overdue if it has made no progress since `dueUs`. Later ones are ignored, or a run with long requests would
-            // never end.
-            const dueUs = (graceMs > 0 ? plannedEndUs : nowUs) - within * 1000;
-            // A request that began before the faults ended must also finish, or make progress after the planned end, however short recovery
-            // is.
-            const isDue = ({ beganUs, sinceUs }: Open) =>
-              sinceUs < dueUs || (graceMs > 0 && beganUs <= faultsEndUs && sinceUs <= plannedEndUs);
+          judge(_, healed, { nowUs, plannedEndUs }) {
+            // Later requests are ignored, or a run with long requests would never end.
+            const isDue = ({ sinceUs }: Open) => sinceUs <= plannedEndUs;
             const violations = [...hosts].flatMap(([host, open]): Violation[] => {
               const { what, sinceUs } = [...open.values()].find(isDue) ?? {};
               if (sinceUs === undefined || healed?.has(host) === false) return [];
               const message = `after ${((nowUs - sinceUs) / 1_000_000).toFixed(1)} s, ${host} ${what}`;
               return [{ check: 'requests-answered', message, about: { hosts: [host], sinceUs: [sinceUs] } }];
             });
-            return violations.length === 0 ? passed : failed(...violations);
+            if (violations.length === 0) return passed;
+            const late = violations.filter(
+              ({ about }) => graceMs === 0 && about.sinceUs![0]! < nowUs - within * 1000,
+            );
+            return late.length > 0 ? failedForGood(...late) : failed(...violations);
           },
         };
       },
     ),
+  ({ within, grace }) => ({
+    class: 'liveness',
+    due: ['quiet'],
+    patienceMs: Math.max(Number(within), Number(grace)),
+  }),
 );
-
-export const answersRequests: Check = { ...openRequestsEnd, isAboutStalls: true };
 
 type Shutdown = NonNullable<FinishedRun['shutdowns']>[number];
 

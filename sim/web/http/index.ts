@@ -2,12 +2,11 @@
 
 import { answersRequests, shutsDownGracefully } from './checks.ts';
 import { returnsConnections } from './leaks.ts';
-import { serviceRecovers } from './recovers.ts';
 import { balancerKind, mockKind } from './servers/notation.ts';
 import { createHttpWorkload } from './workload/workload.ts';
 
 export { patientAnswers } from './checks.ts';
 
 export const httpWorkload = createHttpWorkload();
-export const httpChecks = [returnsConnections, answersRequests, serviceRecovers, shutsDownGracefully];
+export const httpChecks = [returnsConnections, answersRequests,  shutsDownGracefully];
 export const httpMachineKinds = [balancerKind, mockKind];

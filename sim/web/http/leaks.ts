@@ -1,7 +1,8 @@
 /** Notices connections that requests keep, long before the pool is empty. */
 import { duration } from '../../../protocols/options.ts';
 import { addTo } from '../../check/collections.ts';
-import { failed, inconclusive, passed, type Violation } from '../../check/index.ts';
+import { failed, passed, type Violation } from '../../check/index.ts';
+import { pending } from '../../check/verdict.ts';
 import type { Check, FinishedRun } from '../../engine/scenario/catalogue/content.ts';
 
 type KeptConnection = NonNullable<FinishedRun['keptConnections']>[number];
@@ -17,6 +18,7 @@ export const returnsConnections: Check = {
   name: check,
   about: 'Borrowed connections and open transactions do not pile up as a request is repeated.',
   kind: 'history',
+  obligation: ({ grace }) => ({ class: 'liveness', due: ['quiet'], patienceMs: Number(grace) }),
   options: {
     grace: duration(60_000, 'How long the run waits for work that continues after a response has been sent.'),
   },
@@ -33,7 +35,7 @@ export const returnsConnections: Check = {
     const dueUs = (faultTimeline.endUs ?? Number.POSITIVE_INFINITY) - Number(grace) * 1000;
     const leaked = high.find((pile) => isHigh(pile.filter(({ sinceUs }) => sinceUs <= dueUs)));
     return leaked === undefined
-      ? inconclusive('the run ended before requests had time to return their connections')
+      ? pending('the run ended before requests had time to return their connections')
       : failed(violationOf(leaked));
   },
 };

@@ -9,16 +9,15 @@ import { guessRoute } from '../../programs/requests.ts';
 import { serialEquivalenceCheck } from '../evidence.ts';
 import type { CoverageShare, Omission, RaceResults } from './results.ts';
 import type { TestedSystem } from './system.ts';
+import { heldIn } from '../../engine/search/check-totals.ts';
 
 /** Makes a run inconclusive, unless it has failed. */
-export const undecided = (outcome: Outcome, text: string): Outcome =>
-  outcome.verdict === 'failed'
-    ? outcome
-    : {
-        ...outcome,
-        verdict: 'inconclusive',
-        reasons: [{ type: 'check', check: serialEquivalenceCheck, text }],
-      };
+export function undecided(outcome: Outcome, text: string): Outcome {
+  if (outcome.verdict === 'failed') return outcome;
+  const why = { type: 'check', check: serialEquivalenceCheck, text } as const;
+  const checks = { ...outcome.checks, [serialEquivalenceCheck]: { is: 'undecided', why } as const };
+  return { ...outcome, checks, verdict: 'inconclusive', reasons: [why] };
+}
 
 /** Lists everything that was not compared: the given omissions, plus ignored paths, reads that may be stale, and unrecorded data. */
 export const notComparedIn = (
@@ -73,6 +72,7 @@ export function totalOf(seed: string, worlds: readonly Outcome[], earlier: reado
     verdict: 'passed',
     violations: [],
     reasons: [],
+    checks: heldIn(worlds),
     fingerprint: fingerprint.hex(),
     ...sumOf(
       worlds.map(({ events, virtualUs, wallMs, processes }) => ({

@@ -27,6 +27,7 @@ import { withResults } from './results.ts';
 import { experimentsInScript, isOutdatedTest } from './script.ts';
 import type { TestedSystem } from './system.ts';
 import { openBench } from './system.ts';
+import { failedWith } from '../../engine/run/judging/ledger.ts';
 
 const probesMax = 60;
 const fewReads = 12;
@@ -216,5 +217,5 @@ function withJudgements(
     (each) => each.check === testCheck || outcome.violations.some((other) => isSame(each, other)),
   );
   const violations = distinctBy([...first, ...outcome.violations, ...found], (each) => causeOf(each).name);
-  return violations.length === 0 ? compared : { ...compared, verdict: 'failed', violations, reasons: [] };
+  return violations.length === 0 ? compared : failedWith(compared, violations);
 }

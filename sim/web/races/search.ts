@@ -24,6 +24,7 @@ import { Notes } from './notes.ts';
 import type { HiddenExperiments, Omission, UndecidedSuspect } from './results.ts';
 import { withResults } from './results.ts';
 import { hasSameSymptom, symptomOf } from './symptoms.ts';
+import { failedWith } from '../../engine/run/judging/ledger.ts';
 
 /** The most suspects of one bug that are replayed before it counts as unconfirmed. */
 const replaysMax = 4;
@@ -58,12 +59,8 @@ export function withFindings(passed: Outcome, findings: readonly ConfirmedBug[])
   const scripts = Object.fromEntries(
     findings.map(({ violation, scenario }) => [violation.cause!.name, scenario]),
   );
-  return {
-    ...withResults(passed, { scripts }),
-    ...(unhealthy && { unhealthy }),
-    verdict: 'failed',
-    violations: findings.map(({ violation }) => violation),
-  };
+  const violations = findings.map(({ violation }) => violation);
+  return failedWith({ ...withResults(passed, { scripts }), ...(unhealthy && { unhealthy }) }, violations);
 }
 
 /** Runs an experiment from a fresh start, as its failure file would. */

@@ -53,7 +53,7 @@ export function steadyScenario(scenario: Scenario): Scenario {
   return {
     ...steady,
     name,
-    checks: checks.filter((check) => check.name !== 'service-recovers'),
+    checks: checks.filter((check) => check.name !== 'progress'),
     recoveryUs,
     durationUs,
     workload,

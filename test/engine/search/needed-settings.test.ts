@@ -29,7 +29,7 @@ test('a run that fails another check does not show that the setting is needed', 
 
 test('nor does a run whose check gave up', async () => {
   const reasons = [
-    { type: 'check', check: 'cache-coherent', text: 'unreadable', isUnreadable: true },
+    { type: 'check', check: 'cache-coherent', text: 'unreadable', mayHideViolation: true },
   ] as const;
   expect(await isTtlNeeded({ verdict: 'inconclusive', reasons })).toBe(false);
 });

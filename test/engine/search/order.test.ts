@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import type { Stage } from '../../../sim/engine/run/strategy.ts';
+import type { RunContext } from '../../../sim/engine/run/strategy.ts';
 import { parseSeed } from '../../../sim/engine/search/seed.ts';
 import { faultFree, observeAlternatives } from '../../../sim/engine/search/strategies/fault-free.ts';
 import { Priorities } from '../../../sim/engine/search/strategies/priorities.ts';
@@ -84,7 +84,7 @@ describe('postponements', () => {
       const plan = parseSeed(seed);
       const choices = faultFree.choices!(plan);
       const world = worldOf({ servers: { n1, n2 }, network: { latency }, choices });
-      const stage = { world, seed: plan, scenario: { durationUs: seconds } } as Stage;
+      const stage = { world, seed: plan, scenario: { durationUs: seconds } } as RunContext;
       faultFree.install(stage);
       const alternatives = observeAlternatives(stage);
       await run(world);

@@ -129,7 +129,10 @@ describe('a sweep is inconclusive', () => {
 
   test.each<[string, RunReason]>([
     ['its checker gave up', { type: 'check', check: 'linearizable', text: 'gave up', budget: 'steps' }],
-    ['its checker did not understand it', { type: 'check', check: 'x', text: 'no cas', isUnreadable: true }],
+    [
+      'its checker did not understand it',
+      { type: 'check', check: 'x', text: 'no cas', mayHideViolation: true },
+    ],
     ['an invariant could not be evaluated', { type: 'check', check: 'x', text: 'no table', path: ['x'] }],
     ['it had too many events', { type: 'limit', limit: 'events', value: 1000, atUs: 0 }],
   ])('if one run of a thousand could hide a violation, because %s', (_, reason) => {

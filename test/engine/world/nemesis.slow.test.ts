@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import type { Stage } from '../../../sim/engine/run/strategy.ts';
+import type { RunContext } from '../../../sim/engine/run/strategy.ts';
 import { shortForm } from '../../../sim/engine/scenario/machines/spec.ts';
 import { AimedFaults } from '../../../sim/engine/search/strategies/events/aimed-faults.ts';
 import { EventKinds } from '../../../sim/engine/search/strategies/events/event-kinds.ts';
@@ -257,7 +257,7 @@ describe('a nemesis that waits for events', () => {
   test('kills hosts between two effects of a turn, and a script repeats that', async () => {
     const { arrived, lines } = await arrivals((world, faults) =>
       new AimedFaults(
-        { world, faults, scenario: { machines: shortForm('raft') } } as Stage,
+        { world, faults, scenario: { machines: shortForm('raft') } } as RunContext,
         new Nemesis(world, faults, kills, 3 * seconds),
       ).start(),
     );

@@ -18,7 +18,7 @@ interface End {
   readonly events: [what: string, atMs: number][];
 }
 
-interface Stage {
+interface RunContext {
   readonly world: World;
   readonly server: End;
   readonly client: End;
@@ -33,10 +33,10 @@ interface Options {
 }
 
 /** n2 connects to n1 at 100 ms, and is connected at 110 ms. */
-async function connection(script: (stage: Stage) => void, options: Options = {}) {
+async function connection(script: (stage: RunContext) => void, options: Options = {}) {
   const { seed = 'test', network, address = '0.0.0.0' } = options;
   const ends = { server: { events: [] }, client: { events: [] } } as unknown as Pick<
-    Stage,
+    RunContext,
     'server' | 'client'
   >;
   const watch = (end: End, socket: StreamSocket) => {
@@ -62,7 +62,7 @@ async function connection(script: (stage: Stage) => void, options: Options = {})
   });
   const faults = new Faults(world);
   const at = (atMs: number, task: () => void) => world.at(atMs * ms, task);
-  const fault: Stage['fault'] = (atMs, forMs, spec) =>
+  const fault: RunContext['fault'] = (atMs, forMs, spec) =>
     at(atMs, () => void faults.start(spec, { label: `fault at ${atMs}`, forUs: forMs * ms }));
   script({ world, ...ends, at, fault });
   await run(world);
@@ -251,7 +251,7 @@ describe('the other end of a connection', () => {
     expect(client).toEqual([['ECONNRESET', 305]]);
   });
 
-  const outage = ({ at, world }: Stage, forMs: number) => {
+  const outage = ({ at, world }: RunContext, forMs: number) => {
     at(200, () => world.machine('n1').kill('lose-all'));
     at(200 + forMs, () => world.restart(world.machine('n1')));
   };

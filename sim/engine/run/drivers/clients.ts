@@ -32,8 +32,8 @@ export class Clients {
   waitedUs = 0;
   /** See `WorkloadContext.serverToRead`. */
   serverToRead: number | undefined;
-  /** The clients that can perform the final reads. */
-  readonly readers = new Map<Incarnation, StartedClient>();
+  /** The clients whose handlers are ready. */
+  readonly started = new Map<Incarnation, StartedClient>();
   readonly generators: Generators;
   readonly interruptions: Interruptions;
   readonly #hosts = new Map<HostId, Host<never>>();
@@ -52,7 +52,7 @@ export class Clients {
     const { workload, world } = this.run;
     const incarnation = world.machine(host.id).incarnation!;
     const client = await startClient(workload, this.context, host);
-    if (workload.readBack !== undefined) this.readers.set(incarnation, client);
+    this.started.set(incarnation, client);
     return client;
   }
 
@@ -141,6 +141,7 @@ export class Clients {
       get hadWrongClock() {
         return faults.started.some(({ line }) => line.fault.kind === 'clock');
       },
+      haveStopped: () => recorder.isClosed,
       isCluster: isCluster(scenario),
       locks,
       isNeeded: (kind) => isNeededBy(scenario, kind, catalogue),

@@ -5,7 +5,6 @@ import { show } from '../../../check/plain.ts';
 import { drawable } from '../../kernel/choices.ts';
 import type { ClientCommand, Reply, Session } from '../../scenario/catalogue/session.ts';
 import type {
-  FinalReads,
   HandlerContext,
   Perform,
   ReaderContext,
@@ -107,11 +106,14 @@ export class Generators {
     );
   }
 
-  readBack({ host, view }: StartedClient, reads: FinalReads): Promise<unknown> | undefined {
+  /** What `readBack`, `probe` and `windDown` get on a client. */
+  finalContext({ host, view }: StartedClient, onSleep?: (ms: number) => void): ReaderContext {
     const { options, keys, elapsedMs } = this.#run;
-    const sleep: ReaderContext['sleep'] = (ms) => host.clock.sleep(ms);
-    const fresh = this.#freshInFinalReads;
-    return this.#workload.readBack?.(reads, { view, options, keys, elapsedMs, sleep, fresh });
+    const sleep = (ms: number) => {
+      onSleep?.(ms);
+      return host.clock.sleep(ms);
+    };
+    return { view, options, keys, elapsedMs, sleep, fresh: this.#freshInFinalReads };
   }
 
   #generate({ host, view }: StartedClient, controls: GeneratorControls, concurrency: number) {

@@ -7,7 +7,7 @@ import { SimulatedRandom } from '../../world/machines/random.ts';
 import { ClientTimer } from '../../world/machines/timers.ts';
 import type { ActiveDriver, Driver } from '../driver.ts';
 import { Clients } from './clients.ts';
-import { ReadBack } from './read-back.ts';
+import { WorkloadLastClient } from './last-client.ts';
 import { ScriptRecorder } from './script-recorder.ts';
 
 /** A generator that asks for more operations than this in one event would never stop. */
@@ -68,18 +68,13 @@ export function driveClients(clients: Clients, program: AnyProgram): ActiveDrive
   const begin = (ids: readonly string[]) => {
     for (const id of ids) void clients.on(id, program as (host: Host<never>) => unknown);
   };
-  const readBack = new ReadBack(clients);
   return {
     boot: clients.hasSetUp ? clients.afterSetUp(begin, program) : program,
-    finalReads: () => (readBack.isWanted ? () => readBack.start() : undefined),
+    lastClient: new WorkloadLastClient(clients),
     context: clients.context,
     report: () => ({
       setUpFailure: clients.setUpFailure,
       doubt: clients.run.workload.doubtOf?.(clients.context),
-      readBack: readBack.record,
-      finalReadsUs: readBack.finalReadsUs,
-      finalFaultsUs: readBack.finalFaultsUs,
-      readsGivenUp: readBack.givenUp,
     }),
   };
 }

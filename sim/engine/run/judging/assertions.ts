@@ -4,7 +4,7 @@ import type { Cause, Violation } from '../../../check/index.ts';
 import type { Pump } from '../../kernel/loop.ts';
 import { parseStack } from '../../source-location.ts';
 import type { World } from '../../world/world.ts';
-import { endingText } from './ending.ts';
+import { endingText } from './fatal-errors.ts';
 
 export class Assertions {
   /** Whether each `sometimes` was true, by name. */

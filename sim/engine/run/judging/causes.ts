@@ -1,23 +1,31 @@
 /** Gives each violation of a run its cause, so that a sweep can tell its bugs apart without repeating any run. */
 import { type Cause, type FaultClass, faultClasses, type Violation } from '../../../check/index.ts';
 import { isWarning } from '../../../check/verdict.ts';
+import { classOf } from '../../scenario/catalogue/obligation.ts';
 import type { Scenario } from '../../scenario/index.ts';
+import { progressCheck } from '../../scenario/progress-bound.ts';
 import type { Fault } from '../../world/spec.ts';
 import type { Run } from '../build.ts';
 import type { Outcome } from '../outcome.ts';
 
-/** Violations of these checks have the severity `error`, as do those of liveness checks. */
+/** Violations of these checks have the severity `error`, as do those of `progress` and of rates. */
 const errorChecks = ['no-uncaught-error', 'no-livelock', 'memory-bounded'];
 
 export function withCause(violation: Violation, run: Run): Violation {
   const { check, cause } = violation;
-  const started = new Set(run.faults.started.flatMap(({ line }) => classesOf(line.fault)));
-  const faults = faultClasses.filter((name) => started.has(name));
+  const faults = faultClassesIn(run);
   if (cause !== undefined) return { ...violation, cause: { ...cause, ...(cause.faults && { faults }) } };
-  const { kind, needsLoad } = run.catalogue.checks.get(check) ?? {};
-  const severity = kind === 'eventually' || needsLoad ? 'error' : causeOf(violation).severity;
+  const severity =
+    check === progressCheck || classOf(check, run.catalogue) === 'rate'
+      ? 'error'
+      : causeOf(violation).severity;
   const plain: Violation = { ...violation, cause: { name: check, severity, faults } };
   return run.analyses.reduce((explained, analysis) => analysis.explain(explained, run), plain);
+}
+
+export function faultClassesIn({ faults }: Run): FaultClass[] {
+  const started = new Set(faults.started.flatMap(({ line }) => classesOf(line.fault)));
+  return faultClasses.filter((name) => started.has(name));
 }
 
 /** The cause of a violation. Aborted runs and older failure files record none, so it falls back on the name of the check. */

@@ -3,6 +3,7 @@
 import type { Violation } from '../../../check/index.ts';
 import type { Catalogue } from '../../scenario/catalogue/catalogue.ts';
 import type { Data, DataInvariant } from '../../scenario/catalogue/content.ts';
+import { onceSettled } from '../../scenario/catalogue/obligation.ts';
 import { entryNamedBy } from '../../scenario/hosts.ts';
 import type { Scenario } from '../../scenario/index.ts';
 import { postgresPrimaries } from '../../scenario/invariants.ts';
@@ -13,14 +14,11 @@ import type { Machine } from '../../world/machines/machine.ts';
 import type { World } from '../../world/world.ts';
 import { toJson } from '../observing/exposed.ts';
 import { formatThrown } from './assertions.ts';
-import { asOverdue } from './overdue.ts';
-import type { UndecidedCheck } from './reason.ts';
+import { undecided, violated } from './ledger.ts';
+import type { Look } from './look.ts';
 
 const check = 'invariants';
 
-/** After the recovery phase, the work that is under way may take this long to finish. */
-const settleUsMax = 60_000_000;
-const settleStepUs = 1_000_000;
 const rowsShown = 3;
 /** Without Postgres, a query goes to the SQLite databases of all programs. */
 const anyProgram = '*';
@@ -51,16 +49,17 @@ interface Watched {
   /** The result of the last evaluation. */
   violation: Violation | undefined;
   undecidedBy: UndecidedReason | undefined;
-  /** The violation while a wall clock was still behind. */
-  overdue?: Violation | undefined;
 }
 
 export class DataInvariants {
+  readonly name = check;
+  /** The work that is under way gets a minute to finish. */
+  readonly obligation = onceSettled('reads', { settle: 60_000 });
   readonly #scenario: Scenario;
   readonly #catalogue: Catalogue;
   readonly #world: World;
   readonly #all: readonly Watched[];
-  #settledByUs: number | undefined;
+  #evaluations = 0;
   #sqliteVersion = 0;
 
   constructor(scenario: Scenario, catalogue: Catalogue, world: World) {
@@ -96,23 +95,8 @@ export class DataInvariants {
     return undefined;
   }
 
-  /** To be called after the recovery phase. Returns when to call it again, while the run must go on for the data to settle. */
-  settle(): number | undefined {
-    const { nowUs } = this.#world;
-    this.#settledByUs ??= nowUs + settleUsMax;
-    const pending = this.#pending();
-    for (const watched of pending) this.#evaluate(watched);
-    return this.#pending().length > 0 && nowUs < this.#settledByUs ? nowUs + settleStepUs : undefined;
-  }
-
-  /**
-   * To be called before a wall clock that has stayed wrong is corrected. `settle` then gives the data its time once more.
-   * Returns whether an invariant is violated.
-   */
-  reopenOverdue(): boolean {
-    this.#settledByUs = undefined;
-    for (const watched of this.#pending()) watched.overdue = watched.violation;
-    return this.#all.some(({ overdue }) => overdue !== undefined);
+  get isEmpty(): boolean {
+    return this.#all.length === 0;
   }
 
   /** The names of the invariants that are violated at the moment. This has no part in the verdict of the run. */
@@ -125,25 +109,22 @@ export class DataInvariants {
     });
   }
 
-  /** The violations at the end of the run, and why invariants could not be judged. */
-  finish(): { readonly violations: Violation[]; readonly undecided: UndecidedCheck[] } {
+  /** To be called when a stage begins. What must hold after the recovery has to hold at some moment of each stage that it is due at. */
+  reopen(): void {
+    for (const watched of this.#all) watched.hasHeld &&= watched.spec.when === 'always';
+  }
+
+  look(): Look {
     for (const watched of this.#pending()) this.#evaluate(watched);
-    const violations = this.#all.flatMap(
-      ({ violation, overdue }) => violation ?? (overdue ? asOverdue(overdue, 'cured') : []),
-    );
-    const undecided = this.#all.flatMap(({ name, hasHeld, undecidedBy }): UndecidedCheck[] =>
-      undecidedBy !== undefined && (undecidedBy.isMistake || !hasHeld)
-        ? [
-            {
-              type: 'check',
-              check,
-              text: `"${name}" cannot be evaluated: ${undecidedBy.text}`,
-              path: [check, name],
-            },
-          ]
-        : [],
-    );
-    return { violations, undecided };
+    const isPending = this.#pending().length > 0;
+    const violations = this.#all.flatMap(({ violation }) => violation ?? []);
+    if (violations.length > 0) return { isPending, ...violated(violations) };
+    for (const { name, hasHeld, undecidedBy } of this.#all) {
+      if (undecidedBy === undefined || (hasHeld && !undecidedBy.isMistake)) continue;
+      const text = `"${name}" cannot be evaluated: ${undecidedBy.text}`;
+      return { isPending, ...undecided({ type: 'check', check, text, path: [check, name] }) };
+    }
+    return { result: { is: 'held', judged: this.#evaluations, unit: 'state' }, violations };
   }
 
   #pending(): Watched[] {
@@ -173,6 +154,7 @@ export class DataInvariants {
     }
     watched.violation = undefined;
     if (watched.undecidedBy !== undefined) return;
+    this.#evaluations += 1;
     if (wrong === undefined) watched.hasHeld = true;
     else {
       const message = `"${name}" does not hold${spec.when === 'always' ? '' : ' after recovery'}${wrong}`;

@@ -15,8 +15,8 @@ export interface UndecidedCheck {
   readonly text: string;
   /** What the checker ran out of, if it gave up. */
   readonly budget?: Budget;
-  /** Set if the check could not make sense of the operations. */
-  readonly isUnreadable?: true;
+  /** Set if the check has seen something that may be a violation. */
+  readonly mayHideViolation?: true;
   /** The entry of the scenario that is to blame, and its place as `file:line`. A sweep adds the place. */
   readonly path?: Path;
   readonly where?: string;
@@ -78,8 +78,10 @@ export type RunReason =
   /** The workload could not begin. */
   | { readonly type: 'set-up'; readonly failure: SetUpFailure }
   | { readonly type: 'no-operations' }
-  /** The final reads have given up, and no check of the scenario makes that a violation. */
-  | { readonly type: 'unanswered-reads'; readonly text: string }
+  /** The run ended before the check was due. */
+  | { readonly type: 'not-judged'; readonly check: string }
+  /** The final reads or the probes have given up, and no check of the scenario makes that a violation. */
+  | { readonly type: 'unanswered-reads' | 'unanswered-probes'; readonly text: string }
   /** A fault of the scenario had no effect. */
   | { readonly type: 'idle-fault'; readonly fault: IdleFault };
 
@@ -90,3 +92,15 @@ export const hasLostDatabase = (reasons: readonly RunReason[]): boolean =>
 /** Whether the protocol's client lacks a method, as it would with every further seed. */
 export const lacksMethod = (reasons: readonly RunReason[]): boolean =>
   reasons.some(({ type }) => type === 'missing-method');
+
+/**
+ * Whether a run with this reason has done things that were not judged, so that no other seed can answer for it. Otherwise too little has
+ * happened in it.
+ * @param reported the kinds of facts that other runs have reported. A run that lacks only those has had no occasion for them.
+ */
+export function mayHideViolation(reason: RunReason, reported?: ReadonlySet<string>): boolean {
+  if (reason.type === 'check') return (reason.budget ?? reason.mayHideViolation ?? reason.path) !== undefined;
+  if (reason.type !== 'missing-facts')
+    return !['idle-fault', 'no-operations', 'set-up'].includes(reason.type);
+  return reason.isCertain && (reason.hasSuspicion ?? !reason.facts.every(({ id }) => reported?.has(id)));
+}

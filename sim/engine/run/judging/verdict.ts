@@ -1,120 +1,89 @@
-/** Decides whether a run has passed. */
+/** Gathers the results of a run's checks and the doubts about the whole run. `verdictOf` picks the worst of them. */
 
-import { silentServerIn, type Violation } from '../../../check/index.ts';
-import { isWarning } from '../../../check/verdict.ts';
+import { answerOf, type Operation, type Violation } from '../../../check/index.ts';
 import type { Stop } from '../../kernel/loop.ts';
+import { stallText } from '../../scenario/catalogue/stall.ts';
 import { soleProtocol } from '../../scenario/machines/spec.ts';
-import { finishedRun, type Run } from '../build.ts';
+import { progressCheck } from '../../scenario/progress-bound.ts';
+import type { Run } from '../build.ts';
 import { testCheck } from '../driver.ts';
 import type { GuardReports, Judgement } from '../outcome.ts';
-import { isTolerated } from './causes.ts';
+import { type CheckResult, verdictOf } from './ledger.ts';
 import type { RunReason } from './reason.ts';
+import type { Referee } from './referee.ts';
 import { lacksVariable } from './start-up.ts';
-import { unansweredReads } from './unanswered-reads.ts';
 
-/** Reports and shrinking are about the first violation, so warnings come last. */
-const failed = (violations: readonly Violation[]): Judgement => ({
-  verdict: 'failed',
-  violations: violations.toSorted((left, right) => Number(isWarning(left)) - Number(isWarning(right))),
-  reasons: [],
-});
+export function judge(
+  run: Run,
+  referee: Referee,
+  stop: Stop,
+  { unsupported, nondeterminismSource }: GuardReports,
+): Judgement {
+  const reports = unsupported ? { unsupported } : nondeterminismSource ? { nondeterminismSource } : {};
+  const invalid = whyInvalid(run, reports);
+  if (invalid !== undefined) {
+    const checks = run.checks.applied.map(({ name }) => [name, { is: 'undecided', why: invalid }] as const);
+    return {
+      verdict: 'inconclusive',
+      violations: [],
+      reasons: [invalid],
+      checks: Object.fromEntries(checks),
+      ...reports,
+    };
+  }
+  const { violations } = run.checks;
+  const cut = violations.length > 0 ? undefined : whyCutShort(run, stop);
+  if (cut !== undefined && !('type' in cut)) violations.push(cut);
+  // The histories were complete before the probes, which must not hide a violation by running into a limit.
+  if (stop.reason === 'limit' && run.ending.stage === 'probes') referee.leave();
+  const entries = referee.close(cut === undefined && violations.length === 0);
+  const checks = Object.fromEntries([...entries].map(([name, { result }]) => [name, result]));
+  const doubts = cut !== undefined && 'type' in cut ? [cut] : unanswered(run, checks[progressCheck]);
+  const verdict = verdictOf(entries, doubts, run.scenario);
+  const empty = verdict.verdict === 'inconclusive' ? undefined : whyEmpty(run);
+  if (empty === undefined) return { checks, ...verdict };
+  if (empty.type === 'idle-fault' && isRecording(run))
+    return { checks, ...verdict, ...(verdict.verdict === 'passed' && { idleFault: empty.fault }) };
+  return { checks, ...verdictOf(entries, [empty], run.scenario) };
+}
 
-const passedUnless = (reasons: readonly RunReason[]): Judgement => ({
-  verdict: reasons.length > 0 ? 'inconclusive' : 'passed',
-  violations: [],
-  reasons,
-});
+/** Why nothing in a run counts. Even a violation may be no more than the error that a guard has thrown. */
+function whyInvalid(
+  run: Run,
+  { unsupported, nondeterminismSource: source }: GuardReports,
+): RunReason | undefined {
+  if (unsupported) return { type: 'unsupported', host: unsupported.host, capability: unsupported.capability };
+  if (source) return { type: 'nondeterminism', host: source.host, what: source.what };
+  for (const { id, database } of run.world.machines)
+    if (database?.failure !== undefined) return { type: 'service', host: id, text: database.failure };
+  return lacksVariable(run);
+}
 
-export function judge(run: Run, stop: Stop, { unsupported, nondeterminismSource }: GuardReports): Judgement {
-  const { world, checks } = run;
+/** What has ended a run before its checks could be judged. */
+function whyCutShort({ world, storms, driving }: Run, stop: Stop): RunReason | Violation | undefined {
   const atUs = world.nowUs;
-  // These two come first, because a violation may be no more than the error that a guard has thrown.
-  if (unsupported !== undefined) {
-    const { host, capability } = unsupported;
-    return { ...passedUnless([{ type: 'unsupported', host, capability }]), unsupported };
-  }
-  if (nondeterminismSource !== undefined) {
-    const { host, what } = nondeterminismSource;
-    return { ...passedUnless([{ type: 'nondeterminism', host, what }]), nondeterminismSource };
-  }
-  for (const { id, database } of world.machines) {
-    if (database?.failure !== undefined)
-      return passedUnless([{ type: 'service', host: id, text: database.failure }]);
-  }
-  const lacking = lacksVariable(run);
-  if (lacking !== undefined) return passedUnless([lacking]);
-  if (checks.violations.length > 0) return violated(run);
-  if (run.storms?.storm !== undefined) return passedUnless([run.storms.storm]);
+  if (storms?.storm !== undefined) return storms.storm;
   if (stop.reason === 'limit') {
     const { limit, value } = stop;
     const commonest = limit === 'events' ? world.network.commonestMessage() : undefined;
     if (limit !== 'instantEvents')
-      return passedUnless([{ type: 'limit', limit, value, atUs, ...(commonest && { commonest }) }]);
+      return { type: 'limit', limit, value, atUs, ...(commonest && { commonest }) };
     const message = `more than ${value} events happened at ${(atUs / 1_000_000).toFixed(3)} s, without time passing`;
     const host = world.runningHost();
-    return failed([
-      { check: 'no-livelock', message, about: host === undefined ? {} : { hosts: [host] }, atUs },
-    ]);
+    return { check: 'no-livelock', message, about: host === undefined ? {} : { hosts: [host] }, atUs };
   }
-  if (stop.reason === 'interrupted') return passedUnless([{ type: 'stopped', atUs }]);
-  const { setUpFailure: failure, unfinished } = run.driving.report();
-  if (failure !== undefined) return passedUnless([{ type: 'set-up', failure }]);
-  if (unfinished !== undefined) return failed([{ check: testCheck, message: unfinished, about: {}, atUs }]);
-  const data = run.invariants.finish();
-  checks.violations.push(...data.violations);
-  const undecided = [...data.undecided, ...checks.finish(finishedRun(run))];
-  // A warning lets a sweep pass, so it must not take the place of a failure or a doubt.
-  const failsSweep = () => !checks.violations.every((violation) => isTolerated(run.scenario, violation));
-  if (checks.violations.every(isWarning)) {
-    const unanswered = unansweredReads(run);
-    if (unanswered === undefined) checks.violations.push(...silentServers(run));
-    else if (!('type' in unanswered)) checks.violations.push(unanswered);
-    else if (!failsSweep()) return passedUnless([unanswered]);
-  }
-  if (failsSweep() || (checks.violations.length > 0 && !undecided.some(hasGivenUp))) return violated(run);
-  // A regression test only asks whether its failure still happens. It is only inconclusive if a checker ran out of budget.
-  if (run.scenario.regression !== undefined) {
-    return passedUnless(undecided.filter((reason) => reason.type === 'check' && reason.budget !== undefined));
-  }
-  const reasons = undecided.length > 0 ? undecided : vacuity(run);
-  const [first] = reasons;
-  if (first?.type === 'idle-fault' && isRecording(run))
-    return { idleFault: first.fault, ...passedUnless([]) };
-  return passedUnless(reasons);
+  if (stop.reason === 'interrupted') return { type: 'stopped', atUs };
+  const { setUpFailure: failure, unfinished } = driving.report();
+  if (failure !== undefined) return { type: 'set-up', failure };
+  return unfinished === undefined ? undefined : { check: testCheck, message: unfinished, about: {}, atUs };
 }
 
-const hasGivenUp = (reason: RunReason): boolean =>
-  reason.type === 'check' && (reason.budget !== undefined || reason.isUnreadable === true);
-
-/** Only judged if a wrong wall clock was the sole fault, because any other could explain why a server was silent for a while. */
-function silentServers(run: Run): Violation[] {
-  if (run.recovery.wallClocks === undefined || !run.checks.requires('progress')) return [];
-  const { history, faultTimeline, finalFaultsUs = Number.POSITIVE_INFINITY } = finishedRun(run);
-  const [step, ...others] = faultTimeline.faults?.filter(({ fromUs }) => fromUs < finalFaultsUs) ?? [];
-  if (step === undefined || others.length > 0) return [];
-  const silent = silentServerIn(
-    history.filter(({ callUs = 0 }) => callUs < finalFaultsUs),
-    step.fromUs,
-  );
-  return silent === undefined ? [] : [silent];
-}
-
-/**
- * The judgement of a run with violations. If a client of a script has got a lock that it did not get originally, the script has no release
- * for it, and even a correct system may then stall. So a lack of progress proves nothing after an unexpected reply.
- */
-function violated({ checks: { violations }, driving, catalogue, scenario }: Run): Judgement {
-  if (!driving.report().unexpectedReplies) return failed(violations);
-  const certain = violations.filter(({ check }) => {
-    const { kind, options = {} } = catalogue.checks.get(check) ?? {};
-    return kind !== 'eventually' && kind !== 'finally' && !('grace' in options);
-  });
-  if (certain.length > 0) return failed(certain);
-  const text =
-    'an operation of the script got another reply than it expects, so its client may have left the others waiting';
-  return passedUnless(
-    scenario.regression === undefined ? [{ type: 'check', check: violations[0]!.check, text }] : [],
-  );
+/** A stall keeps a run from passing even without the check `progress`. If that excuses it, the data must still have been read. */
+function unanswered({ ending: { stall } }: Run, progress: CheckResult | undefined): RunReason[] {
+  if (stall === undefined) return [];
+  const isOfProbes = stall.stage === 'probes';
+  if (progress?.is === 'excused' && (isOfProbes || progress.by === 'crashed holder')) return [];
+  return [{ type: isOfProbes ? 'unanswered-probes' : 'unanswered-reads', text: stallText(stall) }];
 }
 
 /**
@@ -129,8 +98,14 @@ const isRecording = ({ scenario: { nemesis, seeds, faults }, seed }: Run): boole
     ({ when, label, fault }) => when === undefined && (label !== undefined || fault.kind === 'partition'),
   );
 
-/** The reasons why a run without violations has tested nothing. */
-function vacuity({ scenario, workload, seed, driver, recorder, script }: Run): RunReason[] {
+/** Why a run has tested nothing, if that is so. */
+function whyEmpty({ scenario, workload, seed, driver, recorder, script }: Run): RunReason | undefined {
+  if (scenario.regression !== undefined) {
+    // The right answer to the few operations of a regression test may well be a refusal, and a fix may leave a fault without an effect.
+    const history = driver.controlsRun ? [] : recorder.history();
+    const isAnswered = (operation: Operation) => !['none', 'disconnected'].includes(answerOf(operation));
+    return history.length === 0 || history.some(isAnswered) ? undefined : { type: 'no-operations' };
+  }
   const mayFail =
     driver.controlsRun ||
     // With `atLeast.operations` at 0, a scenario may test that operations fail. A random workload on a protocol must still get some through.
@@ -139,7 +114,7 @@ function vacuity({ scenario, workload, seed, driver, recorder, script }: Run): R
     workload.operations?.length === 0 ||
     // An exploration needs successful operations in its first run only.
     seed.changes.size > 0;
-  if (recorder.ok === 0 && !mayFail) return [{ type: 'no-operations' }];
+  if (recorder.ok === 0 && !mayFail) return { type: 'no-operations' };
   const fault = script.idle();
-  return fault === undefined ? [] : [{ type: 'idle-fault', fault }];
+  return fault && { type: 'idle-fault', fault };
 }

@@ -18,7 +18,7 @@ type StartedPeriod = FaultPeriod & { readonly started: StartedFault };
 export function createFaultTimeline(
   started: readonly StartedFault[],
   endUs: number,
-): FaultTimeline & { readonly faults: readonly StartedPeriod[] } {
+): Omit<FaultTimeline, 'faults'> & { readonly faults: readonly StartedPeriod[] } {
   const faults = started
     // Membership changes are permanent, and break nothing.
     .filter(({ line }) => line.fault.kind !== 'members')

@@ -11,8 +11,10 @@ import {
 } from '../../../check/index.ts';
 import type { FinishedRun } from '../../scenario/catalogue/content.ts';
 import { isClusterOfPrograms } from '../../scenario/cluster.ts';
+import type { Machine } from '../../world/machines/machine.ts';
 import { finishedRun, type Run } from '../build.ts';
 import type { Contacts, Exercised, KindCounts } from '../outcome.ts';
+import { createFaultTimeline } from './availability.ts';
 
 /** A system needs at least this long after the last fault to show that it works again. */
 const faultFreeUsMin = 1_000_000;
@@ -28,14 +30,43 @@ export function exercisedIn(run: Run): Exercised {
         : undefined;
   const listedKinds = run.driver.controlsRun ? [] : (run.workload.requiredOperations ?? []);
   const replicas = replicasIn(run);
+  const idleRoles = finished.isService ? [] : idleRolesIn(run, history);
   return {
     kinds: countKinds(history, listedKinds, faultFreeSinceUs(run, finished), run.recorder.errorOutputs),
     ...(readsBack !== undefined && { readsBack }),
     ...(replicas.length > 0 && { replicas }),
     ...(isClusterOfPrograms(run.scenario) && { contacts: contactsIn(run) }),
     ...Object.assign({}, ...run.analyses.map((analysis) => analysis.exercisedIn(run))),
+    ...(run.ending.probed > 0 && { probes: run.ending.probed }),
+    ...(hasOnlyEarlyFaults(run, history) && { hasOnlyEarlyFaults: true }),
+    ...(idleRoles.length > 0 && { idleRoles }),
     ...(isIdle(run) && { isIdle: true }),
   };
+}
+
+/** A fault of a server outside the core counts as over when the safety phase is. */
+function hasOnlyEarlyFaults({ faults, phases }: Run, history: History): boolean {
+  const firstUs = history.reduce(
+    (us, each) => (answerOf(each) === 'success' ? Math.min(us, each.returnUs!) : us),
+    Infinity,
+  );
+  const struck = createFaultTimeline(faults.started, phases.safetyEndUs).faults.filter(
+    ({ started, fromUs }) => fromUs <= phases.safetyEndUs && started.tookEffect(),
+  );
+  return history.length > 0 && struck.length > 0 && struck.every(({ toUs }) => toUs < firstUs);
+}
+
+function idleRolesIn({ world, system }: Run, history: History): string[] {
+  const roles = Object.entries(system.roles);
+  if (roles.length < 2) return [];
+  const called = new Set(history.map(({ answer }) => answer?.by));
+  const takesPart = ({ id, index, entry }: Machine) =>
+    called.has(id) ||
+    world.machines.some((other) => other.entry !== entry && world.network.haveTalked(index, other.index));
+  return roles.flatMap(([name, { prefix, sharesDisk }]) => {
+    const machines = world.serverMachines.filter(({ entry }) => entry === prefix);
+    return machines.length === 0 || sharesDisk || machines.some(takesPart) ? [] : name;
+  });
 }
 
 function contactsIn({ world }: Run): Contacts {
@@ -51,6 +82,7 @@ function contactsIn({ world }: Run): Contacts {
     reached: distinctBy(refusals.accepted().flatMap((made) => (isClient(made) ? made.to : []))),
     refused: distinctBy(refused.map(({ to }) => to)),
     arePeersConnected:
+      world.servers.length === 1 ||
       refusals.accepted().some(isToPeer) ||
       world.serverMachines.some(({ hasDatagramSocket }) => hasDatagramSocket),
   };

@@ -1,6 +1,6 @@
 /** Counts what has happened in a run. */
 
-import { type History, overlap } from '../../../check/index.ts';
+import { overlap } from '../../../check/index.ts';
 import { isBuiltIn } from '../../scenario/catalogue/catalogue.ts';
 import { isClient } from '../../scenario/hosts.ts';
 import { runsProcesses } from '../../scenario/machines/spec.ts';
@@ -21,18 +21,15 @@ export function describeRun(
 ): Omit<Outcome, keyof Judgement | 'seed' | 'wallMs'> {
   const { world, scenario, recording } = run;
   const absences = world.programs.absences.list();
-  const { readBack, unexpectedReplies = 0 } = run.driving.report();
-  const skippedChecks = run.checks.skipped(() => finishedRun(run));
-  const reportedFacts = run.checks.reported;
-  const joinedChecks = run.checks.applied.slice(scenario.checks.length).map(({ name }) => name);
+  const { unexpectedReplies = 0 } = run.driving.report();
+  const { readBack, probes } = run.ending;
+  const reportedFacts = [...run.checks.facts.reported];
   return {
     fingerprint: world.fingerprint.hex(),
     events: world.loop.event + 1,
     virtualUs: world.nowUs,
     exercised: exercisedIn(run),
     sometimes: Object.assign(run.checks.sometimes(), run.assertions.sometimes),
-    ...(skippedChecks.length > 0 && { skippedChecks }),
-    ...(joinedChecks.length > 0 && { joinedChecks }),
     ...(reportedFacts.length > 0 && { reportedFacts }),
     ...(unexpectedReplies > 0 && { unexpectedReplies }),
     ...measurements,
@@ -47,11 +44,10 @@ export function describeRun(
         history: run.recorder.history(),
         ...(run.driving.script && { script: run.driving.script() }),
         settings: run.settings,
-        checks: run.checks.applied,
+        checks: run.checks.applied.map(({ name, options }) => ({ name, options })),
         core: scenario.core,
         phases: run.phases.lengths,
-        ...(run.recovery.hasEndedEarly && { hasEndedEarly: true }),
-        ...(readBack && { readBack }),
+        ending: { ...(readBack !== 'none' && { readBack }), ...(probes !== 'none' && { probes }) },
       }),
     }),
   };
@@ -68,8 +64,6 @@ export function measure(run: Run, operation: string | undefined): Measurements {
   const measured = history.filter(({ f }) => operation === undefined || f === operation);
   const availability = measureRunAvailability(measured, faults.started, world);
   const { sent, delivered, duplicated } = world.network.counters;
-  const { hasEndedEarly, phaseUs } = run.recovery;
-  const recoveredUs = hasEndedEarly && phaseUs ? timeToRecoverUs(history, phaseUs.from) : undefined;
   const { callsInFlight } = run.recorder;
   const { skewUs, driftPpm = 0 } = run.scenario.clocks;
   const damage = world.disks.ledger.totals();
@@ -77,7 +71,6 @@ export function measure(run: Run, operation: string | undefined): Measurements {
   return {
     faults: faults.counts(),
     ...extentOfFaults(run),
-    ...(recoveredUs !== undefined && { recoveredUs }),
     ...(callsInFlight > 1 && { callsInFlight }),
     ...(run.timescales?.isReliable === false && { isPaceGuessed: true }),
     ...whyUndirected(run),
@@ -107,15 +100,6 @@ export function measure(run: Run, operation: string | undefined): Measurements {
     },
     ...(availability && { availability }),
   };
-}
-
-/** The time until the last operation that was still disturbed has ended, or until the first success. Time in which nobody asked does not count. */
-function timeToRecoverUs(history: History, fromUs: number): number {
-  const since = history.filter(({ returnUs }) => (returnUs ?? -1) >= fromUs);
-  const askedUs = Math.max(fromUs, since[0]?.callUs ?? 0);
-  const late = since.filter(({ type, callUs = 0 }) => type === 'info' || callUs < fromUs);
-  const served = since.find(({ type }) => type === 'ok') ?? [];
-  return late.concat(served).reduce((most, { returnUs }) => Math.max(most, returnUs! - askedUs), 0);
 }
 
 /**

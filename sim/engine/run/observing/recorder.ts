@@ -3,6 +3,7 @@
 import { type Host, type HostId, isRefused } from '../../../../protocols/host.ts';
 import { getOrCreate } from '../../../check/collections.ts';
 import { type History, type HistoryEvent, historyOf } from '../../../check/index.ts';
+import type { Crash } from '../../../check/leases/stuck.ts';
 import { isJson, isMap, show } from '../../../check/plain.ts';
 import type { Invocation, Reply, Session } from '../../scenario/catalogue/session.ts';
 import { neverSettles } from '../../world/machines/incarnation.ts';
@@ -48,6 +49,7 @@ export class Recorder {
   ok = 0;
   /** The most operations that one client has had open at a time. */
   callsInFlight = 0;
+  readonly crashes: Crash[] = [];
   /** Whether clients have been told to stop. */
   isClosed = false;
   /** The server's last error output for each kind of operation. Checkers must not see it, so it is not part of the history. */
@@ -60,8 +62,8 @@ export class Recorder {
   /** The history of the first `#historyEvents` events. */
   #history: History | undefined;
   #historyEvents = 0;
-  /** The client whose task `admitting` runs, and whether that task has begun with an operation. */
-  #admitted: { readonly host: HostId; readonly hasOperated: boolean } | undefined;
+  /** For each client whose task `admitting` runs: whether that task has begun with an operation. */
+  readonly #admitted = new Map<HostId, boolean>();
   #processes = 0;
   #sessions = 0;
   /** By client: a function for each of its open operations, which records that the outcome is unknown. */
@@ -72,8 +74,9 @@ export class Recorder {
     this.#listener = listener;
   }
 
-  /** Must be called when a client is killed: the outcome of its open operations is unknown. */
+  /** Must be called when a machine goes down. If it is a client, the outcome of its open operations is unknown. */
   killed(host: HostId): void {
+    this.crashes.push({ host, atUs: this.#nowUs() });
     for (const abandon of this.#open.get(host) ?? []) abandon();
     this.#open.delete(host);
   }
@@ -96,17 +99,17 @@ export class Recorder {
     } finally {
       this.isClosed = isClosed;
     }
-    this.#admitted = { host, hasOperated: this.length > length };
+    this.#admitted.set(host, this.length > length);
     try {
       return await result;
     } finally {
-      this.#admitted = undefined;
+      this.#admitted.delete(host);
     }
   }
 
   /** Whether an operation that a client is asked for now could be mistaken for one of the task that `admitting` runs. */
   admits(host: HostId): boolean {
-    return this.#admitted?.host === host && !(this.#admitted.hasOperated && this.isWaiting(host));
+    return this.#admitted.has(host) && !(this.#admitted.get(host) && this.isWaiting(host));
   }
 
   /** Whether a client has an open operation. */
@@ -119,7 +122,7 @@ export class Recorder {
     const idle = [this.#sequence(host)];
     return {
       operate: (invocation, run) =>
-        this.isClosed && (this.#admitted?.host !== host.id || this.isWaiting(host.id))
+        this.isClosed && (!this.#admitted.has(host.id) || this.isWaiting(host.id))
           ? neverSettles()
           : (idle.pop() ?? this.#sequence(host))(invocation, run, idle),
     };

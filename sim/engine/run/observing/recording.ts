@@ -57,7 +57,7 @@ export class Recording {
     { started }: Faults,
     known: Pick<
       RunRecord,
-      'history' | 'script' | 'readBack' | 'settings' | 'phases' | 'hasEndedEarly' | 'checks' | 'core'
+      'history' | 'script' | 'ending' | 'settings' | 'phases' | 'checks' | 'core'
     >,
   ): RunRecord {
     const { responseLines } = world.programs.accesses;

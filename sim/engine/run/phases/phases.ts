@@ -91,9 +91,9 @@ export class Phases {
     this.#nemesis?.endAt(this.safetyEndUs);
   }
 
-  endRecoveryNow(): void {
-    this.recoveryEndUs = this.#world.nowUs;
-    this.#pause();
+  /** To be called when the recovery phase is over, which may be earlier or later than planned. */
+  endRecovery(): void {
+    this.recoveryEndUs = Math.min(this.recoveryEndUs, this.#world.nowUs);
   }
 
   /** Runs a task once the run has reached a number of events. It polls about as often as faults occur. */

@@ -12,12 +12,10 @@ import { lastPartFactor } from '../settings/patience.ts';
 export class Recovery {
   /** Undefined until it is chosen, at the end of the safety phase. */
   core: readonly Machine[] | undefined;
-  /** The time in which clients must be served again. Undefined until it begins, and if the scenario has none. See `Extension`. */
+  /** The planned time of the phase. Undefined until it begins, and if the scenario has none. */
   phaseUs: RecoveryUs | undefined;
   /** When the effects of the faults are over: every connection in the core has retransmitted what they made it lose. */
   settledUs = 0;
-  /** Whether the phase was cut short, because the system had recovered. */
-  hasEndedEarly = false;
   /** Set if wall clocks have stayed wrong in the phase. It says whether they still are. */
   wallClocks: 'wrong' | 'corrected' | undefined;
   readonly usualUs: number;
@@ -94,16 +92,6 @@ export class Recovery {
     if (this.#faults.lasting.length > 0) this.wallClocks = 'wrong';
     this.settledUs = world.network.retransmitsAtUs(core.map(({ index }) => index)) ?? 0;
     world.observers.traceWorld('recovery', () => ({ core: core.map(({ id }) => id) }));
-  }
-
-  correctClocks(): void {
-    this.wallClocks = 'corrected';
-    for (const fault of this.#faults.lasting) this.#faults.end(fault);
-  }
-
-  endEarly(): void {
-    this.hasEndedEarly = true;
-    this.phaseUs &&= { ...this.phaseUs, to: this.#world.nowUs };
   }
 
   #chooseCore(): readonly Machine[] {

@@ -3,15 +3,16 @@
  * generous. That costs little, because the recovery phase ends as soon as clients are served again.
  */
 import { type Catalogue, isBuiltIn } from '../../scenario/catalogue/catalogue.ts';
+import { obligationOf } from '../../scenario/catalogue/obligation.ts';
+import { isClusterOfPrograms } from '../../scenario/cluster.ts';
 import { rounded } from '../../scenario/notation/units.ts';
 import { isOpen } from '../../scenario/open.ts';
+import { progressCheck, progressMsDefault, unknownTimeoutUs } from '../../scenario/progress-bound.ts';
 import type { CheckSpec, Scenario } from '../../scenario/scenario.ts';
 import type { ChosenSetting } from './chosen.ts';
 import { stopAfter } from './slow.ts';
 import { knownTimeouts, type Timescales, weightedTimeouts } from './timescales.ts';
 
-/** A timeout that is only a constant in the code cannot be measured. Few of those are longer than a minute. */
-const unknownTimeoutUs = 70_000_000;
 /** Longer timers are more likely to be chores, such as a daily compaction, than something that clients wait for. */
 const timeoutUsMax = 300_000_000;
 /** What nobody waits for may take longer, such as the expiry of a cached value. */
@@ -34,21 +35,23 @@ export function withTimeToRecover(
 ): Scenario {
   if (!isOpen(given, 'recovery')) return drawn;
   const ms = Math.round(patienceUs(drawn, given, timescales, isBuiltIn(given, catalogue)) / 1000);
-  const boundOf = ({ name, options }: CheckSpec): string | undefined => {
-    if (name === 'progress') return Number(options.grace) > 0 ? 'grace' : 'within';
+  const settleMs = Math.max(ms, (2 * longestUs(timescales, expiryUsMax)) / 1000);
+  const patient = ({ name, options }: CheckSpec): CheckSpec => {
     const check = catalogue.checks.get(name)!;
-    const waits = check.needsQuiet || ('judge' in check && check.readsAgain);
-    return waits && options.settle === check.options?.settle?.default ? 'settle' : undefined;
-  };
-  const patient = (check: CheckSpec): CheckSpec => {
-    const bound = boundOf(check);
-    const wantedMs = bound === 'settle' ? Math.max(ms, (2 * longestUs(timescales, expiryUsMax)) / 1000) : ms;
-    const isTooShort = bound !== undefined && Number(check.options[bound]) < wantedMs;
-    return isTooShort ? { ...check, options: { ...check.options, [bound]: wantedMs } } : check;
+    const raised = (option: string, toMs: number) => ({
+      name,
+      options: { ...options, [option]: Math.max(Number(options[option]), toMs) },
+    });
+    if (name === progressCheck) return raised('within', ms);
+    const { scaledOption: option } = obligationOf(check, options);
+    return option && options[option] === check.options?.[option]?.default
+      ? raised(option, settleMs)
+      : { name, options };
   };
   const checks = drawn.checks.map(patient);
   const standbyChecks = drawn.standbyChecks?.map(patient);
-  const factor = withinMs(checks) / withinMs(drawn.checks);
+  // Every request to a program is expensive, so its phase only goes on while a check is pending.
+  const factor = isClusterOfPrograms(given) ? 1 : ms / progressMsDefault;
   const recoveryUs = Math.min(
     rounded(factor * drawn.recoveryUs),
     1000 * ms + lastPartFactor * drawn.recoveryUs,
@@ -65,9 +68,6 @@ export function laterStop(patient: Scenario, given: Scenario, catalogue: Catalog
   if (addedUs === 0 || !isOpen(given, 'workload.stopAfter') || isBuiltIn(given, catalogue)) return [];
   return [stopAfter(given, patient.durationUs + addedUs)];
 }
-
-const withinMs = (checks: readonly CheckSpec[]): number =>
-  Number(checks.find(({ name }) => name === 'progress')?.options.within ?? 1);
 
 const longestUs = (timescales: Timescales, usMax: number): number =>
   knownTimeouts(timescales).findLast((us) => us <= usMax) ?? 0;

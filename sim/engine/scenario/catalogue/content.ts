@@ -13,7 +13,10 @@ import type {
 } from '../../../check/index.ts';
 import type { Shutdown } from '../../world/machines/shutdown.ts';
 import type { KeptConnection } from '../../world/programs/accesses.ts';
+import type { ReadBackKind } from '../scenario.ts';
 import type { FactUse } from './facts.ts';
+import type { Obligation, Stage } from './obligation.ts';
+import type { Stall } from './stall.ts';
 import type { Doubt, Workload } from './workload.ts';
 
 interface CheckInfo {
@@ -21,9 +24,10 @@ interface CheckInfo {
   /** What it guarantees, in one sentence. */
   readonly about: string;
   /**
-   * Two names are special. `within` is a time limit; scenarios too short for it to expire are rejected. `grace` says for how long the
-   * run is extended while a check of the kind `eventually`, `finally` or `history` does not pass.
+   * Whether it is about safety or liveness, the stages at which it is due, and how long they wait for it. By default, the kinds `always` and
+   * `history` are about safety, and `history` does not see the probes. `finally` and `eventually` must hold at the end of the recovery phase.
    */
+  readonly obligation?: Obligation | ((options: OptionValues) => Obligation);
   readonly options?: OptionTable;
   /** The type of any option that `options` does not list. */
   readonly anyOption?: Option;
@@ -34,26 +38,15 @@ interface CheckInfo {
     options: OptionValues,
     ofWorkload: OptionValues,
   ): { readonly options: OptionValues } | { readonly message: string; readonly hint: string };
-  /** For the kind `finally`: while it fails after the recovery phase, clients stop, and the run goes on for up to its option `settle`. */
-  readonly needsQuiet?: boolean;
-  /**
-   * For the kind `finally`: whether the next reader may finish what is pending. The check is then judged after the final reads, which are
-   * repeated while it fails, for up to its option `settle` or else 100 seconds. An option `afterReads` takes precedence.
-   */
-  readonly afterReads?: boolean;
   /**
    * For the kind `finally`: an option that lists what fault-free runs end with. If a scenario with faults leaves it empty, it gets
    * the `holdings` that all such runs have in common, separated by a comma and a space, or else `nothing`.
    */
   readonly learns?: string;
-  /** For the kind `finally`: whether a violation leaves a client waiting. A wall clock that is behind is no excuse for that. */
-  readonly isAboutStalls?: boolean;
-  /** Whether it is only a default of scenarios that have faults and no script. */
-  readonly needsFaults?: boolean;
   /** Applies to every run, even if the scenario does not list it. */
   readonly everywhere?: boolean;
-  /** Whether it judges rates or proportions, which are meaningless for a few operations. Shrinking then removes only faults. */
-  readonly needsLoad?: boolean;
+  /** Whether the final reads of a cluster of programs go to each of its servers in turn. */
+  readonly comparesServers?: boolean;
   /** Set if it observes the facts of a contract, instead of exposed state. It then has the option `optional`. */
   readonly facts?: FactUse;
   /** Set if it reads what only these built-in protocols expose. */
@@ -84,10 +77,6 @@ export type Check =
        * skipped, and a pass says so. Default: yes.
        */
       hasSubject?(run: FinishedRun): boolean;
-      /** Whether the final reads are repeated, after longer and longer pauses, for as long as the check is inconclusive. */
-      readonly readsAgain?: boolean;
-      /** Whether the final reads of a cluster of programs go to each of its servers in turn. */
-      readonly comparesServers?: boolean;
       /** @param reported for a check with `facts`: what its reader has last made of them */
       judge(run: FinishedRun, options: OptionValues, reported?: unknown): Verdict;
       /** Returns the check's measurements by name. As with `finally` invariants, these are totals for the run. */
@@ -114,25 +103,33 @@ export interface FinishedRun {
   readonly healed?: ReadonlySet<string>;
   /** The start and end of the recovery phase, or `undefined` if the run ended before that phase. */
   readonly recoveryUs: { readonly from: number; readonly to: number } | undefined;
-  /** When the final reads began; undefined if there were none. */
-  readonly finalReadsUs?: number;
-  /** When servers were first restarted or cut off for the final reads; undefined if they were not. */
-  readonly finalFaultsUs?: number;
+  /** The stages that have begun since the safety phase, in order. The last one is being judged. */
+  readonly stages?: readonly { readonly name: Stage; readonly fromUs: number }[];
+  /** The faults of `readBack`, once they have begun. */
+  readonly finalFaults?: ReadBackKind;
+  /** Set once a final read or a probe has gone unserved for too long. */
+  readonly stall?: Stall | undefined;
+  /** The number of probes that have succeeded. */
+  readonly probed?: number;
   /** Set if wall clocks have stayed wrong in the recovery phase. It says whether they still are. */
   readonly wallClocks?: 'wrong' | 'corrected' | undefined;
-  /** When the recovery phase ends unless a check with `grace` extends it. */
+  /** When the recovery phase ends, unless a check that is pending extends it. */
   readonly plannedEndUs?: number;
-  /** When the faults were over, including the retransmissions that they caused. */
-  readonly faultsEndUs?: number;
   /** When the connections had sent again what the faults made them lose. */
   readonly retransmittedUs?: number;
   /** Whether the operations came from a script or test body, which may be too short to provide any evidence. */
   readonly isScripted?: boolean;
   /** Whether the system is to blame for rejecting operations. */
   readonly doubt?: Doubt | undefined;
-  /** Whether the recovery phase ended early because every client and every kind of operation had succeeded again. */
-  readonly hasRecovered?: boolean;
+  /** Whether an operation of a script has got another reply than it expects. */
+  readonly hasDiverged?: boolean;
+  /** Whether the system is a service, rather than a cluster. */
+  readonly isService?: boolean;
 }
+
+/** When a stage first began; undefined if it has not. */
+export const startOf = ({ stages }: Pick<FinishedRun, 'stages'>, stage: Stage): number | undefined =>
+  stages?.find(({ name }) => name === stage)?.fromUs;
 
 /**
  * The argument passed to a function in a scenario's `invariants`. No time passes while the function runs, so all its queries see

@@ -1,6 +1,6 @@
 /** Chooses the keys and values of the operations on a key-value store, whichever way they reach it. */
 import type { Option } from '../../../../protocols/options.ts';
-import type { Ask, GeneratorContext } from './workload.ts';
+import type { Ask, FinalOperations, GeneratorContext } from './workload.ts';
 
 export const writesOption = {
   type: 'choice',
@@ -89,3 +89,20 @@ export const keyNames = (count: number): string[] =>
 
 export const keyName = (index: number): string =>
   index < 26 ? String.fromCharCode(97 + index) : `k${index + 1}`;
+
+/**
+ * The probe of a key-value store: it writes a key, and then reads it.
+ * @param write undefined for a workload that only reads
+ */
+export async function probeKey(
+  { attempt }: FinalOperations<KeyOperation>,
+  key: string,
+  write: 'put' | 'cas' | undefined,
+  fresh: () => number,
+): Promise<unknown> {
+  const read = () => attempt({ f: 'get', key });
+  if (write === undefined) return read();
+  if (write === 'put') return (await attempt({ f: 'put', key, value: fresh() })) && read();
+  const old = await read();
+  return old && (await attempt({ f: 'cas', key, value: [old.value ?? null, fresh()] }))?.ok && read();
+}

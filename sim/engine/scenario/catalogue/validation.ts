@@ -4,6 +4,8 @@ import type { Protocol, Role } from '../../../../protocols/protocol.ts';
 import { hintFor, listed, nearest } from '../../../check/names/nearest.ts';
 import { validatePrefixes } from '../hosts.ts';
 import { readOptions, writeOption } from '../notation/options.ts';
+import type { Check } from './content.ts';
+import { checkClasses, obligationOf, stages } from './obligation.ts';
 
 type Properties = Readonly<Record<string, unknown>>;
 type Shape = Readonly<Record<string, 'string' | 'number' | 'function' | 'object'>>;
@@ -104,17 +106,40 @@ function validateCheck(check: unknown): string | undefined {
   if (error !== undefined) return error;
   const { name, kind, options = {} } = check as { name: string; kind: string; options?: Properties };
   const called = `check "${name}"`;
+  const replaced = ['afterReads', 'needsQuiet', 'readsAgain', 'needsLoad'].find(
+    (key) => key in (check as object),
+  );
+  if (replaced !== undefined) return `${called} has ${replaced}, which was removed; ${obligationHint}`;
+  const mistake = validateOptions(called, options) ?? validateObligation(called, check as Check);
+  if (mistake !== undefined) return mistake;
   switch (kind) {
     case 'always':
     case 'sometimes':
     case 'finally':
-      return validateShape('check', check, { start: 'function' }) ?? validateOptions(called, options);
+      return validateShape('check', check, { start: 'function' });
     case 'eventually':
     case 'history':
-      return validateShape('check', check, { judge: 'function' }) ?? validateOptions(called, options);
+      return validateShape('check', check, { judge: 'function' });
     default:
       return `${called} has an unknown kind, "${kind}"; ${hintFor(kind, ['always', 'sometimes', 'finally', 'eventually', 'history'])}`;
   }
+}
+
+const obligationHint =
+  "write obligation: { class: 'liveness', due: ['reads'], patienceMs: 100_000 }, or the like";
+
+function validateObligation(called: string, check: Check): string | undefined {
+  if (check.obligation === undefined) return undefined;
+  const { class: checkClass, due, patienceMs = 0 } = { ...obligationOf(check) };
+  if (!checkClasses.includes(checkClass))
+    return `${called} has an unknown class, "${checkClass}"; ${hintFor(String(checkClass), checkClasses)}`;
+  if (!Array.isArray(due) || due.every((stage) => stage === 'right-clocks'))
+    return `${called} is never due; ${obligationHint}`;
+  const unknown = due.find((stage) => !stages.includes(stage));
+  if (unknown !== undefined)
+    return `${called} is due at an unknown stage, "${unknown}"; ${hintFor(String(unknown), stages)}`;
+  if (Number.isFinite(patienceMs) && patienceMs >= 0) return undefined;
+  return `the patienceMs of ${called} must be a finite number of milliseconds, not ${patienceMs}`;
 }
 
 function validateOptions(called: string, options: Properties): string | undefined {

@@ -11,9 +11,10 @@ import type { Check } from './content.ts';
 export function withOptions<Table extends OptionTable>(
   options: Table,
   create: (values: OptionsOf<Table>) => Invariant | FinalInvariant,
+  obligation?: Check['obligation'],
 ): Check {
   const defaults = defaultsOf(options);
   const start = (values: OptionValues) => create({ ...defaults, ...values }).start();
   // All invariants from `create` are of one kind.
-  return { ...create(defaults), options, start } as Check;
+  return { ...create(defaults), options, start, ...(obligation && { obligation }) } as Check;
 }

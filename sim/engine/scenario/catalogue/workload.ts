@@ -85,10 +85,32 @@ export interface WorkloadDefinition<Client, Table extends OptionTable, Name exte
    * phase, and again if servers are then restarted or cut off.
    */
   readBack?(
-    reads: FinalReads<NoInfer<Name>>,
+    reads: FinalOperations<NoInfer<Name>>,
     context: ReaderContext<NoInfer<Table>, NoInfer<View>>,
   ): Promise<unknown>;
+  /**
+   * Does the workload's real work once on one key, and resolves with a truthy value if that has succeeded. It is called at the end of a
+   * run, when no other client is active, and must only ask for what a correct system has to grant. It is repeated until it succeeds, or the
+   * time of the check `progress` is up, which then fails.
+   */
+  probe?(
+    operations: FinalOperations<NoInfer<Name>>,
+    key: string,
+    context: ReaderContext<NoInfer<Table>, NoInfer<View>>,
+  ): Promise<unknown>;
+  /** The keys to probe. Default: all that an operation has named. If there are none, the first of `keys` is probed. */
+  probedKeys?(history: History, context: ReaderContext<NoInfer<Table>, NoInfer<View>>): readonly string[];
+  /** Releases what a client holds, so that it keeps nobody waiting. It is called for each living client once its last operation has ended. */
+  windDown?(
+    operations: FinalOperations<NoInfer<Name>>,
+    context: ReaderContext<NoInfer<Table>, NoInfer<View>>,
+  ): Promise<unknown>;
+  /** Whether its operations may use up their data, such as a stock, so that a correct system may keep refusing them. */
+  readonly mayRunDry?: boolean;
 }
+
+/** The keys that operations have named, in the order of their first use. */
+export const keysIn = (history: History): string[] => [...new Set(history.flatMap(({ key }) => key ?? []))];
 
 /**
  * Defines a {@link Workload}, and infers the types of its client, options and operations. `options` may be left out.
@@ -158,7 +180,7 @@ export type Ask<Name extends string = string> = (
   options?: { readonly isOptional?: boolean },
 ) => Promise<Reply | undefined>;
 
-/** What both `generate` and `readBack` work with. */
+/** What `generate`, `readBack`, `probe` and `windDown` all work with. */
 export interface ReaderContext<Table extends OptionTable = OptionTable, View = unknown> {
   /** What the workload's `view` has returned for this client. */
   readonly view: View;
@@ -199,8 +221,8 @@ export interface GeneratorContext<Table extends OptionTable = OptionTable, View 
   shared<T>(create: () => T): T;
 }
 
-/** The first argument of `readBack`. Operations performed through it become part of the history. */
-export interface FinalReads<Name extends string = string> {
+/** The first argument of `readBack`, `probe` and `windDown`. Operations performed through it become part of the history. */
+export interface FinalOperations<Name extends string = string> {
   /** The operations of all clients so far, including the final reads. */
   readonly history: History;
   /** Retries an operation until it succeeds. If none does for as long as the check `progress` allows, the run fails that check. */
@@ -227,8 +249,6 @@ export interface ConfiguredWorkload<Client = unknown> extends Workload<Client> {
   readonly requiredOperations?: readonly string[];
   /** Whether a sweep must show that written data is read back, for a workload that has no model to check this. */
   readonly mustReadBack?: boolean;
-  /** Whether its operations may use up their data, and so need not succeed again after the faults. */
-  readonly mayRunDry?: boolean;
   /** Prepares a client. It is called for one client at a time, and no fault begins until all are done. */
   setUp?(context: WorkloadContext<Client>, host: Host<never>): Promise<SetUpFailure | undefined>;
   /** Renews what may have expired while the set-up has waited. It is called for each client once all are prepared, if there was a wait. */
@@ -296,6 +316,8 @@ export interface WorkloadContext<Client = unknown> {
 
   /** Whether the faults are over. Available only in simulations. */
   readonly isRecovering?: boolean;
+  /** Whether the clients have been told to stop. Available only in simulations. */
+  haveStopped?(): boolean;
   /** The position of the server that the final reads should go to, if they compare servers. Available only in simulations. */
   readonly serverToRead?: number | undefined;
   /** Whether a fault has changed a clock. Available only in simulations. */

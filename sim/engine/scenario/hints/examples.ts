@@ -19,6 +19,7 @@ export const generalExamples: readonly string[] = [
   'core: all',
   'core: [n1, n2]',
   'readBack: restart',
+  'probes: twice',
   'ties: fifo',
   'warnings: fail',
   'temporary: [network.loss]',

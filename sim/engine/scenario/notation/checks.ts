@@ -4,10 +4,13 @@ import type { OptionValues } from '../../../../protocols/options.ts';
 import { didYouMean, listed } from '../../../check/names/nearest.ts';
 import { type Catalogue, isBuiltIn, lookUp } from '../catalogue/catalogue.ts';
 import type { Check } from '../catalogue/content.ts';
+import { obligationOf } from '../catalogue/obligation.ts';
 import type { Workload } from '../catalogue/workload.ts';
 import type { Issue, Path, ProblemDetails } from '../problem.ts';
+import { progressCheck } from '../progress-bound.ts';
 import { removalHint } from '../removed.ts';
 import type { CheckSpec } from '../scenario.ts';
+import { isComparedSerially } from '../self-model.ts';
 import { unknownName } from './issues.ts';
 import { readOptions } from './options.ts';
 import type { Sections, WrittenCheck } from './schema.ts';
@@ -85,8 +88,10 @@ class CheckResolver {
 
   /** A default check is left out if it is for other protocols, and may do without its facts. */
   #defaultCheck(name: string, { checkOptions }: Workload): CheckSpec[] {
-    const { facts, protocols, needsFaults } = this.#catalogue.checks.get(name) ?? {};
+    const { facts, protocols } = this.#catalogue.checks.get(name) ?? {};
     const { nemesis, faults = [], workload } = this.#sections;
+    // The experiments of `model: self` have no recovery phase.
+    const needsFaults = name === progressCheck && isComparedSerially(workload ?? {});
     if (needsFaults && ((nemesis === undefined && faults.length === 0) || workload?.script !== undefined))
       return [];
     if (protocols !== undefined && !isBuiltIn({ machines: this.#sections.machines }, this.#catalogue))
@@ -115,10 +120,7 @@ class CheckResolver {
     if (written?.model === undefined || checks === undefined || workload === undefined) return;
     const usual = this.#catalogue.workloads.get(workload.name)?.checks ?? [];
     const added = workload.checks.filter(
-      (name) =>
-        !usual.includes(name) &&
-        !this.#catalogue.checks.get(name)?.facts &&
-        !this.#catalogue.checks.get(name)?.needsFaults,
+      (name) => !usual.includes(name) && !this.#catalogue.checks.get(name)?.facts,
     );
     const readsModel = ({ name }: CheckSpec) => {
       const check = this.#catalogue.checks.get(name)!;
@@ -222,33 +224,32 @@ class CheckResolver {
     return false;
   }
 
-  /** If a check's `within` is too long to expire in the phase that it judges, returns that phase. Such a check could never fail. */
+  /** If a check's time limit is too long to expire in the phase that it judges, returns that phase. Such a check could never fail. */
   #excess(
-    { kind }: Check,
-    { within, grace = 0 }: OptionValues,
-  ): { phase: string; phaseUs: number } | undefined {
+    check: Check,
+    options: OptionValues,
+  ): { option: string; phase: string; phaseUs: number } | undefined {
     const { duration, recovery, regression } = this.#sections;
+    const { boundOption: option } = obligationOf(check, options);
     // A shrunk failure may have lost its recovery phase.
-    if (typeof within !== 'number' || regression !== undefined || kind === 'history') return undefined;
+    if (option === undefined || regression !== undefined) return undefined;
     if (duration === undefined || recovery === undefined) return undefined;
-    // With `grace`, the run is extended as needed. That does not help a script, which would have no operations left by then.
-    if (Number(grace) > 0 && this.#sections.workload?.script === undefined) return undefined;
-    const isLate = kind === 'eventually' || kind === 'finally';
-    const [phaseUs, phase] = isLate ? [recovery, 'recovery phase'] : [duration + recovery, 'run'];
-    return phaseUs === 0 || within * 1000 < phaseUs ? undefined : { phase, phaseUs };
+    const [phaseUs, phase] =
+      check.kind === 'always' ? [duration + recovery, 'run'] : [recovery, 'recovery phase'];
+    return phaseUs === 0 || Number(options[option]) * 1000 < phaseUs ? undefined : { option, phase, phaseUs };
   }
 
   #checkBound(check: Check, options: OptionValues, path: Path): void {
     const excess = this.#excess(check, options);
     if (excess === undefined) return;
-    const { phase, phaseUs } = excess;
+    const { option, phase, phaseUs } = excess;
     const max = formatDuration(phaseUs);
     const half = formatDuration(Math.ceil(phaseUs / 2000) * 1000);
-    this.#reject([...path, 'within'], {
+    this.#reject([...path, option], {
       code: 'out-of-range',
       max,
-      message: `${check.name} allows ${formatDuration(Number(options.within) * 1000)}, but the ${phase} lasts only ${max}`,
-      hint: `make the ${phase} longer, or write ${check.name}: { within: ${half} }`,
+      message: `${check.name} allows ${formatDuration(Number(options[option]) * 1000)}, but the ${phase} lasts only ${max}`,
+      hint: `make the ${phase} longer, or write ${check.name}: { ${option}: ${half} }`,
     });
   }
 

@@ -20,12 +20,13 @@ import type { Issue, Path, ProblemDetails } from '../problem.ts';
 import { type CheckSpec, idle, type Scenario, type WorkloadSpec } from '../scenario.ts';
 import { isComparedSerially } from '../self-model.ts';
 import { resolveChecks } from './checks.ts';
-import { assumptionsOf, readsBack, withDefaults, withoutMajority } from './defaults.ts';
+import { assumptionsOf, withDefaults, withoutMajority } from './defaults.ts';
 import { hostIssues } from './host-mentions.ts';
 import { check as checkValue, unknownKey, unknownName } from './issues.ts';
 import { readOptions } from './options.ts';
 import type { Sections } from './schema.ts';
 import type { DataMap } from './source.ts';
+import { stageIssues } from './stages.ts';
 import { formatDuration } from './units.ts';
 import { optionValue } from './values.ts';
 import { workloadIssues, workloadOf } from './workload-model.ts';
@@ -77,7 +78,6 @@ class Resolver {
     const nodes = system && this.#nodes(system, this.#sections.nodes, ['nodes']);
     const options = system && this.#options(this.#sections.options, system.options, ['options']);
     const workload = this.#workload(system, isMap(written.workload) ? written.workload : {});
-    if (workload !== undefined && !('recovery' in written)) this.#fitRecovery(workload.info);
     const { checks, standbyChecks, issues } = resolveChecks(
       this.#sections,
       written,
@@ -98,7 +98,9 @@ class Resolver {
     )
       this.#checkBudget(nodes);
     this.#checkSeeds();
-    this.#checkReadBack();
+    if (workload && checks)
+      this.issues.push(...stageIssues(this.#sections, workload.info, checks, this.#catalogue));
+    this.#checkRoles(system);
     this.#checkDate();
     const { invariants = {}, machines } = this.#sections;
     if (machines !== undefined || !('machines' in written))
@@ -123,7 +125,7 @@ class Resolver {
     const { schema, name, about, machines, duration, recovery, network, clocks, disk } = this.#sections;
     const { faults, nemesis, seeds, expect, limits, ties, atLeast, core, buggify, without, spares } =
       this.#sections;
-    const { regression, invariants, readBack, temporary, warnings, date, assumes } = this.#sections;
+    const { regression, invariants, readBack, probes, temporary, warnings, date, assumes } = this.#sections;
     if (schema === undefined || name === undefined || about === undefined || machines === undefined)
       return undefined;
     if (nodes === undefined || options === undefined || workload === undefined || checks === undefined)
@@ -149,6 +151,7 @@ class Resolver {
       ...(temporary && { temporary: Object.fromEntries(temporary.map((path) => [path, true])) }),
       core,
       ...(readBack && { readBack }),
+      ...(probes && { probes }),
       network,
       clocks,
       disk,
@@ -357,12 +360,6 @@ class Resolver {
     });
   }
 
-  /** If the operations of a workload may take long, the default recovery phase has room for two of them. */
-  #fitRecovery({ checkOptions }: Workload): void {
-    const withinUs = 1000 * Number(checkOptions?.progress?.within ?? 0);
-    this.#sections = { ...this.#sections, recovery: Math.max(this.#sections.recovery!, 2 * withinUs) };
-  }
-
   #checkTimes(): void {
     const { duration, faults = [] } = this.#sections;
     for (const [index, { atUs = 0 }] of faults.entries()) {
@@ -462,12 +459,12 @@ class Resolver {
     }
   }
 
-  #checkReadBack(): void {
-    const { readBack, machines, workload } = this.#sections;
-    if (readBack === undefined || machines === undefined || workload === undefined) return;
-    if (readsBack(machines, workload)) return;
-    const message = `readBack has no effect together with ${isComparedSerially(workload) ? 'model: self' : 'machines that are not a cluster'}`;
-    this.#reject(['readBack'], { code: 'no-effect', message, hint: 'remove it' });
+  #checkRoles(system: System | undefined): void {
+    if (system === undefined) return;
+    const known = Object.keys(system.roles);
+    for (const [index, role] of (this.#sections.atLeast?.roles ?? []).entries())
+      if (!known.includes(role))
+        this.issues.push(unknownName('role', role, known, ['atLeast', 'roles', index]));
   }
 
   /** The invariants of protocols compare clocks with the usual start. */

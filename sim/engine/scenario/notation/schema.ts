@@ -16,6 +16,7 @@ import { machinesSection } from '../machines/section.ts';
 import {
   type Expectation,
   failsWithinDefault,
+  probeTimings,
   readBackKinds,
   type ScriptedOperation,
   temporarySettings,
@@ -289,6 +290,12 @@ const atLeast = map({
     .prefault('0%')
     .describe('The minimum proportion of operations that overlap another one on the same key.'),
   faults: whole(0, 1_000_000).prefault(0).describe('The minimum number of faults that had an effect.'),
+  roles: z
+    .array(text(100)).readonly()
+    .optional()
+    .describe(
+      'The roles, or entries of `machines`, that must take part in some run. Default: all of a cluster.',
+    ),
 }).describe(
   'The minimum activity that a typical run must show; with less, the verdict is inconclusive. Normally the median ' +
     'over all seeds must reach these values. If the seeds choose random settings, a tenth of the runs is enough. If they ' +
@@ -357,7 +364,7 @@ export const scenarioFile = map({
     .prefault('5s')
     .describe(
       'The length of the recovery phase, which follows the safety phase. During recovery, the system must make ' +
-        'progress again. The default is longer for a workload whose operations may wait, such as `lock`.',
+        'progress again. The phase goes on for as long as a check is pending.',
     ),
   temporary: z
     .array(nameOf('setting', temporarySettings))
@@ -384,6 +391,13 @@ export const scenarioFile = map({
         'data. The default is `none` if the workload has a script. Otherwise it is `reads`, and half of the seeds add ' +
         'the harshest restart that the nemesis allows. If the seeds choose a random duration and the nemesis may ' +
         'partition the servers, most seeds use `failovers` instead.',
+    ),
+  probes: nameOf('timing', probeTimings)
+    .optional()
+    .describe(
+      "When one client must get the workload's work done on every key, for the check `progress`. `last` is after all " +
+        'final reads, and `twice` is before the faults of `readBack` as well. By default, most seeds use `last`, and ' +
+        'some use `twice`. With `readBack: none`, or a script without `readBack`, the default is `none`.',
     ),
   network: network.prefault({}),
   clocks: clocks.prefault({}),
@@ -438,7 +452,7 @@ export const scenarioFile = map({
     .describe(
       'Marks this file as a regression test, and names the check that the shrunk failure violated when it was saved. A ' +
         "sweep then also runs the file's operations and faults with different timings, and passes if none of those runs " +
-        'violates a check.',
+        'violates a check, that check holds, and the system still serves its clients.',
     ),
 });
 

@@ -25,8 +25,10 @@ export function workloadOf(spec: WorkloadSpec, catalogue: Catalogue): Configured
       model,
       checks: [...new Set(['linearizable', ...replicationChecks, ...workload.checks])],
     };
+  // Runs that are compared serially have final operations of their own.
+  const { probe: _, ...compared } = workload;
   return {
-    ...workload,
+    ...compared,
     model,
     mayRunDry: true,
     checks: notationsOf(catalogue).flatMap((notation) => notation.selfModelChecks(workload)),

@@ -72,6 +72,7 @@ function writeSections(scenario: Scenario, catalogue: Catalogue): WrittenScenari
   const vary = (scenario.varied ?? []).flatMap(({ path, alternatives }) =>
     alternatives ? [[path, alternatives.map(({ value }) => value as Json)] as const] : [],
   );
+  const { roles, ...atLeast } = scenario.atLeast;
   return {
     schema: scenario.schema,
     name,
@@ -89,6 +90,7 @@ function writeSections(scenario: Scenario, catalogue: Catalogue): WrittenScenari
     ...(scenario.temporary && { temporary: temporarySettings.filter((path) => scenario.temporary![path]) }),
     core: typeof scenario.core === 'string' ? scenario.core : [...scenario.core],
     ...(scenario.readBack && { readBack: scenario.readBack }),
+    ...(scenario.probes && { probes: scenario.probes }),
     network: writeNetwork(network),
     clocks: writeClocks(scenario.clocks),
     disk: {
@@ -119,7 +121,11 @@ function writeSections(scenario: Scenario, catalogue: Catalogue): WrittenScenari
     ...(scenario.warnings && { warnings: scenario.warnings }),
     limits,
     ties,
-    atLeast: { ...scenario.atLeast, overlapping: formatOdds(scenario.atLeast.overlapping) },
+    atLeast: {
+      ...atLeast,
+      overlapping: formatOdds(atLeast.overlapping),
+      ...(roles && { roles: [...roles] }),
+    },
     ...(scenario.regression !== undefined && { regression: scenario.regression }),
     ...structuredClone(valuesFor(pluginKeys(catalogue, 'sections'), scenario)),
   };

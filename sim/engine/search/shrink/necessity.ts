@@ -4,7 +4,7 @@ import type { Outcome } from '../../run/outcome.ts';
 import type { Scenario } from '../../scenario/index.ts';
 import type { TimedFault } from '../../world/spec.ts';
 import { parseSeed } from '../seed.ts';
-import { mayHideViolation } from '../sweep.ts';
+import { isUnjudged } from '../sweep.ts';
 import { retimed } from '../timings.ts';
 import { minimal } from './minimal.ts';
 import { type NeededSetting, unusualSettings } from './needed-settings.ts';
@@ -102,7 +102,7 @@ export async function neededSettings(shrinker: Shrinker): Promise<NeededSetting[
       const [scenario, seed] = passes === 0 ? [usual, shrinker.seed] : withTiming(shrinker, usual, passes);
       const outcome = await shrinker.attempt(scenario, seed);
       // A run that has ended early for another reason says nothing about the check.
-      if (outcome === undefined || outcome.violations.length > 0 || mayHideViolation(outcome)) break;
+      if (outcome === undefined || outcome.violations.length > 0 || isUnjudged(outcome)) break;
     }
     if (passes > timings) needed.push(setting);
   }

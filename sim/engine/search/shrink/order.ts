@@ -1,7 +1,7 @@
 /** What "smaller" means. Shrinking only accepts a failure that is smaller by this order, so it cannot go round in circles. */
 import { conditions } from '../../scenario/conditions.ts';
 import { serverCount } from '../../scenario/hosts.ts';
-import { readBackKinds, type Scenario } from '../../scenario/scenario.ts';
+import { probeTimings, readBackKinds, type Scenario } from '../../scenario/scenario.ts';
 import type { Fault } from '../../world/spec.ts';
 
 /** A scenario that shrinking tries. */
@@ -21,6 +21,7 @@ const measures: Readonly<Record<string, (scenario: Scenario, drawnSettings: numb
   servers: serverCount,
   clients: ({ workload }) => workload.clients,
   'harshness of the final reads': ({ readBack = 'none' }) => readBackKinds.indexOf(readBack),
+  probes: ({ probes = 'none' }) => probeTimings.indexOf(probes),
   duration: ({ durationUs, recoveryUs }) => durationUs + recoveryUs,
   'other sources of chance': (scenario) => {
     const { network, disk, ties } = scenario;

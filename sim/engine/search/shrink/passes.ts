@@ -7,6 +7,7 @@ import {
   beginsLater,
   endsEarlier,
   fewerClients,
+  fewerProbes,
   fewerServers,
   milderFaults,
   milderReadBack,
@@ -66,6 +67,7 @@ const faults: Pass = { name: 'faults', run: (shrinker) => removeFaults(shrinker)
 const finalReads: Pass = {
   name: 'final reads',
   async run(shrinker) {
+    for (const scenario of fewerProbes(shrinker.best)) if (await shrinker.tryOnce(scenario)) break;
     for (const scenario of milderReadBack(shrinker.best)) if (await shrinker.tryOnce(scenario)) return;
   },
 };
@@ -75,11 +77,11 @@ const witnesses: Pass = {
   name: 'witnesses',
   applies: mayRemoveOperations,
   async run(shrinker) {
-    const { isCostly, isClusterOfPrograms, hasDeadline } = shrinker.traits;
+    const { isCostly, isClusterOfPrograms, isLiveness } = shrinker.traits;
     const otherSeeds = shrinker.otherSeeds > 0 && !isCostly && !isClusterOfPrograms ? witnessSeeds : 0;
     const script = scriptOf(shrinker);
     for (const wanted of witnessScripts(script, shrinker.violation))
-      if (await tryScript(shrinker, withPartners(script, wanted, !hasDeadline), otherSeeds)) return;
+      if (await tryScript(shrinker, withPartners(script, wanted, !isLiveness), otherSeeds)) return;
   },
 };
 
@@ -123,7 +125,7 @@ const operations: Pass = {
 /** Cuts off the ends of groups. A client may crash at any time, so a correct system stays safe, but it need not make progress. */
 const groupEnds: Pass = {
   name: 'ends of groups',
-  applies: (traits) => mayRemoveOperations(traits) && !traits.hasDeadline,
+  applies: (traits) => mayRemoveOperations(traits) && !traits.isLiveness,
   async run(shrinker) {
     for (const group of groupsOf(scriptOf(shrinker)).reverse()) {
       const script = scriptOf(shrinker);

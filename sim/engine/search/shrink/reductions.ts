@@ -8,6 +8,7 @@ import { hostsIn, restrictedTo, withExistingHosts } from '../../scenario/hosts-n
 import type { Scenario } from '../../scenario/index.ts';
 import type { System } from '../../scenario/machines/system.ts';
 import { rounded } from '../../scenario/notation/units.ts';
+import { progressCheck } from '../../scenario/progress-bound.ts';
 import { readBackKinds } from '../../scenario/scenario.ts';
 import type { Distribution, Fault, TimedFault } from '../../world/spec.ts';
 import { groupsBeginning } from './groups.ts';
@@ -43,10 +44,10 @@ export function* endsEarlier(
   }
 }
 
-/** The final reads come right after the safety phase, or after the last entry of the script. */
+/** The final reads or the probes come right after the safety phase, or after the last entry of the script. */
 function* readsBackEarlier(scenario: Scenario): Iterable<Scenario> {
-  const { durationUs, recoveryUs, faults, workload, readBack = 'none' } = scenario;
-  if (readBack === 'none') return;
+  const { durationUs, recoveryUs, faults, workload, readBack = 'none', probes, regression } = scenario;
+  if (readBack === 'none' && probes === undefined && regression !== progressCheck) return;
   if (recoveryUs > 0) yield withoutRecovery(scenario);
   const lastUs = [...faults, ...(workload.script ?? [])].reduce(
     (last, { atUs = 0 }) => Math.max(last, atUs),
@@ -61,6 +62,12 @@ export function* milderReadBack(scenario: Scenario): Iterable<Scenario> {
   const milder = readBackKinds.slice(0, readBackKinds.indexOf(scenario.readBack ?? 'none'));
   // A scenario that allows a restart need not allow partitions.
   for (const readBack of milder) if (readBack !== 'failovers') yield { ...scenario, readBack };
+}
+
+/** Tries the scenario with no more probes than its check needs, or without those before the final faults. */
+export function* fewerProbes({ probes = 'none', ...scenario }: Scenario): Iterable<Scenario> {
+  if (probes !== 'none') yield scenario;
+  if (probes === 'twice') yield { ...scenario, probes: 'last' };
 }
 
 /** Removes faults after the end, which would be invalid in a file. */

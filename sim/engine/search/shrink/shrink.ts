@@ -8,6 +8,7 @@ import { focusedOn } from '../../run/judging/causes.ts';
 import type { Outcome } from '../../run/outcome.ts';
 import { faultPlanOf, firstDifference, planOf, withScript } from '../../run/plan.ts';
 import type { ChosenSetting } from '../../run/settings/chosen.ts';
+import { classOf } from '../../scenario/catalogue/obligation.ts';
 import { isClient } from '../../scenario/hosts.ts';
 import type { Scenario, ScriptedOperation } from '../../scenario/index.ts';
 import { asRegression } from '../../scenario/regression.ts';
@@ -62,7 +63,7 @@ export async function shrink(
     return shrunk && { ...facts, ...shrunk };
   };
   // Scripted clients would catch up after a fault, whereas those of a workload keep their pace.
-  if (options.catalogue.checks.get(check)?.needsLoad) return keeping({ keptOperations: 'needs-load' });
+  if (classOf(check, options.catalogue) === 'rate') return keeping({ keptOperations: 'needs-load' });
   let planned: Outcome;
   try {
     planned = await trial(planOf(scenario, outcome), outcome.seed, 'full');

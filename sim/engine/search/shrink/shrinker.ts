@@ -5,6 +5,7 @@ import { invariant } from '../../kernel/invariant.ts';
 import { focusedOn } from '../../run/judging/causes.ts';
 import type { Outcome } from '../../run/outcome.ts';
 import type { Catalogue } from '../../scenario/catalogue/catalogue.ts';
+import { classOf } from '../../scenario/catalogue/obligation.ts';
 import { hasShortRuns, isClusterOfPrograms } from '../../scenario/cluster.ts';
 import type { Scenario } from '../../scenario/index.ts';
 import { systemOf } from '../../scenario/machines/system.ts';
@@ -48,10 +49,8 @@ export interface ShrinkOptions {
 export interface FailureTraits {
   /** The check judges rates, so the load and the capacity of the system must stay as they are. */
   readonly needsLoad: boolean;
-  /** The check belongs to the recovery phase. */
-  readonly isLiveness: boolean;
   /** The check requires something to happen in time, which a client that stops halfway might prevent. */
-  readonly hasDeadline: boolean;
+  readonly isLiveness: boolean;
   /** Every run needs a long wait for its verdict. */
   readonly isCostly: boolean;
   /** The servers are ordinary programs, so runs are slow. */
@@ -62,13 +61,11 @@ export interface FailureTraits {
 }
 
 function traitsOf(scenario: Scenario, violation: Violation, catalogue: Catalogue): FailureTraits {
-  const { kind, needsLoad = false, options = {} } = catalogue.checks.get(violation.check) ?? {};
-  const isLiveness = kind === 'eventually' || kind === 'finally';
+  const checkClass = classOf(violation.check, catalogue);
   const plugins: readonly SearchPlugin[] = catalogue.plugins;
   return {
-    needsLoad,
-    isLiveness,
-    hasDeadline: isLiveness || 'within' in options || 'grace' in options,
+    needsLoad: checkClass === 'rate',
+    isLiveness: checkClass === 'liveness',
     isCostly: plugins.some((plugin) => plugin.isSlowToShow?.(violation)),
     isClusterOfPrograms: isClusterOfPrograms(scenario),
     hasShortRuns: hasShortRuns(scenario),
@@ -222,7 +219,7 @@ export class Shrinker {
    */
   isTelling(outcome: Outcome | undefined): boolean {
     const isExcused =
-      this.traits.hasDeadline && outcome?.unexpectedReplies !== undefined && outcome.verdict !== 'passed';
+      this.traits.isLiveness && outcome?.unexpectedReplies !== undefined && outcome.verdict !== 'passed';
     return outcome !== undefined && !isExcused;
   }
 

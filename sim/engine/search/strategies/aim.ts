@@ -1,7 +1,7 @@
 /** What several strategies use to aim faults: the timeouts of the protocol, its acknowledgments, and restarts that take no time. */
 
 import type { RandomStream } from '../../kernel/choices.ts';
-import type { Stage } from '../../run/strategy.ts';
+import type { RunContext } from '../../run/strategy.ts';
 import { isCluster } from '../../scenario/cluster.ts';
 import type { Nemesis, PlannedFault } from '../../world/faults/nemesis.ts';
 import type { Machine } from '../../world/machines/machine.ts';
@@ -12,7 +12,7 @@ import type { World } from '../../world/world.ts';
 import { killOf } from './events/kill-moments.ts';
 
 /** Learns timeouts while the run goes on, so that they include those which a seed has drawn, and those which only follow a fault. */
-export function watchTimeouts({ world, scenario }: Pick<Stage, 'world' | 'scenario'>): Timeouts {
+export function watchTimeouts({ world, scenario }: Pick<RunContext, 'world' | 'scenario'>): Timeouts {
   const timeouts = new Timeouts();
   // Only the timers of a cluster are worth aiming at. Those of a database mostly belong to its connection pools.
   if (isCluster(scenario)) world.observers.subscribe({ wait: (us) => timeouts.note(us) });

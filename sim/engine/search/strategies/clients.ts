@@ -2,7 +2,7 @@
  * Strikes clients while they are busy, and lets them have several calls in flight. A client library is part of its protocol: it may
  * write to a quorum, run the steps of a saga, or number its requests.
  */
-import type { Stage, Strategy } from '../../run/strategy.ts';
+import type { RunContext, Strategy } from '../../run/strategy.ts';
 import { runsClientCode } from '../../scenario/cluster.ts';
 import { isOpen } from '../../scenario/open.ts';
 import type { Nemesis } from '../../world/faults/nemesis.ts';
@@ -33,7 +33,7 @@ export const clients: Strategy = {
   },
 };
 
-function strikeBusyClients({ world, faults }: Stage, nemesis: Nemesis): void {
+function strikeBusyClients({ world, faults }: RunContext, nemesis: Nemesis): void {
   const random = world.choices.stream('clients');
   const kinds = someOf<StoppingKind>(['kill', 'kill', 'pause', 'partition'], random);
   // In half of the runs, a crashed client is back at once, while its old messages are still under way.

@@ -4,7 +4,7 @@
  */
 import type { Choices } from '../../kernel/choices.ts';
 import { type ChosenSetting, createSetting } from '../../run/settings/chosen.ts';
-import type { Stage, Strategy } from '../../run/strategy.ts';
+import type { RunContext, Strategy } from '../../run/strategy.ts';
 import { formatDuration, formatPpm } from '../../scenario/notation/units.ts';
 import { isOpen } from '../../scenario/open.ts';
 import type { Scenario } from '../../scenario/scenario.ts';
@@ -62,7 +62,7 @@ export const clocks: Strategy = {
   },
 };
 
-function startWithStandingErrors(stage: Stage, nemesis: Nemesis): void {
+function startWithStandingErrors(stage: RunContext, nemesis: Nemesis): void {
   const { offsetUsMax, driftPpmMax } = nemesis.spec.faults.find(({ kind }) => kind === 'clock')!;
   if ((offsetUsMax ?? driftPpmMax) === undefined) startServerFaults(stage, nemesis);
   else startThinned(nemesis, stage.world, 4, 'clock');

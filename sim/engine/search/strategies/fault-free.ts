@@ -9,7 +9,7 @@
 
 import type { EventHandle } from '../../kernel/event-queue.ts';
 import type { Outcome } from '../../run/outcome.ts';
-import type { Stage, Strategy } from '../../run/strategy.ts';
+import type { RunContext, Strategy } from '../../run/strategy.ts';
 import type { Sampler } from '../../world/distribution.ts';
 import { type EventOrder, longest } from '../../world/event-order.ts';
 import type { Nemesis } from '../../world/faults/nemesis.ts';
@@ -62,7 +62,7 @@ const isEnvironment = (label: string): boolean =>
  * Lets each server crash before any of its effects, and restarts it soon. Only if the nemesis of the scenario could do so:
  * otherwise the protocol need not survive it.
  */
-function offerCrashes({ world, scenario, nemesis, seed }: Stage): void {
+function offerCrashes({ world, scenario, nemesis, seed }: RunContext): void {
   const permissions = nemesis?.permissions;
   // A shrunk scenario has no nemesis, but keeps the crashes of its seed.
   const hasCrashes = [...seed.changes.keys()].some((label) => label.endsWith(' crashes'));
@@ -88,7 +88,7 @@ function offerCrashes({ world, scenario, nemesis, seed }: Stage): void {
 }
 
 /** Collects the seeds of all runs that differ from this one in one more choice, after the last change that its seed names. */
-export function observeAlternatives({ world, scenario, seed, nemesis }: Stage): () => readonly string[] {
+export function observeAlternatives({ world, scenario, seed, nemesis }: RunContext): () => readonly string[] {
   const seeds: string[] = [];
   const drawn = new Set<string>();
   let ahead = [...seed.changes.values()].reduce((sum, { size }) => sum + size, 0);

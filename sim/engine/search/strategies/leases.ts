@@ -7,7 +7,7 @@
 import { isLong, type LockHold, type LockLog } from '../../../check/index.ts';
 import type { RandomStream } from '../../kernel/choices.ts';
 import { createSetting } from '../../run/settings/chosen.ts';
-import type { Stage, Strategy } from '../../run/strategy.ts';
+import type { RunContext, Strategy } from '../../run/strategy.ts';
 import { callsFunctions } from '../../scenario/cluster.ts';
 import { formatDuration } from '../../scenario/notation/units.ts';
 import { writeDistribution } from '../../scenario/notation/write-values.ts';
@@ -82,7 +82,7 @@ interface Stop {
 }
 
 class HolderStops {
-  readonly #stage: Stage;
+  readonly #stage: RunContext;
   readonly #nemesis: Nemesis;
   readonly #locks: LockLog;
   readonly #random: RandomStream;
@@ -99,7 +99,7 @@ class HolderStops {
   #onTurn: (() => void) | undefined;
   #onEffect: ((machine: Machine) => void) | undefined;
 
-  constructor(stage: Stage, nemesis: Nemesis, locks: LockLog) {
+  constructor(stage: RunContext, nemesis: Nemesis, locks: LockLog) {
     this.#stage = stage;
     this.#nemesis = nemesis;
     this.#locks = locks;

@@ -9,7 +9,7 @@
 
 import type { HostId } from '../../../../protocols/host.ts';
 import type { RandomStream } from '../../kernel/choices.ts';
-import type { Stage, Strategy } from '../../run/strategy.ts';
+import type { RunContext, Strategy } from '../../run/strategy.ts';
 import { isCluster } from '../../scenario/cluster.ts';
 import { replicasAmong } from '../../scenario/hosts.ts';
 import { isOpen } from '../../scenario/open.ts';
@@ -64,7 +64,7 @@ const patience = 5;
 
 /** Cuts off one minority of the replicas after another. Servers of other roles stay with the majority, which could not work without them. */
 class Splits {
-  readonly #stage: Stage;
+  readonly #stage: RunContext;
   readonly #nemesis: Nemesis;
   readonly #timeouts: Timeouts;
   readonly #endings: readonly Ending[];
@@ -88,7 +88,7 @@ class Splits {
   /** What the current split still waits for. */
   #left = { writes: 0, messages: 0, lateFromUs: Infinity, end: (_victim?: HostId) => {} };
 
-  constructor(stage: Stage, nemesis: Nemesis, replicas: readonly HostId[]) {
+  constructor(stage: RunContext, nemesis: Nemesis, replicas: readonly HostId[]) {
     this.#stage = stage;
     this.#nemesis = nemesis;
     this.#replicas = replicas;

@@ -2,7 +2,7 @@
 
 import type { RandomStream } from '../../kernel/choices.ts';
 import { drawable } from '../../kernel/choices.ts';
-import type { Stage } from '../../run/strategy.ts';
+import type { RunContext } from '../../run/strategy.ts';
 import type { Nemesis } from '../../world/faults/nemesis.ts';
 import type { Machine } from '../../world/machines/machine.ts';
 import type { Timeouts } from '../../world/machines/timeouts.ts';
@@ -59,7 +59,7 @@ const eventsPerHit = 100;
 const heldTimeoutsMax = 8;
 
 export class MessageFaults {
-  readonly #stage: Stage;
+  readonly #stage: RunContext;
   readonly #nemesis: Nemesis;
   readonly #timeouts: Timeouts;
   readonly #style: Style;
@@ -73,7 +73,7 @@ export class MessageFaults {
   #count = 0;
 
   /** @param owner begins the labels of its faults, if a run may have another instance */
-  constructor(stage: Stage, nemesis: Nemesis, style: Style, owner?: string) {
+  constructor(stage: RunContext, nemesis: Nemesis, style: Style, owner?: string) {
     this.#prefix = owner === undefined ? '' : `${owner} `;
     this.#stage = stage;
     this.#nemesis = nemesis;

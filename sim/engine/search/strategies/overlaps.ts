@@ -4,7 +4,7 @@
  */
 
 import type { HostId } from '../../../../protocols/host.ts';
-import type { Stage, Strategy } from '../../run/strategy.ts';
+import type { RunContext, Strategy } from '../../run/strategy.ts';
 import { isCluster } from '../../scenario/cluster.ts';
 import { replicasAmong } from '../../scenario/hosts.ts';
 import { createSampler } from '../../world/distribution.ts';
@@ -37,7 +37,7 @@ export const overlaps: Strategy = {
 const faultsPerBridge = 4;
 
 /** Splits the replicas again and again into two sides that only reach the machine in the middle; or two, if their number is even. */
-function keepBridging(stage: Stage, nemesis: Nemesis, replicas: readonly HostId[]): void {
+function keepBridging(stage: RunContext, nemesis: Nemesis, replicas: readonly HostId[]): void {
   const { world, faults } = stage;
   const random = world.choices.stream('overlaps');
   const splitsClients = random.below(2) === 1;

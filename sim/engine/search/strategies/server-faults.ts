@@ -1,4 +1,4 @@
-import type { Stage } from '../../run/strategy.ts';
+import type { RunContext } from '../../run/strategy.ts';
 import type { Nemesis } from '../../world/faults/nemesis.ts';
 import { startThinned } from './aim.ts';
 import { majorities } from './majorities.ts';
@@ -9,7 +9,7 @@ import { quorums } from './quorums.ts';
  * Starts the faults of servers, for a strategy that is about something else. In most seeds another strategy aims them, so that the bugs
  * which need both are found, and the seed is not lost for those that need only the other.
  */
-export function startServerFaults(stage: Stage, nemesis: Nemesis): void {
+export function startServerFaults(stage: RunContext, nemesis: Nemesis): void {
   const { world, scenario, settings } = stage;
   const random = world.choices.stream('faults of servers');
   const subject = { ...scenario, varied: settings.map(({ path }) => ({ path })) };

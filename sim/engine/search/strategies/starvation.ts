@@ -3,7 +3,7 @@
  * also stops the heartbeats, and then the system no longer relies on the link. If a majority is affected, operations time out
  * halfway, and leave their traces on a minority.
  */
-import type { Stage } from '../../run/strategy.ts';
+import type { RunContext } from '../../run/strategy.ts';
 import { createSampler } from '../../world/distribution.ts';
 import type { Nemesis } from '../../world/faults/nemesis.ts';
 import type { MessageKind } from '../../world/network/packet.ts';
@@ -17,7 +17,7 @@ const delayUsChoices = [10_000, 20_000, 40_000, 80_000, 160_000, 320_000];
  * with similar gaps in between. None persists into the recovery phase: no protocol can replace a leader that loses nothing but its
  * replies to clients.
  */
-export function starveMessages(stage: Stage, nemesis: Nemesis): void {
+export function starveMessages(stage: RunContext, nemesis: Nemesis): void {
   const { world, faults, phases, scenario } = stage;
   const { permissions } = nemesis;
   const { every, lasts, targets } = scenario.nemesis!;

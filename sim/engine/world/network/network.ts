@@ -53,6 +53,8 @@ export class Network {
   readonly wire: Wire;
   readonly path: NetworkPath;
   readonly counters: NetworkCounters;
+  /** The pairs of machines between which a packet has been delivered. */
+  readonly #talked = new Set<number>();
   /** Names that lookups resolve to another machine than their own, as after the failover of a database. */
   readonly aliases = new Map<string, string>();
   readonly #context: NetworkContext;
@@ -172,7 +174,13 @@ export class Network {
     if (packet.flip !== 0) this.counters.corrupted += 1;
     this.wire.leaveOutbox(packet);
     this.counters.delivered += 1;
+    this.#talked.add((packet.from << 15) | packet.to);
     return true;
+  }
+
+  /** Whether a packet has got from one of these machines to the other. */
+  haveTalked(one: number, other: number): boolean {
+    return this.#talked.has((one << 15) | other) || this.#talked.has((other << 15) | one);
   }
 
   /** A machine was killed before it handled a packet that had arrived. */

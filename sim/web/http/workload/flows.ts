@@ -1,8 +1,9 @@
 /** What clients do with the requests that a scenario lists. */
 
 import type { OptionTable } from '../../../../protocols/options.ts';
-import { type KeyOperation, operateOnKeys } from '../../../engine/scenario/catalogue/key-writes.ts';
-import type { Ask, FinalReads, GeneratorContext } from '../../../engine/scenario/catalogue/workload.ts';
+import { type KeyOperation, operateOnKeys, probeKey } from '../../../engine/scenario/catalogue/key-writes.ts';
+import type { Ask, FinalOperations, GeneratorContext } from '../../../engine/scenario/catalogue/workload.ts';
+import { keysIn } from '../../../engine/scenario/catalogue/workload.ts';
 import type { Flow, RequestTemplate } from '../requests/plan.ts';
 import type { Bindings, Sent } from './memory.ts';
 import { requesterOf, type UserView } from './requester.ts';
@@ -57,16 +58,28 @@ export async function runAtRate(
 }
 
 /** The final reads: sends each read of the scenario, for every key that an operation has named. */
-export async function readBack({ history, ask }: FinalReads, user: UserView): Promise<void> {
+export async function readBack({ history, ask }: FinalOperations, user: UserView): Promise<void> {
   // From now on, treat every refusal as an expired session. Whether the service loses sessions has already been checked.
   user.logins?.trust();
-  const keys = [...new Set(history.flatMap(({ key }) => key ?? []))];
+  const keys = keysIn(history);
   for (const { name: f, isRead, variables } of usable(user, user.plan.flows).flatMap(({ steps }) => steps)) {
     // Recognise writes by their name and variables, since some services accept writes through GET.
     const writes = f === 'delete' || variables.some((name) => name === 'value' || name === 'to');
     if (writes || !(isRead || f === 'get' || f === 'read')) continue;
     for (const key of variables.includes('key') ? keys : [undefined]) await ask({ f, ...(key && { key }) });
   }
+}
+
+/** The probe of a key-value store. */
+export function probe(operations: FinalOperations, key: string, user: UserView, fresh: () => number) {
+  user.logins?.trust();
+  const names = usable(user, user.plan.flows).map(({ steps }) => steps[0]!.name);
+  return probeKey(
+    operations,
+    key,
+    (['put', 'cas'] as const).find((name) => names.includes(name)),
+    fresh,
+  );
 }
 
 /** Stops at the first request that does not succeed. Returns the last reply. */

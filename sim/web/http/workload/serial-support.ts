@@ -43,7 +43,7 @@ export function serialSupportOf(plan: RequestPlan, spec: WorkloadSpec): SerialSu
   return {
     consistency: 'relaxed',
     unrecorded: ['headers'],
-    checks: ['connections-returned', 'requests-answered', 'service-recovers', 'graceful-shutdown'],
+    checks: ['connections-returned', 'requests-answered', 'progress', 'graceful-shutdown'],
     requests,
     hasUsers:
       plan.login.length > 0 || [...templates.values()].some(({ variables }) => variables.includes('client')),

@@ -2,7 +2,6 @@
 
 import { type ProgramClient, programClients } from '../../../../protocols/clients.ts';
 import type { Host } from '../../../../protocols/host.ts';
-import { patientProgress } from '../../../engine/scenario/catalogue/grace.ts';
 import { preservingWrites, writesOption } from '../../../engine/scenario/catalogue/key-writes.ts';
 import {
   type ConfiguredWorkload,
@@ -11,6 +10,7 @@ import {
   type Workload,
   type WorkloadContext,
 } from '../../../engine/scenario/catalogue/workload.ts';
+import { programProgressMs } from '../../../engine/scenario/progress-bound.ts';
 import type { WorkloadSpec } from '../../../engine/scenario/scenario.ts';
 import { isComparedSerially } from '../../../engine/scenario/self-model.ts';
 import { timeoutOption } from '../../../engine/scenario/temporary.ts';
@@ -18,7 +18,7 @@ import { patientAnswers } from '../checks.ts';
 import { requestIssues } from '../requests/issues.ts';
 import { type RequestSettings, requestKeys } from '../requests/notation.ts';
 import { isKeyValueStore, planRequests } from '../requests/plan.ts';
-import { readBack, runAtRate } from './flows.ts';
+import { probe, readBack, runAtRate } from './flows.ts';
 import { logInAgain, prepare, runTurns, type WorkloadFunctions } from './functions.ts';
 import { expiryOf, Logins } from './logins.ts';
 import { createMemory } from './memory.ts';
@@ -55,7 +55,7 @@ const unconfigured: Workload<ProgramClient> = defineWorkload({
     writes: writesOption,
   },
   checks: ['connections-returned', 'requests-answered', 'progress', 'graceful-shutdown'],
-  checkOptions: { ...patientAnswers, ...patientProgress },
+  checkOptions: { ...patientAnswers, progress: { within: programProgressMs } },
   handlers: () => ({}),
   async generate() {},
 });
@@ -84,7 +84,7 @@ function configure(
     // in a new simulation instead.
     if (hasLogin && !(recordsResponses && run.isExperiment))
       user.logins = new Logins(context, user, functionsOf(context));
-    // Assume that a refused session has just expired. `model: self` does not check progress, and its experiments detect lost sessions.
+    // Assume that a refused session has just expired. The experiments of `model: self` detect lost sessions.
     if (recordsResponses) user.logins?.trust();
     return user;
   };
@@ -134,6 +134,10 @@ function configure(
       return functions === undefined ? runAtRate(ask, ofUser, isStore) : runTurns(ask, ofUser, functions);
     },
     ...(hasModel && { readBack: (reads, { view }) => readBack(reads, (view as View).user) }),
+    ...(isStore &&
+      steps.some(({ name }) => name === 'get') && {
+        probe: (operations, key, { view, fresh }) => probe(operations, key, (view as View).user, fresh),
+      }),
     ...(hasLogin && { doubtOf: (context) => expiryOf(context).doubt }),
     routeOf: (context, id) => context.shared!(createMemory).notes.get(id)?.route,
     ...(recordsResponses && {

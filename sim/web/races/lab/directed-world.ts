@@ -19,6 +19,7 @@ import { type Change, trackChanges } from '../../../engine/world/programs/change
 import { changedBy } from '../../../engine/world/programs/footprints.ts';
 import { ActivityWatcher } from './activity.ts';
 import { type BenchedSystem, type LaunchWorld, patienceUs, quietUs, WorldEnded } from './bench.ts';
+import { undecided } from '../outcomes.ts';
 
 export const launcherOf =
   (catalogue: Catalogue, pump: Pump, options: RunControls & RunHooks): LaunchWorld =>
@@ -182,11 +183,7 @@ export class DirectedWorld {
         if (waitedUs >= patienceUs) {
           const text = `the changes in a store cannot be read: ${(error as Error).message}`;
           this.#abort = () => {};
-          const reasons = [{ type: 'check', check: 'serial-equivalence', text } as const];
-          const outcome = await this.close();
-          throw new WorldEnded(
-            outcome.verdict === 'failed' ? outcome : { ...outcome, verdict: 'inconclusive', reasons },
-          );
+          throw new WorldEnded(undecided(await this.close(), text));
         }
       }
       await this.sleep(quietUs);

@@ -1,5 +1,5 @@
 /** Aims faults at events. `event-kinds.ts` explains why this finds more than faults at random times. */
-import type { Stage } from '../../../run/strategy.ts';
+import type { RunContext } from '../../../run/strategy.ts';
 import type { TurnPoint } from '../../../world/faults/context.ts';
 import type { FaultDraft, Nemesis, PlannedFault } from '../../../world/faults/nemesis.ts';
 import type { Machine } from '../../../world/machines/machine.ts';
@@ -17,10 +17,10 @@ export const quickUsMax = 10_000;
 export class AimedFaults {
   readonly kinds: EventKinds;
   readonly #timeouts: Timeouts;
-  readonly #stage: Stage;
+  readonly #stage: RunContext;
   readonly #nemesis: Nemesis;
 
-  constructor(stage: Stage, nemesis: Nemesis) {
+  constructor(stage: RunContext, nemesis: Nemesis) {
     this.#timeouts = watchTimeouts(stage);
     this.kinds = new EventKinds(stage.world);
     this.#stage = stage;

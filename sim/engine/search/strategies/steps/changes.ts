@@ -3,7 +3,7 @@
  * a server may still be using. If the operator retried the first change instead, all servers would soon agree on it.
  */
 import type { RandomStream } from '../../../kernel/choices.ts';
-import type { Stage } from '../../../run/strategy.ts';
+import type { RunContext } from '../../../run/strategy.ts';
 import type { Faults, StartedFault } from '../../../world/faults/faults.ts';
 import type { Nemesis } from '../../../world/faults/nemesis.ts';
 import type { Machine } from '../../../world/machines/machine.ts';
@@ -24,7 +24,7 @@ export class MemberChanges {
   readonly #begun: StartedFault[] = [];
 
   /** Undefined unless the nemesis may change the members. */
-  static of({ world, faults }: Stage, nemesis: Nemesis): MemberChanges | undefined {
+  static of({ world, faults }: RunContext, nemesis: Nemesis): MemberChanges | undefined {
     const { membership } = world;
     return membership && nemesis.permissions.allows('members')
       ? new MemberChanges(world, faults, nemesis, membership)

@@ -7,7 +7,7 @@
  */
 import type { RandomStream } from '../../../kernel/choices.ts';
 import type { PacedGenerator, ReadOrWrite } from '../../../run/drivers/pacing.ts';
-import type { Stage } from '../../../run/strategy.ts';
+import type { RunContext } from '../../../run/strategy.ts';
 import type { Nemesis } from '../../../world/faults/nemesis.ts';
 import type { Machine } from '../../../world/machines/machine.ts';
 import type { Timeouts } from '../../../world/machines/timeouts.ts';
@@ -64,7 +64,7 @@ export interface RunKnowledge {
 }
 
 export class Director {
-  readonly #stage: Stage;
+  readonly #stage: RunContext;
   readonly #nemesis: Nemesis;
   readonly #timeouts: Timeouts;
   readonly #moments: Moments;
@@ -89,7 +89,7 @@ export class Director {
   #wait: Wait | undefined;
 
   /** @param label names its random choices */
-  constructor(stage: Stage, nemesis: Nemesis, { timeouts, moments }: RunKnowledge, label: string) {
+  constructor(stage: RunContext, nemesis: Nemesis, { timeouts, moments }: RunKnowledge, label: string) {
     const { world, pacing } = stage;
     const random = world.choices.stream(label);
     this.#stage = stage;

@@ -2,7 +2,7 @@
 import { createSetting } from '../../../run/settings/chosen.ts';
 import { stopAfter } from '../../../run/settings/slow.ts';
 import { weightedTimeouts } from '../../../run/settings/timescales.ts';
-import type { Stage, Strategy } from '../../../run/strategy.ts';
+import type { RunContext, Strategy } from '../../../run/strategy.ts';
 import { writesOption } from '../../../scenario/catalogue/key-writes.ts';
 import { isCluster, isClusterOfPrograms } from '../../../scenario/cluster.ts';
 import { formatDuration, rounded } from '../../../scenario/notation/units.ts';
@@ -108,17 +108,17 @@ export const members: Strategy = {
   },
 };
 
-const watch = (stage: Stage): RunKnowledge => ({
+const watch = (stage: RunContext): RunKnowledge => ({
   timeouts: watchTimeouts(stage),
   moments: new Moments(stage.world),
 });
 
 /** Whether the scenario has left it to the seed how long the run is, and how busy its clients are. */
-const mayDirect = ({ given, scenario }: Stage): boolean =>
+const mayDirect = ({ given, scenario }: RunContext): boolean =>
   steps.appliesTo(given) && scenario.shortRunEvents !== undefined;
 
 /** Strikes where each branch of a seed begins, at the machine that has just had a near miss. */
-export function strikeAtBranches(stage: Stage): void {
+export function strikeAtBranches(stage: RunContext): void {
   const { world, seed, nearMisses, phases, pacing } = stage;
   let { nemesis } = stage;
   if (nemesis === undefined) return;

@@ -4,7 +4,7 @@
  */
 import type { HostId } from '../../../../../protocols/host.ts';
 import type { RandomStream } from '../../../kernel/choices.ts';
-import type { Stage } from '../../../run/strategy.ts';
+import type { RunContext } from '../../../run/strategy.ts';
 import { replicasAmong } from '../../../scenario/hosts.ts';
 import type { StartedFault } from '../../../world/faults/faults.ts';
 import type { Nemesis } from '../../../world/faults/nemesis.ts';
@@ -53,7 +53,7 @@ const anyBlow: readonly Blow[] = [
 const untilEnded = Number.POSITIVE_INFINITY;
 
 export class Strikes {
-  readonly #stage: Stage;
+  readonly #stage: RunContext;
   readonly #nemesis: Nemesis;
   readonly #timeouts: Timeouts;
   readonly #blows: readonly Blow[];
@@ -70,7 +70,7 @@ export class Strikes {
   #count = 0;
 
   /** The faults that are in force already count as one strike. */
-  constructor(stage: Stage, nemesis: Nemesis, timeouts: Timeouts, random: RandomStream) {
+  constructor(stage: RunContext, nemesis: Nemesis, timeouts: Timeouts, random: RandomStream) {
     this.#stage = stage;
     this.#nemesis = nemesis;
     this.#timeouts = timeouts;

@@ -1,0 +1,159 @@
+/** One result for each check, as plain data, and the verdict that follows from them. Jepsen composes its checkers in the same way. */
+import { isWarning, type Violation } from '../../../check/verdict.ts';
+import { invariant } from '../../kernel/invariant.ts';
+import { mayHideViolation, type RunReason } from './reason.ts';
+import { groupBy } from '../../../check/collections.ts';
+
+/** What can excuse a violation. `excuses.ts` says when. */
+export type ExcuseName = 'lost lease' | 'late expiry' | 'crashed holder' | 'damaged disk';
+
+/** What a run has shown about one check. */
+export type CheckResult =
+  | {
+      readonly is: 'held';
+      /** How many operations or states it has judged, which is at least one. */
+      readonly judged: number;
+      readonly unit: 'operation' | 'state';
+      /** How long the system took to recover, in virtual microseconds, if the check measures that. */
+      readonly recoveredUs?: number;
+    }
+  /** `isWarning` is set if all of its violations are warnings. */
+  | { readonly is: 'violated'; readonly isWarning?: true }
+  /** `isWarning` is set unless the scenario has declared the excuse. */
+  | { readonly is: 'excused'; readonly by: ExcuseName; readonly isWarning?: true }
+  | { readonly is: 'undecided'; readonly why: RunReason }
+  /** The run lacks what the check is about, as a lock without tokens does for `fencing-tokens`. */
+  | { readonly is: 'no-subject' };
+
+/** A result, and the violations to report for it. */
+export interface Entry {
+  readonly result: CheckResult;
+  readonly violations: readonly Violation[];
+}
+
+export const noSubject: Entry = { result: { is: 'no-subject' }, violations: [] };
+
+export const undecided = (why: RunReason): Entry => ({ result: { is: 'undecided', why }, violations: [] });
+
+export const violated = (violations: readonly Violation[]): Entry => ({
+  result: violations.every(isWarning) ? { is: 'violated', isWarning: true } : { is: 'violated' },
+  violations,
+});
+
+export const isError = (result: CheckResult): boolean => result.is === 'violated' && !result.isWarning;
+
+/** Of two results for one check, the heavier one stands. Evidence makes up for a stage that had none, but nothing makes up for a complaint. */
+function weightOf(result: CheckResult): number {
+  switch (result.is) {
+    case 'undecided':
+      if (result.why.type === 'not-judged') return 0;
+      return result.why.type !== 'missing-facts' && mayHideViolation(result.why) ? 6 : 2;
+    case 'no-subject':
+      return 1;
+    case 'held':
+      return 3;
+    case 'excused':
+      return result.isWarning ? 5 : 4;
+    case 'violated':
+      return result.isWarning ? 5 : 7;
+  }
+}
+
+/** The result of a check that was judged twice. */
+export const mergedResult = (earlier: CheckResult, later: CheckResult): CheckResult =>
+  weightOf(later) >= weightOf(earlier) ? later : earlier;
+
+/** The entries of one run, by the name of their check. A check is undecided until something is recorded for it. */
+export class Ledger {
+  readonly #entries = new Map<string, Entry>();
+
+  entryOf(check: string): Entry {
+    return this.#entries.get(check) ?? undecided({ type: 'not-judged', check });
+  }
+
+  has(check: string): boolean {
+    return this.#entries.has(check);
+  }
+
+  record(check: string, { result, violations }: Entry): void {
+    if (result.is === 'held') invariant(result.judged > 0, 'a check that has held has judged something');
+    const isReported = result.is === 'violated' || (result.is === 'excused' && result.isWarning === true);
+    invariant(isReported === violations.length > 0, 'exactly the results that are reported have violations');
+    const earlier = this.entryOf(check);
+    // A later stage usually sees the same violations again.
+    const isNew = (violation: Violation) =>
+      !earlier.violations.some(
+        (known) => known.cause?.name === violation.cause?.name && isWarning(known) === isWarning(violation),
+      );
+    this.#entries.set(check, {
+      result: mergedResult(earlier.result, result),
+      violations: [...earlier.violations, ...violations.filter(isNew)],
+    });
+  }
+
+  /** Whether a check is violated, and nothing excuses that. */
+  get hasFailed(): boolean {
+    return [...this.#entries.values()].some(({ result }) => isError(result));
+  }
+}
+
+/** What a scenario says about the results that it accepts. */
+export interface Policy {
+  readonly warnings?: 'pass' | 'fail' | undefined;
+  /** The check of a regression test. It must have a subject, whereas the others need not have seen anything. */
+  readonly regression?: string | undefined;
+}
+
+export interface RunVerdict {
+  /**
+   * The worst result of any check. `inconclusive` means that the run did not provide enough evidence to pass. A run whose worst result is
+   * a warning counts as `failed`, so that it is shrunk and reported, but it does not fail its sweep.
+   */
+  readonly verdict: 'passed' | 'failed' | 'inconclusive';
+  /** The violations that were found, with the warnings last. Empty unless the run failed. */
+  readonly violations: readonly Violation[];
+  /** The reasons why the run is inconclusive. Empty for other verdicts. */
+  readonly reasons: readonly RunReason[];
+}
+
+/**
+ * The worst of the entries: a violation, then a doubt, then a warning.
+ * @param doubts those about the whole run, such as a limit that it has exceeded
+ */
+export function verdictOf(
+  entries: ReadonlyMap<string, Entry>,
+  doubts: readonly RunReason[],
+  { warnings, regression }: Policy,
+): RunVerdict {
+  const violations = [...entries.values()]
+    .flatMap((entry) => entry.violations)
+    .sort((left, right) => Number(isWarning(left)) - Number(isWarning(right)));
+  const reasons = [...entries].flatMap(([check, { result }]): RunReason[] => {
+    if (result.is === 'no-subject' && check === regression)
+      return [{ type: 'check', check, text: 'the test gave it nothing to judge' }];
+    if (result.is !== 'undecided') return [];
+    // A doubt about the run already says why its checks were not judged.
+    if (
+      result.why.type === 'not-judged' &&
+      doubts.some((doubt) => doubt.type === 'set-up' || mayHideViolation(doubt))
+    )
+      return [];
+    return regression === undefined || check === regression || mayHideViolation(result.why)
+      ? [result.why]
+      : [];
+  });
+  reasons.push(...doubts);
+  const hasFailed = violations.some((violation) => warnings === 'fail' || !isWarning(violation));
+  if (!hasFailed && reasons.length > 0) return { verdict: 'inconclusive', violations: [], reasons };
+  return { verdict: violations.length > 0 ? 'failed' : 'passed', violations, reasons: [] };
+}
+
+/** Makes an outcome fail with violations that were found after its run, as by comparing it with other runs. */
+export function failedWith<Judged extends { readonly checks: Readonly<Record<string, CheckResult>> }>(
+  outcome: Judged,
+  violations: readonly Violation[],
+): Judged & RunVerdict {
+  const checks = { ...outcome.checks };
+  for (const [check, some] of groupBy(violations, (violation) => violation.check)) checks[check] = violated(some).result;
+  return { ...outcome, checks, verdict: 'failed', violations, reasons: [] };
+}

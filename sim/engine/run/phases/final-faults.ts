@@ -1,0 +1,98 @@
+/**
+ * Chooses how a run ends, and causes its final faults: all servers are restarted, or one minority after the other is cut off. Otherwise
+ * a wrong copy would only be noticed if its server happened to take over.
+ */
+import { replicasAmong } from '../../scenario/hosts.ts';
+import { readsBack } from '../../scenario/notation/defaults.ts';
+import { progressBoundUs } from '../../scenario/progress-bound.ts';
+import type { ProbeTiming, ReadBackKind } from '../../scenario/scenario.ts';
+import type { Run } from '../build.ts';
+import type { LastClient } from '../driver.ts';
+
+const restartLabel = 'final restart';
+const failoverLabel = 'final failover';
+export const stepBackLabel = 'final step back';
+
+/** Whether the fault with this label belongs to the end of a run. A plan does not list those, since its own end repeats them. */
+export const isFinalFault = (label = ''): boolean =>
+  [restartLabel, failoverLabel, stepBackLabel].some((final) => label.startsWith(final));
+
+const downUs = 10_000;
+/** Servers are cut off until the reads are done, but no longer than this: the others may be unable to take over. */
+const cutOffUsMax = 3_000_000;
+/** The time that servers get to rejoin before others are cut off. */
+const rejoinUs = 200_000;
+
+export function chooseReadBack({ scenario, workload, nemesis, world, faults }: Run): ReadBackKind {
+  if (workload.readBack === undefined || !readsBack(scenario.machines, scenario.workload)) return 'none';
+  const allowed = (kind: ReadBackKind) =>
+    (kind === 'restart' || kind === 'power-failure') && faults.without.has('kill') ? 'reads' : kind;
+  if (scenario.readBack !== undefined) return allowed(scenario.readBack);
+  if (scenario.workload.script !== undefined) return 'none';
+  if (!nemesis?.isStarted) return 'reads';
+  // A long run has had many failovers. Of two servers, neither could take over safely.
+  const mayFailOver =
+    scenario.shortRunEvents !== undefined &&
+    world.servers.length > 2 &&
+    replicasAmong(world).length > 1 &&
+    nemesis.permissions.allows('partition', 'halves') &&
+    nemesis.lastsUsMax >= cutOffUsMax;
+  if (mayFailOver && world.choices.chance([3, 4], failoverLabel)) return 'failovers';
+  const storage = nemesis.permissions.restartOfAll;
+  if (storage === undefined || (!mayFailOver && world.choices.below(2, restartLabel) === 0)) return 'reads';
+  return allowed(storage === 'keep' ? 'restart' : 'power-failure');
+}
+
+/** To be called once the final reads have been chosen. */
+export function chooseProbes({ scenario, workload, world, ending, faults }: Run): ProbeTiming {
+  const { probes, checks, regression, nemesis, readBack, workload: spec } = scenario;
+  if (workload.probe === undefined) return 'none';
+  if (probes !== undefined) return probes;
+  const mustProgress = progressBoundUs(checks) !== undefined;
+  // A regression test must show that the system serves. One without random faults leaves that to its other timings.
+  if (regression !== undefined) return mustProgress || nemesis !== undefined ? 'last' : 'none';
+  if (!mustProgress || readBack === 'none' || (spec.script !== undefined && readBack === undefined))
+    return 'none';
+  // What waits for the right clocks must not be overwritten before.
+  const mayBeEarly = ending.hasFinalFaults && spec.script === undefined && faults.lasting.length === 0;
+  return mayBeEarly && world.choices.chance([1, 4], 'early probes') ? 'twice' : 'last';
+}
+
+export async function readAfterRestart({ world, faults, ending }: Run, client: LastClient): Promise<void> {
+  const storage = ending.readBack === 'restart' ? 'keep' : 'lose-all';
+  world.at(world.nowUs, () => {
+    const targets = world.serverMachines.filter(({ up }) => up).map(({ id }) => id);
+    faults.start({ kind: 'kill', targets, storage }, { label: restartLabel, forUs: downUs });
+  });
+  await client.rest(downUs + 1);
+  await client.read();
+}
+
+/** Reads through each smallest majority of the replicas. The one that has answered last is cut off first, so that another has to answer. */
+export async function readWithFailovers({ world, faults }: Run, client: LastClient): Promise<void> {
+  world.network.path.healTheRest();
+  for (const left = minoritiesOf(replicasAmong(world)); left.length > 0; ) {
+    world.at(world.nowUs, () => faults.endAll());
+    await client.rest(rejoinUs);
+    const place = left.findIndex((minority) => minority.includes(client.lastServer));
+    const minority = left.splice(Math.max(0, place), 1)[0]!;
+    const groups = [minority, world.names.filter((id) => !minority.includes(id))];
+    world.at(world.nowUs, () => {
+      const label = `${failoverLabel} of ${minority.join(' ')}`;
+      const started = faults.start({ kind: 'partition', shape: 'groups', groups }, { label });
+      world.at(world.nowUs + cutOffUsMax, () => started && faults.end(started));
+    });
+    await client.rest(1);
+    await client.read(cutOffUsMax);
+  }
+  world.at(world.nowUs, () => faults.endAll());
+  await client.rest(1);
+}
+
+/** The largest minorities. Seven replicas would have 35, so from that size on only neighbours are cut off together. */
+function minoritiesOf(replicas: readonly string[]): string[][] {
+  const size = Math.max(1, Math.floor((replicas.length - 1) / 2));
+  if (size === 2)
+    return replicas.flatMap((first, at) => replicas.slice(at + 1).map((second) => [first, second]));
+  return replicas.map((_, at) => [...replicas, ...replicas].slice(at, at + size));
+}

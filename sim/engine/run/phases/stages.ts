@@ -1,0 +1,225 @@
+/** Takes a run through the stages that follow its safety phase. The run is paused whenever this code executes, and goes on at each `yield`. */
+import type { History } from '../../../check/index.ts';
+import type { Pump, Stop } from '../../kernel/loop.ts';
+import type { Stage } from '../../scenario/catalogue/obligation.ts';
+import { runsProcesses } from '../../scenario/machines/spec.ts';
+import type { Run } from '../build.ts';
+import type { LastClient, Step } from '../driver.ts';
+import type { Referee } from '../judging/referee.ts';
+import {
+  chooseProbes,
+  chooseReadBack,
+  readAfterRestart,
+  readWithFailovers,
+  stepBackLabel,
+} from './final-faults.ts';
+import { untilNothingIsPending, type Wait } from './waiting.ts';
+
+/**
+ * @param safetyEnd why the safety phase has ended
+ * @param onRecovered is called at the end of the recovery phase, if the run gets that far
+ * @returns why the run has ended: `paused` if it has had all the stages that it needs
+ */
+export async function runStages(
+  run: Run,
+  referee: Referee,
+  pump: Pump,
+  safetyEnd: Stop,
+  onRecovered: () => void,
+): Promise<Stop> {
+  const steps = stepsOf(run, referee, onRecovered);
+  let stop = safetyEnd;
+  while (stop.reason === 'paused' && run.checks.violations.length === 0) {
+    const step = steps.next();
+    if (step.done || run.checks.violations.length > 0) break;
+    stop = await run.world.loop.resume(pump, step.value);
+  }
+  return stop;
+}
+
+function* stepsOf(run: Run, referee: Referee, onRecovered: () => void): Generator<Step> {
+  const { ending, world, checks, driver, driving } = run;
+  if (driving.lastClient !== undefined && world.clientMachines.length > 0) {
+    ending.readBack = chooseReadBack(run);
+    ending.probes = chooseProbes(run);
+  }
+  const stages: Stage[] = driver.controlsRun ? ['quiet'] : ending.stages;
+  for (const [at, name] of stages.entries()) {
+    // After a stall, which keeps a run from passing, no client is left for the other stages.
+    if (name === 'right-clocks' ? referee.overdue.length === 0 : ending.stall !== undefined) continue;
+    referee.leave(name);
+    if (referee.hasFailed) return;
+    ending.begun.push({ name, fromUs: world.nowUs });
+    checks.keepDueAt(stages.slice(at));
+    yield* courses[name](run, referee);
+    if (name === 'recovery') onRecovered();
+  }
+}
+
+const courses: Readonly<Record<Stage, (run: Run, referee: Referee) => Generator<Step>>> = {
+  *recovery(run, referee) {
+    const { world, checks, recovery, phases } = run;
+    const wait = whileClientsWork(run, referee.due().length > 0);
+    yield () => {
+      // A process that left its last request unanswered may never get another turn.
+      if (runsProcesses(run.scenario.machines))
+        for (const machine of world.serverMachines) checks.observe(machine, world);
+      recovery.begin(phases.recoveryEndUs - world.nowUs);
+      wait.advance(Number.POSITIVE_INFINITY)();
+    };
+    yield* untilNothingIsPending(wait, referee.due());
+    phases.endRecovery();
+  },
+
+  quiet: (run, referee) => untilNothingIsPending(whileClientsRest(run), referee.due()),
+
+  reads: (run, referee) => whileClientReads(run, referee, (client) => client.read()),
+
+  'final-faults': (run, referee) =>
+    whileClientReads(run, referee, (client) =>
+      (run.ending.readBack === 'failovers' ? readWithFailovers : readAfterRestart)(run, client),
+    ),
+
+  *'right-clocks'(run, referee) {
+    const { faults, recovery, ending } = run;
+    const { lasting } = faults;
+    yield change(run, () => {
+      recovery.wallClocks = 'corrected';
+      for (const fault of lasting) faults.end(fault);
+    });
+    const needsReads = referee.overdue.some(({ due }) => due.includes('reads'));
+    if (needsReads && ending.readBack !== 'none' && ending.stall === undefined)
+      yield* courses.reads(run, referee);
+    else yield* courses.quiet(run, referee);
+    // The probes must meet the same clocks as they would without this stage.
+    if (ending.probes === 'none' || referee.hasFailed) return;
+    yield change(run, () => {
+      recovery.wallClocks = 'wrong';
+      for (const { line } of lasting) faults.start(line.fault, { label: stepBackLabel });
+    });
+  },
+
+  *probes(run, referee) {
+    const client = run.driving.lastClient!;
+    yield () => client.perform(() => client.probe());
+    yield* courses.quiet(run, referee);
+  },
+};
+
+const pauseAfter = ({ world }: Run, us: number) =>
+  world.at(world.nowUs + Math.ceil(us), () => world.loop.stop({ reason: 'paused' }));
+
+const change =
+  (run: Run, task: () => void): Step =>
+  () => {
+    task();
+    pauseAfter(run, 1);
+  };
+
+/** The pauses between two looks at a system that is recovering. Each is half as long again as the one before, up to the limit. */
+const [recoveringUsMin, recoveringUsMax] = [40_000, 1_000_000];
+
+/**
+ * The recovery phase has its planned length, and goes on while a check is pending. In runs in which it would take most of the time, it ends
+ * as soon as the clients are served and all checks are satisfied.
+ */
+function whileClientsWork(run: Run, hasChecks: boolean): Wait<Step> {
+  const { world, scenario, recovery, phases, recorder, driving } = run;
+  const [fromUs, endUs] = [world.nowUs, phases.recoveryEndUs];
+  const isShort = scenario.shortRunEvents !== undefined;
+  let pauseUs = isShort ? recoveringUsMin : recovery.isPatient ? recovery.usualUs : Number.POSITIVE_INFINITY;
+  let hasReachedEnd = false;
+  return {
+    // The phase counts from when TCP has retransmitted what the faults made it lose.
+    overdueUs: () =>
+      world.nowUs -
+      Math.max(
+        endUs,
+        endUs > fromUs ? recovery.settledUs + endUs - fromUs : 0,
+        driving.report().doubt?.untilUs ?? 0,
+      ),
+    isBusy: () => hasChecks && world.nowUs < endUs && !isServedSince(fromUs, recorder.history()),
+    advance: (usMax) => () => {
+      if (hasReachedEnd)
+        pauseAfter(run, Math.min(usMax, Math.max(recoveringUsMax, (world.nowUs - endUs) / 2)));
+      else if (world.nowUs + pauseUs < endUs) pauseAfter(run, pauseUs);
+      // `Phases` pauses the run at the planned end.
+      else hasReachedEnd = true;
+      pauseUs = Math.min(recoveringUsMax, Math.round(1.5 * pauseUs));
+    },
+  };
+}
+
+/** With fewer successes, they might all be reads. */
+const successesMin = 4;
+
+/** Whether each client that has tried since then has succeeded, and so has each kind of operation. This only saves time, and proves nothing. */
+function isServedSince(fromUs: number, history: History): boolean {
+  const tried = history.filter(({ returnUs }) => (returnUs ?? fromUs) >= fromUs);
+  const succeeded = tried.filter(({ type, callUs = 0 }) => type === 'ok' && callUs >= fromUs);
+  const clients = new Set(succeeded.map(({ client }) => client));
+  const kinds = new Set(succeeded.map(({ f }) => f));
+  return (
+    succeeded.length >= successesMin && tried.every(({ client, f }) => clients.has(client) && kinds.has(f))
+  );
+}
+
+/** The shortest pause between two looks at a system that is left alone. The longer a run has waited, the less often it looks. */
+const restingUsMin = 50_000;
+
+function whileClientsRest(run: Run): Wait<Step> {
+  const { world, recovery, recorder, driving, locks } = run;
+  const fromUs = world.nowUs;
+  // A client that has lost its lock may still be waiting to be told.
+  const holdsUntilUs = locks === undefined ? 0 : fromUs + locks.terms.holdUs + 3 * locks.terms.noticeUs;
+  return {
+    overdueUs: () => world.nowUs - Math.max(fromUs, recovery.settledUs),
+    isBusy: () => world.nowUs < holdsUntilUs && locks!.holds.some(({ untilUs }) => untilUs === undefined),
+    advance: (usMax) => () => {
+      recorder.close();
+      driving.lastClient?.windDown();
+      pauseAfter(run, Math.min(usMax, Math.max(restingUsMin, (world.nowUs - fromUs) / 16)));
+    },
+  };
+}
+
+/** The pause before all reads are repeated. It triples each time. */
+const rereadUsMin = 100_000;
+/** A read may only start a repair, which may also do damage. It gets this long before the state is judged. */
+const repairUs = 1_000_000;
+
+/** Has the last client do a task that ends with reads, and then repeats those while a check is pending. */
+function* whileClientReads(
+  run: Run,
+  referee: Referee,
+  first: (client: LastClient) => Promise<void>,
+): Generator<Step> {
+  const { checks, ending } = run;
+  const client = run.driving.lastClient!;
+  const watchesRepairs =
+    ending.stage === 'reads' &&
+    checks.applied.some(
+      (each) =>
+        each.check.kind === 'finally' && each.obligation.due.includes('reads') && !checks.lackOf(each),
+    );
+  const round = (task: () => Promise<void>) => () =>
+    client.perform(() => task().then(() => (watchesRepairs ? client.rest(repairUs) : undefined)));
+  yield round(() => first(client));
+  const resting = whileClientsRest(run);
+  let pauseUs = rereadUsMin;
+  /** Reads only show what held when they began. */
+  let overdueUs = Math.max(0, resting.overdueUs());
+  const advance = (usMax: number): Step => {
+    if (ending.stall !== undefined) return resting.advance(usMax);
+    const restUs = Math.max(1, Math.min(pauseUs, overdueUs + usMax - resting.overdueUs()));
+    overdueUs = Math.max(0, resting.overdueUs() + restUs);
+    pauseUs *= 3;
+    return round(() => client.rest(restUs).then(() => client.read()));
+  };
+  const wait = {
+    advance,
+    isBusy: () => false,
+    overdueUs: () => (ending.stall ? resting.overdueUs() : overdueUs),
+  };
+  yield* untilNothingIsPending(wait, referee.due());
+}

@@ -1,0 +1,87 @@
+/** What a check declares about itself, so that a run knows when to judge it and how long to wait for it. */
+import { defaultsOf, type OptionTable, type OptionValues } from '../../../../protocols/options.ts';
+
+/**
+ * The stages that follow the safety phase, in order.
+ *
+ * - `recovery`: the faults are over, and the clients go on.
+ * - `quiet`: the clients stop, and release what they hold.
+ * - `reads`: one client reads back what was written.
+ * - `final-faults`: servers are restarted or cut off, and it reads again.
+ * - `right-clocks`: wall clocks that have stayed behind are corrected for a while. A liveness check that only holds then is a warning.
+ * - `probes`: one client does the workload's real work on every key. Some seeds also do that before the final faults.
+ */
+export const stages = ['recovery', 'quiet', 'reads', 'final-faults', 'right-clocks', 'probes'] as const;
+
+export type Stage = (typeof stages)[number];
+
+export const checkClasses = ['safety', 'liveness', 'rate'] as const;
+
+/** What a check requires of a run, and when. The first two classes are those of Alpern and Schneider, *Defining Liveness* (1985). */
+export interface Obligation {
+  /**
+   * - `safety`: something must never happen. Waiting cannot repair a violation.
+   * - `liveness`: something must happen in the end. A stage goes on while the check fails, for up to `patienceMs`.
+   * - `rate`: it judges proportions, which are meaningless for a few operations. Shrinking then removes only faults.
+   */
+  readonly class: (typeof checkClasses)[number];
+  /** The stages that it judges. In a run without final reads, a check that is due at `reads` is judged at `quiet`. */
+  readonly due: readonly Stage[];
+  /** How long each of those stages waits for it to hold, in virtual milliseconds. Default: 0. */
+  readonly patienceMs?: number;
+  /** The name of an option that is a time limit. A scenario that is too short for it to expire is rejected. */
+  readonly boundOption?: string;
+  /** The name of the option behind `patienceMs`, if its default should be raised to suit a system with long timeouts. */
+  readonly scaledOption?: string;
+}
+
+/** The safety of a whole run. Only for checks to which the writes of the probes are operations like any other. */
+export const throughout: Obligation = { class: 'safety', due: stages };
+
+/** The obligation of an invariant whose option `within` limits how long something may take. The final faults would make it take longer. */
+export const inTime = ({ within }: OptionValues): Obligation => ({
+  class: 'liveness',
+  due: ['recovery', 'quiet'],
+  patienceMs: Number(within),
+  boundOption: 'within',
+});
+
+/** The obligation of a check that must hold once the system has had the time of its option `settle`, and again after the final faults. */
+export const onceSettled = (from: 'quiet' | 'reads', { settle }: OptionValues): Obligation => ({
+  class: 'liveness',
+  due: [from, 'final-faults', 'right-clocks'],
+  patienceMs: Number(settle),
+  scaledOption: 'settle',
+});
+
+/** What a check of each kind is, unless it declares something else. */
+export const usualObligations = {
+  always: throughout,
+  sometimes: throughout,
+  // A check of histories may rely on the last reads, whose evidence the probes overwrite.
+  history: { class: 'safety', due: stages.filter((stage) => stage !== 'probes') },
+  eventually: { class: 'liveness', due: ['recovery'] },
+  finally: { class: 'liveness', due: ['recovery', 'right-clocks'] },
+} as const satisfies Record<string, Obligation>;
+
+/** The part of a check that decides its obligation. */
+interface Declaration {
+  readonly kind: keyof typeof usualObligations;
+  readonly options?: OptionTable;
+  readonly obligation?: Obligation | ((options: OptionValues) => Obligation);
+}
+
+/** @param values those that a scenario gives to the check's options. Default: their defaults. */
+export const obligationOf = (
+  { kind, options = {}, obligation = usualObligations[kind] }: Declaration,
+  values?: OptionValues,
+): Obligation => (typeof obligation === 'function' ? obligation(values ?? defaultsOf(options)) : obligation);
+
+/** The class of the check with this name. What no catalogue lists, such as the assertion of a test, is about safety. */
+export function classOf(
+  name: string,
+  { checks }: { readonly checks: ReadonlyMap<string, Declaration> },
+): Obligation['class'] {
+  const check = checks.get(name);
+  return check === undefined ? 'safety' : obligationOf(check).class;
+}
