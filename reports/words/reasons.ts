@@ -61,7 +61,7 @@ export function reasonText(reason: RunReason | SweepReason): string {
     case 'early-faults':
       return 'in every run, the faults were over before any operation had succeeded';
     case 'idle-roles':
-      return `no machine of the ${reason.idle.length === 1 ? 'role' : 'roles'} ${listed(reason.idle)} ever exchanged a message with a client or another role`;
+      return `no machine of the ${reason.idle.length === 1 ? 'role' : 'roles'} ${listed(reason.idle)} took part in any run`;
     case 'idle-fault':
       return idleFaultText(reason.fault);
     case 'no-seeds':

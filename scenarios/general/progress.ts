@@ -21,6 +21,7 @@ import {
   isTelling,
   lateAnswer,
   longOutage,
+  mostlyUnanswered,
   type Outage,
   outagesIn,
   type ProgressTerms,
@@ -109,6 +110,8 @@ function judgeOperations(run: FinishedRun, withinUs: number): Verdict {
     );
   const isRecovering = stage === 'recovery';
   if (ofService.verdict === 'failed') return ofService;
+  const unanswered = isRecovering && !run.isService ? mostlyUnanswered(ended, terms) : undefined;
+  if (unanswered !== undefined) return failed(unanswered);
   if (operations.some(({ callUs = 0, returnUs }) => returnUs === null && (!isRecovering || callUs < sinceUs)))
     return pending('the run ended before its last operations did');
   const doubt =

@@ -9,8 +9,8 @@ import {
   type Verdict,
 } from '../../sim/check/index.ts';
 import type { Check, Workload } from '../../sim/engine/index.ts';
-import { atRest, type Leftover } from './at-rest.ts';
 import { throughout } from '../../sim/engine/scenario/catalogue/obligation.ts';
+import { atRest, type Leftover } from './at-rest.ts';
 
 /** An operation adds `amount` to the total called `name`, which the reads of `key` return. */
 interface Effect {

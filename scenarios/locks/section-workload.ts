@@ -15,7 +15,8 @@ export const sections = defineWorkload({
   operations: ['enter'],
   checks: ['sections-exclusive', 'progress'],
   probedKeys: (_, { keys }) => keys,
-  probe: ({ attempt }, key) => attempt({ f: 'enter', value: [[key], 1] }),
+  probe: ({ attempt }, key, { keys, options }) =>
+    attempt({ f: 'enter', value: [[...new Set([key, ...keys])].slice(0, options.together), 1] }),
   handlers: ({ client, operate }) => ({
     enter: ({ f, value }) => {
       const [keys, ms] = value as [readonly string[], number];

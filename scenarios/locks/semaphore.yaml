@@ -40,4 +40,4 @@ checks:
   - lock-usable
   - lock-shared
   - lock-freed: { within: 2s }
-atLeast: { operations: 50, overlapping: 30%, faults: 3 }
+atLeast: { operations: 50, overlapping: 30%, faults: 3, roles: [node] } # holders of a semaphore do not write

@@ -28,7 +28,6 @@ import {
   testHostId,
   type Violation,
 } from '../engine/index.ts';
-import { checksIn } from '../engine/scenario/standby-checks.ts';
 import { withVariable } from '../platform/shell.ts';
 import { masked } from '../programs/secrets/secrets.ts';
 import { ModuleError } from '../sandbox/modules/module-error.ts';

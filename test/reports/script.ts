@@ -99,6 +99,7 @@ function fact(to: Draft, word: string, rest: readonly string[], value: string): 
     case 'sometimes':
       for (const outcome of to.outcomes) {
         change(to, outcome.seed, {
+          checks: {},
           sometimes: { [rest[0]!]: (rest.slice(2) as string[]).includes(outcome.seed) },
         });
       }

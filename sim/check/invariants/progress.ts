@@ -1,4 +1,6 @@
 /** Liveness: how long clients had to wait for service once the faults were over. All times are in virtual microseconds. */
+
+import { answerOf } from '../answers.ts';
 import { groupBy } from '../collections.ts';
 import type { History, Operation } from '../history.ts';
 import { counted, showUs } from '../plain.ts';
@@ -28,12 +30,18 @@ export interface Outage {
   readonly isLast: boolean;
 }
 
-/** There are many keys and clients, so on a lossy network one of them will have a few failures in a row by chance. */
-const narrowFailuresMin = 10;
+/** On a lossy network, fewer timeouts in a row may be chance. So may fewer failures of one of the many keys and clients. */
+const chanceFailuresMax = 9;
+
+const isUnanswered = (operation: Operation): boolean => answerOf(operation) === 'none';
 
 /** Whether an outage has too many failures to be chance. If nothing at all has succeeded since the faults, any number will do. */
-export const isTelling = ({ scope, failures, isFirst }: Outage): boolean =>
-  (scope === 'all' && isFirst) || failures.length >= (isNarrow(scope) ? narrowFailuresMin : failuresMin);
+export function isTelling({ scope, failures, isFirst }: Outage): boolean {
+  if (scope === 'all') return isFirst || failures.length >= failuresMin;
+  return isNarrow(scope) || failures.some(isUnanswered)
+    ? failures.length > chanceFailuresMax
+    : failures.length >= failuresMin;
+}
 
 export const isNarrow = (scope: Scope): boolean => scope === 'key' || scope === 'client';
 
@@ -153,4 +161,16 @@ export function longOutage(
     about: shownByOperations([...failures.slice(0, 2), last]).about,
     atUs: last.returnUs!,
   };
+}
+
+/** A system that has had its time to recover may leave an operation unanswered now and then, but not most of them. */
+export function mostlyUnanswered(
+  ended: History,
+  { fromUs, nowUs, withinUs, areClocksWrong }: ProgressTerms,
+): Violation | undefined {
+  const due = ended.filter(({ callUs = 0 }) => callUs >= fromUs + withinUs);
+  const unanswered = due.filter(isUnanswered);
+  if (unanswered.length <= Math.max(chanceFailuresMax, due.length / 2)) return undefined;
+  const message = `${unanswered.length} of ${counted(due.length, 'operation')} since ${showUs(fromUs + withinUs)} ended without an answer, although ${endOfFaults(fromUs, areClocksWrong)}`;
+  return { check, message, about: shownByOperations(unanswered.slice(0, failuresMin)).about, atUs: nowUs };
 }

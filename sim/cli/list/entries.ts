@@ -16,13 +16,13 @@ import {
   targetsAbout,
   type Workload,
 } from '../../engine/index.ts';
+import { obligationOf } from '../../engine/scenario/catalogue/obligation.ts';
 import { loadScenario } from '../../sweep/load/load.ts';
 import { type BuiltInScenario, builtInScenarios } from '../../sweep/load/scenario-files.ts';
 import { dashed } from '../check/options.ts';
 import { allReporters } from '../terminal/output.ts';
 import { contractPage, needsOf } from './contracts.ts';
 import { type ListStyle, paragraph, section, title } from './layout.ts';
-import { obligationOf } from '../../engine/scenario/catalogue/obligation.ts';
 
 export type Kind =
   | 'protocols'
@@ -181,9 +181,11 @@ function whenJudged(check: Check): string {
   if (check.everywhere) return 'It applies to every run, even if the scenario does not list it.';
   if (check.kind === 'sometimes')
     return 'A coverage point: unless at least one seed of a sweep reaches it, the sweep is inconclusive.';
-  if (check.kind === 'always') return 'An invariant, checked after every step of a machine: one violation ends the run.';
+  if (check.kind === 'always')
+    return 'An invariant, checked after every step of a machine: one violation ends the run.';
   const { class: checkClass, due } = obligationOf(check);
-  if (checkClass === 'safety') return `A safety check, which judges the whole run${due.includes('probes') ? '' : ' up to its probes'}.`;
+  if (checkClass === 'safety')
+    return `A safety check, which judges the whole run${due.includes('probes') ? '' : ' up to its probes'}.`;
   return `A ${checkClass} check, which is due at these stages after the faults: ${due.join(', ')}.`;
 }
 

@@ -157,7 +157,7 @@ export interface Exercised {
   readonly probes?: number;
   /** Set if all faults were over before any operation had succeeded. */
   readonly hasOnlyEarlyFaults?: true;
-  /** The roles of a cluster that have had nothing to do with a client or another role. Absent if there are none. */
+  /** The roles of a cluster that have had nothing to do with a client or another role, or whose handlers were never called. Absent if there are none. */
   readonly idleRoles?: readonly string[];
   /** Nothing was requested, sent or asserted. */
   readonly isIdle?: true;

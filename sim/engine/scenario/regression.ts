@@ -8,7 +8,11 @@ import type { Scenario } from './scenario.ts';
 import { checksIn } from './standby-checks.ts';
 
 /** A saved failure only has to say whether it still happens, however little it does. */
-export const nothingRequired: Scenario['atLeast'] = { operations: 0, overlapping: [0, 1], faults: 0 };
+export const nothingRequired: Omit<Scenario['atLeast'], 'roles'> = {
+  operations: 0,
+  overlapping: [0, 1],
+  faults: 0,
+};
 
 /**
  * The scenario as a regression test for a violation: it is judged by the check that was violated, and by the invariants that

@@ -3,7 +3,6 @@
 import { groupBy } from '../../check/collections.ts';
 import { sumOfCounts } from '../run/observing/exercised.ts';
 import type { KindCounts, Outcome } from '../run/outcome.ts';
-import { systemOf } from '../scenario/machines/system.ts';
 import type { ScriptedOperation } from '../scenario/scenario.ts';
 import type { Searchable } from './method.ts';
 import { methodOf } from './method.ts';
@@ -56,10 +55,7 @@ function unexercised(outcomes: readonly Outcome[]): SweepReason[] | undefined {
   return readsBack.has(false) && !readsBack.has(true) ? [{ type: 'never-read' }] : undefined;
 }
 
-function idleRoles(
-  { scenario }: Searchable,
-  outcomes: readonly Outcome[],
-): SweepReason[] | undefined {
+function idleRoles({ scenario }: Searchable, outcomes: readonly Outcome[]): SweepReason[] | undefined {
   const required = scenario.atLeast.roles ?? Object.keys(scenario.nodes);
   const idle = required.filter((role) =>
     outcomes.every(({ exercised }) => exercised?.idleRoles?.includes(role)),

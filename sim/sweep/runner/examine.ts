@@ -4,6 +4,7 @@ import type { ReportedFinding } from '../../../reports/index.ts';
 import type { Finding, NotShrunkReason, Outcome, ShrinkBudget, ShrinkProgress } from '../../engine/index.ts';
 import { buildFinding, withoutRecord } from '../../engine/index.ts';
 import { focusedOn, isTolerated } from '../../engine/run/judging/causes.ts';
+import { failedWith } from '../../engine/run/judging/ledger.ts';
 import { methodOf } from '../../engine/search/method.ts';
 import { shrinkBudgetDefault } from '../../engine/search/shrink/budget.ts';
 import { asShrunk } from '../../engine/search/shrink/shrunk.ts';
@@ -20,7 +21,6 @@ import { withReplies } from './recorded-replies.ts';
 import { shrinkFailure } from './shrink.ts';
 import { withLastOperations } from './test-body.ts';
 import type { JobRunner } from './worker-pool.ts';
-import { failedWith } from '../../engine/run/judging/ledger.ts';
 
 export interface ExamineOptions extends Pick<TriageOptions, 'baseline' | 'isThorough'> {
   readonly pool: JobRunner;

@@ -15,7 +15,7 @@ import { focusedOn } from '../../engine/run/judging/causes.ts';
 import { runsProcesses } from '../../engine/scenario/machines/spec.ts';
 import { methodOf } from '../../engine/search/method.ts';
 import { asShrunk } from '../../engine/search/shrink/shrunk.ts';
-import { hasOnlyWarnings } from '../../engine/search/sweep.ts';
+import { hasOnlyWarnings, isUnjudged } from '../../engine/search/sweep.ts';
 import { hasTimings } from '../../engine/search/timings.ts';
 import { version } from '../../platform/installation.ts';
 import { changedEnvFiles } from '../../programs/secrets/secrets.ts';
@@ -29,7 +29,6 @@ import { blamed } from './blame.ts';
 import { runFully } from './one-run.ts';
 import { sweep } from './sweep.ts';
 import type { JobRunner } from './worker-pool.ts';
-import { isUnjudged } from '../../engine/search/sweep.ts';
 
 /** A run that a command names. */
 export interface NamedRun {
@@ -114,8 +113,15 @@ export async function reproduce(subject: NamedRun, options: ReproduceOptions): P
   const warnings = isWarning(failure?.violations[0] ?? {}) ? 'fail' : loaded.scenario.warnings;
   const verdictOf = (outcome: Outcome, { scenario }: Loaded = small ?? loaded) => {
     // The few operations of a test may show too little after a fix. Its other timings, which have probes, decide then.
-    const isLeftToTimings = hasTimings(scenario) && !subject.hasSeed && !isUnjudged(outcome) && outcome.reasons[0]?.type !== 'set-up';
-    const isTolerated = outcome.verdict === 'failed' ? hasOnlyWarnings({ ...loaded.scenario, warnings }, outcome) : isLeftToTimings;
+    const isLeftToTimings =
+      hasTimings(scenario) &&
+      !subject.hasSeed &&
+      !isUnjudged(outcome) &&
+      outcome.reasons[0]?.type !== 'set-up';
+    const isTolerated =
+      outcome.verdict === 'failed'
+        ? hasOnlyWarnings({ ...loaded.scenario, warnings }, outcome)
+        : isLeftToTimings;
     return isTolerated ? 'passed' : outcome.verdict;
   };
   const hasOtherBug = kept !== undefined && !standsAlone && showsOtherBug(original, failure!);

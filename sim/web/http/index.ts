@@ -8,5 +8,5 @@ import { createHttpWorkload } from './workload/workload.ts';
 export { patientAnswers } from './checks.ts';
 
 export const httpWorkload = createHttpWorkload();
-export const httpChecks = [returnsConnections, answersRequests,  shutsDownGracefully];
+export const httpChecks = [returnsConnections, answersRequests, shutsDownGracefully];
 export const httpMachineKinds = [balancerKind, mockKind];

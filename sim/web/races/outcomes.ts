@@ -5,11 +5,11 @@ import { Fingerprint } from '../../engine/kernel/fingerprint.ts';
 import { sumOfCounts } from '../../engine/run/observing/exercised.ts';
 import type { KindCounts, Outcome } from '../../engine/run/outcome.ts';
 import type { Interruption } from '../../engine/scenario/interruption.ts';
+import { heldIn } from '../../engine/search/check-totals.ts';
 import { guessRoute } from '../../programs/requests.ts';
 import { serialEquivalenceCheck } from '../evidence.ts';
 import type { CoverageShare, Omission, RaceResults } from './results.ts';
 import type { TestedSystem } from './system.ts';
-import { heldIn } from '../../engine/search/check-totals.ts';
 
 /** Makes a run inconclusive, unless it has failed. */
 export function undecided(outcome: Outcome, text: string): Outcome {

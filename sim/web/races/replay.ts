@@ -7,6 +7,7 @@ import { distinctBy } from '../../check/collections.ts';
 import type { Violation } from '../../check/index.ts';
 import { testCheck } from '../../engine/run/driver.ts';
 import { causeOf } from '../../engine/run/judging/causes.ts';
+import { failedWith } from '../../engine/run/judging/ledger.ts';
 import type { Outcome } from '../../engine/run/outcome.ts';
 import { changedBy, intersect, isSql, writtenBy } from '../../engine/world/programs/footprints.ts';
 import type { Experiment } from './experiment.ts';
@@ -27,7 +28,6 @@ import { withResults } from './results.ts';
 import { experimentsInScript, isOutdatedTest } from './script.ts';
 import type { TestedSystem } from './system.ts';
 import { openBench } from './system.ts';
-import { failedWith } from '../../engine/run/judging/ledger.ts';
 
 const probesMax = 60;
 const fewReads = 12;

@@ -3,6 +3,7 @@
 import { distinctBy } from '../../check/collections.ts';
 import type { Violation } from '../../check/index.ts';
 import { isWarning } from '../../check/verdict.ts';
+import { failedWith } from '../../engine/run/judging/ledger.ts';
 import type { Outcome } from '../../engine/run/outcome.ts';
 import { isClient } from '../../engine/scenario/hosts.ts';
 import type { Scenario } from '../../engine/scenario/scenario.ts';
@@ -24,7 +25,6 @@ import { Notes } from './notes.ts';
 import type { HiddenExperiments, Omission, UndecidedSuspect } from './results.ts';
 import { withResults } from './results.ts';
 import { hasSameSymptom, symptomOf } from './symptoms.ts';
-import { failedWith } from '../../engine/run/judging/ledger.ts';
 
 /** The most suspects of one bug that are replayed before it counts as unconfirmed. */
 const replaysMax = 4;

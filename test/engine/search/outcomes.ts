@@ -14,6 +14,7 @@ export function outcome(seed: number, change: Partial<Outcome> = {}): Outcome {
     faults: { kill: 2, partition: 1 },
     messages: { sent: 0, delivered: 0, lost: 0, duplicated: 0 },
     operations: { invoked: 12, ok: 10, fail: 2, info: 0, overlapping: 4 },
+    checks: {},
     sometimes: {},
     ...change,
   };

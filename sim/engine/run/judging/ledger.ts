@@ -1,8 +1,9 @@
 /** One result for each check, as plain data, and the verdict that follows from them. Jepsen composes its checkers in the same way. */
+
+import { groupBy } from '../../../check/collections.ts';
 import { isWarning, type Violation } from '../../../check/verdict.ts';
 import { invariant } from '../../kernel/invariant.ts';
 import { mayHideViolation, type RunReason } from './reason.ts';
-import { groupBy } from '../../../check/collections.ts';
 
 /** What can excuse a violation. `excuses.ts` says when. */
 export type ExcuseName = 'lost lease' | 'late expiry' | 'crashed holder' | 'damaged disk';
@@ -154,6 +155,7 @@ export function failedWith<Judged extends { readonly checks: Readonly<Record<str
   violations: readonly Violation[],
 ): Judged & RunVerdict {
   const checks = { ...outcome.checks };
-  for (const [check, some] of groupBy(violations, (violation) => violation.check)) checks[check] = violated(some).result;
+  for (const [check, some] of groupBy(violations, (violation) => violation.check))
+    checks[check] = violated(some).result;
   return { ...outcome, checks, verdict: 'failed', violations, reasons: [] };
 }

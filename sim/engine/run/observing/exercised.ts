@@ -60,12 +60,15 @@ function idleRolesIn({ world, system }: Run, history: History): string[] {
   const roles = Object.entries(system.roles);
   if (roles.length < 2) return [];
   const called = new Set(history.map(({ answer }) => answer?.by));
-  const takesPart = ({ id, index, entry }: Machine) =>
-    called.has(id) ||
+  const hasTalked = ({ index, entry }: Machine) =>
     world.machines.some((other) => other.entry !== entry && world.network.haveTalked(index, other.index));
+  // A cache that follows its store, and that nobody asks for anything, takes no part.
+  const takePart = (machines: readonly Machine[]) =>
+    machines.some(({ id }) => called.has(id)) ||
+    (machines.some(hasTalked) && machines.some(({ hasHandlers, wasAsked }) => wasAsked || !hasHandlers));
   return roles.flatMap(([name, { prefix, sharesDisk }]) => {
     const machines = world.serverMachines.filter(({ entry }) => entry === prefix);
-    return machines.length === 0 || sharesDisk || machines.some(takesPart) ? [] : name;
+    return machines.length === 0 || sharesDisk || takePart(machines) ? [] : name;
   });
 }
 

@@ -55,10 +55,7 @@ export class Recording {
   finish(
     world: World,
     { started }: Faults,
-    known: Pick<
-      RunRecord,
-      'history' | 'script' | 'ending' | 'settings' | 'phases' | 'checks' | 'core'
-    >,
+    known: Pick<RunRecord, 'history' | 'script' | 'ending' | 'settings' | 'phases' | 'checks' | 'core'>,
   ): RunRecord {
     const { responseLines } = world.programs.accesses;
     const clocks = world.machines.map(({ id, clock }) => ({

@@ -291,7 +291,7 @@ const atLeast = map({
     .describe('The minimum proportion of operations that overlap another one on the same key.'),
   faults: whole(0, 1_000_000).prefault(0).describe('The minimum number of faults that had an effect.'),
   roles: z
-    .array(text(100)).readonly()
+    .array(text(100))
     .optional()
     .describe(
       'The roles, or entries of `machines`, that must take part in some run. Default: all of a cluster.',

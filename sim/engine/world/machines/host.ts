@@ -147,6 +147,7 @@ class SimulatedHost<W extends Wire> implements Host<W>, Omit<ProcessHost, keyof 
     const { handlers, machine } = this.#incarnation;
     if (handlers[number] !== undefined) throw new Error(`${this.id} already has a handler for '${name}'`);
     handlers[number] = handler as Handler;
+    machine.hasHandlers = true;
     machine.world.handlerSites.note(name, handler);
     machine.world.undelivered.handled.add(name);
   }
@@ -286,6 +287,7 @@ export function handleMessage(incarnation: Incarnation, packet: Packet): boolean
   const handler = incarnation.handlers[packet.kind.number];
   const { id, world } = incarnation.machine;
   const from = world.names[packet.from]!;
+  if (from !== id) incarnation.machine.wasAsked = true;
   if (handler === undefined) {
     world.undelivered.note({
       why: 'no-handler',

@@ -79,6 +79,9 @@ export class Machine implements MachineContext {
   boots = 0;
   kills = 0;
   halts = 0;
+  /** Whether a protocol has ever registered a handler here, and whether another machine has ever sent it a request. */
+  hasHandlers = false;
+  wasAsked = false;
   /** How many events waited for the end of a pause, and for the processor. */
   eventsHeld = 0;
   eventsDelayed = 0;

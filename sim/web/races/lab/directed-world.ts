@@ -17,9 +17,9 @@ import type { Machine } from '../../../engine/world/machines/machine.ts';
 import type { Access } from '../../../engine/world/programs/accesses.ts';
 import { type Change, trackChanges } from '../../../engine/world/programs/changes.ts';
 import { changedBy } from '../../../engine/world/programs/footprints.ts';
+import { undecided } from '../outcomes.ts';
 import { ActivityWatcher } from './activity.ts';
 import { type BenchedSystem, type LaunchWorld, patienceUs, quietUs, WorldEnded } from './bench.ts';
-import { undecided } from '../outcomes.ts';
 
 export const launcherOf =
   (catalogue: Catalogue, pump: Pump, options: RunControls & RunHooks): LaunchWorld =>

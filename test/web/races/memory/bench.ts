@@ -128,6 +128,7 @@ export class MemoryBench extends Bench {
         virtualUs: nowUs,
         wallMs: 0,
         processes: boots,
+        checks: {},
         sometimes: {},
       },
       faults: this.#kills > 0 ? { kill: this.#kills } : {},
