@@ -40,6 +40,8 @@ export {
 export { exposing, type Selector, withRole } from './check/invariants/selector.ts';
 export { defineModel } from './check/models/custom.ts';
 export { illegal, type Model } from './check/models/model.ts';
+export type { CheckResult } from './engine/run/judging/ledger.ts';
+export type { Obligation } from './engine/scenario/catalogue/obligation.ts';
 export { failed, inconclusive, passed, type Subject, type Verdict, type Violation } from './check/verdict.ts';
 export type { Counterexample, Finding, Outcome, RunRecord, TraceEvent } from './engine/index.ts';
 export type { Check, Data, FinishedRun } from './engine/scenario/catalogue/content.ts';

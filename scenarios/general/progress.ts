@@ -27,7 +27,7 @@ import {
   type ProgressTerms,
   type Scope,
   waitOf,
-} from '../../sim/check/invariants/progress.ts';
+} from '../../sim/check/progress.ts';
 import { failedForGood, type Inconclusive, pending } from '../../sim/check/verdict.ts';
 import type { Check, FinishedRun } from '../../sim/engine/index.ts';
 import { startOf } from '../../sim/engine/scenario/catalogue/content.ts';

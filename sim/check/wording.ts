@@ -50,3 +50,10 @@ export function returnedAt(operation: Operation): string {
 /** What should have let a system work again: `the faults were over at 10s`. */
 export const endOfFaults = (atUs: number, areClocksWrong = false): string =>
   `the faults were over at ${showUs(atUs)}${areClocksWrong ? ' (the wall clocks stayed wrong)' : ''}`;
+
+/** How an operation has failed, in a few words. */
+export function wayOf({ answer, type }: Operation): string {
+  if (answer?.label !== undefined) return `answer ${answer.label}`;
+  if (answer?.kind === 'disconnected') return type === 'fail' ? 'connection refused' : 'connection broken';
+  return type === 'fail' ? 'refused' : 'no answer';
+}

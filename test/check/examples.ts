@@ -24,7 +24,6 @@ import {
   type NumberedConfiguration,
   type Operation,
   pendingAtMost,
-  progress,
   quorumSizesMeet,
   type ReplicatedLog,
   type SagaEvents,
@@ -41,6 +40,7 @@ import {
   type Violation,
   viewsConverge,
 } from '../../sim/check/index.ts';
+import { lateAnswer } from '../../sim/check/progress.ts';
 import { after } from './models/reference.ts';
 import { references } from './models/references.ts';
 import { timeline } from './timeline.ts';
@@ -236,7 +236,7 @@ export const violationsOfInvariants: Readonly<Record<string, () => Violation | u
     )[0],
   progress: () => {
     const history = timeline('c1: [put x 1 ?]\nc2:            [get x -> 1]');
-    return violationOf(progress({ withinUs: 10_000 }).judge(history, { from: 5000, to: 90_000 }));
+    return lateAnswer(history[0]!, { fromUs: 5000, nowUs: 90_000, withinUs: 10_000 });
   },
   serving: () => {
     const history = timeline('c1: [put x 1] [put x 2] [put x 3]').map(

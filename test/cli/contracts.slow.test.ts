@@ -22,8 +22,8 @@ const contractChecks: Readonly<Record<string, readonly string[]>> = {
   'atomic-commit': ['atomic-commitment', 'transactions-end', 'money-conserved'],
   saga: ['sagas-end', 'saga-order'],
   cache: ['fresh-as-promised', 'cache-coherent'],
-  'transactional-store': ['transactions-isolated', 'commits-kept', 'writes-resume'],
-  'event-log': ['event-log', 'events-delivered', 'writes-resume'],
+  'transactional-store': ['transactions-isolated', 'commits-kept', 'progress'],
+  'event-log': ['event-log', 'events-delivered', 'progress'],
 };
 
 describe.each(starterContracts)('the starter for %s', (contract) => {
@@ -64,7 +64,7 @@ test.each([
       'const old = commits.state; $& if (old.length > 0) return old.some((commit) => commit.id === id);',
     ],
     scenario: restart,
-    check: 'writes-resume',
+    check: 'progress',
   },
   {
     bug: 'keeps nothing on its disk',
@@ -101,7 +101,7 @@ test.each([
     contract: 'event-log',
     edit: ['async send(partition, event) {', '$& if (event > 1_000_000) await new Promise(() => {});'],
     scenario: 'faults: []',
-    check: 'writes-resume',
+    check: 'progress',
   },
   {
     bug: 'reports a conflict with false',

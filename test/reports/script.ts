@@ -99,7 +99,6 @@ function fact(to: Draft, word: string, rest: readonly string[], value: string): 
     case 'sometimes':
       for (const outcome of to.outcomes) {
         change(to, outcome.seed, {
-          checks: {},
           sometimes: { [rest[0]!]: (rest.slice(2) as string[]).includes(outcome.seed) },
         });
       }
@@ -149,6 +148,8 @@ function outcomes([range = '1..1', ...pairs]: readonly string[]): Outcome[] {
     verdict: 'passed' as const,
     violations: [],
     reasons: [],
+    checks: {
+ linearizable: { is: 'held', judged: operations, unit: 'operation' }, progress: { is: 'held', judged: 10, unit: 'operation' } },
     fingerprint: (from + index).toString(16).padStart(16, 'abcdef0123456789'),
     events: figure('events', 1000),
     virtualUs: figure('virtual-s', 15) * 1e6,

@@ -5,6 +5,7 @@ import { shownLines } from '../../reports/words/shown.ts';
 import { catalogue } from '../../scenarios/catalogue.ts';
 import { type Outcome, parseScenario } from '../../sim/engine/index.ts';
 import { programSchema } from '../../sim/engine/scenario/machines/program.ts';
+import { checkTotalsOf } from '../../sim/engine/search/check-totals.ts';
 import { outcome } from '../engine/search/outcomes.ts';
 
 function lineOf(
@@ -17,31 +18,53 @@ function lineOf(
   const text = `schema: 1\nname: shown\nprotocol: locks/single-node\n${lines}`;
   const parsed = parseScenario(text, { file: 'shown.yaml', catalogue });
   if (!parsed.ok) throw new Error(JSON.stringify(parsed.problems));
-  const sweep = { outcomes: changes.map((change) => ({ ...outcome(0), ...change })), sometimes };
+  const outcomes = changes.map((change) => ({ ...outcome(0), ...change }));
+  const sweep = { outcomes, sometimes, checks: checkTotalsOf(outcomes) };
   const result = { scenario: { ...parsed.scenario, ...system }, sweep } as unknown as Result;
   return shownLines(result)
     .find((line) => line.startsWith(label))
     ?.slice(label.length + 2);
 }
 
-test('a check is only left out if it had nothing to judge in any run', () => {
-  const checks = 'checks: [mutual-exclusion, fencing-tokens]';
-  const skipped = { skippedChecks: ['fencing-tokens'] };
-  expect(lineOf('checked', checks, [skipped, skipped])).toBe(
-    'mutual-exclusion; fencing-tokens had nothing to judge',
+const held = { is: 'held', judged: 600, unit: 'operation' } as const;
+const idle = { is: 'no-subject' } as const;
+const checked = (...runs: Outcome['checks'][]) =>
+  lineOf(
+    'checked',
+    '',
+    runs.map((checks) => ({ checks })),
   );
-  expect(lineOf('checked', checks, [skipped, {}])).toBe('mutual-exclusion, fencing-tokens');
+
+test('a check is only left out if it had nothing to judge in any run', () => {
+  const some = { lease: held, 'fencing-tokens': idle };
+  expect(checked(some, some)).toBe('lease (1,200 operations); fencing-tokens had nothing to judge');
+  expect(checked(some, { 'fencing-tokens': held })).toBe(
+    'lease (600 operations), fencing-tokens (600 operations)',
+  );
+});
+
+test('a check comes with the seeds in which it did not hold', () => {
+  expect(
+    checked(
+      { lease: held },
+      { lease: { is: 'excused', by: 'lost lease' } },
+      { lease: { is: 'undecided', why: { type: 'check', check: 'lease', text: '' } } },
+    ),
+  ).toBe('lease (600 operations, excused by a lost lease in 1 seed, undecided in 1 seed)');
 });
 
 test('a coverage point that was never true does not count as checked', () => {
-  expect(lineOf('checked', 'checks: [fencing, lock-passed-on]', [{}], { 'lock-passed-on': 0 })).toBe(
-    'fencing',
-  );
+  const checks = { fencing: held, 'lock-passed-on': idle };
+  expect(lineOf('checked', '', [{ checks }], { 'lock-passed-on': 0 })).toBe('fencing (600 operations)');
 });
 
-test('progress comes with the slowest recovery', () => {
-  const runs = [{ recoveredUs: 100_000 }, { recoveredUs: 12_000_000 }];
-  expect(lineOf('checked', 'checks: [progress]', runs)).toBe('progress (recovery took up to 12s)');
+test('progress comes with its probes and the slowest recovery', () => {
+  const runs = [100_000, 12_000_000].map((recoveredUs) => ({
+    checks: { progress: { ...held, recoveredUs } },
+    exercised: { kinds: {}, probes: 3 },
+  }));
+  expect(lineOf('checked', '', runs)).toBe('progress (6 probes, recovery took up to 12s)');
+  expect(checked({ progress: held })).toBe('progress (600 operations, no probes)');
 });
 
 test('the cluster comes with the calls in flight and the skew', () => {

@@ -24,7 +24,7 @@ function verdictOf(check: Check, workload: unknown, steps: readonly Step[], more
       callUs,
     };
   });
-  const run = { history, workload, finalReadsUs: 10_000_000, ...more } as FinishedRun;
+  const run = { history, workload, stages: [{ name: 'reads', fromUs: 10_000_000 }], ...more } as FinishedRun;
   return check.hasSubject!(run) ? check.judge(run, { settle: 60_000 }).verdict : 'skipped';
 }
 
@@ -53,11 +53,6 @@ describe('all-or-nothing', () => {
       'passed',
     ],
     [
-      'the system has not had its time yet',
-      [booking('info'), ...booked([1], [], 11_000_000)],
-      'inconclusive',
-    ],
-    [
       'it has been mended since',
       [booking('info'), ...booked([1], [], 11_000_000), ...booked([], [])],
       'passed',
@@ -68,9 +63,11 @@ describe('all-or-nothing', () => {
     expect(verdictOf(allOrNothing, book, steps)).toBe(verdict);
   });
 
-  test('ignores the reads after the final faults, which may have revived old work', () => {
+  test('judges the reads after the final faults by themselves', () => {
     const steps = [booking('info'), ...booked([], [], 11_000_000), ...booked([1], [])];
-    expect(verdictOf(allOrNothing, book, steps, { finalFaultsUs: 12_000_000 })).toBe('passed');
+    expect(
+      verdictOf(allOrNothing, book, steps, { stages: [{ name: 'final-faults', fromUs: 12_000_000 }] }),
+    ).toBe('failed');
   });
 
   test.each([
@@ -96,7 +93,6 @@ describe('fresh-at-rest', () => {
     ['it is stale', [put(1), put(2), get(1)], 'failed'],
     ['the later write may not have happened', [put(1), put(2, 'info'), get(1)], 'passed'],
     ['the earlier write may have happened later', [put(1, 'info'), put(2), get(1)], 'passed'],
-    ['the entry may still expire', [put(1), put(2), get(1, 11_000_000)], 'inconclusive'],
   ])('%s', (_, steps, verdict) => {
     expect(verdictOf(freshAtRest, {}, steps)).toBe(verdict);
   });

@@ -2,7 +2,7 @@
 import { describe, expect, test } from 'vitest';
 import { eventLogChecks } from '../../scenarios/contracts/event-log.ts';
 import type { Check } from '../../sim/engine/index.ts';
-import { type Entry, historyOf } from './sequential-history.ts';
+import { type Entry, historyOf, standingOf } from './sequential-history.ts';
 
 const [kept, delivered] = eventLogChecks as Extract<Check, { judge: unknown }>[];
 
@@ -53,18 +53,15 @@ describe('event-log', () => {
 
 describe('events-delivered', () => {
   /** @param faultsAt the number of final operations before the servers are restarted */
-  function verdictOf(
-    before: readonly Entry[],
-    final: readonly Entry[],
-    { settle = 0, faultsAt = Infinity } = {},
-  ) {
+  function verdictOf(before: readonly Entry[], final: readonly Entry[], faultsAt?: number) {
     const finalReadsUs = (sends.length + before.length - 0.5) * 1_000_000;
     const history = historyOf([...sends, ...before, ...final]);
-    const finalFaultsUs = finalReadsUs + faultsAt * 1_000_000;
-    return delivered!.judge({ history, finalReadsUs, finalFaultsUs } as never, { settle }).verdict;
+    const stages = [{ name: 'reads', fromUs: finalReadsUs }];
+    if (faultsAt !== undefined)
+      stages.push({ name: 'final-faults', fromUs: finalReadsUs + faultsAt * 1_000_000 });
+    return standingOf(delivered!.judge({ history, stages } as never, {}));
   }
   const consumed = [join, poll(0, 1, 2)];
-  const patient = { settle: 60_000 };
 
   test('passes once every event has been read and consumed', () => {
     expect(verdictOf(consumed, readAll(0, 1, 2))).toBe('passed');
@@ -76,23 +73,21 @@ describe('events-delivered', () => {
   });
 
   test('an event that the log has lost fails at once, although a consumer has had it', () => {
-    expect(verdictOf(consumed, readAll(1, 2), patient)).toBe('failed');
+    expect(verdictOf(consumed, readAll(1, 2))).toBe('failed');
   });
 
   test('the last events may take their time, but must come', () => {
-    expect(verdictOf(consumed, readAll(0, 1), patient)).toBe('inconclusive');
-    expect(verdictOf(consumed, [...readAll(0, 1), ...readAll(0, 1, 2)], patient)).toBe('passed');
-    expect(verdictOf(consumed, readAll(0, 1))).toBe('failed');
+    expect(verdictOf(consumed, readAll(0, 1))).toBe('late');
+    expect(verdictOf(consumed, [...readAll(0, 1), ...readAll(0, 1, 2)])).toBe('passed');
   });
 
   test('a read that repeats itself has come to its end', () => {
-    expect(verdictOf(consumed, [start, read(0), read(0)])).toBe('failed');
+    expect(verdictOf(consumed, [start, read(0), read(0)])).toBe('late');
   });
 
   test('the consumers must not miss the last events', () => {
     const final = [...readAll(0, 1, 2), join, poll()];
-    expect(verdictOf([join, poll(0, 1)], final, patient)).toBe('inconclusive');
-    expect(verdictOf([join, poll(0, 1)], final)).toBe('failed');
+    expect(verdictOf([join, poll(0, 1)], final)).toBe('late');
   });
 
   test('nothing passes unless the final reads are complete', () => {
@@ -101,14 +96,13 @@ describe('events-delivered', () => {
   });
 
   test('events must be there again after the final restart', () => {
-    const finding = (settle: number, ...rounds: number[][]) =>
+    const finding = (...rounds: number[][]) =>
       verdictOf(
         consumed,
         [[0, 1, 2], ...rounds].flatMap((offsets) => readAll(...offsets)),
-        { settle, faultsAt: 3 },
+        3,
       );
-    expect([finding(60_000, [0, 1, 2]), finding(60_000, [2])]).toEqual(['passed', 'failed']);
-    expect([finding(60_000, [0, 1]), finding(0, [0, 1])]).toEqual(['inconclusive', 'failed']);
-    expect(finding(0, [0, 1], [0, 1, 2])).toBe('passed');
+    expect([finding([0, 1, 2]), finding([2]), finding([0, 1])]).toEqual(['passed', 'failed', 'late']);
+    expect(finding([0, 1], [0, 1, 2])).toBe('passed');
   });
 });

@@ -4,7 +4,7 @@ import { parseScenario } from '../../sim/engine/index.ts';
 import { outcomeOf } from '../determinism/runs.ts';
 
 test('clients of few-values write the same values again', async () => {
-  const text = `{ schema: 1, name: repeated, protocol: raft, duration: 1s, recovery: 1s, faults: [],
+  const text = `{ schema: 1, name: repeated, protocol: raft, duration: 1s, recovery: 1s, faults: [], probes: none,
     workload: { type: few-values, clients: 5, rate: 400, values: 3 } }`;
   const parsed = parseScenario(text, { file: 'x.yaml', catalogue });
   if (!parsed.ok) throw new Error(JSON.stringify(parsed.problems));

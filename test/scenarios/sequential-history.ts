@@ -1,4 +1,5 @@
 import type { Operation } from '../../sim/check/index.ts';
+import type { Verdict } from '../../sim/check/verdict.ts';
 
 export type Entry = Pick<Operation, 'f'> & Partial<Operation>;
 
@@ -14,3 +15,7 @@ export const historyOf = (entries: readonly Entry[]): Operation[] =>
     returnUs: index * 1_000_000 + 1000,
     ...entry,
   }));
+
+/** The name of a verdict, or `late` for a failure that a run would wait out. */
+export const standingOf = (verdict: Verdict): string =>
+  verdict.verdict === 'failed' && !verdict.isFinal ? 'late' : verdict.verdict;

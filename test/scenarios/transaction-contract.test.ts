@@ -1,7 +1,6 @@
 /** The checks of transactional stores, with histories that they accept and reject. */
 import { describe, expect, test } from 'vitest';
 import { transactionChecks } from '../../scenarios/contracts/transactions.ts';
-import { tryToWrite, writesResume } from '../../scenarios/contracts/writes-resume.ts';
 import { HistoryError } from '../../sim/check/index.ts';
 import type { Check } from '../../sim/engine/index.ts';
 import { type Entry, historyOf } from './sequential-history.ts';
@@ -63,10 +62,10 @@ test('a request that is no transaction is not blamed on the system', () => {
 
 describe('commits-kept', () => {
   /** The final read of x begins a second after the final reads. */
-  function verdictOf(before: readonly Entry[], found: unknown, settle = 0) {
+  function verdictOf(before: readonly Entry[], found: unknown) {
     const history = historyOf([...before, { ...txn(r('x', found)), key: 'x' }]);
-    return kept!.judge({ history, finalReadsUs: (before.length - 1) * 1_000_000 } as never, { settle })
-      .verdict;
+    const stages = [{ name: 'reads', fromUs: (before.length - 1) * 1_000_000 }];
+    return kept!.judge({ history, stages } as never, {}).verdict;
   }
   const appends = [txn(append('x', 1)), txn(append('x', 2))];
 
@@ -76,67 +75,24 @@ describe('commits-kept', () => {
     expect(verdictOf(appends, [1, 2])).toBe('passed');
   });
 
-  test('waits for a store whose reads lag behind', () => {
-    expect(verdictOf(appends, [1], 5000)).toBe('inconclusive');
-  });
-
   test('does not ask for a commit whose outcome is unknown', () => {
     expect(verdictOf([appends[0]!, { ...appends[1]!, type: 'info' }], [1])).toBe('passed');
   });
 
   test('a commit must be there again after the final restart', () => {
-    const afterRestart = (found: number[], settle: number) => {
+    const afterRestart = (found: number[]) => {
       const reads = [[1, 2], found].map((list) => ({ ...txn(r('x', list)), key: 'x' }));
       const run = {
         history: historyOf([...appends, ...reads]),
-        finalReadsUs: 1_500_000,
-        finalFaultsUs: 2_500_000,
+        stages: [{ name: 'final-faults', fromUs: 2_500_000 }],
       };
-      return kept!.judge(run as never, { settle }).verdict;
+      return kept!.judge(run as never, {}).verdict;
     };
-    expect([afterRestart([1, 2], 0), afterRestart([], 0), afterRestart([], 5000)]).toEqual([
-      'passed',
-      'failed',
-      'inconclusive',
-    ]);
+    expect([afterRestart([1, 2]), afterRestart([])]).toEqual(['passed', 'failed']);
   });
 
   test('a register that was written has a value', () => {
     expect(verdictOf([txn(w('x', 1))], 1)).toBe('passed');
     expect(verdictOf([txn(w('x', 1))], null)).toBe('failed');
-  });
-});
-
-describe('writes-resume', () => {
-  const refused = (key: string): Entry => ({ ...txn(w(key, 1)), type: 'fail' });
-  /** The final reads begin after the first operation. */
-  const verdictOf = (entries: readonly Entry[], settle = 0) =>
-    (writesResume as typeof kept)!.judge({ history: historyOf(entries), finalReadsUs: 0 } as never, {
-      settle,
-    }).verdict;
-
-  test('passes once each key has taken a write', () => {
-    expect(verdictOf([refused('y'), refused('x'), txn(w('x', 2))])).toBe('passed');
-  });
-
-  test('fails if a write is still open after settle', () => {
-    const history = historyOf([txn(w('x', 1)), { ...txn(w('x', 2)), type: 'info', return: null }]);
-    const run = { history, finalReadsUs: 0, faultTimeline: { endUs: 6_000_000 } };
-    expect((writesResume as typeof kept)!.judge(run as never, { settle: 5000 }).verdict).toBe('failed');
-  });
-
-  test('a write that is refused once is tried again', async () => {
-    const replies = [undefined, {}];
-    expect(
-      await tryToWrite(
-        async () => replies.shift(),
-        async () => {},
-      ),
-    ).toBe(true);
-  });
-
-  test('fails if one key refuses writes for longer than settle', () => {
-    const history = [txn(w('x', 2)), refused('x'), txn(w('y', 3))];
-    expect([verdictOf(history), verdictOf(history, 5000)]).toEqual(['failed', 'inconclusive']);
   });
 });

@@ -92,8 +92,8 @@ test('no seed draws a duration beyond the time at which the clients stop', () =>
   expect(new Set(durations)).toEqual(new Set([scenario.durationUs]));
 });
 
-test('the default recovery phase is long enough to judge clients that wait for locks', () => {
+test('clients that wait for locks may wait for longer than the recovery phase lasts', () => {
   const scenario = minimal('locks/raft');
-  expect(scenario.checks).toContainEqual({ name: 'progress', options: { within: 6000, grace: 0 } });
-  expect(scenario.recoveryUs).toBe(12_000_000);
+  expect(scenario.checks).toContainEqual({ name: 'progress', options: { within: 6000 } });
+  expect(scenario.recoveryUs).toBe(5_000_000);
 });

@@ -4,7 +4,7 @@ import { groupBy } from '../collections.ts';
 import type { History, Operation } from '../history.ts';
 import { counted, showUs } from '../plain.ts';
 import { failed, inconclusive, passed, shownByOperations, type Verdict } from '../verdict.ts';
-import { endOfFaults } from '../wording.ts';
+import { endOfFaults, wayOf } from '../wording.ts';
 import type { RecoveryUs } from './invariant.ts';
 
 /** The moments of a run that matter here, in virtual microseconds. */
@@ -91,11 +91,4 @@ function howMany(failures: History, due: History, isOneKey: boolean, { dueUs }: 
   const requests = counted(due.length, `${f} request`) + (isOneKey ? ` for key ${JSON.stringify(key)}` : '');
   const ways = new Set(failures.map(wayOf));
   return `${failures.length} of ${requests} since ${showUs(dueUs)} failed (${[...ways].join(', ')})`;
-}
-
-/** How an operation has failed, in a few words. */
-export function wayOf({ answer, type }: Operation): string {
-  if (answer?.label !== undefined) return `answer ${answer.label}`;
-  if (answer?.kind === 'disconnected') return type === 'fail' ? 'connection refused' : 'connection broken';
-  return type === 'fail' ? 'refused' : 'no answer';
 }

@@ -1,5 +1,5 @@
 /** Merges the results that the runs of a sweep have for each check. */
-import type { CheckResult, ExcuseName } from '../run/judging/ledger.ts';
+import type { CheckResult, RunExcuse } from '../run/judging/ledger.ts';
 import type { Outcome } from '../run/outcome.ts';
 
 /** What the runs of a sweep have shown about one check. */
@@ -11,7 +11,7 @@ export interface CheckTotals {
   /** The longest time that the system took to recover, in virtual microseconds, if the check measures that. */
   readonly recoveredUs?: number;
   /** The number of runs in which it was excused, by excuse. Absent if there are none. */
-  readonly excuses?: Readonly<Partial<Record<ExcuseName, number>>>;
+  readonly excuses?: Readonly<Partial<Record<RunExcuse, number>>>;
 }
 
 export function checkTotalsOf(outcomes: readonly Pick<Outcome, 'checks'>[]): Record<string, CheckTotals> {

@@ -39,7 +39,14 @@ const nothingPending = atTheEnd('nothing-pending', 'Nothing is pending.', exposi
     judge: () => (pending === 0 ? passed : failed({ check: '', message: 'pending', about: {} })),
   };
 });
-const ownChecks: Check[] = [nothingPending, { ...nothingPending, name: 'read-first', afterReads: true }];
+const ownChecks: Check[] = [
+  nothingPending,
+  {
+    ...nothingPending,
+    name: 'read-first',
+    obligation: { class: 'liveness', due: ['reads'], patienceMs: 100_000 },
+  },
+];
 
 /** The first server keeps both accounts in memory. */
 function protocolOf({ isEager, onRead = finish, onBoot }: Bank): Protocol {
@@ -132,13 +139,14 @@ describe('the next reader may finish a transfer', () => {
   });
 
   test.each(['afterReads: false', 'settle: 0s'])('but not with %s', async (option) => {
-    const { violations } = await runOf({}, `money-conserved: { ${option} }`);
+    const { violations } = await runOf({}, `money-conserved: { ${option} }, promises-kept`);
     expect(violations).toMatchObject([{ check: 'money-conserved' }]);
   });
 
   test("for a user's own check, only if that allows it", async () => {
     const { violations } = await runOf({ onRead: later(30_000, finish) }, 'nothing-pending, read-first');
     expect(violations).toMatchObject([{ check: 'nothing-pending' }]);
+    expect((await runOf({ onRead: later(30_000, finish) }, 'read-first')).verdict).toBe('passed');
   });
 });
 
@@ -165,13 +173,13 @@ test.each<[string, Bank['onRead']]>([
   expect((await runOf({ isEager: true, onRead })).violations).toMatchObject([{ check: 'money-conserved' }]);
 });
 
-test('the final restart neither repairs nor disturbs the state that is judged', async () => {
+test('the state is judged both before and after the final restart', async () => {
   expect(await runOf({ onRead: nothing }, undefined, 'restart')).toMatchObject({ verdict: 'failed' });
   let boots = 0;
   const onBoot = (books: Books) => {
     if (++boots > 1) books.a = -5;
   };
-  expect(await runOf({ onBoot }, undefined, 'restart')).toMatchObject({ verdict: 'passed' });
+  expect(await runOf({ onBoot }, undefined, 'restart')).toMatchObject({ verdict: 'failed' });
   expect(boots).toBe(2);
 });
 

@@ -33,12 +33,12 @@ async function endingsOf(scenario: Scenario): Promise<string[]> {
   const endings = new Set<string>();
   for (const seed of seeds) {
     const { record, verdict } = await outcomeOf(scenario, seed, { record: 'full' });
-    endings.add(`${record!.readBack?.kind ?? 'none'} ${verdict}`);
+    endings.add(`${record!.ending.readBack ?? 'none'} ${verdict}`);
   }
   return [...endings].sort();
 }
 
-const finalReads = ({ record }: Outcome) => record!.history.slice(record!.readBack!.operationsBefore);
+const finalReads = ({ record, operations }: Outcome) => record!.history.slice(operations.invoked);
 
 test('every key is read once after the recovery phase, and the run ends with the last answer', async () => {
   const outcome = await outcomeOf(quiet('zoo/no-sync'), '1', { record: 'full' });
@@ -46,7 +46,6 @@ test('every key is read once after the recovery phase, and the run ends with the
   expect(reads.map(({ f, key, type }) => `${f} ${key} ${type}`).sort()).toEqual(['get a ok', 'get b ok']);
   expect(reads[0]!.callUs).toBeGreaterThan(400_000);
   expect(outcome.virtualUs).toBe(reads[1]!.returnUs);
-  expect(outcome.operations.invoked).toBe(outcome.record!.readBack!.operationsBefore);
 });
 
 describe('a restart of all servers', () => {

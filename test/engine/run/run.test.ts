@@ -288,7 +288,7 @@ describe('checks of the finished run', () => {
   test.each([
     ['has given up', givingUp, [], 'inconclusive'],
     ['has given up, if warnings fail', givingUp, ['warnings: fail'], 'failed'],
-    ['had nothing to judge', undecided, [], 'failed'],
+    ['had nothing to judge', undecided, [], 'inconclusive'],
   ])('decide between a warning and a check that %s', async (_, other, lines, verdict) => {
     expect(await runOf({ checks: [warning, other], lines })).toMatchObject({ verdict });
   });

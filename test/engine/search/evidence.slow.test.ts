@@ -69,10 +69,10 @@ test('final reads go through all ten majorities of five replicas', async () => {
 
 describe('short runs', () => {
   const drawnBy = async (more: object) =>
-    (await recordsOf(more, 8, '+majorities')).flatMap(({ settings, readBack, faults }) => [
+    (await recordsOf(more, 8, '+majorities')).flatMap(({ settings, ending: { readBack }, faults }) => [
       ...settings.map(({ path }) => path),
       ...faults.map(({ label }) => label.replace(/ \d+/, '')),
-      readBack?.kind,
+      readBack,
     ]);
   const additions = ['workload.writes', 'failovers', 'majority clock'];
 

@@ -60,7 +60,7 @@ const visits = defineWorkload({
 });
 
 /** Fails if the server has answered this operation with 7. */
-const failingAt = (f: string, more: Partial<Pick<Check, 'needsLoad'>> & { kind?: 'eventually' } = {}) => ({
+const failingAt = (f: string, more: Partial<Pick<Check, 'obligation'>> & { kind?: 'eventually' } = {}) => ({
   ...more,
   isViolated: (history: History) => history.some((operation) => operation.f === f && operation.output === 7),
 });
@@ -147,7 +147,10 @@ test('a plan makes a slow client wait for each sleep of no length', async () => 
 });
 
 test('a check that needs the load keeps the workload, and the report says so', async () => {
-  const shrunk = await shrunkBy(visits, failingAt('open', { needsLoad: true }));
+  const shrunk = await shrunkBy(
+    visits,
+    failingAt('open', { obligation: { class: 'rate', due: ['recovery'] } }),
+  );
   expect([operationsOf(shrunk), shrunk.keptOperations]).toEqual([undefined, 'needs-load']);
   expect(shrinkingCaveats(shrunk)).toHaveLength(1);
 });
@@ -383,8 +386,8 @@ test('a generator that wakes up while a handler of the final reads waits perform
       readBack: ({ ask }) => ask({ f: 'open' }),
     }),
   );
-  const { history, readBack } = outcome.record!;
-  expect(history.slice(readBack!.operationsBefore).map(({ f }) => f)).toEqual(['open']);
+  const { history } = outcome.record!;
+  expect(history.slice(outcome.operations.invoked).map(({ f }) => f)).toEqual(['open']);
   expect(await difference()).toBeUndefined();
 });
 

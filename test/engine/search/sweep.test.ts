@@ -330,3 +330,43 @@ test('a busy run may lack a fact that other runs report, unless that keeps a vio
     false,
   );
 });
+
+describe('a pass needs evidence', () => {
+  const reasonsOf = (outcomes: Outcome[], change: Partial<Scenario> = {}, facts = {}) =>
+    judged({ ...scenario, ...change }, outcomes, facts).reasons.map(({ type }) => type);
+  const struck = (more: object) => ({ faults: { kill: 1 }, exercised: { kinds: {}, ...more } });
+
+  test('a fault must have met a system that was working', () => {
+    const early = held(3, struck({ hasOnlyEarlyFaults: true }));
+    expect(reasonsOf([...early, outcome(4, { faults: {} })])).toEqual(['early-faults']);
+    expect(reasonsOf([...early, outcome(4, struck({}))])).toEqual([]);
+  });
+
+  test('each role must have taken part, unless the scenario lists those that must', () => {
+    const idle = held(3, struck({ idleRoles: ['cache'] }));
+    const nodes = { cache: 1, store: 1 };
+    expect(reasonsOf(idle, { nodes })).toEqual(['idle-roles']);
+    expect(reasonsOf([...idle, outcome(4)], { nodes })).toEqual([]);
+    expect(reasonsOf(idle, { nodes, atLeast: { ...scenario.atLeast, roles: ['store'] } })).toEqual([]);
+  });
+
+  const why = { type: 'check', check: 'progress', text: 'it may be stuck', mayHideViolation: true } as const;
+  const holding = held(40, { checks: { progress: { is: 'held', judged: 1, unit: 'operation' } } });
+  const stuck = { checks: { progress: { is: 'undecided', why } } } as const;
+
+  test('no seed answers for one that may have been stuck, nor does an accepted finding of that seed', () => {
+    expect(
+      reasonsOf([...holding, outcome(41, { ...stuck, verdict: 'inconclusive', reasons: [why] })]),
+    ).toEqual(['inconclusive-seeds']);
+    expect(reasonsOf([...holding, { ...broken(41, 'other'), ...stuck }], {}, { areTolerated: true })).toEqual(
+      ['inconclusive-seeds'],
+    );
+  });
+
+  test('a check must have been decided in some run', () => {
+    const checks = { progress: { is: 'undecided', why: { type: 'not-judged', check: 'progress' } } } as const;
+    const ended = [1, 2].map((seed) => ({ ...broken(seed, 'other'), checks }));
+    expect(reasonsOf(ended, {}, { areTolerated: true })).toEqual(['ended-at-finding', 'never-decided']);
+    expect(reasonsOf([...ended, ...holding], {}, { areTolerated: true })).toEqual([]);
+  });
+});

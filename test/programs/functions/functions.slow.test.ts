@@ -84,7 +84,7 @@ describe('the functions of one process', () => {
     [undefined, undefined],
     ['expires-and-says-so', undefined],
     ['expires', 'lease'],
-    ['never-frees', 'lock-granted'],
+    ['never-frees', 'progress'],
   ])('a lock with the bug %s violates %s', async (bug, violated) => {
     const { violations, verdict } = await outcomeOf(
       local('mutex', bug, { hold: '300ms', rate: bug === 'never-frees' ? 3 : 40 }),
@@ -98,7 +98,7 @@ describe('the functions of one process', () => {
       workload: { type: 'mutex', rate: 5 },
       nemesis: { faults: ['pause'] },
     };
-    expect((await outcomeOf(scenario)).violations[0]?.check).toBe('lock-granted');
+    expect((await outcomeOf(scenario)).violations[0]?.check).toBe('progress');
   });
 
   test('faults are scaled to the time for which a lock is held', async () => {

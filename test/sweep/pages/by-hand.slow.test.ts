@@ -105,8 +105,8 @@ test('after an action by hand, a lock without tokens still gets no tick for uniq
     '{ protocol: locks/redlock, duration: 2s, faults: [], workload: { clients: 2, rate: 10 } }',
   );
   const { playback } = await played(scenario, branched([], nowUs, { type: 'kill', host: 'n1' }));
-  expect(playback.run.outcome.skippedChecks).toContain('tokens-unique');
-  expect(playback.run.outcome.skippedChecks).not.toContain('mutual-exclusion');
+  expect(playback.run.outcome.checks['tokens-unique']!.is).toBe('no-subject');
+  expect(playback.run.outcome.checks['mutual-exclusion']!.is).toBe('held');
 });
 
 test('a client no longer looks like a holder once its lease has ended', () => {

@@ -104,5 +104,5 @@ test.each([
 ])('whether a service must recover by default is %s with %j', async (expected, faults) => {
   const given = { ...serving('return 1;', { model: 'self', requests: { add: 'POST /' } }), ...faults };
   const { scenario } = (await loadInput(given, {})).loaded;
-  expect(scenario.checks.some(({ name }) => name === 'service-recovers')).toBe(expected);
+  expect(scenario.checks.some(({ name }) => name === 'progress')).toBe(expected);
 });

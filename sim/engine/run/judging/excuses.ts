@@ -4,7 +4,7 @@ import { isWarning } from '../../../check/verdict.ts';
 import type { FinishedRun } from '../../scenario/catalogue/content.ts';
 import type { Obligation } from '../../scenario/catalogue/obligation.ts';
 import { progressCheck } from '../../scenario/progress-bound.ts';
-import { type Entry, type ExcuseName, violated } from './ledger.ts';
+import { type Entry, type RunExcuse, violated } from './ledger.ts';
 
 /** The evidence on which an excuse may rest. */
 export interface Circumstances extends Pick<FinishedRun, 'history' | 'locks' | 'wallClocks'> {
@@ -17,7 +17,7 @@ export interface Circumstances extends Pick<FinishedRun, 'history' | 'locks' | '
 }
 
 interface Excuse {
-  readonly name: ExcuseName;
+  readonly name: RunExcuse;
   /** The class of checks that it is for. */
   readonly class: Obligation['class'];
   covers(violation: Violation, circumstances: Circumstances): boolean;

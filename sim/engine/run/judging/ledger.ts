@@ -6,7 +6,7 @@ import { invariant } from '../../kernel/invariant.ts';
 import { mayHideViolation, type RunReason } from './reason.ts';
 
 /** What can excuse a violation. `excuses.ts` says when. */
-export type ExcuseName = 'lost lease' | 'late expiry' | 'crashed holder' | 'damaged disk';
+export type RunExcuse = 'lost lease' | 'late expiry' | 'crashed holder' | 'damaged disk';
 
 /** What a run has shown about one check. */
 export type CheckResult =
@@ -21,7 +21,7 @@ export type CheckResult =
   /** `isWarning` is set if all of its violations are warnings. */
   | { readonly is: 'violated'; readonly isWarning?: true }
   /** `isWarning` is set unless the scenario has declared the excuse. */
-  | { readonly is: 'excused'; readonly by: ExcuseName; readonly isWarning?: true }
+  | { readonly is: 'excused'; readonly by: RunExcuse; readonly isWarning?: true }
   | { readonly is: 'undecided'; readonly why: RunReason }
   /** The run lacks what the check is about, as a lock without tokens does for `fencing-tokens`. */
   | { readonly is: 'no-subject' };

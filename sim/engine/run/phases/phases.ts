@@ -9,7 +9,7 @@ const [postponedUs, youngUs] = [1_000_000, 300_000_000];
 
 /**
  * The most time that the recovery phase of a cluster of programs takes over from a safety phase that ends early. A run with long faults may
- * leave minutes, in which every request is expensive. Checks that need longer have a grace period, or a longer phase of their own.
+ * leave minutes, in which every request is expensive. Checks that need longer keep the phase going.
  */
 const programsGainUsMax = 10_000_000;
 

@@ -49,7 +49,7 @@ const outage: IncidentKind = {
     faults: [
       {
         afterUs: 0,
-        // Longer than common clients retry. One that doubles its pauses for ever still returns within the grace of `progress`.
+        // Longer than common clients retry. One that doubles its pauses for ever still returns within the bound of `progress`.
         forUs: random.pick([30_000_000, 45_000_000]),
         fault:
           (random.chance([1, 4]) && mayIsolate(nemesis)) || !mayKill(nemesis)

@@ -75,6 +75,8 @@ export interface WorldContext extends HasActor {
 
 /** A machine as the incarnation on it sees it. */
 export interface MachineContext {
+  hasHandlers: boolean;
+  wasAsked: boolean;
   readonly world: WorldContext;
   readonly index: number;
   readonly id: HostId;

@@ -1662,8 +1662,8 @@ faults:
       targets:
         - redis
 checks:
-  - lock-granted:
-      grace: 67.5s
+  - progress:
+      within: 67.5s
   - lease
 seeds:
   - "16"

@@ -17,6 +17,7 @@ import {
 import { Choices } from '../../../../sim/engine/kernel/choices.ts';
 import { settingsOf } from '../../../../sim/engine/run/build.ts';
 import { drawSettings } from '../../../../sim/engine/run/settings/draw.ts';
+import { checkTotalsOf } from '../../../../sim/engine/search/check-totals.ts';
 import { parseSeed } from '../../../../sim/engine/search/seed.ts';
 import { listStrategies } from '../../../../sim/engine/search/seeds.ts';
 import { repetitions } from '../../../release.ts';
@@ -194,7 +195,7 @@ describe('by default', () => {
       `${kv}\n${only('pause')}\noptions: { bug: false }\nduration: 1s`,
     ).runs('events', 1);
     expect(outcome!.virtualUs).toBeLessThan(10_000_000);
-    expect(outcome!.recoveredUs).toBeLessThan(1_000_000);
+    expect(checkTotalsOf([outcome!]).progress!.recoveredUs ?? 0).toBeLessThan(1_000_000);
   });
 
   test('checks that need the state of our own servers are left out for the protocol of a user', () => {

@@ -1,12 +1,12 @@
 /** Liveness: how long clients had to wait for service once the faults were over. All times are in virtual microseconds. */
 
-import { answerOf } from '../answers.ts';
-import { groupBy } from '../collections.ts';
-import type { History, Operation } from '../history.ts';
-import { counted, showUs } from '../plain.ts';
-import { shownByOperations, type Violation } from '../verdict.ts';
-import { endOfFaults, namedWithKey } from '../wording.ts';
-import { failuresMin, wayOf } from './serving.ts';
+import { answerOf } from './answers.ts';
+import { groupBy } from './collections.ts';
+import type { History, Operation } from './history.ts';
+import { failuresMin } from './invariants/serving.ts';
+import { counted, showUs } from './plain.ts';
+import { shownByOperations, type Violation } from './verdict.ts';
+import { endOfFaults, namedWithKey, wayOf } from './wording.ts';
 
 export interface ProgressTerms {
   /** When the faults and their effects were over. */

@@ -1,0 +1,142 @@
+/** Results, excuses and verdicts on plain data. */
+import { describe, expect, test } from 'vitest';
+import { orphanedLocks, type Violation } from '../../sim/check/index.ts';
+import { afterExcuses, type Circumstances } from '../../sim/engine/run/judging/excuses.ts';
+import { type Entry, Ledger, noSubject, verdictOf } from '../../sim/engine/run/judging/ledger.ts';
+import { lookOf } from '../../sim/engine/run/judging/look.ts';
+import { entries } from './entries.ts';
+import { operation, second } from './histories.ts';
+
+const { held, error, warning, tooLittle, gaveUp } = entries;
+const verdictWith = (all: Record<string, Entry>, policy = {}) =>
+  verdictOf(new Map(Object.entries(all)), [], policy).verdict;
+
+test('a check is undecided until it has been judged', () => {
+  expect(verdictWith({ a: held, b: new Ledger().entryOf('b') })).toBe('inconclusive');
+});
+
+test.each<[keyof typeof entries, keyof typeof entries, string]>([
+  ['tooLittle', 'held', 'held'],
+  ['noSubject', 'tooLittle', 'undecided'],
+  ['gaveUp', 'held', 'undecided'],
+  ['gaveUp', 'warning', 'undecided'],
+  ['excused', 'held', 'excused'],
+  ['error', 'held', 'violated'],
+  ['error', 'excused', 'violated'],
+])('%s at one stage and %s at another is %s', (one, other, expected) => {
+  for (const order of [
+    [one, other],
+    [other, one],
+  ]) {
+    const ledger = new Ledger();
+    for (const name of order) ledger.record('a', entries[name]);
+    expect(ledger.entryOf('a').result.is).toBe(expected);
+  }
+});
+
+test('a check that passes without having judged anything has not held', () => {
+  expect(lookOf('a', { verdict: 'passed' }, { judged: 0, unit: 'state' })).toEqual(noSubject);
+  const empty: Entry = { result: { is: 'held', judged: 0, unit: 'state' }, violations: [] };
+  expect(() => new Ledger().record('a', empty)).toThrow('has judged something');
+});
+
+test('errors are reported before warnings', () => {
+  const { violations } = verdictOf(new Map(Object.entries({ warning, error })), [], {});
+  expect(violations).toEqual([...error.violations, ...warning.violations]);
+});
+
+test.each<[string, Record<string, Entry>, string]>([
+  ['passes if its own check holds', { own: held, other: tooLittle }, 'passed'],
+  ['does not pass if its checker gave up', { own: gaveUp }, 'inconclusive'],
+  ['does not pass if another one did', { own: held, other: gaveUp }, 'inconclusive'],
+  ['does not pass if its check saw too little', { own: tooLittle }, 'inconclusive'],
+  ['does not pass if its check had no subject', { own: noSubject, other: held }, 'inconclusive'],
+])('a regression test %s', (_, all, expected) => {
+  expect(verdictWith(all, { regression: 'own' })).toBe(expected);
+});
+
+describe('excuses', () => {
+  const stallOf = (key: string): Violation => ({
+    check: 'progress',
+    message: '',
+    about: { operations: [operation('acquire', 'refused', 11, 12, { key })] },
+  });
+  const resultOf = (
+    violations: readonly Violation[],
+    checkClass: 'safety' | 'liveness',
+    more: Partial<Circumstances>,
+  ) =>
+    afterExcuses(violations, checkClass, { history: [], orphanedLocks: new Set(), isDamaged: false, ...more })
+      .result;
+
+  test('nothing excuses wrong data', () => {
+    const everything = {
+      wallClocks: 'wrong',
+      withRightClocks: [],
+      orphanedLocks: new Set('a'),
+      isDamaged: true,
+    } as const;
+    expect(resultOf([stallOf('a')], 'safety', everything)).toEqual({ is: 'violated' });
+  });
+
+  test('a clock that is behind only excuses what holds once it is right', () => {
+    const whenRight = (withRightClocks?: readonly Violation[]) =>
+      resultOf(error.violations, 'liveness', { wallClocks: 'wrong', withRightClocks });
+    expect(whenRight([])).toEqual({ is: 'excused', by: 'late expiry', isWarning: true });
+    expect([whenRight(), whenRight(error.violations)]).toEqual([{ is: 'violated' }, { is: 'violated' }]);
+  });
+
+  test('a crashed holder only excuses its own lock', () => {
+    const orphaned = { orphanedLocks: new Set('a') };
+    expect(resultOf([stallOf('a')], 'liveness', orphaned)).toEqual({ is: 'excused', by: 'crashed holder' });
+    expect(resultOf([stallOf('a'), stallOf('b')], 'liveness', orphaned)).toEqual({ is: 'violated' });
+  });
+
+  test('a damaged disk excuses a stall, and no other check', () => {
+    expect(resultOf([stallOf('a')], 'liveness', { isDamaged: true }).is).toBe('excused');
+    expect(resultOf(error.violations, 'liveness', { isDamaged: true }).is).toBe('violated');
+  });
+
+  test.each([
+    ['warning', 'excused'],
+    ['data', 'violated'],
+  ] as const)('a lost lease of the severity %s is %s', (severity, expected) => {
+    const lost: Violation = {
+      check: 'lease',
+      message: '',
+      about: {},
+      cause: { name: '', kind: 'lost lease', severity },
+    };
+    expect(resultOf([lost], 'safety', {}).is).toBe(expected);
+  });
+
+  test.each<[string, string, number, number | undefined, 'wrong' | undefined, number?]>([
+    ['only its lease has ever freed', 'excused', 2, second, 'wrong'],
+    ['a release has freed', 'violated', 1.2, second, 'wrong'],
+    ['nobody has wanted within a lease', 'violated', 2, second, 'wrong', 2],
+    ['has no lease', 'violated', 2, undefined, 'wrong'],
+    ['has had the right time', 'violated', 2, second, undefined],
+  ])('a stuck lock that %s is %s', (_, expected, nextGrant, leaseUs, wallClocks, asked = 1.2) => {
+    const holds = [1, nextGrant].map((at) => ({
+      key: 'a',
+      askedUs: at * second,
+      fromUs: at * second,
+      release: { toUs: (at + 0.1) * second },
+    }));
+    const locks = { holds, terms: { leaseUs, marginUs: 0 } } as never;
+    const history = [operation('acquire', 'ok', asked, nextGrant)];
+    expect(resultOf([stallOf('a')], 'liveness', { history, locks, wallClocks }).is).toBe(expected);
+  });
+});
+
+test.each([
+  ['while it holds the lock', [], 'c1', ['a']],
+  ['during its release', [operation('release', 'timeout', 4, 5)], 'c1', ['a']],
+  ['after its release', [operation('release', 'ok', 3)], 'c1', []],
+  ['before another client gets the lock', [operation('acquire', 'ok', 6, 7, { client: 'c2' })], 'c1', []],
+  ['that has never asked for it', [], 'c2', []],
+])('the locks that are orphaned by the crash of a client %s', (_, later, host, expected) => {
+  expect([...orphanedLocks([operation('acquire', 'ok', 1), ...later], [{ host, atUs: 5 * second }])]).toEqual(
+    expected,
+  );
+});

@@ -1,0 +1,190 @@
+/** The stages at the end of a run, in whole runs of a small store. */
+import { describe, expect, test } from 'vitest';
+import { createCatalogue, type Outcome } from '../../sim/engine/index.ts';
+import { type Ailment, crash, healthy, parsed, runOf, shortRunOf, stepBack, workload } from './store.ts';
+
+const resultsOf = ({ checks }: Outcome) => Object.values(checks).map(({ is }) => is);
+const finalOperations = ({ record, operations }: Outcome) =>
+  record!.history.slice(operations.invoked).map(({ f, key }) => `${f} ${key}`);
+const readOnly: Ailment = ({ f, restarts }) => f === 'put' && restarts === 1 && 'refuse';
+const put = { client: 'c1', at: '100ms', f: 'put', key: 'a', value: 1 };
+const scripted = { workload: { ...workload, script: [put] } };
+const progress = { checks: ['progress'] };
+
+describe('probes', () => {
+  test.each([
+    ['none', 'get a, get a'],
+    ['last', 'get a, get a, put a, get a'],
+    ['twice', 'get a, put a, get a, get a, put a, get a'],
+  ])('with probes: %s, the last operations are %s', async (probes, expected) => {
+    const outcome = await runOf(healthy, { ...progress, ...scripted, readBack: 'restart', probes });
+    expect([outcome.verdict, finalOperations(outcome).join(', ')]).toEqual(['passed', expected]);
+  });
+
+  test('most seeds keep the evidence until the final restart is over', async () => {
+    const timings = [];
+    for (let seed = 1; seed <= 16; seed += 1)
+      timings.push(
+        (await runOf(healthy, { ...progress, readBack: 'restart' }, String(seed))).record!.ending.probes,
+      );
+    expect(new Set(timings)).toEqual(new Set(['last', 'twice']));
+    expect(timings.filter((timing) => timing === 'last').length).toBeGreaterThan(8);
+  });
+
+  test.each(['a', 'b'])('cover the key %s', async (stuck) => {
+    const { violations } = await runOf((moment) => moment.key === stuck && readOnly(moment), {
+      ...progress,
+      readBack: 'restart',
+    });
+    expect(violations).toMatchObject([{ check: 'progress', about: { key: stuck } }]);
+  });
+
+  test('before the final restart find a stall that it would cure', async () => {
+    const file = { ...progress, ...scripted, faults: [crash], readBack: 'restart' };
+    expect((await runOf(readOnly, { ...file, probes: 'last' })).verdict).toBe('passed');
+    expect((await runOf(readOnly, { ...file, probes: 'twice' })).verdict).toBe('failed');
+  });
+
+  test.each([
+    [2900, 'passed'],
+    [3900, 'failed'],
+  ])('are repeated within the bound of 3 s: a refusal for %d ms has %s', async (ms, verdict) => {
+    const slow: Ailment = (moment) => moment.upMs < ms && readOnly(moment);
+    expect((await runOf(slow, { ...progress, readBack: 'restart' })).verdict).toBe(verdict);
+  });
+
+  test('do not hide a loss from a check that relies on the last reads', async () => {
+    const file = {
+      checks: [{ 'writes-kept': { settle: '0s' } }, 'progress'],
+      readBack: 'restart',
+      probes: 'last',
+    };
+    expect((await runOf(({ f }) => f === 'put' && 'forget', file)).violations).toMatchObject([
+      { check: 'writes-kept' },
+    ]);
+  });
+});
+
+describe('an early end', () => {
+  test('still waits for an operation that hangs', async () => {
+    const early = await shortRunOf(healthy, progress);
+    const { durationUs, recoveryUs } = early.record!.phases;
+    expect(recoveryUs).toBeLessThan(1_000_000);
+    let count = 0;
+    const late = await shortRunOf(() => ++count === early.operations.invoked && 'hang', progress);
+    expect(late.record!.phases).toEqual({ durationUs, recoveryUs });
+    expect(late.violations).toMatchObject([{ check: 'progress' }]);
+  });
+
+  test('still waits for the time limit of an invariant', async () => {
+    expect((await shortRunOf(healthy, { checks: ['ticket-in-time'] })).verdict).toBe('failed');
+  });
+});
+
+describe.each([{ convergence: { settle: '1s' } }, { 'fresh-at-rest': { settle: '5s' } }])(
+  'after the final faults, %j',
+  (check) => {
+    test.each<[string, Ailment, string]>([
+      ['notices that everything is lost', ({ f }) => f === 'put' && 'forget', 'failed'],
+      [
+        'notices that the last writes are lost',
+        ({ f, upMs }) => f === 'put' && upMs > 2000 && 'forget',
+        'failed',
+      ],
+      [
+        'reads again until the data is back',
+        ({ f, restarts, upMs }) => f === 'get' && restarts > 0 && upMs < 800 && 'forget',
+        'passed',
+      ],
+    ])('%s', async (_, ailment, verdict) => {
+      expect((await runOf(ailment, { checks: [check], readBack: 'power-failure' })).verdict).toBe(verdict);
+    });
+  },
+);
+
+describe('while the wall clock is behind', () => {
+  const file = { faults: [stepBack], checks: ['ticket-expires', 'linearizable', 'progress'] };
+
+  test('a late expiry is excused, and skips no stage', async () => {
+    expect(resultsOf(await runOf(healthy, file))).toEqual(['excused', 'held', 'held']);
+    const losing: Ailment = ({ f, isClockBehind }) => f === 'put' && isClockBehind && 'forget';
+    const outcome = await runOf(losing, { ...file, readBack: 'restart' });
+    expect(resultsOf(outcome)).toEqual(['excused', 'violated', 'held']);
+    expect(outcome.violations[0]!.cause!.severity).toBe('data');
+  });
+
+  test('the probes meet the wrong clock, although it was corrected for another check', async () => {
+    const stalling: Ailment = ({ f, isClockBehind }) => f === 'put' && isClockBehind && 'refuse';
+    expect((await runOf(stalling, { ...file, ...scripted, readBack: 'reads' })).checks.progress).toEqual({
+      is: 'violated',
+    });
+  });
+
+  test.each<[string, Ailment, string]>([
+    [
+      'returns with the right time',
+      ({ f, isClockBehind }) => f === 'get' && isClockBehind && 'forget',
+      'excused',
+    ],
+    ['is lost', ({ f, upMs }) => f === 'get' && upMs > 500 && 'forget', 'violated'],
+  ])('data that %s', async (_, ailment, result) => {
+    expect(resultsOf(await runOf(ailment, { ...file, checks: [{ convergence: { settle: '1s' } }] }))).toEqual(
+      [result],
+    );
+  });
+});
+
+describe('a regression test', () => {
+  const script = [put, { client: 'c1', at: '995ms', f: 'get', key: 'a' }];
+  const kept = (check: string) => ({
+    regression: check,
+    checks: [check],
+    recovery: '0s',
+    faults: [{ ...crash, at: '300ms' }],
+    workload: { ...workload, script },
+  });
+
+  test('does not pass if the fix has stopped the system from serving', async () => {
+    const { reasons } = await runOf(
+      ({ restarts }) => restarts > 0 && 'refuse',
+      kept('linearizable'),
+      '1+timing',
+    );
+    expect(reasons).toMatchObject([{ type: 'unanswered-probes' }]);
+    expect((await runOf(healthy, kept('linearizable'), '1+timing')).verdict).toBe('passed');
+  });
+
+  test('of progress needs no operations after the faults, since it has the probes', async () => {
+    expect((await runOf(readOnly, kept('progress'))).verdict).toBe('failed');
+    expect((await runOf(healthy, kept('progress'))).verdict).toBe('passed');
+  });
+});
+
+test.each([
+  ['10ms', true],
+  ['500ms', undefined],
+])('a run says whether its faults were over before its first success: one at %s', async (at, expected) => {
+  const { exercised } = await runOf(healthy, { checks: [], ...scripted, faults: [{ ...crash, at }] });
+  expect(exercised!.hasOnlyEarlyFaults).toBe(expected);
+});
+
+test.each<[object, string]>([
+  [{ checks: ['ticket-expires'], readBack: 'reads' }, 'no-effect'],
+  [{ checks: ['available'], readBack: 'restart' }, 'no-effect'],
+  [{ checks: ['convergence'], probes: 'last' }, 'no-effect'],
+  [{ atLeast: { roles: ['nodes'] } }, 'unknown-name'],
+])('%j is an error when loading', (file, code) => {
+  expect(parsed(file)).toMatchObject({ ok: false, problems: [{ code }] });
+});
+
+test.each<[object, string]>([
+  [{ obligation: { class: 'live', due: ['reads'] } }, 'unknown class'],
+  [{ obligation: { class: 'liveness', due: [] } }, 'never due'],
+  [{ obligation: { class: 'liveness', due: ['read'] } }, 'unknown stage'],
+  [{ obligation: { class: 'liveness', due: ['reads'], patienceMs: Infinity } }, 'finite'],
+  [{ afterReads: true }, 'removed'],
+])('a check with %j is rejected', (more, words) => {
+  expect(() =>
+    createCatalogue({ checks: [{ name: 'own', about: '', kind: 'history', judge() {}, ...more } as never] }),
+  ).toThrow(words);
+});
