@@ -40,11 +40,10 @@ export {
 export { exposing, type Selector, withRole } from './check/invariants/selector.ts';
 export { defineModel } from './check/models/custom.ts';
 export { illegal, type Model } from './check/models/model.ts';
-export type { CheckResult } from './engine/run/judging/ledger.ts';
-export type { Obligation } from './engine/scenario/catalogue/obligation.ts';
 export { failed, inconclusive, passed, type Subject, type Verdict, type Violation } from './check/verdict.ts';
 export type { Counterexample, Finding, Outcome, RunRecord, TraceEvent } from './engine/index.ts';
 export type { Check, Data, FinishedRun } from './engine/scenario/catalogue/content.ts';
+export type { Obligation } from './engine/scenario/catalogue/obligation.ts';
 export type { ClientCommand, Invocation, Reply, Session } from './engine/scenario/catalogue/session.ts';
 export {
   type Ask,
@@ -59,6 +58,7 @@ export {
   type WorkloadDefinition,
 } from './engine/scenario/catalogue/workload.ts';
 export { listStrategies } from './engine/search/seeds.ts';
+export type { CheckResult } from './engine/verdict/ledger.ts';
 export { defineScenario, type ScenarioExtension, type ScenarioFile } from './sweep/load/define-scenario.ts';
 export { type Loaded, loadScenario } from './sweep/load/load.ts';
 export { shrinkFailure } from './sweep/runner/shrink.ts';

@@ -39,7 +39,7 @@ const interfaces = [
   'protocols/protocol.ts',
 ];
 
-const engine = ['kernel', 'world', 'scenario', 'run', 'search', 'explain'].map(
+const engine = ['kernel', 'world', 'scenario', 'verdict', 'run', 'search', 'explain'].map(
   (name) => `sim/engine/${name}`,
 );
 const sandbox = ['guards', 'modules', 'threads'].map((name) => `sim/sandbox/${name}`);
@@ -103,9 +103,14 @@ const layers: readonly Layer[] = [
     'protocols/building-blocks/system.ts',
     ...['yaml', 'zod', 'jsonpath-rfc9535', 'jsonpath-rfc9535/parser'],
   ]),
-  portable('sim/engine/run', [...engine.slice(0, 3), 'sim/check', ...interfaces]),
-  portable('sim/engine/search', [...engine.slice(0, 4), 'sim/check'], interfaces),
-  portable('sim/engine/explain', [...engine.slice(0, 5), 'sim/check']),
+  portable(
+    'sim/engine/verdict',
+    ['sim/engine/kernel/invariant.ts', 'sim/engine/scenario', 'sim/check'],
+    ['sim/engine/world'],
+  ),
+  portable('sim/engine/run', [...engine.slice(0, 4), 'sim/check', ...interfaces]),
+  portable('sim/engine/search', [...engine.slice(0, 5), 'sim/check'], interfaces),
+  portable('sim/engine/explain', [...engine.slice(0, 6), 'sim/check']),
   portable('sim/engine', [...engine, 'sim/check'], interfaces),
 
   layerAt('sim/platform', false, ['node:', 'sim/engine/scenario/problem.ts']),
@@ -125,7 +130,6 @@ const layers: readonly Layer[] = [
     'sim/programs/functions',
     [
       'sim/check',
-      'sim/engine/run/judging/overdue.ts',
       'sim/engine/run/judging/programming-errors.ts',
       'sim/engine/scenario',
       'sim/engine/world/machines/copy.ts',
@@ -287,9 +291,19 @@ const layers: readonly Layer[] = [
       'sim/engine/run/judging/programming-errors.ts',
       'sim/engine/world/machines/clock.ts',
       'sim/engine/world/machines/operator-view.ts',
-      ...['catalogue', 'grace', 'implemented', 'key-writes', 'with-options', 'workload'].map(
-        (name) => `sim/engine/scenario/catalogue/${name}.ts`,
-      ),
+      'sim/engine/scenario/progress-bound.ts',
+      'sim/engine/scenario/self-model.ts',
+      ...[
+        'catalogue',
+        'content',
+        'implemented',
+        'key-writes',
+        'lock-options',
+        'obligation',
+        'stall',
+        'with-options',
+        'workload',
+      ].map((name) => `sim/engine/scenario/catalogue/${name}.ts`),
     ],
     mayImportTypes: ['sim/engine'],
     isPortable: true,
@@ -336,6 +350,7 @@ const layers: readonly Layer[] = [
       'sim/engine/run/observing/exposed.ts',
       'sim/engine/scenario/cluster.ts',
       'sim/engine/scenario/hosts.ts',
+      'sim/engine/scenario/progress-bound.ts',
       'sim/engine/search/effort.ts',
       'sim/engine/search/seed.ts',
       'sim/engine/scenario/machines/spec.ts',

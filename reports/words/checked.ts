@@ -1,7 +1,6 @@
 /** The line "checked:" of a pass: what each check has judged, and what was left out. */
-import type { Scenario, Sweep } from '../../sim/engine/index.ts';
+import type { CheckTotals, Scenario, Sweep } from '../../sim/engine/index.ts';
 import { progressCheck } from '../../sim/engine/scenario/progress-bound.ts';
-import type { CheckTotals } from '../../sim/engine/search/check-totals.ts';
 import { counted, duration } from '../numbers.ts';
 import { listed } from './faults.ts';
 

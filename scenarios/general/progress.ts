@@ -20,18 +20,18 @@ import {
   isNarrow,
   isTelling,
   lateAnswer,
-  longOutage,
+  longStreak,
   mostlyUnanswered,
-  type Outage,
-  outagesIn,
   type ProgressTerms,
-  type Scope,
+  type Streak,
+  type StreakScope,
+  streaksIn,
   waitOf,
 } from '../../sim/check/progress.ts';
 import { failedForGood, type Inconclusive, pending } from '../../sim/check/verdict.ts';
 import type { Check, FinishedRun } from '../../sim/engine/index.ts';
 import { startOf } from '../../sim/engine/scenario/catalogue/content.ts';
-import { type Stall, stallText, witnessesOf } from '../../sim/engine/scenario/catalogue/stall.ts';
+import { type FinalStall, stallText, witnessesOf } from '../../sim/engine/scenario/catalogue/stall.ts';
 import { progressCheck, progressMsDefault } from '../../sim/engine/scenario/progress-bound.ts';
 import { isComparedSerially } from '../../sim/engine/scenario/self-model.ts';
 
@@ -59,7 +59,7 @@ export const progress = {
   },
 } satisfies Check;
 
-const stalled = (stall: Stall, { wallClocks }: FinishedRun): Violation => ({
+const stalled = (stall: FinalStall, { wallClocks }: FinishedRun): Violation => ({
   check: progressCheck,
   message: `${stallText(stall)}${wallClocks === 'wrong' ? ' (the wall clocks stayed wrong)' : ''}`,
   about: shownByOperations(witnessesOf(stall)).about,
@@ -95,11 +95,11 @@ function judgeOperations(run: FinishedRun, withinUs: number): Verdict {
     withinUs,
     areClocksWrong: wallClocks !== undefined,
   };
-  const outages = outagesIn(ended, failureRuleOf(run), terms);
+  const streaks = streaksIn(ended, failureRuleOf(run), terms);
 
   const missed = [
     ...operations.filter((operation) => isLate(operation, terms)).map((late) => lateAnswer(late, terms)),
-    ...outages.filter((outage) => isTooLong(outage, terms)).map((outage) => longOutage(outage, terms)),
+    ...streaks.filter((streak) => isTooLong(streak, terms)).map((streak) => longStreak(streak, terms)),
   ];
   const ofService = judgeService(run, terms);
   if (missed.length > 0)
@@ -117,7 +117,7 @@ function judgeOperations(run: FinishedRun, withinUs: number): Verdict {
   const doubt =
     probed > 0
       ? undefined
-      : (lackOfEvidence(run, ended, outages, terms) ??
+      : (lackOfEvidence(run, ended, streaks, terms) ??
         (ofService.verdict === 'inconclusive' ? pending(ofService.reason) : undefined));
   if (doubt !== undefined) return isRecovering ? doubt : { ...doubt, isPending: false };
 
@@ -125,14 +125,14 @@ function judgeOperations(run: FinishedRun, withinUs: number): Verdict {
   if (silent !== undefined) return failedForGood(silent);
   const recoveredUs = [
     ...operations.filter(({ callUs = 0 }) => callUs < sinceUs).map((operation) => waitOf(operation, terms)),
-    ...outages.filter((outage) => outage.isFirst && isTelling(outage)).map(({ lengthUs }) => lengthUs),
+    ...streaks.filter((streak) => streak.isFirst && isTelling(streak)).map(({ lengthUs }) => lengthUs),
   ].reduce((longest, us) => Math.max(longest, us), 0);
   const hadFaults = faultTimeline.faults?.some(({ fromUs }) => fromUs <= sinceUs);
   return { verdict: 'passed', judged: since.length, recoveredUs: hadFaults ? recoveredUs : 0 };
 }
 
-const isTooLong = (outage: Outage, { withinUs }: ProgressTerms): boolean =>
-  isTelling(outage) && outage.lengthUs > withinUs;
+const isTooLong = (streak: Streak, { withinUs }: ProgressTerms): boolean =>
+  isTelling(streak) && streak.lengthUs > withinUs;
 
 const breakdowns: readonly AnswerKind[] = ['none', 'error', 'disconnected'];
 const refusals: readonly AnswerKind[] = ['unavailable', 'rejected', 'failed', 'busy'];
@@ -145,7 +145,7 @@ function failureRuleOf({
   workload,
   history,
   isService,
-}: FinishedRun): (operation: Operation, scope: Scope) => boolean {
+}: FinishedRun): (operation: Operation, scope: StreakScope) => boolean {
   const mustGrant = workload?.probe !== undefined && !workload.mayRunDry;
   // A request that has never worked may be a mistake in the scenario, which makes the sweep inconclusive.
   const working = isService
@@ -171,31 +171,31 @@ function failureRuleOf({
 function lackOfEvidence(
   run: FinishedRun,
   ended: History,
-  outages: readonly Outage[],
+  streaks: readonly Streak[],
   terms: ProgressTerms,
 ): Inconclusive | undefined {
   const { workload, isService, isScripted } = run;
   // Only probes can tell a system that is stuck from one that has good reasons to refuse.
   const mayBeStuck = workload?.probe === undefined && !workload?.mayRunDry && !isService;
   const refused = mayBeStuck
-    ? outagesIn(ended, (each, scope) => scope !== 'client' && isUnserved(each), terms)
+    ? streaksIn(ended, (each, scope) => scope !== 'client' && isUnserved(each), terms)
     : [];
-  const lasting = [...outages, ...refused].filter(
-    (outage) =>
-      outage.isLast && (isTelling(outage) || (!isNarrow(outage.scope) && (outage.isFirst || isScripted))),
+  const lasting = [...streaks, ...refused].filter(
+    (streak) =>
+      streak.isLast && (isTelling(streak) || (!isNarrow(streak.scope) && (streak.isFirst || isScripted))),
   );
-  const stuck = lasting.find((outage) => isTooLong(outage, terms));
+  const stuck = lasting.find((streak) => isTooLong(streak, terms));
   if (stuck !== undefined) {
-    const reason = `${longOutage(stuck, terms).message}. Give the workload a probe, or mayRunDry: true if a correct system may refuse them`;
+    const reason = `${longStreak(stuck, terms).message}. Give the workload a probe, or mayRunDry: true if a correct system may refuse them`;
     return { ...inconclusive(reason), mayHideViolation: true };
   }
-  const isStillTried = ({ failures }: Outage) => 2 * failures.at(-1)!.returnUs! >= terms.fromUs + terms.nowUs;
-  const outage =
+  const isStillTried = ({ failures }: Streak) => 2 * failures.at(-1)!.returnUs! >= terms.fromUs + terms.nowUs;
+  const streak =
     lasting.find(isStillTried) ??
     lasting.find(({ scope, failures }) => !isNarrow(scope) && failures.at(-1)!.callUs! >= terms.fromUs);
-  if (outage !== undefined) {
-    const reason = `the last ${outage.failures.at(-1)!.f} failed, but clients have not tried for long enough to tell whether that lasts`;
-    return isStillTried(outage) ? pending(reason) : inconclusive(reason);
+  if (streak !== undefined) {
+    const reason = `the last ${streak.failures.at(-1)!.f} failed, but clients have not tried for long enough to tell whether that lasts`;
+    return isStillTried(streak) ? pending(reason) : inconclusive(reason);
   }
   if (ended.some(({ type }) => type === 'ok')) return undefined;
   return inconclusive('no operation succeeded after the faults, so nothing shows whether there is progress');

@@ -16,12 +16,12 @@ export interface ProgressTerms {
   readonly areClocksWrong?: boolean;
 }
 
-/** The operations that an outage affects: all, those of one kind, or those of one kind with one key or from one client. */
-export type Scope = 'all' | 'kind' | 'key' | 'client';
+/** The operations that a streak affects: all, those of one kind, or those of one kind with one key or from one client. */
+export type StreakScope = 'all' | 'kind' | 'key' | 'client';
 
 /** Operations that have failed, without a success in their scope between them. */
-export interface Outage {
-  readonly scope: Scope;
+export interface Streak {
+  readonly scope: StreakScope;
   readonly failures: readonly Operation[];
   /** For how long clients were seen to ask in vain. */
   readonly lengthUs: number;
@@ -35,25 +35,25 @@ const chanceFailuresMax = 9;
 
 const isUnanswered = (operation: Operation): boolean => answerOf(operation) === 'none';
 
-/** Whether an outage has too many failures to be chance. If nothing at all has succeeded since the faults, any number will do. */
-export function isTelling({ scope, failures, isFirst }: Outage): boolean {
+/** Whether a streak has too many failures to be chance. If nothing at all has succeeded since the faults, any number will do. */
+export function isTelling({ scope, failures, isFirst }: Streak): boolean {
   if (scope === 'all') return isFirst || failures.length >= failuresMin;
   return isNarrow(scope) || failures.some(isUnanswered)
     ? failures.length > chanceFailuresMax
     : failures.length >= failuresMin;
 }
 
-export const isNarrow = (scope: Scope): boolean => scope === 'key' || scope === 'client';
+export const isNarrow = (scope: StreakScope): boolean => scope === 'key' || scope === 'client';
 
 /**
- * The outages among operations that have ended since the faults, beginning with the widest scope.
+ * The streaks among operations that have ended since the faults, beginning with the widest scope.
  * @param isFailure any other operation counts as a success
  */
-export function outagesIn(
+export function streaksIn(
   ended: History,
-  isFailure: (operation: Operation, scope: Scope) => boolean,
+  isFailure: (operation: Operation, scope: StreakScope) => boolean,
   terms: ProgressTerms,
-): Outage[] {
+): Streak[] {
   const inOrder = ended.toSorted((left, right) => left.return! - right.return!);
   const kinds = [...groupBy(inOrder, ({ f }) => f).values()].filter((kind) =>
     kind.some((operation) => isFailure(operation, 'kind')),
@@ -61,7 +61,7 @@ export function outagesIn(
   const split = (field: 'key' | 'client') =>
     kinds.flatMap((kind) => [...groupBy(kind, (each) => each[field]).values()]);
   const groups = { all: [inOrder], kind: kinds, key: split('key'), client: split('client') };
-  const outages: Outage[] = [];
+  const streaks: Streak[] = [];
   for (const scope of ['all', 'kind', 'key', 'client'] as const) {
     for (const group of groups[scope]) {
       let first = 0;
@@ -74,7 +74,7 @@ export function outagesIn(
             group[first - 1]?.returnUs ?? 0,
             terms,
           );
-          outages.push({
+          streaks.push({
             scope,
             failures: group.slice(first, at),
             lengthUs,
@@ -86,7 +86,7 @@ export function outagesIn(
       }
     }
   }
-  return outages;
+  return streaks;
 }
 
 /**
@@ -135,8 +135,8 @@ export function lateAnswer(
   return { check, message, about: shownByOperations([operation]).about, atUs: dueUs };
 }
 
-export function longOutage(
-  { scope, failures }: Outage,
+export function longStreak(
+  { scope, failures }: Streak,
   { fromUs, withinUs, areClocksWrong }: ProgressTerms,
 ): Violation {
   const [first, last] = [failures[0]!, failures.at(-1)!];

@@ -12,9 +12,8 @@ export {
 export * from './explain/finding.ts';
 export type * from './explain/steps.ts';
 export { Choices } from './kernel/choices.ts';
-export type { RunReason } from './run/judging/reason.ts';
 export type { Outage, OutageSubject } from './run/observing/outages.ts';
-export type { Probe } from './run/observing/probe.ts';
+export type { Tap } from './run/observing/tap.ts';
 export * from './run/outcome.ts';
 export type { HistoryStep, PlanDifference } from './run/plan.ts';
 export * from './scenario/catalogue/catalogue.ts';
@@ -28,6 +27,7 @@ export * from './scenario/hosts.ts';
 export * from './scenario/index.ts';
 export type { Interruption } from './scenario/interruption.ts';
 export { asRegression } from './scenario/regression.ts';
+export type { CheckTotals } from './search/check-totals.ts';
 export * from './search/comparison.ts';
 export type { Coverage, FileCoverage } from './search/coverage.ts';
 export type * from './search/mutation.ts';
@@ -42,6 +42,7 @@ export { type RunOptions, type RunSettings, simulate } from './search/simulate.t
 export { alternativesOf, faultFreeSeed } from './search/strategies/fault-free.ts';
 export { judgeSweep } from './search/sweep.ts';
 export type * from './search/sweep-result.ts';
+export type { RunReason } from './verdict/reason.ts';
 export type { FaultFacts, SourceLocation, TraceEvent, TraceEventOf } from './world/events.ts';
 export { epochUs } from './world/machines/clock.ts';
 export type { ReportedFact } from './world/machines/reports.ts';

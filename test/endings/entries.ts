@@ -1,5 +1,5 @@
 /** One entry of each kind that a ledger can hold. */
-import { type Entry, noSubject, undecided, violated } from '../../sim/engine/run/judging/ledger.ts';
+import { type LedgerEntry, noSubject, undecided, violated } from '../../sim/engine/verdict/ledger.ts';
 
 const violation = { check: 'a', message: '', about: {} };
 const doubt = { type: 'check', check: 'a', text: '' } as const;
@@ -12,4 +12,4 @@ export const entries = {
   tooLittle: undecided(doubt),
   gaveUp: undecided({ ...doubt, budget: 'steps' }),
   error: violated([violation]),
-} satisfies Record<string, Entry>;
+} satisfies Record<string, LedgerEntry>;

@@ -3,13 +3,13 @@ import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { isWarning } from '../../sim/check/verdict.ts';
 import {
-  type Entry,
   Ledger,
+  type LedgerEntry,
   type Policy,
   type RunVerdict,
   verdictOf,
-} from '../../sim/engine/run/judging/ledger.ts';
-import { untilNothingIsPending } from '../../sim/engine/run/phases/waiting.ts';
+} from '../../sim/engine/verdict/ledger.ts';
+import { untilNothingIsPending } from '../../sim/engine/verdict/waiting.ts';
 import { entries } from './entries.ts';
 import { judgeProgress, operation, second } from './histories.ts';
 import { type Ailment, crash, runOf, shortRunOf, stepBack } from './store.ts';
@@ -20,14 +20,14 @@ const badnessOf = ({ verdict, violations }: RunVerdict, { warnings }: Policy = {
     ? 2
     : Number(verdict === 'inconclusive');
 
-const anyEntry = fc.constantFrom<Entry>(...Object.values(entries));
+const anyEntry = fc.constantFrom<LedgerEntry>(...Object.values(entries));
 const anyPolicy = fc.record({
   warnings: fc.constantFrom('pass', 'fail'),
   regression: fc.constantFrom(undefined, '0'),
 });
 
 /** @param checks the entries of each check, stage by stage */
-function badnessOfChecks(checks: readonly (readonly Entry[])[], policy: Policy): number {
+function badnessOfChecks(checks: readonly (readonly LedgerEntry[])[], policy: Policy): number {
   const ledger = new Ledger();
   for (const [name, stages] of checks.entries())
     for (const entry of stages) ledger.record(String(name), entry);
@@ -58,7 +58,7 @@ function resultsAfterWaiting(
   const due = checks.map(({ holdsUs, patienceUs }, at) => ({
     patienceUs,
     look: () => (nowUs >= holdsUs ? entries.held : { ...entries.error, isPending: true }),
-    conclude({ result }: Entry) {
+    conclude({ result }: LedgerEntry) {
       expect(results[at], 'a check is concluded once').toBeUndefined();
       results[at] = result.is;
     },
@@ -144,7 +144,7 @@ describe('adding a check never improves a verdict', () => {
 
 describe('adding a warning never improves a verdict', () => {
   test('in a ledger, even if the check that warns has given up or failed before', () => {
-    const decided = fc.constantFrom<Entry>(entries.held, entries.gaveUp, entries.error);
+    const decided = fc.constantFrom<LedgerEntry>(entries.held, entries.gaveUp, entries.error);
     fc.assert(
       fc.property(anyChecks, decided, anyPolicy, (checks, first, policy) => {
         const before = badnessOfChecks([[first], ...checks], policy);

@@ -1,14 +1,14 @@
 /** Results, excuses and verdicts on plain data. */
 import { describe, expect, test } from 'vitest';
 import { orphanedLocks, type Violation } from '../../sim/check/index.ts';
-import { afterExcuses, type Circumstances } from '../../sim/engine/run/judging/excuses.ts';
-import { type Entry, Ledger, noSubject, verdictOf } from '../../sim/engine/run/judging/ledger.ts';
-import { lookOf } from '../../sim/engine/run/judging/look.ts';
+import { afterExcuses, type Circumstances } from '../../sim/engine/verdict/excuses.ts';
+import { Ledger, type LedgerEntry, noSubject, verdictOf } from '../../sim/engine/verdict/ledger.ts';
+import { lookOf } from '../../sim/engine/verdict/look.ts';
 import { entries } from './entries.ts';
 import { operation, second } from './histories.ts';
 
 const { held, error, warning, tooLittle, gaveUp } = entries;
-const verdictWith = (all: Record<string, Entry>, policy = {}) =>
+const verdictWith = (all: Record<string, LedgerEntry>, policy = {}) =>
   verdictOf(new Map(Object.entries(all)), [], policy).verdict;
 
 test('a check is undecided until it has been judged', () => {
@@ -36,7 +36,7 @@ test.each<[keyof typeof entries, keyof typeof entries, string]>([
 
 test('a check that passes without having judged anything has not held', () => {
   expect(lookOf('a', { verdict: 'passed' }, { judged: 0, unit: 'state' })).toEqual(noSubject);
-  const empty: Entry = { result: { is: 'held', judged: 0, unit: 'state' }, violations: [] };
+  const empty: LedgerEntry = { result: { is: 'held', judged: 0, unit: 'state' }, violations: [] };
   expect(() => new Ledger().record('a', empty)).toThrow('has judged something');
 });
 
@@ -45,7 +45,7 @@ test('errors are reported before warnings', () => {
   expect(violations).toEqual([...error.violations, ...warning.violations]);
 });
 
-test.each<[string, Record<string, Entry>, string]>([
+test.each<[string, Record<string, LedgerEntry>, string]>([
   ['passes if its own check holds', { own: held, other: tooLittle }, 'passed'],
   ['does not pass if its checker gave up', { own: gaveUp }, 'inconclusive'],
   ['does not pass if another one did', { own: held, other: gaveUp }, 'inconclusive'],

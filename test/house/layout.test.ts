@@ -61,6 +61,7 @@ test('each folder of tests belongs to a folder of the source, or tests skerry as
     'bench',
     'contract',
     'determinism',
+    'endings',
     'generated-services',
     'house',
     'packages',

@@ -149,7 +149,9 @@ function outcomes([range = '1..1', ...pairs]: readonly string[]): Outcome[] {
     violations: [],
     reasons: [],
     checks: {
- linearizable: { is: 'held', judged: operations, unit: 'operation' }, progress: { is: 'held', judged: 10, unit: 'operation' } },
+      linearizable: { is: 'held', judged: operations, unit: 'operation' },
+      progress: { is: 'held', judged: 10, unit: 'operation' },
+    },
     fingerprint: (from + index).toString(16).padStart(16, 'abcdef0123456789'),
     events: figure('events', 1000),
     virtualUs: figure('virtual-s', 15) * 1e6,

@@ -4,7 +4,7 @@ import { groupBy } from '../collections.ts';
 import type { History } from '../history.ts';
 import type { LockLog } from './holds.ts';
 
-export interface Crash {
+export interface MachineCrash {
   readonly host: string;
   readonly atUs: number;
 }
@@ -16,7 +16,7 @@ export interface Crash {
  */
 export function orphanedLocks(
   history: History,
-  crashes: readonly Crash[],
+  crashes: readonly MachineCrash[],
   holds: LockLog['holds'] = [],
 ): Set<string> {
   const orphaned = new Set<string>();
@@ -31,7 +31,7 @@ export function orphanedLocks(
           ?.returnUs;
       const untilUs =
         (f === 'acquire' && answerOf(request) === 'success' ? releasedUs() : returnUs) ?? Infinity;
-      const isDuring = ({ host, atUs }: Crash) =>
+      const isDuring = ({ host, atUs }: MachineCrash) =>
         (host === client || host === answer?.by) && atUs >= Math.max(callUs, grantUs) && atUs <= untilUs;
       if (crashes.some(isDuring)) orphaned.add(key);
     }

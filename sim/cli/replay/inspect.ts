@@ -2,7 +2,7 @@
 import inspector from 'node:inspector';
 import { logLines, moment } from '../../../reports/index.ts';
 import type { Outcome, TraceEvent } from '../../engine/index.ts';
-import type { Moment } from '../../engine/run/observing/probe.ts';
+import type { Moment } from '../../engine/run/observing/tap.ts';
 import { UsageError } from '../../platform/usage-error.ts';
 import { unguarded } from '../../sandbox/guards/guards.ts';
 import { runGuarded } from '../../sandbox/harness/guarded.ts';
@@ -59,7 +59,7 @@ export async function inspectRun(
   }
   const say = (text: string) => unguarded(() => terminal.say(terminal.sayPalette.faint(text)));
   let [isArmed, hasPaused] = [false, false];
-  const probe = (_: number, now: () => Moment): void => {
+  const tap = (_: number, now: () => Moment): void => {
     if (isArmed || !isReached?.(now())) return;
     isArmed = true;
     pauseInUserCode(() => {
@@ -76,7 +76,7 @@ export async function inspectRun(
       say('waiting for a debugger: attach from VS Code, or open chrome://inspect in Chrome');
       inspector.waitForDebugger();
     }
-    await runGuarded(scenario, seed, catalogue, { record: 'full', isAlone: true, probe, watchTrace });
+    await runGuarded(scenario, seed, catalogue, { record: 'full', isAlone: true, tap, watchTrace });
   });
   if (isReached !== undefined && !hasPaused) say('none of your code ran at or after --pause-at');
   if (awaitsDebugger) inspector.close();

@@ -1,6 +1,6 @@
 /** A failed run with everything that it takes to explain it: what every reporter, test runner and command starts from. */
 
-import type { Moment } from '../run/observing/probe.ts';
+import type { Moment } from '../run/observing/tap.ts';
 import type { Outcome } from '../run/outcome.ts';
 import { type ChosenSetting, hasSetting, isAboutPhases } from '../run/settings/chosen.ts';
 import type { Assumptions } from '../scenario/assumptions.ts';

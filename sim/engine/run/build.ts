@@ -36,7 +36,7 @@ import { NearMisses } from './observing/near-misses.ts';
 import { Recorder } from './observing/recorder.ts';
 import { Recording } from './observing/recording.ts';
 import { StormWatch } from './observing/storm.ts';
-import { Ending } from './phases/ending.ts';
+import { RunEnding } from './phases/ending.ts';
 import { Phases } from './phases/phases.ts';
 import { Recovery } from './phases/recovery.ts';
 import type { AnalysedRun, RunAnalysis } from './plugin.ts';
@@ -152,7 +152,7 @@ export function buildRun(given: Scenario, seed: Seed, catalogue: Catalogue, opti
     pacing: new Pacing(),
     nearMisses: new NearMisses(world, checks.facts),
     recovery: new Recovery(world, faults, scenario, given.recoveryUs),
-    ending: new Ending(),
+    ending: new RunEnding(),
     recorder,
     isRecorded: recording !== undefined,
     locks: scenario.workload.type === 'mutex' ? new LockRecorder(scenario, world, faults) : undefined,

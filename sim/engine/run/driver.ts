@@ -12,7 +12,7 @@ import type {
 import type { System } from '../scenario/machines/system.ts';
 import type { ScriptedOperation } from '../scenario/scenario.ts';
 import type { Recorder } from './observing/recorder.ts';
-import type { Ending } from './phases/ending.ts';
+import type { RunEnding } from './phases/ending.ts';
 import type { Recovery } from './phases/recovery.ts';
 import type { RunContext } from './strategy.ts';
 
@@ -67,7 +67,7 @@ export interface DriverReport {
 export interface LastClient {
   /** Has all clients stop, and release what they hold. */
   windDown(): void;
-  /** Runs a task that uses the methods below. Pauses the loop when that has ended, or has stalled; see `Ending.stall`. */
+  /** Runs a task that uses the methods below. Pauses the loop when that has ended, or has stalled; see `RunEnding.stall`. */
   perform(task: () => Promise<void>): void;
   /** @param hinderedUs for how long a fault may keep the reads from being served */
   read(hinderedUs?: number): Promise<void>;
@@ -86,7 +86,7 @@ export interface DriverContext extends RunContext {
   /** Whether the outcome will have a record. */
   readonly isRecorded: boolean;
   readonly recovery: Recovery;
-  readonly ending: Ending;
+  readonly ending: RunEnding;
   /** The verdict of a check so far; undefined if the scenario does not apply it. */
   verdictOf(check: string): Verdict | undefined;
   /** Ends the run. */

@@ -4,7 +4,7 @@ import type { BuildOptions } from './build.ts';
 import type { TrialInspection } from './drivers/trial.ts';
 import type { TimescalesCache } from './fault-free-run.ts';
 import type { GuardHooks } from './judging/guard-reports.ts';
-import type { Probe } from './observing/probe.ts';
+import type { Tap } from './observing/tap.ts';
 import type { Observer } from './strategy.ts';
 
 /** How far a run goes, and what its outcome contains. A plug-in adds the controls of its search method, by declaration merging. */
@@ -28,5 +28,5 @@ export interface RunHooks extends Pick<BuildOptions, 'driver' | 'watchTrace'>, G
   /** For a trial. */
   readonly inspection?: TrialInspection;
   /** Is called with everything that affects the run. */
-  readonly probe?: Probe;
+  readonly tap?: Tap;
 }

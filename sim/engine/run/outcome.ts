@@ -5,6 +5,7 @@ import type { Availability, ClientGap, History } from '../../check/index.ts';
 import type { Tape } from '../kernel/choices.ts';
 import type { Scenario, ScriptedOperation } from '../scenario/scenario.ts';
 import type { SourceLocation } from '../source-location.ts';
+import type { CheckResult, RunVerdict } from '../verdict/ledger.ts';
 import type { DamageTotals } from '../world/disk/damage-ledger.ts';
 import type { FaultFacts, ScriptedFault, TraceEvent } from '../world/events.ts';
 import type { IdleFault } from '../world/faults/script.ts';
@@ -13,7 +14,6 @@ import type { Mishap } from '../world/network/network.ts';
 import type { Absence } from '../world/programs/absences.ts';
 import type { ListeningPlace } from '../world/programs/process-host.ts';
 import type { FaultKind } from '../world/spec.ts';
-import type { CheckResult, RunVerdict } from './judging/ledger.ts';
 import type { Outage } from './observing/outages.ts';
 import type { ChosenSetting } from './settings/chosen.ts';
 

@@ -13,7 +13,7 @@ import { Referee } from './judging/referee.ts';
 import { tryStart } from './judging/start-up.ts';
 import { judge } from './judging/verdict.ts';
 import { describeRun, measure } from './observing/measure.ts';
-import { attachProbe } from './observing/probe.ts';
+import { attachTap } from './observing/tap.ts';
 import type { RunControls, RunHooks } from './options.ts';
 import type { Measurements, Outcome } from './outcome.ts';
 import { runStages } from './phases/stages.ts';
@@ -85,7 +85,7 @@ export async function runOnce(
     const checkedPump = run.assertions.watching(pump);
     options.watch?.(run);
     const observed = options.observer?.(run);
-    if (options.probe !== undefined) attachProbe(run.world, options.probe);
+    if (options.tap !== undefined) attachTap(run.world, options.tap);
     const guardReports = watchGuards(run.world, options);
     schedule(run, options.untilUs);
 

@@ -34,7 +34,7 @@ export interface Strategy {
   /** How random choices are made. Default: all are drawn from the seed. */
   choices?(seed: Seed): ChoicesOptions;
   /** Called before the first event. It may only cause what the scenario allows, or its failures would not be bugs. */
-  install(stage: RunContext): void;
+  install(run: RunContext): void;
 }
 
 /** What a strategy knows when it chooses settings. */
@@ -78,7 +78,7 @@ export interface RunContext {
 }
 
 /** Watches a run without changing it. The function that it returns is called at the end, and gives `Outcome.observed`. */
-export type Observer = (stage: RunContext) => () => unknown;
+export type Observer = (run: RunContext) => () => unknown;
 
 /** A parsed seed. It identifies one run of a scenario. */
 export interface Seed {

@@ -1,8 +1,8 @@
 /** Decides which seeds a sweep runs next. The choice depends only on the batches before, and so never on the workers. */
 
-import { hasLostDatabase, lacksMethod } from '../run/judging/reason.ts';
 import type { Outcome } from '../run/outcome.ts';
 import type { Scenario } from '../scenario/index.ts';
+import { hasLostDatabase, lacksMethod } from '../verdict/reason.ts';
 import type { Branches } from './branches.ts';
 import { seedsForEffort } from './effort.ts';
 import type { AskedSeeds, Searchable, SeedBatch } from './method.ts';

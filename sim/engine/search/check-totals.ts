@@ -1,6 +1,7 @@
 /** Merges the results that the runs of a sweep have for each check. */
-import type { CheckResult, RunExcuse } from '../run/judging/ledger.ts';
+
 import type { Outcome } from '../run/outcome.ts';
+import type { CheckResult, RunExcuse } from '../verdict/ledger.ts';
 
 /** What the runs of a sweep have shown about one check. */
 export interface CheckTotals {

@@ -41,9 +41,9 @@ export function parseSeed(text: string): Seed {
 
 const withBranches = (strategy: Strategy): Strategy => ({
   ...strategy,
-  install(stage) {
-    strategy.install(stage);
-    strikeAtBranches(stage);
+  install(run) {
+    strategy.install(run);
+    strikeAtBranches(run);
   },
 });
 

@@ -1,10 +1,10 @@
 /** The results of sweeps, as plain data. */
 
 import type { Availability } from '../../check/index.ts';
-import type { MissingFacts, RunReason } from '../run/judging/reason.ts';
 import type { Outage } from '../run/observing/outages.ts';
 import type { GapInRun, Outcome } from '../run/outcome.ts';
 import type { FactDescription } from '../scenario/catalogue/facts.ts';
+import type { MissingFacts, RunReason } from '../verdict/reason.ts';
 import type { UndeliveredMessage } from '../world/machines/undelivered.ts';
 import type { FaultKind } from '../world/spec.ts';
 import type { CheckTotals } from './check-totals.ts';

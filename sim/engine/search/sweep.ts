@@ -2,12 +2,12 @@
 
 import { distinctBy } from '../../check/collections.ts';
 import { causeOf, isTolerated } from '../run/judging/causes.ts';
-import { hasLostDatabase, mayHideViolation } from '../run/judging/reason.ts';
 import type { Outcome } from '../run/outcome.ts';
 import { hasShortRuns } from '../scenario/cluster.ts';
 import type { Scenario } from '../scenario/index.ts';
 import { isMaelstromNode, protocolsOf } from '../scenario/machines/spec.ts';
 import { isOpen } from '../scenario/open.ts';
+import { hasLostDatabase, mayHideViolation } from '../verdict/reason.ts';
 import { checkTotalsOf } from './check-totals.ts';
 import type { Searchable } from './method.ts';
 import { methodOf } from './method.ts';

@@ -1,7 +1,7 @@
 /** Finds out where two runs of one seed differ. */
 
-import type { Difference, Outcome, Probe } from '../../engine/index.ts';
-import { hasLostDatabase } from '../../engine/run/judging/reason.ts';
+import type { Difference, Outcome, Tap } from '../../engine/index.ts';
+import { hasLostDatabase } from '../../engine/verdict/reason.ts';
 import { processFrames, stackHere } from '../../sandbox/guards/nondeterminism.ts';
 
 /** How many words of the first run are kept for the comparison. Differences beyond them are found, but not located. */
@@ -16,10 +16,10 @@ interface TwiceOptions {
 
 /**
  * Runs one seed twice, and says how the runs differed.
- * @param run asks for a probe whenever it starts again
+ * @param run asks for a tap whenever it starts again
  */
 export async function runTwice(
-  run: (probe: () => Probe) => Promise<Outcome>,
+  run: (tap: () => Tap) => Promise<Outcome>,
   { between, repeat }: TwiceOptions = {},
 ): Promise<{ readonly outcome: Outcome; readonly difference?: Difference }> {
   const words: number[] = [];

@@ -3,10 +3,10 @@
 import {
   type Catalogue,
   type Outcome,
-  type Probe,
   type RunOptions,
   type Scenario,
   shrink,
+  type Tap,
   withoutRecord,
 } from '../../engine/index.ts';
 import type { Heartbeat } from '../../engine/kernel/heartbeat.ts';
@@ -54,14 +54,12 @@ export async function performJob(job: Job, program: Program, heartbeat?: Heartbe
   }
   if (job.shrink !== undefined && realTime === undefined) return shrinkJob(job.shrink, program, runs);
 
-  const run = (runSeed: string, record: 'lean' | 'full', probe?: () => Probe) =>
-    runs.simulate(scenario, runSeed, () =>
-      Object.assign({}, settings, { record }, probe && { probe: probe() }),
-    );
+  const run = (runSeed: string, record: 'lean' | 'full', tap?: () => Tap) =>
+    runs.simulate(scenario, runSeed, () => Object.assign({}, settings, { record }, tap && { tap: tap() }));
   const record = settings?.record ?? 'lean';
   const asAsked = (outcome: Outcome) => (record === 'full' ? outcome : withoutRecord(outcome));
   if (twice === 'after another') {
-    const result = await runTwice((probe) => run(seed, 'full', probe), {
+    const result = await runTwice((tap) => run(seed, 'full', tap), {
       between: () => run(`${seed}, another`, 'lean'),
     });
     return { ...result, outcome: asAsked(result.outcome) };
@@ -75,7 +73,7 @@ export async function performJob(job: Job, program: Program, heartbeat?: Heartbe
     // A failure will be needed with everything recorded, so its second run serves both purposes.
     const repeat = ({ verdict }: Outcome) =>
       verdict === 'failed' && runs.areRemembered ? runs.recorded().then(({ outcome }) => outcome) : undefined;
-    return runTwice((probe) => run(seed, record, probe), { repeat });
+    return runTwice((tap) => run(seed, record, tap), { repeat });
   }
   if (record === 'full' && runs.areRemembered) return { outcome: (await runs.recorded()).outcome };
   return { outcome: runs.knownFailure ?? (await run(seed, record)) };

@@ -6,18 +6,15 @@ import { sumOfCounts } from '../../engine/run/observing/exercised.ts';
 import type { KindCounts, Outcome } from '../../engine/run/outcome.ts';
 import type { Interruption } from '../../engine/scenario/interruption.ts';
 import { heldIn } from '../../engine/search/check-totals.ts';
+import { inDoubt } from '../../engine/verdict/ledger.ts';
 import { guessRoute } from '../../programs/requests.ts';
 import { serialEquivalenceCheck } from '../evidence.ts';
 import type { CoverageShare, Omission, RaceResults } from './results.ts';
 import type { TestedSystem } from './system.ts';
 
 /** Makes a run inconclusive, unless it has failed. */
-export function undecided(outcome: Outcome, text: string): Outcome {
-  if (outcome.verdict === 'failed') return outcome;
-  const why = { type: 'check', check: serialEquivalenceCheck, text } as const;
-  const checks = { ...outcome.checks, [serialEquivalenceCheck]: { is: 'undecided', why } as const };
-  return { ...outcome, checks, verdict: 'inconclusive', reasons: [why] };
-}
+export const undecided = (outcome: Outcome, text: string): Outcome =>
+  inDoubt(outcome, serialEquivalenceCheck, text);
 
 /** Lists everything that was not compared: the given omissions, plus ignored paths, reads that may be stale, and unrecorded data. */
 export const notComparedIn = (

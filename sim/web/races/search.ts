@@ -3,10 +3,10 @@
 import { distinctBy } from '../../check/collections.ts';
 import type { Violation } from '../../check/index.ts';
 import { isWarning } from '../../check/verdict.ts';
-import { failedWith } from '../../engine/run/judging/ledger.ts';
 import type { Outcome } from '../../engine/run/outcome.ts';
 import { isClient } from '../../engine/scenario/hosts.ts';
 import type { Scenario } from '../../engine/scenario/scenario.ts';
+import { failedWith } from '../../engine/verdict/ledger.ts';
 import type { EndState, EndStateTable } from '../end-states.ts';
 import { serialEquivalenceCheck } from '../evidence.ts';
 import type { Agenda } from './agenda.ts';

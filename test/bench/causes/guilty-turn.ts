@@ -1,6 +1,6 @@
 /** Finds the turn in which faulty code has done its harm, by letting the correct code take over at different moments. */
 import type { Outcome, Scenario } from '../../../sim/engine/index.ts';
-import type { Moment, Probe } from '../../../sim/engine/run/observing/probe.ts';
+import type { Moment, Tap } from '../../../sim/engine/run/observing/tap.ts';
 import { runGuarded } from '../../../sim/sandbox/harness/guarded.ts';
 import { withBugSwitch } from '../protocols/bug-switch.ts';
 import { type Deviation, deviationsOf, turnsOf } from './deeds.ts';
@@ -49,12 +49,12 @@ function runSwitched(
   isFaultyIn: (event: number) => boolean,
 ): Promise<Outcome> {
   let now: (() => Moment) | undefined;
-  const probe: Probe = (_, moment) => {
+  const tap: Tap = (_, moment) => {
     now = moment;
   };
   return withBugSwitch(
     () => isFaultyIn(now?.().event ?? -1),
-    () => runGuarded(scenario, scenario.seeds[0]!, catalogue, { record: 'full', probe }),
+    () => runGuarded(scenario, scenario.seeds[0]!, catalogue, { record: 'full', tap }),
   );
 }
 

@@ -1,6 +1,5 @@
 import { describe, expect, test } from 'vitest';
 import { lockContract } from '../../../protocols/contracts/index.ts';
-import type { RunReason } from '../../../sim/engine/run/judging/reason.ts';
 import type { Outcome } from '../../../sim/engine/run/outcome.ts';
 import { createCatalogue } from '../../../sim/engine/scenario/catalogue/catalogue.ts';
 import type { AtLeast, Expectation } from '../../../sim/engine/scenario/index.ts';
@@ -8,6 +7,7 @@ import type { Scenario } from '../../../sim/engine/scenario/scenario.ts';
 import { endsSweep } from '../../../sim/engine/search/batches.ts';
 import { judgeSweep } from '../../../sim/engine/search/sweep.ts';
 import type { SweepReason } from '../../../sim/engine/search/sweep-result.ts';
+import type { RunReason } from '../../../sim/engine/verdict/reason.ts';
 import type { NemesisSpec } from '../../../sim/engine/world/spec.ts';
 import { scenarioOf } from '../run/fixture.ts';
 import { broken, outcome } from './outcomes.ts';

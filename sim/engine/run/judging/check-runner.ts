@@ -15,13 +15,14 @@ import { type Obligation, obligationOf, type Stage } from '../../scenario/catalo
 import type { Scenario } from '../../scenario/index.ts';
 import { type CheckSpec, isScripted } from '../../scenario/scenario.ts';
 import { standbyChecksOf } from '../../scenario/standby-checks.ts';
+import { noSubject, undecided } from '../../verdict/ledger.ts';
+import { asViolationOf, type CheckLook, lookOf } from '../../verdict/look.ts';
+import { mayHideViolation } from '../../verdict/reason.ts';
 import { actingAs } from '../../world/machines/actor.ts';
 import type { FactReaders } from '../../world/machines/context.ts';
 import type { Machine } from '../../world/machines/machine.ts';
 import type { World } from '../../world/world.ts';
 import { type FactSource, FactWatch } from './fact-watch.ts';
-import { noSubject, undecided } from './ledger.ts';
-import { asViolationOf, type Look, lookOf } from './look.ts';
 import {
   CoverageMonitor,
   FinalStateMonitor,
@@ -29,7 +30,6 @@ import {
   InvariantMonitor,
   type Monitor,
 } from './monitors.ts';
-import { mayHideViolation } from './reason.ts';
 
 /** A check during one run. */
 export interface AppliedCheck<Kind extends Monitor = Monitor> extends CheckSpec {
@@ -177,7 +177,7 @@ export class CheckRunner implements FactReaders {
   }
 
   /** The result that a check would have if the run ended now. */
-  look(applied: AppliedCheck, run: FinishedRun): Look {
+  look(applied: AppliedCheck, run: FinishedRun): CheckLook {
     const { name, options, monitor, check } = applied;
     const lack = this.lackOf(applied);
     if (lack !== undefined) {

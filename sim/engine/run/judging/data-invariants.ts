@@ -9,13 +9,13 @@ import type { Scenario } from '../../scenario/index.ts';
 import { postgresPrimaries } from '../../scenario/invariants.ts';
 import { machineKindOf } from '../../scenario/machines/section.ts';
 import type { InvariantSpec } from '../../scenario/scenario.ts';
+import { undecided, violated } from '../../verdict/ledger.ts';
+import type { CheckLook } from '../../verdict/look.ts';
 import { isPromise } from '../../world/machines/host.ts';
 import type { Machine } from '../../world/machines/machine.ts';
 import type { World } from '../../world/world.ts';
 import { toJson } from '../observing/exposed.ts';
 import { formatThrown } from './assertions.ts';
-import { undecided, violated } from './ledger.ts';
-import type { Look } from './look.ts';
 
 const check = 'invariants';
 
@@ -114,7 +114,7 @@ export class DataInvariants {
     for (const watched of this.#all) watched.hasHeld &&= watched.spec.when === 'always';
   }
 
-  look(): Look {
+  look(): CheckLook {
     for (const watched of this.#pending()) this.#evaluate(watched);
     const isPending = this.#pending().length > 0;
     const violations = this.#all.flatMap(({ violation }) => violation ?? []);

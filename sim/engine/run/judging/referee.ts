@@ -2,21 +2,15 @@
 import type { Violation } from '../../../check/index.ts';
 import type { FinishedRun } from '../../scenario/catalogue/content.ts';
 import type { Obligation, Stage } from '../../scenario/catalogue/obligation.ts';
+import { afterExcuses } from '../../verdict/excuses.ts';
+import { isError, Ledger, type LedgerEntry, noSubject, undecided, violated } from '../../verdict/ledger.ts';
+import type { CheckLook } from '../../verdict/look.ts';
+import type { DueCheck } from '../../verdict/waiting.ts';
 import { finishedRun, type Run } from '../build.ts';
 import { faultClassesIn } from './causes.ts';
 import type { AppliedCheck } from './check-runner.ts';
 import type { DataInvariants } from './data-invariants.ts';
-import { afterExcuses } from './excuses.ts';
-import { type Entry, isError, Ledger, noSubject, undecided, violated } from './ledger.ts';
-import type { Look } from './look.ts';
 import { orphanedLocksOf } from './orphans.ts';
-
-/** A check for which a stage may have to wait. */
-export interface DueCheck {
-  readonly patienceUs: number;
-  look(): Look;
-  conclude(entry: Entry): void;
-}
 
 type Judged = AppliedCheck | DataInvariants;
 
@@ -113,7 +107,7 @@ export class Referee {
    * The entries of all checks, beginning with those that have ended the run.
    * @param isWhole whether the run has got far enough for its histories to be judged
    */
-  close(isWhole: boolean): Map<string, Entry> {
+  close(isWhole: boolean): Map<string, LedgerEntry> {
     const { checks, driver, ending } = this.#run;
     const hasHadAllStages = isWhole && !this.hasFailed && ending.stall === undefined;
     if (isWhole) this.leave();
@@ -140,7 +134,7 @@ export class Referee {
     return this.#seen.finished;
   }
 
-  #look(judged: Judged): Look {
+  #look(judged: Judged): CheckLook {
     if (!('monitor' in judged)) return judged.look();
     const { checks, ending } = this.#run;
     const look = checks.look(judged, this.#finished());
@@ -155,7 +149,7 @@ export class Referee {
     return { ...look, violations };
   }
 
-  #conclude(check: Judged, entry: Entry): void {
+  #conclude(check: Judged, entry: LedgerEntry): void {
     const { name, obligation } = check;
     const { recovery, ending, driving, workload } = this.#run;
     const isLate = isError(entry.result) && obligation.class === 'liveness';

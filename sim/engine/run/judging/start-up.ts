@@ -1,11 +1,11 @@
 /** Tells a program that cannot start, which is a mistake in the scenario, from one that has a bug. */
 import type { Scenario } from '../../scenario/index.ts';
+import type { RunReason } from '../../verdict/reason.ts';
 import type { Machine } from '../../world/machines/machine.ts';
 import type { Run } from '../build.ts';
 import type { Driver } from '../driver.ts';
 import { type TrialInspection, trialDriver } from '../drivers/trial.ts';
 import type { Outcome, UnhealthyProgram } from '../outcome.ts';
-import type { RunReason } from './reason.ts';
 import { crashOf, healthOf, runsProgram } from './unhealthy.ts';
 
 /** A program checks its configuration within this time, even if a migration precedes it. */

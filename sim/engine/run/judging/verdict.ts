@@ -5,11 +5,11 @@ import type { Stop } from '../../kernel/loop.ts';
 import { stallText } from '../../scenario/catalogue/stall.ts';
 import { soleProtocol } from '../../scenario/machines/spec.ts';
 import { progressCheck } from '../../scenario/progress-bound.ts';
+import { type CheckResult, verdictOf } from '../../verdict/ledger.ts';
+import type { RunReason } from '../../verdict/reason.ts';
 import type { Run } from '../build.ts';
 import { testCheck } from '../driver.ts';
 import type { GuardReports, Judgement } from '../outcome.ts';
-import { type CheckResult, verdictOf } from './ledger.ts';
-import type { RunReason } from './reason.ts';
 import type { Referee } from './referee.ts';
 import { lacksVariable } from './start-up.ts';
 

@@ -3,7 +3,7 @@
 import { type Host, type HostId, isRefused } from '../../../../protocols/host.ts';
 import { getOrCreate } from '../../../check/collections.ts';
 import { type History, type HistoryEvent, historyOf } from '../../../check/index.ts';
-import type { Crash } from '../../../check/leases/stuck.ts';
+import type { MachineCrash } from '../../../check/leases/stuck.ts';
 import { isJson, isMap, show } from '../../../check/plain.ts';
 import type { Invocation, Reply, Session } from '../../scenario/catalogue/session.ts';
 import { neverSettles } from '../../world/machines/incarnation.ts';
@@ -49,7 +49,7 @@ export class Recorder {
   ok = 0;
   /** The most operations that one client has had open at a time. */
   callsInFlight = 0;
-  readonly crashes: Crash[] = [];
+  readonly crashes: MachineCrash[] = [];
   /** Whether clients have been told to stop. */
   isClosed = false;
   /** The server's last error output for each kind of operation. Checkers must not see it, so it is not part of the history. */

@@ -1,14 +1,7 @@
 /** Ends a run of Maelstrom nodes whose messages multiply, as when each node passes on what it has already seen. */
-import type { World } from '../../world/world.ts';
 
-/** One machine has sent another `messages` within the virtual second before `atUs`. */
-export interface Storm {
-  readonly type: 'storm';
-  readonly from: string;
-  readonly to: string;
-  readonly messages: number;
-  readonly atUs: number;
-}
+import type { Storm } from '../../verdict/reason.ts';
+import type { World } from '../../world/world.ts';
 
 /** Flooding a hundred broadcasts per second takes fifty times fewer, and asking a peer in a loop less than half as many. */
 const messagesMax = 5_000;

@@ -1,17 +1,17 @@
 /** Which stages follow the safety phase of a run, and how far it has got in them. */
 
 import type { Stage } from '../../scenario/catalogue/obligation.ts';
-import type { Stall } from '../../scenario/catalogue/stall.ts';
+import type { FinalStall } from '../../scenario/catalogue/stall.ts';
 import type { ProbeTiming, ReadBackKind } from '../../scenario/scenario.ts';
 
-export class Ending {
+export class RunEnding {
   /** These two are chosen when the safety phase ends. */
   readBack: ReadBackKind = 'none';
   probes: ProbeTiming = 'none';
   /** The stages that have begun, each with its virtual time in microseconds. */
   readonly begun: { readonly name: Stage; readonly fromUs: number }[] = [];
   /** Set once a final read or a probe has gone unserved for too long. */
-  stall: Stall | undefined;
+  stall: FinalStall | undefined;
   /** The number of probes that have succeeded. */
   probed = 0;
 

@@ -3,6 +3,7 @@ import type { History } from '../../../check/index.ts';
 import type { Pump, Stop } from '../../kernel/loop.ts';
 import type { Stage } from '../../scenario/catalogue/obligation.ts';
 import { runsProcesses } from '../../scenario/machines/spec.ts';
+import { untilNothingIsPending, type Wait } from '../../verdict/waiting.ts';
 import type { Run } from '../build.ts';
 import type { LastClient, Step } from '../driver.ts';
 import type { Referee } from '../judging/referee.ts';
@@ -13,7 +14,6 @@ import {
   readWithFailovers,
   stepBackLabel,
 } from './final-faults.ts';
-import { untilNothingIsPending, type Wait } from './waiting.ts';
 
 /**
  * @param safetyEnd why the safety phase has ended

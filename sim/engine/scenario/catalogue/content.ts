@@ -16,7 +16,7 @@ import type { KeptConnection } from '../../world/programs/accesses.ts';
 import type { ReadBackKind } from '../scenario.ts';
 import type { FactUse } from './facts.ts';
 import type { Obligation, Stage } from './obligation.ts';
-import type { Stall } from './stall.ts';
+import type { FinalStall } from './stall.ts';
 import type { Doubt, Workload } from './workload.ts';
 
 interface CheckInfo {
@@ -108,7 +108,7 @@ export interface FinishedRun {
   /** The faults of `readBack`, once they have begun. */
   readonly finalFaults?: ReadBackKind;
   /** Set once a final read or a probe has gone unserved for too long. */
-  readonly stall?: Stall | undefined;
+  readonly stall?: FinalStall | undefined;
   /** The number of probes that have succeeded. */
   readonly probed?: number;
   /** Set if wall clocks have stayed wrong in the recovery phase. It says whether they still are. */

@@ -5,7 +5,7 @@ import { namedWithKey } from '../../../check/wording.ts';
 import type { ReadBackKind } from '../scenario.ts';
 import type { Stage } from './obligation.ts';
 
-export interface Stall {
+export interface FinalStall {
   readonly stage: Stage;
   /** The final faults that came before it, if any did. */
   readonly after: ReadBackKind;
@@ -25,14 +25,14 @@ const occasions: Readonly<Record<ReadBackKind, string>> = {
 };
 
 /** The first failure, and the last one that has an answer to show. */
-export function witnessesOf({ failures }: Stall): Operation[] {
+export function witnessesOf({ failures }: FinalStall): Operation[] {
   const last =
     failures.findLast(({ answer, type }) => answer?.label !== undefined || type === 'fail') ??
     failures.at(-1);
   return last === undefined ? [] : [...new Set([failures[0]!, last])];
 }
 
-export function stallText(stall: Stall): string {
+export function stallText(stall: FinalStall): string {
   const { stage, after, sinceUs, untilUs } = stall;
   const last = witnessesOf(stall).at(-1);
   const subject =

@@ -25,11 +25,11 @@ export const clients: Strategy = {
     ...workloadOption('concurrency', [undefined, undefined, 2, 4], choices),
     ...overstaying(choices),
   ],
-  install(stage) {
-    const { nemesis } = stage;
+  install(run) {
+    const { nemesis } = run;
     if (nemesis === undefined) return;
-    strikeBusyClients(stage, nemesis);
-    startServerFaults(stage, nemesis);
+    strikeBusyClients(run, nemesis);
+    startServerFaults(run, nemesis);
   },
 };
 

@@ -37,10 +37,10 @@ export const clocks: Strategy = {
       ...(isStanding ? standingErrors(given, choices) : []),
     ];
   },
-  install(stage) {
-    const { nemesis, world, settings } = stage;
+  install(run) {
+    const { nemesis, world, settings } = run;
     if (nemesis === undefined) return;
-    if (hasStandingErrors(settings)) return startWithStandingErrors(stage, nemesis);
+    if (hasStandingErrors(settings)) return startWithStandingErrors(run, nemesis);
     const groups = [world.serverMachines, world.clientMachines]
       .map((machines) => machines.filter((machine) => nemesis.permissions.mayStrike(machine)))
       .filter(({ length }) => length > 0);
@@ -62,10 +62,10 @@ export const clocks: Strategy = {
   },
 };
 
-function startWithStandingErrors(stage: RunContext, nemesis: Nemesis): void {
+function startWithStandingErrors(run: RunContext, nemesis: Nemesis): void {
   const { offsetUsMax, driftPpmMax } = nemesis.spec.faults.find(({ kind }) => kind === 'clock')!;
-  if ((offsetUsMax ?? driftPpmMax) === undefined) startServerFaults(stage, nemesis);
-  else startThinned(nemesis, stage.world, 4, 'clock');
+  if ((offsetUsMax ?? driftPpmMax) === undefined) startServerFaults(run, nemesis);
+  else startThinned(nemesis, run.world, 4, 'clock');
 }
 
 /** If so, a clock fault could exceed a limit of the nemesis. */

@@ -25,9 +25,9 @@ export const faultFree: Strategy = {
   appliesTo: () => false,
   keepsDefaults: true,
   choices: ({ changes }) => ({ replay: { tape: changes, fallback: 'seeded' }, isZero: isEnvironment }),
-  install(stage) {
-    stage.world.order = new Postponements(stage.world);
-    offerCrashes(stage);
+  install(run) {
+    run.world.order = new Postponements(run.world);
+    offerCrashes(run);
   },
 };
 

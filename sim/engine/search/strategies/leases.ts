@@ -65,11 +65,11 @@ export const leases: Strategy = {
       ...includingClients(scenario),
     ];
   },
-  install(stage) {
-    const { nemesis, locks } = stage;
+  install(run) {
+    const { nemesis, locks } = run;
     if (nemesis === undefined) return;
-    if (locks === undefined || !leases.appliesTo(stage.scenario)) return nemesis.start();
-    new HolderStops(stage, nemesis, locks).start();
+    if (locks === undefined || !leases.appliesTo(run.scenario)) return nemesis.start();
+    new HolderStops(run, nemesis, locks).start();
   },
 };
 
@@ -82,7 +82,7 @@ interface Stop {
 }
 
 class HolderStops {
-  readonly #stage: RunContext;
+  readonly #run: RunContext;
   readonly #nemesis: Nemesis;
   readonly #locks: LockLog;
   readonly #random: RandomStream;
@@ -99,15 +99,15 @@ class HolderStops {
   #onTurn: (() => void) | undefined;
   #onEffect: ((machine: Machine) => void) | undefined;
 
-  constructor(stage: RunContext, nemesis: Nemesis, locks: LockLog) {
-    this.#stage = stage;
+  constructor(run: RunContext, nemesis: Nemesis, locks: LockLog) {
+    this.#run = run;
     this.#nemesis = nemesis;
     this.#locks = locks;
-    this.#random = stage.world.choices.stream('leases');
+    this.#random = run.world.choices.stream('leases');
   }
 
   start(): void {
-    this.#stage.world.observers.subscribe({
+    this.#run.world.observers.subscribe({
       effect: (machine) => this.#onEffect?.(machine),
       turn: () => {
         this.#onTurn?.();
@@ -118,7 +118,7 @@ class HolderStops {
   }
 
   #plan(hold: LockHold): void {
-    const { world, scenario } = this.#stage;
+    const { world, scenario } = this.#run;
     const random = this.#random;
     const { key } = hold;
     const machine = world.machine(hold.machine);
@@ -154,7 +154,7 @@ class HolderStops {
   /** The clock of a store jumps past the lease, and the store restarts. A token may come from a clock, so one is also set back. */
   #revocationsFor({ machine, token }: LockHold): Fault[] {
     const { permissions, lastsUsMax } = this.#nemesis;
-    const stores = this.#stage.world.serverMachines.filter(
+    const stores = this.#run.world.serverMachines.filter(
       (each) => each.database && permissions.mayStrike(each),
     );
     const targets = stores.length === 0 ? [] : [this.#random.pick(stores).id];
@@ -174,7 +174,7 @@ class HolderStops {
   }
 
   #revoke(fault: Fault): void {
-    const { world, faults, phases } = this.#stage;
+    const { world, faults, phases } = this.#run;
     const { downMax } = this.#nemesis.permissions;
     const { holdUs } = this.#locks.terms;
     // A clock that is set back must stay so until its machine has been granted the lock again.
@@ -191,7 +191,7 @@ class HolderStops {
   }
 
   #begin({ machine, key, waitsForRelease }: Stop): void {
-    const { world, faults, phases } = this.#stage;
+    const { world, faults, phases } = this.#run;
     const { permissions, untilUs, lastsUsMax } = this.#nemesis;
     const { downMax } = permissions;
     const targets = [machine.id];
@@ -223,7 +223,7 @@ class HolderStops {
   }
 
   #end(started: StartedFault): void {
-    const { world, faults, phases, scenario } = this.#stage;
+    const { world, faults, phases, scenario } = this.#run;
     if (started.endedUs !== undefined) return;
     faults.endNow(started);
     // If nobody has taken over by now, the lock does not expire. A partition may still end it, but further stops would only take time.

@@ -30,14 +30,14 @@ export const majorities: Strategy = {
     allowsFault(nemesis, 'partition', 'halves') &&
     (isOpen({ varied }, 'nemesis.every') || 2 * medianUs(nemesis.lasts) >= medianUs(nemesis.every)),
   contention: [1, 6],
-  install(stage) {
-    const { world, nemesis, settings } = stage;
+  install(run) {
+    const { world, nemesis, settings } = run;
     if (nemesis === undefined) return;
     const replicas = replicasAmong(world);
     const subject = { nemesis: nemesis.spec, varied: settings.map(({ path }) => ({ path })) };
     const splits = majorities.appliesTo(subject);
     if (replicas.length < 3 || !splits) return nemesis.start();
-    new Splits(stage, nemesis, replicas).start();
+    new Splits(run, nemesis, replicas).start();
     // A bare majority gets nothing done if its servers keep failing.
     startThinned(nemesis, world, 1, 'partition');
   },
@@ -64,7 +64,7 @@ const patience = 5;
 
 /** Cuts off one minority of the replicas after another. Servers of other roles stay with the majority, which could not work without them. */
 class Splits {
-  readonly #stage: RunContext;
+  readonly #run: RunContext;
   readonly #nemesis: Nemesis;
   readonly #timeouts: Timeouts;
   readonly #endings: readonly Ending[];
@@ -88,16 +88,16 @@ class Splits {
   /** What the current split still waits for. */
   #left = { writes: 0, messages: 0, lateFromUs: Infinity, end: (_victim?: HostId) => {} };
 
-  constructor(stage: RunContext, nemesis: Nemesis, replicas: readonly HostId[]) {
-    this.#stage = stage;
+  constructor(run: RunContext, nemesis: Nemesis, replicas: readonly HostId[]) {
+    this.#run = run;
     this.#nemesis = nemesis;
     this.#replicas = replicas;
-    this.#timeouts = watchTimeouts(stage);
-    const random = stage.world.choices.stream('majorities');
-    const isOneCluster = isCluster(stage.scenario);
+    this.#timeouts = watchTimeouts(run);
+    const random = run.world.choices.stream('majorities');
+    const isOneCluster = isCluster(run.scenario);
     const allowed = isOneCluster ? allowedFates(nemesis) : [];
     const create = (wanted: readonly Fate[], spans: readonly FaultSpan[]) =>
-      new MessageFaults(stage, nemesis, {
+      new MessageFaults(run, nemesis, {
         fates: wanted.filter((fate) => allowed.includes(fate)),
         spans,
         isolates: false,
@@ -105,8 +105,8 @@ class Splits {
     this.#endings = isOneCluster ? random.pick(endingMixes) : ['time'];
     this.#splitsClients = random.below(2) === 1;
     this.#restartQuarters = isOneCluster ? random.pick([0, 0, 2, 4]) : 0;
-    const { choices } = stage.world;
-    const isShort = stage.scenario.shortRunEvents !== undefined;
+    const { choices } = run.world;
+    const isShort = run.scenario.shortRunEvents !== undefined;
     this.#distortsTime = isShort && choices.chance([1, 2], 'distorts time');
     this.#cutsPartly =
       isShort && nemesis.permissions.allows('partition', 'bridge') && choices.chance([1, 3], 'cuts partly');
@@ -115,7 +115,7 @@ class Splits {
   }
 
   start(): void {
-    const { world } = this.#stage;
+    const { world } = this.#run;
     this.#stragglers?.hitRareKinds();
     onAcknowledgedWrite(world, () => {
       if (--this.#left.writes === 0) world.at(world.nowUs + 2, this.#left.end);
@@ -125,7 +125,7 @@ class Splits {
   }
 
   #departs(packet: Packet): void {
-    const { world } = this.#stage;
+    const { world } = this.#run;
     const left = this.#left;
     if (--left.messages === 0) world.at(world.nowUs + 2, left.end);
     if (world.nowUs < left.lateFromUs) return;
@@ -151,7 +151,7 @@ class Splits {
   #distort(name: 'pause' | 'clock', server: HostId, lastsUs: number): void {
     const nemesis = this.#nemesis;
     const kind = nemesis.spec.faults.find(({ kind }) => kind === name);
-    if (kind === undefined || !nemesis.permissions.mayStrike(this.#stage.world.machine(server))) return;
+    if (kind === undefined || !nemesis.permissions.mayStrike(this.#run.world.machine(server))) return;
     const draft = { label: `majority ${this.#count} ${name}`, kind };
     const fault = Object.assign(nemesis.drawFault(draft), { targets: [server] });
     nemesis.begin({ fault, lastsUs, ...draft });
@@ -159,7 +159,7 @@ class Splits {
 
   /** @param victim a machine that must be cut off */
   #split(victim?: HostId): void {
-    const { world, faults } = this.#stage;
+    const { world, faults } = this.#run;
     if (world.nowUs >= this.#nemesis.untilUs) return;
     this.#count += 1;
     const label = `majority ${this.#count}`;
@@ -201,7 +201,7 @@ class Splits {
    * nothing, or only the other roles, so that the minority goes on with outdated orders.
    */
   #outOfReach(label: string): HostId[] {
-    const { world } = this.#stage;
+    const { world } = this.#run;
     const all = world.servers.filter((id) => !this.#minority.includes(id));
     const others = all.filter((id) => !this.#replicas.includes(id));
     if (others.length === 0 || !this.#cutsPartly) return all;
@@ -212,7 +212,7 @@ class Splits {
 
   /** Chooses the next minority: mostly from the previous majority. */
   #shift(random: RandomStream, label: string, victim: HostId | undefined): void {
-    const { world } = this.#stage;
+    const { world } = this.#run;
     const before = this.#replicas;
     const count = before.length;
     const size = Math.floor((count - 1) / 2);

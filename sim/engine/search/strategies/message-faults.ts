@@ -59,7 +59,7 @@ const eventsPerHit = 100;
 const heldTimeoutsMax = 8;
 
 export class MessageFaults {
-  readonly #stage: RunContext;
+  readonly #run: RunContext;
   readonly #nemesis: Nemesis;
   readonly #timeouts: Timeouts;
   readonly #style: Style;
@@ -73,25 +73,25 @@ export class MessageFaults {
   #count = 0;
 
   /** @param owner begins the labels of its faults, if a run may have another instance */
-  constructor(stage: RunContext, nemesis: Nemesis, style: Style, owner?: string) {
+  constructor(run: RunContext, nemesis: Nemesis, style: Style, owner?: string) {
     this.#prefix = owner === undefined ? '' : `${owner} `;
-    this.#stage = stage;
+    this.#run = run;
     this.#nemesis = nemesis;
     this.#style = style;
-    this.#timeouts = watchTimeouts(stage);
-    stage.world.observers.subscribe({
+    this.#timeouts = watchTimeouts(run);
+    run.world.observers.subscribe({
       arrival: (packet) => {
         if (this.#onArrival.length > 0) this.#onArrival = this.#onArrival.filter((hears) => !hears(packet));
       },
     });
-    onAcknowledgedWrite(stage.world, () => {
+    onAcknowledgedWrite(run.world, () => {
       this.#onWrite = this.#onWrite.filter((hears) => !hears());
     });
   }
 
   /** Hits many of the first messages of each kind, and fewer and fewer of the later ones: most votes, but hardly any heartbeat. */
   hitRareKinds(): void {
-    const { world } = this.#stage;
+    const { world } = this.#run;
     const random = world.choices.stream('rare kinds');
     const sent = new Map<MessageKind, number>();
     const [atFirst, inTheEnd] = [random.pick([2, 4]), random.pick([4, 12, 40])];
@@ -106,7 +106,7 @@ export class MessageFaults {
 
   /** To be called when a packet is sent. */
   hit(packet: Packet): void {
-    const { world, faults } = this.#stage;
+    const { world, faults } = this.#run;
     const nemesis = this.#nemesis;
     const { fates, spans } = this.#style;
     const isSpent = this.#count >= hitsAtFirst + world.loop.event / eventsPerHit;
@@ -148,7 +148,7 @@ export class MessageFaults {
   /** The machines to which `releaseAll` would deliver a request. */
   get receivers(): Machine[] {
     const requests = this.#unassigned.filter(({ packet }) => !isReply(packet));
-    return requests.map(({ packet }) => this.#stage.world.machines[packet.to]!);
+    return requests.map(({ packet }) => this.#run.world.machines[packet.to]!);
   }
 
   releaseAll(): void {
@@ -160,7 +160,7 @@ export class MessageFaults {
   }
 
   #holdAcross(span: FaultSpan, held: Held): void {
-    const { world } = this.#stage;
+    const { world } = this.#run;
     const { packet, random, release } = held;
     switch (span) {
       case 'timeout':
@@ -187,7 +187,7 @@ export class MessageFaults {
 
   /** Restarts the receiver between two messages: once it has reacted to another one. Or restarts the sender, which forgets this one. */
   #awaitRestart({ packet, label, random, release }: Held): void {
-    const { world } = this.#stage;
+    const { world } = this.#run;
     const isSender = isReply(packet) || random.below(4) === 0;
     const machine = world.machines[isSender ? packet.from : packet.to]!;
     const { boots } = machine;
@@ -237,7 +237,7 @@ export class MessageFaults {
 
   /** Cuts a server off from the others until they have replaced it. Clients still reach it. */
   #isolate(machine: Machine, { label, random }: Held): void {
-    const { world } = this.#stage;
+    const { world } = this.#run;
     const nemesis = this.#nemesis;
     const { permissions } = nemesis;
     const isAllowed = permissions.allows('partition', 'isolate') && permissions.mayStrike(machine);

@@ -17,8 +17,8 @@ export const messages: Strategy = {
     nemesis !== undefined &&
     (allowsFault(nemesis, 'packet') || allowsFault(nemesis, 'kill')),
   contention: [1, 6],
-  install(stage) {
-    const { world, nemesis } = stage;
+  install(run) {
+    const { world, nemesis } = run;
     if (nemesis === undefined) return;
     const random = world.choices.stream('messages');
     startThinned(nemesis, world, random.pick([4, 2, 1]));
@@ -27,6 +27,6 @@ export const messages: Strategy = {
       spans: someOf(spans, random),
       isolates: true,
     };
-    new MessageFaults(stage, nemesis, style).hitRareKinds();
+    new MessageFaults(run, nemesis, style).hitRareKinds();
   },
 };

@@ -22,12 +22,12 @@ export const overlaps: Strategy = {
     allowsFault(nemesis, 'kill') &&
     allowsFault(nemesis, 'partition', 'bridge'),
   contention: [3, 4],
-  install(stage) {
-    const { world, scenario, nemesis } = stage;
+  install(run) {
+    const { world, scenario, nemesis } = run;
     if (nemesis === undefined) return;
     const replicas = replicasAmong(world);
     if (!overlaps.appliesTo(scenario) || replicas.length < 3) return nemesis.start();
-    keepBridging(stage, nemesis, replicas);
+    keepBridging(run, nemesis, replicas);
     // Other faults mostly keep both quorums from working, or use up the budget for the restarts.
     startThinned(nemesis, world, world.choices.below(2, 'overlaps with other faults'), 'partition');
   },
@@ -37,8 +37,8 @@ export const overlaps: Strategy = {
 const faultsPerBridge = 4;
 
 /** Splits the replicas again and again into two sides that only reach the machine in the middle; or two, if their number is even. */
-function keepBridging(stage: RunContext, nemesis: Nemesis, replicas: readonly HostId[]): void {
-  const { world, faults } = stage;
+function keepBridging(run: RunContext, nemesis: Nemesis, replicas: readonly HostId[]): void {
+  const { world, faults } = run;
   const random = world.choices.stream('overlaps');
   const splitsClients = random.below(2) === 1;
   const size = Math.floor((replicas.length - 1) / 2);
@@ -61,7 +61,7 @@ function keepBridging(stage: RunContext, nemesis: Nemesis, replicas: readonly Ho
     return;
   }
   // A request of one side waits until the machine in the middle has answered the other side, and has been restarted.
-  const late = new MessageFaults(stage, nemesis, { fates: ['held'], spans: ['restart'], isolates: false });
+  const late = new MessageFaults(run, nemesis, { fates: ['held'], spans: ['restart'], isolates: false });
   const odds = [1, random.pick([3, 6])] as const;
   world.observers.subscribe({
     departure(packet) {

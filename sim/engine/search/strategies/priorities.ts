@@ -20,11 +20,11 @@ export const priorities: Strategy = {
   // A scenario without random faults shows one course of events and may rely on its timing.
   appliesTo: ({ nemesis, wantsPriorities = false }) => nemesis !== undefined || wantsPriorities,
   allowsIncidents: true,
-  install(stage) {
-    const { world, nemesis } = stage;
-    world.order = new Priorities(world, stage.phases);
+  install(run) {
+    const { world, nemesis } = run;
+    world.order = new Priorities(world, run.phases);
     nemesis?.start();
-    if (nemesis !== undefined) starveMessages(stage, nemesis);
+    if (nemesis !== undefined) starveMessages(run, nemesis);
   },
 };
 

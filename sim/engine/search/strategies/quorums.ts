@@ -22,8 +22,8 @@ export const quorums: Strategy = {
     nemesis !== undefined &&
     (allowsFault(nemesis, 'packet', 'loss') || allowsFault(nemesis, 'packet', 'delay')),
   contention: [1, 2],
-  install(stage) {
-    const { world, nemesis } = stage;
+  install(run) {
+    const { world, nemesis } = run;
     if (nemesis === undefined) return;
     const random = world.choices.stream('quorums');
     const replicas = new Set(replicasAmong(world).map((id) => world.indexOf(id)));
@@ -31,7 +31,7 @@ export const quorums: Strategy = {
     startThinned(nemesis, world, spare === 0 ? 4 : random.pick([0, 1, 2]));
     const allowed = allowedFates(nemesis);
     const fates = random.pick(fateMixes).filter((fate) => allowed.includes(fate));
-    const faults = new MessageFaults(stage, nemesis, {
+    const faults = new MessageFaults(run, nemesis, {
       fates,
       spans: random.pick(spanMixes),
       isolates: false,
@@ -39,7 +39,7 @@ export const quorums: Strategy = {
     onBroadcast(world, replicas, (packets) => {
       for (const packet of random.shuffled(packets).slice(0, spare)) faults.hit(packet);
     });
-    if (random.below(3) === 2) starveMessages(stage, nemesis);
+    if (random.below(3) === 2) starveMessages(run, nemesis);
     const every = random.pick([0, 0, 8, 24]);
     if (every > 0) restartAfterSending(world, nemesis, every, ({ index }) => replicas.has(index));
   },

@@ -17,13 +17,13 @@ const delayUsChoices = [10_000, 20_000, 40_000, 80_000, 160_000, 320_000];
  * with similar gaps in between. None persists into the recovery phase: no protocol can replace a leader that loses nothing but its
  * replies to clients.
  */
-export function starveMessages(stage: RunContext, nemesis: Nemesis): void {
-  const { world, faults, phases, scenario } = stage;
+export function starveMessages(run: RunContext, nemesis: Nemesis): void {
+  const { world, faults, phases, scenario } = run;
   const { permissions } = nemesis;
   const { every, lasts, targets } = scenario.nemesis!;
   const ways = (['delay', 'loss'] as const).filter((way) => permissions.allows('packet', way));
   if (ways.length === 0) return;
-  const timeouts = watchTimeouts(stage);
+  const timeouts = watchTimeouts(run);
   const kinds = new Set<MessageKind>();
   world.observers.subscribe({ arrival: ({ kind }) => void kinds.add(kind) });
   const schedule = (count: number) => {

@@ -179,8 +179,8 @@ export class Network {
   }
 
   /** Whether a packet has got from one of these machines to the other. */
-  haveTalked(one: number, other: number): boolean {
-    return this.#talked.has((one << 15) | other) || this.#talked.has((other << 15) | one);
+  haveTalked(machine: number, other: number): boolean {
+    return this.#talked.has((machine << 15) | other) || this.#talked.has((other << 15) | machine);
   }
 
   /** A machine was killed before it handled a packet that had arrived. */

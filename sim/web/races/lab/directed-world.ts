@@ -13,11 +13,11 @@ import type { Outcome } from '../../../engine/run/outcome.ts';
 import { runOnce } from '../../../engine/run/run.ts';
 import { plainSeed } from '../../../engine/run/strategy.ts';
 import type { Catalogue } from '../../../engine/scenario/catalogue/catalogue.ts';
+import { inDoubt } from '../../../engine/verdict/ledger.ts';
 import type { Machine } from '../../../engine/world/machines/machine.ts';
 import type { Access } from '../../../engine/world/programs/accesses.ts';
 import { type Change, trackChanges } from '../../../engine/world/programs/changes.ts';
 import { changedBy } from '../../../engine/world/programs/footprints.ts';
-import { undecided } from '../outcomes.ts';
 import { ActivityWatcher } from './activity.ts';
 import { type BenchedSystem, type LaunchWorld, patienceUs, quietUs, WorldEnded } from './bench.ts';
 
@@ -183,7 +183,7 @@ export class DirectedWorld {
         if (waitedUs >= patienceUs) {
           const text = `the changes in a store cannot be read: ${(error as Error).message}`;
           this.#abort = () => {};
-          throw new WorldEnded(undecided(await this.close(), text));
+          throw new WorldEnded(inDoubt(await this.close(), 'serial-equivalence', text));
         }
       }
       await this.sleep(quietUs);

@@ -17,13 +17,13 @@ export const quickUsMax = 10_000;
 export class AimedFaults {
   readonly kinds: EventKinds;
   readonly #timeouts: Timeouts;
-  readonly #stage: RunContext;
+  readonly #run: RunContext;
   readonly #nemesis: Nemesis;
 
-  constructor(stage: RunContext, nemesis: Nemesis) {
-    this.#timeouts = watchTimeouts(stage);
-    this.kinds = new EventKinds(stage.world);
-    this.#stage = stage;
+  constructor(run: RunContext, nemesis: Nemesis) {
+    this.#timeouts = watchTimeouts(run);
+    this.kinds = new EventKinds(run.world);
+    this.#run = run;
     this.#nemesis = nemesis;
   }
 
@@ -31,7 +31,7 @@ export class AimedFaults {
   start(): void {
     this.#nemesis.start((draft) => {
       const planned = this.#plan(draft);
-      if (this.#stage.world.choices.below(2, `${draft.label} waits`) === 0) this.#nemesis.begin(planned);
+      if (this.#run.world.choices.below(2, `${draft.label} waits`) === 0) this.#nemesis.begin(planned);
       else this.#beginAtEvent(planned);
     });
   }
@@ -45,7 +45,7 @@ export class AimedFaults {
   /** The servers that a kill may affect. */
   serversAmong({ targets }: FaultOf<'kill'>): readonly Machine[] {
     if (targets === 'one-client') return [];
-    const { serverMachines } = this.#stage.world;
+    const { serverMachines } = this.#run.world;
     const { permissions } = this.#nemesis;
     return serverMachines.filter((machine) =>
       typeof targets === 'string' ? permissions.mayStrike(machine) : targets.includes(machine.id),
@@ -60,17 +60,17 @@ export class AimedFaults {
   }
 
   #plan(draft: FaultDraft): PlannedFault {
-    const planned = nearTimeout(this.#nemesis.plan(draft), this.#timeouts, this.#stage.world);
+    const planned = nearTimeout(this.#nemesis.plan(draft), this.#timeouts, this.#run.world);
     const { fault, label } = planned;
     // Heartbeats hide what a late copy of a rare message would do.
-    const isRare = fault.kind === 'packet' && this.#stage.world.choices.below(2, `${label} how`) === 1;
+    const isRare = fault.kind === 'packet' && this.#run.world.choices.below(2, `${label} how`) === 1;
     if (!isRare) return planned;
     const targets = this.#nemesis.permissions.mayStrikeAll ? 'all' : fault.targets;
     return { ...planned, fault: { ...fault, targets, rare: true } };
   }
 
   #beginAtEvent({ label, kind, fault, lastsUs }: PlannedFault): void {
-    const { world, faults } = this.#stage;
+    const { world, faults } = this.#run;
     const nemesis = this.#nemesis;
     const random = world.choices.stream(`${label} waits for`);
     const timeoutUs = timeoutGaps * nemesis.drawGapUs(`${label} patience`);

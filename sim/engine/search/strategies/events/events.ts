@@ -16,10 +16,10 @@ export const events: Strategy = {
   name: 'events',
   about: 'Faults strike right after events, especially rare ones.',
   appliesTo: ({ nemesis }) => nemesis !== undefined,
-  install(stage) {
-    const { world, nemesis, phases } = stage;
+  install(run) {
+    const { world, nemesis, phases } = run;
     if (nemesis === undefined) return;
-    const aimed = new AimedFaults(stage, nemesis);
+    const aimed = new AimedFaults(run, nemesis);
     aimed.start();
     aimed.kinds.atEachFirst(({ machine }) => {
       if (!world.choices.chance(oddsOfFirsts, 'fault after a first event')) return;

@@ -64,7 +64,7 @@ export interface RunKnowledge {
 }
 
 export class Director {
-  readonly #stage: RunContext;
+  readonly #run: RunContext;
   readonly #nemesis: Nemesis;
   readonly #timeouts: Timeouts;
   readonly #moments: Moments;
@@ -89,16 +89,16 @@ export class Director {
   #wait: Wait | undefined;
 
   /** @param label names its random choices */
-  constructor(stage: RunContext, nemesis: Nemesis, { timeouts, moments }: RunKnowledge, label: string) {
-    const { world, pacing } = stage;
+  constructor(run: RunContext, nemesis: Nemesis, { timeouts, moments }: RunKnowledge, label: string) {
+    const { world, pacing } = run;
     const random = world.choices.stream(label);
-    this.#stage = stage;
+    this.#run = run;
     this.#nemesis = nemesis;
     this.#timeouts = timeouts;
     this.#random = random;
     this.#moments = moments;
-    this.#strikes = new Strikes(stage, nemesis, timeouts, random);
-    this.#changes = MemberChanges.of(stage, nemesis);
+    this.#strikes = new Strikes(run, nemesis, timeouts, random);
+    this.#changes = MemberChanges.of(run, nemesis);
     const aims = random.pick(aimMixes);
     this.#aims = this.#changes ? ['change', 'change', 'change', 'recovery', ...aims.slice(0, 2)] : aims;
     this.#abandonQuarters = random.pick([0, 2, 4, 4]);
@@ -107,12 +107,12 @@ export class Director {
     this.#bystander = random.below(2) === 0 ? world.clientMachines.at(-1) : undefined;
     this.#endsInSilence = random.below(2) === 0;
     const fates = allowedFates(nemesis).filter((fate) => fate === 'held' || fate === 'copied');
-    this.#lateMessages = new MessageFaults(stage, nemesis, { fates, spans: [], isolates: false }, label);
+    this.#lateMessages = new MessageFaults(run, nemesis, { fates, spans: [], isolates: false }, label);
     if (random.below(4) === 0) this.#lateMessages.hitRareKinds();
     // A correct system ignores late copies, so they take nothing away from the steps.
     if (fates.includes('copied') && random.below(2) === 0) {
       const style = { fates: ['copied'], spans: ['write', 'write', 'timeout'], isolates: false } as const;
-      new MessageFaults(stage, nemesis, style, `${label} copies`).hitRareKinds();
+      new MessageFaults(run, nemesis, style, `${label} copies`).hitRareKinds();
     }
     pacing.isDirected = true;
     // To wait between two operations is no worse for a client than to be paused.
@@ -131,7 +131,7 @@ export class Director {
 
   /** Drops the current step at some near misses. Those of one kind get less likely, so that frequent ones do not use up the run. */
   #heedNearMisses(): void {
-    const { world, nearMisses } = this.#stage;
+    const { world, nearMisses } = this.#run;
     const counts = new Map<string, number>();
     const isDirecting = () => this.#steps !== undefined && this.#stepsLeft >= 0;
     nearMisses.subscribe(({ name, source, machine }) => {
@@ -162,7 +162,7 @@ export class Director {
   }
 
   *#fromStart(): Steps {
-    const { pacing, faults } = this.#stage;
+    const { pacing, faults } = this.#run;
     const isReady = () => pacing.waiting.length > 0;
     while (faults.areHeld) yield { until: () => !faults.areHeld };
     const hasBegun = () => isReady() || pacing.busy.length > 0;
@@ -216,7 +216,7 @@ export class Director {
 
   /** Lets old messages meet a machine that has only just restarted, and knows no more than it has stored. */
   *#deliverAfterRestart(): Steps {
-    const { world } = this.#stage;
+    const { world } = this.#run;
     const receiver = this.#random.pick(this.#lateMessages.receivers);
     const { boots } = receiver;
     if (world.serverMachines.includes(receiver) && this.#strikes.restart(receiver))
@@ -259,7 +259,7 @@ export class Director {
 
   /** Reads until the system answers. */
   *#untilAnswered(): Steps {
-    const { world } = this.#stage;
+    const { world } = this.#run;
     this.#ensureReader();
     yield {
       endsWith: (_, isOk) => {
@@ -277,12 +277,12 @@ export class Director {
 
   /** Every client reads, each from the server that it trusts. */
   *#readEverywhere(): Steps {
-    for (const generator of this.#stage.pacing.waiting) generator.release('read');
+    for (const generator of this.#run.pacing.waiting) generator.release('read');
     yield { endsWith: () => true };
   }
 
   *#finish(): Steps {
-    const { world, phases, pacing, scenario } = this.#stage;
+    const { world, phases, pacing, scenario } = this.#run;
     yield* this.#untilAnswered();
     if (this.#random.below(2) === 0) this.#lateMessages.releaseAll();
     if (this.#endsInSilence) yield* this.#readEverywhere();
@@ -303,7 +303,7 @@ export class Director {
 
   /** @param actor default: the server that has last answered a client */
   #strike(actor = this.#moments.answerer, blows: 'usual' | 'any' = 'usual'): void {
-    const { world, pacing } = this.#stage;
+    const { world, pacing } = this.#run;
     const random = this.#random;
     if (
       actor !== undefined &&
@@ -326,7 +326,7 @@ export class Director {
 
   /** Lets a random client go on, if any is waiting. */
   #release(wanted: ReadOrWrite): PacedGenerator | undefined {
-    const all = this.#stage.pacing.waiting;
+    const all = this.#run.pacing.waiting;
     const others = all.filter(({ client }) => client !== this.#bystander);
     const waiting = others.length > 0 ? others : all;
     const generator = waiting.length > 0 ? this.#random.pick(waiting) : undefined;
@@ -336,7 +336,7 @@ export class Director {
 
   /** Sees to it that some client is reading. */
   #ensureReader(): void {
-    if (this.#stage.pacing.busy.every(({ access }) => access !== 'read')) this.#release('read');
+    if (this.#run.pacing.busy.every(({ access }) => access !== 'read')) this.#release('read');
   }
 
   /** The shortest timeout, apart from that of heartbeats. */
@@ -357,7 +357,7 @@ export class Director {
   }
 
   #advance(steps: Steps, moment: StepMoment | undefined): void {
-    const { world } = this.#stage;
+    const { world } = this.#run;
     if (steps !== this.#steps || world.nowUs >= this.#nemesis.untilUs - 1) return;
     const { done, value: wait } = steps.next(moment);
     if (done) {
@@ -379,7 +379,7 @@ export class Director {
     start: { readonly fromUs: number; readonly fromEvent: number },
     afterUs: number,
   ): void {
-    const { world } = this.#stage;
+    const { world } = this.#run;
     world.at(world.nowUs + afterUs, () => {
       if (wait !== this.#wait) return;
       const waitedUs = world.nowUs - start.fromUs;
@@ -391,7 +391,7 @@ export class Director {
 
   /** The next step begins a microsecond later, because a script could not repeat a fault in the middle of an instant. */
   #endWait(moment?: StepMoment): void {
-    const { world } = this.#stage;
+    const { world } = this.#run;
     const steps = this.#steps!;
     this.#wait = undefined;
     this.#moments.stop();

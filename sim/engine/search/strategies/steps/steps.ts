@@ -82,13 +82,13 @@ export const steps: Strategy = {
     'nemesis.every',
     'workload.readers',
   ],
-  install(stage) {
-    const { nemesis, phases, pacing } = stage;
+  install(run) {
+    const { nemesis, phases, pacing } = run;
     if (nemesis === undefined) return;
-    if (!mayDirect(stage)) return nemesis.start();
+    if (!mayDirect(run)) return nemesis.start();
     nemesis.isStarted = true;
     phases.atLastMoment(() => pacing.free());
-    new Director(stage, nemesis, watch(stage), 'steps').start();
+    new Director(run, nemesis, watch(run), 'steps').start();
   },
 };
 
@@ -108,9 +108,9 @@ export const members: Strategy = {
   },
 };
 
-const watch = (stage: RunContext): RunKnowledge => ({
-  timeouts: watchTimeouts(stage),
-  moments: new Moments(stage.world),
+const watch = (run: RunContext): RunKnowledge => ({
+  timeouts: watchTimeouts(run),
+  moments: new Moments(run.world),
 });
 
 /** Whether the scenario has left it to the seed how long the run is, and how busy its clients are. */
@@ -118,9 +118,9 @@ const mayDirect = ({ given, scenario }: RunContext): boolean =>
   steps.appliesTo(given) && scenario.shortRunEvents !== undefined;
 
 /** Strikes where each branch of a seed begins, at the machine that has just had a near miss. */
-export function strikeAtBranches(stage: RunContext): void {
-  const { world, seed, nearMisses, phases, pacing } = stage;
-  let { nemesis } = stage;
+export function strikeAtBranches(run: RunContext): void {
+  const { world, seed, nearMisses, phases, pacing } = run;
+  let { nemesis } = run;
   if (nemesis === undefined) return;
   let actor: Machine | undefined;
   nearMisses.subscribe(({ machine }) => {
@@ -130,7 +130,7 @@ export function strikeAtBranches(stage: RunContext): void {
   const branch = (label: string, knowledge: RunKnowledge) => {
     if (actor === undefined || world.nowUs >= nemesis!.untilUs - 1) return;
     const random = world.choices.stream(label);
-    if (!mayDirect(stage)) {
+    if (!mayDirect(run)) {
       const kinds = stoppingKinds.filter((kind) => nemesis!.permissions.allows(kind));
       const planned = kinds.length > 0 ? planStop(actor, random.pick(kinds), nemesis!, world) : undefined;
       if (planned !== undefined) nemesis!.begin(planned);
@@ -139,10 +139,10 @@ export function strikeAtBranches(stage: RunContext): void {
     nemesis = nemesis!.handOver();
     // From now on, the steps decide when the safety phase ends.
     phases.safetyEndUsMin = phases.safetyEndUs;
-    new Director(stage, nemesis, knowledge, `${label} steps`).pressOn(actor, random.pick([0, 0, 1, 2, 4]));
+    new Director(run, nemesis, knowledge, `${label} steps`).pressOn(actor, random.pick([0, 0, 1, 2, 4]));
   };
   for (const [place, { atUs }] of seed.redraws.entries()) {
-    const knowledge = watch(stage);
+    const knowledge = watch(run);
     world.at(atUs, () => branch(`branch ${place + 1}`, knowledge));
   }
 }

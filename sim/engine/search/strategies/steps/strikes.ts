@@ -53,7 +53,7 @@ const anyBlow: readonly Blow[] = [
 const untilEnded = Number.POSITIVE_INFINITY;
 
 export class Strikes {
-  readonly #stage: RunContext;
+  readonly #run: RunContext;
   readonly #nemesis: Nemesis;
   readonly #timeouts: Timeouts;
   readonly #blows: readonly Blow[];
@@ -70,15 +70,15 @@ export class Strikes {
   #count = 0;
 
   /** The faults that are in force already count as one strike. */
-  constructor(stage: RunContext, nemesis: Nemesis, timeouts: Timeouts, random: RandomStream) {
-    this.#stage = stage;
+  constructor(run: RunContext, nemesis: Nemesis, timeouts: Timeouts, random: RandomStream) {
+    this.#run = run;
     this.#nemesis = nemesis;
     this.#timeouts = timeouts;
     this.#blows = random.pick(blowMixes);
     this.#restartQuarters = random.pick([0, 0, 1, 2]);
     this.#clientQuarters = random.pick([0, 0, 0, 2]);
     this.#distortsTime = random.below(3) === 0;
-    const earlier = stage.faults.started.filter(
+    const earlier = run.faults.started.filter(
       ({ endedUs, line }) => endedUs === undefined && line.fault.kind !== 'members',
     );
     this.#inForce = earlier.length > 0 ? [earlier] : [];
@@ -91,7 +91,7 @@ export class Strikes {
     blows: 'usual' | 'any',
     random: RandomStream,
   ): Machine {
-    const { world } = this.#stage;
+    const { world } = this.#run;
     const members = world.membership?.planned ?? world.servers;
     const others = world.serverMachines.filter(
       (machine) => machine !== actor && members.includes(machine.id),
@@ -132,7 +132,7 @@ export class Strikes {
     const blow = random.pick(['crash', 'pause', 'pause', 'links'] as const);
     if (blow === 'crash') this.restart(client);
     else if (blow === 'pause') this.#stop(client, blow, [], this.#outageUs(random), random);
-    else this.#cutClient(client, this.#some(this.#stage.world.serverMachines, random));
+    else this.#cutClient(client, this.#some(this.#run.world.serverMachines, random));
   }
 
   /**
@@ -140,7 +140,7 @@ export class Strikes {
    * @param victim the only server that it may still reach in half of the cases
    */
   abandon(client: Machine, victim: Machine, random: RandomStream): void {
-    const { world } = this.#stage;
+    const { world } = this.#run;
     if (this.#nemesis.permissions.mayKill(client) && !isWornOut(client, world) && random.below(2) === 0)
       this.restart(client);
     else {
@@ -154,12 +154,12 @@ export class Strikes {
 
   /** Returns false if the machine may not be restarted now. */
   restart(machine: Machine): boolean {
-    return restartInstantly(machine, this.#label(), this.#nemesis, this.#stage.world);
+    return restartInstantly(machine, this.#label(), this.#nemesis, this.#run.world);
   }
 
   /** To be called when an operation of a client has ended. */
   reconnect(client: Machine): void {
-    const { world, faults } = this.#stage;
+    const { world, faults } = this.#run;
     const cut = this.#clientCuts.get(client);
     this.#clientCuts.delete(client);
     if (cut !== undefined) world.at(world.nowUs + 1, () => faults.endNow(cut));
@@ -170,7 +170,7 @@ export class Strikes {
   }
 
   #end(started: readonly StartedFault[]): void {
-    for (const fault of started) this.#stage.faults.endNow(fault);
+    for (const fault of started) this.#run.faults.endNow(fault);
   }
 
   #some(machines: readonly Machine[], random: RandomStream): HostId[] {
@@ -189,7 +189,7 @@ export class Strikes {
   }
 
   #cutClient(client: Machine, far: readonly HostId[]): void {
-    const variant = far.length < this.#stage.world.serverMachines.length ? 'bridge' : 'halves';
+    const variant = far.length < this.#run.world.serverMachines.length ? 'bridge' : 'halves';
     if (this.#clientCuts.has(client) || !this.#nemesis.permissions.allows('partition', variant)) return;
     const started = this.#separate(client, far, untilEnded);
     if (started !== undefined) this.#clientCuts.set(client, started);
@@ -206,7 +206,7 @@ export class Strikes {
     lastsUs: number,
     random: RandomStream,
   ): StartedFault | undefined {
-    const { world } = this.#stage;
+    const { world } = this.#run;
     const nemesis = this.#nemesis;
     const { permissions } = nemesis;
     if (!permissions.mayStrike(victim)) return undefined;
@@ -251,7 +251,7 @@ export class Strikes {
   #distortClock({ id }: Machine, lastsUs: number): StartedFault | undefined {
     const nemesis = this.#nemesis;
     // Faults of clocks could add up with standing errors, and exceed what the system assumes.
-    const draft = hasStandingErrors(this.#stage.settings) ? undefined : nemesis.draftOf('clock');
+    const draft = hasStandingErrors(this.#run.settings) ? undefined : nemesis.draftOf('clock');
     return (
       draft &&
       nemesis.begin({ ...draft, lastsUs, fault: Object.assign(nemesis.drawFault(draft), { targets: [id] }) })
@@ -260,6 +260,6 @@ export class Strikes {
 
   #label(): string {
     this.#count += 1;
-    return `strike ${this.#count} at ${this.#stage.world.nowUs}`;
+    return `strike ${this.#count} at ${this.#run.world.nowUs}`;
   }
 }

@@ -1,8 +1,8 @@
 /** One result for each check, as plain data, and the verdict that follows from them. Jepsen composes its checkers in the same way. */
 
-import { groupBy } from '../../../check/collections.ts';
-import { isWarning, type Violation } from '../../../check/verdict.ts';
-import { invariant } from '../../kernel/invariant.ts';
+import { groupBy } from '../../check/collections.ts';
+import { isWarning, type Violation } from '../../check/verdict.ts';
+import { invariant } from '../kernel/invariant.ts';
 import { mayHideViolation, type RunReason } from './reason.ts';
 
 /** What can excuse a violation. `excuses.ts` says when. */
@@ -27,16 +27,19 @@ export type CheckResult =
   | { readonly is: 'no-subject' };
 
 /** A result, and the violations to report for it. */
-export interface Entry {
+export interface LedgerEntry {
   readonly result: CheckResult;
   readonly violations: readonly Violation[];
 }
 
-export const noSubject: Entry = { result: { is: 'no-subject' }, violations: [] };
+export const noSubject: LedgerEntry = { result: { is: 'no-subject' }, violations: [] };
 
-export const undecided = (why: RunReason): Entry => ({ result: { is: 'undecided', why }, violations: [] });
+export const undecided = (why: RunReason): LedgerEntry => ({
+  result: { is: 'undecided', why },
+  violations: [],
+});
 
-export const violated = (violations: readonly Violation[]): Entry => ({
+export const violated = (violations: readonly Violation[]): LedgerEntry => ({
   result: violations.every(isWarning) ? { is: 'violated', isWarning: true } : { is: 'violated' },
   violations,
 });
@@ -66,9 +69,9 @@ export const mergedResult = (earlier: CheckResult, later: CheckResult): CheckRes
 
 /** The entries of one run, by the name of their check. A check is undecided until something is recorded for it. */
 export class Ledger {
-  readonly #entries = new Map<string, Entry>();
+  readonly #entries = new Map<string, LedgerEntry>();
 
-  entryOf(check: string): Entry {
+  entryOf(check: string): LedgerEntry {
     return this.#entries.get(check) ?? undecided({ type: 'not-judged', check });
   }
 
@@ -76,7 +79,7 @@ export class Ledger {
     return this.#entries.has(check);
   }
 
-  record(check: string, { result, violations }: Entry): void {
+  record(check: string, { result, violations }: LedgerEntry): void {
     if (result.is === 'held') invariant(result.judged > 0, 'a check that has held has judged something');
     const isReported = result.is === 'violated' || (result.is === 'excused' && result.isWarning === true);
     invariant(isReported === violations.length > 0, 'exactly the results that are reported have violations');
@@ -122,7 +125,7 @@ export interface RunVerdict {
  * @param doubts those about the whole run, such as a limit that it has exceeded
  */
 export function verdictOf(
-  entries: ReadonlyMap<string, Entry>,
+  entries: ReadonlyMap<string, LedgerEntry>,
   doubts: readonly RunReason[],
   { warnings, regression }: Policy,
 ): RunVerdict {
@@ -149,13 +152,27 @@ export function verdictOf(
   return { verdict: violations.length > 0 ? 'failed' : 'passed', violations, reasons: [] };
 }
 
+type JudgedRun = RunVerdict & { readonly checks: Readonly<Record<string, CheckResult>> };
+
 /** Makes an outcome fail with violations that were found after its run, as by comparing it with other runs. */
-export function failedWith<Judged extends { readonly checks: Readonly<Record<string, CheckResult>> }>(
+export function failedWith<Judged extends JudgedRun>(
   outcome: Judged,
   violations: readonly Violation[],
-): Judged & RunVerdict {
+): Judged {
   const checks = { ...outcome.checks };
   for (const [check, some] of groupBy(violations, (violation) => violation.check))
     checks[check] = violated(some).result;
   return { ...outcome, checks, verdict: 'failed', violations, reasons: [] };
+}
+
+/** Makes a check undecided after its run, unless that has failed. */
+export function inDoubt<Judged extends JudgedRun>(outcome: Judged, check: string, text: string): Judged {
+  if (outcome.verdict === 'failed') return outcome;
+  const why = { type: 'check', check, text } as const;
+  return {
+    ...outcome,
+    checks: { ...outcome.checks, [check]: undecided(why).result },
+    verdict: 'inconclusive',
+    reasons: [why],
+  };
 }

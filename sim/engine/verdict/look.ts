@@ -1,10 +1,9 @@
 /** Turns what a check says at one moment into an entry for the ledger. */
-import type { Verdict, Violation } from '../../../check/verdict.ts';
-import { type Entry, noSubject, undecided, violated } from './ledger.ts';
-import type { Monitor } from './monitors.ts';
+import type { Verdict, Violation } from '../../check/verdict.ts';
+import { type LedgerEntry, noSubject, undecided, violated } from './ledger.ts';
 
 /** The entry that a check gets if the run waits no longer for it. */
-export interface Look extends Entry {
+export interface CheckLook extends LedgerEntry {
   /** Whether waiting may still change it for the better. */
   readonly isPending?: boolean;
 }
@@ -20,8 +19,8 @@ export const asViolationOf = (check: string, { about = {}, ...violation }: Viola
 export function lookOf(
   check: string,
   verdict: Verdict | undefined,
-  seen: Pick<Monitor, 'judged' | 'unit'>,
-): Look {
+  seen: { readonly judged: number; readonly unit: 'operation' | 'state' },
+): CheckLook {
   switch (verdict?.verdict) {
     case undefined:
       return noSubject;

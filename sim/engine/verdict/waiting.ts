@@ -1,7 +1,14 @@
 /** The one loop in which the end of a run waits, like that of TigerBeetle's simulator (`src/vopr.zig`). It knows nothing of worlds. */
-import { invariant } from '../../kernel/invariant.ts';
-import type { Look } from '../judging/look.ts';
-import type { DueCheck } from '../judging/referee.ts';
+import { invariant } from '../kernel/invariant.ts';
+import type { LedgerEntry } from './ledger.ts';
+import type { CheckLook } from './look.ts';
+
+/** A check for which a stage may have to wait. */
+export interface DueCheck {
+  readonly patienceUs: number;
+  look(): CheckLook;
+  conclude(entry: LedgerEntry): void;
+}
 
 /** A stage that has begun. */
 export interface Wait<Step> {
@@ -13,7 +20,7 @@ export interface Wait<Step> {
   advance(usMax: number): Step;
 }
 
-const isSatisfied = ({ result, isPending }: Look): boolean =>
+const isSatisfied = ({ result, isPending }: CheckLook): boolean =>
   !isPending &&
   (result.is === 'held' ||
     result.is === 'no-subject' ||

@@ -1,10 +1,10 @@
 /** Everything that can excuse a violation: what comes late, and a lease that a fault took from its holder. Nothing excuses lost or wrong data. */
-import { isFreedOnlyByExpiry, type Violation } from '../../../check/index.ts';
-import { isWarning } from '../../../check/verdict.ts';
-import type { FinishedRun } from '../../scenario/catalogue/content.ts';
-import type { Obligation } from '../../scenario/catalogue/obligation.ts';
-import { progressCheck } from '../../scenario/progress-bound.ts';
-import { type Entry, type RunExcuse, violated } from './ledger.ts';
+import { isFreedOnlyByExpiry, type Violation } from '../../check/index.ts';
+import { isWarning } from '../../check/verdict.ts';
+import type { FinishedRun } from '../scenario/catalogue/content.ts';
+import type { Obligation } from '../scenario/catalogue/obligation.ts';
+import { progressCheck } from '../scenario/progress-bound.ts';
+import { type LedgerEntry, type RunExcuse, violated } from './ledger.ts';
 
 /** The evidence on which an excuse may rest. */
 export interface Circumstances extends Pick<FinishedRun, 'history' | 'locks' | 'wallClocks'> {
@@ -89,7 +89,7 @@ export function afterExcuses(
   violations: readonly Violation[],
   checkClass: Obligation['class'],
   circumstances: Circumstances,
-): Entry {
+): LedgerEntry {
   const found = violations.map((violation) =>
     excuses.find((excuse) => excuse.class === checkClass && excuse.covers(violation, circumstances)),
   );

@@ -1,15 +1,14 @@
 /** Why a verdict is inconclusive, as data. `reports/words/reasons.ts` turns it into sentences. */
 
-import type { Budget } from '../../../check/verdict.ts';
-import type { FactDescription } from '../../scenario/catalogue/facts.ts';
-import type { SetUpFailure } from '../../scenario/catalogue/workload.ts';
-import type { Path } from '../../scenario/problem.ts';
-import type { SourceLocation } from '../../source-location.ts';
-import type { IdleFault } from '../../world/faults/script.ts';
-import type { Storm } from '../observing/storm.ts';
+import type { Budget } from '../../check/verdict.ts';
+import type { FactDescription } from '../scenario/catalogue/facts.ts';
+import type { SetUpFailure } from '../scenario/catalogue/workload.ts';
+import type { Path } from '../scenario/problem.ts';
+import type { SourceLocation } from '../source-location.ts';
+import type { IdleFault } from '../world/faults/script.ts';
 
 /** A check could not decide, and says why. */
-export interface UndecidedCheck {
+interface UndecidedCheck {
   readonly type: 'check';
   readonly check: string;
   readonly text: string;
@@ -31,6 +30,15 @@ export interface MissingFacts {
   readonly isCertain: boolean;
   /** Set if the check has seen what would be a violation, had the facts been reported. */
   readonly hasSuspicion?: true;
+}
+
+/** One machine has sent another `messages` within the virtual second before `atUs`. */
+export interface Storm {
+  readonly type: 'storm';
+  readonly from: string;
+  readonly to: string;
+  readonly messages: number;
+  readonly atUs: number;
 }
 
 /** Why a run is inconclusive. */

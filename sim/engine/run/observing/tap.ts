@@ -14,20 +14,20 @@ export interface Moment {
  * Is called with a number for every message, random choice, timer and part of the fingerprint. It is called synchronously,
  * so the stack shows the code that is responsible.
  */
-export type Probe = (word: number, moment: () => Moment) => void;
+export type Tap = (word: number, moment: () => Moment) => void;
 
-export function attachProbe(world: World, probe: Probe): void {
+export function attachTap(world: World, tap: Tap): void {
   const { fingerprint, choices, loop } = world;
   const moment = (): Moment => ({ event: loop.event, atUs: loop.nowUs, host: world.runningHost() });
   const add = fingerprint.add.bind(fingerprint);
   fingerprint.add = (word) => {
-    probe(word, moment);
+    tap(word, moment);
     add(word);
   };
-  choices.subscribe((labelHash, ordinal, limit) => probe(Math.imul(labelHash ^ ordinal, 31) + limit, moment));
+  choices.subscribe((labelHash, ordinal, limit) => tap(Math.imul(labelHash ^ ordinal, 31) + limit, moment));
   const schedule = loop.schedule.bind(loop);
   loop.schedule = (delayUs, tie, kind, subject, payload) => {
-    probe(Math.imul(delayUs, 31) + Math.imul(kind, 7) + subject, moment);
+    tap(Math.imul(delayUs, 31) + Math.imul(kind, 7) + subject, moment);
     return schedule(delayUs, tie, kind, subject, payload);
   };
 }
