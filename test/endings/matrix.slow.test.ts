@@ -1,0 +1,157 @@
+/** An ailment of a store or a lock gets the same verdict, whichever way skerry reaches the system. */
+import { fileURLToPath } from 'node:url';
+import { describe, expect, test } from 'vitest';
+import type { ScenarioValue } from '../../sim/main.ts';
+import { violationsOf } from '../first-violation.ts';
+import { hasGo, withoutGo } from '../programs/go/installed.ts';
+import { check } from '../results.ts';
+
+const fixture = (name: string) => fileURLToPath(new URL(`./fixtures/${name}`, import.meta.url));
+
+const files = { protocol: 'protocols.js', functions: 'functions.js', HTTP: 'http.js', Go: 'main.go' };
+type Way = keyof typeof files;
+type System = 'store' | 'lock';
+
+const requests = {
+  put: { request: 'PUT /put/{key}/{value}', refused: { status: 503 } },
+  get: 'GET /get/{key} -> result',
+};
+
+function scenarioOf(system: System, way: Way, ailment: string, expires = true) {
+  const run = fixture(files[way]);
+  const env = { AILMENT: ailment, EXPIRES: String(expires) };
+  const mutex = { type: 'mutex', hold: '100ms', ...(expires && { lease: '1s' }) };
+  const overHttp = {
+    store: { model: 'kv', target: 'http://n1', requests },
+    lock: { ...mutex, run: fixture('client.js'), env },
+  };
+  const workloads = {
+    protocol: { store: { type: 'kv', cas: 0, deletes: 0 }, lock: { type: 'lock', writes: 0 } },
+    functions: { store: { type: 'kv' }, lock: mutex },
+    HTTP: overHttp,
+    Go: overHttp,
+  };
+  return {
+    ...(way === 'protocol'
+      ? { protocol: `${run}#${system}`, options: { ailment, expires } }
+      : { machines: { n1: { run, env } } }),
+    workload: { ...workloads[way][system], clients: 2, keys: 3, rate: 10 },
+    duration: '3s',
+  };
+}
+
+/** The machine comes back when the recovery phase begins. */
+const kill = (machine: string) => ({ at: '2800ms', kill: { targets: [machine], storage: 'keep' } });
+
+const restarts = {
+  'while clients work': { faults: [kill('n1')] },
+  'at the very end': { faults: [], readBack: 'restart' },
+};
+
+/** The workload `mutex` has no final reads, and nor has a single HTTP server, which is no cluster. */
+const allowsReadBack = (system: System, way: Way) =>
+  way === 'protocol' || (way === 'functions' && system === 'store');
+
+async function expectPass(scenario: object) {
+  const options = { seeds: 1, jobs: 0, twice: false, shrink: false };
+  const { verdict, outcomes } = await check(scenario as ScenarioValue, options);
+  expect({ verdict, violations: outcomes[0]!.violations }).toEqual({ verdict: 'passed', violations: [] });
+  return outcomes[0]!.checks;
+}
+
+const checksFailedBy = async (scenario: object) => [
+  ...new Set((await violationsOf(scenario)).map((violation) => violation.check)),
+];
+
+for (const way of Object.keys(files) as Way[])
+  describe.skipIf(way === 'Go' && !hasGo)(way === 'Go' ? `Go (${withoutGo})` : way, () => {
+    for (const system of ['store', 'lock'] as const)
+      for (const [when, restart] of Object.entries(restarts)) {
+        if ('readBack' in restart && !allowsReadBack(system, way)) continue;
+        const ailing = (ailment: string) => ({ ...scenarioOf(system, way, ailment), ...restart });
+        const safety =
+          system === 'store'
+            ? ['linearizable']
+            : way === 'protocol'
+              ? ['tokens-unique', 'fencing-tokens']
+              : ['lease'];
+
+        describe(`a ${system} that restarts ${when}`, () => {
+          test.each(['healthy', 'slow'])('passes if it is %s', async (ailment) => {
+            expect((await expectPass(ailing(ailment))).progress).toMatchObject({ is: 'held' });
+          });
+
+          test.each(['read-only', 'stuck', 'hanging'])('fails progress if it is %s', async (ailment) => {
+            const scenario = ailing(ailment);
+            // Programs get a minute to recover, which is cheaper with few requests.
+            scenario.workload.rate = 2;
+            expect(await checksFailedBy(scenario)).toEqual(['progress']);
+          });
+
+          test('misses a tight bound only if it is slow', async () => {
+            const checks = [...safety, { progress: { within: '1500ms' } }];
+            await expectPass({ ...ailing('healthy'), checks });
+            expect(await checksFailedBy({ ...ailing('slow'), checks })).toEqual(['progress']);
+          });
+
+          test('fails a safety check if it is forgetful', async () => {
+            expect(await checksFailedBy(ailing('forgetful'))).toEqual([expect.toBeOneOf(safety)]);
+          });
+        });
+      }
+  });
+
+describe.each(['protocol', 'functions', 'HTTP'] as const)(
+  '%s: a lock without expiry whose holder is killed',
+  (way) => {
+    /** The server restarts while nobody holds a lock. Then c1 takes "b" and is killed, and c2 asks for both keys. */
+    function orphaned(ailment: string, declared: object, attempts: number) {
+      const scenario = scenarioOf('lock', way, ailment, false);
+      const acquire = (client: string, at: string, key: string, holdMs: number) => ({
+        client,
+        at,
+        f: 'acquire',
+        key,
+        ...(way !== 'protocol' && { value: holdMs }),
+      });
+      const script = [
+        acquire('c1', '2750ms', 'b', 100),
+        acquire('c2', '3500ms', 'a', 10),
+        ...Array.from({ length: attempts }, (_, at) => acquire('c2', `${4000 + 100 * at}ms`, 'b', 10)),
+      ];
+      return {
+        ...scenario,
+        workload: { ...scenario.workload, rate: undefined, keys: undefined, script, ...declared },
+        // An exported function holds its lock in the process of the server.
+        faults: [{ ...kill('n1'), at: '1s', restartAfter: '10ms' }, kill(way === 'functions' ? 'n1' : 'c1')],
+        checks: [{ progress: { within: '2s' } }],
+        recovery: '5s',
+        probes: 'last',
+      };
+    }
+    const stalledKeysOf = async (scenario: object) =>
+      new Set(
+        (await violationsOf(scenario))
+          .filter((violation) => violation.check === 'progress')
+          .flatMap(({ about }) => about.operations!.map(({ key }) => key)),
+      );
+
+    describe.each([
+      ['once', 1],
+      ['for longer than the bound', 35],
+    ])('and for which another client asks %s', (_, attempts) => {
+      test('fails progress by default', async () => {
+        expect(await stalledKeysOf(orphaned('healthy', {}, attempts))).toContain('b');
+      });
+
+      test('is excused if the workload says that locks do not expire', async () => {
+        const { progress } = await expectPass(orphaned('healthy', { expires: false }, attempts));
+        expect(progress).toEqual({ is: 'excused', by: 'crashed holder' });
+      });
+
+      test('is not excused for being stuck on another key', async () => {
+        expect(await stalledKeysOf(orphaned('stuck', { expires: false }, attempts))).toContain('a');
+      });
+    });
+  },
+);
