@@ -21,7 +21,7 @@ import {
   isTelling,
   lateAnswer,
   longStreak,
-  mostlyUnanswered,
+  mostlyAnswered,
   type ProgressTerms,
   type Streak,
   type StreakScope,
@@ -32,7 +32,7 @@ import { failedForGood, type Inconclusive, pending } from '../../sim/check/verdi
 import type { Check, FinishedRun } from '../../sim/engine/index.ts';
 import { startOf } from '../../sim/engine/scenario/catalogue/content.ts';
 import { type FinalStall, stallText, witnessesOf } from '../../sim/engine/scenario/catalogue/stall.ts';
-import { progressCheck, progressMsDefault } from '../../sim/engine/scenario/progress-bound.ts';
+import { finalDownUs, progressCheck, progressMsDefault } from '../../sim/engine/scenario/progress-bound.ts';
 import { isComparedSerially } from '../../sim/engine/scenario/self-model.ts';
 
 export const progress = {
@@ -77,59 +77,86 @@ function givenDoubt(verdict: Verdict, { doubt, stages }: FinishedRun): Verdict {
     : verdict;
 }
 
-/** Judges the operations since the faults. From the final faults on, one client is alone, and it reports a stall itself. */
-function judgeOperations(run: FinishedRun, withinUs: number): Verdict {
-  const { history, recoveryUs, retransmittedUs = 0, faultTimeline, wallClocks, probed = 0 } = run;
-  const stage = run.stages?.at(-1)?.name;
-  // A script that has taken another course may have left a lock taken until its clients stopped.
-  const sinceUs = startOf(run, run.hasDiverged && run.workload?.probe ? 'quiet' : 'recovery');
-  if (sinceUs === undefined || (recoveryUs === undefined && stage === 'recovery'))
-    return inconclusive('the run ended before its recovery phase');
-  const untilUs = startOf(run, 'final-faults') ?? Number.POSITIVE_INFINITY;
-  const since = history.filter(({ returnUs }) => (returnUs ?? sinceUs) >= sinceUs);
-  const operations = since.filter(({ callUs = 0 }) => callUs <= untilUs);
+/** A time without faults, and what the clients saw in it. */
+interface CalmPeriod {
+  readonly terms: ProgressTerms;
+  readonly operations: History;
+  readonly ended: History;
+  readonly streaks: readonly Streak[];
+}
+
+function calmPeriod(run: FinishedRun, withinUs: number, sinceUs: number, untilUs = Infinity): CalmPeriod {
+  const { history, retransmittedUs = 0, faultTimeline, wallClocks, orphanedLocks } = run;
+  const operations = history.filter(
+    ({ key, callUs = 0, returnUs }) =>
+      (returnUs ?? sinceUs) >= sinceUs && callUs <= untilUs && !orphanedLocks?.has(key),
+  );
   const ended = operations.filter((operation) => operation.return !== null);
-  const terms = {
-    fromUs: Math.max(sinceUs, retransmittedUs),
-    nowUs: faultTimeline.endUs!,
-    withinUs,
-    areClocksWrong: wallClocks !== undefined,
-  };
-  const streaks = streaksIn(ended, failureRuleOf(run), terms);
+  const fromUs = Math.max(sinceUs, retransmittedUs);
+  const terms = { fromUs, nowUs: faultTimeline.endUs!, withinUs, areClocksWrong: wallClocks !== undefined };
+  return { terms, operations, ended, streaks: streaksIn(ended, failureRuleOf(run), terms) };
+}
 
-  const missed = [
-    ...operations.filter((operation) => isLate(operation, terms)).map((late) => lateAnswer(late, terms)),
-    ...streaks.filter((streak) => isTooLong(streak, terms)).map((streak) => longStreak(streak, terms)),
-  ];
-  const ofService = judgeService(run, terms);
-  if (missed.length > 0)
-    return failedForGood(
-      ...(ofService.verdict === 'failed'
-        ? ofService.violations
-        : distinctBy(missed, ({ about }) => about.key ?? '')),
-    );
-  const isRecovering = stage === 'recovery';
-  if (ofService.verdict === 'failed') return ofService;
-  const unanswered = isRecovering && !run.isService ? mostlyUnanswered(ended, terms) : undefined;
-  if (unanswered !== undefined) return failed(unanswered);
-  if (operations.some(({ callUs = 0, returnUs }) => returnUs === null && (!isRecovering || callUs < sinceUs)))
-    return pending('the run ended before its last operations did');
-  const doubt =
-    probed > 0
-      ? undefined
-      : (lackOfEvidence(run, ended, streaks, terms) ??
-        (ofService.verdict === 'inconclusive' ? pending(ofService.reason) : undefined));
-  if (doubt !== undefined) return isRecovering ? doubt : { ...doubt, isPending: false };
+const missedBoundsIn = ({ terms, operations, streaks }: CalmPeriod): Violation[] => [
+  ...operations.filter((operation) => isLate(operation, terms)).map((late) => lateAnswer(late, terms)),
+  ...streaks.filter((streak) => isTooLong(streak, terms)).map((streak) => longStreak(streak, terms)),
+];
 
-  const silent = silentServerOf(run);
-  if (silent !== undefined) return failedForGood(silent);
-  const recoveredUs = [
-    ...operations.filter(({ callUs = 0 }) => callUs < sinceUs).map((operation) => waitOf(operation, terms)),
+/** The longest wait at the beginning of a period. It is within the bound unless `missedBoundsIn` says otherwise. */
+const recoveryUsIn = ({ terms, operations, streaks }: CalmPeriod): number =>
+  [
+    ...operations
+      .filter(({ callUs = 0 }, at) => at === 0 || callUs < terms.fromUs)
+      .map((operation) => waitOf(operation, terms)),
     ...streaks.filter((streak) => streak.isFirst && isTelling(streak)).map(({ lengthUs }) => lengthUs),
   ].reduce((longest, us) => Math.max(longest, us), 0);
-  const hadFaults = faultTimeline.faults?.some(({ fromUs }) => fromUs <= sinceUs);
-  return { verdict: 'passed', judged: since.length, recoveredUs: hadFaults ? recoveredUs : 0 };
+
+/** Judges the operations since the faults, and those since the final restart. During the final failovers, only a stall counts. */
+function judgeOperations(run: FinishedRun, withinUs: number): Verdict {
+  const isRecovering = run.stages?.at(-1)?.name === 'recovery';
+  // A script that has taken another course may have left a lock taken until its clients stopped.
+  const sinceUs = startOf(run, run.hasDiverged && run.workload?.probe ? 'quiet' : 'recovery');
+  if (sinceUs === undefined || (run.recoveryUs === undefined && isRecovering))
+    return inconclusive('the run ended before its recovery phase');
+  const finalUs = startOf(run, 'final-faults');
+  const first = calmPeriod(run, withinUs, sinceUs, finalUs);
+  const isRestarted = finalUs !== undefined && run.finalFaults !== 'failovers';
+  const periods = isRestarted ? [first, calmPeriod(run, withinUs, finalUs + finalDownUs)] : [first];
+
+  const missed = distinctBy(periods.flatMap(missedBoundsIn), ({ about }) => about.key ?? '');
+  const share = run.isService
+    ? judgeService(run, first.terms)
+    : isRecovering
+      ? mostlyAnswered(first.ended, first.terms)
+      : passed;
+  if (missed.length > 0)
+    return failedForGood(...(run.isService && share.verdict === 'failed' ? share.violations : missed));
+  if (share.verdict === 'failed') return share;
+  if (
+    first.operations.some(
+      ({ callUs = 0, returnUs }) => returnUs === null && (!isRecovering || callUs < sinceUs),
+    )
+  )
+    return pending('the run ended before its last operations did');
+  const reservations = isRecovering ? [] : [...orphansOf(run), ...silentServersOf(run)];
+  if (reservations.length > 0) return failedForGood(...reservations);
+  const doubt =
+    lackOfEvidence(run, first) ?? (share.verdict === 'inconclusive' ? pending(share.reason) : undefined);
+  if (doubt !== undefined && !run.probed) return isRecovering ? doubt : { ...doubt, isPending: false };
+  return {
+    verdict: 'passed',
+    judged: periods.reduce((sum, { operations }) => sum + operations.length, 0) || (run.probed ?? 0),
+    recoveredUs: run.faultTimeline.faults?.length ? Math.max(...periods.map(recoveryUsIn)) : 0,
+  };
 }
+
+/** Nobody waits for such a lock, or probes it. The scenario has declared an excuse for it, which the report then names. */
+const orphansOf = ({ orphanedLocks = new Set(), history }: FinishedRun): Violation[] =>
+  [...orphanedLocks].map((key) => ({
+    check: progressCheck,
+    message: `the holder of the lock "${key}" has crashed`,
+    about: { operations: [history.findLast((operation) => operation.key === key)!] },
+  }));
 
 const isTooLong = (streak: Streak, { withinUs }: ProgressTerms): boolean =>
   isTelling(streak) && streak.lengthUs > withinUs;
@@ -168,12 +195,7 @@ function failureRuleOf({
 }
 
 /** Why the operations alone do not show that the system has recovered, if they do not. */
-function lackOfEvidence(
-  run: FinishedRun,
-  ended: History,
-  streaks: readonly Streak[],
-  terms: ProgressTerms,
-): Inconclusive | undefined {
+function lackOfEvidence(run: FinishedRun, { ended, streaks, terms }: CalmPeriod): Inconclusive | undefined {
   const { workload, isService, isScripted } = run;
   // Only probes can tell a system that is stuck from one that has good reasons to refuse.
   const mayBeStuck = workload?.probe === undefined && !workload?.mayRunDry && !isService;
@@ -209,8 +231,8 @@ function judgeService(
   run: FinishedRun,
   { fromUs, withinUs, areClocksWrong = false }: ProgressTerms,
 ): Verdict {
-  const { history, recoveryUs, workload, isService, faultTimeline } = run;
-  if (!isService || recoveryUs === undefined || isComparedSerially(workload ?? {})) return passed;
+  const { history, recoveryUs, workload, faultTimeline } = run;
+  if (recoveryUs === undefined || isComparedSerially(workload ?? {})) return passed;
   const { to } = recoveryUs;
   return serving(
     history.filter(({ returnUs }) => (returnUs ?? to) <= to),
@@ -225,12 +247,12 @@ function judgeService(
 }
 
 /** Only judged if a wrong wall clock was the sole fault, because any other could explain why a server was silent for a while. */
-function silentServerOf({
+function silentServersOf({
   wallClocks,
   history,
   faultTimeline: { faults = [] },
   stages,
-}: FinishedRun): Violation | undefined {
-  if (wallClocks === undefined || faults.length !== 1 || stages?.at(-1)?.name !== 'quiet') return undefined;
-  return silentServerIn(history, faults[0]!.fromUs);
+}: FinishedRun): Violation[] {
+  if (wallClocks === undefined || faults.length !== 1 || stages?.at(-1)?.name !== 'quiet') return [];
+  return [silentServerIn(history, faults[0]!.fromUs) ?? []].flat();
 }

@@ -5,7 +5,7 @@ import { groupBy } from './collections.ts';
 import type { History, Operation } from './history.ts';
 import { failuresMin } from './invariants/serving.ts';
 import { counted, showUs } from './plain.ts';
-import { shownByOperations, type Violation } from './verdict.ts';
+import { failed, passed, shownByOperations, type Verdict, type Violation } from './verdict.ts';
 import { endOfFaults, namedWithKey, wayOf } from './wording.ts';
 
 export interface ProgressTerms {
@@ -164,13 +164,18 @@ export function longStreak(
 }
 
 /** A system that has had its time to recover may leave an operation unanswered now and then, but not most of them. */
-export function mostlyUnanswered(
+export function mostlyAnswered(
   ended: History,
   { fromUs, nowUs, withinUs, areClocksWrong }: ProgressTerms,
-): Violation | undefined {
+): Verdict {
   const due = ended.filter(({ callUs = 0 }) => callUs >= fromUs + withinUs);
   const unanswered = due.filter(isUnanswered);
-  if (unanswered.length <= Math.max(chanceFailuresMax, due.length / 2)) return undefined;
+  if (unanswered.length <= Math.max(chanceFailuresMax, due.length / 2)) return passed;
   const message = `${unanswered.length} of ${counted(due.length, 'operation')} since ${showUs(fromUs + withinUs)} ended without an answer, although ${endOfFaults(fromUs, areClocksWrong)}`;
-  return { check, message, about: shownByOperations(unanswered.slice(0, failuresMin)).about, atUs: nowUs };
+  return failed({
+    check,
+    message,
+    about: shownByOperations(unanswered.slice(0, failuresMin)).about,
+    atUs: nowUs,
+  });
 }

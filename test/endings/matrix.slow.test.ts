@@ -48,9 +48,9 @@ const restarts = {
   'at the very end': { faults: [], readBack: 'restart' },
 };
 
-/** The workload `mutex` has no final reads, and nor has a single HTTP server, which is no cluster. */
+/** A single server to which clients send HTTP requests is no cluster, and has no final restart. */
 const allowsReadBack = (system: System, way: Way) =>
-  way === 'protocol' || (way === 'functions' && system === 'store');
+  way === 'protocol' || way === 'functions' || system === 'lock';
 
 async function expectPass(scenario: object) {
   const options = { seeds: 1, jobs: 0, twice: false, shrink: false };

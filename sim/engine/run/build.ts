@@ -30,6 +30,7 @@ import { workloadDriver } from './drivers/workload.ts';
 import { Assertions, uncaughtViolation } from './judging/assertions.ts';
 import { CheckRunner } from './judging/check-runner.ts';
 import { DataInvariants } from './judging/data-invariants.ts';
+import { orphanedLocksOf } from './judging/orphans.ts';
 import { createFaultTimeline } from './observing/availability.ts';
 import { LockRecorder } from './observing/locks.ts';
 import { NearMisses } from './observing/near-misses.ts';
@@ -243,6 +244,7 @@ export function finishedRun(run: Run): FinishedRun {
     shutdowns: run.world.machines.some(({ shutdowns }) => shutdowns.length > 0) ? shutdownsOf(run) : [],
     keptConnections: run.world.machines.flatMap(({ database }) => database?.keptConnections() ?? []),
     locks: run.locks,
+    orphanedLocks: orphanedLocksOf(run),
     workload,
     model: model === undefined ? undefined : catalogue.models.get(model),
     ...(core && { healed: new Set(core.map(({ id }) => id)) }),

@@ -17,3 +17,6 @@ export function progressBoundUs(checks: readonly CheckSpec[]): number | undefine
   const check = checks.find(({ name }) => name === progressCheck);
   return check && Math.round(1000 * Number(check.options.within));
 }
+
+/** For how long the final restart keeps the servers down. The bound counts from then. */
+export const finalDownUs = 10_000;

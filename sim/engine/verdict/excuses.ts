@@ -7,11 +7,10 @@ import { progressCheck } from '../scenario/progress-bound.ts';
 import { type LedgerEntry, type RunExcuse, violated } from './ledger.ts';
 
 /** The evidence on which an excuse may rest. */
-export interface Circumstances extends Pick<FinishedRun, 'history' | 'locks' | 'wallClocks'> {
+export interface Circumstances
+  extends Pick<FinishedRun, 'history' | 'locks' | 'orphanedLocks' | 'wallClocks'> {
   /** What the check still found once the wall clocks had been corrected. Undefined if it was not decided then. */
   readonly withRightClocks?: readonly Violation[] | undefined;
-  /** The locks whose holders have crashed, if the scenario says that those stay taken. */
-  readonly orphanedLocks: ReadonlySet<string | undefined>;
   /** Whether the scenario allows any damage, and a disk has had a fault. */
   readonly isDamaged: boolean;
 }
@@ -59,7 +58,7 @@ const excuses: readonly Excuse[] = [
   {
     name: 'crashed holder',
     class: 'liveness',
-    covers: (violation, { orphanedLocks }) => isStallOf(violation, (key) => orphanedLocks.has(key)),
+    covers: (violation, { orphanedLocks }) => isStallOf(violation, (key) => orphanedLocks?.has(key) === true),
   },
   // No protocol can promise to serve its clients after arbitrary data loss.
   {

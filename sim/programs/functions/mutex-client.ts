@@ -4,7 +4,7 @@ import { lockContract } from '../../../protocols/contracts/lock.ts';
 import { type LockHold, type LockLog, shouldGoOn } from '../../check/index.ts';
 import { propertiesOf } from '../../check/plain.ts';
 import { programmingErrorIn } from '../../engine/run/judging/programming-errors.ts';
-import type { Invocation, Session } from '../../engine/scenario/catalogue/session.ts';
+import type { Invocation, Reply, Session } from '../../engine/scenario/catalogue/session.ts';
 import type { HandlerContext } from '../../engine/scenario/catalogue/workload.ts';
 import { formatDuration } from '../../engine/scenario/notation/units.ts';
 import type { Exporter } from '../../engine/world/programs/exported.ts';
@@ -35,7 +35,7 @@ export class MutexClient {
   }
 
   /** Acquires a lock, holds it for `value` milliseconds by the clock of the process, and releases it. */
-  async use({ f, key = '', value = 0 }: Invocation): Promise<void> {
+  async use({ f, key = '', value = 0 }: Invocation): Promise<Reply | undefined> {
     const caller = this.#caller;
     const { host } = caller;
     let isLost = false;
@@ -48,14 +48,14 @@ export class MutexClient {
     let granted: Returned | undefined;
     const workUs = 1000 * Number(value);
     const title = `${f} "${key}" for ${formatDuration(workUs)}`;
-    await this.#session.operate({ f, key, value, title }, async () => {
+    const reply = await this.#session.operate({ f, key, value, title }, async () => {
       const returned = await caller.call(f, [key, lose]);
       if (returned.result === false || returned.result === null)
         return { ok: false, answer: { ...returned.answer, kind: 'busy' } };
       granted = returned;
       return { ok: true, answer: returned.answer };
     });
-    if (granted === undefined) return;
+    if (granted === undefined) return reply;
 
     const { process, result: lock, answer, begunUs } = granted;
     const hold: LockHold = {
@@ -89,7 +89,10 @@ export class MutexClient {
     }
     stop();
 
-    if (!process.isRunning) return log('stops working, because its process has ended');
+    if (!process.isRunning) {
+      log('stops working, because its process has ended');
+      return reply;
+    }
     log(isLost ? 'is told that it has lost the lock' : 'releases the lock');
     const release: LockHold['release'] = { fromUs: host.run.nowUs };
     hold.release = release;
@@ -103,6 +106,7 @@ export class MutexClient {
       if (bug !== undefined) throw bug;
       log('cannot release the lock', { error: error.output ?? 'no answer in time' });
     });
+    return reply;
   }
 
   async #work(hold: LockHold, process: Exporter): Promise<void> {

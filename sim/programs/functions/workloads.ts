@@ -2,14 +2,16 @@
 import { type KvClient, programClients, type Value } from '../../../protocols/clients.ts';
 import type { Host } from '../../../protocols/host.ts';
 import { duration } from '../../../protocols/options.ts';
-import { type Answer, answerOf, type Operation } from '../../check/index.ts';
+import type { Answer, Operation } from '../../check/index.ts';
 import { calledFunctions } from '../../engine/scenario/called-functions.ts';
 import { writtenValue } from '../../engine/scenario/catalogue/key-writes.ts';
 import { expires } from '../../engine/scenario/catalogue/lock-options.ts';
 import {
   type ConfiguredWorkload,
   defineWorkload,
+  type FinalOperations,
   type HandlerContext,
+  keysIn,
   type ReaderContext,
   type Workload,
   type WorkloadContext,
@@ -231,6 +233,9 @@ function withClient(
 /** How long a lock is held once the faults are over, so that all clients soon get their turn. */
 const briefHoldMs = 10;
 
+const holdBriefly = ({ attempt }: FinalOperations, key: string) =>
+  attempt({ f: 'acquire', key, value: briefHoldMs });
+
 export function createMutexWorkload(startClient?: StartClient): Workload {
   const callerOn = (context: WorkloadContext, host: Host<never>) => {
     // Clients wait for `acquire` without a limit. If they picked machines at random, one that is paused would soon have caught them all.
@@ -254,17 +259,17 @@ export function createMutexWorkload(startClient?: StartClient): Workload {
     },
     operations: ['acquire'],
     checks: ['lease', 'progress'],
-    // The handler also releases the lock, and has no reply.
-    async probe(operations, key) {
-      await operations.attempt({ f: 'acquire', key, value: briefHoldMs });
-      return answerOf(operations.history.at(-1)!) === 'success';
+    // A crashed holder may still have a lock, so one attempt has to do.
+    async readBack(operations) {
+      for (const key of keysIn(operations.history)) await holdBriefly(operations, key);
     },
+    probe: async (operations, key) => (await holdBriefly(operations, key))?.ok,
     tryOut: (context, host) => callerOn(context, host).tryOut([['acquire'], ['release']]),
     async handlers(context) {
       const caller = callerOn(context.run, context.host);
       const holder = new MutexClient(context, caller);
       await caller.awaitExports(['acquire']);
-      return { acquire: (command) => holder.use(command).then(() => undefined) };
+      return { acquire: (command) => holder.use(command) };
     },
     async generate(ask, { random, options, think, anyKey, isRecovering }) {
       for (;;) {

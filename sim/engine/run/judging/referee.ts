@@ -10,7 +10,6 @@ import { finishedRun, type Run } from '../build.ts';
 import { faultClassesIn } from './causes.ts';
 import type { AppliedCheck } from './check-runner.ts';
 import type { DataInvariants } from './data-invariants.ts';
-import { orphanedLocksOf } from './orphans.ts';
 
 type Judged = AppliedCheck | DataInvariants;
 
@@ -176,12 +175,7 @@ export class Referee {
   ): void {
     const run = this.#run;
     const isDamaged = run.scenario.nemesis?.damage === 'any' && faultClassesIn(run).includes('disk fault');
-    const circumstances = {
-      withRightClocks,
-      isDamaged,
-      orphanedLocks: orphanedLocksOf(run),
-      ...this.#finished(),
-    };
+    const circumstances = { withRightClocks, isDamaged, ...this.#finished() };
     this.#ledger.record(name, afterExcuses(violations, obligation.class, circumstances));
   }
 }

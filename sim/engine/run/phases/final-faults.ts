@@ -4,7 +4,7 @@
  */
 import { replicasAmong } from '../../scenario/hosts.ts';
 import { readsBack } from '../../scenario/notation/defaults.ts';
-import { progressBoundUs } from '../../scenario/progress-bound.ts';
+import { finalDownUs, progressBoundUs } from '../../scenario/progress-bound.ts';
 import type { ProbeTiming, ReadBackKind } from '../../scenario/scenario.ts';
 import type { Run } from '../build.ts';
 import type { LastClient } from '../driver.ts';
@@ -17,7 +17,6 @@ export const stepBackLabel = 'final step back';
 export const isFinalFault = (label = ''): boolean =>
   [restartLabel, failoverLabel, stepBackLabel].some((final) => label.startsWith(final));
 
-const downUs = 10_000;
 /** Servers are cut off until the reads are done, but no longer than this: the others may be unable to take over. */
 const cutOffUsMax = 3_000_000;
 /** The time that servers get to rejoin before others are cut off. */
@@ -62,9 +61,9 @@ export async function readAfterRestart({ world, faults, ending }: Run, client: L
   const storage = ending.readBack === 'restart' ? 'keep' : 'lose-all';
   world.at(world.nowUs, () => {
     const targets = world.serverMachines.filter(({ up }) => up).map(({ id }) => id);
-    faults.start({ kind: 'kill', targets, storage }, { label: restartLabel, forUs: downUs });
+    faults.start({ kind: 'kill', targets, storage }, { label: restartLabel, forUs: finalDownUs });
   });
-  await client.rest(downUs + 1);
+  await client.rest(finalDownUs + 1);
   await client.read();
 }
 

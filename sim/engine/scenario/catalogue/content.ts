@@ -95,6 +95,8 @@ export interface FinishedRun {
   readonly keptConnections?: readonly KeptConnection[];
   /** For the workload `mutex`: who has held which lock, and what has hindered them. */
   readonly locks?: LockLog | undefined;
+  /** The keys of the locks whose holders have crashed, if the scenario says that those stay taken. */
+  readonly orphanedLocks?: ReadonlySet<string | undefined>;
   /** The workload that the clients ran. */
   readonly workload?: Workload;
   /** The model of the workload, if it has one. */
