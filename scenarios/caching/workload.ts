@@ -4,16 +4,9 @@ import { cacheClients } from '../../protocols/caching/main.ts';
 import type { Value } from '../../protocols/clients.ts';
 import type { Random } from '../../protocols/host.ts';
 import { duration, flag, integer } from '../../protocols/options.ts';
+import { probeKey } from '../../sim/engine/scenario/catalogue/key-writes.ts';
 import { defineWorkload } from '../../sim/engine/scenario/catalogue/workload.ts';
-import {
-  concurrency,
-  deadline,
-  inUse,
-  nothing,
-  readingKeys,
-  weight,
-  writingAndReading,
-} from '../general/workload.ts';
+import { concurrency, deadline, inUse, nothing, readingKeys, weight } from '../general/workload.ts';
 
 export const cache = defineWorkload({
   name: 'cache',
@@ -57,9 +50,7 @@ export const cache = defineWorkload({
   ],
   readBack: readingKeys('get'),
   probe: (operations, key, context) =>
-    context.options.puts > 0
-      ? writingAndReading<'put' | 'get'>('put', 'get')(operations, key, context)
-      : operations.attempt({ f: 'get', key }),
+    probeKey(operations, key, context.options.puts > 0 ? 'put' : undefined, context),
   handlers: ({ client, operate, host, options: { ttlMax } }) => ({
     get: ({ f, key = '' }) => operate({ f, key }, async () => ({ value: await client.get(key) })),
     put({ f, key = '', value }) {

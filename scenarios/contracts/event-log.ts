@@ -17,7 +17,7 @@ import { show } from '../../sim/check/plain.ts';
 import { failedForGood, type Violation } from '../../sim/check/verdict.ts';
 import type { Check } from '../../sim/engine/index.ts';
 import { startOf } from '../../sim/engine/scenario/catalogue/content.ts';
-import { onceSettled, throughout } from '../../sim/engine/scenario/catalogue/obligation.ts';
+import { onceRead, throughout } from '../../sim/engine/scenario/catalogue/obligation.ts';
 
 export const beginning = 'beginning';
 
@@ -160,7 +160,7 @@ const delivered: Check = {
     ),
   },
   fits: ({ name }) => name === 'events',
-  obligation: (options) => onceSettled('reads', options),
+  obligation: onceRead,
   // A script only has final reads if it asks for them.
   hasSubject: (run) => startOf(run, 'reads') !== undefined || !run.isScripted,
   judge(run) {

@@ -2,7 +2,8 @@
 import { duration } from '../../protocols/options.ts';
 import { failed, type History, type Operation, shownByOperations } from '../../sim/check/index.ts';
 import type { Check, FinishedRun, Workload } from '../../sim/engine/index.ts';
-import { onceSettled } from '../../sim/engine/scenario/catalogue/obligation.ts';
+import { startOf } from '../../sim/engine/scenario/catalogue/content.ts';
+import { onceRead } from '../../sim/engine/scenario/catalogue/obligation.ts';
 
 /** What is wrong with the last reads, and the operations that show it. */
 export interface Leftover {
@@ -38,7 +39,7 @@ export const atRest = ({ name, about, settleMs, fits, keysOf, leftoverIn }: Defi
     ),
   },
   fits,
-  obligation: (options) => onceSettled('reads', options),
+  obligation: onceRead,
   hasSubject(run) {
     const reads = lastReads(run);
     return reads.size > 0 && [...keysOf(run.history, run.workload!)].every((key) => reads.has(key));
@@ -57,7 +58,10 @@ const stageStartOf = ({ stages }: FinishedRun): number => stages?.at(-1)?.fromUs
 
 /** The last read of each key in the present stage. There is none if the reads have stalled, which cuts the wait short. */
 function lastReads(run: FinishedRun): Map<string, Operation> {
-  const fromUs = run.stall === undefined ? stageStartOf(run) : Infinity;
-  const reads = run.history.filter(({ type, callUs = 0 }) => type === 'ok' && callUs > fromUs);
-  return new Map(reads.map((read) => [read.key ?? '', read]));
+  const fromUs =
+    run.stall === undefined && startOf(run, 'reads') !== undefined ? stageStartOf(run) : Infinity;
+  const reads = run.history.filter(
+    ({ type, key, callUs = 0 }) => type === 'ok' && key !== undefined && callUs > fromUs,
+  );
+  return new Map(reads.map((read) => [read.key!, read]));
 }

@@ -12,11 +12,12 @@ import {
   type Verdict,
 } from '../../sim/check/index.ts';
 import { same } from '../../sim/check/plain.ts';
-import { failedForGood, pending } from '../../sim/check/verdict.ts';
-import { named, namedWithKey } from '../../sim/check/wording.ts';
+import { failed, failedForGood, pending } from '../../sim/check/verdict.ts';
+import { calledAt, named, namedWithKey } from '../../sim/check/wording.ts';
 import type { Check, FinishedRun } from '../../sim/engine/index.ts';
 import { startOf } from '../../sim/engine/scenario/catalogue/content.ts';
-import { onceSettled } from '../../sim/engine/scenario/catalogue/obligation.ts';
+import { onceRead } from '../../sim/engine/scenario/catalogue/obligation.ts';
+import { restartsAll } from '../../sim/engine/scenario/catalogue/stall.ts';
 
 const check = 'convergence';
 
@@ -28,13 +29,19 @@ export const hasRead = ({ type, output }: Operation): boolean => type === 'ok' &
 export const convergenceOfRuns = {
   comparesServers: true,
   // It needs two rounds of reads after its `settle`, and the pauses between rounds triple.
-  obligation: ({ settle }) => onceSettled('reads', { settle: 4 * Number(settle) + 60_000 }),
+  obligation: ({ settle }) => onceRead({ settle: 4 * Number(settle) + 60_000 }),
   judge(run, options) {
     const { name: stage, fromUs = 0 } = run.stages?.at(-1) ?? {};
-    if (stage === 'final-faults') return afterFinalFaults(run, options, fromUs);
+    if (stage === 'probes') return afterProbes(run, options, fromUs);
+    if (stage === 'final-faults' && changesSince(run.history, fromUs).length === 0)
+      return { verdict: 'passed', judged: 0 };
+    if (stage === 'final-faults' || stage === 'right-clocks') {
+      const verdict = agreement(run, options, fromUs);
+      return verdict.verdict === 'passed' ? (undoneByRestart(run) ?? verdict) : verdict;
+    }
     // Copies that are cut off from each other cannot converge.
     const healedUs = run.recoveryUs && Math.max(run.recoveryUs.from, run.retransmittedUs ?? 0);
-    return agreement(run, options, stage === 'right-clocks' ? fromUs : (healedUs ?? -Infinity));
+    return agreement(run, options, healedUs ?? -Infinity);
   },
 } satisfies Partial<Extract<Check, { judge: unknown }>>;
 
@@ -58,25 +65,51 @@ function agreement(run: FinishedRun, options: OptionValues, healedUs: number): V
   return { ...undecided(reason), mayHideViolation: true };
 }
 
-/** If every read still returns what it did before, there is nothing to wait for. Otherwise the copies must settle again. */
-function afterFinalFaults(run: FinishedRun, options: OptionValues, faultsUs: number): Verdict {
-  const { history } = run;
-  const agreedUs = startOf(run, 'probes') ?? faultsUs;
-  const changes = [...groupBy(history, ({ key }) => key).values()].flatMap((operations) => {
+/** For each key that was read before a moment: the last of those reads, the later ones, and all of its operations. */
+const readsAround = (history: History, atUs: number) =>
+  [...groupBy(history, ({ key }) => key).values()].flatMap((operations) => {
     const reads = operations.filter((operation) => operation.f === 'get' && hasRead(operation));
-    const agreed = reads.findLast(({ callUs = 0 }) => callUs <= agreedUs);
-    const known = reads.findLast(({ callUs = 0 }) => callUs <= faultsUs);
-    const hasChanged = reads.some(
-      ({ callUs = 0, output }) => callUs > faultsUs && !same(output, known?.output),
-    );
-    return agreed !== undefined && hasChanged ? [{ agreed, last: reads.at(-1)!, operations }] : [];
+    const at = reads.findLastIndex(({ callUs = 0 }) => callUs <= atUs);
+    return at < 0
+      ? []
+      : [{ agreed: reads[at]!, later: reads.slice(at + 1), last: reads.at(-1)!, operations }];
   });
-  if (changes.length === 0) return { verdict: 'passed', judged: 0 };
-  const verdict = agreement(run, options, faultsUs);
-  // Failovers bring back the servers outside the core, and an older write that only they have may still win.
-  if (verdict.verdict !== 'passed' || run.finalFaults === 'failovers') return verdict;
+
+/** The keys of which a read has returned something new. Without any, there is no need to wait for the copies to settle again. */
+const changesSince = (history: History, atUs: number) =>
+  readsAround(history, atUs).filter(({ agreed, later }) =>
+    later.some(({ output }) => !same(output, agreed.output)),
+  );
+
+/** A write that follows all others must show in the end, unless a wrong clock makes it look older. */
+function afterProbes(run: FinishedRun, options: OptionValues, probesUs: number): Verdict {
+  const isTelling = !run.hadWrongClocks && run.stall === undefined && startOf(run, 'reads') !== undefined;
+  for (const { agreed, last, operations } of isTelling ? readsAround(run.history, probesUs) : []) {
+    const write = operations.findLast(
+      ({ f, type, callUs = 0 }) => f === 'put' && type === 'ok' && callUs > probesUs,
+    );
+    if (
+      write === undefined ||
+      (agreed.output === null && operations.some(({ f }) => f === 'delete')) ||
+      !same(last.output, agreed.output)
+    )
+      continue;
+    const message = `${namedWithKey(write)} was acknowledged after all copies had agreed, but ${named(last)}, called at ${calledAt(last)}, still returned the old value`;
+    return failed({ check, message, ...shownByOperations([write, last]) });
+  }
+  // What the final restart may undo is measured against what has settled.
+  return isRestartAhead(run) ? agreement(run, options, probesUs) : { verdict: 'passed', judged: 0 };
+}
+
+const isRestartAhead = (run: FinishedRun): boolean =>
+  restartsAll(run.readBack) && startOf(run, 'final-faults') === undefined;
+
+/** Failovers are not judged like this: they bring back the servers outside the core, and an older write that only those have may still win. */
+function undoneByRestart(run: FinishedRun): Verdict | undefined {
+  const restartUs = run.readBack === 'failovers' ? undefined : startOf(run, 'final-faults');
+  const changes = restartUs === undefined ? [] : changesSince(run.history, restartUs);
   const undone = changes.find(({ agreed, last, operations }) => isOlder(last, agreed, operations));
-  if (undone === undefined) return verdict;
+  if (undone === undefined) return undefined;
   const { agreed, last } = undone;
   const message = `all copies had agreed, as ${namedWithKey(agreed)} shows, but after the restart of all servers, ${named(last)} returned an older value`;
   return failedForGood({ check, message, ...shownByOperations([agreed, last]) });

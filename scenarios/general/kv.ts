@@ -60,8 +60,8 @@ export const kv = defineWorkload({
   operations: ['get', 'put', 'cas', 'delete'],
   checks: ['linearizable', ...replicationChecks, 'progress'],
   readBack: readingKeys('get'),
-  probe: (operations, key, { options: { puts, cas }, fresh }) =>
-    probeKey(operations, key, puts > 0 ? 'put' : cas > 0 ? 'cas' : undefined, fresh),
+  probe: (operations, key, { options: { puts, cas }, ...context }) =>
+    probeKey(operations, key, puts > 0 ? 'put' : cas > 0 ? 'cas' : undefined, context),
   handlers: storeHandlers,
   async generate(ask, context) {
     const { random, options, think, anyKey, choose, elapsedMs } = context;

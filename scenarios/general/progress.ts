@@ -19,6 +19,7 @@ import {
   isLate,
   isNarrow,
   isTelling,
+  joinedFirstStreaks,
   lateAnswer,
   longStreak,
   mostlyAnswered,
@@ -97,6 +98,12 @@ function calmPeriod(run: FinishedRun, withinUs: number, sinceUs: number, untilUs
   return { terms, operations, ended, streaks: streaksIn(ended, failureRuleOf(run), terms) };
 }
 
+/** A client that is alone meets the parts of a slow recovery one after the other, such as first reads and then writes. They share one bound. */
+const ofOneClient = (period: CalmPeriod): CalmPeriod => ({
+  ...period,
+  streaks: [...period.streaks, ...joinedFirstStreaks(period.streaks, period.terms)],
+});
+
 const missedBoundsIn = ({ terms, operations, streaks }: CalmPeriod): Violation[] => [
   ...operations.filter((operation) => isLate(operation, terms)).map((late) => lateAnswer(late, terms)),
   ...streaks.filter((streak) => isTooLong(streak, terms)).map((streak) => longStreak(streak, terms)),
@@ -120,8 +127,10 @@ function judgeOperations(run: FinishedRun, withinUs: number): Verdict {
     return inconclusive('the run ended before its recovery phase');
   const finalUs = startOf(run, 'final-faults');
   const first = calmPeriod(run, withinUs, sinceUs, finalUs);
-  const isRestarted = finalUs !== undefined && run.finalFaults !== 'failovers';
-  const periods = isRestarted ? [first, calmPeriod(run, withinUs, finalUs + finalDownUs)] : [first];
+  const isRestarted = finalUs !== undefined && run.readBack !== 'failovers';
+  const periods = isRestarted
+    ? [first, ofOneClient(calmPeriod(run, withinUs, finalUs + finalDownUs))]
+    : [first];
 
   const missed = distinctBy(periods.flatMap(missedBoundsIn), ({ about }) => about.key ?? '');
   const share = run.isService
@@ -206,7 +215,7 @@ function lackOfEvidence(run: FinishedRun, { ended, streaks, terms }: CalmPeriod)
     (streak) =>
       streak.isLast && (isTelling(streak) || (!isNarrow(streak.scope) && (streak.isFirst || isScripted))),
   );
-  const stuck = lasting.find((streak) => isTooLong(streak, terms));
+  const stuck = refused.find((streak) => (streak.isFirst || streak.isLast) && isTooLong(streak, terms));
   if (stuck !== undefined) {
     const reason = `${longStreak(stuck, terms).message}. Give the workload a probe, or mayRunDry: true if a correct system may refuse them`;
     return { ...inconclusive(reason), mayHideViolation: true };

@@ -1,14 +1,7 @@
 /** What the built-in workloads have in common. */
 
 import { duration, integer, type OptionTable } from '../../protocols/options.ts';
-import type {
-  Ask,
-  ClientCommand,
-  FinalOperations,
-  GeneratorContext,
-  ReaderContext,
-  Reply,
-} from '../../sim/engine/index.ts';
+import type { Ask, ClientCommand, FinalOperations, GeneratorContext, Reply } from '../../sim/engine/index.ts';
 import { keysIn } from '../../sim/engine/scenario/catalogue/workload.ts';
 
 /** The option of workloads whose `generate` may go on several times at once, with one client library. */
@@ -35,16 +28,6 @@ export const readingKeys =
       for (const f of functions) await ask({ f, key });
     }
   };
-
-/** A `probe` that writes a fresh value to its key with one function, and then reads the key with another. */
-export const writingAndReading =
-  <Name extends string>(write: NoInfer<Name>, read: NoInfer<Name>) =>
-  async (
-    { attempt }: FinalOperations<Name>,
-    key: string,
-    { fresh }: Pick<ReaderContext, 'fresh'>,
-  ): Promise<unknown> =>
-    (await attempt({ f: write, key, value: fresh() })) && attempt({ f: read, key });
 
 /** A `readBack` or `probe` that performs one operation. */
 export const asking =

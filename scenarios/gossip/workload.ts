@@ -1,15 +1,9 @@
 /** Clients of a replicated map. */
 
 import { mapClients } from '../../protocols/gossip/main.ts';
+import { probeKey } from '../../sim/engine/scenario/catalogue/key-writes.ts';
 import { defineWorkload } from '../../sim/engine/scenario/catalogue/workload.ts';
-import {
-  deadline,
-  nothing,
-  readingKeys,
-  repeatedly,
-  weight,
-  writingAndReading,
-} from '../general/workload.ts';
+import { deadline, nothing, readingKeys, repeatedly, weight } from '../general/workload.ts';
 
 export const entries = defineWorkload({
   name: 'entries',
@@ -27,7 +21,7 @@ export const entries = defineWorkload({
   checks: ['deleted-stays-deleted', 'converges', 'progress'],
   checkOptions: { converges: { fields: 'entries.*.value' } },
   readBack: readingKeys('get'),
-  probe: writingAndReading('put', 'get'),
+  probe: (operations, key, context) => probeKey(operations, key, 'put', context),
   handlers: ({ client: map, operate }) => ({
     get: ({ f, key = '' }) => operate({ f, key }, async () => ({ value: await map.get(key) })),
     put: ({ f, key = '', value }) =>

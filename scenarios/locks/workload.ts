@@ -134,7 +134,14 @@ export const lock = defineWorkload({
     const { attempt } = operations;
     if (context.options.using) return attempt({ f: 'use', key, value: context.fresh() });
     await attempt({ f: 'release', key });
-    return (await attempt({ f: 'acquire', key })) && release(operations, key, context);
+    if (!(await attempt({ f: 'acquire', key }))) return false;
+    const { tried, fresh } = context;
+    const hasWorked =
+      (!tried.has('renew') || (await attempt({ f: 'renew', key })) !== undefined) &&
+      (!tried.has('write') ||
+        context.options.readers > 0 ||
+        (await attempt({ f: 'write', key, value: fresh() })));
+    return (await release(operations, key, context)) && hasWorked;
   },
   handlers(context) {
     const {

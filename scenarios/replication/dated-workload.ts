@@ -3,7 +3,7 @@ import { type Dated, datedClients } from '../../protocols/replication/main.ts';
 import { failed, inconclusive, type Operation, passed, shownByOperations } from '../../sim/check/index.ts';
 import type { Check } from '../../sim/engine/index.ts';
 import { defineWorkload } from '../../sim/engine/scenario/catalogue/workload.ts';
-import { percentage, readingKeys, repeatedly, writingAndReading } from '../general/workload.ts';
+import { percentage, readingKeys, repeatedly } from '../general/workload.ts';
 
 export const dated = defineWorkload({
   name: 'dated',
@@ -16,7 +16,8 @@ export const dated = defineWorkload({
   operations: ['put', 'read'],
   checks: ['age-covers-missing', 'progress'],
   readBack: readingKeys('read'),
-  probe: writingAndReading('put', 'read'),
+  probe: async ({ attempt }, key, { fresh }) =>
+    (await attempt({ f: 'put', key, value: fresh() })) && attempt({ f: 'read', key }),
   handlers: ({ client, operate }) => ({
     put: (question) =>
       operate(question, async () => {

@@ -1,14 +1,8 @@
 import { type SiblingsClient, siblingsClients } from '../../protocols/replication/main.ts';
 import type { Invocation, Value } from '../../sim/engine/index.ts';
+import { probeKey } from '../../sim/engine/scenario/catalogue/key-writes.ts';
 import { defineWorkload } from '../../sim/engine/scenario/catalogue/workload.ts';
-import {
-  percentage,
-  readingKeys,
-  repeatedly,
-  weight,
-  writesUntil,
-  writingAndReading,
-} from '../general/workload.ts';
+import { percentage, readingKeys, repeatedly, weight, writesUntil } from '../general/workload.ts';
 
 /** A write in the history: its value (null deletes), and the values that the client had seen. */
 interface Overwriting {
@@ -31,7 +25,7 @@ export const siblings = defineWorkload({
   operations: ['get', 'put', 'delete'],
   checks: ['siblings-kept', 'progress'],
   readBack: readingKeys('get'),
-  probe: writingAndReading('put', 'get'),
+  probe: (operations, key, context) => probeKey(operations, key, 'put', context),
   handlers({ client: store, operate }) {
     const seen = new Map<string, Seen>();
     /** A write overwrites the values that its client has read last; with `{ value, over: [] }` it overwrites nothing. */

@@ -40,7 +40,6 @@ export const transfer = withLedger(
       concurrency,
     },
     isTimed: true,
-    mayRunDry: true,
     operations: ['transfer', 'gained'],
     // Without in-doubt: participants may block for as long as faults last, so only a scenario can give it a bound.
     checks: [

@@ -109,6 +109,18 @@ function timeSpentOn(
   return totalUs;
 }
 
+/** One streak of all the failures with which a kind of operation has begun on any key, if there are several such streaks. */
+export function joinedFirstStreaks(streaks: readonly Streak[], terms: ProgressTerms): Streak[] {
+  const parts = streaks.filter(
+    ({ scope, isFirst, failures }) => scope === 'key' && isFirst && failures.length >= failuresMin,
+  );
+  if (parts.length < 2) return [];
+  const failures = parts.flatMap((part) => part.failures).sort((left, right) => left.call - right.call);
+  const sumUs = parts.reduce((sum, part) => sum + part.lengthUs, 0);
+  const lengthUs = Math.min(sumUs, timeSpentOn(failures, failures.length, 0, terms));
+  return [{ scope: 'all', failures, lengthUs, isFirst: true, isLast: false }];
+}
+
 /** How long an operation has kept its client waiting since the faults. */
 export const waitOf = ({ callUs = 0, returnUs }: Operation, { fromUs, nowUs }: ProgressTerms): number =>
   (returnUs ?? nowUs) - Math.max(callUs, fromUs);
@@ -153,7 +165,7 @@ export function longStreak(
   );
   const ways = [...new Set(failures.map(wayOf))].slice(0, failuresMin).join(', ');
   const message =
-    `${subject}${whose} failed in a row from ${showUs(callUs)} until ${showUs(last.returnUs!)} (${ways}), although ` +
+    `${subject}${whose} kept failing from ${showUs(callUs)} until ${showUs(last.returnUs!)} (${ways}), although ` +
     `${endOfFaults(fromUs, areClocksWrong)}, and clients must be served within ${showUs(withinUs)}`;
   return {
     check,

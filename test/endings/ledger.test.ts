@@ -16,7 +16,6 @@ test('a check is undecided until it has been judged', () => {
 });
 
 test.each<[keyof typeof entries, keyof typeof entries, string]>([
-  ['tooLittle', 'held', 'held'],
   ['noSubject', 'tooLittle', 'undecided'],
   ['gaveUp', 'held', 'undecided'],
   ['gaveUp', 'warning', 'undecided'],
@@ -33,6 +32,18 @@ test.each<[keyof typeof entries, keyof typeof entries, string]>([
     expect(ledger.entryOf('a').result.is).toBe(expected);
   }
 });
+
+test.each([
+  [[tooLittle, held], 'held'],
+  [[held, tooLittle], 'undecided'],
+])(
+  'evidence makes up for an earlier stage that had none, but not for a later one: %#',
+  (stages, expected) => {
+    const ledger = new Ledger();
+    for (const entry of stages) ledger.record('a', entry);
+    expect(ledger.entryOf('a').result.is).toBe(expected);
+  },
+);
 
 test('a check that passes without having judged anything has not held', () => {
   expect(lookOf('a', { verdict: 'passed' }, { judged: 0, unit: 'state' })).toEqual(noSubject);

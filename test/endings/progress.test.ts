@@ -102,6 +102,10 @@ describe('without probes', () => {
     expect(standingOf(refusing, { workload: { mayRunDry: true } })).toBe('passed');
   });
 
+  test('the doubt stays if the refusals end, but later than the bound', () => {
+    expect(standingOf([...reads, ...until('refused', 14)], { workload: {} })).toBe('may be stuck');
+  });
+
   test('a system that refuses everything fails', () => {
     expect(standingOf(series('put', 'refused', 10, 20), { workload: { mayRunDry: true } })).toBe('failed');
   });

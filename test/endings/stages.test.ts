@@ -53,6 +53,43 @@ describe('probes', () => {
     expect((await runOf(slow, { ...progress, readBack: 'restart' })).verdict).toBe(verdict);
   });
 
+  test('try each kind of operation that clients have tried', async () => {
+    const file = { ...progress, workload: { ...workload, deletes: 2 }, readBack: 'restart' };
+    expect((await runOf(({ f, restarts }) => f === 'delete' && restarts > 0 && 'refuse', file)).verdict).toBe(
+      'failed',
+    );
+  });
+
+  test('share one bound with the reads after the final restart', async () => {
+    const staggered: Ailment = ({ f, restarts, upMs }) =>
+      restarts > 0 && upMs < (f === 'get' ? 2500 : 5000) && 'refuse';
+    expect((await runOf(staggered, { ...progress, readBack: 'restart' })).verdict).toBe('failed');
+  });
+
+  test.each(['convergence', 'fresh-at-rest', 'linearizable'])(
+    'must take effect, according to %s',
+    async (check) => {
+      const ignoring: Ailment = (moment) => readOnly(moment) && 'ignore';
+      const { violations } = await runOf(ignoring, { checks: [check, 'progress'], readBack: 'restart' });
+      expect(violations[0]).toMatchObject({ check });
+    },
+  );
+
+  test.each([
+    ['declined-probe', 'failed'],
+    ['nothing-to-probe', 'passed'],
+  ])('of the workload %s have %s', async (type, verdict) => {
+    expect((await runOf(healthy, { ...progress, workload: { ...workload, type } })).verdict).toBe(verdict);
+  });
+
+  test('are not needed to notice that reads which succeeded before the restart are refused after it', async () => {
+    const file = { ...progress, workload: { ...workload, type: 'reads-once' }, readBack: 'restart' };
+    expect((await runOf(({ restarts }) => restarts > 0 && 'refuse', file)).verdict).toBe('failed');
+    expect((await runOf(({ restarts, upMs }) => restarts > 0 && upMs < 500 && 'refuse', file)).verdict).toBe(
+      'passed',
+    );
+  });
+
   test('do not hide a loss from a check that relies on the last reads', async () => {
     const file = {
       checks: [{ 'writes-kept': { settle: '0s' } }, 'progress'],
@@ -63,6 +100,11 @@ describe('probes', () => {
       { check: 'writes-kept' },
     ]);
   });
+});
+
+test('a check does not pass on time that the run has spent waiting for another', async () => {
+  expect(resultsOf(await runOf(healthy, { checks: ['tight'] }))).toEqual(['violated']);
+  expect(resultsOf(await runOf(healthy, { checks: ['tight', 'loose'] }))).toEqual(['undecided', 'held']);
 });
 
 describe('an early end', () => {
@@ -111,6 +153,13 @@ describe('while the wall clock is behind', () => {
     const outcome = await runOf(losing, { ...file, readBack: 'restart' });
     expect(resultsOf(outcome)).toEqual(['excused', 'violated', 'held']);
     expect(outcome.violations[0]!.cause!.severity).toBe('data');
+  });
+
+  test('a restart that brings back old values is not excused', async () => {
+    const losing: Ailment = ({ f, upMs }) => f === 'put' && upMs > 2000 && 'forget';
+    expect(resultsOf(await runOf(losing, { ...file, checks: ['convergence'], readBack: 'restart' }))).toEqual(
+      ['violated'],
+    );
   });
 
   test('the probes meet the wrong clock, although it was corrected for another check', async () => {
@@ -171,7 +220,8 @@ test.each([
 test.each<[object, string]>([
   [{ checks: ['ticket-expires'], readBack: 'reads' }, 'no-effect'],
   [{ checks: ['available'], readBack: 'restart' }, 'no-effect'],
-  [{ checks: ['convergence'], probes: 'last' }, 'no-effect'],
+  [{ checks: ['writes-kept'], probes: 'last' }, 'no-effect'],
+  [{ checks: ['after-restart'], readBack: 'none' }, 'no-effect'],
   [{ atLeast: { roles: ['nodes'] } }, 'unknown-name'],
 ])('%j is an error when loading', (file, code) => {
   expect(parsed(file)).toMatchObject({ ok: false, problems: [{ code }] });

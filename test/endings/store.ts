@@ -4,6 +4,7 @@ import { storeContract } from '../../protocols/contracts/index.ts';
 import { type AnyProgram, type Host, Refused } from '../../protocols/host.ts';
 import type { Protocol } from '../../protocols/protocol.ts';
 import { catalogue as builtIn } from '../../scenarios/catalogue.ts';
+import { kv } from '../../scenarios/general/kv.ts';
 import {
   atTheEnd,
   defineInvariant,
@@ -14,14 +15,21 @@ import {
   pendingAtMost,
   select,
 } from '../../sim/check/index.ts';
-import { type Check, parseScenario, type Scenario, simulate } from '../../sim/engine/index.ts';
-import { inTime } from '../../sim/engine/scenario/catalogue/obligation.ts';
+import {
+  type Check,
+  type FinalOperations,
+  parseScenario,
+  type Scenario,
+  simulate,
+  type Workload,
+} from '../../sim/engine/index.ts';
+import { inTime, type Stage } from '../../sim/engine/scenario/catalogue/obligation.ts';
 import { makePump } from '../../sim/sandbox/guards/pump.ts';
 
 type Wire = { get(ask: { key: string }): Value; put(ask: { key: string; value: Value }): null };
 
 export interface Moment {
-  readonly f: 'get' | 'put';
+  readonly f: 'get' | 'put' | 'delete';
   readonly key: string;
   /** How often the server has been restarted, and how long ago it last was. */
   readonly restarts: number;
@@ -29,8 +37,8 @@ export interface Moment {
   readonly isClockBehind: boolean;
 }
 
-/** What the server does instead of its work. With `forget`, a read finds nothing, and a write does not survive a restart. */
-export type Ailment = (moment: Moment) => 'refuse' | 'hang' | 'forget' | false;
+/** What the server does instead of its work. With `forget`, a read finds nothing, and a write does not survive a restart. With `ignore`, it has no effect at all. */
+export type Ailment = (moment: Moment) => 'refuse' | 'hang' | 'forget' | 'ignore' | false;
 
 export const healthy: Ailment = () => false;
 
@@ -41,7 +49,7 @@ function protocolOf(ailment: Ailment): Protocol {
     const { clock } = host;
     const [memory, bootMs] = [new Map(disk), clock.now()];
     restarts += 1;
-    const forgets = async (f: Moment['f'], key: string) => {
+    const symptomOf = async (f: Moment['f'], key: string) => {
       const symptom = ailment({
         f,
         key,
@@ -52,10 +60,11 @@ function protocolOf(ailment: Ailment): Protocol {
       if (symptom === 'refuse') throw new Refused();
       return symptom === 'hang' ? new Promise<never>(() => {}) : symptom;
     };
-    host.on('get', async ({ key }) => ((await forgets('get', key)) ? null : (memory.get(key) ?? null)));
+    host.on('get', async ({ key }) => ((await symptomOf('get', key)) ? null : (memory.get(key) ?? null)));
     host.on('put', async ({ key, value }) => {
-      if (!(await forgets('put', key))) disk.set(key, value);
-      memory.set(key, value);
+      const symptom = await symptomOf(value === null ? 'delete' : 'put', key);
+      if (!symptom) disk.set(key, value);
+      if (symptom !== 'ignore') memory.set(key, value);
       return null;
     });
     const tickets = ['first'];
@@ -65,6 +74,7 @@ function protocolOf(ailment: Ailment): Protocol {
   };
   const client = (host: Host<Wire>) => ({
     get: (key: string) => host.call('n1', 'get', { key }, { timeoutMs: 3_600_000 }),
+    delete: (key: string) => host.call('n1', 'put', { key, value: null }, { timeoutMs: 3_600_000 }),
     put: (key: string, value: Value) => host.call('n1', 'put', { key, value }, { timeoutMs: 3_600_000 }),
   });
   return {
@@ -79,7 +89,31 @@ function protocolOf(ailment: Ailment): Protocol {
 const tickets = select(exposing<{ tickets: string[] }>('tickets'), (state) => state.tickets);
 const odd = { message: 'that is odd', about: {}, cause: { name: 'odd', severity: 'warning' } } as const;
 
+const fromTenSeconds = (name: string, stage: Stage, patienceMs: number): Check => ({
+  name,
+  about: '',
+  kind: 'history',
+  obligation: { class: 'liveness', due: [stage], patienceMs },
+  judge: ({ faultTimeline }) =>
+    faultTimeline.endUs! > 10_000_000 ? passed : failed({ check: name, message: 'not yet', about: {} }),
+});
+
+/** Variants of `kv` as a user might write them. */
+const ownWorkloads = [
+  { ...kv, name: 'declined-probe', probe: async () => ({ ok: false }) },
+  { ...kv, name: 'nothing-to-probe', probe: async () => false, probedKeys: () => [] },
+  {
+    ...kv,
+    name: 'reads-once',
+    probe: undefined,
+    readBack: ({ attempt }: FinalOperations) => attempt({ f: 'get', key: 'a' }),
+  },
+] as Workload[];
+
 const ownChecks: Check[] = [
+  fromTenSeconds('tight', 'reads', 1000),
+  fromTenSeconds('loose', 'quiet', 20_000),
+  fromTenSeconds('after-restart', 'final-faults', 0),
   atTheEnd('ticket-expires', '', tickets, () => {
     let left = 0;
     return {
@@ -104,7 +138,11 @@ export const workload = { type: 'kv', clients: 2, keys: 2, rate: 30, cas: 0, del
 
 export function parsed(file: object, ailment = healthy) {
   const checks = new Map([...builtIn.checks, ...ownChecks.map((check) => [check.name, check] as const)]);
-  const catalogue = { ...builtIn, checks, protocols: new Map([['store', protocolOf(ailment)]]) };
+  const workloads = new Map([
+    ...builtIn.workloads,
+    ...ownWorkloads.map((each) => [each.name, each] as const),
+  ]);
+  const catalogue = { ...builtIn, checks, workloads, protocols: new Map([['store', protocolOf(ailment)]]) };
   const whole = {
     protocol: 'store',
     duration: '1s',

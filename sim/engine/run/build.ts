@@ -233,6 +233,7 @@ const plannedDurationUs = ({ scenario, phases }: DriverContext): number =>
 /** The run so far, as checks see it. */
 export function finishedRun(run: Run): FinishedRun {
   const { workload, catalogue, ending } = run;
+  const { clocks } = run.scenario;
   const { core, phaseUs } = run.recovery;
   const { model } = workload;
   const { faults, endUs } = createFaultTimeline(run.faults.started, run.world.nowUs);
@@ -250,7 +251,8 @@ export function finishedRun(run: Run): FinishedRun {
     ...(core && { healed: new Set(core.map(({ id }) => id)) }),
     recoveryUs: phaseUs && { from: phaseUs.from, to: ending.begun[1]?.fromUs ?? run.world.nowUs },
     stages: ending.begun,
-    finalFaults: ending.lastFaults,
+    readBack: ending.readBack,
+    hadWrongClocks: run.driving.context?.hadWrongClock || clocks.skewUs > 0 || Boolean(clocks.driftPpm),
     stall: ending.stall,
     probed: ending.probed,
     hasDiverged: unexpectedReplies > 0,

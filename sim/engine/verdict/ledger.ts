@@ -46,25 +46,25 @@ export const violated = (violations: readonly Violation[]): LedgerEntry => ({
 
 export const isError = (result: CheckResult): boolean => result.is === 'violated' && !result.isWarning;
 
-/** Of two results for one check, the heavier one stands. Evidence makes up for a stage that had none, but nothing makes up for a complaint. */
+/** Of two results for one check, the heavier one stands, or else the later. So nothing makes up for a complaint. */
 function weightOf(result: CheckResult): number {
   switch (result.is) {
     case 'undecided':
       if (result.why.type === 'not-judged') return 0;
-      return result.why.type !== 'missing-facts' && mayHideViolation(result.why) ? 6 : 2;
+      return result.why.type !== 'missing-facts' && mayHideViolation(result.why) ? 5 : 2;
     case 'no-subject':
       return 1;
     case 'held':
-      return 3;
+      return 2;
     case 'excused':
-      return result.isWarning ? 5 : 4;
+      return result.isWarning ? 4 : 3;
     case 'violated':
-      return result.isWarning ? 5 : 7;
+      return result.isWarning ? 4 : 6;
   }
 }
 
 /** The result of a check that was judged twice. */
-export const mergedResult = (earlier: CheckResult, later: CheckResult): CheckResult =>
+const mergedResult = (earlier: CheckResult, later: CheckResult): CheckResult =>
   weightOf(later) >= weightOf(earlier) ? later : earlier;
 
 /** The entries of one run, by the name of their check. A check is undecided until something is recorded for it. */

@@ -263,7 +263,7 @@ export function createMutexWorkload(startClient?: StartClient): Workload {
     async readBack(operations) {
       for (const key of keysIn(operations.history)) await holdBriefly(operations, key);
     },
-    probe: async (operations, key) => (await holdBriefly(operations, key))?.ok,
+    probe: holdBriefly,
     tryOut: (context, host) => callerOn(context, host).tryOut([['acquire'], ['release']]),
     async handlers(context) {
       const caller = callerOn(context.run, context.host);

@@ -4,6 +4,7 @@ import { duration } from '../../../protocols/options.ts';
 import { atTheEnd, failed, passed, type Violation } from '../../check/index.ts';
 import { failedForGood } from '../../check/verdict.ts';
 import type { Check, FinishedRun } from '../../engine/scenario/catalogue/content.ts';
+import { throughout } from '../../engine/scenario/catalogue/obligation.ts';
 import { withOptions } from '../../engine/scenario/catalogue/with-options.ts';
 import { isClient } from '../../engine/scenario/hosts.ts';
 import { type OpenRequests, openRequestsView } from '../../programs/open-requests.ts';
@@ -112,6 +113,7 @@ export const shutsDownGracefully: Check = {
   about:
     'A program finishes the HTTP requests that it has accepted before it exits, and a deployment behind a load balancer fails no request.',
   kind: 'history',
+  obligation: throughout,
   judge({ shutdowns = [], forwarded = [], history }) {
     const seenByClients = judgeDeployments(forwarded, history);
     if (seenByClients.verdict === 'failed') return seenByClients;

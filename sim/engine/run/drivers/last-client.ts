@@ -1,6 +1,7 @@
 /** Performs the final reads and the probes of a workload, one operation at a time, once all other operations have stopped. */
 
 import { isThrottled } from '../../../check/answers.ts';
+import { groupBy } from '../../../check/collections.ts';
 import type { History, Operation } from '../../../check/index.ts';
 import type { ClientCommand, Reply } from '../../scenario/catalogue/session.ts';
 import { type FinalOperations, keysIn } from '../../scenario/catalogue/workload.ts';
@@ -33,6 +34,7 @@ export class WorkloadLastClient implements LastClient {
   #waiting = { sinceUs: 0, position: 0, deadlineUs: 0 };
   /** Until when the final faults may keep it from being served. */
   #hinderedUntilUs = 0;
+  #hasRead = false;
 
   constructor(clients: Clients) {
     this.#run = clients.run;
@@ -134,12 +136,14 @@ export class WorkloadLastClient implements LastClient {
       return reply;
     };
     const operations = this.#operationsOf(machine, attempt);
-    // An operation that is not repeated may be refused for good reasons, such as a lock that is taken.
+    // An operation that is not repeated may be refused for good reasons, such as a lock that is taken. But if no
+    // probes follow, reads that have succeeded before must do so again.
+    const mayBeRefused = workload.probe !== undefined || workload.mayRunDry || !this.#hasRead;
     const orphaned = orphanedLocksOf(this.#run);
     operations.attempt = async (command) => {
       const position = recorder.length;
       const reply = orphaned.has(command.key) ? undefined : await attempt(command);
-      if (recorder.since(position).some(({ type }) => type === 'fail')) this.#waitAnew();
+      if (mayBeRefused && recorder.since(position).some(({ type }) => type === 'fail')) this.#waitAnew();
       return reply;
     };
     this.#hinderedUntilUs = world.nowUs + hinderedUs;
@@ -152,7 +156,11 @@ export class WorkloadLastClient implements LastClient {
       }
       this.#clients.serverToRead = undefined;
       const performed = recorder.since(position);
-      return performed.length === 0 || performed.some(({ type }) => type !== 'info');
+      this.#hasRead ||= performed.some(({ type }) => type === 'ok');
+      return (
+        performed.length === 0 ||
+        performed.some(({ type }) => type === 'ok' || (mayBeRefused && type === 'fail'))
+      );
     });
     this.#hinderedUntilUs = 0;
   }
@@ -171,8 +179,10 @@ export class WorkloadLastClient implements LastClient {
     const { workload, recorder, ending, world } = this.#run;
     await this.#windDown(this.#machine!);
     const [history, context] = [recorder.history(), this.#contextOf(this.#machine!)];
-    const used = workload.probedKeys?.(history, context) ?? keysIn(history);
-    const keys = used.length > 0 ? used : context.keys.slice(0, 1);
+    const named = keysIn(history);
+    const keys =
+      workload.probedKeys?.(history, context) ?? (named.length > 0 ? named : context.keys.slice(0, 1));
+    const byKey = groupBy(history, ({ key }) => key);
     const orphaned = orphanedLocksOf(this.#run);
     for (const key of keys.filter((each) => !orphaned.has(each))) {
       this.#waitAnew();
@@ -186,7 +196,9 @@ export class WorkloadLastClient implements LastClient {
           if (reply !== undefined && failures === 0) this.#waiting.deadlineUs += world.nowUs - fromUs;
           return reply;
         });
-        return workload.probe!(operations, key, this.#contextOf(machine));
+        const tried = new Set(byKey.get(key)?.map(({ f }) => f));
+        const result = await workload.probe!(operations, key, { tried, ...this.#contextOf(machine) });
+        return result && (result as Reply).ok !== false;
       });
       ending.probed += 1;
     }

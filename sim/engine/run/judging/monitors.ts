@@ -12,6 +12,7 @@ import {
 } from '../../../check/index.ts';
 import { isWarning, pending } from '../../../check/verdict.ts';
 import type { Check, FinishedRun } from '../../scenario/catalogue/content.ts';
+import { obligationOf } from '../../scenario/catalogue/obligation.ts';
 import type { FactSource } from './fact-watch.ts';
 
 export interface Monitor {
@@ -100,6 +101,7 @@ export class InvariantMonitor implements Monitor {
   readonly watcher: Watcher;
   readonly #check: CheckOf<'always'>;
   readonly #mayBeIdle: boolean;
+  readonly #patienceUs: number;
   /** Set while it is unknown whether the invariant reads anything that the machines expose. */
   #spy: StateSpy | undefined;
 
@@ -108,6 +110,7 @@ export class InvariantMonitor implements Monitor {
     this.watcher = check.start(options);
     this.#check = check;
     this.#mayBeIdle = mayBeIdle;
+    this.#patienceUs = 1000 * (obligationOf(check, options).patienceMs ?? 0);
     if (check.reads === undefined && check.facts === undefined) this.#spy = new StateSpy();
   }
 
@@ -126,7 +129,7 @@ export class InvariantMonitor implements Monitor {
     this.#spy = undefined;
   }
 
-  judge({ stages }: FinishedRun): Verdict | undefined {
+  judge({ stages, faultTimeline }: FinishedRun): Verdict | undefined {
     if (this.violation !== undefined) return failed(this.violation);
     const problem = this.watcher.problem?.();
     if (problem !== undefined) return inconclusive(problem);
@@ -134,8 +137,11 @@ export class InvariantMonitor implements Monitor {
     if (this.#spy?.wasStateRead === false) this.judged = this.#spy.observations;
     if (this.judged === 0) return this.#mayBeIdle ? undefined : inconclusive(nothingSeenBy(this.#check));
     const stage = stages?.at(-1);
+    // What outlasts that wait without a violation is on a machine whose time does not count, such as a paused one.
     const isRunning =
-      stage?.name === 'quiet' && (this.watcher.pendingSinceUs?.() ?? Infinity) <= stage.fromUs;
+      stage?.name === 'quiet' &&
+      faultTimeline.endUs! < stage.fromUs + this.#patienceUs &&
+      (this.watcher.pendingSinceUs?.() ?? Infinity) <= stage.fromUs;
     return isRunning ? pending('the run ended before its time limit had expired') : passed;
   }
 }

@@ -1,9 +1,19 @@
 /** Decides which checks are due at each stage of a run's end, and keeps the ledger of their results. */
 import type { Violation } from '../../../check/index.ts';
+import { showUs } from '../../../check/plain.ts';
 import type { FinishedRun } from '../../scenario/catalogue/content.ts';
-import type { Obligation, Stage } from '../../scenario/catalogue/obligation.ts';
+import type { Stage } from '../../scenario/catalogue/obligation.ts';
+import { progressCheck } from '../../scenario/progress-bound.ts';
 import { afterExcuses } from '../../verdict/excuses.ts';
-import { isError, Ledger, type LedgerEntry, noSubject, undecided, violated } from '../../verdict/ledger.ts';
+import {
+  type CheckResult,
+  isError,
+  Ledger,
+  type LedgerEntry,
+  noSubject,
+  undecided,
+  violated,
+} from '../../verdict/ledger.ts';
 import type { CheckLook } from '../../verdict/look.ts';
 import type { DueCheck } from '../../verdict/waiting.ts';
 import { finishedRun, type Run } from '../build.ts';
@@ -39,9 +49,16 @@ export class Referee {
     return this.#run.checks.violations.length > 0 || this.#ledger.hasFailed;
   }
 
-  /** The obligations that the stage `right-clocks` must decide. */
-  get overdue(): Obligation[] {
-    return [...this.#overdue.keys()].map(({ obligation }) => obligation);
+  get awaitsRightClocks(): boolean {
+    return this.#overdue.size > 0;
+  }
+
+  /** Whether the present stage waits for a check of what the final reads return. */
+  get needsReads(): boolean {
+    const { readBack, stall } = this.#run.ending;
+    const reads = ({ name, obligation }: Judged) =>
+      name !== progressCheck && obligation.due.includes('reads');
+    return readBack !== 'none' && stall === undefined && this.#awaited().some(reads);
   }
 
   get #all(): readonly Judged[] {
@@ -66,33 +83,28 @@ export class Referee {
 
   /** The checks for which the present stage waits. */
   due(): DueCheck[] {
-    const stage = this.#run.ending.stage!;
-    if (stage === 'right-clocks')
-      return [...this.#overdue].map(([check, violations]) => ({
-        patienceUs: Math.round(1000 * Math.max(check.obligation.patienceMs ?? 0, expiryMsMin)),
-        look: () => this.#look(check),
-        conclude: ({ result, violations: left }) => {
-          this.#overdue.delete(check);
-          this.#record(
-            check,
-            violations,
-            result.is === 'held' || result.is === 'violated' ? left : undefined,
-          );
-        },
-      }));
-    const { driver, invariants } = this.#run;
+    const { ending, invariants } = this.#run;
     invariants.reopen();
-    return this.#all
-      .filter((check) => !driver.controlsRun || check === invariants)
-      .filter(
-        (check) =>
-          check.obligation.class !== 'safety' && this.#isDue(check, stage) && !this.#overdue.has(check),
-      )
-      .map((check) => ({
-        patienceUs: Math.round(1000 * (check.obligation.patienceMs ?? 0)),
-        look: () => this.#look(check),
-        conclude: (entry) => this.#conclude(check, entry),
-      }));
+    const msMin = ending.stage === 'right-clocks' ? expiryMsMin : 0;
+    return this.#awaited().map((check) => ({
+      patienceUs: Math.round(1000 * Math.max(check.obligation.patienceMs ?? 0, msMin)),
+      look: () => this.#look(check),
+      conclude: (entry) => this.#conclude(check, entry),
+    }));
+  }
+
+  #awaited(): Judged[] {
+    const { ending, driver, invariants, recovery } = this.#run;
+    if (ending.stage === 'right-clocks') return [...this.#overdue.keys()];
+    // No stage corrects the clocks after the probes, so what comes late then could not be told from what is lost.
+    const isTooLate = ending.stage === 'probes' && recovery.wallClocks !== undefined;
+    return this.#all.filter(
+      (check) =>
+        check.obligation.class !== 'safety' &&
+        this.#isDue(check, ending.stage!) &&
+        (!driver.controlsRun || check === invariants) &&
+        !(isTooLate && check.obligation.due.includes('right-clocks')),
+    );
   }
 
   #isDue({ obligation: { due } }: Judged, stage: Stage): boolean {
@@ -150,22 +162,44 @@ export class Referee {
 
   #conclude(check: Judged, entry: LedgerEntry): void {
     const { name, obligation } = check;
-    const { recovery, ending, driving, workload } = this.#run;
-    const isLate = isError(entry.result) && obligation.class === 'liveness';
-    // If a client of a script has got a lock that it did not get originally, the script has no release for it.
-    if (isLate && driving.report().unexpectedReplies && workload.probe === undefined) {
-      const text =
-        'an operation of the script got another reply than it expects, so its client may have left the others waiting';
-      this.#ledger.record(name, undecided({ type: 'check', check: name, text }));
-    } else if (
-      isLate &&
-      recovery.wallClocks === 'wrong' &&
+    const { recovery, ending } = this.#run;
+    const { result, violations } = entry;
+    const overdue = this.#overdue.get(check);
+    const text = obligation.class === 'liveness' ? this.#doubtAbout(check, result) : undefined;
+    const mayBeLate =
+      obligation.class === 'liveness' &&
       obligation.due.includes('right-clocks') &&
-      ending.stage !== 'probes'
-    )
-      this.#overdue.set(check, entry.violations);
-    else if (entry.result.is === 'violated') this.#record(check, entry.violations);
+      recovery.wallClocks === 'wrong';
+    if (overdue !== undefined && ending.stage === 'right-clocks') {
+      this.#overdue.delete(check);
+      this.#record(check, overdue, result.is === 'held' || result.is === 'violated' ? violations : undefined);
+    } else if (text !== undefined)
+      this.#ledger.record(
+        name,
+        undecided({
+          type: 'check',
+          check: name,
+          text,
+          ...(result.is === 'held' && { mayHideViolation: true }),
+        }),
+      );
+    else if (isError(result) && mayBeLate) this.#overdue.set(check, violations);
+    else if (result.is === 'violated') this.#record(check, violations);
     else this.#ledger.record(name, entry);
+  }
+
+  /** Why the result of a liveness check cannot be trusted, if that is so. */
+  #doubtAbout({ obligation: { due, patienceMs = 0 } }: Judged, result: CheckResult): string | undefined {
+    const { ending, driving, workload, recovery } = this.#run;
+    // If a client of a script has got a lock that it did not get originally, the script has no release for it.
+    if (isError(result) && driving.report().unexpectedReplies && workload.probe === undefined)
+      return 'an operation of the script got another reply than it expects, so its client may have left the others waiting';
+    if (result.is !== 'held' || ending.stage !== 'reads' || due.includes('quiet') || patienceMs === 0)
+      return undefined;
+    const [quiet, reads] = ending.begun.slice(-2);
+    const delayUs = reads!.fromUs - Math.max(quiet!.fromUs, recovery.settledUs);
+    if (delayUs <= 1000 * patienceMs) return undefined;
+    return `another check put off the final reads by ${showUs(delayUs)}, so nothing shows that this one held in time; let it wait as long`;
   }
 
   #record(

@@ -3,6 +3,7 @@
 import { answerOf, type Operation, type Violation } from '../../../check/index.ts';
 import type { Stop } from '../../kernel/loop.ts';
 import { stallText } from '../../scenario/catalogue/stall.ts';
+import { isCluster } from '../../scenario/cluster.ts';
 import { soleProtocol } from '../../scenario/machines/spec.ts';
 import { progressCheck } from '../../scenario/progress-bound.ts';
 import { type CheckResult, verdictOf } from '../../verdict/ledger.ts';
@@ -34,8 +35,8 @@ export function judge(
   const { violations } = run.checks;
   const cut = violations.length > 0 ? undefined : whyCutShort(run, stop);
   if (cut !== undefined && !('type' in cut)) violations.push(cut);
-  // The histories were complete before the probes, which must not hide a violation by running into a limit.
-  if (stop.reason === 'limit' && run.ending.stage === 'probes') referee.leave();
+  // A stage that waits until it runs into a limit must not hide what the history already shows.
+  if (stop.reason === 'limit' && run.ending.begun.length > 1) referee.leave();
   const entries = referee.close(cut === undefined && violations.length === 0);
   const checks = Object.fromEntries([...entries].map(([name, { result }]) => [name, result]));
   const doubts = cut !== undefined && 'type' in cut ? [cut] : unanswered(run, checks[progressCheck]);
@@ -101,9 +102,10 @@ const isRecording = ({ scenario: { nemesis, seeds, faults }, seed }: Run): boole
 /** Why a run has tested nothing, if that is so. */
 function whyEmpty({ scenario, workload, seed, driver, recorder, script }: Run): RunReason | undefined {
   if (scenario.regression !== undefined) {
-    // The right answer to the few operations of a regression test may well be a refusal, and a fix may leave a fault without an effect.
+    // The right answer to the few requests of a service's test may well be an error, and a fix may leave a fault without an effect.
     const history = driver.controlsRun ? [] : recorder.history();
-    const isAnswered = (operation: Operation) => !['none', 'disconnected'].includes(answerOf(operation));
+    const isAnswered = (operation: Operation) =>
+      isCluster(scenario) ? operation.type === 'ok' : !['none', 'disconnected'].includes(answerOf(operation));
     return history.length === 0 || history.some(isAnswered) ? undefined : { type: 'no-operations' };
   }
   const mayFail =

@@ -2,12 +2,15 @@
  * Chooses how a run ends, and causes its final faults: all servers are restarted, or one minority after the other is cut off. Otherwise
  * a wrong copy would only be noticed if its server happened to take over.
  */
+
+import { restartsAll } from '../../scenario/catalogue/stall.ts';
 import { replicasAmong } from '../../scenario/hosts.ts';
 import { readsBack } from '../../scenario/notation/defaults.ts';
 import { finalDownUs, progressBoundUs } from '../../scenario/progress-bound.ts';
 import type { ProbeTiming, ReadBackKind } from '../../scenario/scenario.ts';
 import type { Run } from '../build.ts';
 import type { LastClient } from '../driver.ts';
+import type { AppliedCheck } from '../judging/check-runner.ts';
 
 const restartLabel = 'final restart';
 const failoverLabel = 'final failover';
@@ -24,8 +27,7 @@ const rejoinUs = 200_000;
 
 export function chooseReadBack({ scenario, workload, nemesis, world, faults }: Run): ReadBackKind {
   if (workload.readBack === undefined || !readsBack(scenario.machines, scenario.workload)) return 'none';
-  const allowed = (kind: ReadBackKind) =>
-    (kind === 'restart' || kind === 'power-failure') && faults.without.has('kill') ? 'reads' : kind;
+  const allowed = (kind: ReadBackKind) => (restartsAll(kind) && faults.without.has('kill') ? 'reads' : kind);
   if (scenario.readBack !== undefined) return allowed(scenario.readBack);
   if (scenario.workload.script !== undefined) return 'none';
   if (!nemesis?.isStarted) return 'reads';
@@ -43,7 +45,14 @@ export function chooseReadBack({ scenario, workload, nemesis, world, faults }: R
 }
 
 /** To be called once the final reads have been chosen. */
-export function chooseProbes({ scenario, workload, world, ending, faults }: Run): ProbeTiming {
+export function chooseProbes({
+  scenario,
+  workload,
+  world,
+  ending,
+  faults,
+  checks: { applied },
+}: Run): ProbeTiming {
   const { probes, checks, regression, nemesis, readBack, workload: spec } = scenario;
   if (workload.probe === undefined) return 'none';
   if (probes !== undefined) return probes;
@@ -52,8 +61,14 @@ export function chooseProbes({ scenario, workload, world, ending, faults }: Run)
   if (regression !== undefined) return mustProgress || nemesis !== undefined ? 'last' : 'none';
   if (!mustProgress || readBack === 'none' || (spec.script !== undefined && readBack === undefined))
     return 'none';
-  // What waits for the right clocks must not be overwritten before.
-  const mayBeEarly = ending.hasFinalFaults && spec.script === undefined && faults.lasting.length === 0;
+  // Probes must not overwrite what waits for the right clocks, or the evidence of a check that would not see them.
+  const isBlind = ({ obligation: { class: checkClass, due } }: AppliedCheck) =>
+    checkClass === 'safety' && !due.includes('probes');
+  const mayBeEarly =
+    ending.hasFinalFaults &&
+    spec.script === undefined &&
+    faults.lasting.length === 0 &&
+    !applied.some(isBlind);
   return mayBeEarly && world.choices.chance([1, 4], 'early probes') ? 'twice' : 'last';
 }
 

@@ -46,7 +46,7 @@ function* stepsOf(run: Run, referee: Referee, onRecovered: () => void): Generato
   const stages: Stage[] = driver.controlsRun ? ['quiet'] : ending.stages;
   for (const [at, name] of stages.entries()) {
     // After a stall, which keeps a run from passing, no client is left for the other stages.
-    if (name === 'right-clocks' ? referee.overdue.length === 0 : ending.stall !== undefined) continue;
+    if (name === 'right-clocks' ? !referee.awaitsRightClocks : ending.stall !== undefined) continue;
     referee.leave(name);
     if (referee.hasFailed) return;
     ending.begun.push({ name, fromUs: world.nowUs });
@@ -87,10 +87,7 @@ const courses: Readonly<Record<Stage, (run: Run, referee: Referee) => Generator<
       recovery.wallClocks = 'corrected';
       for (const fault of lasting) faults.end(fault);
     });
-    const needsReads = referee.overdue.some(({ due }) => due.includes('reads'));
-    if (needsReads && ending.readBack !== 'none' && ending.stall === undefined)
-      yield* courses.reads(run, referee);
-    else yield* courses.quiet(run, referee);
+    yield* courses[referee.needsReads ? 'reads' : 'quiet'](run, referee);
     // The probes must meet the same clocks as they would without this stage.
     if (ending.probes === 'none' || referee.hasFailed) return;
     yield change(run, () => {
@@ -101,6 +98,8 @@ const courses: Readonly<Record<Stage, (run: Run, referee: Referee) => Generator<
 
   *probes(run, referee) {
     const client = run.driving.lastClient!;
+    if (referee.needsReads)
+      return yield* whileClientReads(run, referee, () => client.probe().then(() => client.read()));
     yield () => client.perform(() => client.probe());
     yield* courses.quiet(run, referee);
   },

@@ -107,8 +107,10 @@ export interface FinishedRun {
   readonly recoveryUs: { readonly from: number; readonly to: number } | undefined;
   /** The stages that have begun since the safety phase, in order. The last one is being judged. */
   readonly stages?: readonly { readonly name: Stage; readonly fromUs: number }[];
-  /** The faults of `readBack`, once they have begun. */
-  readonly finalFaults?: ReadBackKind;
+  /** The final reads and faults that were chosen for the run. */
+  readonly readBack?: ReadBackKind;
+  /** Whether a clock has ever been wrong, through a fault or a standing error. */
+  readonly hadWrongClocks?: boolean;
   /** Set once a final read or a probe has gone unserved for too long. */
   readonly stall?: FinalStall | undefined;
   /** The number of probes that have succeeded. */

@@ -1,6 +1,6 @@
 /** Chooses the keys and values of the operations on a key-value store, whichever way they reach it. */
 import type { Option } from '../../../../protocols/options.ts';
-import type { Ask, FinalOperations, GeneratorContext } from './workload.ts';
+import type { Ask, FinalOperations, GeneratorContext, ProbeContext } from './workload.ts';
 
 export const writesOption = {
   type: 'choice',
@@ -91,18 +91,23 @@ export const keyName = (index: number): string =>
   index < 26 ? String.fromCharCode(97 + index) : `k${index + 1}`;
 
 /**
- * The probe of a key-value store: it writes a key, and then reads it.
- * @param write undefined for a workload that only reads
+ * The probe of a key-value store: it writes a key in each way that clients have, and then reads it.
+ * @param write the way to use if clients have not written it; undefined for a workload that only reads
  */
 export async function probeKey(
-  { attempt }: FinalOperations<KeyOperation>,
+  { attempt }: FinalOperations,
   key: string,
   write: 'put' | 'cas' | undefined,
-  fresh: () => number,
+  { fresh, tried }: Pick<ProbeContext, 'fresh' | 'tried'>,
 ): Promise<unknown> {
   const read = () => attempt({ f: 'get', key });
-  if (write === undefined) return read();
-  if (write === 'put') return (await attempt({ f: 'put', key, value: fresh() })) && read();
-  const old = await read();
-  return old && (await attempt({ f: 'cas', key, value: [old.value ?? null, fresh()] }))?.ok && read();
+  const ways = tried.has('put') || tried.has('cas') ? tried : new Set([write]);
+  if (tried.has('delete') && !(await attempt({ f: 'delete', key }))) return false;
+  if (ways.has('cas')) {
+    const old = await read();
+    const reply = old && (await attempt({ f: 'cas', key, value: [old.value ?? null, fresh()] }));
+    // The read may have been stale, so the comparison need not hold.
+    if (reply === undefined) return false;
+  }
+  return (!ways.has('put') || (await attempt({ f: 'put', key, value: fresh() }))) && read();
 }

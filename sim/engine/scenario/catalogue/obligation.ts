@@ -54,6 +54,12 @@ export const onceSettled = (from: 'quiet' | 'reads', { settle }: OptionValues): 
   scaledOption: 'settle',
 });
 
+/** Like `onceSettled`, for a check of the final reads. They are repeated after the probes, whose writes must be kept like any other. */
+export const onceRead = (options: OptionValues): Obligation => ({
+  ...onceSettled('reads', options),
+  due: ['reads', 'final-faults', 'right-clocks', 'probes'],
+});
+
 /** What a check of each kind is, unless it declares something else. */
 export const usualObligations = {
   always: throughout,

@@ -42,3 +42,6 @@ export function stallText(stall: FinalStall): string {
   const alone = stage === 'probes' ? ' and no other client was active' : '';
   return `${subject} did not succeed from ${showUs(sinceUs)} until ${showUs(untilUs)}${answer}, although ${occasions[after]}${alone}`;
 }
+
+export const restartsAll = (kind: ReadBackKind | undefined): boolean =>
+  kind === 'restart' || kind === 'power-failure';

@@ -89,16 +89,17 @@ export interface WorkloadDefinition<Client, Table extends OptionTable, Name exte
     context: ReaderContext<NoInfer<Table>, NoInfer<View>>,
   ): Promise<unknown>;
   /**
-   * Does the workload's real work once on one key, and resolves with a truthy value if that has succeeded. It is called at the end of a
+   * Does the workload's real work once on one key, and resolves with a truthy value, other than a reply with `ok: false`, if that has succeeded.
+   * It is called at the end of a
    * run, when no other client is active, and must only ask for what a correct system has to grant. It is repeated until it succeeds, or the
    * time of the check `progress` is up, which then fails.
    */
   probe?(
     operations: FinalOperations<NoInfer<Name>>,
     key: string,
-    context: ReaderContext<NoInfer<Table>, NoInfer<View>>,
+    context: ProbeContext<NoInfer<Table>, NoInfer<View>>,
   ): Promise<unknown>;
-  /** The keys to probe. Default: all that an operation has named. If there are none, the first of `keys` is probed. */
+  /** The keys to probe. Default: all that an operation has named, or else the first of `keys`. */
   probedKeys?(history: History, context: ReaderContext<NoInfer<Table>, NoInfer<View>>): readonly string[];
   /** Releases what a client holds, so that it keeps nobody waiting. It is called for each living client once its last operation has ended. */
   windDown?(
@@ -193,6 +194,13 @@ export interface ReaderContext<Table extends OptionTable = OptionTable, View = u
   sleep(ms: number): Promise<void>;
   /** Returns the milliseconds since the run started. It does not reset when a client restarts. */
   elapsedMs(): number;
+}
+
+/** What `probe` works with. */
+export interface ProbeContext<Table extends OptionTable = OptionTable, View = unknown>
+  extends ReaderContext<Table, View> {
+  /** The names of the operations that clients have tried on its key. Any one of them may be stuck. */
+  readonly tried: ReadonlySet<string>;
 }
 
 /** What `generate` works with. */

@@ -46,5 +46,16 @@ export function stageIssues(
     else if (!isJudged('probes'))
       reject('probes', 'no check judges the probes', `add ${progressCheck} to checks, or remove probes`);
   }
+  const isPossible = (stage: Stage) =>
+    stage === 'probes'
+      ? workload.probe !== undefined && probes !== 'none'
+      : stage !== 'right-clocks' &&
+        (stage !== 'final-faults' ||
+          (workload.readBack !== undefined && readBack !== 'none' && readBack !== 'reads'));
+  for (const { name, options } of checks) {
+    const { due } = obligationOf(catalogue.checks.get(name)!, options);
+    if (!due.some(isPossible))
+      reject('checks', `${name} is due at ${due.join(' and ')}, which no run of this scenario has`);
+  }
   return issues;
 }

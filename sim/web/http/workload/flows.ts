@@ -3,7 +3,7 @@
 import type { OptionTable } from '../../../../protocols/options.ts';
 import { type KeyOperation, operateOnKeys, probeKey } from '../../../engine/scenario/catalogue/key-writes.ts';
 import type { Ask, FinalOperations, GeneratorContext } from '../../../engine/scenario/catalogue/workload.ts';
-import { keysIn } from '../../../engine/scenario/catalogue/workload.ts';
+import { keysIn, type ProbeContext } from '../../../engine/scenario/catalogue/workload.ts';
 import type { Flow, RequestTemplate } from '../requests/plan.ts';
 import type { Bindings, Sent } from './memory.ts';
 import { requesterOf, type UserView } from './requester.ts';
@@ -71,14 +71,14 @@ export async function readBack({ history, ask }: FinalOperations, user: UserView
 }
 
 /** The probe of a key-value store. */
-export function probe(operations: FinalOperations, key: string, user: UserView, fresh: () => number) {
+export function probe(operations: FinalOperations, key: string, user: UserView, context: ProbeContext) {
   user.logins?.trust();
   const names = usable(user, user.plan.flows).map(({ steps }) => steps[0]!.name);
   return probeKey(
     operations,
     key,
     (['put', 'cas'] as const).find((name) => names.includes(name)),
-    fresh,
+    context,
   );
 }
 

@@ -136,7 +136,7 @@ function configure(
     ...(hasModel && { readBack: (reads, { view }) => readBack(reads, (view as View).user) }),
     ...(isStore &&
       steps.some(({ name }) => name === 'get') && {
-        probe: (operations, key, { view, fresh }) => probe(operations, key, (view as View).user, fresh),
+        probe: (operations, key, context) => probe(operations, key, (context.view as View).user, context),
       }),
     ...(hasLogin && { doubtOf: (context) => expiryOf(context).doubt }),
     routeOf: (context, id) => context.shared!(createMemory).notes.get(id)?.route,
