@@ -29,7 +29,7 @@ export const hasRead = ({ type, output }: Operation): boolean => type === 'ok' &
 export const convergenceOfRuns = {
   comparesServers: true,
   // It needs two rounds of reads after its `settle`, and the pauses between rounds triple.
-  obligation: ({ settle }) => onceRead({ settle: 4 * Number(settle) + 60_000 }),
+  obligation: ({ settle }) => ({ ...onceRead({ settle: 4 * Number(settle) + 60_000 }), mayBeVolatile: true }),
   judge(run, options) {
     const { name: stage, fromUs = 0 } = run.stages?.at(-1) ?? {};
     if (stage === 'probes') return afterProbes(run, options, fromUs);

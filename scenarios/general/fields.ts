@@ -52,7 +52,7 @@ export const fieldChecks: readonly Check[] = [
     about:
       'Once faults are over and clients have stopped, all machines expose the same values of these fields, and lack no acknowledged put or add of a key that clients never delete.',
     kind: 'finally',
-    obligation: settlingObligation,
+    obligation: (options) => ({ ...settlingObligation(options), mayBeVolatile: true }),
     options: {
       fields,
       ...settlingOptions({ settleMs: 100_000, afterReads: false }),

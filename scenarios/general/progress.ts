@@ -54,18 +54,29 @@ export const progress = {
   }),
   judge(run, { within }) {
     const verdict = run.stall
-      ? failedForGood(stalled(run.stall, run))
+      ? judgeStall(run.stall, run)
       : judgeOperations(run, Math.round(1000 * Number(within)));
     return isComparedSerially(run.workload ?? {}) ? verdict : givenDoubt(verdict, run);
   },
 } satisfies Check;
 
-const stalled = (stall: FinalStall, { wallClocks }: FinishedRun): Violation => ({
-  check: progressCheck,
-  message: `${stallText(stall)}${wallClocks === 'wrong' ? ' (the wall clocks stayed wrong)' : ''}`,
-  about: shownByOperations(witnessesOf(stall)).about,
-  atUs: stall.untilUs,
-});
+function judgeStall(stall: FinalStall, run: FinishedRun): Verdict {
+  const witnesses = witnessesOf(stall);
+  const working = workingKindsOf(run);
+  if (working && witnesses.length > 0 && witnesses.every(({ f }) => !working.has(f)))
+    return inconclusive(stallText(stall));
+  const message = `${stallText(stall)}${run.wallClocks === 'wrong' ? ' (the wall clocks stayed wrong)' : ''}`;
+  return failedForGood({
+    check: progressCheck,
+    message,
+    about: shownByOperations(witnesses).about,
+    atUs: stall.untilUs,
+  });
+}
+
+/** For a service: the kinds of requests that have ever succeeded. Any other may be a mistake in the scenario, which makes the sweep inconclusive. */
+const workingKindsOf = ({ history, isService }: FinishedRun): ReadonlySet<string> | undefined =>
+  isService ? new Set(history.flatMap((each) => (answerOf(each) === 'success' ? each.f : []))) : undefined;
 
 /** A rejection is not the system's fault if a login has merely expired, which the clients need time to find out. */
 function givenDoubt(verdict: Verdict, { doubt, stages }: FinishedRun): Verdict {
@@ -177,16 +188,10 @@ const isUnserved = (operation: Operation): boolean =>
   operation.type !== 'ok' || refusals.includes(answerOf(operation));
 
 /** Which operations count as failures. A refusal may be the right answer, unless the workload has probes and cannot use up its data. */
-function failureRuleOf({
-  workload,
-  history,
-  isService,
-}: FinishedRun): (operation: Operation, scope: StreakScope) => boolean {
+function failureRuleOf(run: FinishedRun): (operation: Operation, scope: StreakScope) => boolean {
+  const { workload, isService } = run;
   const mustGrant = workload?.probe !== undefined && !workload.mayRunDry;
-  // A request that has never worked may be a mistake in the scenario, which makes the sweep inconclusive.
-  const working = isService
-    ? new Set(history.flatMap((each) => (answerOf(each) === 'success' ? each.f : [])))
-    : undefined;
+  const working = workingKindsOf(run);
   // A write with made-up values may get errors for good, as when every user name is taken.
   const hasMadeUpValues = isComparedSerially(workload ?? {});
   return (operation, scope) => {

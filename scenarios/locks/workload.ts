@@ -135,10 +135,11 @@ export const lock = defineWorkload({
     if (context.options.using) return attempt({ f: 'use', key, value: context.fresh() });
     await attempt({ f: 'release', key });
     if (!(await attempt({ f: 'acquire', key }))) return false;
-    const { tried, fresh } = context;
+    const { tried, succeeded, fresh } = context;
+    const isDue = (f: string) => tried.has(f) && !succeeded.has(f);
     const hasWorked =
-      (!tried.has('renew') || (await attempt({ f: 'renew', key })) !== undefined) &&
-      (!tried.has('write') ||
+      (!isDue('renew') || (await attempt({ f: 'renew', key })) !== undefined) &&
+      (!isDue('write') ||
         context.options.readers > 0 ||
         (await attempt({ f: 'write', key, value: fresh() })));
     return (await release(operations, key, context)) && hasWorked;

@@ -7,6 +7,9 @@ import { starterContracts } from '../../sim/cli/init/contract-starter.ts';
 import { firstViolation } from '../first-violation.ts';
 import { workplace } from './skerry.ts';
 
+/** Removes what the line "checked:" says in parentheses. */
+const withoutDetails = (text: string) => text.replace(/ \(.*?\)/g, '');
+
 const { folder, write, skerry, reported } = workplace();
 const read = (name: string) => readFileSync(join(folder, name), 'utf8');
 const inOneLine = (text: string) => text.replaceAll(/\s+/g, ' ');
@@ -33,7 +36,9 @@ describe.each(starterContracts)('the starter for %s', (contract) => {
     expect((await skerry('init', name, '--from', contract)).code).toBe(exitCodes.ok);
     const { code, out } = await skerry('run', `${name}.yaml`, '--seeds', '8');
     const [, checked = ''] = /checked: (.*?) faults:/.exec(inOneLine(out)) ?? [];
-    expect(checked.split(/(?: \(.*?\))?, /)).toEqual(expect.arrayContaining([...contractChecks[contract]!]));
+    expect(withoutDetails(checked).split(', ')).toEqual(
+      expect.arrayContaining([...contractChecks[contract]!]),
+    );
     expect([code, out.includes('on offer')]).toEqual([exitCodes.ok, false]);
   });
 
@@ -172,7 +177,9 @@ describe('a missing part', () => {
 
   test('leaves the checks of clients, and a pass offers the others with their facts', async () => {
     const { code, out } = await skerry('run', bank('silent', ''), '--seeds', '2');
-    expect(inOneLine(out)).toContain('checked: promises-kept, all-or-nothing, progress cluster:');
+    expect(withoutDetails(inOneLine(out))).toContain(
+      'checked: promises-kept, all-or-nothing, progress cluster:',
+    );
     expect(inOneLine(out)).toContain('on offer: atomic-commitment, transactions-end and money-conserved');
     expect(out).toContain("{ type: 'begun', transaction: string, participants: string[] }");
     expect(code).toBe(exitCodes.ok);
@@ -180,7 +187,7 @@ describe('a missing part', () => {
 
   test('is all that is on offer', async () => {
     const { out } = await skerry('run', bank('nearly', begun + voted + decided), '--seeds', '2');
-    expect(inOneLine(out)).toMatch(
+    expect(withoutDetails(inOneLine(out))).toMatch(
       /checked: atomic-commitment, transactions-end,.* on offer: money-conserved, if/,
     );
   });

@@ -99,7 +99,7 @@ describe('a pass', () => {
   test('says what it has shown, and what it has not', async () => {
     const { code, out } = await skerry('run', paused, '--seeds', '3');
     expect(out.split('\n').slice(1, 6)).toEqual([
-      '  checked: linearizable',
+      expect.stringMatching(/^ {2}checked: linearizable \(\d+ operations\)$/),
       '  faults: pause×3 (up to 700ms)',
       '  cluster: 1 server',
       '  assumed: all servers recover from their faults',

@@ -24,6 +24,10 @@ const scenarios: Readonly<Record<string, string>> = {
   'workload txn-list-append': 'protocol: raft\nworkload: { type: txn-list-append }',
   'workload txn-rw-register': 'protocol: raft\nworkload: { type: txn-rw-register }',
   'check messages-delivered': 'protocol: events/log\nchecks: [messages-delivered]',
+  'check lock-granted': 'protocol: raft\nchecks: [lock-granted]',
+  'check service-recovers': 'protocol: raft\nchecks: [service-recovers]',
+  'check writes-resume': 'protocol: raft\nchecks: [writes-resume]',
+  'progress.grace': 'protocol: raft\nchecks: [progress: { grace: 1s }]',
 };
 
 function commandWith(removed: string): string[] {

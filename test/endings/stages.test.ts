@@ -60,6 +60,12 @@ describe('probes', () => {
     );
   });
 
+  test('do not need all of their steps to succeed in one go', async () => {
+    let count = 0;
+    const flaky: Ailment = ({ restarts }) => restarts > 0 && ++count % 2 === 0 && 'refuse';
+    expect((await runOf(flaky, { ...progress, readBack: 'restart' })).verdict).toBe('passed');
+  });
+
   test('share one bound with the reads after the final restart', async () => {
     const staggered: Ailment = ({ f, restarts, upMs }) =>
       restarts > 0 && upMs < (f === 'get' ? 2500 : 5000) && 'refuse';
@@ -143,6 +149,16 @@ describe.each([{ convergence: { settle: '1s' } }, { 'fresh-at-rest': { settle: '
     });
   },
 );
+
+test('copies may live in memory, unless the scenario asks for a restart of all servers', async () => {
+  const endings = [];
+  for (const seed of ['1', '2', '3', '4']) {
+    const file = { checks: ['convergence'], nemesis: { faults: ['kill'], every: '1000s' } };
+    const { verdict, record } = await runOf(({ f }) => f === 'put' && 'forget', file, seed, { varied: [] });
+    endings.push(`${record!.ending.readBack} ${verdict}`);
+  }
+  expect(endings).toContain('power-failure passed');
+});
 
 describe('while the wall clock is behind', () => {
   const file = { faults: [stepBack], checks: ['ticket-expires', 'linearizable', 'progress'] };

@@ -91,7 +91,7 @@ describe('check', () => {
       ok: false,
       verdict: 'failed',
       failing: ['1', '2', '3'],
-      checks: ['linearizable'],
+      checks: { linearizable: { seeds: { violated: 3 } } },
     });
     expect(failure?.run?.outcome.record?.history.map(({ f, output }) => [f, output])).toEqual([
       ['put', undefined],
@@ -156,7 +156,7 @@ describe('check', () => {
       checks: [checkOf('mine', () => failed({ check: 'mine', message: 'wrong', about: {} }))],
     };
     await expect(check(file, options)).rejects.toThrow(`{ extends: "${file}" }`);
-    expect((await check({ extends: file, checks: ['mine'] }, options)).checks).toEqual(['mine']);
+    expect((await check({ extends: file, checks: ['mine'] }, options)).checks).toHaveProperty('mine');
   });
 
   test('an invalid scenario is rejected with all its problems', async () => {

@@ -338,7 +338,7 @@ describe('a property needs evidence', () => {
   test('so it fails if none of its faults ever has an effect, but not if only one has none', async () => {
     const never = await search({ ...brief, faults: fc.subarray([idleFault]) }, { numRuns: 20 });
     expect(never.error.message).toMatch(/inconclusive\n.*partition/s);
-    const pause = { at: '10ms', for: '50ms', pause: ['n1'] };
+    const pause = { at: '130ms', for: '50ms', pause: ['n1'] };
     const sometimes = await search({ ...brief, faults: fc.subarray([idleFault, pause]) }, { numRuns: 10 });
     expect(sometimes.failed).toBe(false);
   });

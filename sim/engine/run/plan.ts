@@ -5,6 +5,7 @@
 import type { History, Operation } from '../../check/index.ts';
 import { same } from '../../check/plain.ts';
 import type { Scenario } from '../scenario/index.ts';
+import { drawsReadBack } from '../scenario/scenario.ts';
 import { interruptionLabel } from './drivers/interruptions.ts';
 import type { Outcome, RunRecord } from './outcome.ts';
 import { isFinalFault } from './phases/final-faults.ts';
@@ -17,7 +18,7 @@ import { type ChosenSetting, withSettings } from './settings/chosen.ts';
 export function planOf(scenario: Scenario, outcome: Outcome): Scenario {
   const { script } = recordOf(outcome);
   const plan = { ...withScript(faultPlanOf(scenario, outcome), script), seeds: [outcome.seed] };
-  return script === undefined ? plan : { ...plan, planned: true };
+  return script === undefined ? plan : { ...plan, planned: { isReadBackDrawn: drawsReadBack(scenario) } };
 }
 
 /**

@@ -44,7 +44,10 @@ export interface Scenario {
   /** The other servers are down in the recovery phase, and not only in half of the runs. Only a seed sets this. */
   readonly killsOutsideCore?: boolean;
   /** Set in the unchanged plan of a run, which is judged as that run was, and not as leniently as a script. No file has this. */
-  readonly planned?: true;
+  readonly planned?: {
+    /** Whether its `readBack` was the choice of the seed, rather than of the scenario. */
+    readonly isReadBackDrawn: boolean;
+  };
   /** What follows the recovery phase. By default the seed decides, within what the nemesis allows. */
   readonly readBack?: ReadBackKind;
   /** When the workload's probes run. By default the seed decides, if the scenario has the check `progress`. */
@@ -242,3 +245,7 @@ export interface AtLeast {
   /** The roles that must take part in some run. Default: all roles of a cluster. */
   readonly roles?: readonly string[] | undefined;
 }
+
+/** Whether the seed has chosen the final faults. */
+export const drawsReadBack = ({ planned, readBack }: Scenario): boolean =>
+  planned?.isReadBackDrawn ?? readBack === undefined;

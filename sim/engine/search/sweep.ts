@@ -170,7 +170,9 @@ function inconclusiveReasons(
     return [
       { type: 'inconclusive-seeds', inconclusive: inconclusive.length, seeds, first: { seed, reasons } },
       // Runs that ended early had no chance to show anything.
-      ...(reasons.every(({ type }) => type === 'no-operations' || type === 'check') ? notShown : []),
+      ...(reasons.every(({ type }) => ['no-operations', 'check', 'unanswered-probes'].includes(type))
+        ? notShown
+        : []),
     ];
   }
   const { operations, overlapping, faults } = scenario.atLeast;
@@ -185,7 +187,7 @@ function inconclusiveReasons(
   const neverTrue = Object.keys(sometimes).filter((check) => sometimes[check] === 0);
   return [
     ...notShown,
-    ...(seeds === 1 || scenario.regression !== undefined ? [] : neverDecided(checks)),
+    ...(notShown.length > 0 || seeds === 1 || scenario.regression !== undefined ? [] : neverDecided(checks)),
     ...(notShown.length > 0 || seeds === 1 ? [] : neverJudged(searched, outcomes)),
     ...(['operations', 'overlapping', 'faults'] as const)
       .filter(

@@ -196,7 +196,7 @@ describe('what could never happen is rejected', () => {
     ],
     ['nemesis: { faults: [kill], storage: [keep, wipe] }', '6:44 no-effect'],
     ['faults: [{ at: 1s, damage: none, disk: { targets: one, corrupt: 5% } }]', '6:28 no-effect'],
-    ['checks: [{ progress: { within: 12s } }]', '6:32 out-of-range'],
+    ['checks: [{ healthy-found: { within: 12s } }]', '6:37 out-of-range'],
     ['checks: [{ log-bounded: { records: 5 } }, { in-doubt: { within: 14s } }]', '6:65 out-of-range'],
     ['workload: { script: [{ client: c1, at: 1s, f: gte }] }', '6:47 unknown-name'],
   ])('%s', (lines, problem) => {

@@ -30,9 +30,11 @@ async function loaded(file: string, ...set: string[]) {
 describe('steps', () => {
   test('have few operations, and some runs write nothing after their last fault', async () => {
     const outcomes = await subject(raft, kv).runs('steps', 12);
-    const counts = outcomes.map(({ record }) => {
+    const counts = outcomes.map(({ record, operations }) => {
       const isEarly = ({ callUs = 0 }) => callUs < record!.phases.durationUs;
-      const late = record!.history.filter((operation) => !isEarly(operation) && operation.f !== 'get');
+      const late = record!.history
+        .slice(0, operations.invoked)
+        .filter((operation) => !isEarly(operation) && operation.f !== 'get');
       return { early: record!.history.filter(isEarly).length, lateWrites: late.length };
     });
     expect(outcomes.map(({ verdict }) => verdict)).not.toContain('failed');

@@ -48,7 +48,7 @@ test('the exports of a client may be spread over programs that start at differen
   const machines = { teller: fixture('refusing-teller'), ledger: fixture('slow-ledger') };
   const workload = { type: 'transfer', clients: 2, rate: 5, reads: 50 };
   // The teller refuses every transfer.
-  const scenario = { faults: [], machines, workload, atLeast: { operations: 0 } };
+  const scenario = { faults: [], machines, workload, checks: ['promises-kept'], atLeast: { operations: 0 } };
   const { outcomes } = await check(scenario as ScenarioValue, { seed: '1', shrink: false });
   expect(outcomes[0]!.violations).toEqual([]);
   expect(outcomes[0]!.operations.ok).toBeGreaterThan(0);
@@ -75,8 +75,8 @@ test('facts are checked although no file that is known before the run reports th
   const scenario = { faults: [], machines: { n: hidden }, workload: requests } as ScenarioValue;
   const { outcomes, checks } = await check(scenario, { seed: '1', shrink: false });
   expect(outcomes[0]!.violations[0]?.check).toBe('atomic-commitment');
-  expect(checks).toContain('atomic-commitment');
-  expect(checks).not.toContain('fencing');
+  expect(checks).toHaveProperty('atomic-commitment');
+  expect(checks).not.toHaveProperty('fencing');
 });
 
 test('a scenario that lists its checks gets no others', async () => {

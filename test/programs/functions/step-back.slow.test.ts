@@ -45,9 +45,9 @@ test.each([
   expect(outcomes[0]!.violations).toMatchObject([{ cause: { identity: { kind }, severity: 'warning' } }]);
 });
 
-test('servers that still disagree while the clocks are behind are a warning', async () => {
+test('servers that still disagree once the clocks are right are not excused', async () => {
   const { outcomes } = await checked('none', { checks: [{ convergence: { settle: '1s' } }] });
-  expect(outcomes[0]!.violations[0]).toMatchObject({ variant: 'overdue', cause: { severity: 'warning' } });
+  expect(outcomes[0]!.violations[0]).toMatchObject({ check: 'convergence', cause: { severity: 'data' } });
 });
 
 const stepOfN1 = {
@@ -72,10 +72,7 @@ test('a warning does not hide that the final reads got no answer', async () => {
   const more = { checks: [{ converges: 'notices.*' }, 'progress'], readBack: 'restart' };
   const { verdict, outcomes } = await checked('forgets, and hangs after a restart', more);
   expect(verdict).toBe('failed');
-  expect(outcomes[0]!.violations).toMatchObject([
-    { variant: 'final reads' },
-    { cause: { severity: 'warning' } },
-  ]);
+  expect(outcomes[0]!.violations).toMatchObject([{ check: 'progress' }, { cause: { severity: 'warning' } }]);
 });
 
 test.each([

@@ -30,7 +30,11 @@ describe('the checks', () => {
     standbyChecks: [{ name: 'standby' }],
   };
   function statusAt(nowUs: number, outcome: object = {}, violations: object[] = []) {
-    const playback = { run: { scenario, outcome: { reasons: [], ...outcome } }, violations, endUs: 10 };
+    const playback = {
+      run: { scenario, outcome: { reasons: [], checks: {}, ...outcome } },
+      violations,
+      endUs: 10,
+    };
     return Object.fromEntries(
       checkStatesAt(playback as never, guarantees, nowUs).map(({ name, status }) => [name, status]),
     );
@@ -65,7 +69,7 @@ describe('the checks', () => {
   });
 
   test('include those of a contract to which machines report, and give no tick without facts', () => {
-    expect(statusAt(5, { joinedChecks: ['standby'], skippedChecks: ['safe'] })).toMatchObject({
+    expect(statusAt(5, { checks: { standby: { is: 'held' }, safe: { is: 'no-subject' } } })).toMatchObject({
       standby: 'holds so far',
       safe: 'nothing to judge',
     });

@@ -232,7 +232,7 @@ describe('after the final restart', () => {
 
   test('a store that never answers violates progress', async () => {
     const [violation] = (await restarted(1e9)).violations;
-    expect(violation).toMatchObject({ check: 'progress', variant: 'final reads' });
+    expect(violation).toMatchObject({ check: 'progress', message: expect.stringContaining('restarted') });
   });
 
   test('such a store does not pass without that check either', async () => {

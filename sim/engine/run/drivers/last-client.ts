@@ -176,7 +176,7 @@ export class WorkloadLastClient implements LastClient {
   }
 
   async probe(): Promise<void> {
-    const { workload, recorder, ending, world } = this.#run;
+    const { workload, recorder, ending } = this.#run;
     await this.#windDown(this.#machine!);
     const [history, context] = [recorder.history(), this.#contextOf(this.#machine!)];
     const named = keysIn(history);
@@ -185,23 +185,32 @@ export class WorkloadLastClient implements LastClient {
     const byKey = groupBy(history, ({ key }) => key);
     const orphaned = orphanedLocksOf(this.#run);
     for (const key of keys.filter((each) => !orphaned.has(each))) {
-      this.#waitAnew();
-      await this.#retry(this.#machine!, async (failures) => {
-        if (failures > 0) await this.#handOver(failures % attemptsPerClient === 0);
-        const machine = this.#machine!;
-        const operations = this.#operationsOf(machine, async (command) => {
-          const fromUs = world.nowUs;
-          const reply = await this.#attempt(machine, command);
-          // The bound is for one operation, and a probe may need several.
-          if (reply !== undefined && failures === 0) this.#waiting.deadlineUs += world.nowUs - fromUs;
-          return reply;
-        });
-        const tried = new Set(byKey.get(key)?.map(({ f }) => f));
-        const result = await workload.probe!(operations, key, { tried, ...this.#contextOf(machine) });
-        return result && (result as Reply).ok !== false;
-      });
+      await this.#probeKey(key, new Set(byKey.get(key)?.map(({ f }) => f)));
       ending.probed += 1;
     }
+  }
+
+  async #probeKey(key: string, tried: ReadonlySet<string>): Promise<void> {
+    const succeeded = new Set<string>();
+    this.#waitAnew();
+    await this.#retry(this.#machine!, async (failures) => {
+      if (failures > 0) await this.#handOver(failures % attemptsPerClient === 0);
+      const machine = this.#machine!;
+      const operations = this.#operationsOf(machine, async (command) => {
+        const reply = await this.#attempt(machine, command);
+        if (reply === undefined) return undefined;
+        // Each step has the whole bound, but repeating one that has worked before gains no time.
+        if (failures === 0 || (reply.ok !== false && !succeeded.has(command.f))) this.#waitAnew();
+        succeeded.add(command.f);
+        return reply;
+      });
+      const result = await this.#run.workload.probe!(operations, key, {
+        tried,
+        succeeded,
+        ...this.#contextOf(machine),
+      });
+      return result && (result as Reply).ok !== false;
+    });
   }
 
   /** Goes on in a turn of the client that does the work, or of the next one that is free. */
@@ -232,7 +241,7 @@ export class WorkloadLastClient implements LastClient {
   }
 
   get #pauseUsMax(): number {
-    return Math.min(retryUsMax, Math.ceil(this.#patienceUs / 8) + 1);
+    return Math.min(retryUsMax, Math.ceil(this.#patienceUs / 32) + 1);
   }
 
   /** The deadline leaves room for one more attempt after the bound, which counts from when the faults have stopped having effects. */

@@ -54,7 +54,7 @@ interface Watched {
 export class DataInvariants {
   readonly name = check;
   /** The work that is under way gets a minute to finish. */
-  readonly obligation = onceSettled('reads', { settle: 60_000 });
+  readonly obligation = { ...onceSettled('reads', { settle: 60_000 }), mayBeVolatile: true };
   readonly #scenario: Scenario;
   readonly #catalogue: Catalogue;
   readonly #world: World;

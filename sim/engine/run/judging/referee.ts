@@ -3,7 +3,9 @@ import type { Violation } from '../../../check/index.ts';
 import { showUs } from '../../../check/plain.ts';
 import type { FinishedRun } from '../../scenario/catalogue/content.ts';
 import type { Stage } from '../../scenario/catalogue/obligation.ts';
+import { restartsAll } from '../../scenario/catalogue/stall.ts';
 import { progressCheck } from '../../scenario/progress-bound.ts';
+import { drawsReadBack } from '../../scenario/scenario.ts';
 import { afterExcuses } from '../../verdict/excuses.ts';
 import {
   type CheckResult,
@@ -94,12 +96,15 @@ export class Referee {
   }
 
   #awaited(): Judged[] {
-    const { ending, driver, invariants, recovery } = this.#run;
+    const { ending, driver, invariants, recovery, scenario } = this.#run;
     if (ending.stage === 'right-clocks') return [...this.#overdue.keys()];
     // No stage corrects the clocks after the probes, so what comes late then could not be told from what is lost.
     const isTooLate = ending.stage === 'probes' && recovery.wallClocks !== undefined;
+    const isUnaskedRestart = restartsAll(ending.lastFaults) && drawsReadBack(scenario);
     return this.#all.filter(
       (check) =>
+        !isError(this.#ledger.entryOf(check.name).result) &&
+        !(isUnaskedRestart && check.obligation.mayBeVolatile) &&
         check.obligation.class !== 'safety' &&
         this.#isDue(check, ending.stage!) &&
         (!driver.controlsRun || check === invariants) &&

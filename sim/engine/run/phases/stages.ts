@@ -48,7 +48,8 @@ function* stepsOf(run: Run, referee: Referee, onRecovered: () => void): Generato
     // After a stall, which keeps a run from passing, no client is left for the other stages.
     if (name === 'right-clocks' ? !referee.awaitsRightClocks : ending.stall !== undefined) continue;
     referee.leave(name);
-    if (referee.hasFailed) return;
+    // What the servers are stuck on, once the clients have stopped, often explains why those were not served.
+    if (referee.hasFailed && name !== 'quiet') return;
     ending.begun.push({ name, fromUs: world.nowUs });
     checks.keepDueAt(stages.slice(at));
     yield* courses[name](run, referee);

@@ -98,16 +98,15 @@ export async function probeKey(
   { attempt }: FinalOperations,
   key: string,
   write: 'put' | 'cas' | undefined,
-  { fresh, tried }: Pick<ProbeContext, 'fresh' | 'tried'>,
+  { fresh, tried, succeeded }: Pick<ProbeContext, 'fresh' | 'tried' | 'succeeded'>,
 ): Promise<unknown> {
   const read = () => attempt({ f: 'get', key });
-  const ways = tried.has('put') || tried.has('cas') ? tried : new Set([write]);
-  if (tried.has('delete') && !(await attempt({ f: 'delete', key }))) return false;
-  if (ways.has('cas')) {
-    const old = await read();
-    const reply = old && (await attempt({ f: 'cas', key, value: [old.value ?? null, fresh()] }));
-    // The read may have been stale, so the comparison need not hold.
-    if (reply === undefined) return false;
-  }
-  return (!ways.has('put') || (await attempt({ f: 'put', key, value: fresh() }))) && read();
+  const isDue = (f: string) =>
+    !succeeded.has(f) && (tried.has(f) || (f === write && !tried.has('put') && !tried.has('cas')));
+  if (isDue('delete') && !(await attempt({ f: 'delete', key }))) return false;
+  // The read may be stale, so the comparison need not hold.
+  if (isDue('cas') && !(await attempt({ f: 'cas', key, value: [(await read())?.value ?? null, fresh()] })))
+    return false;
+  if (isDue('put') && !(await attempt({ f: 'put', key, value: fresh() }))) return false;
+  return read();
 }

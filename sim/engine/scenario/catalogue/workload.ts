@@ -201,6 +201,8 @@ export interface ProbeContext<Table extends OptionTable = OptionTable, View = un
   extends ReaderContext<Table, View> {
   /** The names of the operations that clients have tried on its key. Any one of them may be stuck. */
   readonly tried: ReadonlySet<string>;
+  /** Those that have succeeded in earlier attempts of this probe. On a lossy network, several steps rarely all succeed in one go. */
+  readonly succeeded: ReadonlySet<string>;
 }
 
 /** What `generate` works with. */

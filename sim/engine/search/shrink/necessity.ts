@@ -88,7 +88,8 @@ function withTiming(
   // Shifted operations might leave a correct system too little time to recover.
   if (traits.isLiveness) return [scenario, String(number)];
   const [shifted, { base }] = retimed(scenario, parseSeed(`${number}+timing`), options.catalogue);
-  return [shifted, base];
+  // Only the check matters here, and not whether the system still serves.
+  return [{ ...shifted, probes: scenario.probes }, base];
 }
 
 /** Runs without each unusual setting, with the same timing and with others. These few runs do not depend on the budget. */

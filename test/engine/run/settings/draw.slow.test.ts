@@ -254,7 +254,7 @@ test('the script of a run has the same history, whatever its seed has drawn', as
     );
   // The latencies that `priorities` chooses depend on the order in which messages first occur.
   for (const outcome of outcomes.filter(({ seed }) => !seed.includes('priorities'))) {
-    const written = writeScenario({ ...planOf(scenario, outcome), checks: [] }, catalogue);
+    const written = writeScenario(planOf(scenario, outcome), catalogue);
     const read = readScenario(written, { file: 'script.yaml', catalogue });
     if (!read.ok) throw new Error(JSON.stringify(read.problems));
     const again = await simulate(read.scenario, outcome.seed, catalogue, pump, { record: 'full' });
