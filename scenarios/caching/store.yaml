@@ -19,4 +19,4 @@ nemesis:
   # The store has the only copy of its data, so nothing could repair corruption.
   budget: { down: none, damage: none }
 checks: [linearizable, progress: { within: 2500ms }]
-atLeast: { operations: 20, overlapping: 30%, faults: 3 }
+atLeast: { operations: 20, overlapping: 30%, faults: 3, roles: [store] }

@@ -98,14 +98,20 @@ interface CalmPeriod {
 }
 
 function calmPeriod(run: FinishedRun, withinUs: number, sinceUs: number, untilUs = Infinity): CalmPeriod {
-  const { history, retransmittedUs = 0, faultTimeline, wallClocks, orphanedLocks } = run;
+  const { history, retransmittedUs = 0, faultTimeline, wallClocks, orphanedLocks, isLossy } = run;
   const operations = history.filter(
     ({ key, callUs = 0, returnUs }) =>
       (returnUs ?? sinceUs) >= sinceUs && callUs <= untilUs && !orphanedLocks?.has(key),
   );
   const ended = operations.filter((operation) => operation.return !== null);
   const fromUs = Math.max(sinceUs, retransmittedUs);
-  const terms = { fromUs, nowUs: faultTimeline.endUs!, withinUs, areClocksWrong: wallClocks !== undefined };
+  const terms = {
+    fromUs,
+    nowUs: faultTimeline.endUs!,
+    withinUs,
+    isLossy,
+    areClocksWrong: wallClocks !== undefined,
+  };
   return { terms, operations, ended, streaks: streaksIn(ended, failureRuleOf(run), terms) };
 }
 
@@ -126,7 +132,7 @@ const recoveryUsIn = ({ terms, operations, streaks }: CalmPeriod): number =>
     ...operations
       .filter(({ callUs = 0 }, at) => at === 0 || callUs < terms.fromUs)
       .map((operation) => waitOf(operation, terms)),
-    ...streaks.filter((streak) => streak.isFirst && isTelling(streak)).map(({ lengthUs }) => lengthUs),
+    ...streaks.filter((streak) => streak.isFirst && isTelling(streak, terms)).map(({ lengthUs }) => lengthUs),
   ].reduce((longest, us) => Math.max(longest, us), 0);
 
 /** Judges the operations since the faults, and those since the final restart. During the final failovers, only a stall counts. */
@@ -178,8 +184,8 @@ const orphansOf = ({ orphanedLocks = new Set(), history }: FinishedRun): Violati
     about: { operations: [history.findLast((operation) => operation.key === key)!] },
   }));
 
-const isTooLong = (streak: Streak, { withinUs }: ProgressTerms): boolean =>
-  isTelling(streak) && streak.lengthUs > withinUs;
+const isTooLong = (streak: Streak, terms: ProgressTerms): boolean =>
+  isTelling(streak, terms) && streak.lengthUs > terms.withinUs;
 
 const breakdowns: readonly AnswerKind[] = ['none', 'error', 'disconnected'];
 const refusals: readonly AnswerKind[] = ['unavailable', 'rejected', 'failed', 'busy'];
@@ -218,7 +224,8 @@ function lackOfEvidence(run: FinishedRun, { ended, streaks, terms }: CalmPeriod)
     : [];
   const lasting = [...streaks, ...refused].filter(
     (streak) =>
-      streak.isLast && (isTelling(streak) || (!isNarrow(streak.scope) && (streak.isFirst || isScripted))),
+      streak.isLast &&
+      (isTelling(streak, terms) || (!isNarrow(streak.scope) && (streak.isFirst || isScripted))),
   );
   const stuck = refused.find((streak) => (streak.isFirst || streak.isLast) && isTooLong(streak, terms));
   if (stuck !== undefined) {

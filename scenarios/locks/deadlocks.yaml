@@ -26,4 +26,6 @@ checks:
   - promises-kept
   - progress: { within: 3s }
 atLeast: { operations: 100, overlapping: 30%, faults: 3 }
-seeds: [233] # a transfer gives up in time, although the database is slow
+seeds:
+  - 233 # a transfer gives up in time, although the database is slow
+  - 5009+majorities # a probe loses two requests in a row, which is no stall

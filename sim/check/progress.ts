@@ -14,6 +14,8 @@ export interface ProgressTerms {
   readonly nowUs: number;
   readonly withinUs: number;
   readonly areClocksWrong?: boolean;
+  /** Whether links go on losing packets. */
+  readonly isLossy?: boolean | undefined;
 }
 
 /** The operations that a streak affects: all, those of one kind, or those of one kind with one key or from one client. */
@@ -31,16 +33,16 @@ export interface Streak {
 }
 
 /** On a lossy network, fewer timeouts in a row may be chance. So may fewer failures of one of the many keys and clients. */
-const chanceFailuresMax = 9;
+export const chanceFailuresMax = 9;
 
 const isUnanswered = (operation: Operation): boolean => answerOf(operation) === 'none';
 
-/** Whether a streak has too many failures to be chance. If nothing at all has succeeded since the faults, any number will do. */
-export function isTelling({ scope, failures, isFirst }: Streak): boolean {
-  if (scope === 'all') return isFirst || failures.length >= failuresMin;
-  return isNarrow(scope) || failures.some(isUnanswered)
+/** Whether a streak has too many failures to be chance. If nothing at all has succeeded since the faults, and no link loses packets, any number will do. */
+export function isTelling({ scope, failures, isFirst }: Streak, { isLossy }: ProgressTerms): boolean {
+  const mayBeChance = isNarrow(scope) || ((scope === 'kind' || isLossy) && failures.some(isUnanswered));
+  return mayBeChance
     ? failures.length > chanceFailuresMax
-    : failures.length >= failuresMin;
+    : failures.length >= failuresMin || (scope === 'all' && isFirst);
 }
 
 export const isNarrow = (scope: StreakScope): boolean => scope === 'key' || scope === 'client';

@@ -28,7 +28,13 @@ beforeAll(async () => {
   git('init', '--quiet');
   write('.gitignore', '.skerry\nnode_modules\n');
   write('scenarios/store.mjs', readOnlyStore('null'));
-  write('scenarios/store.yaml', scenario('./store.mjs', { nodes: '1' }));
+  write(
+    'scenarios/store.yaml',
+    scenario('./store.mjs', {
+      nodes: '1',
+      workload: '{ type: kv, clients: 2, rate: 20, keys: 1, puts: 0, cas: 0, deletes: 0 }',
+    }),
+  );
   commit('a store');
   git('tag', 'v1.0');
   for (const subject of ['break the build', 'fail to fix it']) {

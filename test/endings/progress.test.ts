@@ -72,6 +72,15 @@ test.each<[string, Operation[], string]>([
   expect(standingOf(history)).toBe(expected);
 });
 
+test('on a network that loses packets, two slow timeouts in a row may be chance', () => {
+  const history = [
+    operation('put', 'timeout', 10, 12),
+    operation('put', 'timeout', 12, 14),
+    operation('put', 'ok', 14),
+  ];
+  expect(standingOf(history, { isLossy: true })).toBe('passed');
+});
+
 test('the bound counts from when TCP has retransmitted what the faults made it lose', () => {
   expect(standingOf(until('timeout', 16), { retransmittedUs: 14 * second })).toBe('passed');
 });

@@ -233,7 +233,7 @@ const plannedDurationUs = ({ scenario, phases }: DriverContext): number =>
 /** The run so far, as checks see it. */
 export function finishedRun(run: Run): FinishedRun {
   const { workload, catalogue, ending } = run;
-  const { clocks } = run.scenario;
+  const [{ clocks }, { network }] = [run.scenario, run.recovery.settings];
   const { core, phaseUs } = run.recovery;
   const { model } = workload;
   const { faults, endUs } = createFaultTimeline(run.faults.started, run.world.nowUs);
@@ -252,6 +252,7 @@ export function finishedRun(run: Run): FinishedRun {
     recoveryUs: phaseUs && { from: phaseUs.from, to: ending.begun[1]?.fromUs ?? run.world.nowUs },
     stages: ending.begun,
     readBack: ending.readBack,
+    isLossy: [network, ...network.links].some(({ loss }) => loss?.[0]),
     hadWrongClocks: run.driving.context?.hadWrongClock || clocks.skewUs > 0 || Boolean(clocks.driftPpm),
     stall: ending.stall,
     probed: ending.probed,

@@ -15,6 +15,8 @@ import { knownTimeouts, type Timescales, weightedTimeouts } from './timescales.t
 
 /** Longer timers are more likely to be chores, such as a daily compaction, than something that clients wait for. */
 const timeoutUsMax = 300_000_000;
+/** A lease that was granted while one clock was a minute ahead and another a minute behind lasts this much longer. */
+const clockErrorUsMax = 120_000_000;
 /** What nobody waits for may take longer, such as the expiry of a cached value. */
 const expiryUsMax = 7_200_000_000;
 
@@ -86,6 +88,7 @@ function patienceUs(drawn: Scenario, given: Scenario, timescales: Timescales, is
     usualUs,
     3 * longestUs(timescales, timeoutUsMax),
     2 * outageUs,
+    ...(isKnown ? [] : leasesUs.map((us) => us + clockErrorUsMax)),
     isKnown ? 0 : unknownTimeoutUs,
   );
 }

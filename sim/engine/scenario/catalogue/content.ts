@@ -109,6 +109,8 @@ export interface FinishedRun {
   readonly stages?: readonly { readonly name: Stage; readonly fromUs: number }[];
   /** The final reads and faults that were chosen for the run. */
   readonly readBack?: ReadBackKind;
+  /** Whether links lose packets even when the faults are over. */
+  readonly isLossy?: boolean;
   /** Whether a clock has ever been wrong, through a fault or a standing error. */
   readonly hadWrongClocks?: boolean;
   /** Set once a final read or a probe has gone unserved for too long. */
