@@ -44,7 +44,7 @@ export const progress = {
   options: {
     within: duration(
       progressMsDefault,
-      'The longest time for which an operation may wait, or operations may keep failing. Unless you give it, it is at least a minute for programs, and runs with random faults raise it to suit the timeouts of the system, and to at least 70 s for a protocol of your own.',
+      'The longest time for which an operation may wait, or operations may keep failing. Unless you give it, it is at least a minute, except for a built-in protocol under random faults. Those also raise it to suit the timeouts of the system.',
     ),
   },
   obligation: ({ within }) => ({

@@ -142,7 +142,7 @@ export const lock = defineWorkload({
       (!isDue('write') ||
         context.options.readers > 0 ||
         (await attempt({ f: 'write', key, value: fresh() })));
-    return (await release(operations, key, context)) && hasWorked;
+    return (await releaseAll(operations, context, [key])) && hasWorked;
   },
   handlers(context) {
     const {
@@ -246,12 +246,14 @@ export const lock = defineWorkload({
       release: async ({ f, key = '' }) => {
         const lock = heldLocks.get(key);
         if (lock === undefined) return undefined;
-        // Once clients have stopped, this operation may never begin, and one that fails is repeated.
+        const needsRelease = !options.expires || lock.remaining() === Number.POSITIVE_INFINITY;
+        // Once clients have stopped, this operation may never begin.
         const reply = await operate({ f, key }, async () => {
           heldLocks.delete(key);
           return { ok: await locks.release(lock) };
         });
-        if (reply === undefined && haveStopped?.()) heldLocks.set(key, lock);
+        // A release that has failed is repeated if nothing else would free the lock, or the probes would have to wait for it.
+        if (reply === undefined && (needsRelease || haveStopped?.())) heldLocks.set(key, lock);
         return reply;
       },
       unlock: async ({ f, key = '' }) =>
@@ -290,6 +292,14 @@ export const lock = defineWorkload({
         await sleep(drawnMs(random, options.hold, 'hold'));
       }
       await ask({ f: 'release', key });
+      for (
+        let left = releasePausesMs.length;
+        left > 0 && view.unreleased().includes(key);
+        left -= Number(isRecovering())
+      ) {
+        await sleep(releasePausesMs.at(-1)!);
+        await ask({ f: 'release', key }, optional);
+      }
     }
   },
 });
@@ -305,21 +315,18 @@ type Releasing = Pick<ReaderContext<OptionTable, { unreleased(): string[] }>, 'v
 /** The pauses before a release is tried again. It is not repeated for ever, because that of an expired lock may always be refused. */
 const releasePausesMs = [25, 100, 400];
 
-/** Resolves with whether the release was answered. */
-async function release(
+/** Resolves with whether all releases were answered. */
+async function releaseAll(
   { attempt }: FinalOperations<'release'>,
-  key: string,
-  { sleep }: Releasing,
+  { view, sleep }: Releasing,
+  keys = view.unreleased(),
 ): Promise<boolean> {
   for (const pauseMs of releasePausesMs) {
-    if (await attempt({ f: 'release', key })) return true;
+    for (const key of keys) await attempt({ f: 'release', key });
+    if (!view.unreleased().some((key) => keys.includes(key))) return true;
     await sleep(pauseMs);
   }
   return false;
-}
-
-async function releaseAll(operations: FinalOperations<'release'>, context: Releasing): Promise<void> {
-  for (const key of context.view.unreleased()) await release(operations, key, context);
 }
 
 /** A lock without a lease counts as one that has ended, because nobody can outstay it. */

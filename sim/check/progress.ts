@@ -5,7 +5,7 @@ import { groupBy } from './collections.ts';
 import type { History, Operation } from './history.ts';
 import { failuresMin } from './invariants/serving.ts';
 import { counted, showUs } from './plain.ts';
-import { failed, passed, shownByOperations, type Verdict, type Violation } from './verdict.ts';
+import { failed, passed, pending, shownByOperations, type Verdict, type Violation } from './verdict.ts';
 import { endOfFaults, namedWithKey, wayOf } from './wording.ts';
 
 export interface ProgressTerms {
@@ -182,10 +182,13 @@ export function mostlyAnswered(
   ended: History,
   { fromUs, nowUs, withinUs, areClocksWrong }: ProgressTerms,
 ): Verdict {
-  const due = ended.filter(({ callUs = 0 }) => callUs >= fromUs + withinUs);
+  const isDue = nowUs > fromUs + withinUs;
+  const sinceUs = isDue ? fromUs + withinUs : (fromUs + nowUs) / 2;
+  const due = ended.filter(({ callUs = 0 }) => callUs >= sinceUs);
   const unanswered = due.filter(isUnanswered);
   if (unanswered.length <= Math.max(chanceFailuresMax, due.length / 2)) return passed;
-  const message = `${unanswered.length} of ${counted(due.length, 'operation')} since ${showUs(fromUs + withinUs)} ended without an answer, although ${endOfFaults(fromUs, areClocksWrong)}`;
+  if (!isDue) return pending('most operations still got no answer when the run ended');
+  const message = `${unanswered.length} of ${counted(due.length, 'operation')} since ${showUs(sinceUs)} ended without an answer, although ${endOfFaults(fromUs, areClocksWrong)}`;
   return failed({
     check,
     message,

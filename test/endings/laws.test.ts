@@ -89,7 +89,7 @@ const anyFile = fc.record({
   readBack: fc.constantFrom('reads', 'restart'),
 });
 const anySeed = fc.integer({ min: 1, max: 1000 }).map(String);
-const someChecks = ['linearizable', 'progress', { 'fresh-at-rest': { settle: '1s' } }];
+const someChecks = ['linearizable', { progress: { within: '3s' } }, { 'fresh-at-rest': { settle: '1s' } }];
 const fewRuns = { numRuns: 40 };
 
 /** Adds one of these checks to a whole run. */

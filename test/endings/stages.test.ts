@@ -1,6 +1,7 @@
 /** The stages at the end of a run, in whole runs of a small store. */
 import { describe, expect, test } from 'vitest';
 import { createCatalogue, type Outcome } from '../../sim/engine/index.ts';
+import { withAskedReadBack } from '../../sim/engine/scenario/notation/stages.ts';
 import { type Ailment, crash, healthy, parsed, runOf, shortRunOf, stepBack, workload } from './store.ts';
 
 const resultsOf = ({ checks }: Outcome) => Object.values(checks).map(({ is }) => is);
@@ -9,7 +10,7 @@ const finalOperations = ({ record, operations }: Outcome) =>
 const readOnly: Ailment = ({ f, restarts }) => f === 'put' && restarts === 1 && 'refuse';
 const put = { client: 'c1', at: '100ms', f: 'put', key: 'a', value: 1 };
 const scripted = { workload: { ...workload, script: [put] } };
-const progress = { checks: ['progress'] };
+const progress = { checks: [{ progress: { within: '3s' } }] };
 
 describe('probes', () => {
   test.each([
@@ -158,6 +159,18 @@ test('copies may live in memory, unless the scenario asks for a restart of all s
     endings.push(`${record!.ending.readBack} ${verdict}`);
   }
   expect(endings).toContain('power-failure passed');
+});
+
+test.each([
+  ['linearizable', 'restart'],
+  ['convergence', 'reads'],
+  ['tight', 'reads'],
+  ['ticket-expires', undefined],
+])('a saved plan with the check %s turns the restart that its seed has drawn into %s', (check, expected) => {
+  const parsing = parsed({ checks: [check] });
+  expect(
+    parsing.ok && withAskedReadBack({ ...parsing.scenario, readBack: 'restart' }, parsing.catalogue).readBack,
+  ).toBe(expected);
 });
 
 describe('while the wall clock is behind', () => {

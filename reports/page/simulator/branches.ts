@@ -4,9 +4,11 @@ import type { Outcome } from '../../../sim/engine/run/outcome.ts';
 import { firstDifference, planOf } from '../../../sim/engine/run/plan.ts';
 import type { Catalogue } from '../../../sim/engine/scenario/catalogue/catalogue.ts';
 import { lackOf } from '../../../sim/engine/scenario/catalogue/facts.ts';
+import { withAskedReadBack } from '../../../sim/engine/scenario/notation/stages.ts';
 import { formatScenario } from '../../../sim/engine/scenario/notation/write.ts';
 import { nothingRequired } from '../../../sim/engine/scenario/regression.ts';
 import type { CheckSpec, Scenario } from '../../../sim/engine/scenario/scenario.ts';
+import { drawsReadBack } from '../../../sim/engine/scenario/scenario.ts';
 import { jsonFinding } from '../../formats/json.ts';
 import { planDifferenceTexts } from '../../words/plans.ts';
 import { withActions } from '../cluster/actions.ts';
@@ -64,7 +66,9 @@ export class PlaygroundBranches {
       const { facts } = this.#catalogue.checks.get(name)!;
       return facts === undefined || !lackOf(facts, new Set(original.reportedFacts))?.isPartial;
     };
-    const { planned: _, ...script } = plan;
+    const { planned: _, ...script } = drawsReadBack(scenario)
+      ? withAskedReadBack(plan, this.#catalogue)
+      : plan;
     const patient = {
       ...script,
       checks: plan.checks.filter(hasItsFacts),

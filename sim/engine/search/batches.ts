@@ -52,6 +52,8 @@ const runsPerBatchSeed = 8;
 /** Whether a sweep with this plan stops at an outcome. */
 export function endsSweep(scenario: Scenario, plan: Omit<SeedPlan, 'seeds'>, outcome: Outcome): boolean {
   if (hasLostDatabase(outcome.reasons) || lacksMethod(outcome.reasons)) return true;
+  // Further timings of a regression test would each wait as long for a system that does not serve.
+  if (scenario.regression && outcome.reasons.some(({ type }) => type === 'unanswered-probes')) return true;
   if (plan.bail && (outcome.nondeterminismSource ?? outcome.unsupported) !== undefined) return true;
   const stopsAtFailure = plan.bail === true || plan.untilFailure === true;
   return stopsAtFailure && outcome.verdict === 'failed' && !isTolerated(scenario, plan, outcome);

@@ -12,17 +12,20 @@ import type { FunctionCaller, Returned } from './caller.ts';
 
 /** How often a client that goes on after its work looks whether it may stop. */
 const looksPerNotice = 50;
+const releaseAgainMs = 400;
 
 /** It holds a lock from the return of `acquire` until it is done, is told that it has lost it, or its process ends. */
 export class MutexClient {
   readonly #caller: FunctionCaller;
   readonly #session: Session;
   readonly #locks: LockLog;
+  readonly #expires: boolean;
   #hold: LockHold | undefined;
 
   constructor({ run, operate }: HandlerContext, caller: FunctionCaller) {
     this.#caller = caller;
     this.#session = { operate };
+    this.#expires = run.options.expires !== false;
     this.#locks = run.locks!;
     // A lease expires in a database, where no timer shows it. It has to outlast the work, so faults aim for such times.
     const { holdUs, leaseUs = 2 * holdUs } = this.#locks.terms;
@@ -94,19 +97,30 @@ export class MutexClient {
       return reply;
     }
     log(isLost ? 'is told that it has lost the lock' : 'releases the lock');
-    const release: LockHold['release'] = { fromUs: host.run.nowUs };
-    hold.release = release;
-    // A release may take effect long after the client has stopped waiting for it.
-    const released = caller.callOn(hold.machine, 'release', [key, lock]).finally(() => {
-      release.toUs = host.run.nowUs;
-    });
-    await caller.within(caller.timeoutMs, released).catch((error) => {
-      // A release is no operation of the session, which would report a bug.
-      const bug = programmingErrorIn(error);
-      if (bug !== undefined) throw bug;
-      log('cannot release the lock', { error: error.output ?? 'no answer in time' });
-    });
+    hold.release = { fromUs: host.run.nowUs };
+    // Nothing else would free a lock that does not expire.
+    while (!(await this.#release(hold, lock)) && !this.#expires && process.isRunning)
+      await host.clock.sleep(releaseAgainMs);
     return reply;
+  }
+
+  /** Resolves with whether the release was answered in time. It may take effect long after that. */
+  async #release({ machine, key, release }: LockHold, lock: unknown): Promise<boolean> {
+    const caller = this.#caller;
+    release!.toUs = undefined;
+    const released = caller.callOn(machine, 'release', [key, lock]).finally(() => {
+      release!.toUs = caller.host.run.nowUs;
+    });
+    return caller.within(caller.timeoutMs, released).then(
+      () => true,
+      (error) => {
+        // A release is no operation of the session, which would report a bug.
+        const bug = programmingErrorIn(error);
+        if (bug !== undefined) throw bug;
+        caller.host.log('cannot release the lock', { key, error: error.output ?? 'no answer in time' });
+        return false;
+      },
+    );
   }
 
   async #work(hold: LockHold, process: Exporter): Promise<void> {

@@ -20,7 +20,7 @@ import { clientIds } from '../../engine/scenario/hosts.ts';
 import { variables } from '../../engine/scenario/machines/variables.ts';
 import { text } from '../../engine/scenario/notation/values.ts';
 import type { Issue } from '../../engine/scenario/problem.ts';
-import { programProgressMs } from '../../engine/scenario/progress-bound.ts';
+import { patientProgressMs } from '../../engine/scenario/progress-bound.ts';
 import type { WorkloadSpec } from '../../engine/scenario/scenario.ts';
 import { timeoutOption } from '../../engine/scenario/temporary.ts';
 import { deepCopyOf } from '../../engine/world/machines/copy.ts';
@@ -70,7 +70,7 @@ function forPrograms(workload: Omit<ConfiguredWorkload, 'needs'>): Workload {
   const configure = ({ options: { hold = 0, lease = 0, notice = 0 } }: WorkloadSpec) => ({
     ...listed,
     isWrite,
-    checkOptions: { progress: { within: programProgressMs + Number(hold) + Number(lease) + Number(notice) } },
+    checkOptions: { progress: { within: patientProgressMs + Number(hold) + Number(lease) + Number(notice) } },
   });
   const check = ({ settings = {} }: WorkloadSpec): Issue[] =>
     'env' in settings && !('run' in settings)

@@ -106,9 +106,7 @@ export class FailureFileError extends Error {
   }
 }
 
-const schemaNumber = 5;
-/** These files can still be read, but some workloads have changed since, so their runs may differ. */
-const schemaBeforePlans = 4;
+const schemaNumber = 6;
 const word = z.string();
 const count = z.number().int().nonnegative();
 
@@ -156,7 +154,7 @@ const StoredSmallest = z.object({
 });
 
 const Stored = z.object({
-  schema: z.literal([schemaBeforePlans, schemaNumber]),
+  schema: z.literal(schemaNumber),
   tool: z.literal('skerry'),
   version: word,
   node: word.optional(),
@@ -344,7 +342,7 @@ function parseFailure(text: string, file: string): Failure {
     const reason = `it was written by skerry ${writer}, which is newer than this one (${version()})`;
     throw new FailureFileError(file, 'newer-version', `${reason}; update skerry to replay it`);
   }
-  if (typeof schema === 'number' && schema < schemaBeforePlans) {
+  if (typeof schema === 'number' && schema < schemaNumber) {
     const reason =
       'it has a format that this version of skerry no longer reads; run its scenario again to get a new one';
     throw new FailureFileError(file, 'older-version', reason);
@@ -379,7 +377,6 @@ function parseFailure(text: string, file: string): Failure {
   const value = scenario.value as unknown as Scenario;
   return {
     ...rest,
-    ...(schema === schemaBeforePlans && { version: `${rest.version} (before its workloads were rewritten)` }),
     scenario: { ...scenario, value },
     ...(services && { services: withReplies(services, (text) => unmasked(text, folder)) }),
     ...(shrunk !== undefined && { shrunk: unpackShrunk(shrunk, file) }),

@@ -53,9 +53,9 @@ async function reportIn(path: string): Promise<JsonReport> {
       'skerry run … --reporter json:PATH writes one.',
     );
   }
-  if (report.sweeps.every(({ origin }) => origin !== undefined)) return report as JsonReport;
+  if (report.sweeps.every(({ origin, checks }) => origin && checks)) return report as JsonReport;
   throw new UsageError(
-    `${path} does not say what was run, so it cannot be merged`,
+    `${path} does not say what was run and checked, so it cannot be merged`,
     `Use reports from skerry run; this one was written by another command, or by skerry ${report.version}.`,
   );
 }

@@ -90,7 +90,7 @@ export class Generators {
   readonly #run: WorkloadContext;
   readonly #shared = new Map<unknown, unknown>();
   readonly #fresh = freshValues(0);
-  readonly #freshInFinalReads = freshValues(freshBlock);
+  readonly #freshAtTheEnd = freshValues(freshBlock);
   #groups = 0;
 
   constructor(workload: Workload, run: WorkloadContext) {
@@ -113,7 +113,7 @@ export class Generators {
       onSleep?.(ms);
       return host.clock.sleep(ms);
     };
-    return { view, options, keys, elapsedMs, sleep, fresh: this.#freshInFinalReads };
+    return { view, options, keys, elapsedMs, sleep, fresh: this.#freshAtTheEnd };
   }
 
   #generate({ host, view }: StartedClient, controls: GeneratorControls, concurrency: number) {

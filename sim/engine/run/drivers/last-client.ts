@@ -22,6 +22,9 @@ const attemptsPerClient = 3;
 /** A client file chooses its servers itself, so it reads this many times for each server in order to meet all of them. */
 const clientFileRounds = 4;
 
+/** A regression test no longer has the bound of its scenario, which may have allowed for long leases. */
+const regressionPatienceUs = 600_000_000;
+
 export class WorkloadLastClient implements LastClient {
   lastServer = '';
   readonly #run: DriverContext;
@@ -40,7 +43,9 @@ export class WorkloadLastClient implements LastClient {
   constructor(clients: Clients) {
     this.#run = clients.run;
     this.#clients = clients;
-    this.#patienceUs = progressBoundUs(clients.run.scenario.checks) ?? unknownTimeoutUs;
+    const { checks, regression, probes } = clients.run.scenario;
+    this.#patienceUs =
+      progressBoundUs(checks) ?? (regression && probes ? regressionPatienceUs : unknownTimeoutUs);
   }
 
   windDown(): void {
@@ -197,7 +202,7 @@ export class WorkloadLastClient implements LastClient {
   }
 
   async #probeKey(key: string, tried: ReadonlySet<string>): Promise<void> {
-    const succeeded = new Set<string>();
+    const [succeeded, steps] = [new Set<string>(), new Set<string>()];
     this.#waitAnew();
     await this.#retry(this.#machine!, async (failures) => {
       if (failures > 0) await this.#handOver(failures % attemptsPerClient === 0);
@@ -206,7 +211,9 @@ export class WorkloadLastClient implements LastClient {
         const reply = await this.#attempt(machine, command);
         if (reply === undefined) return undefined;
         // Each step has the whole bound, but repeating one that has worked before gains no time.
-        if (failures === 0 || (reply.ok !== false && !succeeded.has(command.f))) this.#waitAnew();
+        const step = `${command.f} ${command.key}`;
+        if (reply.ok !== false && !steps.has(step)) this.#waitAnew();
+        steps.add(step);
         succeeded.add(command.f);
         return reply;
       });

@@ -204,7 +204,7 @@ export class Referee {
     const [quiet, reads] = ending.begun.slice(-2);
     const delayUs = reads!.fromUs - Math.max(quiet!.fromUs, recovery.settledUs);
     if (delayUs <= 1000 * patienceMs) return undefined;
-    return `another check put off the final reads by ${showUs(delayUs)}, so nothing shows that this one held in time; let it wait as long`;
+    return `another check put off the final reads by ${showUs(delayUs)}, so nothing shows that this one held in time; raise its option settle, or its patienceMs, to that time`;
   }
 
   #record(

@@ -92,7 +92,7 @@ export const keyName = (index: number): string =>
 
 /**
  * The probe of a key-value store: it writes a key in each way that clients have, and then reads it.
- * @param write the way to use if clients have not written it; undefined for a workload that only reads
+ * @param write the way to use even if no client has; undefined for a workload that only reads
  */
 export async function probeKey(
   { attempt }: FinalOperations,
@@ -101,12 +101,14 @@ export async function probeKey(
   { fresh, tried, succeeded }: Pick<ProbeContext, 'fresh' | 'tried' | 'succeeded'>,
 ): Promise<unknown> {
   const read = () => attempt({ f: 'get', key });
-  const isDue = (f: string) =>
-    !succeeded.has(f) && (tried.has(f) || (f === write && !tried.has('put') && !tried.has('cas')));
+  const isDue = (f: string) => (tried.has(f) || f === write) && !succeeded.has(f);
   if (isDue('delete') && !(await attempt({ f: 'delete', key }))) return false;
-  // The read may be stale, so the comparison need not hold.
-  if (isDue('cas') && !(await attempt({ f: 'cas', key, value: [(await read())?.value ?? null, fresh()] })))
-    return false;
+  // The put comes before the cas, which a store may refuse for a key without a value.
   if (isDue('put') && !(await attempt({ f: 'put', key, value: fresh() }))) return false;
+  if (isDue('cas')) {
+    // The read may be stale, so the comparison need not hold.
+    const old = await read();
+    if (!(old && (await attempt({ f: 'cas', key, value: [old.value ?? null, fresh()] })))) return false;
+  }
   return read();
 }

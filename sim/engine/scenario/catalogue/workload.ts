@@ -89,10 +89,9 @@ export interface WorkloadDefinition<Client, Table extends OptionTable, Name exte
     context: ReaderContext<NoInfer<Table>, NoInfer<View>>,
   ): Promise<unknown>;
   /**
-   * Does the workload's real work once on one key, and resolves with a truthy value, other than a reply with `ok: false`, if that has succeeded.
-   * It is called at the end of a
-   * run, when no other client is active, and must only ask for what a correct system has to grant. It is repeated until it succeeds, or the
-   * time of the check `progress` is up, which then fails.
+   * Does the workload's real work once on one key. It has succeeded if it resolves with a truthy value, other than a reply with `ok: false`.
+   * It is called at the end of a run, when no other client is active, and must only ask for what a correct system has to grant. It is
+   * repeated until it succeeds, or the time of the check `progress` is up, which then fails.
    */
   probe?(
     operations: FinalOperations<NoInfer<Name>>,

@@ -7,7 +7,7 @@ import type { Check } from '../catalogue/content.ts';
 import { obligationOf } from '../catalogue/obligation.ts';
 import type { Workload } from '../catalogue/workload.ts';
 import type { Issue, Path, ProblemDetails } from '../problem.ts';
-import { progressCheck } from '../progress-bound.ts';
+import { patientProgressMs, progressCheck } from '../progress-bound.ts';
 import { removalHint } from '../removed.ts';
 import type { CheckSpec } from '../scenario.ts';
 import { isComparedSerially } from '../self-model.ts';
@@ -159,6 +159,13 @@ class CheckResolver {
     const { values, issues } = readOptions(given, { ...Object.fromEntries(others), ...table }, path);
     this.#issues.push(...issues);
     const options = { ...values, ...(Object.keys(given).length === 0 && implied?.[check.name]) };
+    const { nemesis, machines } = this.#sections;
+    if (
+      check.name === progressCheck &&
+      !('within' in given) &&
+      !(nemesis && isBuiltIn({ machines }, this.#catalogue))
+    )
+      options.within = Math.max(Number(options.within), patientProgressMs);
     const { shorthand } = found;
     if (shorthand !== undefined && !(shorthand in given) && !options[shorthand]) {
       const hint = `write ${check.name}: [term, slots.*.promised], with names from host.expose`;

@@ -1,10 +1,11 @@
 /** Rejects a stage that a scenario asks for, if it cannot take place or no check would judge it. It would suggest a guarantee that nothing tests. */
 import type { Catalogue } from '../catalogue/catalogue.ts';
-import { obligationOf, type Stage } from '../catalogue/obligation.ts';
+import { type Obligation, obligationOf, type Stage } from '../catalogue/obligation.ts';
+import { restartsAll } from '../catalogue/stall.ts';
 import type { Workload } from '../catalogue/workload.ts';
 import type { Issue } from '../problem.ts';
 import { progressCheck } from '../progress-bound.ts';
-import type { CheckSpec } from '../scenario.ts';
+import type { CheckSpec, Scenario } from '../scenario.ts';
 import { isComparedSerially } from '../self-model.ts';
 import { readsBack } from './defaults.ts';
 import type { Sections } from './schema.ts';
@@ -19,14 +20,11 @@ export function stageIssues(
   const issues: Issue[] = [];
   const reject = (key: string, message: string, hint = 'remove it') =>
     issues.push({ path: [key], code: 'no-effect', message, hint });
-  // A shrunk failure keeps only the check that it violates, which may be one that every run has.
+  // A regression test is exempt, since its check may be one that no scenario lists, such as `no-uncaught-error`.
   const isJudged = (stage: Stage) =>
     regression !== undefined ||
     (invariants !== undefined && stage !== 'probes') ||
-    checks.some(({ name, options }) => {
-      const check = catalogue.checks.get(name)!;
-      return check.kind !== 'sometimes' && obligationOf(check, options).due.includes(stage);
-    });
+    obligationsOf(checks, catalogue).some(({ due }) => due.includes(stage));
 
   if (readBack !== undefined && machines !== undefined && !readsBack(machines, sections.workload!)) {
     const other = isComparedSerially(workload) ? 'model: self' : 'machines that are not a cluster';
@@ -59,3 +57,26 @@ export function stageIssues(
   }
   return issues;
 }
+
+/**
+ * The plan of a run, as a scenario that asks for its final reads. What the seed had drawn is made milder if that would be an error, or would
+ * demand durability of a check that allows data to be kept in memory.
+ */
+export function withAskedReadBack(plan: Scenario, catalogue: Catalogue): Scenario {
+  const obligations = obligationsOf(plan.checks, catalogue);
+  const isVolatile =
+    plan.regression === 'invariants' || obligations.some(({ mayBeVolatile }) => mayBeVolatile);
+  if (plan.regression !== undefined || obligations.some(({ due }) => due.includes('final-faults')))
+    return isVolatile && restartsAll(plan.readBack) ? { ...plan, readBack: 'reads' } : plan;
+  const { readBack, ...rest } = plan;
+  return readBack && obligations.some(({ due }) => due.includes('reads'))
+    ? { ...rest, readBack: 'reads' }
+    : rest;
+}
+
+/** Coverage points judge nothing. */
+const obligationsOf = (checks: readonly CheckSpec[], catalogue: Catalogue): Obligation[] =>
+  checks.flatMap(({ name, options }) => {
+    const check = catalogue.checks.get(name)!;
+    return check.kind === 'sometimes' ? [] : obligationOf(check, options);
+  });

@@ -11,7 +11,9 @@ import type { ChosenSetting } from '../../run/settings/chosen.ts';
 import { classOf } from '../../scenario/catalogue/obligation.ts';
 import { isClient } from '../../scenario/hosts.ts';
 import type { Scenario, ScriptedOperation } from '../../scenario/index.ts';
+import { withAskedReadBack } from '../../scenario/notation/stages.ts';
 import { asRegression } from '../../scenario/regression.ts';
+import { drawsReadBack } from '../../scenario/scenario.ts';
 import { checksIn } from '../../scenario/standby-checks.ts';
 import { methodOf } from '../method.ts';
 import { parseSeed } from '../seed.ts';
@@ -102,8 +104,14 @@ async function shrinkPlan(
 ): Promise<Shrunk | undefined> {
   const { check } = outcome.violations[0]!;
   const settings = outcome.record?.settings ?? [];
-  const planWith = (some: readonly ChosenSetting[]) =>
-    asRegression(withScript(faultPlanOf(scenario, outcome, some), script), check, options.catalogue);
+  const planWith = (some: readonly ChosenSetting[]) => {
+    const test = asRegression(
+      withScript(faultPlanOf(scenario, outcome, some), script),
+      check,
+      options.catalogue,
+    );
+    return drawsReadBack(scenario) ? withAskedReadBack(test, options.catalogue) : test;
+  };
   const plan = planWith(settings);
   const shrinker = new Shrinker({ scenario: plan, drawnSettings: settings.length }, outcome, trial, options);
   const { traits, spending } = shrinker;

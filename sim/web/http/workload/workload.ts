@@ -10,7 +10,7 @@ import {
   type Workload,
   type WorkloadContext,
 } from '../../../engine/scenario/catalogue/workload.ts';
-import { programProgressMs } from '../../../engine/scenario/progress-bound.ts';
+import { patientProgressMs } from '../../../engine/scenario/progress-bound.ts';
 import type { WorkloadSpec } from '../../../engine/scenario/scenario.ts';
 import { isComparedSerially } from '../../../engine/scenario/self-model.ts';
 import { timeoutOption } from '../../../engine/scenario/temporary.ts';
@@ -55,7 +55,7 @@ const unconfigured: Workload<ProgramClient> = defineWorkload({
     writes: writesOption,
   },
   checks: ['connections-returned', 'requests-answered', 'progress', 'graceful-shutdown'],
-  checkOptions: { ...patientAnswers, progress: { within: programProgressMs } },
+  checkOptions: { ...patientAnswers, progress: { within: patientProgressMs } },
   handlers: () => ({}),
   async generate() {},
 });
