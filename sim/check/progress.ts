@@ -30,15 +30,23 @@ export interface Streak {
   /** Whether nothing in its scope had succeeded before it, and whether nothing has since. */
   readonly isFirst: boolean;
   readonly isLast: boolean;
+  /** Whether a tenth of the operations that are not part of it have timed out. */
+  readonly isAmidTimeouts?: boolean;
 }
 
 /** On a lossy network, fewer timeouts in a row may be chance. So may fewer failures of one of the many keys and clients. */
-export const chanceFailuresMax = 9;
+const chanceFailuresMax = 9;
+/** The same for a system in which many operations time out anyway. */
+export const flakyFailuresMax = 29;
 
 const isUnanswered = (operation: Operation): boolean => answerOf(operation) === 'none';
 
 /** Whether a streak has too many failures to be chance. If nothing at all has succeeded since the faults, and no link loses packets, any number will do. */
-export function isTelling({ scope, failures, isFirst }: Streak, { isLossy }: ProgressTerms): boolean {
+export function isTelling(
+  { scope, failures, isFirst, isAmidTimeouts }: Streak,
+  { isLossy }: ProgressTerms,
+): boolean {
+  if (isLossy && isAmidTimeouts && failures.some(isUnanswered)) return failures.length > flakyFailuresMax;
   const mayBeChance = isNarrow(scope) || ((scope === 'kind' || isLossy) && failures.some(isUnanswered));
   return mayBeChance
     ? failures.length > chanceFailuresMax
@@ -64,6 +72,7 @@ export function streaksIn(
     kinds.flatMap((kind) => [...groupBy(kind, (each) => each[field]).values()]);
   const groups = { all: [inOrder], kind: kinds, key: split('key'), client: split('client') };
   const streaks: Streak[] = [];
+  const timeouts = ended.filter(isUnanswered).length;
   for (const scope of ['all', 'kind', 'key', 'client'] as const) {
     for (const group of groups[scope]) {
       let first = 0;
@@ -76,9 +85,12 @@ export function streaksIn(
             group[first - 1]?.returnUs ?? 0,
             terms,
           );
+          const failures = group.slice(first, at);
+          const otherTimeouts = timeouts - failures.filter(isUnanswered).length;
           streaks.push({
             scope,
-            failures: group.slice(first, at),
+            failures,
+            isAmidTimeouts: 10 * otherTimeouts > ended.length - failures.length,
             lengthUs,
             isFirst: first === 0,
             isLast: at === group.length,
@@ -120,7 +132,16 @@ export function joinedFirstStreaks(streaks: readonly Streak[], terms: ProgressTe
   const failures = parts.flatMap((part) => part.failures).sort((left, right) => left.call - right.call);
   const sumUs = parts.reduce((sum, part) => sum + part.lengthUs, 0);
   const lengthUs = Math.min(sumUs, timeSpentOn(failures, failures.length, 0, terms));
-  return [{ scope: 'all', failures, lengthUs, isFirst: true, isLast: false }];
+  return [
+    {
+      scope: 'all',
+      failures,
+      lengthUs,
+      isFirst: true,
+      isLast: false,
+      isAmidTimeouts: parts.some((part) => part.isAmidTimeouts),
+    },
+  ];
 }
 
 /** How long an operation has kept its client waiting since the faults. */

@@ -81,6 +81,13 @@ test('on a network that loses packets, two slow timeouts in a row may be chance'
   expect(standingOf(history, { isLossy: true })).toBe('passed');
 });
 
+test('if many operations time out on such a network, it takes more of them in a row', () => {
+  const others = [...reads, ...series('get', 'timeout', 10, 14)];
+  const lossy = (history: Operation[]) => standingOf(history, { isLossy: true });
+  expect(lossy([...reads, ...until('timeout', 14)])).toBe('failed');
+  expect([14, 17].map((to) => lossy([...others, ...until('timeout', to)]))).toEqual(['passed', 'failed']);
+});
+
 test('the bound counts from when TCP has retransmitted what the faults made it lose', () => {
   expect(standingOf(until('timeout', 16), { retransmittedUs: 14 * second })).toBe('passed');
 });

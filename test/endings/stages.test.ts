@@ -109,6 +109,11 @@ describe('probes', () => {
   });
 });
 
+test('a protocol of a user gets a minute to recover, like a program', async () => {
+  const slow: Ailment = (moment) => moment.upMs < 50_000 && readOnly(moment);
+  expect((await runOf(slow, { checks: ['progress'], readBack: 'restart' })).verdict).toBe('passed');
+});
+
 test('a check does not pass on time that the run has spent waiting for another', async () => {
   expect(resultsOf(await runOf(healthy, { checks: ['tight'] }))).toEqual(['violated']);
   expect(resultsOf(await runOf(healthy, { checks: ['tight', 'loose'] }))).toEqual(['undecided', 'held']);

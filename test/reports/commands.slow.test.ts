@@ -29,7 +29,7 @@ const files = {
   'list.json': '[]',
   'report.json': '{ "tool": "skerry", "results": [] }',
   'newer.json': '{ "tool": "skerry", "schema": 99, "version": "9.0.0" }',
-  'damaged.json': '{ "tool": "skerry", "schema": 4, "version": "0.1.0" }',
+  'damaged.json': '{ "tool": "skerry", "schema": 6, "version": "0.1.0" }',
 };
 
 const home = process.cwd();

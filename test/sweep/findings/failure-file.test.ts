@@ -112,7 +112,7 @@ test('other files are rejected', async () => {
     ['{ "tool": "other" }', 'other'],
     ['[]', 'other'],
     ['{ "tool": "skerry", "results": [] }', 'other'],
-    [edited((stored) => Object.assign(stored, { schema: 6, version: '9.0.0' })), 'newer-version'],
+    [edited((stored) => Object.assign(stored, { schema: 7, version: '9.0.0' })), 'newer-version'],
     [edited((stored) => Object.assign(stored, { schema: 5 })), 'older-version'],
     [edited((stored) => Object.assign(stored, { events: -1 })), 'damaged'],
   ];

@@ -3,7 +3,7 @@
 import { isThrottled } from '../../../check/answers.ts';
 import { groupBy } from '../../../check/collections.ts';
 import type { History, Operation } from '../../../check/index.ts';
-import { chanceFailuresMax } from '../../../check/progress.ts';
+import { flakyFailuresMax } from '../../../check/progress.ts';
 import type { ClientCommand, Reply } from '../../scenario/catalogue/session.ts';
 import { type FinalOperations, keysIn } from '../../scenario/catalogue/workload.ts';
 import { isClusterOfPrograms } from '../../scenario/cluster.ts';
@@ -92,7 +92,7 @@ export class WorkloadLastClient implements LastClient {
       // A few lost packets and long timeouts can use up the time by chance.
       const isStillTrying =
         world.nowUs - (failures.at(-1)?.callUs ?? -Infinity) <= this.#patienceUs + this.#pauseUsMax;
-      if (isStillTrying && failures.length <= chanceFailuresMax)
+      if (isStillTrying && failures.length <= flakyFailuresMax)
         return void world.at(world.nowUs + this.#pauseUsMax, watchDeadline);
       ending.stall = {
         stage: ending.stage!,
