@@ -66,7 +66,12 @@ describe('all-or-nothing', () => {
   test('judges the reads after the final faults by themselves', () => {
     const steps = [booking('info'), ...booked([], [], 11_000_000), ...booked([1], [])];
     expect(
-      verdictOf(allOrNothing, book, steps, { stages: [{ name: 'final-faults', fromUs: 12_000_000 }] }),
+      verdictOf(allOrNothing, book, steps, {
+        stages: [
+          { name: 'reads', fromUs: 0 },
+          { name: 'final-faults', fromUs: 12_000_000 },
+        ],
+      }),
     ).toBe('failed');
   });
 

@@ -84,7 +84,10 @@ describe('commits-kept', () => {
       const reads = [[1, 2], found].map((list) => ({ ...txn(r('x', list)), key: 'x' }));
       const run = {
         history: historyOf([...appends, ...reads]),
-        stages: [{ name: 'final-faults', fromUs: 2_500_000 }],
+        stages: [
+          { name: 'reads', fromUs: 0 },
+          { name: 'final-faults', fromUs: 2_500_000 },
+        ],
       };
       return kept!.judge(run as never, {}).verdict;
     };
