@@ -219,7 +219,8 @@ export const lock = defineWorkload({
         if (lock === undefined || lock.remaining() === 0) return undefined;
         const workMs = drawnMs(host.random, options.work, 'work');
         if (workMs > 0) await host.clock.sleep(workMs);
-        if (lock.isShared) return undefined;
+        // When clients stop, they release their locks without waiting for this work.
+        if (lock.isShared || (haveStopped?.() && heldLocks.get(key) !== lock)) return undefined;
         return operate({ f, key, value }, async () => {
           await resource.write(lock, value as number);
           return {};

@@ -88,7 +88,7 @@ export class Recorder {
 
   /**
    * Lets the operations of a task through, even if clients have been told to stop: those that it starts at once, and until it has ended,
-   * any that its client starts while it has no other one open.
+   * those that its client starts later, one at a time.
    */
   async admitting<T>(host: HostId, task: () => Promise<T>): Promise<T> {
     const { isClosed, length } = this;
@@ -120,12 +120,14 @@ export class Recorder {
   /** Checkers take the operations of a process or session to be in sequence, so one that overlaps another gets others. */
   session(host: Host<never>): Session {
     const idle = [this.#sequence(host)];
-    return {
-      operate: (invocation, run) =>
-        this.isClosed && (!this.#admitted.has(host.id) || this.isWaiting(host.id))
-          ? neverSettles()
-          : (idle.pop() ?? this.#sequence(host))(invocation, run, idle),
+    const operate: Session['operate'] = (invocation, run) => {
+      if (this.isClosed && !this.admits(host.id)) return neverSettles();
+      // While the admitted task slept, a handler from before the stop may have started an operation.
+      if (this.isClosed && this.isWaiting(host.id))
+        return host.clock.sleep(10).then(() => operate(invocation, run));
+      return (idle.pop() ?? this.#sequence(host))(invocation, run, idle);
     };
+    return { operate };
   }
 
   #sequence(host: Host<never>): Sequence {
