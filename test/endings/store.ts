@@ -28,7 +28,7 @@ import { makePump } from '../../sim/sandbox/guards/pump.ts';
 
 type Wire = { get(ask: { key: string }): Value; put(ask: { key: string; value: Value }): null };
 
-export interface Moment {
+interface Moment {
   readonly f: 'get' | 'put' | 'delete';
   readonly key: string;
   /** How often the server has been restarted, and how long ago it last was. */

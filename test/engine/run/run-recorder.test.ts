@@ -131,3 +131,17 @@ test('the operation of a killed client has an unknown outcome, even if the serve
 function refusedElsewhere(): Error {
   return Object.defineProperty(new Error('refused'), Symbol.for('skerry.Refused'), { value: true });
 }
+
+test('an admitted task that has slept waits for an operation that began in the meantime', async () => {
+  const sleep = () => new Promise<void>((resolve) => setImmediate(resolve));
+  const recorder = new Recorder(() => 5);
+  const { operate } = recorder.session({ id: 'c1', clock: { sleep } } as never);
+  recorder.close();
+  const task = recorder.admitting('c1', () => sleep().then(() => operate({ f: 'probe' }, async () => ({}))));
+  void operate({ f: 'straggler' }, () => sleep().then(() => ({})));
+  await task;
+  expect(recorder.history()).toMatchObject([
+    { f: 'straggler', call: 0, return: 1 },
+    { f: 'probe', call: 2, type: 'ok' },
+  ]);
+});
