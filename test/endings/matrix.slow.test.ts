@@ -85,7 +85,12 @@ for (const way of Object.keys(files) as Way[])
             const scenario = ailing(ailment);
             // Programs get a minute to recover, which is cheaper with few requests.
             scenario.workload.rate = 2;
-            expect(await checksFailedBy(scenario)).toEqual(['progress']);
+            // In a Node server, skerry also sees the requests that hang.
+            const seesRequests = way === 'HTTP' && ailment === 'hanging';
+            const checks = await checksFailedBy(scenario);
+            expect(checks.filter((name) => !(seesRequests && name === 'requests-answered'))).toEqual([
+              'progress',
+            ]);
           });
 
           test('misses a tight bound only if it is slow', async () => {
