@@ -272,3 +272,14 @@ test.each<[object, string]>([
     createCatalogue({ checks: [{ name: 'own', about: '', kind: 'history', judge() {}, ...more } as never] }),
   ).toThrow(words);
 });
+
+test('the time for which TCP backs off after a partition does not count against the bound', async () => {
+  const { checks, record } = await runOf(healthy, {
+    duration: '14s',
+    network: { latency: '1ms', transport: 'stream' },
+    faults: [{ at: '500ms', partition: { groups: [['n1'], ['c1', 'c2']] } }],
+    checks: [{ progress: { within: '1s' } }],
+  });
+  const waited = record!.history.filter(({ callUs, returnUs }) => callUs! < 1e6 && returnUs! > 20e6);
+  expect([waited.length, checks.progress!.is]).toEqual([2, 'held']);
+});
