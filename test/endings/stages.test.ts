@@ -22,6 +22,23 @@ describe('probes', () => {
     expect([outcome.verdict, finalOperations(outcome).join(', ')]).toEqual(['passed', expected]);
   });
 
+  test.each([
+    ['passed', 1000, {}],
+    ['failed', Number.POSITIVE_INFINITY, {}],
+    ['inconclusive', 1000, { probes: 'none' }],
+  ])(
+    'a script whose last write is refused has the verdict %s if that lasts for %d ms, given %j',
+    async (verdict, ms, keys) => {
+      const outcome = await runOf((moment) => moment.upMs < ms && readOnly(moment), {
+        ...progress,
+        ...keys,
+        faults: [crash],
+        workload: { ...workload, script: [put, { ...put, at: '1500ms', value: 2 }] },
+      });
+      expect(outcome.verdict).toBe(verdict);
+    },
+  );
+
   test('most seeds keep the evidence until the final restart is over', async () => {
     const timings = [];
     for (let seed = 1; seed <= 16; seed += 1)

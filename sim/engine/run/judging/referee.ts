@@ -51,6 +51,10 @@ export class Referee {
     return this.#run.checks.violations.length > 0 || this.#ledger.hasFailed;
   }
 
+  get doubtsProgress(): boolean {
+    return this.#ledger.has(progressCheck) && this.#ledger.entryOf(progressCheck).result.is === 'undecided';
+  }
+
   get awaitsRightClocks(): boolean {
     return this.#overdue.size > 0;
   }

@@ -44,6 +44,14 @@ export function chooseReadBack({ scenario, workload, nemesis, world, faults }: R
   return allowed(storage === 'keep' ? 'restart' : 'power-failure');
 }
 
+/** A script has no probes by default. But if it has failed after the faults, only they can tell whether that lasts. */
+export function needsProbesAfterAll({ scenario, workload, driving, ending, recorder }: Run): boolean {
+  if (ending.probes !== 'none' || scenario.probes || scenario.readBack) return false;
+  if (workload.probe === undefined || driving.lastClient === undefined) return false;
+  const { fromUs } = ending.begun[0]!;
+  return recorder.history().some(({ type, returnUs }) => type !== 'ok' && (returnUs ?? 0) >= fromUs);
+}
+
 /** To be called once the final reads have been chosen. */
 export function chooseProbes({
   scenario,

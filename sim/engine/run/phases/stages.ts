@@ -10,6 +10,7 @@ import type { Referee } from '../judging/referee.ts';
 import {
   chooseProbes,
   chooseReadBack,
+  needsProbesAfterAll,
   readAfterRestart,
   readWithFailovers,
   stepBackLabel,
@@ -54,6 +55,10 @@ function* stepsOf(run: Run, referee: Referee, onRecovered: () => void): Generato
     checks.keepDueAt(stages.slice(at));
     yield* courses[name](run, referee);
     if (name === 'recovery') onRecovered();
+    if (name === 'quiet' && referee.doubtsProgress && needsProbesAfterAll(run)) {
+      ending.probes = 'last';
+      stages.push('probes');
+    }
   }
 }
 

@@ -397,7 +397,8 @@ export const scenarioFile = map({
     .describe(
       "When one client must get the workload's work done on every key, for the check `progress`. `last` is after all " +
         'final reads, and `twice` is before the faults of `readBack` as well. By default, most seeds use `last`, and ' +
-        'some use `twice`. With `readBack: none`, or a script without `readBack`, the default is `none`.',
+        'some use `twice`. With `readBack: none`, the default is `none`. A script without `readBack` only has ' +
+        'probes if its failures leave `progress` undecided.',
     ),
   network: network.prefault({}),
   clocks: clocks.prefault({}),
