@@ -2,6 +2,7 @@
 import { describe, expect, test } from 'vitest';
 import { createCatalogue, type Outcome } from '../../sim/engine/index.ts';
 import { withAskedReadBack } from '../../sim/engine/scenario/notation/stages.ts';
+import { writeScenario } from '../../sim/engine/scenario/notation/write.ts';
 import { type Ailment, crash, healthy, parsed, runOf, shortRunOf, stepBack, workload } from './store.ts';
 
 const resultsOf = ({ checks }: Outcome) => Object.values(checks).map(({ is }) => is);
@@ -299,4 +300,9 @@ test('the time for which TCP backs off after a partition does not count against 
   });
   const waited = record!.history.filter(({ callUs, returnUs }) => callUs! < 1e6 && returnUs! > 20e6);
   expect([waited.length, checks.progress!.is]).toEqual([2, 'held']);
+});
+
+test('a written scenario keeps a bound that is only the default of built-in protocols', () => {
+  const parsing = parsed(progress);
+  expect(parsing.ok && writeScenario(parsing.scenario, parsing.catalogue).checks).toEqual(progress.checks);
 });

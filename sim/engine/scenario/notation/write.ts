@@ -5,7 +5,7 @@ import type { z } from 'zod';
 import type { OptionTable, OptionValues } from '../../../../protocols/options.ts';
 import type { ClockSpec, LinkSpec, NetworkSpec } from '../../world/spec.ts';
 import { writeAssumptions } from '../assumptions.ts';
-import type { Catalogue } from '../catalogue/catalogue.ts';
+import { type Catalogue, isBuiltIn } from '../catalogue/catalogue.ts';
 import { pluginKeys, scriptFromPlugin, valuesFor } from '../catalogue/plugin.ts';
 import { writeNemesis } from '../faults/nemesis.ts';
 import { writeTimedFault } from '../faults/timed-fault.ts';
@@ -13,6 +13,7 @@ import { writeMachines } from '../machines/section.ts';
 import { systemName, unnamed } from '../machines/spec.ts';
 import { systemOf } from '../machines/system.ts';
 import { drawableSettings, isOpen } from '../open.ts';
+import { patientProgressMs, progressCheck } from '../progress-bound.ts';
 import {
   type CheckSpec,
   type Scenario,
@@ -108,12 +109,14 @@ function writeSections(scenario: Scenario, catalogue: Catalogue): WrittenScenari
     ...(scenario.without && { without: [...scenario.without] }),
     ...(buggify && { buggify: { active: formatOdds(buggify.active), fires: formatOdds(buggify.fires) } }),
     ...(vary.length > 0 && { vary: Object.fromEntries(vary) }),
-    checks: scenario.checks.map((check) =>
-      writeCheck(
-        check,
-        catalogue.checks.get(check.name)?.options ?? {},
-        catalogue.workloads.get(scenario.workload.type)?.checkOptions?.[check.name],
-      ),
+    checks: scenario.checks.map(
+      (check) =>
+        writeProgress(check, scenario, catalogue) ??
+        writeCheck(
+          check,
+          catalogue.checks.get(check.name)?.options ?? {},
+          catalogue.workloads.get(scenario.workload.type)?.checkOptions?.[check.name],
+        ),
     ),
     ...(scenario.invariants && { invariants: scenario.invariants }),
     seeds: [...scenario.seeds],
@@ -237,4 +240,16 @@ function writeCheck(
   for (const key of Object.keys(implied))
     written[key] = writeOption(table[key], options[key] ?? table[key]!.default);
   return Object.keys(written).length === 0 ? name : { [name]: written };
+}
+
+/** The check `progress`, where its bound does not default to that of its table. Undefined in all other cases. */
+function writeProgress(
+  { name, options }: CheckSpec,
+  scenario: Scenario,
+  catalogue: Catalogue,
+): Written<'checks'>[number] | undefined {
+  if (name !== progressCheck || (scenario.nemesis && isBuiltIn(scenario, catalogue))) return undefined;
+  // Writing the bound would keep seeds from drawing the recovery phase.
+  if (options.within === patientProgressMs && isOpen(scenario, 'recovery')) return name;
+  return { [name]: { within: writeOption(catalogue.checks.get(name)!.options!.within, options.within!) } };
 }

@@ -67,7 +67,8 @@ const cases: Readonly<Record<string, Case>> = {
   },
   'a lease that ends by the wall clock of its holder': {
     protocol: own.lockByWallClock,
-    lines: lock('mutual-exclusion', 'clock'),
+    // It violates progress too: a client whose clock is far ahead takes every lease for expired.
+    lines: `checks: [mutual-exclusion]\n${only('clock')}`,
     strategy: 'clocks',
     check: 'mutual-exclusion',
     excludedBy: 'maxSkew',
