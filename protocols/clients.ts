@@ -20,7 +20,8 @@ export interface Connect<T> {
  * the simulator itself uses those named here.
  */
 export interface Clients {
-  readonly kv?: Connect<KvClient>;
+  /** The workload `kv` leaves out `cas` and `delete` if the client has no such methods. */
+  readonly kv?: Connect<Pick<KvClient, 'get' | 'put'> & Partial<KvClient>>;
   readonly members?: Connect<MembersClient>;
   readonly learners?: Connect<LearnersClient>;
   readonly [kind: string]: Connect<unknown> | undefined;

@@ -2,6 +2,7 @@
 import type { Clients } from './clients.ts';
 import type { AnyProgram } from './host.ts';
 import type { OptionTable } from './options.ts';
+import type { KnownBug, OptionConflict, Promises, RoleCounts } from './promises.ts';
 
 /**
  * Defines a distributed system that skerry can simulate, including the program for each role, the client libraries and the
@@ -37,8 +38,14 @@ export interface Protocol {
   readonly about: string;
   /** A description of the protocol's guarantee and its source, such as a paper and section. */
   readonly guarantee?: string;
-  /** The conditions that the protocol needs in order to keep its guarantee. */
-  readonly assumes?: Assumptions;
+  /** Its workload, operations and guarantees, or a function that returns them for the options and machines of a scenario. */
+  readonly promises?: Promises | ((options: never, counts: RoleCounts) => Promises);
+  /** The conditions that it needs in order to keep them, or a function that returns those in the same way. */
+  readonly assumes?: Assumptions | ((options: never, counts: RoleCounts) => Assumptions | undefined);
+  /** Returns why it cannot work with these options and machines. Such a scenario is rejected, and no seed draws such settings. */
+  validate?(options: never, counts: RoleCounts): OptionConflict | undefined;
+  /** Set if it is wrong by design. Every report then says so. */
+  readonly knownBug?: KnownBug;
   /** The options that a scenario can set. */
   readonly options: OptionTable;
   /** The protocol's roles, by name. */

@@ -29,6 +29,7 @@ export {
 import './web/additions.ts';
 
 export type { OptionsOf, OptionTable, OptionValues } from '../protocols/options.ts';
+export type { Promises } from '../protocols/promises.ts';
 export type { Assumptions, Protocol, Role } from '../protocols/protocol.ts';
 export type { History, Operation } from './check/history.ts';
 export {

@@ -42,14 +42,17 @@ export function createNaming({ name, protocol }: Pick<Part, 'name' | 'protocol'>
 /** Changing the members of a cluster needs spare machines, which a part does not have. */
 const membershipKinds = ['members', 'learners'];
 
+/** In a system, a role is called like its part, or `part-role` if the part has several. */
+export const roleNameIn = ({ name, protocol }: Part, role: string): string =>
+  Object.keys(protocol.roles).length === 1 ? name : `${name}-${role}`;
+
 /**
- * The roles and client libraries of a system. A role is called like its part, or `part-role` if the part has several. If several
- * parts offer the same kind of client, it is that of the first.
+ * The roles and client libraries of a system. If several parts offer the same kind of client, it is that of the first.
  */
 export function combine(parts: readonly Part[]): Pick<Protocol, 'roles' | 'clients'> {
   const roles = parts.flatMap((part) =>
-    Object.entries(part.protocol.roles).map(([name, role], _, all): [string, Role] => [
-      all.length === 1 ? part.name : `${part.name}-${name}`,
+    Object.entries(part.protocol.roles).map(([name, role]): [string, Role] => [
+      roleNameIn(part, name),
       {
         ...role,
         prefix: `${part.name}-${role.prefix}`,

@@ -17,6 +17,7 @@ import {
   isStore,
   storePrefix,
 } from './options.ts';
+import { cachingConflict, cachingPromises } from './promises.ts';
 import { type CachingRules, soundRules } from './rules.ts';
 import { cacheServer } from './server.ts';
 import { store } from './store.ts';
@@ -45,6 +46,8 @@ export function cachingWith(replaced: Partial<CachingRules>) {
       'or the members change. Nishtala et al., Scaling Memcache at Facebook, NSDI 2013, §3.2.1 (leases), §4.1 ' +
       '(invalidation by the log of the store); Terry et al., Session Guarantees for Weakly Consistent Replicated Data, ' +
       'PDIS 1994.',
+    promises: cachingPromises,
+    validate: cachingConflict,
     assumes: { maxDrift: `${driftPpmMax}ppm` },
     options: cachingOptions,
     roles: {

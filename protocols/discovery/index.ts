@@ -3,6 +3,7 @@
 import { withReplaced } from '../building-blocks/replaced-rules.ts';
 import { coordination, coordinationServer } from '../coordination/index.ts';
 import type { Host, HostId } from '../host.ts';
+import { asDuration } from '../promises.ts';
 import type { Protocol } from '../protocol.ts';
 import type { RaftWire } from '../raft/index.ts';
 import { registryClient } from './client.ts';
@@ -23,6 +24,10 @@ import {
 } from './options.ts';
 import type { DiscoveryClients, Registry } from './registry.ts';
 import { type DiscoveryRules, soundRules } from './rules.ts';
+
+const deadInstances = {
+  'that clients stop calling a dead instance at once': 'checks: [dead-not-called: { within: 100ms }]',
+};
 
 /** What the protocols have in common: instances that register themselves, and the clients that find them. */
 function discoveryBy<W extends InstanceWire, O extends RegistryOptions>(
@@ -60,6 +65,10 @@ export function gossipDiscoveryWith(replaced: Partial<DiscoveryRules>) {
       'extends this limit accordingly). This holds however long messages take, and even for clients that cannot reach ' +
       'the registry. Available as long as one server can be reached. Once machines can reach each other, all clients ' +
       'find all healthy instances. Leases: Gray & Cheriton, SOSP 1989; gossip: Demers et al., PODC 1987, §1.3 (pull).',
+    promises: ({ ttl }: GossipDiscoveryOptions) => ({
+      checks: [{ 'dead-not-called': { within: asDuration(1.05 * ttl) } }, 'healthy-found', 'progress'],
+      notPromised: deadInstances,
+    }),
     assumes: { steadyClocks: true },
     options: gossipDiscoveryOptions,
     roles: {
@@ -107,6 +116,7 @@ export const coordinationDiscovery = (() => {
       'there is a new leader, after the election. A client that loses the registry stops using what it has found after ' +
       'another ttl. Available while a majority of the servers is up and connected. Service registration in ZooKeeper: Hunt et ' +
       'al., USENIX ATC 2010, §2.4 (group membership).',
+    promises: { checks: ['healthy-found', 'progress'], notPromised: deadInstances },
     assumes: { steadyClocks: true },
     options: coordinationDiscoveryOptions,
     roles: {

@@ -14,6 +14,7 @@ import {
   resourcePrefix,
   singleServerOptions,
 } from './options.ts';
+import { lockConflict, redlockPromises, singleServerPromises } from './promises.ts';
 import { redlock, redlockQuorums, redlockServersMin } from './redlock.ts';
 import { guardedResource } from './resource.ts';
 import { type LockRules, soundRules } from './rules.ts';
@@ -43,6 +44,8 @@ export function singleServerLockWith(replaced: Partial<LockRules>) {
       'synced data. A lock expires after its ttl, which starts again when the server restarts. No locks are ' +
       'granted while the server is down. Distributed Locks with Redis (redis.io), "Correct implementation ' +
       'with a single instance"; Kleppmann, How to do distributed locking (2016).',
+    promises: singleServerPromises,
+    validate: lockConflict,
     assumes: { steadyClocks: true },
     options: singleServerOptions,
     roles: createRoles(1, 1, rules),
@@ -80,6 +83,8 @@ export function redlockWith(replaced: Partial<LockRules>) {
       'while a majority of the servers is up; a restarted server only counts after ttlMax, unless it writes ' +
       'every change to disk. Distributed Locks with Redis (redis.io), "The Redlock algorithm"; Kleppmann, ' +
       'How to do distributed locking (2016); antirez, Is Redlock safe? (2016).',
+    promises: redlockPromises,
+    validate: lockConflict,
     assumes: { steadyClocks: true },
     options: redlockOptions,
     roles: { ...roles, node: { ...roles.node, program } },

@@ -3,6 +3,7 @@ import { callAnyServer } from '../building-blocks/calls.ts';
 import { withReplaced } from '../building-blocks/replaced-rules.ts';
 import { clientKind, type MembersClient } from '../clients.ts';
 import type { Host, HostId } from '../host.ts';
+import { limitations } from '../promises.ts';
 import type { Protocol } from '../protocol.ts';
 import { type Rules, type SwimWire, swimMember } from './member.ts';
 import { type SwimOptions, swimOptions } from './options.ts';
@@ -31,6 +32,10 @@ export function swimWith(rules: Partial<Rules>) {
       'thresholds ask for, even if it is cut off. Members that respond are eventually considered alive, and all ' +
       'members learn who joins, leaves or returns. Servers that are gone are remembered and probed forever, so names ' +
       'should be reused. Das, Gupta & Motivala, SWIM, DSN 2002, §3-4.',
+    promises: {
+      checks: ['standing-never-goes-back', 'returns-newer', 'members-agree', 'progress'],
+      notPromised: limitations.lostDisks,
+    },
     assumes: { allServers: true },
     options: swimOptions,
     roles: {

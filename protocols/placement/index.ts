@@ -3,6 +3,7 @@
 import { withReplaced } from '../building-blocks/replaced-rules.ts';
 import type { Host, HostId } from '../host.ts';
 import type { OptionTable } from '../options.ts';
+import { limitations } from '../promises.ts';
 import type { Protocol } from '../protocol.ts';
 import { placementClient } from './client.ts';
 import { directory, directoryMembers } from './directory.ts';
@@ -42,6 +43,10 @@ const createProtocol = <Options extends PlacementOptions>(kind: Kind<Options>, r
     name: kind.name,
     about: kind.about,
     guarantee: guarantee + kind.source,
+    promises: {
+      checks: ['linearizable', 'one-owner', 'moves-only-where-needed', 'progress'],
+      notPromised: limitations.outages,
+    },
     options: kind.options,
     roles: {
       server: {

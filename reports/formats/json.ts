@@ -244,6 +244,9 @@ export function jsonSweep(result: Result): JsonSweep {
     ...pick(
       sweep,
       'checks',
+      'unsentOperations',
+      'notPromised',
+      'knownBugs',
       'medians',
       'availability',
       'coverage',

@@ -28,6 +28,7 @@ import { gradingText } from '../words/maelstrom.ts';
 import { omissionLines, unusedIgnoreLines } from '../words/omissions.ts';
 import { outageLines } from '../words/outages.ts';
 import { progressLines } from '../words/progress.ts';
+import { knownBugLines } from '../words/promises.ts';
 import { idleFaultText, reasonText, undeliveredText } from '../words/reasons.ts';
 import { shownLines } from '../words/shown.ts';
 import { localhostLines, thinPassLines } from '../words/treatment.ts';
@@ -56,6 +57,11 @@ export function resultText(result: Result, style: Style): string {
   if (outcomes.length === 0 && result.origin?.asked.some(({ shard }) => shard !== undefined)) return '';
   return lines(
     texts[statusOf(result)](result, result.replay === undefined ? style : { ...style, isExplained: true }),
+    // A scenario that is expected to fail explains its bug itself.
+    ...(result.scenario.expect.verdict === 'passed' && result.replay === undefined
+      ? knownBugLines(result.sweep)
+      : []
+    ).map((text) => indented(text, style, style.palette.doubt)),
     statusOf(result) === 'failed' ? '' : replayLine(result, style),
     ...(statusOf(result) === 'passed'
       ? coveredLines(result).map((line, at) =>

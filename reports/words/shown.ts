@@ -10,6 +10,7 @@ import { assumedText } from './assumptions.ts';
 import { checkedText } from './checked.ts';
 import { offerLines } from './facts.ts';
 import { listed } from './faults.ts';
+import { notPromisedLines } from './promises.ts';
 import { serviceReasons } from './treatment.ts';
 
 /** What happens in production, whether or not a scenario asks for it. */
@@ -38,9 +39,10 @@ export function shownLines({ scenario, sweep }: Result): string[] {
     timeouts: outcomes.some(({ isPaceGuessed }) => isPaceGuessed) ? guessedPace : '',
     assumed: assumedText(scenario),
     'never injected': absentText(scenario, outcomes, tried),
+    'never sent': (sweep.unsentOperations ?? []).join(', '),
   };
   const labelled = Object.entries(lines).flatMap(([label, text]) => (text === '' ? [] : `${label}: ${text}`));
-  return [...labelled, ...offerLines(sweep)];
+  return [...labelled, ...notPromisedLines(sweep), ...offerLines(sweep)];
 }
 
 function undirectedText(outcomes: readonly Outcome[]): string {

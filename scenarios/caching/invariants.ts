@@ -30,8 +30,10 @@ const followsFeed = (state: unknown): boolean => feedPositionOf(state) !== undef
 
 const singleFlight = atMostOneInFlight(
   'single-flight',
-  'Only one client at a time loads a key.',
-  select(cacheView.of, ({ loading }) => loading),
+  'Only one client at a time loads a key, unless it has moved to another cache.',
+  select(cacheView.of, ({ loading, version }) =>
+    loading.map((key) => (version > 1 ? `${key} in view ${version}` : key)),
+  ),
 );
 
 /** A cache that is ahead of the store misses the changes that reuse these numbers. Later writes usually hide that. */

@@ -12,6 +12,7 @@ export const knownBad = [
     'zoo/cache-stampedes',
     'A cache that starts a load for every request for a missing key: thundering herds.',
     cachingWith({ mayLoad: () => true }),
+    { options: { strategy: 'read-through' } },
   ),
   variant(
     'zoo/cache-forgets-session',
@@ -22,6 +23,7 @@ export const knownBad = [
     'zoo/cache-by-wall-clock',
     'Caches whose entries expire by the wall clock, which may go back.',
     cachingWith({ now: (clock) => clock.now() }),
+    { options: { invalidation: 'none', ttl: 400 } },
   ),
   variant(
     'zoo/cache-tells-once',
@@ -32,5 +34,6 @@ export const knownBad = [
     'zoo/cache-ages-from-fill',
     'Caches that count the age of an entry from when it arrived, not from before it was read.',
     cachingWith({ bornMs: (_, nowMs) => nowMs }),
+    { options: { invalidation: 'none', ttl: 400 } },
   ),
 ];

@@ -40,6 +40,7 @@ export const cache = defineWorkload({
     concurrency,
   },
   operations: ['get', 'put', 'delete', 'invalidate'],
+  weights: { delete: 'deletes', invalidate: 'invalidations' },
   checks: [
     'read-your-writes',
     'monotonic-reads',

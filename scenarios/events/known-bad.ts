@@ -8,11 +8,13 @@ export const knownBad = [
     'zoo/events-committed-first',
     'An event log whose consumers commit events before they handle them.',
     eventLogWith({ commitsFirst: () => true }),
+    { options: { sessionTimeout: 400 } },
   ),
   variant(
     'zoo/events-start-at-end',
     'An event log whose new consumers start at its end, so that they miss what was sent before.',
     eventLogWith({ startOffset: (committed, end) => committed ?? end }),
+    { options: { sessionTimeout: 400 } },
   ),
   variant(
     'zoo/events-sent-again',
@@ -28,10 +30,12 @@ export const knownBad = [
     'zoo/shipping-committed-first',
     'Workers that commit their offset before they have an order shipped.',
     shippingWith({ commitsFirst: () => true }),
+    { options: { sessionTimeout: 400 } },
   ),
   variant(
     'zoo/shipping-repeats',
     'A depot that does not recognize events which are delivered again.',
     shippingWith({ isHandled: () => false }),
+    { options: { sessionTimeout: 400 } },
   ),
 ];

@@ -1,3 +1,5 @@
+import type { Promises } from '../../protocols/promises.ts';
+import type { Protocol } from '../../protocols/protocol.ts';
 import { ignoresErrors, noChecksum } from './file-per-key.ts';
 import { heartbeatPrimary } from './heartbeat-primary.ts';
 import { impatient } from './impatient.ts';
@@ -11,18 +13,28 @@ import { retriesSync } from './retries-sync.ts';
 import { slowCas } from './slow-cas.ts';
 import { valueAhead } from './value-ahead.ts';
 
+/** A small store that one kind of fault breaks, as the scenario of that name in this folder shows. */
+const brokenBy = (scenario: string, protocol: Protocol, promises: Promises = {}): Protocol => ({
+  ...protocol,
+  promises: { checks: ['linearizable'], ...promises },
+  knownBug: { about: protocol.about, scenario: `faults/${scenario}` },
+});
+
+const withoutCas = { operations: ['get', 'put', 'delete'] };
+const onBadDisks = { tolerates: ['disk'] };
+
 export const protocols = [
-  slowCas,
-  heartbeatPrimary,
-  valueAhead,
-  leaseCache,
-  memoryQuorum,
-  movedQuorum,
-  noSync,
-  retriesSync,
-  orderedWrites,
-  oneCopy,
-  impatient,
-  noChecksum,
-  ignoresErrors,
+  brokenBy('buggify', slowCas),
+  brokenBy('partition-halves', heartbeatPrimary),
+  brokenBy('packet-loss', valueAhead),
+  brokenBy('pause', leaseCache, { workload: { cas: 0 } }),
+  brokenBy('kill-keep', memoryQuorum, withoutCas),
+  brokenBy('members-replace', movedQuorum, withoutCas),
+  brokenBy('kill-lose-all', noSync),
+  brokenBy('disk-io-error-sync', retriesSync, onBadDisks),
+  brokenBy('kill-torn', orderedWrites),
+  brokenBy('kill-wipe', oneCopy),
+  brokenBy('disk-slow', impatient, onBadDisks),
+  brokenBy('disk-corrupt', noChecksum, onBadDisks),
+  brokenBy('disk-io-error', ignoresErrors, onBadDisks),
 ];

@@ -3,6 +3,7 @@
 import { type KvClient, kvClients, type Value } from '../../protocols/clients.ts';
 import { duration, integer } from '../../protocols/options.ts';
 import type { HandlerContext, Perform } from '../../sim/engine/index.ts';
+import { isImplemented, zeroWeights } from '../../sim/engine/scenario/catalogue/implemented.ts';
 import {
   type KeyOperation,
   operateOnKeys,
@@ -29,12 +30,15 @@ export const storeHandlers = ({
   },
 });
 
+const weights = { put: 'puts', cas: 'cas', delete: 'deletes' } as const;
+
 export const kv = defineWorkload({
   name: 'kv',
   about: 'get, put, cas and delete on a few keys',
   needs: kvClients,
   calls: ['get', 'put', 'cas', 'delete'],
-  uses: ({ gets, puts, cas, deletes }) => inUse({ get: gets, put: puts, cas, delete: deletes }),
+  uses: ({ gets, puts }) => inUse({ get: gets, put: puts }),
+  weights,
   model: 'kv',
   options: {
     gets: weight(4, 'get', [12]),
@@ -60,12 +64,15 @@ export const kv = defineWorkload({
   operations: ['get', 'put', 'cas', 'delete'],
   checks: ['linearizable', ...replicationChecks, 'progress'],
   readBack: readingKeys('get'),
-  probe: (operations, key, { options: { puts, cas }, ...context }) =>
-    probeKey(operations, key, puts > 0 ? 'put' : cas > 0 ? 'cas' : undefined, context),
+  view: ({ client }) => zeroWeights(weights, (f) => isImplemented(client[f])),
+  probe(operations, key, context) {
+    const { puts, cas } = { ...context.options, ...context.view };
+    return probeKey(operations, key, puts > 0 ? 'put' : cas > 0 ? 'cas' : undefined, context);
+  },
   handlers: storeHandlers,
   async generate(ask, context) {
     const { random, options, think, anyKey, choose, elapsedMs } = context;
-    const { gets, puts, cas, deletes, readers } = options;
+    const { gets, puts, cas, deletes, readers } = { ...options, ...context.view };
     const operate = operateOnKeys(context, cas > 0, ask);
     const isReader = readers > 0 && random.below(100, 'reader') < readers;
     const quietMs = isReader ? 0 : options.writesUntil || Number.POSITIVE_INFINITY;

@@ -1,4 +1,6 @@
 /** How much of what clients read was outdated, and how many acknowledged writes disappeared. */
+
+import { writtenBy } from '../../sim/check/consistency/registers.ts';
 import {
   failed,
   type History,
@@ -21,13 +23,13 @@ const isMissedBy = (read: Operation, returned: readonly Operation[]) => (write: 
 
 /** The writes of a value. Every value is written once, and nothing has to be written for null. */
 const writersOf = ({ output }: Operation, writes: readonly Operation[]): readonly Operation[] =>
-  writes.filter(({ f, value }) => (f === 'delete' ? null : value) === output);
+  writes.filter((write) => writtenBy(write)!.value === output);
 
 /** The successful reads of each key, with the acknowledged writes that they miss, in the order of their calls. */
 function readsIn(history: History): { readonly read: Operation; readonly missed: readonly Operation[] }[][] {
   return [...new Set(history.map((operation) => operation.key))].map((key) => {
     const part = history.filter((operation) => operation.key === key && operation.type !== 'fail');
-    const writes = part.filter(({ f }) => f === 'put' || f === 'delete');
+    const writes = part.filter((operation) => writtenBy(operation) !== undefined);
     const reads = part.filter(({ f, type }) => f === 'get' && type === 'ok');
     return reads
       .sort((left, right) => left.call - right.call)
@@ -86,7 +88,7 @@ export const writesKept: Check = {
       if (read === undefined || lost === undefined) continue;
       const message =
         `${read.client} read ${JSON.stringify(read.output)} from "${read.key}" at the end, but ${lost.client} had written ` +
-        `${JSON.stringify(lost.value)} after that value`;
+        `${JSON.stringify(writtenBy(lost)!.value)} after that value`;
       return failed({ check: writesKept.name, message, ...shownByOperations([lost, read]) });
     }
     return passed;

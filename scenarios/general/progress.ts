@@ -56,7 +56,9 @@ export const progress = {
     const verdict = run.stall
       ? judgeStall(run.stall, run)
       : judgeOperations(run, Math.round(1000 * Number(within)));
-    return isComparedSerially(run.workload ?? {}) ? verdict : givenDoubt(verdict, run);
+    return isComparedSerially(run.workload ?? {})
+      ? verdict
+      : withOperationHint(givenDoubt(verdict, run), run);
   },
 } satisfies Check;
 
@@ -87,6 +89,21 @@ function givenDoubt(verdict: Verdict, { doubt, stages }: FinishedRun): Verdict {
   return violation && doubt?.finding
     ? failed({ ...violation, message: `${violation.message}; ${doubt.finding}` })
     : verdict;
+}
+
+/** An operation that is always refused may be one that the system does not have. The message then says how to leave it out. */
+function withOperationHint(verdict: Verdict, { history, workload }: FinishedRun): Verdict {
+  if (verdict.verdict !== 'failed') return verdict;
+  const violations = verdict.violations.map((violation) => {
+    const [f = '', other] = new Set(violation.about.operations?.map((operation) => operation.f));
+    const weight = other === undefined && f !== 'put' ? workload?.weights?.[f] : undefined;
+    if (weight === undefined || history.some((each) => each.f === f && each.type === 'ok')) return violation;
+    return {
+      ...violation,
+      message: `${violation.message}; if the system has no ${f}, write workload: { ${weight}: 0 }`,
+    };
+  });
+  return { ...verdict, violations };
 }
 
 /** A time without faults, and what the clients saw in it. */

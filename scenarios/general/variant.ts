@@ -1,6 +1,43 @@
+/** Makes a known-bad protocol out of a correct one. */
+
+import type { Option, OptionValues } from '../../protocols/options.ts';
+import type { PromisedCheck, Promises, RoleCounts } from '../../protocols/promises.ts';
 import type { Protocol } from '../../protocols/protocol.ts';
 
-/** A protocol under another name, usually because one of its rules was replaced by a bug that the checks must find. */
-export function variant(name: string, about: string, protocol: Protocol): Protocol {
-  return { ...protocol, name, about };
+/** What a bug needs in order to show. The correct protocol must pass with the same settings. */
+export interface BugSettings extends Pick<Promises, 'workload' | 'tolerates'>, Pick<Protocol, 'assumes'> {
+  /** Defaults of the protocol's options, with durations in milliseconds. */
+  readonly options?: OptionValues;
+  /** They replace the checks that the protocol promises. */
+  readonly checks?: readonly PromisedCheck[];
+}
+
+/** A protocol in which a rule was replaced by a bug that the checks must find. A scenario of the same name shows that bug. */
+export function variant(
+  name: string,
+  about: string,
+  protocol: Protocol,
+  { options = {}, assumes, ...changed }: BugSettings = {},
+): Protocol {
+  const { promises, options: table } = protocol;
+  const defaults = Object.entries(options).map(([key, value]) => [
+    key,
+    { ...table[key], default: value } as Option,
+  ]);
+  return {
+    ...protocol,
+    name,
+    about,
+    knownBug: { about, scenario: name },
+    options: { ...table, ...Object.fromEntries(defaults) },
+    promises(values: never, counts: RoleCounts) {
+      const { notPromised: _, ...usual } =
+        (typeof promises === 'function' ? promises(values, counts) : promises) ?? {};
+      const hasOtherWorkload = changed.workload?.type !== undefined;
+      return hasOtherWorkload
+        ? changed
+        : { ...usual, ...changed, workload: { ...usual.workload, ...changed.workload } };
+    },
+    ...(assumes && { assumes }),
+  };
 }

@@ -10,5 +10,6 @@ export const knownBad = [
       canDrop: ({ age, lifetime }) => age >= lifetime,
       isObsolete: () => false,
     }),
+    { options: { tombstoneLifetime: 500 } },
   ),
 ];

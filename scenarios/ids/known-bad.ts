@@ -18,11 +18,13 @@ export const knownBad = [
       nextSlot: (last, nowMs, layout) =>
         nowMs === last.time ? nextSlot(last, nowMs, layout) : { time: nowMs, sequence: 0 },
     }),
+    { options: { sequenceBits: 2 } },
   ),
   variant(
     'zoo/ids-forget-bound',
     'Snowflake that starts from the wall clock after a restart, although it may have gone back.',
     snowflakeWith({ lastSlot: () => beginning }),
+    { options: { sequenceBits: 2 } },
   ),
   variant(
     'zoo/ids-wrap-sequence',
@@ -33,6 +35,7 @@ export const knownBad = [
         return nowMs <= last.time && time > last.time ? { time: last.time, sequence: 0 } : { time, sequence };
       },
     }),
+    { options: { sequenceBits: 2 } },
   ),
   variant(
     'zoo/ids-share-worker',
@@ -43,11 +46,13 @@ export const knownBad = [
     'zoo/ids-lease-from-answer',
     'Leased Snowflake whose workers count their lease from the reply instead of the request.',
     leasedSnowflakeWith({ trustedUntil: ({ answeredAt }, leaseMs) => answeredAt + leaseMs }),
+    { options: { workerBits: 1, lease: 250, callTimeout: 60, reserve: 200 } },
   ),
   variant(
     'zoo/ids-number-without-past',
     'Leased Snowflake whose workers use times that earlier holders of their number may have used.',
     leasedSnowflakeWith({ lastSlot: () => beginning }),
+    { options: { workerBits: 1, lease: 250, callTimeout: 60, reserve: 200 } },
   ),
   variant(
     'zoo/uuid-same-entropy',
@@ -63,5 +68,6 @@ export const knownBad = [
     'zoo/ids-ranges-in-memory',
     'A counter that assigns ranges before its value is on disk.',
     rangesWith(early),
+    { options: { rangeSize: 5 } },
   ),
 ];

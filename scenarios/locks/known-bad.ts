@@ -29,6 +29,7 @@ export const knownBad = [
         return grant;
       },
     }),
+    { options: { ttlMax: 1000 } },
   ),
   variant(
     'zoo/lock-counted-from-answer',
@@ -39,11 +40,17 @@ export const knownBad = [
     'zoo/lock-serves-last-first',
     'A fair lock on one server that serves the client that came last.',
     singleServerLockWith({ firstWaiter: (queue) => queue.at(-1) }),
+    { workload: { fair: true }, checks: ['no-overtaking', 'progress'] },
   ),
   variant(
     'zoo/lock-loss-unreported',
     'A lock on one server whose holders are not informed when they lose it.',
     singleServerLockWith({ onLoss: () => {} }),
+    {
+      options: { ttl: 100, callTimeout: 40 },
+      workload: { using: true, autoRenew: true, hold: '130ms' },
+      checks: ['work-stops', 'progress'],
+    },
   ),
   variant(
     'zoo/lock-copied-later',
@@ -74,6 +81,7 @@ export const knownBad = [
         return isGone ? undefined : blockerOf(before, wish);
       },
     }),
+    { workload: { fair: true } },
   ),
   variant(
     'zoo/coordination-lock-without-fencing',
@@ -89,6 +97,7 @@ export const knownBad = [
     'zoo/lock-forgets',
     'A lock on one server that saves its locks once a second, and grants new ones immediately after a restart.',
     singleServerLockWith({ restartDelayMs: () => 0 }),
+    { options: { persistence: 'every-second' } },
   ),
   variant(
     'zoo/redlock-forgets',

@@ -21,5 +21,6 @@ export const knownBad = [
     'zoo/swim-probes-the-same-few',
     'SWIM whose members always probe the same two others (§4.3), and depend on them for all other failures.',
     swimWith({ probingRound: (members) => members.slice(0, 2) }),
+    { checks: ['deaths-found', 'progress'] },
   ),
 ];

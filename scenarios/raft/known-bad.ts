@@ -83,5 +83,6 @@ export const knownBad = [
     'zoo/raft-ages-from-reply',
     'Raft followers that count the age of their data from the reply of the leader, not from their question (thesis §6.4).',
     raftWith({ currentSince: (_, answeredMs) => answeredMs }),
+    { options: { consistency: 'eventual', maxAge: 200 } },
   ),
 ];

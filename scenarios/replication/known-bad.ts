@@ -28,6 +28,7 @@ export const knownBadPrimaries = [
     primarySecondaryWith({
       tokenAfter: (token, index, access) => (access === 'write' ? token : Math.max(token, index)),
     }),
+    { options: { reads: 'any' } },
   ),
   variant(
     'zoo/primary-session-forgets-reads',
@@ -35,6 +36,7 @@ export const knownBadPrimaries = [
     primarySecondaryWith({
       tokenAfter: (token, index, access) => (access === 'read' ? token : Math.max(token, index)),
     }),
+    { options: { reads: 'any' } },
   ),
   variant(
     'zoo/primary-promotes-stale-log',
@@ -47,16 +49,19 @@ export const knownBadPrimaries = [
     primarySecondaryWith({
       quorums: (options, servers) => ({ ...quorumsOf(options, servers), promises: (servers >>> 1) + 1 }),
     }),
+    { options: { acknowledgements: 1 } },
   ),
   variant(
     'zoo/primary-forgets-former-members',
     'A primary that counts only the new members while a failover may still start among the former ones.',
     primarySecondaryWith({ inForce: ({ configuration }) => [configuration] }),
+    { options: { acknowledgements: 1 } },
   ),
   variant(
     'zoo/primary-asks-former-members',
     'A failover that counts the members which its coordinator knows, even if another server knows later ones.',
     primarySecondaryWith({ electorate: (self) => self }),
+    { options: { acknowledgements: 1 } },
   ),
   variant(
     'zoo/primary-promoted-unfenced',
@@ -73,6 +78,7 @@ export const knownBadLeaderless = [
     'zoo/leaderless-ignores-versions',
     'A leaderless store whose replicas answer reads although they lack the version that the client asks for.',
     leaderlessWith({ resolution: { ...lastWriteWins, includes: () => true } }),
+    { options: { consistency: 'eventual' }, workload: { type: 'versioned-kv' } },
   ),
   variant(
     'zoo/leaderless-trusts-clocks',
@@ -93,6 +99,7 @@ export const knownBadLeaderless = [
     'zoo/leaderless-never-repairs',
     'A leaderless store whose replicas never receive a write that they missed.',
     leaderlessWith({ rules: { repairsReads: () => false, comparesTrees: () => false } }),
+    { options: { readLevel: 'one', writeLevel: 'one', hintedHandoff: false } },
   ),
   variant(
     'zoo/leaderless-reuses-stamps',
@@ -105,11 +112,21 @@ export const knownBadLeaderless = [
     leaderlessWith({
       rules: { seen: (context, writer, count) => joined(context, { [writer]: [1, count] }) },
     }),
+    { options: { conflict: 'siblings' } },
   ),
   variant(
     'zoo/leaderless-forgets-early',
     'A leaderless store that drops tombstones after a while, even if some replicas have not received them.',
     leaderlessWith({ rules: { mayForget: () => true } }),
+    {
+      options: {
+        tombstoneGrace: 500,
+        requestTimeout: 150,
+        callTimeout: 30,
+        attemptTimeout: 70,
+        readRepair: false,
+      },
+    },
   ),
   variant(
     'zoo/leaderless-switches-at-once',
@@ -124,6 +141,7 @@ export const knownBadMultiPrimaries = [
     'zoo/multi-primary-reuses-slots',
     'A multi-primary store whose servers number their writes from 1 again after a restart.',
     multiPrimaryWith({ rules: { dotOf: (_, count) => [0, count] } }),
+    { workload: { type: 'objects' } },
   ),
   variant(
     'zoo/multi-primary-last-received-wins',
@@ -138,16 +156,19 @@ export const knownBadMultiPrimaries = [
     'zoo/multi-primary-answers-early',
     'A multi-primary store that acknowledges writes before they are on disk.',
     multiPrimaryWith({ rules: { acknowledged: () => Promise.resolve() } }),
+    { workload: { type: 'objects' } },
   ),
   variant(
     'zoo/multi-primary-never-exchanges',
     'A multi-primary store whose servers never receive a write that was lost on the way.',
     multiPrimaryWith({ rules: { exchanges: false } }),
+    { options: { conflict: 'siblings' } },
   ),
   variant(
     'zoo/multi-primary-forgets-former-members',
     'A multi-primary store that ignores a server once it is removed, even if it has writes that the others lack.',
     multiPrimaryWith({ rules: { hearsFormerMembers: false } }),
+    { workload: { type: 'objects' } },
   ),
 ];
 

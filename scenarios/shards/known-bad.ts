@@ -18,6 +18,7 @@ export const knownBad = [
     'zoo/shards-split-while-locked',
     'A sharded store that splits a shard although a transaction has locked keys of both parts, so that one of them misses the commit.',
     shardsWith({ splitWaits: false }),
+    { options: { keys: 'range' }, workload: { splits: 1, moves: 5 } },
   ),
   variant(
     'zoo/shards-without-sessions',

@@ -40,6 +40,7 @@ export const knownBadCommits = [
     'zoo/three-phase-commit-splits',
     'Three-phase commit in a network that is partitioned and loses messages (Bernstein et al. §7.5).',
     threePhaseCommit,
+    { assumes: {} },
   ),
   variant(
     'zoo/tcc-undoes-nothing',

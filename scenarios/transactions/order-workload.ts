@@ -1,19 +1,39 @@
 import { integer } from '../../protocols/options.ts';
-import { type Order, shopClients } from '../../protocols/transactions/main.ts';
+import { type Order, type ShopClient, shopClients } from '../../protocols/transactions/main.ts';
 import { identityOf } from '../../protocols/transactions/order/order.ts';
+import type { History } from '../../sim/check/index.ts';
 import { defineWorkload } from '../../sim/engine/scenario/catalogue/workload.ts';
 import { elementsOf, type Ledger, withLedger } from '../general/promises.ts';
 import { asking, concurrency, deadline, nothing, percentage } from '../general/workload.ts';
 
+function orderOf(value: unknown): Order {
+  const [customer, number, product, quantity] = value as [number, number, number, number];
+  return { customer, number, product, quantity };
+}
+
 const ledger: Ledger = {
-  effectsOf({ f, value }) {
-    if (f !== 'place') return [];
-    const [customer, number, product, quantity] = value as [number, number, number, number];
-    return [{ name: identityOf({ customer, number, product, quantity }), amount: 1 }];
-  },
+  effectsOf: ({ f, value }) => (f === 'place' ? [{ name: identityOf(orderOf(value)), amount: 1 }] : []),
   totalsOf: elementsOf('orders'),
   isDirty: true,
 };
+
+/** An order of one unit, for the product and the customer that have the most left. Undefined if either may have run out. */
+function affordableOrder(
+  history: History,
+  { customers, products, units }: Pick<ShopClient, 'customers' | 'products' | 'units'>,
+  number: number,
+): number[] | undefined {
+  const budgets = new Array<number>(customers).fill(units.perCustomer);
+  const stocks = new Array<number>(products).fill(units.perProduct);
+  for (const { f, type, value } of history) {
+    if (f !== 'place' || type === 'fail') continue;
+    const { customer, product, quantity } = orderOf(value);
+    budgets[customer]! -= quantity;
+    stocks[product]! -= quantity;
+  }
+  const [budget, stock] = [Math.max(...budgets), Math.max(...stocks)];
+  return budget > 0 && stock > 0 ? [budgets.indexOf(budget), number, stocks.indexOf(stock), 1] : undefined;
+}
 
 export const order = withLedger(
   ledger,
@@ -21,6 +41,7 @@ export const order = withLedger(
     name: 'order',
     about: 'orders of a few units, some of which are placed twice',
     needs: shopClients,
+    uses: () => ['customers', 'products', 'units', 'place', 'orders'],
     calls: ['place', 'orders', 'mend'],
     options: {
       numbers: integer(
@@ -48,14 +69,18 @@ export const order = withLedger(
       'promises-kept',
       'progress',
     ],
-    view: ({ client: { customers, products } }) => ({ customers, products }),
+    view: ({ client: { customers, products, units } }) => ({ customers, products, units }),
     readBack: asking('orders'),
+    // One order involves all services. It can only be demanded while a product and a customer are certain to have a unit left.
+    probedKeys: (history, { view }) => (affordableOrder(history, view, 0) ? ['all services'] : []),
+    async probe({ attempt, history }, _, { view, fresh }) {
+      const value = affordableOrder(history, view, fresh());
+      // A parked order keeps its units until it is mended.
+      await attempt({ f: 'mend' });
+      return value === undefined || attempt({ f: 'place', value });
+    },
     handlers: ({ client: shop, operate }) => ({
-      place: ({ f, value }) => {
-        const [customer, number, product, quantity] = value as [number, number, number, number];
-        const placed: Order = { customer, number, product, quantity };
-        return operate({ f, value }, () => shop.place(placed).then(nothing));
-      },
+      place: ({ f, value }) => operate({ f, value }, () => shop.place(orderOf(value)).then(nothing)),
       orders: ({ f }) => operate({ f }, async () => ({ value: await shop.orders() })),
       look: ({ f, value }) => {
         const { stock } = shop;

@@ -27,7 +27,7 @@ test('the parameters of inline libraries have types, and map clients must be com
       cas: () => Promise.resolve(false),
     }),
   };
-  // @ts-expect-error: it has no `put`, `delete` and `cas`
+  // @ts-expect-error: it has no `put`
   const incomplete: Clients = { kv: () => ({ get: () => Promise.resolve(null) }) };
   expect([clients, incomplete].map((offered) => kvClients.of({ clients: offered }) !== undefined)).toEqual([
     true,

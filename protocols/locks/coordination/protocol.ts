@@ -15,6 +15,7 @@ import {
   nodePrefix,
   resourcePrefix,
 } from '../options.ts';
+import { fencedPromises, lockConflict } from '../promises.ts';
 import { guardedResource } from '../resource.ts';
 import { type LockRules, soundRules } from '../rules.ts';
 import { coordinationLocks, type QueueRules } from './backend.ts';
@@ -33,6 +34,8 @@ export function coordinationLockWith(replaced: Partial<LockRules & QueueRules>) 
       'holder. Fair clients are served in the order of their requests, and a release wakes only the next one. Locks are ' +
       'granted while a majority of the servers is up and connected. Hunt et al., ZooKeeper (USENIX ATC 2010), §2.4: simple locks ' +
       'without herd effect, read/write locks; Burrows, The Chubby lock service (OSDI 2006), §2.4.',
+    promises: fencedPromises,
+    validate: lockConflict,
     assumes: { steadyClocks: true },
     options: coordinationLockOptions,
     roles: {

@@ -12,6 +12,7 @@ import {
   raftLockOptions,
   resourcePrefix,
 } from '../options.ts';
+import { fencedPromises, lockConflict } from '../promises.ts';
 import { guardedResource } from '../resource.ts';
 import { type LockRules, soundRules } from '../rules.ts';
 import { raftLocks } from './backend.ts';
@@ -36,6 +37,8 @@ export function raftLockWith(replaced: Partial<LockRules>, replacedOfRaft: Parti
       'granted while a majority of the servers is up and connected. A lock expires after its ttl, not ' +
       'counting the time without a leader. Ongaro, Consensus: Bridging Theory and Practice, §6.3; Burrows, ' +
       'The Chubby lock service (OSDI 2006), §2.4.',
+    promises: fencedPromises,
+    validate: lockConflict,
     assumes: { steadyClocks: true },
     options: raftLockOptions,
     roles: {

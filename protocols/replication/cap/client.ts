@@ -80,6 +80,7 @@ function createGate(
   const { heartbeatInterval, heartbeatsMissed, requestTimeout, tooFew } = options;
   /** The server that is asked, by its index. */
   let home = host.random.below(servers.length, 'home');
+  let lookups = 0;
   let wasEnough = false;
   let askedMs = Number.NEGATIVE_INFINITY;
   const noticedMs = heartbeatInterval * heartbeatsMissed;
@@ -99,12 +100,21 @@ function createGate(
       const answer = await answerOf(host.call(by, 'status', null, { timeoutMs: noticedMs }));
       if (answer !== undefined) {
         wasEnough = answer.isEnough;
+        if (!wasEnough) inBackground(clock, lookElsewhere());
         return { ...answer, ageMs: answer.ageMs ?? Number.POSITIVE_INFINITY, by };
       }
       home = (home + 1) % servers.length;
     }
     wasEnough = false;
     return { mode: 'unreachable', isEnough: false, ageMs: Number.POSITIVE_INFINITY };
+  }
+
+  /** The server that has reported too few may have been removed without ever learning of it. So the others get a turn, one at a time. */
+  async function lookElsewhere(): Promise<void> {
+    const other = ++lookups % servers.length;
+    if (other === home) return;
+    const answer = await answerOf(host.call(servers[other]!, 'status', null, { timeoutMs: noticedMs }));
+    if (answer?.isEnough && !wasEnough) home = other;
   }
 
   /**

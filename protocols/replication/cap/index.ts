@@ -15,6 +15,7 @@ import {
 } from './client.ts';
 import type { CapWire } from './messages.ts';
 import { type CapOptions, capOptions } from './options.ts';
+import { capAssumptions, capConflict, capPromises } from './promises.ts';
 import { capServer } from './server.ts';
 
 /** The store with some rules of its clients replaced, for known-bad protocols. */
@@ -36,6 +37,9 @@ export function capWith(replaced: Partial<ClientRules>) {
       'and read reports how old it may be. Gilbert and Lynch, Brewer’s Conjecture and the Feasibility of Consistent, ' +
       'Available, Partition-Tolerant Web Services (2002); Brewer, CAP Twelve Years Later (2012): detect the partition, ' +
       'limit operations, recover.',
+    promises: capPromises,
+    assumes: capAssumptions,
+    validate: capConflict,
     options: capOptions,
     roles: {
       node: {

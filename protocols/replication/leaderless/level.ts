@@ -10,7 +10,8 @@ type Count = (typeof counts)[number] | number;
 
 export type Level = Count | (typeof regional)[number];
 
-export const isRegional = (level: Level): boolean => regional.some((candidate) => candidate === level);
+export const isRegional = (level: Level): level is (typeof regional)[number] =>
+  regional.some((candidate) => candidate === level);
 
 /** Between 1 and the number of replicas. */
 export function answersNeeded(level: Count, replicas: number): number {

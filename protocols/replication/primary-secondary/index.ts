@@ -7,6 +7,7 @@ import type { Protocol } from '../../protocol.ts';
 import { primarySecondaryClient } from './client.ts';
 import type { PrimarySecondaryWire } from './messages.ts';
 import { effective, type PrimarySecondaryOptions, primarySecondaryOptions } from './options.ts';
+import { primaryAssumptions, primaryConflict, primaryPromises } from './promises.ts';
 import { type Rules, soundRules } from './rules.ts';
 import { primarySecondaryServer } from './server.ts';
 
@@ -35,6 +36,9 @@ export function primarySecondaryWith(replaced: Partial<Rules>) {
       'and Day, A Principle for Resilient Sharing of Distributed Resources (ICSE 1976); Oki and Liskov, Viewstamped ' +
       'Replication (PODC 1988); Liskov and Cowling, Viewstamped Replication Revisited (2012), §4 and §5; MySQL ' +
       'Reference Manual, Semisynchronous Replication; Redis Sentinel.',
+    promises: primaryPromises,
+    assumes: primaryAssumptions,
+    validate: primaryConflict,
     options: primarySecondaryOptions,
     roles: {
       node: {

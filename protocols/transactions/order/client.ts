@@ -17,6 +17,8 @@ export interface ShopClient {
   readonly customers: number;
   /** Number of products, which are numbered from 0. */
   readonly products: number;
+  /** How many units there are of each product at the start, and how many each customer can pay for. */
+  readonly units: { readonly perProduct: number; readonly perCustomer: number };
   /**
    * Places an order.
    *
@@ -87,6 +89,7 @@ export function shopClient(
   return {
     customers: options.customers,
     products: options.products,
+    units: { perProduct: options.stock, perCustomer: Math.floor(options.openingBalance / options.price) },
     async place(order) {
       // The lock only saves concurrent clients from doing and undoing the same work, for example after a double click. It may
       // expire early, so the service that creates orders checks for duplicates itself (Kleppmann, How to do distributed

@@ -6,6 +6,7 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { KvClient, Value } from '../../../protocols/clients.ts';
+import { kvClients } from '../../../protocols/clients.ts';
 import { type AnyProgram, type HostId, isRefused } from '../../../protocols/host.ts';
 import { type Carrier, nodeHost } from '../../../protocols/node-host.ts';
 import type { Body, Envelope } from '../../../scenarios/maelstrom/messages.ts';
@@ -94,7 +95,7 @@ export async function runMaelstromNode({
   }
 
   function clientOf(src: HostId): Promise<KvClient> {
-    const connect = protocol.clients.kv!;
+    const connect = kvClients.of(protocol)!;
     const connected = async () => {
       const host = await hostCalled(`${src}@${node}`);
       return new Promise<KvClient>((resolve) => {

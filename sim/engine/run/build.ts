@@ -312,6 +312,7 @@ function createMachines(
     ({ id, role, isSpare }): WorldMachine => ({
       id,
       entry: role.prefix,
+      roleName: Object.keys(system.roles).find((name) => system.roles[name] === role)!,
       group: replicaGroupOf(role.prefix, scenario),
       program: role.program(options as never),
       role: role.isExemptFromFaults === true ? 'operator' : isSpare ? 'spare' : 'server',

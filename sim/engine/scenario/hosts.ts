@@ -1,5 +1,6 @@
 /** Names the machines of a run, and tells the role of a server by its name. Nothing else does either. */
 import type { HostId } from '../../../protocols/host.ts';
+import type { RoleCounts } from '../../../protocols/promises.ts';
 import type { Protocol, Role } from '../../../protocols/protocol.ts';
 import { groupBy } from '../../check/collections.ts';
 import type { World } from '../world/world.ts';
@@ -72,6 +73,22 @@ const namesIn = (role: Role, count: number): HostId[] =>
 
 const namesOf = ({ prefix, firstNumber = 1 }: Role, count: number, after: number): HostId[] =>
   numbered(prefix, count, after + firstNumber - 1);
+
+/**
+ * The numbers of machines that a scenario gives, by role. A single number is for the obvious role: the only one, the one that is called
+ * `node`, or the only one that has several machines by default. Undefined if no role is obvious.
+ */
+export function countsFor(roles: Protocol['roles'], given: number | RoleCounts = {}): RoleCounts | undefined {
+  if (typeof given !== 'number') return given;
+  const names = Object.keys(roles);
+  const candidates = [
+    names,
+    names.filter((name) => name === 'node'),
+    names.filter((name) => roles[name]!.count > 1),
+  ];
+  const [role] = candidates.find(({ length }) => length === 1) ?? [];
+  return role === undefined ? undefined : { [role]: given };
+}
 
 /** The servers of all roles, without spare ones. */
 export const serverCount = ({ nodes = {} }: Pick<HostCounts, 'nodes'>): number =>

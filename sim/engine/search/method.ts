@@ -95,7 +95,7 @@ const randomRuns: SearchMethod = {
 /** A scenario, and the plug-ins that may bring its method. */
 export interface Searchable {
   readonly scenario: Scenario;
-  readonly catalogue: Pick<Catalogue, 'checks' | 'protocols' | 'builtInProtocols'> & {
+  readonly catalogue: Pick<Catalogue, 'checks' | 'protocols' | 'workloads' | 'builtInProtocols'> & {
     readonly plugins: readonly SearchPlugin[];
   };
 }

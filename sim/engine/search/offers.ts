@@ -1,4 +1,4 @@
-/** What has become of the checks that a scenario gets by default if the facts of a contract are reported. */
+/** What has become of the checks and operations that a scenario only gets if its system has the facts or the methods for them. */
 
 import type { Outcome } from '../run/outcome.ts';
 import { isBuiltIn } from '../scenario/catalogue/catalogue.ts';
@@ -19,12 +19,26 @@ export function unusedChecks(
   });
   const kinds = optional.flatMap(({ facts }) => facts.reader.kinds);
   const inUse = new Set(kinds.filter(({ id }) => reported.has(id)).map(({ contract }) => contract));
+  // The first contract is that of the workload. A store only has a log if it reports one.
+  const offered = inUse.size > 0 ? inUse : new Set([kinds[0]?.contract]);
   const isWorthSaying = ({ contract }: FactDescription) =>
-    (inUse.size === 0 || inUse.has(contract)) && !isBuiltIn(scenario, catalogue);
+    offered.has(contract) && !isBuiltIn(scenario, catalogue);
   return optional.flatMap(({ name, facts }) => {
     const lack = lackOf(facts, reported);
     return lack === undefined ? [] : [{ check: name, needs: lack.facts.filter(isWorthSaying) }];
   });
+}
+
+/** The operations that a system may lack, and that no run had although the scenario gives them a weight. */
+export function unsentOperations(
+  { scenario, catalogue }: Searchable,
+  outcomes: readonly Outcome[],
+): string[] {
+  const { type, options, script } = scenario.workload;
+  const sent = new Set(outcomes.flatMap(({ exercised }) => Object.keys(exercised?.kinds ?? {})));
+  const weights = Object.entries(catalogue.workloads.get(type)?.weights ?? {});
+  if (script !== undefined || sent.size === 0) return [];
+  return weights.flatMap(([f, option]) => (options[option] === 0 || sent.has(f) ? [] : f));
 }
 
 /** The optional checks that have got their facts, and still had nothing to judge in any run. Those facts are probably reported wrongly. */

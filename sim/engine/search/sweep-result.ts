@@ -4,6 +4,7 @@ import type { Availability } from '../../check/index.ts';
 import type { Outage } from '../run/observing/outages.ts';
 import type { GapInRun, Outcome } from '../run/outcome.ts';
 import type { FactDescription } from '../scenario/catalogue/facts.ts';
+import type { KnownBadProtocol } from '../scenario/promises.ts';
 import type { MissingFacts, RunReason } from '../verdict/reason.ts';
 import type { UndeliveredMessage } from '../world/machines/undelivered.ts';
 import type { FaultKind } from '../world/spec.ts';
@@ -44,6 +45,12 @@ export interface Sweep {
   readonly availability?: SweepAvailability;
   /** The default checks that were left out, because the facts that they need were not reported. */
   readonly unusedChecks?: readonly UnusedCheck[];
+  /** The operations that have a weight and that no client has sent, usually because the system has no method for them. */
+  readonly unsentOperations?: readonly string[];
+  /** What the protocol does not promise, each with the line of a scenario that shows why. */
+  readonly notPromised?: Readonly<Record<string, string>>;
+  /** The protocols of the scenario that are wrong by design. */
+  readonly knownBugs?: readonly KnownBadProtocol[];
   /** The number of runs in which each coverage point was true, by name. */
   readonly sometimes: Readonly<Record<string, number>>;
   /**

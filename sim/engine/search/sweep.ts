@@ -7,11 +7,12 @@ import { hasShortRuns } from '../scenario/cluster.ts';
 import type { Scenario } from '../scenario/index.ts';
 import { isMaelstromNode, protocolsOf } from '../scenario/machines/spec.ts';
 import { isOpen } from '../scenario/open.ts';
+import { knownBugsIn, promisesIn } from '../scenario/promises.ts';
 import { hasLostDatabase, mayHideViolation } from '../verdict/reason.ts';
 import { checkTotalsOf } from './check-totals.ts';
 import type { Searchable } from './method.ts';
 import { methodOf } from './method.ts';
-import { neverJudged, reportedIn, unusedChecks } from './offers.ts';
+import { neverJudged, reportedIn, unsentOperations, unusedChecks } from './offers.ts';
 import { combinedAvailability, median, metricsOf } from './statistics.ts';
 import type { Medians, Sweep, SweepFacts, SweepReason } from './sweep-result.ts';
 import { unproven, wasStruck } from './unproven.ts';
@@ -50,6 +51,9 @@ export function judgeSweep(
   | 'sometimes'
   | 'metrics'
   | 'unusedChecks'
+  | 'unsentOperations'
+  | 'notPromised'
+  | 'knownBugs'
 > {
   const { scenario } = searched;
   const { isPart = false, areTolerated = false, isInterrupted = false, stale } = facts;
@@ -59,6 +63,9 @@ export function judgeSweep(
   const availability = combinedAvailability(outcomes);
   const sometimes = countSometimes(outcomes);
   const unused = unusedChecks(searched, outcomes);
+  const unsent = unsentOperations(searched, outcomes);
+  const { notPromised } = promisesIn(scenario, searched.catalogue);
+  const knownBugs = knownBugsIn(scenario, searched.catalogue);
   const ended = outcomes.filter(
     (outcome) => outcome.verdict === 'failed' && !hasOnlyWarnings(scenario, outcome),
   );
@@ -94,6 +101,9 @@ export function judgeSweep(
     sometimes,
     metrics: metricsOf(outcomes),
     ...(unused.length > 0 && { unusedChecks: unused }),
+    ...(unsent.length > 0 && { unsentOperations: unsent }),
+    ...(notPromised && { notPromised }),
+    ...(knownBugs.length > 0 && { knownBugs }),
   };
 }
 

@@ -177,7 +177,7 @@ export type Targets =
   | 'majority'
   /** All servers. */
   | 'all'
-  /** The servers that expose `role: 'leader'`; one random server if none does. */
+  /** The servers that expose `role: 'leader'`, or else one that exposes `role: 'primary'`; one random server if none does. */
   | 'leader'
   /** The servers that expose `role: 'leader'` or `role: 'primary'`; none if none does. */
   | 'primaries'
@@ -185,6 +185,8 @@ export type Targets =
   | 'ring'
   /** One random client. */
   | 'one-client'
+  /** One random server of a role: one that it runs, such as `participant`, or one that it exposes, such as `follower`. */
+  | (string & {})
   | readonly HostId[];
 
 /** Something that breaks. A fault without a duration lasts until the recovery phase. */

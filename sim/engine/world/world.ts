@@ -53,6 +53,8 @@ export interface WorldMachine {
   readonly id: HostId;
   /** See `Machine.entry`. Default: its id. */
   readonly entry?: string;
+  /** See `Machine.roleName`. Default: its entry. */
+  readonly roleName?: string;
   /** See `Machine.group`. Default: its entry. */
   readonly group?: string;
   readonly program: AnyProgram;
@@ -146,8 +148,14 @@ export class World implements WorldContext, NetworkContext {
     this.network = new Network(spec.network, this);
     const shared = new StoredFiles(this.disks.traits);
     this.machines = machines.map(
-      ({ id, entry = id, group = entry, program, sharesDisk }, index) =>
-        new Machine(this, index, { id, entry, group }, program, sharesDisk === true ? shared : undefined),
+      ({ id, entry = id, roleName = entry, group = entry, program, sharesDisk }, index) =>
+        new Machine(
+          this,
+          index,
+          { id, entry, roleName, group },
+          program,
+          sharesDisk === true ? shared : undefined,
+        ),
     );
     const inRole = (...roles: readonly WorldMachine['role'][]) =>
       this.machines.filter(({ index }) => roles.includes(machines[index]!.role));

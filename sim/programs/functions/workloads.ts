@@ -4,6 +4,7 @@ import type { Host } from '../../../protocols/host.ts';
 import { duration } from '../../../protocols/options.ts';
 import type { Answer, Operation } from '../../check/index.ts';
 import { calledFunctions } from '../../engine/scenario/called-functions.ts';
+import { zeroWeights } from '../../engine/scenario/catalogue/implemented.ts';
 import { writtenValue } from '../../engine/scenario/catalogue/key-writes.ts';
 import { expires } from '../../engine/scenario/catalogue/lock-options.ts';
 import {
@@ -12,7 +13,6 @@ import {
   type FinalOperations,
   type HandlerContext,
   keysIn,
-  type ReaderContext,
   type Workload,
   type WorkloadContext,
 } from '../../engine/scenario/catalogue/workload.ts';
@@ -102,9 +102,10 @@ function createKvWorkload(kv: Workload, startClient?: StartClient): Workload {
       await caller.awaitExports(['get']);
       return kv.handlers(withClient(context, caller, storeOf));
     },
-    view: ({ run, host }) => zeroWeightsOf(callerOn(run, host)),
-    generate: (ask, context) => kv.generate(ask, withZeroWeights(context)),
-    probe: (operations, key, context) => kv.probe!(operations, key, withZeroWeights(context)),
+    view({ run, host }) {
+      const caller = callerOn(run, host);
+      return zeroWeights(kv.weights!, (f) => caller.exporters(f).length > 0);
+    },
   });
 }
 
@@ -182,19 +183,6 @@ function resultOf(name: string, result: unknown): unknown {
   if (name === 'booked') return Array.from(result as Iterable<unknown>, writtenValue);
   return name === 'get' || name === 'balance' ? writtenValue(deepCopyOf(result)) : undefined;
 }
-
-/** The options of the workload `kv` that leave out the operations for which no program exports a function. */
-const zeroWeightsOf = (caller: FunctionCaller) =>
-  Object.fromEntries(
-    Object.entries({ puts: 'put', cas: 'cas', deletes: 'delete' }).flatMap(([option, name]) =>
-      caller.exporters(name).length === 0 ? [[option, 0]] : [],
-    ),
-  );
-
-const withZeroWeights = <Context extends ReaderContext>(context: Context): Context => ({
-  ...context,
-  options: { ...context.options, ...(context.view as object) },
-});
 
 const storeOf = (call: FunctionCall): KvClient => ({
   get: async (key) => writtenValue((await call('get', key)).result) as Value,

@@ -43,15 +43,9 @@ export async function playgroundOf(protocol: string, set: readonly string[]): Pr
   return parsed.ok ? { ok: true, loaded: await loadFromValue(protocol, protocol, parsed.scenario) } : parsed;
 }
 
-/** The default scenario for the module of a user's protocol. Of a store, it asks only for reads and writes. */
-export async function playgroundOfModule(file: string, set: readonly string[]): Promise<Loading> {
-  const load = (more: object) =>
-    loadScenario(file, { set, draft: readValue({ protocol: `./${basename(file)}`, ...more }, file) });
-  const usual = await load({});
-  return usual.ok && usual.loaded.scenario.workload.type === 'kv'
-    ? load({ workload: { cas: 0, deletes: 0 } })
-    : usual;
-}
+/** The default scenario for the module of a user's protocol. */
+export const playgroundOfModule = (file: string, set: readonly string[]): Promise<Loading> =>
+  loadScenario(file, { set, draft: readValue({ protocol: `./${basename(file)}` }, file) });
 
 const calmWorkload = { clients: 2, keys: 2, rate: 4 };
 

@@ -23,7 +23,11 @@ const base = withScript({ ...scenarioOf({}), faults: [pause(123_456, 400_000, ['
   operation(1000),
   operation(2000),
 ]);
-const context = { violatedUs: 0, system: catalogueFor({}).protocols.get('store')! };
+const context = {
+  violatedUs: 0,
+  catalogue: catalogueFor({}),
+  system: catalogueFor({}).protocols.get('store')!,
+};
 const candidate = (changes: Partial<Scenario>, drawnSettings = 1) => ({
   scenario: { ...base, ...changes },
   drawnSettings,

@@ -266,10 +266,13 @@ faults:
   const parsed = parseScenario(text, { file: 'x.yaml', catalogue });
   if (!parsed.ok) throw new Error(JSON.stringify(parsed.problems));
   const protocol = catalogue.protocols.get('locks/redlock')!;
-  const smaller = [...fewerServers(parsed.scenario, { violatedUs: 0, system: protocol })];
+  const smaller = [...fewerServers(parsed.scenario, { violatedUs: 0, system: protocol, catalogue })];
   expect(smaller.map((candidate) => candidate.nodes.node)).toEqual([3, 4]);
   const kept = [
-    ...fewerServers({ ...parsed.scenario, core: ['n4', 'r1'] }, { violatedUs: 0, system: protocol }),
+    ...fewerServers(
+      { ...parsed.scenario, core: ['n4', 'r1'] },
+      { violatedUs: 0, system: protocol, catalogue },
+    ),
   ];
   expect(kept.map((candidate) => candidate.nodes.node)).toEqual([4]);
   const written = formatScenario(smaller[0]!, catalogue);

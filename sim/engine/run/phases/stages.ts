@@ -44,21 +44,19 @@ function* stepsOf(run: Run, referee: Referee, onRecovered: () => void): Generato
     ending.readBack = chooseReadBack(run);
     ending.probes = chooseProbes(run);
   }
-  const stages: Stage[] = driver.controlsRun ? ['quiet'] : ending.stages;
-  for (const [at, name] of stages.entries()) {
+  const stages = (): Stage[] => (driver.controlsRun ? ['quiet'] : ending.stages);
+  for (let at = 0; at < stages().length; at += 1) {
+    const name = stages()[at]!;
     // After a stall, which keeps a run from passing, no client is left for the other stages.
     if (name === 'right-clocks' ? !referee.awaitsRightClocks : ending.stall !== undefined) continue;
     referee.leave(name);
     // What the servers are stuck on, once the clients have stopped, often explains why those were not served.
     if (referee.hasFailed && name !== 'quiet') return;
     ending.begun.push({ name, fromUs: world.nowUs });
-    checks.keepDueAt(stages.slice(at));
+    checks.keepDueAt(stages().slice(at));
     yield* courses[name](run, referee);
     if (name === 'recovery') onRecovered();
-    if (name === 'quiet' && referee.doubtsProgress && needsProbesAfterAll(run)) {
-      ending.probes = 'last';
-      stages.push('probes');
-    }
+    if (name === 'quiet' && referee.doubtsProgress && needsProbesAfterAll(run)) ending.probes = 'last';
   }
 }
 

@@ -14,6 +14,7 @@ import type { Choices, Odds } from '../../kernel/choices.ts';
 import { alternativesOf, countsOf } from '../../scenario/alternatives.ts';
 import { type Catalogue, isBuiltIn } from '../../scenario/catalogue/catalogue.ts';
 import type { Workload } from '../../scenario/catalogue/workload.ts';
+import { merged } from '../../scenario/changes.ts';
 import { isClusterOfPrograms } from '../../scenario/cluster.ts';
 import { type System, systemOf } from '../../scenario/machines/system.ts';
 import { writeOption } from '../../scenario/notation/options.ts';
@@ -21,6 +22,7 @@ import { formatDuration, formatOdds, rounded } from '../../scenario/notation/uni
 import { workloadOf } from '../../scenario/notation/workload-model.ts';
 import { writeDistribution, writeReorder } from '../../scenario/notation/write-values.ts';
 import { isOpen } from '../../scenario/open.ts';
+import { keepsPromises } from '../../scenario/promises.ts';
 import type { Changes, Scenario, TemporarySetting } from '../../scenario/scenario.ts';
 import { medianUs } from '../../world/distribution.ts';
 import { allowsFault } from '../../world/faults/permissions.ts';
@@ -399,9 +401,19 @@ class Draws {
     return random.below(4) < 4 - quarters ? undefined : random.pick(values);
   }
 
-  /** Does nothing unless the setting is open. */
+  /** Does nothing unless the setting is open, and the protocol keeps its promises with it. */
   #set(path: string, written: unknown, changes: Changes): void {
-    if (this.#isOpen(path)) this.#settings.push(createSetting(path, written, changes));
+    if (this.#isOpen(path) && this.#isSound(changes))
+      this.#settings.push(createSetting(path, written, changes));
+  }
+
+  #isSound(changes: Changes): boolean {
+    if (changes.nodes === undefined && changes.options === undefined) return true;
+    const changed = [...this.#settings, { changes }].reduce(
+      (all, next) => merged(all, next.changes),
+      this.#scenario,
+    );
+    return keepsPromises(this.#scenario, changed, this.#options.catalogue);
   }
 
   #setTemporarily(path: TemporarySetting, written: unknown, changes: Changes): void {

@@ -7,3 +7,15 @@ export const missingMethodError = 'MissingMethod';
 
 export const missingMethod = (message: string): Error =>
   Object.assign(new Error(message), { name: missingMethodError });
+
+/**
+ * The options of a workload that leave out the operations which a system lacks.
+ * @param weights as in `Workload.weights`
+ */
+export const zeroWeights = <Name extends string>(
+  weights: Readonly<Record<Name, string>>,
+  isSupported: (f: Name) => boolean,
+): Record<string, 0> =>
+  Object.fromEntries(
+    (Object.keys(weights) as Name[]).flatMap((f) => (isSupported(f) ? [] : [[weights[f], 0]])),
+  );

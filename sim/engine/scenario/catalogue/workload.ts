@@ -51,7 +51,9 @@ export interface WorkloadDefinition<Client, Table extends OptionTable, Name exte
   readonly options?: Table;
   /** The names of the operations. Without this list, scripts are not validated. */
   readonly operations?: readonly Name[];
-  /** The names of the checks that apply if a scenario lists none. Those that need facts apply if the facts are reported. */
+  /** The operations that a system may lack, each with the option that is its weight. With a weight of 0, it is never sent. */
+  readonly weights?: Readonly<Record<string, string>>;
+  /** The names of the checks that apply if neither the scenario nor the protocol lists any. Those that need facts apply if the facts are reported. */
   readonly checks: readonly string[];
   /**
    * Default options for checks, keyed by check name. They apply when a scenario does not list the check, or lists it without

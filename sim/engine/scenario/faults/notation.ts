@@ -27,13 +27,13 @@ export interface FaultNotation<K extends FaultKind = FaultKind, W = unknown> {
 export const notation = <K extends FaultKind, W>(definition: FaultNotation<K, W>): FaultNotation<K, W> =>
   definition;
 
-export interface Mention {
-  readonly host: HostId;
-  readonly path: Path;
-}
+/** A place where a scenario names a machine, or a target such as `leader`. */
+export type Mention = { readonly path: Path } & ({ readonly host: HostId } | { readonly target: string });
 
 export const among = (targets: Targets, path: Path): Mention[] =>
-  typeof targets === 'string' ? [] : targets.map((host, index) => ({ host, path: [...path, index] }));
+  typeof targets === 'string'
+    ? [{ target: targets, path }]
+    : targets.map((host, index) => ({ host, path: [...path, index] }));
 
 /** @param written the fault as in the file: some kinds have a short form that consists of the targets alone */
 export function mentionsOf(

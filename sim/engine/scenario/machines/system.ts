@@ -3,12 +3,12 @@
 import { combine, type Part } from '../../../../protocols/building-blocks/system.ts';
 import type { Protocol, Role } from '../../../../protocols/protocol.ts';
 import { type Catalogue, entryOf } from '../catalogue/catalogue.ts';
-import { numbered } from '../hosts.ts';
+import { countsFor, numbered } from '../hosts.ts';
 import { readOptions } from '../notation/options.ts';
 import { entriesOf, type MachineSpec, type Machines, systemName, unnamed } from './spec.ts';
 
 /** A role is called like its entry. The roles of a protocol in the short form keep their names, and the system has its options. */
-export type System = Omit<Protocol, 'guarantee' | 'assumes'>;
+export type System = Omit<Protocol, 'guarantee' | 'promises' | 'assumes' | 'validate' | 'knownBug'>;
 
 /** @throws TypeError if the catalogue lacks a protocol, or an entry was not loaded; neither can happen to a parsed scenario */
 export function systemOf({ machines }: { readonly machines: Machines }, catalogue: Catalogue): System {
@@ -32,11 +32,10 @@ const namesText = ([name, spec]: [string, MachineSpec]): string =>
   spec.kind === 'program' && spec.count > 1 ? numbered(name, spec.count).join(', ') : name;
 
 /** The entries that run protocols. Unknown protocols and invalid options are left out: parsing reports them. */
-export const partsOf = (machines: Machines, { protocols }: Catalogue): Part[] =>
+export const partsOf = (machines: Machines, { protocols }: Pick<Catalogue, 'protocols'>): Part[] =>
   entriesOf(machines, 'protocol').flatMap(([name, spec]) => {
     const protocol = protocols.get(spec.protocol);
     if (protocol === undefined) return [];
-    const { count = {} } = spec;
-    const counts = typeof count === 'number' ? { [Object.keys(protocol.roles)[0]!]: count } : count;
+    const counts = countsFor(protocol.roles, spec.count) ?? {};
     return [{ name, protocol, counts, options: readOptions(spec.options, protocol.options, []).values }];
   });

@@ -1,5 +1,6 @@
 /** Decides which checks a scenario applies, and validates the sections that name checks: `checks`, `expect` and `regression`. */
 
+import type { Part } from '../../../../protocols/building-blocks/system.ts';
 import type { OptionValues } from '../../../../protocols/options.ts';
 import { didYouMean, listed } from '../../../check/names/nearest.ts';
 import { type Catalogue, isBuiltIn, lookUp } from '../catalogue/catalogue.ts';
@@ -8,19 +9,23 @@ import { obligationOf } from '../catalogue/obligation.ts';
 import type { Workload } from '../catalogue/workload.ts';
 import type { Issue, Path, ProblemDetails } from '../problem.ts';
 import { patientProgressMs, progressCheck } from '../progress-bound.ts';
+import { promisesOf } from '../promises.ts';
 import { removalHint } from '../removed.ts';
 import type { CheckSpec } from '../scenario.ts';
 import { isComparedSerially } from '../self-model.ts';
+import { inDeclaration } from './declarations.ts';
+import { hasPatientBound } from './defaults.ts';
 import { unknownName } from './issues.ts';
 import { readOptions } from './options.ts';
 import type { Sections, WrittenCheck } from './schema.ts';
+import { checkList } from './schema.ts';
 import type { DataMap } from './source.ts';
 import { formatDuration } from './units.ts';
 
 interface ResolvedChecks {
-  /** Those that the scenario lists, or else those of its workload. Undefined if it lists none and its workload is invalid. */
+  /** Those that the scenario lists, or else those of its protocol or its workload. Undefined if it lists none and its workload is invalid. */
   readonly checks: readonly CheckSpec[] | undefined;
-  /** The checks of contracts that are not the workload's own. Empty if the scenario lists its checks. */
+  /** The checks of contracts that are not the workload's own. Empty if the scenario or its protocol lists the checks. */
   readonly standbyChecks: readonly CheckSpec[];
   readonly issues: readonly Issue[];
 }
@@ -28,15 +33,17 @@ interface ResolvedChecks {
 /**
  * @param written the file as data, which shows whether it lists its checks
  * @param workload undefined if that section is invalid, like its `workloadOptions`
+ * @param promiser the protocol whose promises apply to the workload
  */
 export function resolveChecks(
   sections: Sections,
   written: DataMap,
   workload: Workload | undefined,
   workloadOptions: OptionValues | undefined,
+  promiser: Part | undefined,
   catalogue: Catalogue,
 ): ResolvedChecks {
-  return new CheckResolver(sections, workloadOptions, catalogue).resolve(written, workload);
+  return new CheckResolver(sections, workloadOptions, catalogue).resolve(written, workload, promiser);
 }
 
 class CheckResolver {
@@ -51,10 +58,11 @@ class CheckResolver {
     this.#catalogue = catalogue;
   }
 
-  resolve(written: DataMap, workload: Workload | undefined): ResolvedChecks {
-    const checks = this.#checks(workload);
+  resolve(written: DataMap, workload: Workload | undefined, promiser: Part | undefined): ResolvedChecks {
+    const promised = workload && promiser && this.#promisedChecks(workload, promiser);
+    const checks = promised ?? this.#checks(workload);
     this.#checkModel(checks, workload);
-    const standbyChecks = this.#standbyChecks(workload);
+    const standbyChecks = promised ? [] : this.#standbyChecks(workload);
     this.#checkExpectation(checks, standbyChecks, 'checks' in written);
     this.#checkRegression();
     return { checks, standbyChecks, issues: this.#issues };
@@ -73,6 +81,23 @@ class CheckResolver {
     return written.flatMap((check, index) => this.#check(check, index, workload?.checkOptions, workload));
   }
 
+  /** Undefined if the protocol promises none, or the scenario has chosen how it is judged. */
+  #promisedChecks(workload: Workload, promiser: Part): CheckSpec[] | undefined {
+    const { checks } = promisesOf(promiser);
+    if (checks === undefined || this.#sections.checks !== undefined || isComparedSerially(workload))
+      return undefined;
+    const before = this.#issues.length;
+    // A user's promise must not go untested for lack of facts. Our own protocols report theirs, unless a run gives no occasion to.
+    const needsFacts =
+      !this.#catalogue.builtInProtocols.has(promiser.protocol) && this.#sections.nemesis !== undefined;
+    const specs = checkList.parse(checks).flatMap((check) => this.#defaultCheck(check, workload, needsFacts));
+    for (const { name } of specs) this.#checkFit(this.#catalogue.checks.get(name)!, workload, []);
+    this.#issues.push(
+      ...this.#issues.splice(before).map((issue) => inDeclaration(promiser, 'promises', issue)),
+    );
+    return specs;
+  }
+
   #standbyChecks(workload: Workload | undefined): CheckSpec[] {
     if (workload === undefined || this.#sections.checks !== undefined) return [];
     const { contractChecks = [] } = this.#catalogue;
@@ -81,13 +106,12 @@ class CheckResolver {
   }
 
   #defaultChecks(names: readonly string[], workload: Workload): CheckSpec[] {
-    return [...new Set(names)]
-      .flatMap((name) => this.#defaultCheck(name, workload))
-      .filter(({ name, options }) => this.#excess(this.#catalogue.checks.get(name)!, options) === undefined);
+    return [...new Set(names)].flatMap((name) => this.#defaultCheck({ name, options: {} }, workload));
   }
 
-  /** A default check is left out if it is for other protocols, and may do without its facts. */
-  #defaultCheck(name: string, { checkOptions }: Workload): CheckSpec[] {
+  /** A default check is left out if it is for other protocols, or if the run is too short for it to fail. */
+  #defaultCheck(check: WrittenCheck, { checkOptions }: Workload, needsFacts = false): CheckSpec[] {
+    const { name } = check;
     const { facts, protocols } = this.#catalogue.checks.get(name) ?? {};
     const { nemesis, faults = [], workload } = this.#sections;
     // The experiments of `model: self` have no recovery phase.
@@ -96,9 +120,11 @@ class CheckResolver {
       return [];
     if (protocols !== undefined && !isBuiltIn({ machines: this.#sections.machines }, this.#catalogue))
       return [];
-    return this.#check({ name, options: {} }, 0, checkOptions).map((spec) =>
-      facts === undefined ? spec : { name, options: { ...spec.options, optional: true } },
-    );
+    return this.#check(check, 0, checkOptions)
+      .filter(({ options }) => this.#excess(this.#catalogue.checks.get(name)!, options) === undefined)
+      .map((spec) =>
+        facts === undefined || needsFacts ? spec : { name, options: { ...spec.options, optional: true } },
+      );
   }
 
   /** Suggests no check that could not read what the machines expose. */
@@ -159,11 +185,10 @@ class CheckResolver {
     const { values, issues } = readOptions(given, { ...Object.fromEntries(others), ...table }, path);
     this.#issues.push(...issues);
     const options = { ...values, ...(Object.keys(given).length === 0 && implied?.[check.name]) };
-    const { nemesis, machines } = this.#sections;
     if (
       check.name === progressCheck &&
       !('within' in given) &&
-      !(nemesis && isBuiltIn({ machines }, this.#catalogue))
+      hasPatientBound(this.#sections, this.#catalogue)
     )
       options.within = Math.max(Number(options.within), patientProgressMs);
     const { shorthand } = found;

@@ -1,22 +1,30 @@
 /** The defaults of a scenario that depend on what its machines run. They only fill in what the file leaves out. */
 
+import type { Part } from '../../../../protocols/building-blocks/system.ts';
 import { isMap } from '../../../check/plain.ts';
 import { assumes, respecting, strictestOf } from '../assumptions.ts';
 import type { Catalogue } from '../catalogue/catalogue.ts';
+import { isBuiltIn } from '../catalogue/catalogue.ts';
 import { notationsOf } from '../catalogue/plugin.ts';
 import { callsFunctions, hasMajority, isCluster } from '../cluster.ts';
 import { nemesis as nemesisSection } from '../faults/nemesis.ts';
 import { serverCount } from '../hosts.ts';
-import { isMaelstromNode, type Machines, protocolsOf, shortForm, soleProtocol } from '../machines/spec.ts';
+import { isMaelstromNode, type Machines, soleProtocol } from '../machines/spec.ts';
+import { assumptionsOf, promisesOf } from '../promises.ts';
 import { nothingRequired } from '../regression.ts';
 import type { Scenario, WorkloadSpec } from '../scenario.ts';
 import { isComparedSerially } from '../self-model.ts';
-import { check } from './issues.ts';
+import { machinesIn } from './declarations.ts';
 import type { Sections } from './schema.ts';
 import type { DataMap } from './source.ts';
 
 /** Turns the short form into an entry of `machines`, and fills in what suits the entries. */
-export function withDefaults(parsed: Sections, written: DataMap, catalogue: Catalogue): Sections {
+export function withDefaults(
+  parsed: Sections,
+  written: DataMap,
+  parts: readonly Part[],
+  catalogue: Catalogue,
+): Sections {
   const warnings =
     parsed.warnings ?? (parsed.regression && warningsOfRegression(parsed.regression, catalogue));
   const given: Sections = {
@@ -24,12 +32,12 @@ export function withDefaults(parsed: Sections, written: DataMap, catalogue: Cata
     ...('regression' in written && !('atLeast' in written) && { atLeast: nothingRequired }),
     ...(warnings && { warnings }),
   };
-  const machines = given.protocol === undefined ? given.machines : shortForm(given.protocol);
+  const machines = machinesIn(given);
   if (machines === undefined) return given;
   const { protocol } = soleProtocol(machines) ?? {};
   // Protocols and libraries are meant to survive faults, so they get some unless the file says what happens.
   const isFaultTolerant = protocol === undefined ? callsFunctions(given) : !isMaelstromNode(protocol);
-  const declared = protocolsOf(machines).flatMap((name) => assumptionsOf(name, catalogue).data ?? []);
+  const declared = parts.flatMap((part) => assumes.optional().parse(assumptionsOf(part)) ?? []);
   const sections = {
     ...given,
     machines,
@@ -39,12 +47,17 @@ export function withDefaults(parsed: Sections, written: DataMap, catalogue: Cata
   if (protocol === undefined) return withAssumptions(forAnySystem(sections, written, catalogue), written);
   // A majority of all servers might lack a whole role.
   const roles = Object.keys(catalogue.protocols.get(protocol)?.roles ?? {});
-  return withAssumptions(sections, written, roles.length > 1);
+  return withAssumptions(withToleratedFaults(sections, written, parts), written, roles.length > 1);
 }
 
-/** What a protocol declares as `assumes`, which is written as in a scenario. */
-export const assumptionsOf = (protocol: string, { protocols }: Catalogue) =>
-  check(assumes.optional(), protocols.get(protocol)?.assumes, ['assumes']);
+/** Adds the kinds of faults that a protocol claims to survive, unless the file lists its own. */
+function withToleratedFaults(sections: Sections, written: DataMap, parts: readonly Part[]): Sections {
+  const { nemesis } = sections;
+  const tolerated = parts.flatMap((part) => promisesOf(part).tolerates ?? []);
+  if (nemesis === undefined || (isMap(written.nemesis) && 'faults' in written.nemesis)) return sections;
+  const kinds = [...new Set([...nemesis.faults.map(({ kind }) => kind), ...tolerated])];
+  return { ...sections, nemesis: { ...nemesis, faults: nemesisSection.parse({ faults: kinds }).faults } };
+}
 
 const warningsOfRegression = (check: string, catalogue: Catalogue) =>
   notationsOf(catalogue).flatMap((notation) => notation.warningsOfRegression(check) ?? [])[0];
@@ -95,3 +108,9 @@ export const readsBack = (
   machines: Machines,
   workload: Pick<WorkloadSpec, 'model'> & { readonly type?: string | undefined },
 ): boolean => isCluster({ machines, workload }) && !isComparedSerially(workload);
+
+/** Whether the bound of `progress` is at least `patientProgressMs` by default. Only seeds of a built-in protocol can scale a tighter one. */
+export const hasPatientBound = (
+  { nemesis, machines }: Pick<Sections, 'nemesis' | 'machines'>,
+  catalogue: Catalogue,
+): boolean => nemesis === undefined || !isBuiltIn({ machines }, catalogue);

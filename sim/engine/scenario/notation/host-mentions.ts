@@ -1,7 +1,7 @@
 /** Checks the machines that a scenario names. */
 
 import type { HostId } from '../../../../protocols/host.ts';
-import { listed } from '../../../check/names/nearest.ts';
+import { didYouMean, listed } from '../../../check/names/nearest.ts';
 import { isMap } from '../../../check/plain.ts';
 import { notationOf } from '../faults/kinds.ts';
 import { among, type Mention, mentionsOf } from '../faults/notation.ts';
@@ -10,11 +10,16 @@ import type { Issue } from '../problem.ts';
 import { unknownName } from './issues.ts';
 import type { Sections } from './schema.ts';
 import type { DataMap } from './source.ts';
-import { targetNames } from './values.ts';
+import { changingRoles, targetNames } from './values.ts';
 
-/** Reports every name in the scenario that is not the name of a machine, and links and regions that make no sense. */
-export function hostIssues({ servers, clients }: Hosts, sections: Sections, written: DataMap): Issue[] {
-  const mentions = [
+/** Reports every name in the scenario that is not the name of a machine or a target, and links and regions that make no sense. */
+export function hostIssues(
+  { servers, clients }: Hosts,
+  roleNames: readonly string[],
+  sections: Sections,
+  written: DataMap,
+): Issue[] {
+  const mentions: Mention[] = [
     ...(sections.network?.links ?? []).flatMap(({ from, to }, index): Mention[] => [
       { host: from, path: ['network', 'links', index, 'from'] },
       { host: to, path: ['network', 'links', index, 'to'] },
@@ -47,14 +52,25 @@ export function hostIssues({ servers, clients }: Hosts, sections: Sections, writ
     .filter(({ length }) => length > 0)
     .map(range);
   const hint = `the machines are ${listed(ranges)}`;
-  const strangers = mentions
-    .filter(({ host }) => !known.has(host))
-    .map(({ host, path }): Issue => {
-      const message = `there is no machine "${host}"`;
-      const isTarget = targetNames.some((target) => target === host);
-      const cure = isTarget ? `${hint}; a target such as ${host} stands alone, without brackets` : hint;
-      return { path, code: 'unknown-host', name: host, message, hint: cure };
-    });
+  const targets = [...new Set([...targetNames, ...roleNames, ...changingRoles])];
+  const strangers = mentions.flatMap(({ path, ...mention }): Issue[] => {
+    if ('target' in mention) {
+      const { target } = mention;
+      const cure = known.has(target)
+        ? `write a list of machines: [${target}], or [[${target}]] in a nemesis`
+        : (didYouMean(target, targets) ??
+          `write ${listed([...targetNames, ...roleNames, 'a list of machines'], 'or')}`);
+      return targets.includes(target)
+        ? []
+        : [{ ...unknownName('target', target, targets, path), hint: cure }];
+    }
+    const { host } = mention;
+    const message = `there is no machine "${host}"`;
+    const cure = targets.includes(host)
+      ? `${hint}; a target such as ${host} stands alone, without brackets`
+      : hint;
+    return known.has(host) ? [] : [{ path, code: 'unknown-host', name: host, message, hint: cure }];
+  });
   return [...strangers, ...linkIssues(sections), ...regionIssues(sections)];
 }
 

@@ -3,6 +3,7 @@
  */
 
 import { z } from 'zod';
+import type { Part } from '../../../../protocols/building-blocks/system.ts';
 import type { OptionValues } from '../../../../protocols/options.ts';
 import type { Protocol } from '../../../../protocols/protocol.ts';
 import { didYouMean, listed, nearest } from '../../../check/names/nearest.ts';
@@ -11,16 +12,18 @@ import { faultInjectors } from '../../world/faults/injectors.ts';
 import { type Catalogue, lookUp, workloadKeysOf } from '../catalogue/catalogue.ts';
 import { pluginKeys, scriptFromPlugin, valuesFor } from '../catalogue/plugin.ts';
 import type { Workload } from '../catalogue/workload.ts';
-import { hostsOf, serverCount } from '../hosts.ts';
+import { countsFor, hostsOf, serverCount } from '../hosts.ts';
 import { invariantIssues } from '../invariants.ts';
 import { type MachineSpec, runsProcesses, unnamed } from '../machines/spec.ts';
 import { type System, systemOf } from '../machines/system.ts';
 import { isModulePath } from '../module-path.ts';
 import type { Issue, Path, ProblemDetails } from '../problem.ts';
+import { ownWorkloadOf, promiserFor, promisesOf, workloadDefaults } from '../promises.ts';
 import { type CheckSpec, idle, type Scenario, type WorkloadSpec } from '../scenario.ts';
 import { isComparedSerially } from '../self-model.ts';
 import { resolveChecks } from './checks.ts';
-import { assumptionsOf, withDefaults, withoutMajority } from './defaults.ts';
+import { readDeclarations } from './declarations.ts';
+import { withDefaults, withoutMajority } from './defaults.ts';
 import { hostIssues } from './host-mentions.ts';
 import { check as checkValue, unknownKey, unknownName } from './issues.ts';
 import { readOptions } from './options.ts';
@@ -43,10 +46,11 @@ export function resolve(
   const { workload } = sections;
   const implied = workload && scriptFromPlugin(workload, catalogue);
   const scripted = implied ? { ...sections, workload: { ...workload, script: implied.script } } : sections;
-  const resolver = new Resolver(withDefaults(scripted, written, catalogue), catalogue);
+  const { parts, issues: ofProtocols } = readDeclarations(sections, written, catalogue);
+  const resolver = new Resolver(withDefaults(scripted, written, parts, catalogue), parts, catalogue);
   const resolved = resolver.resolve(written);
   // What is wrong with a plug-in's script is wrong with the key that stands for it.
-  const issues = resolver.issues.map((issue) =>
+  const issues = [...ofProtocols, ...resolver.issues].map((issue) =>
     implied && issue.path[1] === 'script' ? { ...issue, path: ['workload', implied.key] } : issue,
   );
   if (implied && workload.script !== undefined)
@@ -60,12 +64,21 @@ export function resolve(
   return { scenario: withoutMajority(resolved), issues };
 }
 
+interface ResolvedWorkload {
+  readonly spec: WorkloadSpec;
+  readonly info: Workload;
+  /** The protocol whose promises apply to it. */
+  readonly promiser: Part | undefined;
+}
+
 class Resolver {
   readonly issues: Issue[] = [];
   #sections: Sections;
+  readonly #parts: readonly Part[];
   readonly #catalogue: Catalogue;
 
-  constructor(sections: Sections, catalogue: Catalogue) {
+  constructor(sections: Sections, parts: readonly Part[], catalogue: Catalogue) {
+    this.#parts = parts;
     this.#sections = sections;
     this.#catalogue = catalogue;
   }
@@ -83,6 +96,7 @@ class Resolver {
       written,
       workload?.info,
       workload?.spec.options,
+      workload?.promiser,
       this.#catalogue,
     );
     this.issues.push(...issues);
@@ -108,7 +122,7 @@ class Resolver {
     if (system !== undefined && nodes !== undefined && workload !== undefined) {
       const { spares = 0 } = this.#sections;
       const hosts = hostsOf(system, { nodes, spares, clients: workload.spec.clients });
-      this.issues.push(...hostIssues(hosts, this.#sections, written));
+      this.issues.push(...hostIssues(hosts, Object.keys(system.roles), this.#sections, written));
     }
     return this.#scenario({ nodes, options, workload: workload?.spec, checks, standbyChecks });
   }
@@ -201,14 +215,6 @@ class Resolver {
     const protocol = this.#protocolCalled(spec.protocol, [...path, 'protocol']);
     if (protocol === undefined) return false;
     this.#options(spec.options, protocol.options, [...path, 'options']);
-    for (const { message, hint } of assumptionsOf(spec.protocol, this.#catalogue).issues) {
-      const problem = {
-        code: 'invalid-value',
-        expected: ['assumptions'],
-        message: `in the assumes of "${protocol.name}": ${message}`,
-      } as const;
-      this.#reject([...path, 'protocol'], { ...problem, ...(hint && { hint }) });
-    }
     const before = this.issues.length;
     if (spec.count !== undefined) this.#nodes(protocol, spec.count, [...path, 'count']);
     return this.issues.length === before;
@@ -235,25 +241,22 @@ class Resolver {
 
   #nodes(system: System, written: Sections['nodes'], path: Path): Scenario['nodes'] | undefined {
     const roles = Object.keys(system.roles);
-    if (typeof written === 'number') {
-      if (roles.length === 1) {
-        this.#checkCount(system, roles[0]!, written, path);
-        return { [roles[0]!]: written };
-      }
+    const given = countsFor(system.roles, written);
+    if (given === undefined) {
       const counts = roles.map((role) => `${role}: ${system.roles[role]!.count}`).join(', ');
       return this.#reject(path, {
         code: 'invalid-value',
         expected: ['map'],
-        message: `"${system.name}" has several roles`,
+        message: `"${system.name}" has several roles, and it is not obvious which one is meant`,
         hint: `write ${path.at(-1)}: { ${counts} }`,
       });
     }
     const nodes: Record<string, number> = {};
     for (const role of roles) nodes[role] = system.roles[role]!.count;
-    for (const [role, count] of Object.entries(written ?? {})) {
+    for (const [role, count] of Object.entries(given)) {
       if (roles.includes(role)) {
         nodes[role] = count;
-        this.#checkCount(system, role, count, [...path, role]);
+        this.#checkCount(system, role, count, given === written ? [...path, role] : path);
       } else this.issues.push({ ...unknownName('role', role, roles, [...path, role]), at: 'key' });
     }
     return nodes;
@@ -271,15 +274,22 @@ class Resolver {
     });
   }
 
-  #workload(system: System | undefined, given: DataMap): { spec: WorkloadSpec; info: Workload } | undefined {
+  #workload(system: System | undefined, given: DataMap): ResolvedWorkload | undefined {
     const written = this.#sections.workload;
     if (written === undefined) return undefined;
     const { type, clients, keys, rate, script, model, ...rest } = written;
     const selfModelKeys = pluginKeys(this.#catalogue, 'selfModelKeys');
     const others = Object.fromEntries(Object.entries(rest).filter(([key]) => !(key in selfModelKeys)));
     const found = this.#workloadInfo(type, system);
-    const specific = found && this.#optionsAndSettings(found, { ...promisedTo(found, system), ...others });
-    if (found === undefined || specific === undefined) return undefined;
+    if (found === undefined) return undefined;
+    const promiser = promiserFor(found, this.#parts, this.#catalogue);
+    const defaults = {
+      ...promisedTo(found, system),
+      ...(promiser && workloadDefaults(found, promisesOf(promiser))),
+    };
+    const specific = this.#optionsAndSettings(found, { ...defaults, ...others });
+    if (specific === undefined) return undefined;
+    if (promiser !== undefined) this.#checkOperations(found, specific.options, promiser);
     // With `model: self`, random runs only add to what the search method tries, so they are kept small.
     const isSmall = isComparedSerially(written);
     const isClientless = found.operations?.length === 0 && system && Object.keys(system.clients).length === 0;
@@ -296,7 +306,25 @@ class Resolver {
     const issues =
       system && workloadIssues(spec, this.#catalogue, Object.keys(system.roles), this.#sections.machines);
     this.issues.push(...(issues ?? []));
-    return { spec, info: issues?.length === 0 ? workloadOf(spec, this.#catalogue) : found };
+    return { spec, info: issues?.length === 0 ? workloadOf(spec, this.#catalogue) : found, promiser };
+  }
+
+  /** Rejects weights and scripts that ask for an operation which the protocol does not support. */
+  #checkOperations({ weights = {} }: Workload, options: OptionValues, part: Part): void {
+    const { operations } = promisesOf(part);
+    const { script = [] } = this.#sections.workload!;
+    for (const [f, option] of Object.entries(weights)) {
+      if (operations === undefined || operations.includes(f)) continue;
+      const message = `"${part.protocol.name}" does not support ${f}`;
+      const problem = {
+        code: 'unsupported',
+        message,
+        hint: `remove this; it supports ${listed(operations)}`,
+      } as const;
+      const index = script.findIndex((operation) => operation.f === f);
+      if (options[option] !== 0) this.#reject(['workload', option], problem);
+      if (index >= 0) this.#reject(['workload', 'script', index, 'f'], problem);
+    }
   }
 
   /** Reads the keys of the section `workload` that depend on its type. Undefined if one is invalid. */
@@ -339,7 +367,9 @@ class Resolver {
     const serves = ({ needs }: Workload): boolean => system !== undefined && needs.of(system) !== undefined;
     const served = [...workloads.values()].filter(serves);
     if (type === undefined) {
-      if (system === undefined || served[0] !== undefined) return served[0];
+      const [part] = this.#parts;
+      const own = (part && ownWorkloadOf(part, this.#catalogue)) ?? served[0];
+      if (system === undefined || own !== undefined) return own;
       const message = `no workload supports the clients of "${system.name}"`;
       const hint =
         "a workload of your own must be in export const workloads = […], and the name in its needs: clientKind('…') must be a key of the protocol's clients";

@@ -238,6 +238,8 @@ const check = z
       'The name of a check (see `skerry list`), or a name with options: `{ progress: { within: 5s } }`. The checks `never-decreases`, `never-decreases-while-up`, `durable`, `agrees` and `converges` take fields of the exposed state: `{ durable: [term, slots.*.promised] }`. `{ convergence: { settle: 10s } }` instead requires the reads of clients to agree in the end.',
   });
 
+export const checkList = z.array(check);
+
 const seed = z.union([text(100), z.int().min(0)]).transform(whenValid((value) => String(value)));
 
 const verdict = nameOf('verdict', ['passed', 'failed']);
@@ -341,7 +343,7 @@ export const scenarioFile = map({
     .union([hostCount, z.record(z.string(), hostCount)])
     .optional()
     .describe(
-      'The number of servers, or the number for each role. Default: the number that the protocol suggests.',
+      'The number for each role, or one number for the role that is replicated. Default: the number that the protocol suggests.',
     ),
   spares: whole(0, 100)
     .prefault(0)
@@ -423,11 +425,10 @@ export const scenarioFile = map({
       'Settings that vary between seeds, with their alternative values: `{ nodes: [4], network.duplicate: [1%, 20%] ' +
         '}`. Each seed uses either the value in the file or one of these. Keys are written as for `--set`.',
     ),
-  checks: z
-    .array(check)
+  checks: checkList
     .optional()
     .describe(
-      'The checks to apply. Default: those of the workload, and of every contract whose facts are reported.',
+      'The checks to apply. Default: those that the protocol promises, or else those of the workload and of every contract whose facts are reported.',
     ),
   invariants: invariants.optional(),
   seeds: z

@@ -280,14 +280,18 @@ export const targetNames = [
   'one-client',
 ] as const;
 
+/** The roles that servers take turns in, and expose as `role`. */
+export const changingRoles = ['follower', 'candidate', 'primary', 'secondary', 'backup', 'replica'];
+
 /** The documentation of targets. */
 export const targetsAbout =
   'The machines that a fault affects, chosen when it starts. For servers, use `one`, `minority`, `majority`, ' +
   '`all`, `leader` (a random server if there is no leader), `primaries` (all leaders) or `ring` (a different ' +
-  'server each time). For a client, use `one-client`. You can also list machines by name: `[n1, c2]`.';
+  'server each time). A role, such as `coordinator`, `primary` or `follower`, stands for one random server that has it. ' +
+  'For a client, use `one-client`. You can also list machines by name: `[n1, c2]`.';
 
 export const targets = z
-  .union([nameOf('target', targetNames, 'a list of machines: [n1], or [[n1]] in a nemesis'), hostList])
+  .union([text(200).meta({ examples: [...targetNames] }), hostList])
   .transform(whenValid((value): Targets => value))
   .meta({ id: 'Targets', description: targetsAbout });
 

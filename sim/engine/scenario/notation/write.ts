@@ -3,9 +3,10 @@
 import { stringify } from 'yaml';
 import type { z } from 'zod';
 import type { OptionTable, OptionValues } from '../../../../protocols/options.ts';
+import type { Promises } from '../../../../protocols/promises.ts';
 import type { ClockSpec, LinkSpec, NetworkSpec } from '../../world/spec.ts';
 import { writeAssumptions } from '../assumptions.ts';
-import { type Catalogue, isBuiltIn } from '../catalogue/catalogue.ts';
+import type { Catalogue } from '../catalogue/catalogue.ts';
 import { pluginKeys, scriptFromPlugin, valuesFor } from '../catalogue/plugin.ts';
 import { writeNemesis } from '../faults/nemesis.ts';
 import { writeTimedFault } from '../faults/timed-fault.ts';
@@ -14,6 +15,7 @@ import { systemName, unnamed } from '../machines/spec.ts';
 import { systemOf } from '../machines/system.ts';
 import { drawableSettings, isOpen } from '../open.ts';
 import { patientProgressMs, progressCheck } from '../progress-bound.ts';
+import { promisesIn, workloadDefaults } from '../promises.ts';
 import {
   type CheckSpec,
   type Scenario,
@@ -21,6 +23,7 @@ import {
   temporarySettings,
   type WorkloadSpec,
 } from '../scenario.ts';
+import { hasPatientBound } from './defaults.ts';
 import { writeOption, writeOptions } from './options.ts';
 import type { WrittenScenario } from './schema.ts';
 import { formatDuration, formatOdds, formatPpm, formatSize } from './units.ts';
@@ -103,7 +106,7 @@ function writeSections(scenario: Scenario, catalogue: Catalogue): WrittenScenari
       }),
       renames: scenario.disk.renames ?? 'atomic',
     },
-    workload: writeWorkload(workload, catalogue),
+    workload: writeWorkload(workload, promisesIn(scenario, catalogue), catalogue),
     faults: scenario.faults.map(writeTimedFault),
     ...(nemesis !== undefined && { nemesis: writeNemesis(nemesis) }),
     ...(scenario.without && { without: [...scenario.without] }),
@@ -150,9 +153,15 @@ export const formatScenario = (
 
 function writeWorkload(
   { type, clients, rate, keys, script, options, settings, ...others }: WorkloadSpec,
+  promises: Promises,
   catalogue: Catalogue,
 ): Written<'workload'> {
-  const writtenOptions = writeOptions(options, catalogue.workloads.get(type)?.options ?? {});
+  const workload = catalogue.workloads.get(type);
+  const table = workload?.options ?? {};
+  const writtenOptions = writeOptions(options, table);
+  // An option that is left out would get the protocol's default, and not that of its table.
+  for (const name of Object.keys(workload ? workloadDefaults(workload, promises) : {}))
+    writtenOptions[name] = writeOption(table[name], options[name]!);
   // The cast is needed because the type treats the values of all unknown keys as options.
   return {
     type,
@@ -248,7 +257,7 @@ function writeProgress(
   scenario: Scenario,
   catalogue: Catalogue,
 ): Written<'checks'>[number] | undefined {
-  if (name !== progressCheck || (scenario.nemesis && isBuiltIn(scenario, catalogue))) return undefined;
+  if (name !== progressCheck || !hasPatientBound(scenario, catalogue)) return undefined;
   // Writing the bound would keep seeds from drawing the recovery phase.
   if (options.within === patientProgressMs && isOpen(scenario, 'recovery')) return name;
   return { [name]: { within: writeOption(catalogue.checks.get(name)!.options!.within, options.within!) } };

@@ -1,6 +1,7 @@
 /** Ways to make a scenario smaller or simpler. Each yields candidates, the most effective first. */
 import type { HostId } from '../../../../protocols/host.ts';
 import { withScript } from '../../run/plan.ts';
+import type { Catalogue } from '../../scenario/catalogue/catalogue.ts';
 import { isCluster, isClusterOfPrograms } from '../../scenario/cluster.ts';
 import { conditions } from '../../scenario/conditions.ts';
 import { clientIds, isClient } from '../../scenario/hosts.ts';
@@ -9,6 +10,7 @@ import type { Scenario } from '../../scenario/index.ts';
 import type { System } from '../../scenario/machines/system.ts';
 import { rounded } from '../../scenario/notation/units.ts';
 import { progressCheck } from '../../scenario/progress-bound.ts';
+import { keepsPromises } from '../../scenario/promises.ts';
 import { readBackKinds } from '../../scenario/scenario.ts';
 import type { Distribution, Fault, TimedFault } from '../../world/spec.ts';
 import { groupsBeginning } from './groups.ts';
@@ -17,6 +19,7 @@ export interface ReductionContext {
   /** When the violation was found. */
   readonly violatedUs: number;
   readonly system: System;
+  readonly catalogue: Catalogue;
 }
 
 /** Changes one aspect of a scenario. All others stay the same. */
@@ -90,7 +93,7 @@ function withoutRecovery(scenario: Scenario): Scenario {
 }
 
 /** Fewer servers, but enough for the protocol, and all that the core and the operations name. */
-export const fewerServers: Reduction = function* (scenario, { system }) {
+export const fewerServers: Reduction = function* (scenario, { system, catalogue }) {
   // The others would go on looking for a replica that is missing.
   if (isClusterOfPrograms(scenario)) return;
   for (const [role, count] of Object.entries(scenario.nodes)) {
@@ -98,6 +101,7 @@ export const fewerServers: Reduction = function* (scenario, { system }) {
       if (fewer >= count) break;
       if (fewer < (system.roles[role]?.countMin ?? 1)) continue;
       const smaller = { ...scenario, nodes: { ...scenario.nodes, [role]: fewer } };
+      if (!keepsPromises(scenario, smaller, catalogue)) continue;
       const left = hostsIn(smaller, system);
       const removed = [...hostsIn(scenario, system)].filter((id) => !left.has(id));
       if (!removed.some((id) => isNeeded(scenario, id))) yield withExistingHosts(smaller, system);

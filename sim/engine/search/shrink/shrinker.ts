@@ -122,7 +122,7 @@ export class Shrinker {
     this.spending = new Spending({ ...shrinkBudgetDefault, ...budget }, nowMs, isStopped);
     this.seed = seed;
     this.violation = this.#original = violation!;
-    this.context = { violatedUs: 0, system: systemOf(plan.scenario, catalogue) };
+    this.context = { violatedUs: 0, system: systemOf(plan.scenario, catalogue), catalogue };
     this.#best = plan;
     this.#trial = trial;
     this.#quietUs = quietUsOf(plan.scenario);

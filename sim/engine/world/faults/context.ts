@@ -129,7 +129,9 @@ export class FaultContext {
         return some(Math.floor(size / 2) + 1);
       case 'leader': {
         const leaders = among.filter(isLeader);
-        return leaders.length > 0 ? leaders : some(1);
+        return leaders.length > 0
+          ? leaders
+          : this.shuffled(among.some(isPrimary) ? among.filter(isPrimary) : among).slice(0, 1);
       }
       case 'primaries':
         return among.filter(isPrimary);
@@ -139,6 +141,10 @@ export class FaultContext {
       }
       case 'one-client':
         return this.shuffled(this.clients).slice(0, 1);
+      default:
+        return this.shuffled(
+          among.filter((machine) => machine.roleName === targets || roleOf(machine) === targets),
+        ).slice(0, 1);
     }
   }
 

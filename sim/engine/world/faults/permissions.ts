@@ -50,7 +50,9 @@ export class Permissions {
     return this.#spec.targets.some((targets) => {
       if (typeof targets !== 'string') return targets.includes(machine.id);
       if (targets === 'one-client') return clientMachines.includes(machine);
-      return anyServer.includes(targets) && serverMachines.includes(machine);
+      return (
+        (anyServer.includes(targets) || machine.roleName === targets) && serverMachines.includes(machine)
+      );
     });
   }
 

@@ -55,6 +55,8 @@ export class Machine implements MachineContext {
   readonly id: HostId;
   /** The name of its entry under `machines`: `api` for `api2`. For a server of a protocol, this is the prefix of its role. */
   readonly entry: string;
+  /** The name of its role in the scenario, such as `participant`. */
+  readonly roleName: string;
   /** Is the same for machines that are replicas of each other, even if they have separate entries. */
   readonly group: string;
   readonly world: WorldContext;
@@ -110,7 +112,7 @@ export class Machine implements MachineContext {
   constructor(
     world: WorldContext,
     index: number,
-    { id, entry, group }: Pick<Machine, 'id' | 'entry' | 'group'>,
+    { id, entry, roleName, group }: Pick<Machine, 'id' | 'entry' | 'roleName' | 'group'>,
     program: AnyProgram,
     sharedFiles: StoredFiles | undefined,
   ) {
@@ -121,6 +123,7 @@ export class Machine implements MachineContext {
     this.index = index;
     this.id = id;
     this.entry = entry;
+    this.roleName = roleName;
     this.group = group;
     this.#program = program;
     this.#tieLabel = `${id} tie`;

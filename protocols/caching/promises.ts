@@ -1,0 +1,29 @@
+/** What the caches promise with each kind of invalidation. */
+import { asDuration, type Promises, type RoleCounts, tooManyCopies } from '../promises.ts';
+import type { CachingOptions } from './options.ts';
+
+export function cachingPromises({ invalidation, ttl }: CachingOptions): Promises {
+  const hasFeed = invalidation === 'feed';
+  return {
+    workload: { type: 'cache' },
+    checks: [
+      'read-your-writes',
+      'monotonic-reads',
+      'fresh-as-promised',
+      { 'fresh-at-rest': { settle: asDuration(2 * ttl + 10_000) } },
+      ...(hasFeed ? ['cache-coherent', 'feed-durable', 'feed-applied'] : []),
+      'single-flight',
+      'cache-hit',
+      'progress',
+    ],
+    notPromised: {
+      'that a read returns the latest write': 'checks: [bounded-staleness]',
+      ...(!hasFeed && {
+        'that a stale entry goes away before its ttl is over': `checks: [bounded-staleness: { within: ${asDuration(ttl / 10)} }]`,
+      }),
+    },
+  };
+}
+
+export const cachingConflict = ({ copies }: CachingOptions, { cache = 0 }: RoleCounts) =>
+  tooManyCopies('copies', copies, cache);

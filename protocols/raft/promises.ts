@@ -1,0 +1,30 @@
+/** What Raft's replicated map promises. */
+
+import { mapPromises } from '../building-blocks/log/promises.ts';
+import type { OptionsOf } from '../options.ts';
+import { asDuration, type OptionConflict, type Promises } from '../promises.ts';
+import type { Assumptions } from '../protocol.ts';
+import type { raftMapOptions } from './options.ts';
+
+type MapOptions = OptionsOf<typeof raftMapOptions>;
+
+const boundsAge = ({ consistency, maxAge }: MapOptions): boolean => consistency !== 'strong' && maxAge > 0;
+
+export const raftPromises = (options: MapOptions): Promises =>
+  mapPromises(options.consistency, [
+    ...(options.preVote && options.checkQuorum ? ['terms-bounded'] : []),
+    ...(boundsAge(options) ? [{ 'bounded-staleness': { within: asDuration(options.maxAge + 1) } }] : []),
+  ]);
+
+/** A server measures the age of its data by its own clock. */
+export const raftAssumptions = (options: MapOptions): Assumptions | undefined =>
+  boundsAge(options) ? { steadyClocks: true } : undefined;
+
+export function raftConflict({ consistency, maxAge }: MapOptions): OptionConflict | undefined {
+  if (consistency !== 'strong' || maxAge === 0) return undefined;
+  return {
+    options: ['maxAge'],
+    message: 'maxAge allows stale reads, but the consistency strong does not',
+    hint: 'remove it, or add consistency: eventual',
+  };
+}

@@ -1,0 +1,91 @@
+/** What the leaderless store promises, which depends mostly on whether its quorums overlap. */
+
+import { settled } from '../../options.ts';
+import {
+  asDuration,
+  limitations,
+  type OptionConflict,
+  type Promises,
+  type RoleCounts,
+  tooManyCopies,
+} from '../../promises.ts';
+import { lastWriteMayLose, siblingPromises } from '../conflicts/promises.ts';
+import { demandsOf } from './consistency.ts';
+import { answersNeeded, isRegional, type Level, overlap } from './level.ts';
+import { type LeaderlessOptions, leaderlessOptions } from './options.ts';
+
+export function leaderlessPromises(given: LeaderlessOptions): Promises {
+  const options = settled(given, leaderlessOptions);
+  const { conflict, antiEntropy, antiEntropyInterval, timestamps } = options;
+  const settle = asDuration(15 * antiEntropyInterval);
+  if (conflict === 'siblings') return siblingPromises(settle);
+  const { reads, stamps, writesBack } = demandsOf(options);
+  const operations = ['get', 'put', 'delete'];
+  const rest = ['stored-never-goes-back', 'values-kept', 'progress'];
+  // A write only replaces the earlier ones for certain if it has read their timestamps.
+  const isOrdered = conflict === 'last-write-wins' && timestamps === 'logical' && seesWrites(stamps, options);
+  if (isOrdered && seesWrites(reads, options))
+    return writesBack
+      ? {
+          operations,
+          checks: ['linearizable', 'quorums-intersect', ...rest],
+          notPromised: limitations.lostDisks,
+        }
+      : { operations, checks: ['bounded-staleness', ...rest], notPromised: limitations.staleReads };
+  return {
+    operations,
+    checks: [
+      ...(antiEntropy ? [{ convergence: { settle } }] : []),
+      ...(antiEntropy && isOrdered ? ['fresh-at-rest'] : []),
+      ...rest,
+    ],
+    notPromised: {
+      'that a read returns the latest write': 'checks: [linearizable]',
+      ...(!isOrdered && lastWriteMayLose),
+      ...(!antiEntropy && { 'that the replicas converge': `checks: [convergence: { settle: ${settle} }]` }),
+    },
+  };
+}
+
+/** Whether the replicas that answer at this level always include one that has stored the latest write. */
+function seesWrites(level: Level, options: LeaderlessOptions): boolean {
+  const { replicas, regions, sloppyQuorum } = options;
+  const { writes } = demandsOf(options);
+  if (sloppyQuorum) return false;
+  const both = [level, writes];
+  if (regions > 1 && both.some(isRegional))
+    return both.includes('all') || (both.every(isRegional) && both.includes('each-quorum'));
+  const [answers, copies] = both.map((each) => answersNeeded(isRegional(each) ? 'quorum' : each, replicas));
+  return overlap(answers!, copies!, replicas);
+}
+
+export function leaderlessConflict(
+  options: LeaderlessOptions,
+  { node = 0 }: RoleCounts,
+): OptionConflict | undefined {
+  const { replicas, regions } = options;
+  if (regions > replicas)
+    return {
+      options: ['regions'],
+      message: `each of the ${regions} regions needs a replica, but replicas is ${replicas}`,
+      hint: `write replicas: ${regions}`,
+    };
+  for (const [count, level] of [
+    ['readReplicas', 'readLevel'],
+    ['writeReplicas', 'writeLevel'],
+  ] as const) {
+    if (options[count] > replicas)
+      return {
+        options: [count],
+        message: `${count} is ${options[count]}, but replicas is only ${replicas}`,
+        hint: `write ${count}: ${replicas}, or raise replicas`,
+      };
+    if (options[count] > 0 && options[level] !== leaderlessOptions[level].default)
+      return {
+        options: [level],
+        message: `${level} has no effect together with ${count}`,
+        hint: 'remove one of them',
+      };
+  }
+  return tooManyCopies('replicas', replicas, node);
+}

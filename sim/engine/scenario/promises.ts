@@ -1,0 +1,98 @@
+/** What the protocols of a scenario declare under the options that it gives them. Nothing else reads their declarations. */
+
+import type { Part } from '../../../protocols/building-blocks/system.ts';
+import { roleNameIn } from '../../../protocols/building-blocks/system.ts';
+import type { OptionValues } from '../../../protocols/options.ts';
+import type { KnownBug, OptionConflict, Promises, RoleCounts } from '../../../protocols/promises.ts';
+import type { Assumptions } from '../../../protocols/protocol.ts';
+import type { Catalogue } from './catalogue/catalogue.ts';
+import { zeroWeights } from './catalogue/implemented.ts';
+import type { Workload } from './catalogue/workload.ts';
+import { unnamed } from './machines/spec.ts';
+import { partsOf } from './machines/system.ts';
+import type { Scenario } from './scenario.ts';
+
+type Entries = Pick<Catalogue, 'protocols' | 'workloads'>;
+type Configuration = Pick<Scenario, 'machines' | 'options' | 'nodes'>;
+
+/** Each protocol with its options, and with the number of machines for all of its roles. */
+export const configuredParts = ({ machines, options, nodes }: Configuration, catalogue: Entries): Part[] =>
+  partsOf(machines, catalogue).map((part) => {
+    const roles = Object.entries(part.protocol.roles);
+    const counts = roles.map(([role, { count }]) => [
+      role,
+      nodes[part.name === unnamed ? role : roleNameIn(part, role)] ?? part.counts[role] ?? count,
+    ]);
+    return { ...part, ...(part.name === unnamed && { options }), counts: Object.fromEntries(counts) };
+  });
+
+const declared = <T extends object>(
+  declaration: T | ((options: never, counts: RoleCounts) => T | undefined) | undefined,
+  { options, counts }: Part,
+): T | undefined => (typeof declaration === 'function' ? declaration(options as never, counts) : declaration);
+
+export const promisesOf = (part: Part): Promises => declared(part.protocol.promises, part) ?? {};
+
+export const assumptionsOf = (part: Part): Assumptions | undefined => declared(part.protocol.assumes, part);
+
+export const conflictIn = ({ protocol, options, counts }: Part): OptionConflict | undefined =>
+  protocol.validate?.(options as never, counts);
+
+/** The workload that a protocol names, or else the first that it has a client for. */
+export function ownWorkloadOf(part: Part, { workloads }: Entries): Workload | undefined {
+  const { type } = promisesOf(part).workload ?? {};
+  return [...workloads.values()].find(
+    ({ name, needs }) => needs.of(part.protocol) !== undefined && (type === undefined || name === type),
+  );
+}
+
+/** The protocol whose promises apply to a workload: the one that serves it, through the same client library as its own workload. */
+export function promiserFor(
+  { needs }: Workload,
+  parts: readonly Part[],
+  catalogue: Entries,
+): Part | undefined {
+  const part = parts.find(({ protocol }) => needs.of(protocol) !== undefined);
+  return part && ownWorkloadOf(part, catalogue)?.needs.name === needs.name ? part : undefined;
+}
+
+/** The defaults that promises give to the options of a workload, as a scenario would write them. */
+export function workloadDefaults(
+  { options: table, weights = {} }: Workload,
+  { workload = {}, operations }: Promises,
+): OptionValues {
+  const given = Object.entries(workload).filter(([name]) => Object.hasOwn(table, name));
+  return { ...Object.fromEntries(given), ...zeroWeights(weights, (f) => operations?.includes(f) ?? true) };
+}
+
+/** The promises that apply to the workload of a scenario. */
+export function promisesIn(scenario: Scenario, catalogue: Entries): Promises {
+  const workload = catalogue.workloads.get(scenario.workload.type);
+  const part = workload && promiserFor(workload, configuredParts(scenario, catalogue), catalogue);
+  return part === undefined ? {} : promisesOf(part);
+}
+
+/**
+ * Whether the protocols still work, and promise the same checks, with other options or numbers of machines. Seeds and shrinking make no
+ * other changes, since a failure would then say nothing about the system that the scenario describes.
+ */
+export function keepsPromises(scenario: Configuration, changed: Configuration, catalogue: Entries): boolean {
+  const checksOf = (parts: readonly Part[]) =>
+    String(
+      parts
+        .flatMap((part) => promisesOf(part).checks ?? [])
+        .flatMap((check) => (typeof check === 'string' ? check : Object.keys(check))),
+    );
+  const parts = configuredParts(changed, catalogue);
+  return !parts.some(conflictIn) && checksOf(parts) === checksOf(configuredParts(scenario, catalogue));
+}
+
+/** A protocol of a scenario that is wrong by design. */
+export interface KnownBadProtocol extends KnownBug {
+  readonly protocol: string;
+}
+
+export const knownBugsIn = (scenario: Scenario, catalogue: Entries): KnownBadProtocol[] =>
+  partsOf(scenario.machines, catalogue).flatMap(({ protocol: { name, knownBug } }) =>
+    knownBug ? { protocol: name, ...knownBug } : [],
+  );
