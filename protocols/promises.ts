@@ -26,8 +26,11 @@ export interface Promises {
   readonly operations?: readonly string[];
   /** Its guarantees. They replace the default checks of every workload that uses the same client library as its own. */
   readonly checks?: readonly PromisedCheck[];
-  /** Kinds of faults that it survives besides the usual ones, such as `disk` or `byzantine`. */
-  readonly tolerates?: readonly string[];
+  /** The default of `nemesis.faults`, for a protocol that survives other kinds than the usual ones, such as `disk` or `byzantine`. */
+  readonly faults?: readonly (
+    | string
+    | { readonly kind: string; readonly weight?: number; readonly variants?: readonly string[] }
+  )[];
   /** What users might wrongly expect of it, each with the line of a scenario that shows why they cannot. A pass prints them. */
   readonly notPromised?: Readonly<Record<string, string>>;
 }

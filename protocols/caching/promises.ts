@@ -2,7 +2,7 @@
 import { asDuration, type Promises, type RoleCounts, tooManyCopies } from '../promises.ts';
 import type { CachingOptions } from './options.ts';
 
-export function cachingPromises({ invalidation, ttl }: CachingOptions): Promises {
+export function cachingPromises({ invalidation, ttl, copies }: CachingOptions): Promises {
   const hasFeed = invalidation === 'feed';
   return {
     workload: { type: 'cache' },
@@ -12,7 +12,7 @@ export function cachingPromises({ invalidation, ttl }: CachingOptions): Promises
       'fresh-as-promised',
       { 'fresh-at-rest': { settle: asDuration(2 * ttl + 10_000) } },
       ...(hasFeed ? ['cache-coherent', 'feed-durable', 'feed-applied'] : []),
-      'single-flight',
+      ...(copies === 1 ? ['single-flight'] : []),
       'cache-hit',
       'progress',
     ],

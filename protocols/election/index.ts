@@ -13,7 +13,7 @@ import { clientKind } from '../clients.ts';
 import { logContract } from '../contracts/log.ts';
 import type { Host, HostId, Random } from '../host.ts';
 import { duration, type OptionsOf, type OptionTable } from '../options.ts';
-import { limitations } from '../promises.ts';
+import { exceeding, limitations } from '../promises.ts';
 import type { Protocol } from '../protocol.ts';
 import type { VoteView } from './vote.ts';
 
@@ -183,6 +183,8 @@ export function electionWith(replaced: Partial<ElectionRules>) {
       'others must reject what it does in its old term. Once a majority of the servers is up and connected, there will ' +
       'be a leader. Ongaro & Ousterhout, In Search of an Understandable Consensus Algorithm (extended version, 2014), ' +
       '§5.2.',
+    validate: (options: ElectionOptions) =>
+      exceeding(options, 'heartbeatInterval', 'electionTimeout', 'no leader could stay in office'),
     promises: {
       checks: ['election-safety', 'one-vote', 'votes-count', 'progress'],
       notPromised: limitations.outages,

@@ -8,7 +8,13 @@ import { allocator } from './allocator.ts';
 import type { IdClient } from './id-client.ts';
 import { trustedUntil } from './lease-table.ts';
 import { isWorker, type LeasedRules, leasedWorker } from './leased-worker.ts';
-import { type IdOptions, idOptions, type LeasedIdOptions, leasedIdOptions } from './options.ts';
+import {
+  type IdOptions,
+  idOptions,
+  type LeasedIdOptions,
+  layoutConflict,
+  leasedIdOptions,
+} from './options.ts';
 import { lastSlot, nextSlot } from './snowflake.ts';
 import { type IdWire, idWorker, type Rules } from './worker.ts';
 
@@ -25,6 +31,7 @@ export function snowflakeWith(rules: Partial<Rules>) {
       'servers have the same list of servers. Available while at least one server is up. Twitter, Announcing ' +
       'Snowflake, 2010.',
     promises: { checks: ['unique-ids', 'progress'], notPromised: limitations.unorderedIds },
+    validate: layoutConflict,
     options: idOptions,
     roles: {
       node: {

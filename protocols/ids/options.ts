@@ -1,5 +1,6 @@
 import { retryOptions } from '../building-blocks/calls.ts';
 import { duration, integer, type OptionsOf, type OptionTable } from '../options.ts';
+import type { OptionConflict, RoleCounts } from '../promises.ts';
 
 /** The layout must not change while old ids are in use. */
 export const idOptions = {
@@ -40,3 +41,16 @@ export const leasedIdOptions = {
 
 export type IdOptions = OptionsOf<typeof idOptions>;
 export type LeasedIdOptions = OptionsOf<typeof leasedIdOptions>;
+
+export function layoutConflict(
+  { workerBits }: IdOptions,
+  { node = 0 }: RoleCounts,
+): OptionConflict | undefined {
+  const numbers = 1 << workerBits;
+  if (node <= numbers) return undefined;
+  return {
+    options: ['workerBits'],
+    message: `workerBits leaves room for ${numbers} workers, not ${node}`,
+    hint: `raise workerBits, or write nodes: ${numbers}`,
+  };
+}

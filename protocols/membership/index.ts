@@ -3,7 +3,7 @@ import { callAnyServer } from '../building-blocks/calls.ts';
 import { withReplaced } from '../building-blocks/replaced-rules.ts';
 import { clientKind, type MembersClient } from '../clients.ts';
 import type { Host, HostId } from '../host.ts';
-import { limitations } from '../promises.ts';
+import { exceeding, limitations } from '../promises.ts';
 import type { Protocol } from '../protocol.ts';
 import { type Rules, type SwimWire, swimMember } from './member.ts';
 import { type SwimOptions, swimOptions } from './options.ts';
@@ -36,6 +36,8 @@ export function swimWith(rules: Partial<Rules>) {
       checks: ['standing-never-goes-back', 'returns-newer', 'members-agree', 'progress'],
       notPromised: limitations.lostDisks,
     },
+    validate: (options: SwimOptions) =>
+      exceeding(options, 'pingTimeout', 'period', 'no probe could end in time'),
     assumes: { allServers: true },
     options: swimOptions,
     roles: {

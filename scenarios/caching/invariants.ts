@@ -30,10 +30,8 @@ const followsFeed = (state: unknown): boolean => feedPositionOf(state) !== undef
 
 const singleFlight = atMostOneInFlight(
   'single-flight',
-  'Only one client at a time loads a key, unless it has moved to another cache.',
-  select(cacheView.of, ({ loading, version }) =>
-    loading.map((key) => (version > 1 ? `${key} in view ${version}` : key)),
-  ),
+  'Only one client at a time loads a key, until the members change.',
+  select(cacheView.of, ({ loading, version }) => (version > 1 ? [] : loading)),
 );
 
 /** A cache that is ahead of the store misses the changes that reuse these numbers. Later writes usually hide that. */

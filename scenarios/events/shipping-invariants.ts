@@ -20,6 +20,7 @@ import {
 import type { Check } from '../../sim/engine/index.ts';
 import { stateMachine } from '../building-blocks/log-servers.ts';
 import { madeFor } from '../general/made-for.ts';
+import { onceQuiet } from '../general/once-quiet.ts';
 
 const shopIn = shopView.of;
 const depotIn = depotView.of;
@@ -148,4 +149,9 @@ const deadLetter = defineCoveragePoint(
   },
 );
 
-export const shippingChecks: readonly Check[] = madeFor(['events/shipping'], announced, shipped, deadLetter);
+export const shippingChecks: readonly Check[] = madeFor(
+  ['events/shipping'],
+  onceQuiet(announced),
+  onceQuiet(shipped),
+  deadLetter,
+);

@@ -13,28 +13,28 @@ import { retriesSync } from './retries-sync.ts';
 import { slowCas } from './slow-cas.ts';
 import { valueAhead } from './value-ahead.ts';
 
-/** A small store that one kind of fault breaks, as the scenario of that name in this folder shows. */
-const brokenBy = (scenario: string, protocol: Protocol, promises: Promises = {}): Protocol => ({
+/** A small store that one kind of fault breaks, as the scenario of that name in this folder shows. It is too simple for most others. */
+const brokenBy = (scenario: string, protocol: Protocol, promises: Promises): Protocol => ({
   ...protocol,
   promises: { checks: ['linearizable'], ...promises },
   knownBug: { about: protocol.about, scenario: `faults/${scenario}` },
 });
 
-const withoutCas = { operations: ['get', 'put', 'delete'] };
-const onBadDisks = { tolerates: ['disk'] };
+const operations = ['get', 'put', 'delete'];
+const disk = (shape: string) => ({ kind: 'disk', variants: [shape] });
 
 export const protocols = [
-  brokenBy('buggify', slowCas),
-  brokenBy('partition-halves', heartbeatPrimary),
-  brokenBy('packet-loss', valueAhead),
-  brokenBy('pause', leaseCache, { workload: { cas: 0 } }),
-  brokenBy('kill-keep', memoryQuorum, withoutCas),
-  brokenBy('members-replace', movedQuorum, withoutCas),
-  brokenBy('kill-lose-all', noSync),
-  brokenBy('disk-io-error-sync', retriesSync, onBadDisks),
-  brokenBy('kill-torn', orderedWrites),
-  brokenBy('kill-wipe', oneCopy),
-  brokenBy('disk-slow', impatient, onBadDisks),
-  brokenBy('disk-corrupt', noChecksum, onBadDisks),
-  brokenBy('disk-io-error', ignoresErrors, onBadDisks),
+  brokenBy('buggify', slowCas, { faults: ['slow'] }),
+  brokenBy('partition-halves', heartbeatPrimary, { faults: ['partition'] }),
+  brokenBy('packet-loss', valueAhead, { faults: ['packet'] }),
+  brokenBy('pause', leaseCache, { faults: ['pause', 'clock'], workload: { cas: 0 } }),
+  brokenBy('kill-keep', memoryQuorum, { faults: ['kill'], operations }),
+  brokenBy('members-replace', movedQuorum, { faults: ['partition'], operations }),
+  brokenBy('kill-lose-all', noSync, { faults: ['kill'] }),
+  brokenBy('disk-io-error-sync', retriesSync, { faults: [disk('io-error'), 'kill'] }),
+  brokenBy('kill-torn', orderedWrites, { faults: ['kill'] }),
+  brokenBy('kill-wipe', oneCopy, { faults: ['kill'] }),
+  brokenBy('disk-slow', impatient, { faults: [disk('slow')] }),
+  brokenBy('disk-corrupt', noChecksum, { faults: [disk('corrupt')] }),
+  brokenBy('disk-io-error', ignoresErrors, { faults: [disk('io-error')] }),
 ];

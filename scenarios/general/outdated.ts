@@ -8,10 +8,11 @@ import {
   type Operation,
   passed,
   shownByOperations,
+  type Verdict,
 } from '../../sim/check/index.ts';
 import type { Check } from '../../sim/engine/index.ts';
 import { atRest } from './at-rest.ts';
-import { settleOption, withQuietReads } from './quiet-reads.ts';
+import { ofQuietReads, settleOption } from './quiet-reads.ts';
 
 /** A write whose outcome is unknown may take effect long after its client has given up. */
 const end = ({ type, return: position }: Operation): number =>
@@ -78,19 +79,21 @@ export const writesKept: Check = {
   kind: 'history',
   options: { settle: { ...settleOption, default: 2000 } },
   fits: ({ name }) => name === 'kv' || name === 'versioned-kv',
-  judge({ history }, { settle }) {
-    const keys = readsIn(withQuietReads(history, ({ f }) => f === 'get', Number(settle)));
-    if (keys.every((reads) => reads.length === 0))
-      return inconclusive('no read succeeded after the last write');
-    for (const reads of keys) {
-      const { read, missed } = reads.at(-1) ?? {};
-      const [lost] = missed ?? [];
-      if (read === undefined || lost === undefined) continue;
-      const message =
-        `${read.client} read ${JSON.stringify(read.output)} from "${read.key}" at the end, but ${lost.client} had written ` +
-        `${JSON.stringify(writtenBy(lost)!.value)} after that value`;
-      return failed({ check: writesKept.name, message, ...shownByOperations([lost, read]) });
-    }
-    return passed;
-  },
+  ...ofQuietReads(({ f }) => f === 'get', lastWritesKept),
 };
+
+function lastWritesKept(history: History): Verdict {
+  const keys = readsIn(history);
+  if (keys.every((reads) => reads.length === 0))
+    return inconclusive('no read succeeded after the last write');
+  for (const reads of keys) {
+    const { read, missed } = reads.at(-1) ?? {};
+    const [lost] = missed ?? [];
+    if (read === undefined || lost === undefined) continue;
+    const message =
+      `${read.client} read ${JSON.stringify(read.output)} from "${read.key}" at the end, but ${lost.client} had written ` +
+      `${JSON.stringify(writtenBy(lost)!.value)} after that value`;
+    return failed({ check: writesKept.name, message, ...shownByOperations([lost, read]) });
+  }
+  return passed;
+}

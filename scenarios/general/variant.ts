@@ -5,7 +5,7 @@ import type { PromisedCheck, Promises, RoleCounts } from '../../protocols/promis
 import type { Protocol } from '../../protocols/protocol.ts';
 
 /** What a bug needs in order to show. The correct protocol must pass with the same settings. */
-export interface BugSettings extends Pick<Promises, 'workload' | 'tolerates'>, Pick<Protocol, 'assumes'> {
+export interface BugSettings extends Pick<Promises, 'workload' | 'faults'>, Pick<Protocol, 'assumes'> {
   /** Defaults of the protocol's options, with durations in milliseconds. */
   readonly options?: OptionValues;
   /** They replace the checks that the protocol promises. */

@@ -35,6 +35,7 @@ export const knownBad = [
     'zoo/lock-counted-from-answer',
     'A lock on one server whose clients count the lease from the reply instead of the request.',
     singleServerLockWith({ leaseStartMs: (_, answeredMs) => answeredMs }),
+    { options: { ttl: 200, ttlMax: 200, callTimeout: 60 } },
   ),
   variant(
     'zoo/lock-serves-last-first',

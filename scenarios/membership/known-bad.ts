@@ -21,6 +21,9 @@ export const knownBad = [
     'zoo/swim-probes-the-same-few',
     'SWIM whose members always probe the same two others (§4.3), and depend on them for all other failures.',
     swimWith({ probingRound: (members) => members.slice(0, 2) }),
-    { checks: ['deaths-found', 'progress'] },
+    {
+      options: { period: 100, pingTimeout: 30, suspicion: 400 },
+      checks: [{ 'deaths-found': { within: '2500ms' } }],
+    },
   ),
 ];

@@ -8,6 +8,7 @@ export const knownBad = [
     'zoo/raft-counts-older-terms',
     'A Raft leader that commits entries of earlier terms by counting replicas (§5.4.2, figure 8).',
     raftWith({ committedIndex: (commitIndex, replicated) => Math.max(commitIndex, replicated) }),
+    { options: { batchEntriesMax: 1, inflightMax: 1 } },
   ),
   variant(
     'zoo/raft-forgets-vote',
@@ -18,6 +19,7 @@ export const knownBad = [
     'zoo/raft-reads-unconfirmed',
     'A Raft leader that answers reads without confirming that it still leads (§8, thesis §6.4).',
     raftWith({ leadershipConfirmed: () => true }),
+    { options: { attemptTimeout: 60, checkQuorum: false } },
   ),
   variant(
     'zoo/raft-acknowledges-unsynced',
@@ -37,6 +39,7 @@ export const knownBad = [
       decideVote: (voter, candidate, request) =>
         paperRules.decideVote({ ...voter, hasLeader: false }, candidate, request),
     }),
+    { faults: ['partition'], checks: ['terms-bounded'] },
   ),
   variant(
     'zoo/raft-changes-early',

@@ -23,7 +23,8 @@ import {
 } from '../../sim/check/index.ts';
 import type { Check } from '../../sim/engine/index.ts';
 import { madeFor } from '../general/made-for.ts';
-import { settleOption, withQuietReads } from '../general/quiet-reads.ts';
+import { onceQuiet } from '../general/once-quiet.ts';
+import { ofQuietReads, settleOption } from '../general/quiet-reads.ts';
 
 /** What the servers of leaderless and multi-primary stores have in common. */
 type StoredVersions = Pick<LeaderlessView | MultiPrimaryView, 'versions' | 'deleted' | 'stores'>;
@@ -275,12 +276,11 @@ const keepsSiblings: Check = {
   kind: 'history',
   options: { settle: settleOption },
   fits: ({ name }) => name === 'siblings',
-  judge: ({ history }, { settle }) =>
-    siblingsKept(withQuietReads(history, ({ f }) => f === 'get', Number(settle))),
+  ...ofQuietReads(({ f }) => f === 'get', siblingsKept),
 };
 
 export const leaderlessChecks: readonly Check[] = [
-  ...madeFor(['replication/leaderless', 'replication/multi-primary'], replicasAgree),
+  ...madeFor(['replication/leaderless', 'replication/multi-primary'], onceQuiet(replicasAgree)),
   ...madeFor(
     ['replication/leaderless'],
     storedNeverGoesBack,

@@ -3,7 +3,6 @@ import { objectsClients } from '../../protocols/replication/main.ts';
 import type { Invocation, Reply } from '../../sim/engine/index.ts';
 import { defineWorkload } from '../../sim/engine/scenario/catalogue/workload.ts';
 import { nothing, percentage, readingKeys, repeatedly, writesUntil } from '../general/workload.ts';
-import { settleMsDefault } from './updates-kept.ts';
 
 export const objects = defineWorkload({
   name: 'objects',
@@ -17,11 +16,7 @@ export const objects = defineWorkload({
   },
   operations: ['add', 'sum', 'insert', 'remove', 'elements', 'put', 'fields'],
   checks: ['updates-kept', 'progress'],
-  async readBack(reads, { sleep, options }) {
-    // Clients have been writing until now, and only reads of copies that have had time to converge are judged.
-    if (options.writesUntil === 0) await sleep(settleMsDefault + 100);
-    await readingKeys('sum', 'elements', 'fields')(reads);
-  },
+  readBack: readingKeys('sum', 'elements', 'fields'),
   probe: async ({ attempt }, key) =>
     (await attempt({ f: 'add', key, value: 1 })) && attempt({ f: 'sum', key }),
   handlers({ client, operate }) {

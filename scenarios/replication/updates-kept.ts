@@ -1,6 +1,5 @@
 /** Whether counters, sets and maps have lost an update, or made one up. */
 import {
-  failed,
   type History,
   inconclusive,
   type Operation,
@@ -8,22 +7,21 @@ import {
   shownByOperations,
   type Verdict,
 } from '../../sim/check/index.ts';
+import { failedForGood } from '../../sim/check/verdict.ts';
 import type { Check } from '../../sim/engine/index.ts';
-import { settleOption, withQuietReads } from '../general/quiet-reads.ts';
+import { ofQuietReads, settleOption } from '../general/quiet-reads.ts';
 
 const reads = ['sum', 'elements', 'fields'];
 const isRead = ({ f }: Operation): boolean => reads.includes(f);
-
-export const settleMsDefault = 2000;
 
 export const updatesKept: Check = {
   name: 'updates-kept',
   about:
     'Once copies have converged, counters, sets and maps contain every acknowledged update, and nothing that was never written.',
   kind: 'history',
-  options: { settle: { ...settleOption, default: settleMsDefault } },
+  options: { settle: { ...settleOption, default: 2000 } },
   fits: ({ name }) => name === 'objects',
-  judge: ({ history }, { settle }) => judged(withQuietReads(history, isRead, Number(settle))),
+  ...ofQuietReads(isRead, judged),
 };
 
 interface Problem {
@@ -41,7 +39,7 @@ function judged(history: History): Verdict {
     if (problem === undefined) continue;
     const { message, operations } = problem;
     const place = `${read.client ?? `process ${read.process}`} read ${JSON.stringify(read.output)} from "${read.key}"`;
-    return failed({
+    return failedForGood({
       check: updatesKept.name,
       message: `${place}, ${message}`,
       ...shownByOperations([...operations, read]),

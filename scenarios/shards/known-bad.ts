@@ -24,6 +24,10 @@ export const knownBad = [
     'zoo/shards-without-sessions',
     'A sharded store whose shards move without their sessions, so that a repeated write takes effect twice.',
     shardsWith({ handedOver: (contents) => ({ ...contents, sessions: [] }) }),
+    {
+      options: { shards: 3, attemptTimeout: 80, groupTimeout: 120, lockTimeout: 50 },
+      workload: { moves: 5 },
+    },
   ),
   variant(
     'zoo/shards-decide-in-memory',
@@ -34,5 +38,9 @@ export const knownBad = [
         return wanted;
       },
     }),
+    {
+      options: { shards: 3, attemptTimeout: 80, groupTimeout: 120, lockTimeout: 50 },
+      workload: { moves: 5 },
+    },
   ),
 ];

@@ -17,6 +17,7 @@ import {
 } from '../../sim/check/index.ts';
 import type { Check } from '../../sim/engine/index.ts';
 import { madeFor } from '../general/made-for.ts';
+import { onceQuiet } from '../general/once-quiet.ts';
 import { orderIsolation } from './order-isolation.ts';
 import { committedInPart, orderService } from './selectors.ts';
 
@@ -123,7 +124,7 @@ export const orderChecks: readonly Check[] = [
       'transactions/order-naive',
       'transactions/shop',
     ],
-    whole,
+    onceQuiet(whole),
     once,
     conserved,
     orderIsolation,

@@ -18,6 +18,7 @@ import {
 import type { Check } from '../../sim/engine/index.ts';
 import { fromFacts, ofType } from '../contracts/reading.ts';
 import { madeFor } from '../general/made-for.ts';
+import { onceQuiet } from '../general/once-quiet.ts';
 import { committedInPart, committer, moneyGained, turnsOfCommitters } from './selectors.ts';
 
 const cancelledForGood = defineInvariant(
@@ -130,9 +131,8 @@ const confirmedOnce: FinalInvariant = {
 export const reservationChecks: readonly Check[] = [
   ...madeFor(
     ['transactions/tcc', 'transactions/order-tcc'],
-    ...[cancelledForGood, whole].map((check) =>
-      fromFacts(check, turnsOfCommitters, [commitContract.facts.decided]),
-    ),
+    fromFacts(cancelledForGood, turnsOfCommitters, [commitContract.facts.decided]),
+    onceQuiet(fromFacts(whole, turnsOfCommitters, [commitContract.facts.decided])),
   ),
-  ...madeFor(['transactions/tcc'], nothingReserved, confirmedOnce),
+  ...madeFor(['transactions/tcc'], onceQuiet(nothingReserved), onceQuiet(confirmedOnce)),
 ];

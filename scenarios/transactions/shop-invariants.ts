@@ -17,6 +17,7 @@ import {
 import type { Check } from '../../sim/engine/index.ts';
 import { stateMachine } from '../building-blocks/log-servers.ts';
 import { madeFor } from '../general/made-for.ts';
+import { onceQuiet } from '../general/once-quiet.ts';
 import { orderService } from './selectors.ts';
 
 const topic = 'order.created';
@@ -97,4 +98,8 @@ const current = atTheEnd(
   },
 );
 
-export const shopChecks: readonly Check[] = madeFor(['transactions/shop'], announced, current);
+export const shopChecks: readonly Check[] = madeFor(
+  ['transactions/shop'],
+  onceQuiet(announced),
+  onceQuiet(current),
+);

@@ -2,7 +2,7 @@
 import { limitations, type Promises } from '../../promises.ts';
 
 /** An entry of `notPromised`. */
-export const lastWriteMayLose = { 'that the latest acknowledged write survives': 'checks: [fresh-at-rest]' };
+export const lastWriteMayLose = { 'that the latest acknowledged write survives': 'checks: [writes-kept]' };
 
 /** @param settle how long copies may take to converge, as a scenario writes it */
 export const siblingPromises = (settle: string): Promises => ({

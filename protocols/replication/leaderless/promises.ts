@@ -14,12 +14,14 @@ import { demandsOf } from './consistency.ts';
 import { answersNeeded, isRegional, type Level, overlap } from './level.ts';
 import { type LeaderlessOptions, leaderlessOptions } from './options.ts';
 
+const majorityChecks = ['quorums-intersect', 'majorities-store', 'takeover-complete'];
+
 export function leaderlessPromises(given: LeaderlessOptions): Promises {
   const options = settled(given, leaderlessOptions);
   const { conflict, antiEntropy, antiEntropyInterval, timestamps } = options;
   const settle = asDuration(15 * antiEntropyInterval);
-  if (conflict === 'siblings') return siblingPromises(settle);
-  const { reads, stamps, writesBack } = demandsOf(options);
+  const { reads, stamps, writes, writesBack } = demandsOf(options);
+  if (conflict === 'siblings') return siblingPromises(seesWrites(reads, options) ? '0s' : settle);
   const operations = ['get', 'put', 'delete'];
   const rest = ['stored-never-goes-back', 'values-kept', 'progress'];
   // A write only replaces the earlier ones for certain if it has read their timestamps.
@@ -28,14 +30,20 @@ export function leaderlessPromises(given: LeaderlessOptions): Promises {
     return writesBack
       ? {
           operations,
-          checks: ['linearizable', 'quorums-intersect', ...rest],
+          checks: [
+            'linearizable',
+            ...(reads === 'quorum' && writes === 'quorum' ? majorityChecks : []),
+            ...rest,
+          ],
           notPromised: limitations.lostDisks,
         }
       : { operations, checks: ['bounded-staleness', ...rest], notPromised: limitations.staleReads };
+  // If the first write wins, a later one never shows, which `convergence` would take for a replica that is stuck.
+  const agreement = conflict === 'first-write-wins' ? 'replicas-agree' : 'convergence';
   return {
     operations,
     checks: [
-      ...(antiEntropy ? [{ convergence: { settle } }] : []),
+      ...(antiEntropy ? [{ [agreement]: { settle } }] : []),
       ...(antiEntropy && isOrdered ? ['fresh-at-rest'] : []),
       ...rest,
     ],

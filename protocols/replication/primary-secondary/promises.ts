@@ -26,7 +26,7 @@ export function primaryPromises(given: PrimarySecondaryOptions): Promises {
           'progress',
         ],
         notPromised: {
-          'keeping acknowledged writes through a failover': 'checks: [fresh-at-rest]',
+          'keeping acknowledged writes through a failover': 'checks: [writes-kept]',
           ...limitations.staleReads,
         },
       }

@@ -2,6 +2,7 @@
 
 import { readFile } from 'node:fs/promises';
 import { checkerOptionText } from '../../../reports/index.ts';
+import { notPromisedLines } from '../../../reports/words/promises.ts';
 import { catalogue, families } from '../../../scenarios/catalogue.ts';
 import { contracts } from '../../../scenarios/contracts/index.ts';
 import {
@@ -17,6 +18,7 @@ import {
   type Workload,
 } from '../../engine/index.ts';
 import { obligationOf } from '../../engine/scenario/catalogue/obligation.ts';
+import { byDefault, checkNamesIn, ownWorkloadOf, promisesOf } from '../../engine/scenario/promises.ts';
 import { loadScenario } from '../../sweep/load/load.ts';
 import { type BuiltInScenario, builtInScenarios } from '../../sweep/load/scenario-files.ts';
 import { dashed } from '../check/options.ts';
@@ -111,11 +113,23 @@ const scenarioEntry = ({ name, file }: BuiltInScenario): ListEntry => ({
   ],
 });
 
+/** What a scenario of one line tests. */
+function promiseLines(protocol: Protocol): string[] {
+  const promises = promisesOf(byDefault(protocol));
+  const workload = ownWorkloadOf(byDefault(protocol), catalogue)!;
+  const checks = promises.checks ? checkNamesIn(promises) : workload.checks;
+  return [
+    `With its default options, the workload ${workload.name} tests it for: ${checks.join(', ')}`,
+    ...notPromisedLines(promises).map((line) => line.replace('n', 'N')),
+  ];
+}
+
 const protocolPage = (
   { name, guarantee, roles, options, clients }: Protocol,
   layout: ListStyle,
 ): string[] => [
   ...paragraph(`Guarantee: ${guarantee}`, layout),
+  ...promiseLines(catalogue.protocols.get(name)!).flatMap((line) => paragraph(line, layout)),
   ...section('Roles', rolesOf(roles), layout),
   ...section('Options', optionRows(options), layout),
   ...section(

@@ -3,8 +3,9 @@
 import type { Part } from '../../../protocols/building-blocks/system.ts';
 import { roleNameIn } from '../../../protocols/building-blocks/system.ts';
 import type { OptionValues } from '../../../protocols/options.ts';
+import { defaultsOf } from '../../../protocols/options.ts';
 import type { KnownBug, OptionConflict, Promises, RoleCounts } from '../../../protocols/promises.ts';
-import type { Assumptions } from '../../../protocols/protocol.ts';
+import type { Assumptions, Protocol } from '../../../protocols/protocol.ts';
 import type { Catalogue } from './catalogue/catalogue.ts';
 import { zeroWeights } from './catalogue/implemented.ts';
 import type { Workload } from './catalogue/workload.ts';
@@ -33,6 +34,9 @@ const declared = <T extends object>(
 
 export const promisesOf = (part: Part): Promises => declared(part.protocol.promises, part) ?? {};
 
+export const checkNamesIn = ({ checks = [] }: Promises): string[] =>
+  checks.flatMap((check) => (typeof check === 'string' ? check : Object.keys(check)));
+
 export const assumptionsOf = (part: Part): Assumptions | undefined => declared(part.protocol.assumes, part);
 
 export const conflictIn = ({ protocol, options, counts }: Part): OptionConflict | undefined =>
@@ -45,6 +49,14 @@ export function ownWorkloadOf(part: Part, { workloads }: Entries): Workload | un
     ({ name, needs }) => needs.of(part.protocol) !== undefined && (type === undefined || name === type),
   );
 }
+
+/** A protocol with its default options and numbers of machines. */
+export const byDefault = (protocol: Protocol): Part => ({
+  name: unnamed,
+  protocol,
+  options: defaultsOf(protocol.options),
+  counts: Object.fromEntries(Object.entries(protocol.roles).map(([role, { count }]) => [role, count])),
+});
 
 /** The protocol whose promises apply to a workload: the one that serves it, through the same client library as its own workload. */
 export function promiserFor(
@@ -77,12 +89,7 @@ export function promisesIn(scenario: Scenario, catalogue: Entries): Promises {
  * other changes, since a failure would then say nothing about the system that the scenario describes.
  */
 export function keepsPromises(scenario: Configuration, changed: Configuration, catalogue: Entries): boolean {
-  const checksOf = (parts: readonly Part[]) =>
-    String(
-      parts
-        .flatMap((part) => promisesOf(part).checks ?? [])
-        .flatMap((check) => (typeof check === 'string' ? check : Object.keys(check))),
-    );
+  const checksOf = (parts: readonly Part[]) => String(parts.map(promisesOf).flatMap(checkNamesIn));
   const parts = configuredParts(changed, catalogue);
   return !parts.some(conflictIn) && checksOf(parts) === checksOf(configuredParts(scenario, catalogue));
 }

@@ -94,10 +94,10 @@ function limitProblem(
   };
 }
 
+export const faultList = z.array(weighted).min(1);
+
 export const nemesis = map({
-  faults: z
-    .array(weighted)
-    .min(1)
+  faults: faultList
     .prefault([...kindsDefault])
     .superRefine((value, context) => {
       for (const [index, { kind }] of value.entries()) {

@@ -1,10 +1,13 @@
 /** Adds the cure to what is wrong with a scenario: where a key belongs, or an example of the right shape. */
+
+import type { Protocol } from '../../../../protocols/protocol.ts';
 import { distinctBy } from '../../../check/collections.ts';
 import { distances, listed, nameDistance } from '../../../check/names/nearest.ts';
 import { isMap, isObject, propertiesOf } from '../../../check/plain.ts';
 import type { Catalogue } from '../catalogue/catalogue.ts';
 import { notationsOf } from '../catalogue/plugin.ts';
 import { formatPath, type Issue, type Path } from '../problem.ts';
+import { byDefault, ownWorkloadOf } from '../promises.ts';
 import { keyRemovalHint } from '../removed.ts';
 import { generalExamples, optionExamples, programExamples } from './examples.ts';
 import {
@@ -24,13 +27,22 @@ type UnknownName = Extract<Issue, { readonly known: readonly string[] }>;
 /** A file with more problems than this is hardly a scenario, and searching for all their cures would take long. */
 const curedMax = 50;
 
+function usualWorkloadOf(protocol: Protocol, catalogue: Catalogue) {
+  try {
+    return ownWorkloadOf(byDefault(protocol), catalogue);
+  } catch {
+    // A declaration that throws is among the problems that are being reported.
+    return undefined;
+  }
+}
+
 /** The examples that suit a scenario as it is written. */
 export function examplesFor(written: unknown, catalogue: Catalogue): string[] {
   const { protocol: name, workload: section, machines, invariants } = propertiesOf(written);
   const protocol = catalogue.protocols.get(String(name));
   const workload =
     catalogue.workloads.get(String(propertiesOf(section).type)) ??
-    [...catalogue.workloads.values()].find(({ needs }) => protocol && needs.of(protocol));
+    (protocol && usualWorkloadOf(protocol, catalogue));
   const mayHavePrograms = name === undefined || (machines ?? invariants) !== undefined;
   return [
     ...generalExamples,

@@ -6,7 +6,7 @@ import type { Promises } from '../../../../protocols/promises.ts';
 import { isMap } from '../../../check/plain.ts';
 import { assumes } from '../assumptions.ts';
 import type { Catalogue } from '../catalogue/catalogue.ts';
-import { faultKinds } from '../faults/kinds.ts';
+import { faultList } from '../faults/nemesis.ts';
 import { countsFor } from '../hosts.ts';
 import { type Machines, shortForm, soleProtocol, unnamed } from '../machines/spec.ts';
 import type { Issue, Path } from '../problem.ts';
@@ -15,13 +15,13 @@ import { check, unknownName } from './issues.ts';
 import { readOptions } from './options.ts';
 import { checkList, type Sections } from './schema.ts';
 import type { DataMap } from './source.ts';
-import { map, nameOf, optionValue } from './values.ts';
+import { map, optionValue } from './values.ts';
 
 const promises = map({
   workload: z.record(z.string(), optionValue).optional(),
   operations: z.array(z.string()).optional(),
   checks: checkList.optional(),
-  tolerates: z.array(nameOf('fault', faultKinds)).optional(),
+  faults: faultList.optional(),
   notPromised: z.record(z.string(), z.string()).optional(),
 } satisfies Record<keyof Promises, z.ZodType>);
 

@@ -47,16 +47,15 @@ export function withDefaults(
   if (protocol === undefined) return withAssumptions(forAnySystem(sections, written, catalogue), written);
   // A majority of all servers might lack a whole role.
   const roles = Object.keys(catalogue.protocols.get(protocol)?.roles ?? {});
-  return withAssumptions(withToleratedFaults(sections, written, parts), written, roles.length > 1);
+  return withAssumptions(withPromisedFaults(sections, written, parts[0]), written, roles.length > 1);
 }
 
-/** Adds the kinds of faults that a protocol claims to survive, unless the file lists its own. */
-function withToleratedFaults(sections: Sections, written: DataMap, parts: readonly Part[]): Sections {
+/** Gives the nemesis the kinds of faults that a protocol claims to survive, unless the file lists its own. */
+function withPromisedFaults(sections: Sections, written: DataMap, part: Part | undefined): Sections {
   const { nemesis } = sections;
-  const tolerated = parts.flatMap((part) => promisesOf(part).tolerates ?? []);
-  if (nemesis === undefined || (isMap(written.nemesis) && 'faults' in written.nemesis)) return sections;
-  const kinds = [...new Set([...nemesis.faults.map(({ kind }) => kind), ...tolerated])];
-  return { ...sections, nemesis: { ...nemesis, faults: nemesisSection.parse({ faults: kinds }).faults } };
+  const faults = part && promisesOf(part).faults;
+  if (!nemesis || !faults || (isMap(written.nemesis) && 'faults' in written.nemesis)) return sections;
+  return { ...sections, nemesis: { ...nemesis, faults: nemesisSection.parse({ faults }).faults } };
 }
 
 const warningsOfRegression = (check: string, catalogue: Catalogue) =>

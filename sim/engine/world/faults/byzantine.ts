@@ -7,8 +7,8 @@ import { addTo, aimedAt, type FaultInjector } from './injector.ts';
 export const byzantine: FaultInjector<'byzantine'> = {
   inject(fault, context) {
     // A protocol that tolerates such machines counts them among those that may be down.
-    const chosen = context.targetsToDown(fault.targets);
-    const targets = context.options.midTurn ? withinThird(chosen, context) : chosen;
+    const chosen = context.targets(fault.targets);
+    const targets = context.withinBudget(context.options.midTurn ? withinThird(chosen, context) : chosen);
     if (targets.length === 0) return undefined;
     const { world, options } = context;
     const deceived = fault.deceived?.map((id) => world.machine(id)) ?? someOthers(targets, context);
@@ -35,12 +35,12 @@ export const byzantine: FaultInjector<'byzantine'> = {
 
 /** Random faults corrupt fewer than a third of the servers in a whole run, since no protocol survives more (Pease, Shostak and Lamport, 1980). */
 function withinThird(chosen: readonly Machine[], { servers, world }: FaultContext): Machine[] {
-  const corrupted = new Set(world.network.path.wereByzantine);
+  const corrupted = servers.filter(({ index }) => world.network.path.wereByzantine.has(index));
   const countMax = Math.max(1, Math.floor((servers.length - 1) / 3));
-  return chosen.filter((machine) => {
-    if (servers.includes(machine) && corrupted.size < countMax) corrupted.add(machine.index);
-    return corrupted.has(machine.index);
-  });
+  return [...new Set([...corrupted, ...chosen.filter((machine) => servers.includes(machine))])].slice(
+    0,
+    countMax,
+  );
 }
 
 /** Half of the other servers, rounded up, and half of the clients. */

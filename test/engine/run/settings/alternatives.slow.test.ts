@@ -93,7 +93,6 @@ vary:
   workload.clients: [7]
   network.loss: [100%]
   network.duplicate: [20%]
-workload: { type: kv, cas: 0 }
 checks: [{ progress: { within: 1s } }]
 `);
   const isAllChanged = (seed: string) =>

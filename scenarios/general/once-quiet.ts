@@ -1,0 +1,17 @@
+import { duration } from '../../protocols/options.ts';
+import type { Check } from '../../sim/engine/index.ts';
+
+/** Judges an invariant about the end of a run once the clients have stopped. While they are active, some work is always half done. */
+export const onceQuiet = (check: Check): Check => ({
+  ...check,
+  options: {
+    ...check.options,
+    settle: duration(10_000, 'How long the system may take once the clients have stopped.', { min: 0 }),
+  },
+  obligation: ({ settle }) => ({
+    class: 'liveness',
+    due: ['quiet', 'right-clocks'],
+    patienceMs: Number(settle),
+    scaledOption: 'settle',
+  }),
+});
