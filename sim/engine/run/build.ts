@@ -16,6 +16,7 @@ import { workloadOf } from '../scenario/notation/workload-model.ts';
 import { isOpen, withoutOpenSettings } from '../scenario/open.ts';
 import { isScripted } from '../scenario/scenario.ts';
 import { isComparedSerially } from '../scenario/self-model.ts';
+import { isGranted, isSlowStart, waitingFor, warmUpOdds } from '../scenario/slow-start.ts';
 import type { TraceEvent } from '../world/events.ts';
 import { Faults } from '../world/faults/faults.ts';
 import { Nemesis } from '../world/faults/nemesis.ts';
@@ -42,11 +43,11 @@ import { Phases } from './phases/phases.ts';
 import { Recovery } from './phases/recovery.ts';
 import type { AnalysedRun, RunAnalysis } from './plugin.ts';
 import { analysesOf } from './plugin.ts';
-import { type ChosenSetting, replacing, withSettings } from './settings/chosen.ts';
+import { type ChosenSetting, createSetting, replacing, withSettings } from './settings/chosen.ts';
 import { drawSettings } from './settings/draw.ts';
 import { drawIncident } from './settings/incidents.ts';
 import { laterStop, withTimeToRecover } from './settings/patience.ts';
-import type { Timescales } from './settings/timescales.ts';
+import { needsTimescales, type Timescales } from './settings/timescales.ts';
 import type { Seed } from './strategy.ts';
 
 export interface BuildOptions {
@@ -84,11 +85,19 @@ export function buildRun(given: Scenario, seed: Seed, catalogue: Catalogue, opti
   const drawn = withSettings(given, chosen);
   const patient = options.timescales ? withTimeToRecover(drawn, given, options.timescales, catalogue) : drawn;
   const later = laterStop(patient, given, catalogue);
+  const start = mayWarmUp(given, seed, options) ? options.timescales?.start : undefined;
+  if (start && isSlowStart(start, given) && choices.chance(warmUpOdds, 'draw warm-up'))
+    later.push(
+      createSetting('nemesis.start', 'at the first success', waitingFor(start, withSettings(patient, later))),
+    );
   const settings = replacing(chosen, later);
   const scenario = withSettings(patient, later);
 
   const checks = new CheckRunner(scenario, catalogue);
-  const recorder = createRecorder(() => world);
+  const recorder = createRecorder(
+    () => world,
+    (f) => nemesis?.warmUp.noteSuccess(f),
+  );
   const recording = record === 'full' ? new Recording() : undefined;
   const end = (violation?: Violation) => {
     if (violation !== undefined) checks.violations.push(violation);
@@ -171,7 +180,7 @@ export function buildRun(given: Scenario, seed: Seed, catalogue: Catalogue, opti
     assertions: new Assertions(world, end),
     recording,
     storms: protocolsOf(scenario.machines).some(isMaelstromNode) ? new StormWatch(world) : undefined,
-    timescales: options.timescales,
+    timescales: needsTimescales(given) ? options.timescales : undefined,
     followsRequests,
     ...context,
   };
@@ -198,9 +207,9 @@ export function settingsOf(
 ): ChosenSetting[] {
   const { contention = [1, 3], allowsIncidents, hasSingleFault, undrawn = [] } = seed.strategy;
   const varying = drawsSettings(seed, options) ? scenario : withoutOpenSettings(scenario);
-  const { timescales, driver } = options;
+  const timescales = needsTimescales(scenario) ? options.timescales : undefined;
   const settings = drawSettings(varying, choices, { catalogue, timescales, contention });
-  if (seed.strategy.settings !== undefined && isOpen(scenario) && driver?.controlsRun !== true) {
+  if (seed.strategy.settings !== undefined && isOpen(scenario) && options.driver?.controlsRun !== true) {
     const wanted = seed.strategy
       .settings({ given: scenario, scenario: withSettings(scenario, settings), choices, timescales })
       .filter(({ path }) => isOpen(scenario, path));
@@ -221,6 +230,10 @@ export function settingsOf(
 /** Whether open settings are drawn. The body of a test counts on the machines and the timing that it has asked for. */
 export const drawsSettings = ({ strategy }: Seed, { driver }: BuildOptions): boolean =>
   driver?.controlsRun !== true && strategy.keepsDefaults !== true;
+
+/** Whether random faults can wait for the first success. A script or another driver has its own timing. */
+export const mayWarmUp = ({ nemesis, workload }: Scenario, { strategy }: Seed, { driver }: BuildOptions) =>
+  nemesis !== undefined && workload.script === undefined && driver === undefined && !strategy.skipsWarmUp;
 
 /** The random choices of a run. */
 const createChoices = (seed: Seed, options?: ChoicesOptions): Choices =>
@@ -282,9 +295,10 @@ function shutdownsOf({ world, faults }: Run): FinishedRun['shutdowns'] {
 }
 
 /** Operations also go into the fingerprint and the trace, and a bug in client code counts like one in a server. */
-const createRecorder = (world: () => World): Recorder =>
+const createRecorder = (world: () => World, granted: (f: string) => void): Recorder =>
   new Recorder(() => world().nowUs, {
-    event(host, { f, key, type, value }) {
+    event(host, { f, key, type, value, ok, answer }) {
+      if (type === 'ok' && isGranted({ type, answer, output: ok ?? value })) granted(f);
       world().fingerprint.addText(type);
       world().observers.operates(world().indexOf(host), {
         stage: type,

@@ -2,6 +2,7 @@
 
 import { faultFreeScenario } from '../scenario/fault-free.ts';
 import type { Scenario } from '../scenario/index.ts';
+import { startIn } from '../scenario/slow-start.ts';
 import { Timeouts } from '../world/machines/timeouts.ts';
 import type { Run } from './build.ts';
 import type { Timescales } from './settings/timescales.ts';
@@ -9,10 +10,11 @@ import type { Timescales } from './settings/timescales.ts';
 /** By scenario. It must only be shared by runs of the same programs. */
 export type TimescalesCache = WeakMap<Scenario, Timescales>;
 
-/** The run is looked at this often, and ends once so many operations have succeeded. */
+/** The run is looked at this often, and ends once so many operations have succeeded and the system works. */
 const stepUs = 500_000;
 const operationsMin = 10;
-const durationUsMax = 60_000_000;
+/** A system may wait out a lease of a minute when it starts. If only some operations fail for half as long, they probably always do. */
+const durationUsMax = 80_000_000;
 
 /** The scenario with the values that it has before any seed has drawn others. */
 export const measuredScenario = (scenario: Scenario): Scenario => ({
@@ -22,7 +24,7 @@ export const measuredScenario = (scenario: Scenario): Scenario => ({
 });
 
 /** Watches the run of a `measuredScenario`, and ends it as soon as it has seen enough. */
-export function observeTimescales({ world, recorder, system, scenario }: Run): () => Timescales {
+export function observeTimescales({ world, recorder, system, scenario, workload }: Run): () => Timescales {
   const [timers, calls, leases] = [new Timeouts(), new Timeouts(), new Timeouts()];
   let startEvents = 0;
   /** Whether the workload has no operations. */
@@ -34,9 +36,11 @@ export function observeTimescales({ world, recorder, system, scenario }: Run): (
       if (stage === 'ok') startEvents ||= world.loop.event;
     },
   });
+  const start = () => startIn(recorder.history(), workload.isWrite);
   const look = () => {
     isIdle = recorder.history().length === 0 && world.nowUs > stepUs;
-    if (recorder.ok >= operationsMin || isIdle) world.loop.stop({ reason: 'interrupted' });
+    const isEnough = recorder.ok >= operationsMin && (2 * world.nowUs >= durationUsMax || start());
+    if (isEnough || isIdle) world.loop.stop({ reason: 'interrupted' });
     else world.at(world.nowUs + stepUs, look);
   };
   world.at(stepUs, look);
@@ -56,6 +60,7 @@ export function observeTimescales({ world, recorder, system, scenario }: Run): (
       operationUs: latencies.sort((left, right) => left - right)[latencies.length >> 1] ?? 0,
       startEvents,
       operationEvents: (world.loop.event - startEvents) / Math.max(succeeded.length, operationsMin),
+      start: start() ?? startIn(succeeded, () => true),
       isReliable: hasTimeouts && (succeeded.length > 0 || isIdle),
     };
   };

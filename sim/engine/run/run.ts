@@ -3,7 +3,7 @@ import type { Pump } from '../kernel/loop.ts';
 import type { Catalogue } from '../scenario/catalogue/catalogue.ts';
 import { faultFreeScenario } from '../scenario/fault-free.ts';
 import type { Scenario } from '../scenario/index.ts';
-import { type BuildOptions, buildRun, drawsSettings, type Run } from './build.ts';
+import { type BuildOptions, buildRun, drawsSettings, mayWarmUp, type Run } from './build.ts';
 import type { Driver } from './driver.ts';
 import { withLearntEndings } from './fault-free-endings.ts';
 import { measuredScenario, observeTimescales } from './fault-free-run.ts';
@@ -42,9 +42,11 @@ export async function runScenario(
       options.inspection,
     );
 
-  // The settings that the seed draws are scaled to how fast the system is.
-  let timescales = timescalesCache?.get(scenario);
-  if (timescales === undefined && needsTimescales(scenario) && drawsSettings(seed, options)) {
+  // The settings that the seed draws are scaled to how fast the system is, and its faults may wait for a slow start.
+  const isMeasured =
+    mayWarmUp(scenario, seed, options) || (needsTimescales(scenario) && drawsSettings(seed, options));
+  let timescales = isMeasured ? timescalesCache?.get(scenario) : undefined;
+  if (timescales === undefined && isMeasured) {
     const { outcome } = await runAside(measuredScenario(scenario), '1', { observer: observeTimescales });
     timescales = outcome.observed as Timescales;
     // A run that must start again, because its modules were not ready, has shown nothing.

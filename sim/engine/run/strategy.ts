@@ -29,6 +29,8 @@ export interface Strategy {
   readonly hasSingleFault?: boolean;
   /** Whether it leaves faults to chance, so that its seeds may have an incident instead; see `settings/incidents.ts`. */
   readonly allowsIncidents?: boolean;
+  /** Whether it is aimed at the start of a system, too, so that its seeds never wait for the first success. */
+  readonly skipsWarmUp?: boolean;
   /** The odds that its seeds draw a contended run: a few clients that keep using one key. Default: one in three. */
   readonly contention?: Odds;
   /** How random choices are made. Default: all are drawn from the seed. */

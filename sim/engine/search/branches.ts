@@ -38,7 +38,7 @@ export const observeNearMisses: Observer = ({ world, phases, seed, nemesis, near
   if (nemesis !== undefined && !seed.strategy.hasSingleFault)
     nearMisses.subscribe(({ name, source }) => {
       const [atUs, events] = [world.nowUs, world.loop.event];
-      if (atUs < fromUs || atUs >= phases.safetyEndUs) return;
+      if (atUs < fromUs || atUs >= phases.safetyEndUs || !nemesis.warmUp.isOver) return;
       const key = `${source} ${name}`;
       if (sightings.has(key) ? prefersLater && events < cheapEventsMax : sightings.size < kindsMax.run)
         sightings.set(key, { name, source, atUs, events });

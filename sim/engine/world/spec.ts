@@ -411,6 +411,19 @@ export interface NemesisSpec {
   readonly incidents?: 'any length' | 'within the duration';
   /** The incident that the seed has drawn. */
   readonly incident?: Incident;
+  /** Present if the seed lets its faults wait until the system works. */
+  readonly warmUp?: WarmUpSpec;
+}
+
+/** The time before the first success, in which no random fault begins. */
+export interface WarmUpSpec {
+  /** When the system began to work in a run without faults. */
+  readonly expectedUs: number;
+  /** The kinds of operations that succeeded well before that, such as reads of a status. They do not end the warm-up. */
+  readonly trivialKinds: readonly string[];
+  /** The earliest and the latest end, whatever succeeds. */
+  readonly usMin: number;
+  readonly usMax: number;
 }
 
 /** Lasting trouble for one machine. */

@@ -112,6 +112,7 @@ export class Clients {
 
   #createContext(): WorkloadContext {
     const { scenario, catalogue, system, workload, world, recorder, recovery, faults, locks } = this.run;
+    const warmUp = this.run.nemesis?.warmUp;
     const { clients, keys } = scenario.workload;
     const connect = workload.needs.of(system);
     if (connect === undefined) throw new TypeError(`${system.name} has no ${workload.needs.name} client`);
@@ -129,6 +130,7 @@ export class Clients {
       get thinkUs() {
         return Math.max(
           recovery.thinkUsMin,
+          warmUp?.thinkUsMin ?? 0,
           Math.round((1_000_000 * clients) / recovery.settings.workload.rate),
         );
       },

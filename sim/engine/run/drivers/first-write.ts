@@ -4,10 +4,11 @@
  */
 import type { HostId } from '../../../../protocols/host.ts';
 import { groupBy } from '../../../check/collections.ts';
-import { answerOf, type Operation } from '../../../check/index.ts';
+import type { Operation } from '../../../check/index.ts';
 import { counted, show } from '../../../check/plain.ts';
 import type { SetUpFailure } from '../../scenario/catalogue/workload.ts';
 import { clientIds } from '../../scenario/hosts.ts';
+import { isGranted } from '../../scenario/slow-start.ts';
 import { neverSettles } from '../../world/machines/incarnation.ts';
 import type { Clients } from './clients.ts';
 
@@ -45,7 +46,7 @@ export async function awaitFirstWrite(
   while (!isOver) {
     await clients.sleep(Math.max(stepUs, Math.floor((world.nowUs - fromUs) / 16)));
     const writes = recorder.history().filter(isWrite);
-    const write = writes.find((operation) => answerOf(operation) === 'success' && operation.output !== false);
+    const write = writes.find(isGranted);
     const hasNoWrites = writes.length === 0 && recorder.ok >= (world.nowUs < untilUs ? readsMax : 1);
     isOver = write !== undefined || hasNoWrites || world.nowUs >= untilUs;
     if (write !== undefined) return { write };

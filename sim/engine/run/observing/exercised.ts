@@ -11,6 +11,7 @@ import {
 } from '../../../check/index.ts';
 import type { FinishedRun } from '../../scenario/catalogue/content.ts';
 import { isClusterOfPrograms } from '../../scenario/cluster.ts';
+import { firstGrantUs } from '../../scenario/slow-start.ts';
 import type { Machine } from '../../world/machines/machine.ts';
 import { finishedRun, type Run } from '../build.ts';
 import type { Contacts, Exercised, KindCounts } from '../outcome.ts';
@@ -46,10 +47,7 @@ export function exercisedIn(run: Run): Exercised {
 
 /** A fault of a server outside the core counts as over when the safety phase is. */
 function hasOnlyEarlyFaults({ faults, phases }: Run, history: History): boolean {
-  const firstUs = history.reduce(
-    (us, each) => (answerOf(each) === 'success' ? Math.min(us, each.returnUs!) : us),
-    Infinity,
-  );
+  const firstUs = firstGrantUs(history);
   const struck = createFaultTimeline(faults.started, phases.safetyEndUs).faults.filter(
     ({ started, fromUs }) => fromUs <= phases.safetyEndUs && started.tookEffect(),
   );

@@ -57,12 +57,17 @@ export class Phases {
   /** To be called before the first event, so that the ends precede what programs schedule for the same instants. */
   schedule(): void {
     this.#scheduleSafetyEnd();
-    const events = this.#shortRunEvents;
-    if (events !== undefined) {
-      this.#afterEvents(events, () => this.finishShortRun());
-      this.#afterEvents(2 * events, () => this.endSafetyAt(this.#world.nowUs + 2));
-    }
+    const warmUpUsMax = this.#nemesis?.spec.warmUp?.usMax ?? 0;
+    this.#nemesis?.warmUp.afterwards(() => {
+      // The phases give back what the warm-up has not used.
+      if (this.#world.nowUs < warmUpUsMax) this.delay(this.#world.nowUs - this.delayUs);
+      const [events, spent] = [this.#shortRunEvents, this.#world.loop.event + 1];
+      if (events === undefined) return;
+      this.#afterEvents(spent + events, () => this.finishShortRun());
+      this.#afterEvents(spent + 2 * events, () => this.endSafetyAt(this.#world.nowUs + 2));
+    });
     this.#scheduleRecoveryEnd();
+    this.delay(warmUpUsMax);
   }
 
   #scheduleRecoveryEnd(): void {
@@ -86,6 +91,7 @@ export class Phases {
 
   /** Moves both ends, and that of the random faults, to make up for a time in which nothing can be tested. */
   delay(us: number): void {
+    if (us === 0) return;
     this.delayUs += us;
     this.#postpone(us);
     this.#nemesis?.endAt(this.safetyEndUs);

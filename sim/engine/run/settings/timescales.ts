@@ -2,6 +2,7 @@
 import { rounded } from '../../scenario/notation/units.ts';
 import { isOpen } from '../../scenario/open.ts';
 import type { Scenario } from '../../scenario/scenario.ts';
+import type { SystemStart } from '../../scenario/slow-start.ts';
 import { medianUs } from '../../world/distribution.ts';
 
 /** What a fault-free run has shown. All times are in microseconds, and lists begin with the shortest. */
@@ -19,6 +20,8 @@ export interface Timescales {
   /** The number of events until the first operation succeeded, and for each further one. */
   readonly startEvents: number;
   readonly operationEvents: number;
+  /** Absent if the system has never worked, or the workload has no operations. */
+  readonly start?: SystemStart | undefined;
   /** Whether the run has shown a timeout, and has gone on until an operation succeeded. If not, the pace of the seeds is a guess. */
   readonly isReliable: boolean;
 }

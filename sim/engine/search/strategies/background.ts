@@ -20,6 +20,7 @@ export const background: Strategy = {
     Object.values(machines).some(
       (spec) => spec.kind === 'service' || (spec.kind === 'program' && spec.disk === 'shared'),
     ),
+  skipsWarmUp: true,
   install({ world, nemesis, faults }) {
     if (nemesis === undefined) return;
     nemesis.isStarted = true;

@@ -24,6 +24,7 @@ export const faultFree: Strategy = {
   // An exploration makes its own seeds.
   appliesTo: () => false,
   keepsDefaults: true,
+  skipsWarmUp: true,
   choices: ({ changes }) => ({ replay: { tape: changes, fallback: 'seeded' }, isZero: isEnvironment }),
   install(run) {
     run.world.order = new Postponements(run.world);

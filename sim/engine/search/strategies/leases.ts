@@ -174,7 +174,7 @@ class HolderStops {
   }
 
   #revoke(fault: Fault): void {
-    const { world, faults, phases } = this.#run;
+    const { world, phases } = this.#run;
     const { downMax } = this.#nemesis.permissions;
     const { holdUs } = this.#locks.terms;
     // A clock that is set back must stay so until its machine has been granted the lock again.
@@ -182,7 +182,7 @@ class HolderStops {
     const label = `revocation ${this.#revocations!.length}`;
     if (world.nowUs + forUs < this.#nemesis.untilUs - 1)
       world.at(world.nowUs + 1, () =>
-        faults.start(fault, { label, forUs, ...(downMax !== undefined && { downMax }) }),
+        this.#nemesis.inject(fault, { label, forUs, ...(downMax !== undefined && { downMax }) }),
       );
     world.at(world.nowUs + forUs + holdUs, () => {
       this.#isBusy = false;
@@ -191,7 +191,7 @@ class HolderStops {
   }
 
   #begin({ machine, key, waitsForRelease }: Stop): void {
-    const { world, faults, phases } = this.#run;
+    const { world, phases } = this.#run;
     const { permissions, untilUs, lastsUsMax } = this.#nemesis;
     const { downMax } = permissions;
     const targets = [machine.id];
@@ -204,7 +204,7 @@ class HolderStops {
       ? { kind: 'pause', targets }
       : { kind: 'partition', shape: 'isolate', targets };
     const options = { label: `lease ${this.#count + 1}`, ...(downMax !== undefined && { downMax }) };
-    const started = world.nowUs < untilUs - 1 ? faults.start(fault, options) : undefined;
+    const started = world.nowUs < untilUs - 1 ? this.#nemesis.inject(fault, options) : undefined;
     this.#isBusy = started !== undefined;
     if (started === undefined) return;
     this.#count += 1;

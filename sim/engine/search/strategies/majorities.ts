@@ -121,7 +121,7 @@ class Splits {
       if (--this.#left.writes === 0) world.at(world.nowUs + 2, this.#left.end);
     });
     world.observers.subscribe({ departure: (packet) => this.#departs(packet) });
-    world.at(1, () => this.#split());
+    this.#nemesis.warmUp.afterwards(() => world.at(world.nowUs + 1, () => this.#split()));
   }
 
   #departs(packet: Packet): void {
@@ -169,7 +169,7 @@ class Splits {
     // One client stays with the majority, so that something is acknowledged.
     const clients = this.#splitsClients ? random.shuffled(world.clientMachines) : [];
     for (const [place, { id }] of clients.entries()) groups[place === 0 ? 0 : random.below(2)]!.push(id);
-    const started = faults.start({ kind: 'partition', shape: 'groups', groups }, { label });
+    const started = this.#nemesis.inject({ kind: 'partition', shape: 'groups', groups }, { label });
     const count = this.#count;
     const end = (next?: HostId) => {
       if (count !== this.#count) return;

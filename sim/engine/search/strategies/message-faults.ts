@@ -110,7 +110,7 @@ export class MessageFaults {
     const nemesis = this.#nemesis;
     const { fates, spans } = this.#style;
     const isSpent = this.#count >= hitsAtFirst + world.loop.event / eventsPerHit;
-    if (fates.length === 0 || isSpent || world.nowUs >= nemesis.untilUs) return;
+    if (fates.length === 0 || isSpent || !nemesis.warmUp.isOver || world.nowUs >= nemesis.untilUs) return;
     this.#count += 1;
     const label = `${this.#prefix}message ${this.#count}`;
     const random = world.choices.stream(`${label} fate`);
@@ -128,7 +128,7 @@ export class MessageFaults {
       return;
     world.at(world.nowUs + 1, () => {
       const fault = faultFor(fate, sender, receiver, packet.kind);
-      const started = world.nowUs < nemesis.untilUs ? faults.start(fault, { label }) : undefined;
+      const started = world.nowUs < nemesis.untilUs ? nemesis.inject(fault, { label }) : undefined;
       if (started === undefined) return;
       const release = (afterUs = 0) =>
         world.at(Math.min(nemesis.untilUs, world.nowUs + nemesis.withinOutage(1 + afterUs)), () =>

@@ -116,8 +116,10 @@ class Outages {
       },
     });
     if (this.#kinds.length === 0) return;
-    this.#strikeAfter(0);
-    if (this.#random.below(2) === 0) this.#keepInterrupting();
+    this.#nemesis.warmUp.afterwards(() => {
+      this.#strikeAfter(0);
+      if (this.#random.below(2) === 0) this.#keepInterrupting();
+    });
   }
 
   #strikeAfter(us: number): void {

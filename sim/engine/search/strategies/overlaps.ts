@@ -38,7 +38,7 @@ const faultsPerBridge = 4;
 
 /** Splits the replicas again and again into two sides that only reach the machine in the middle; or two, if their number is even. */
 function keepBridging(run: RunContext, nemesis: Nemesis, replicas: readonly HostId[]): void {
-  const { world, faults } = run;
+  const { world } = run;
   const random = world.choices.stream('overlaps');
   const splitsClients = random.below(2) === 1;
   const size = Math.floor((replicas.length - 1) / 2);
@@ -51,10 +51,10 @@ function keepBridging(run: RunContext, nemesis: Nemesis, replicas: readonly Host
     middle = order.slice(2 * size);
     if (splitsClients) for (const { id } of world.clientMachines) how.pick(groups).push(id);
     const lastsUs = nemesis.withinOutage(1 + faultsPerBridge * createSampler(nemesis.spec.lasts).next(how));
-    faults.start({ kind: 'partition', shape: 'groups', groups }, { label, forUs: lastsUs });
+    nemesis.inject({ kind: 'partition', shape: 'groups', groups }, { label, forUs: lastsUs });
     world.at(world.nowUs + lastsUs, () => world.nowUs < nemesis.untilUs && bridge(count + 1));
   };
-  world.at(1, () => bridge(1));
+  nemesis.warmUp.afterwards(() => world.at(world.nowUs + 1, () => bridge(1)));
 
   if (!allowedFates(nemesis).includes('held') || random.below(3) === 0) {
     restartAfterSending(world, nemesis, random.pick([3, 8, 24]), ({ id }) => middle.includes(id));

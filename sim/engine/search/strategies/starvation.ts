@@ -37,7 +37,7 @@ export function starveMessages(run: RunContext, nemesis: Nemesis): void {
       const isLost = random.pick(ways) === 'loss';
       const minUs = random.pick(delayUsChoices);
       const some = random.pick(targets);
-      const started = faults.start(
+      const started = nemesis.inject(
         {
           kind: 'packet',
           targets: permissions.mayStrikeAll ? random.pick([some, 'majority', 'all'] as const) : some,
@@ -53,5 +53,5 @@ export function starveMessages(run: RunContext, nemesis: Nemesis): void {
       phases.atLastMoment(() => faults.endNow(started));
     });
   };
-  schedule(1);
+  nemesis.warmUp.afterwards(() => schedule(1));
 }

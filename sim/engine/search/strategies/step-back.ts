@@ -39,11 +39,11 @@ export const stepBack: Strategy = {
         .filter((machine) => machine.database === undefined && nemesis.permissions.mayStrike(machine))
         .map(({ id }) => id);
       const fault = { kind: 'clock', targets, offsetUs, outlastsRecovery: true } as const;
-      hasStepped = faults.start(fault, { label: 'step back' }) !== undefined;
+      hasStepped = nemesis.inject(fault, { label: 'step back' }) !== undefined;
     };
     world.observers.subscribe({
       operation(_, stage) {
-        if (stage !== 'ok' || hasStepped || faults.areHeld) return;
+        if (stage !== 'ok' || hasStepped || faults.areHeld || !nemesis.warmUp.isOver) return;
         successesLeft -= 1;
         if (successesLeft <= 0) world.at(world.nowUs + 1, step);
       },

@@ -4,9 +4,10 @@ import type { Fault, FaultKind, Incident, NemesisKind, NemesisSpec } from '../sp
 import type { World } from '../world.ts';
 import type { TurnPoint } from './context.ts';
 import { isLatent } from './disk.ts';
-import type { Faults, StartedFault } from './faults.ts';
+import type { FaultOptions, Faults, StartedFault } from './faults.ts';
 import { injectorOf } from './injectors.ts';
 import { Permissions } from './permissions.ts';
+import { WarmUp } from './warm-up.ts';
 
 /** A fault of which only the kind is drawn. */
 export interface FaultDraft {
@@ -21,6 +22,13 @@ export interface PlannedFault extends FaultDraft {
   readonly lastsUs: number;
 }
 
+/** What a nemesis has in common with its successors; see `handOver`. */
+interface SharedState {
+  endUs: number;
+  count: number;
+  readonly warmUp: WarmUp;
+}
+
 export class Nemesis {
   isStarted = false;
   readonly spec: NemesisSpec;
@@ -29,18 +37,21 @@ export class Nemesis {
   readonly #faults: Faults;
   readonly #every: Sampler;
   readonly #lasts: Sampler;
-  /** What it has in common with its successors; see `handOver`. */
-  #shared: { endUs: number; count: number };
+  readonly #shared: SharedState;
   #handedOverUs = Number.POSITIVE_INFINITY;
 
-  constructor(world: World, faults: Faults, spec: NemesisSpec, untilUs: number) {
+  constructor(world: World, faults: Faults, spec: NemesisSpec, untilUs: number, shared?: SharedState) {
     this.#world = world;
     this.#faults = faults;
     this.spec = spec;
     this.#every = createSampler(spec.every);
     this.#lasts = createSampler(spec.lasts);
-    this.#shared = { endUs: untilUs, count: 0 };
+    this.#shared = shared ?? { endUs: untilUs, count: 0, warmUp: new WarmUp(world, spec.warmUp) };
     this.permissions = new Permissions(spec, world);
+  }
+
+  get warmUp(): WarmUp {
+    return this.#shared.warmUp;
   }
 
   /** Until when it starts faults. Usually that is the end of the safety phase, by which each of them has ended. */
@@ -55,18 +66,18 @@ export class Nemesis {
 
   /** Starts no more faults, and returns a nemesis that takes its place. That stops whatever strategy has been using this one. */
   handOver(): Nemesis {
-    const successor = new Nemesis(this.#world, this.#faults, this.spec, 0);
-    successor.#shared = this.#shared;
     this.#handedOverUs = this.#world.nowUs;
-    return successor;
+    return new Nemesis(this.#world, this.#faults, this.spec, 0, this.#shared);
   }
 
-  /** Calls `strike` at random times. By default, each fault begins at once. An incident may take their place. */
+  /** Calls `strike` at random times after the warm-up. By default, each fault begins at once. An incident may take their place. */
   start(strike = (draft: FaultDraft): unknown => this.begin(this.plan(draft))): void {
     this.isStarted = true;
     const { incident } = this.spec;
-    if (incident !== undefined) this.#startIncident(incident, incident.atUs);
-    if (incident === undefined || incident.hasRandomFaults) this.#strikeLater(strike);
+    this.warmUp.afterwards(() => {
+      if (incident !== undefined) this.#startIncident(incident, this.#world.nowUs + incident.atUs);
+      if (incident === undefined || incident.hasRandomFaults) this.#strikeLater(strike);
+    });
   }
 
   #strikeLater(strike: (draft: FaultDraft) => void): void {
@@ -88,7 +99,7 @@ export class Nemesis {
       for (const [index, { afterUs, forUs: wantedUs, fault }] of incident.faults.entries()) {
         const forUs = Math.min(this.withinOutage(wantedUs), this.untilUs - atUs - afterUs);
         const options = { label: `incident ${index + 1}`, forUs, ...(downMax !== undefined && { downMax }) };
-        if (forUs > 0) this.#world.at(atUs + afterUs, () => this.#faults.start(fault, options));
+        if (forUs > 0) this.#world.at(atUs + afterUs, () => this.inject(fault, options));
       }
     });
   }
@@ -149,6 +160,11 @@ export class Nemesis {
     return injectorOf(kind.kind).draw(random, random.pick(this.spec.targets), this.spec, kind);
   }
 
+  /** Starts a fault that the search has chosen. Returns undefined if it has not started, as during the warm-up. */
+  inject(fault: Fault, options: FaultOptions): StartedFault | undefined {
+    return this.warmUp.isOver ? this.#faults.start(fault, options) : undefined;
+  }
+
   /** Starts a fault within the limits of the scenario. Does nothing after the safety phase. Returns the fault if it has started at once. */
   begin({ label, kind, fault, lastsUs }: PlannedFault, interrupts?: TurnPoint): StartedFault | undefined {
     const { nowUs } = this.#world;
@@ -167,7 +183,7 @@ export class Nemesis {
       skipsWrongClocks: kind.offsetUsMax !== undefined || kind.driftPpmMax !== undefined,
       ...(downMax !== undefined && { downMax }),
     };
-    const started = this.#faults.start(fault, {
+    const started = this.inject(fault, {
       label,
       forUs,
       ...options,
@@ -178,7 +194,7 @@ export class Nemesis {
     const crash: Fault = { kind: 'kill', targets: started.hosts, storage: permissions.storage('keep') };
     this.#world.at(nowUs + Math.floor(forUs / 2), () => {
       if (this.#world.nowUs < this.untilUs)
-        this.#faults.start(crash, { label: `${label} kill`, forUs: Math.floor(forUs / 4), ...options });
+        this.inject(crash, { label: `${label} kill`, forUs: Math.floor(forUs / 4), ...options });
     });
     return started;
   }

@@ -70,7 +70,7 @@ export class AimedFaults {
   }
 
   #beginAtEvent({ label, kind, fault, lastsUs }: PlannedFault): void {
-    const { world, faults } = this.#run;
+    const { world } = this.#run;
     const nemesis = this.#nemesis;
     const random = world.choices.stream(`${label} waits for`);
     const timeoutUs = timeoutGaps * nemesis.drawGapUs(`${label} patience`);
@@ -91,7 +91,7 @@ export class AimedFaults {
         permissions: nemesis.permissions,
         provoke(other) {
           const forUs = Math.min(timeoutUs, nemesis.untilUs - world.nowUs);
-          faults.start(other, { label: `${label} ${other.kind}`, forUs: nemesis.withinOutage(forUs) });
+          nemesis.inject(other, { label: `${label} ${other.kind}`, forUs: nemesis.withinOutage(forUs) });
         },
         begin: beginLater,
       });

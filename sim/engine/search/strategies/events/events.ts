@@ -33,13 +33,14 @@ export const events: Strategy = {
     };
     const kind = nemesis.spec.faults.find(({ kind }) => kind === 'kill');
     if (kind === undefined) return;
-    crashWithUnsyncedData(world, aimed.kinds, (machine, storage, label, interrupts) => {
+    const crash: Crash = (machine, storage, label, interrupts) => {
       const kill = nemesis.drawFault({ label, kind }) as FaultOf<'kill'>;
       if (!nemesis.permissions.allowsStorage(storage) || world.nowUs >= nemesis.untilUs) return;
       if (!aimed.serversAmong(kill).includes(machine)) return;
       const lastsUs = 1 + world.choices.below(quickUsMax, `${label} lasts`);
       nemesis.begin({ label, kind, fault: killOf(kill, [machine], storage), lastsUs }, interrupts);
-    });
+    };
+    nemesis.warmUp.afterwards(() => crashWithUnsyncedData(world, aimed.kinds, crash));
   },
 };
 

@@ -88,7 +88,8 @@ export const steps: Strategy = {
     if (!mayDirect(run)) return nemesis.start();
     nemesis.isStarted = true;
     phases.atLastMoment(() => pacing.free());
-    new Director(run, nemesis, watch(run), 'steps').start();
+    const knowledge = watch(run);
+    nemesis.warmUp.afterwards(() => new Director(run, nemesis, knowledge, 'steps').start());
   },
 };
 
@@ -128,7 +129,7 @@ export function strikeAtBranches(run: RunContext): void {
   });
   phases.atLastMoment(() => pacing.free());
   const branch = (label: string, knowledge: RunKnowledge) => {
-    if (actor === undefined || world.nowUs >= nemesis!.untilUs - 1) return;
+    if (actor === undefined || !nemesis!.warmUp.isOver || world.nowUs >= nemesis!.untilUs - 1) return;
     const random = world.choices.stream(label);
     if (!mayDirect(run)) {
       const kinds = stoppingKinds.filter((kind) => nemesis!.permissions.allows(kind));

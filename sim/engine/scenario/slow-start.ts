@@ -1,0 +1,64 @@
+/** When a system begins to work, and how a scenario changes so that its random faults wait for that. */
+import { groupBy } from '../../check/collections.ts';
+import { answerOf, type History, type Operation } from '../../check/index.ts';
+import type { Odds } from '../kernel/choices.ts';
+import type { WarmUpSpec } from '../world/spec.ts';
+import type { Changes, Scenario } from './scenario.ts';
+
+/** How a system starts if nothing goes wrong. */
+export type SystemStart = Pick<WarmUpSpec, 'expectedUs' | 'trivialKinds'>;
+
+/** Whether an operation has got what it asked for. A lock that is taken, or a comparison that fails, is answered with `false`. */
+export const isGranted = (operation: Pick<Operation, 'type' | 'answer' | 'output'>): boolean =>
+  answerOf(operation) === 'success' && operation.output !== false;
+
+/** A kind of operation that is not among so many first ones is too rare to wait for. */
+const firstOperations = 50;
+
+/** When the first of these operations was granted; infinite if none was. */
+export const firstGrantUs = (operations: History): number =>
+  operations.reduce((us, each) => (isGranted(each) ? Math.min(us, each.returnUs!) : us), Infinity);
+
+/**
+ * A system works once a write has been granted. If no operation is known to be a write, one of each kind must have been.
+ * @param isWrite default: whether the operation has an argument
+ * @returns undefined if the system does not work by the end of the history
+ */
+export function startIn(
+  history: History,
+  isWrite = ({ value }: Operation): boolean => value !== undefined,
+): SystemStart | undefined {
+  const first = history.slice(0, firstOperations);
+  const byKind = new Map([...groupBy(history, ({ f }) => f)].map(([f, all]) => [f, firstGrantUs(all)]));
+  const expectedUs = first.some(isWrite)
+    ? firstGrantUs(history.filter(isWrite))
+    : Math.max(...first.map(({ f }) => byKind.get(f)!));
+  if (!Number.isFinite(expectedUs)) return undefined;
+  return { expectedUs, trivialKinds: [...byKind].flatMap(([f, us]) => (10 * us < 9 * expectedUs ? f : [])) };
+}
+
+/** Whether a start takes more than a second, or more than a quarter of the safety phase. After a quicker one, most faults are still to come. */
+export const isSlowStart = ({ expectedUs }: SystemStart, { durationUs }: Scenario): boolean =>
+  expectedUs > Math.min(1_000_000, durationUs / 4);
+
+/** The odds that a seed waits for a slow start. The other seeds strike during it. */
+export const warmUpOdds: Odds = [7, 8];
+
+/** The options of workloads that say when, in milliseconds since the run began, clients stop doing something. */
+const deadlineOptions = ['stopAfter', 'writesUntil', 'promoteUntil'];
+/** The settings of a seed may slow the start down. Faults wait for at most so many times its usual length. */
+const patience = 8;
+
+/**
+ * The changes that make random faults wait for the first success. Deadlines of the workload must move by as much as the safety phase does,
+ * and before the run begins. So if there are any, the faults wait for exactly as long as the start usually takes.
+ */
+export function waitingFor(start: SystemStart, { workload: { options } }: Scenario): Changes {
+  const deadlines = deadlineOptions.filter((name) => Number(options[name]) > 0);
+  const ms = Math.ceil(start.expectedUs / 1000);
+  const [usMin, usMax] = deadlines.length > 0 ? [1000 * ms, 1000 * ms] : [0, patience * 1000 * ms];
+  return {
+    nemesis: { warmUp: { usMin, usMax, ...start } },
+    workload: { options: Object.fromEntries(deadlines.map((name) => [name, Number(options[name]) + ms])) },
+  };
+}
