@@ -20,6 +20,9 @@ export const repliesCurrent = defineInvariant(
     const terms = new Map<string, number>();
     return ({ host, state: view, seq, atUs }) => {
       const { leader, term, followers, reads } = view;
+      // A server shows no leader until its term is durable. It replies only then, and may have given up on that leader meanwhile.
+      if (term > (terms.get(host) ?? 0))
+        for (const [id, elected] of rounds) if (elected.term === term) followersOf(id).set(host, seq);
       terms.set(host, term);
       if (leader === null) return undefined;
       const last = followersOf(leader).set(host, seq);

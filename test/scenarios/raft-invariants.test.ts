@@ -427,6 +427,12 @@ describe('replies-current', () => {
   test('replies that follow the election and the read', () => {
     holds(invariant, leader(), follower(3), stored, reading, follower(3), confirmed);
   });
+  test('a reply of a follower that has given up on its leader while it saved the term', () => {
+    holds(invariant, follower(1), leader(), { host: 'n2', term: 3 }, stored);
+  });
+  test('a reply of a follower that has skipped the term', () => {
+    breaks(invariant, 'n1', follower(1), leader(), { host: 'n2', term: 4 }, stored);
+  });
   test('a reply from before the election', () => {
     breaks(invariant, 'n1', follower(1), { host: 'n2', term: 3 }, leader(), stored);
   });
