@@ -4,6 +4,7 @@ import type { AnyProgram, Host } from '../../../protocols/host.ts';
 import type { Violation } from '../../check/index.ts';
 import { Choices, type ChoicesOptions } from '../kernel/choices.ts';
 import { limitsDefault } from '../kernel/loop.ts';
+import { besideStandingErrors } from '../scenario/assumptions.ts';
 import type { Catalogue } from '../scenario/catalogue/catalogue.ts';
 import type { FinishedRun } from '../scenario/catalogue/content.ts';
 import { callsFunctions, isClusterOfPrograms, replicaGroupOf } from '../scenario/cluster.ts';
@@ -145,7 +146,8 @@ export function buildRun(given: Scenario, seed: Seed, catalogue: Catalogue, opti
   world.programs.absences.explainsRequests = () =>
     faults.started.length + world.programs.disturbances.periods.length === 0;
   world.programs.disturbances.untilUs = disturbedUntilUs;
-  const nemesis = scenario.nemesis && new Nemesis(world, faults, scenario.nemesis, scenario.durationUs);
+  const limited = scenario.nemesis && besideStandingErrors(scenario.nemesis, scenario, given.clocks);
+  const nemesis = limited && new Nemesis(world, faults, limited, scenario.durationUs);
   const verdictOf = (check: string) => checks.verdictOf(check, finishedRun(run));
   const context: DriverContext = {
     given,

@@ -11,6 +11,7 @@ import type {
 } from '../scenario/catalogue/workload.ts';
 import type { System } from '../scenario/machines/system.ts';
 import type { ScriptedOperation } from '../scenario/scenario.ts';
+import type { Faults } from '../world/faults/faults.ts';
 import type { Recorder } from './observing/recorder.ts';
 import type { RunEnding } from './phases/ending.ts';
 import type { Recovery } from './phases/recovery.ts';
@@ -79,6 +80,7 @@ export interface LastClient {
 
 /** The parts of a run that a driver works with. */
 export interface DriverContext extends RunContext {
+  readonly faults: Faults;
   readonly catalogue: Catalogue;
   readonly system: System;
   readonly workload: ConfiguredWorkload;

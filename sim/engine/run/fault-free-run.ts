@@ -2,7 +2,7 @@
 
 import { faultFreeScenario } from '../scenario/fault-free.ts';
 import type { Scenario } from '../scenario/index.ts';
-import { startIn } from '../scenario/slow-start.ts';
+import { startIn, withPatientClients } from '../scenario/slow-start.ts';
 import { Timeouts } from '../world/machines/timeouts.ts';
 import type { Run } from './build.ts';
 import type { Timescales } from './settings/timescales.ts';
@@ -18,7 +18,7 @@ const durationUsMax = 80_000_000;
 
 /** The scenario with the values that it has before any seed has drawn others. */
 export const measuredScenario = (scenario: Scenario): Scenario => ({
-  ...faultFreeScenario(scenario),
+  ...withPatientClients(faultFreeScenario(scenario), durationUsMax),
   durationUs: durationUsMax,
   readBack: 'none',
 });

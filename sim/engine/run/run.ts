@@ -127,7 +127,7 @@ function schedule(run: Run, untilUs: number | undefined): void {
   run.script.start();
   seed.strategy.install(run);
   if (nemesis?.isStarted && !run.driver.controlsRun)
-    phases.atLastMoment(() => recovery.isolateCore(nemesis.permissions, run.scenario.killsOutsideCore));
+    phases.atLastMoment(() => nemesis.killOutside(recovery.chooseCore(), run.scenario.killsOutsideCore));
   phases.schedule();
   if (untilUs !== undefined) world.at(untilUs, () => world.loop.stop({ reason: 'interrupted' }));
 }

@@ -2,7 +2,7 @@
 import type { LockLog } from '../../check/index.ts';
 import type { Choices, ChoicesOptions, Odds, Tape } from '../kernel/choices.ts';
 import type { Scenario } from '../scenario/index.ts';
-import type { Faults } from '../world/faults/faults.ts';
+import type { RunningFaults } from '../world/faults/faults.ts';
 import type { Nemesis } from '../world/faults/nemesis.ts';
 import type { World } from '../world/world.ts';
 import type { Pacing } from './drivers/pacing.ts';
@@ -67,7 +67,7 @@ export interface RunContext {
   readonly scenario: Scenario;
   readonly seed: Seed;
   readonly world: World;
-  readonly faults: Faults;
+  readonly faults: RunningFaults;
   /** Does nothing until the strategy starts it. Undefined if the scenario has no random faults. */
   readonly nemesis: Nemesis | undefined;
   readonly phases: Phases;

@@ -3,7 +3,7 @@ import { z } from 'zod';
 import type { Assumptions } from '../../../protocols/protocol.ts';
 import { medianUs } from '../world/distribution.ts';
 import { clock } from '../world/faults/clock.ts';
-import type { Distribution, NemesisKind, NemesisSpec } from '../world/spec.ts';
+import type { ClockSpec, Distribution, NemesisKind, NemesisSpec } from '../world/spec.ts';
 import { whenValid } from './notation/issues.ts';
 import type { DataMap } from './notation/source.ts';
 import { formatDuration, formatPpm } from './notation/units.ts';
@@ -97,6 +97,35 @@ const within = (lasts: Distribution, usMax = Infinity): Distribution =>
   lasts.dist === 'uniform'
     ? { ...lasts, minUs: Math.min(lasts.minUs, usMax), maxUs: Math.min(lasts.maxUs, usMax) }
     : lasts;
+
+/** The length of a crash that a plan repeats without a nemesis, such as the final restart, within what the system assumes. */
+export const withinOutage = (us: number, { assumes }: { readonly assumes?: AssumedSpec }): number =>
+  Math.min(us, assumes?.outageUsMax ?? us);
+
+/**
+ * The nemesis of a run. Its clock faults add to the standing errors of the clocks, so they only get what those leave of a limit.
+ * @param stated the clocks as the scenario gives them. Their errors count against an assumption, but not against a limit of the scenario's own.
+ */
+export function besideStandingErrors(
+  nemesis: NemesisSpec,
+  { clocks, assumes = {} }: { readonly clocks: ClockSpec; readonly assumes?: AssumedSpec },
+  stated: ClockSpec,
+): NemesisSpec {
+  if (clocks.skewUs === 0 && !clocks.driftPpm) return nemesis;
+  const left = (error: 'skewUs' | 'driftPpm', limit: number | undefined, assumed = 0) => {
+    if (limit === undefined) return undefined;
+    const [standing, given] = [clocks[error] ?? 0, stated[error] ?? 0];
+    // A scenario that gives a larger error or limit breaks the assumption on purpose.
+    const total = Math.max(limit, given) <= assumed ? Math.min(assumed, limit + given) : limit + given;
+    return Math.max(0, Math.min(limit, total - standing));
+  };
+  const faults = nemesis.faults.map((kind) => ({
+    ...kind,
+    offsetUsMax: left('skewUs', kind.offsetUsMax, Math.ceil((assumes.skewUsMax ?? 0) / 2)),
+    driftPpmMax: left('driftPpm', kind.driftPpmMax, assumes.driftPpmMax),
+  }));
+  return { ...nemesis, faults };
+}
 
 /** Fills in the variants and limits that the kind does not have of its own. */
 function limitedClock(kind: NemesisKind, { steadyClocks, driftPpmMax, skewUsMax }: AssumedSpec): NemesisKind {

@@ -143,3 +143,11 @@ export function replicasAmong({ servers, machines }: Pick<World, 'servers' | 'ma
     .reduce((most, some) => (some.length > most.length ? some : most), [])
     .map(({ id }) => id);
 }
+
+/** The largest minorities. Seven replicas would have 35, so from that size on only those that consist of neighbours are listed. */
+export function minoritiesOf(replicas: readonly string[]): string[][] {
+  const size = Math.max(1, Math.floor((replicas.length - 1) / 2));
+  if (size === 2)
+    return replicas.flatMap((first, at) => replicas.slice(at + 1).map((second) => [first, second]));
+  return replicas.map((_, at) => [...replicas, ...replicas].slice(at, at + size));
+}

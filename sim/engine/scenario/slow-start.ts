@@ -3,6 +3,7 @@ import { groupBy } from '../../check/collections.ts';
 import { answerOf, type History, type Operation } from '../../check/index.ts';
 import type { Odds } from '../kernel/choices.ts';
 import type { WarmUpSpec } from '../world/spec.ts';
+import { merged } from './changes.ts';
 import type { Changes, Scenario } from './scenario.ts';
 
 /** How a system starts if nothing goes wrong. */
@@ -46,6 +47,22 @@ export const warmUpOdds: Odds = [7, 8];
 
 /** The options of workloads that say when, in milliseconds since the run began, clients stop doing something. */
 const deadlineOptions = ['stopAfter', 'writesUntil', 'promoteUntil'];
+
+const deadlinesOf = ({ workload }: Scenario): string[] =>
+  deadlineOptions.filter((name) => Number(workload.options[name]) > 0);
+
+const withLaterDeadlines = (scenario: Scenario, ms: number): Changes => ({
+  workload: {
+    options: Object.fromEntries(
+      deadlinesOf(scenario).map((name) => [name, Number(scenario.workload.options[name]) + ms]),
+    ),
+  },
+});
+
+/** The scenario with clients that go on for this much longer, so that they do not stop writing before a slow system works. */
+export const withPatientClients = (scenario: Scenario, us: number): Scenario =>
+  merged(scenario, withLaterDeadlines(scenario, us / 1000));
+
 /** The settings of a seed may slow the start down. Faults wait for at most so many times its usual length. */
 const patience = 8;
 
@@ -53,12 +70,9 @@ const patience = 8;
  * The changes that make random faults wait for the first success. Deadlines of the workload must move by as much as the safety phase does,
  * and before the run begins. So if there are any, the faults wait for exactly as long as the start usually takes.
  */
-export function waitingFor(start: SystemStart, { workload: { options } }: Scenario): Changes {
-  const deadlines = deadlineOptions.filter((name) => Number(options[name]) > 0);
+export function waitingFor(start: SystemStart, scenario: Scenario): Changes {
   const ms = Math.ceil(start.expectedUs / 1000);
-  const [usMin, usMax] = deadlines.length > 0 ? [1000 * ms, 1000 * ms] : [0, patience * 1000 * ms];
-  return {
-    nemesis: { warmUp: { usMin, usMax, ...start } },
-    workload: { options: Object.fromEntries(deadlines.map((name) => [name, Number(options[name]) + ms])) },
-  };
+  const [usMin, usMax] =
+    deadlinesOf(scenario).length > 0 ? [1000 * ms, 1000 * ms] : [0, patience * 1000 * ms];
+  return { nemesis: { warmUp: { usMin, usMax, ...start } }, ...withLaterDeadlines(scenario, ms) };
 }

@@ -1,7 +1,6 @@
 /** What the runs of a sweep must have shown, all together, before it can pass. */
 
 import { groupBy } from '../../check/collections.ts';
-import { sumOfCounts } from '../run/observing/exercised.ts';
 import type { KindCounts, Outcome } from '../run/outcome.ts';
 import type { ScriptedOperation } from '../scenario/scenario.ts';
 import type { Searchable } from './method.ts';
@@ -111,6 +110,18 @@ function outdated({ scenario, catalogue }: Searchable, outcomes: readonly Outcom
         );
   });
 }
+
+export const sumOfCounts = (added: KindCounts, other: KindCounts | undefined): KindCounts =>
+  other === undefined
+    ? added
+    : {
+        ...other,
+        ...added,
+        ended: added.ended + other.ended,
+        succeeded: added.succeeded + other.succeeded,
+        afterFaults: added.afterFaults + other.afterFaults,
+        succeededAfterFaults: added.succeededAfterFaults + other.succeededAfterFaults,
+      };
 
 function withoutSuccess(f: string, counts: KindCounts): SweepReason[] {
   const { ended, succeeded, afterFaults, succeededAfterFaults, lastAnswer, lastOutput } = counts;

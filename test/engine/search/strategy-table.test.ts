@@ -17,9 +17,9 @@ const pausing: Strategy = {
   name: 'first-server',
   about: 'The first server is paused.',
   appliesTo: () => true,
-  install({ world, faults }) {
+  install({ world, nemesis }) {
     world.at(500_000, () =>
-      faults.start({ kind: 'pause', targets: ['n1'] }, { label: 'first', forUs: 300_000 }),
+      nemesis?.inject({ kind: 'pause', targets: ['n1'] }, { label: 'first', forUs: 300_000 }),
     );
   },
 };
@@ -40,8 +40,9 @@ test('an entry in the table is all that a new strategy needs', async () => {
   });
   expect(describeUnknownStrategy('2+first-server')).toBeUndefined();
   expect(describeUnknownStrategy('2+last-server')).toContain('first-server');
-  expect((await runOf({ seed: '2+first-server' })).faults).toEqual({ pause: 1 });
-  expect((await runOf({ seed: '2' })).faults).toEqual({});
+  const lines = ['nemesis: { faults: [pause], every: 1h }'];
+  expect((await runOf({ lines, seed: '2+first-server' })).faults).toEqual({ pause: 1 });
+  expect((await runOf({ lines, seed: '2' })).faults).toEqual({});
 });
 
 test('several subscribers hear of the same effects and draws', async () => {

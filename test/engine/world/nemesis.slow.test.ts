@@ -257,7 +257,7 @@ describe('a nemesis that waits for events', () => {
   test('kills hosts between two effects of a turn, and a script repeats that', async () => {
     const { arrived, lines } = await arrivals((world, faults) =>
       new AimedFaults(
-        { world, faults, scenario: { machines: shortForm('raft') } } as RunContext,
+        { world, scenario: { machines: shortForm('raft') } } as RunContext,
         new Nemesis(world, faults, kills, 3 * seconds),
       ).start(),
     );

@@ -192,15 +192,3 @@ function isIdle({ scenario, catalogue, world, recorder, assertions }: Run): bool
   const usual = catalogue.workloads.get(scenario.workload.type)?.checks ?? [];
   return scenario.checks.every(({ name }) => usual.includes(name));
 }
-
-export const sumOfCounts = (added: KindCounts, other: KindCounts | undefined): KindCounts =>
-  other === undefined
-    ? added
-    : {
-        ...other,
-        ...added,
-        ended: added.ended + other.ended,
-        succeeded: added.succeeded + other.succeeded,
-        afterFaults: added.afterFaults + other.afterFaults,
-        succeededAfterFaults: added.succeededAfterFaults + other.succeededAfterFaults,
-      };

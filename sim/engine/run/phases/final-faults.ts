@@ -3,8 +3,9 @@
  * a wrong copy would only be noticed if its server happened to take over.
  */
 
+import { withinOutage } from '../../scenario/assumptions.ts';
 import { restartsAll } from '../../scenario/catalogue/stall.ts';
-import { replicasAmong } from '../../scenario/hosts.ts';
+import { minoritiesOf, replicasAmong } from '../../scenario/hosts.ts';
 import { readsBack } from '../../scenario/notation/defaults.ts';
 import { finalDownUs, progressBoundUs } from '../../scenario/progress-bound.ts';
 import type { ProbeTiming, ReadBackKind } from '../../scenario/scenario.ts';
@@ -80,11 +81,13 @@ export function chooseProbes({
   return mayBeEarly && world.choices.chance([1, 4], 'early probes') ? 'twice' : 'last';
 }
 
-export async function readAfterRestart({ world, faults, ending }: Run, client: LastClient): Promise<void> {
+export async function readAfterRestart(run: Run, client: LastClient): Promise<void> {
+  const { world, faults, ending } = run;
+  const forUs = withinOutage(finalDownUs, run.scenario);
   const storage = ending.readBack === 'restart' ? 'keep' : 'lose-all';
   world.at(world.nowUs, () => {
     const targets = world.serverMachines.filter(({ up }) => up).map(({ id }) => id);
-    faults.start({ kind: 'kill', targets, storage }, { label: restartLabel, forUs: finalDownUs });
+    faults.start({ kind: 'kill', targets, storage }, { label: restartLabel, forUs });
   });
   await client.rest(finalDownUs + 1);
   await client.read();
@@ -109,12 +112,4 @@ export async function readWithFailovers({ world, faults }: Run, client: LastClie
   }
   world.at(world.nowUs, () => faults.endAll());
   await client.rest(1);
-}
-
-/** The largest minorities. Seven replicas would have 35, so from that size on only neighbours are cut off together. */
-function minoritiesOf(replicas: readonly string[]): string[][] {
-  const size = Math.max(1, Math.floor((replicas.length - 1) / 2));
-  if (size === 2)
-    return replicas.flatMap((first, at) => replicas.slice(at + 1).map((second) => [first, second]));
-  return replicas.map((_, at) => [...replicas, ...replicas].slice(at, at + size));
 }

@@ -4,7 +4,6 @@ import type { Scenario } from '../../scenario/index.ts';
 import { recoverySettings } from '../../scenario/temporary.ts';
 import { chooseCore } from '../../world/faults/core.ts';
 import type { Faults } from '../../world/faults/faults.ts';
-import type { Permissions } from '../../world/faults/permissions.ts';
 import type { Machine } from '../../world/machines/machine.ts';
 import type { World } from '../../world/world.ts';
 import { lastPartFactor } from '../settings/patience.ts';
@@ -53,26 +52,6 @@ export class Recovery {
     return Math.floor(Math.min((nowUs - phaseUs.from) / 8, untilLastPartUs / 2));
   }
 
-  /** In half of the runs, kills the servers outside the core, if the nemesis may. The core must recover without their help. */
-  isolateCore(permissions: Permissions, isCertain = false): void {
-    const { serverMachines, choices } = this.#world;
-    const core = this.#chooseCore();
-    const others = serverMachines.filter(
-      (machine) => !core.includes(machine) && permissions.mayStrike(machine),
-    );
-    if (
-      !permissions.allows('kill') ||
-      others.length === 0 ||
-      (!isCertain && choices.below(2, 'recovery without the others') === 0)
-    )
-      return;
-    const targets = others.map(({ id }) => id);
-    this.#faults.start(
-      { kind: 'kill', targets, storage: permissions.storage('keep') },
-      { label: 'recovery' },
-    );
-  }
-
   /** Ends the temporary settings, and all faults of the core. */
   begin(lastsUs: number): void {
     const world = this.#world;
@@ -81,7 +60,7 @@ export class Recovery {
       world.reconfigure(this.settings);
     }
     if (lastsUs > 0) this.phaseUs = { from: world.nowUs, to: world.nowUs + lastsUs };
-    const core = this.#chooseCore();
+    const core = this.chooseCore();
     world.membership?.end(this.#scenario.core === 'all');
     if (this.#scenario.core === 'all') this.#faults.endAll();
     else {
@@ -94,7 +73,7 @@ export class Recovery {
     world.observers.traceWorld('recovery', () => ({ core: core.map(({ id }) => id) }));
   }
 
-  #chooseCore(): readonly Machine[] {
+  chooseCore(): readonly Machine[] {
     this.core ??= chooseCore(this.#world, this.#scenario.core);
     return this.core;
   }

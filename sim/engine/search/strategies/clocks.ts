@@ -1,17 +1,17 @@
 /**
  * Makes the clocks of all machines wrong, including those of clients. In half of the seeds they are wrong from start to end, as real
- * clocks are. In the others, they keep jumping. If there is a bound on their errors, no run has both, because together they could exceed it.
+ * clocks are. In the others, they keep jumping.
  */
 import type { Choices } from '../../kernel/choices.ts';
 import { type ChosenSetting, createSetting } from '../../run/settings/chosen.ts';
-import type { RunContext, Strategy } from '../../run/strategy.ts';
+import type { Strategy } from '../../run/strategy.ts';
 import { formatDuration, formatPpm } from '../../scenario/notation/units.ts';
 import { isOpen } from '../../scenario/open.ts';
 import type { Scenario } from '../../scenario/scenario.ts';
 import { upTo } from '../../world/faults/clock.ts';
-import type { Nemesis } from '../../world/faults/nemesis.ts';
+import { clockLimitsOf } from '../../world/faults/limits.ts';
 import { allowsFault } from '../../world/faults/permissions.ts';
-import { startFavouring, startThinned } from './aim.ts';
+import { startFavouring } from './aim.ts';
 import { includingClients, overstaying } from './client-faults.ts';
 import { startServerFaults } from './server-faults.ts';
 
@@ -40,7 +40,7 @@ export const clocks: Strategy = {
   install(run) {
     const { nemesis, world, settings } = run;
     if (nemesis === undefined) return;
-    if (hasStandingErrors(settings)) return startWithStandingErrors(run, nemesis);
+    if (hasStandingErrors(settings)) return startServerFaults(run, nemesis);
     const groups = [world.serverMachines, world.clientMachines]
       .map((machines) => machines.filter((machine) => nemesis.permissions.mayStrike(machine)))
       .filter(({ length }) => length > 0);
@@ -62,19 +62,13 @@ export const clocks: Strategy = {
   },
 };
 
-function startWithStandingErrors(run: RunContext, nemesis: Nemesis): void {
-  const { offsetUsMax, driftPpmMax } = nemesis.spec.faults.find(({ kind }) => kind === 'clock')!;
-  if ((offsetUsMax ?? driftPpmMax) === undefined) startServerFaults(run, nemesis);
-  else startThinned(nemesis, run.world, 4, 'clock');
-}
-
-/** If so, a clock fault could exceed a limit of the nemesis. */
+/** Whether a seed has made the clocks wrong from start to end. */
 export const hasStandingErrors = (settings: readonly ChosenSetting[]): boolean =>
   settings.some(({ path }) => path === 'clocks.skew' || path === 'clocks.drift');
 
 /** A skew and a drift for all clocks, within the limits of the nemesis. */
 export function standingErrors({ nemesis }: Scenario, choices: Choices): ChosenSetting[] {
-  const { offsetUsMax, driftPpmMax } = nemesis!.faults.find(({ kind }) => kind === 'clock') ?? {};
+  const { offsetUsMax, driftPpmMax } = clockLimitsOf(nemesis!);
   const skewUs = choices.stream('draw clocks.skew').pick(upTo(offsetUsMax, skewUsChoices));
   const driftPpm = choices.stream('draw clocks.drift').pick(upTo(driftPpmMax, driftPpmChoices));
   return [

@@ -10,6 +10,7 @@
 import type { EventHandle } from '../../kernel/event-queue.ts';
 import type { Outcome } from '../../run/outcome.ts';
 import type { RunContext, Strategy } from '../../run/strategy.ts';
+import { withinOutage } from '../../scenario/assumptions.ts';
 import type { Sampler } from '../../world/distribution.ts';
 import { type EventOrder, longest } from '../../world/event-order.ts';
 import type { Nemesis } from '../../world/faults/nemesis.ts';
@@ -83,7 +84,7 @@ function offerCrashes({ world, scenario, nemesis, seed }: RunContext): void {
       const down = world.serverMachines.filter(({ up, boots }) => !up && boots > 0).length;
       if (storage === undefined || down >= (permissions?.downMax ?? Number.POSITIVE_INFINITY)) return;
       machine.kill(storage);
-      world.at(world.nowUs + downUs, () => world.restart(machine));
+      world.at(world.nowUs + withinOutage(downUs, scenario), () => world.restart(machine));
     },
   });
 }

@@ -91,6 +91,8 @@ class HolderStops {
   #seen = 0;
   /** Whether a stop is planned, in force, or has only just ended. */
   #isBusy = false;
+  /** The stop whose end has not been handled. The nemesis may have ended it already. */
+  #stop: StartedFault | undefined;
   /** Those that are still to come. They follow the first stop. */
   #revocations: Fault[] | undefined;
   /** A lock that lasts as long as its connection does. */
@@ -175,15 +177,12 @@ class HolderStops {
 
   #revoke(fault: Fault): void {
     const { world, phases } = this.#run;
-    const { downMax } = this.#nemesis.permissions;
     const { holdUs } = this.#locks.terms;
     // A clock that is set back must stay so until its machine has been granted the lock again.
     const forUs = 'offsetUs' in fault && fault.offsetUs < 0 ? 2 * holdUs : revocationUs;
     const label = `revocation ${this.#revocations!.length}`;
     if (world.nowUs + forUs < this.#nemesis.untilUs - 1)
-      world.at(world.nowUs + 1, () =>
-        this.#nemesis.inject(fault, { label, forUs, ...(downMax !== undefined && { downMax }) }),
-      );
+      world.at(world.nowUs + 1, () => this.#nemesis.inject(fault, { label, forUs }));
     world.at(world.nowUs + forUs + holdUs, () => {
       this.#isBusy = false;
     });
@@ -193,7 +192,6 @@ class HolderStops {
   #begin({ machine, key, waitsForRelease }: Stop): void {
     const { world, phases } = this.#run;
     const { permissions, untilUs, lastsUsMax } = this.#nemesis;
-    const { downMax } = permissions;
     const targets = [machine.id];
     const isPause =
       !permissions.allows('partition', 'isolate') ||
@@ -203,13 +201,14 @@ class HolderStops {
     const fault: Fault = isPause
       ? { kind: 'pause', targets }
       : { kind: 'partition', shape: 'isolate', targets };
-    const options = { label: `lease ${this.#count + 1}`, ...(downMax !== undefined && { downMax }) };
+    const options = { label: `lease ${this.#count + 1}` };
     const started = world.nowUs < untilUs - 1 ? this.#nemesis.inject(fault, options) : undefined;
     this.#isBusy = started !== undefined;
     if (started === undefined) return;
     this.#count += 1;
     // From now on, the stops decide when the run ends.
     phases.safetyEndUsMin = phases.safetyEndUs;
+    this.#stop = started;
     world.at(Math.min(world.nowUs + lastsUsMax, untilUs - 1), () => this.#end(started));
     const { holds, terms } = this.#locks;
     const first = holds.length;
@@ -224,7 +223,8 @@ class HolderStops {
 
   #end(started: StartedFault): void {
     const { world, faults, phases, scenario } = this.#run;
-    if (started.endedUs !== undefined) return;
+    if (started !== this.#stop) return;
+    this.#stop = undefined;
     faults.endNow(started);
     // If nobody has taken over by now, the lock does not expire. A partition may still end it, but further stops would only take time.
     const mayCutOff =

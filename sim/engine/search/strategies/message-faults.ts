@@ -131,9 +131,7 @@ export class MessageFaults {
       const started = world.nowUs < nemesis.untilUs ? nemesis.inject(fault, { label }) : undefined;
       if (started === undefined) return;
       const release = (afterUs = 0) =>
-        world.at(Math.min(nemesis.untilUs, world.nowUs + nemesis.withinOutage(1 + afterUs)), () =>
-          faults.endNow(started),
-        );
+        world.at(Math.min(nemesis.untilUs, world.nowUs + 1 + afterUs), () => faults.endNow(started));
       // A reply that comes later would be ignored.
       const usefulUs = isReply(packet)
         ? packet.call!.timeoutAtUs - world.nowUs

@@ -50,8 +50,9 @@ function keepBridging(run: RunContext, nemesis: Nemesis, replicas: readonly Host
     const groups = [order.slice(0, size), order.slice(size, 2 * size)];
     middle = order.slice(2 * size);
     if (splitsClients) for (const { id } of world.clientMachines) how.pick(groups).push(id);
-    const lastsUs = nemesis.withinOutage(1 + faultsPerBridge * createSampler(nemesis.spec.lasts).next(how));
-    nemesis.inject({ kind: 'partition', shape: 'groups', groups }, { label, forUs: lastsUs });
+    const forUs = 1 + faultsPerBridge * createSampler(nemesis.spec.lasts).next(how);
+    const started = nemesis.inject({ kind: 'partition', shape: 'groups', groups }, { label, forUs });
+    const lastsUs = started?.line.forUs ?? forUs;
     world.at(world.nowUs + lastsUs, () => world.nowUs < nemesis.untilUs && bridge(count + 1));
   };
   nemesis.warmUp.afterwards(() => world.at(world.nowUs + 1, () => bridge(1)));

@@ -24,6 +24,9 @@ export interface StartedFault {
   tookEffect(): boolean;
 }
 
+/** What strategies may do with the faults of a run. They start theirs with `Nemesis.inject`, which enforces the system's assumptions. */
+export type RunningFaults = Pick<Faults, 'started' | 'areHeld' | 'down' | 'endNow'>;
+
 export class Faults implements SharedFaultState {
   /** All faults of the run, in the order in which they started. */
   readonly started: StartedFault[] = [];
@@ -104,7 +107,7 @@ export class Faults implements SharedFaultState {
     this.#world.observers.traceWorld('heal', () => factsOf(started));
   }
 
-  /** Ends a fault that was started without a length, and notes that in its line. Does nothing if it is no longer in force. */
+  /** Ends a fault ahead of its time, and notes that in its line. Does nothing if it is no longer in force. */
   endNow(started: StartedFault): void {
     if (!this.#inForce.has(started)) return;
     started.line = { ...started.line, forUs: this.#world.nowUs - started.line.atUs };

@@ -1,11 +1,13 @@
 /** Starts random faults at random times until the safety phase ends. A search strategy can decide when each one begins. */
 import { createSampler, type Sampler } from '../distribution.ts';
+import type { Machine } from '../machines/machine.ts';
 import type { Fault, FaultKind, Incident, NemesisKind, NemesisSpec } from '../spec.ts';
 import type { World } from '../world.ts';
 import type { TurnPoint } from './context.ts';
 import { isLatent } from './disk.ts';
 import type { FaultOptions, Faults, StartedFault } from './faults.ts';
 import { injectorOf } from './injectors.ts';
+import { clockLimitsOf, withinLimits } from './limits.ts';
 import { Permissions } from './permissions.ts';
 import { WarmUp } from './warm-up.ts';
 
@@ -95,10 +97,9 @@ export class Nemesis {
     if (atUs >= this.untilUs) return;
     this.#world.at(atUs, () => {
       if (this.#faults.areHeld) return this.#startIncident(incident, atUs + this.typicalGapUs);
-      const { downMax } = this.permissions;
       for (const [index, { afterUs, forUs: wantedUs, fault }] of incident.faults.entries()) {
-        const forUs = Math.min(this.withinOutage(wantedUs), this.untilUs - atUs - afterUs);
-        const options = { label: `incident ${index + 1}`, forUs, ...(downMax !== undefined && { downMax }) };
+        const forUs = Math.min(wantedUs, this.untilUs - atUs - afterUs);
+        const options = { label: `incident ${index + 1}`, forUs };
         if (forUs > 0) this.#world.at(atUs + afterUs, () => this.inject(fault, options));
       }
     });
@@ -111,13 +112,8 @@ export class Nemesis {
 
   /** The `max` of `lasts`, or the assumed bound. It holds however a fault is aimed: the bounds of a scenario's checks may rely on it. */
   get lastsUsMax(): number {
-    const { lasts } = this.spec;
-    return this.withinOutage(('maxUs' in lasts ? lasts.maxUs : undefined) ?? Infinity);
-  }
-
-  /** For a fault that need not keep to `lasts`: its length, within what the system assumes. */
-  withinOutage(us: number): number {
-    return Math.min(us, this.spec.outageUsMax ?? Infinity);
+    const { lasts, outageUsMax = Infinity } = this.spec;
+    return Math.min(('maxUs' in lasts ? lasts.maxUs : undefined) ?? Infinity, outageUsMax);
   }
 
   /** A random time between two faults. */
@@ -160,16 +156,54 @@ export class Nemesis {
     return injectorOf(kind.kind).draw(random, random.pick(this.spec.targets), this.spec, kind);
   }
 
-  /** Starts a fault that the search has chosen. Returns undefined if it has not started, as during the warm-up. */
-  inject(fault: Fault, options: FaultOptions): StartedFault | undefined {
-    return this.warmUp.isOver ? this.#faults.start(fault, options) : undefined;
+  /**
+   * Starts a fault that the search has chosen, as far as the system's assumptions allow: it may be milder, end sooner, or spare some of its
+   * targets. Strategies have no other way to start one. Returns undefined if nothing has started, as during the warm-up.
+   */
+  inject(
+    wanted: Fault,
+    options: Omit<FaultOptions, 'downMax' | 'skipsWrongClocks'>,
+  ): StartedFault | undefined {
+    const fault = this.warmUp.isOver ? withinLimits(wanted, this.spec, this.#world) : undefined;
+    if (fault === undefined) return undefined;
+    const { outageUsMax = Infinity } = this.spec;
+    const { offsetUsMax, driftPpmMax } = clockLimitsOf(this.spec);
+    const limits = {
+      forUs: options.forUs && Math.min(options.forUs, outageUsMax),
+      downMax: this.permissions.downMax,
+      skipsWrongClocks: (offsetUsMax ?? driftPpmMax) !== undefined,
+    };
+    const started = this.#faults.start(fault, Object.assign({}, options, limits));
+    if (started !== undefined && options.forUs === undefined && outageUsMax < Infinity)
+      this.#world.at(this.#world.nowUs + outageUsMax, () => this.#faults.endNow(started));
+    return started;
   }
 
-  /** Starts a fault within the limits of the scenario. Does nothing after the safety phase. Returns the fault if it has started at once. */
+  /**
+   * In half of the runs, kills the servers outside the recovery core, which must then recover without their help. To be called at the
+   * last moment of the safety phase, from which on the core takes the place of the budget.
+   */
+  killOutside(core: readonly Machine[], isCertain = false): void {
+    const { serverMachines, choices } = this.#world;
+    const { permissions } = this;
+    const others = serverMachines.filter(
+      (machine) => !core.includes(machine) && permissions.mayKill(machine),
+    );
+    if (others.length === 0 || (!isCertain && choices.below(2, 'recovery without the others') === 0)) return;
+    // The core comes back first, or a majority would be down for a moment.
+    for (const started of this.spec.keepsMajority ? this.#faults.started : [])
+      if (started.down.some((machine) => core.includes(machine))) this.#faults.endNow(started);
+    const targets = others.map(({ id }) => id);
+    this.#faults.start(
+      { kind: 'kill', targets, storage: permissions.storage('keep') },
+      { label: 'recovery' },
+    );
+  }
+
+  /** Injects a fault that ends within `lasts` and within the safety phase. Returns the fault if it has started at once. */
   begin({ label, kind, fault, lastsUs }: PlannedFault, interrupts?: TurnPoint): StartedFault | undefined {
     const { nowUs } = this.#world;
     const { permissions } = this;
-    const { downMax } = permissions;
     if (nowUs >= this.untilUs) return undefined;
     if (interrupts?.isBooting) {
       // A script could not repeat this: at the same instant, its fault would come before the boot.
@@ -177,12 +211,7 @@ export class Nemesis {
       return undefined;
     }
     const forUs = Math.min(lastsUs, this.lastsUsMax, this.untilUs - nowUs);
-    const options = {
-      midTurn: true,
-      damage: this.spec.damage ?? 'recoverable',
-      skipsWrongClocks: kind.offsetUsMax !== undefined || kind.driftPpmMax !== undefined,
-      ...(downMax !== undefined && { downMax }),
-    };
+    const options = { midTurn: true, damage: this.spec.damage ?? 'recoverable' };
     const started = this.inject(fault, {
       label,
       forUs,

@@ -91,7 +91,7 @@ export class AimedFaults {
         permissions: nemesis.permissions,
         provoke(other) {
           const forUs = Math.min(timeoutUs, nemesis.untilUs - world.nowUs);
-          nemesis.inject(other, { label: `${label} ${other.kind}`, forUs: nemesis.withinOutage(forUs) });
+          nemesis.inject(other, { label: `${label} ${other.kind}`, forUs });
         },
         begin: beginLater,
       });

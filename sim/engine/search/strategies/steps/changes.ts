@@ -4,7 +4,7 @@
  */
 import type { RandomStream } from '../../../kernel/choices.ts';
 import type { RunContext } from '../../../run/strategy.ts';
-import type { Faults, StartedFault } from '../../../world/faults/faults.ts';
+import type { RunningFaults, StartedFault } from '../../../world/faults/faults.ts';
 import type { Nemesis } from '../../../world/faults/nemesis.ts';
 import type { Machine } from '../../../world/machines/machine.ts';
 import type { Membership } from '../../../world/machines/membership.ts';
@@ -17,7 +17,7 @@ export const exchangeableIn = ({ serverMachines }: World): Machine[] =>
 
 export class MemberChanges {
   readonly #world: World;
-  readonly #faults: Faults;
+  readonly #faults: RunningFaults;
   readonly #nemesis: Nemesis;
   readonly #membership: Membership;
   /** The changes since the last strike. */
@@ -31,7 +31,7 @@ export class MemberChanges {
       : undefined;
   }
 
-  private constructor(world: World, faults: Faults, nemesis: Nemesis, membership: Membership) {
+  private constructor(world: World, faults: RunningFaults, nemesis: Nemesis, membership: Membership) {
     this.#world = world;
     this.#faults = faults;
     this.#nemesis = nemesis;

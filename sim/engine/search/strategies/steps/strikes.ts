@@ -12,7 +12,6 @@ import type { Machine } from '../../../world/machines/machine.ts';
 import type { Timeouts } from '../../../world/machines/timeouts.ts';
 import type { Fault } from '../../../world/spec.ts';
 import { isWornOut, restartInstantly, someOf } from '../aim.ts';
-import { hasStandingErrors } from '../clocks.ts';
 import { planStop, type StoppingKind, stoppingKinds } from '../stops.ts';
 import { exchangeableIn } from './changes.ts';
 
@@ -250,8 +249,7 @@ export class Strikes {
 
   #distortClock({ id }: Machine, lastsUs: number): StartedFault | undefined {
     const nemesis = this.#nemesis;
-    // Faults of clocks could add up with standing errors, and exceed what the system assumes.
-    const draft = hasStandingErrors(this.#run.settings) ? undefined : nemesis.draftOf('clock');
+    const draft = nemesis.draftOf('clock');
     return (
       draft &&
       nemesis.begin({ ...draft, lastsUs, fault: Object.assign(nemesis.drawFault(draft), { targets: [id] }) })
