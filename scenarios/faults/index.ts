@@ -21,7 +21,6 @@ const brokenBy = (scenario: string, protocol: Protocol, promises: Promises): Pro
 });
 
 const operations = ['get', 'put', 'delete'];
-const disk = (shape: string) => ({ kind: 'disk', variants: [shape] });
 
 export const protocols = [
   brokenBy('buggify', slowCas, { faults: ['slow'] }),
@@ -31,10 +30,10 @@ export const protocols = [
   brokenBy('kill-keep', memoryQuorum, { faults: ['kill'], operations }),
   brokenBy('members-replace', movedQuorum, { faults: ['partition'], operations }),
   brokenBy('kill-lose-all', noSync, { faults: ['kill'] }),
-  brokenBy('disk-io-error-sync', retriesSync, { faults: [disk('io-error'), 'kill'] }),
+  brokenBy('disk-io-error-sync', retriesSync, { faults: ['disk', 'kill'] }),
   brokenBy('kill-torn', orderedWrites, { faults: ['kill'] }),
   brokenBy('kill-wipe', oneCopy, { faults: ['kill'] }),
-  brokenBy('disk-slow', impatient, { faults: [disk('slow')] }),
-  brokenBy('disk-corrupt', noChecksum, { faults: [disk('corrupt')] }),
-  brokenBy('disk-io-error', ignoresErrors, { faults: [disk('io-error')] }),
+  brokenBy('disk-slow', impatient, { faults: ['disk'] }),
+  brokenBy('disk-corrupt', noChecksum, { faults: ['disk'] }),
+  brokenBy('disk-io-error', ignoresErrors, { faults: ['disk'] }),
 ];

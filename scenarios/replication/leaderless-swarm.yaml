@@ -35,7 +35,6 @@ nemesis:
   budget: { damage: recoverable }
   swarm: true
 vary:
-  nodes: [3, 4]
   options.compactionRecords: [10]
   options.readRepair: [false]
   options.callTimeout: [30ms]

@@ -9,6 +9,7 @@ options: { stock: 120, stepTimeout: 100ms, outcomesKept: 20, compactionRecords: 
 duration: 8s
 recovery: 7s
 core: all
+readBack: none # a machine that stays down cannot answer
 network:
   latency: { dist: lognormal, median: 4ms, p99: 40ms, max: 300ms }
   loss: 1%

@@ -9,6 +9,14 @@ import {
   type OptionValues,
   type Workload,
 } from '../../engine/index.ts';
+import { readOptions } from '../../engine/scenario/notation/options.ts';
+import {
+  byDefault,
+  ownWorkloadOf,
+  promiserFor,
+  promisesOf,
+  workloadDefaults,
+} from '../../engine/scenario/promises.ts';
 import { version } from '../../platform/installation.ts';
 import { UsageError, unwritable } from '../../platform/usage-error.ts';
 import { milliseconds, positiveCount, quoted, sentence, shellWord } from '../arguments.ts';
@@ -137,7 +145,9 @@ async function buildPlan(given: ParsedArgs): Promise<Plan> {
   const workload = workloadNamed(chosen, given.text('workload'));
   const words = given.list('set').filter((word) => !word.startsWith(protocolPrefix));
   const table = { ...workload.options, ...loadOptions };
-  const { clients, rate, keys, ...workloadOptions } = parseOptionValues(words, table, workload);
+  const promiser = promiserFor(workload, [byDefault(chosen.protocol)], chosen.catalogue);
+  const { values } = readOptions(promiser ? workloadDefaults(workload, promisesOf(promiser)) : {}, table, []);
+  const { clients, rate, keys, ...workloadOptions } = parseOptionValues(words, table, workload, values);
   const load = { clients: Number(clients), rate: Number(rate), keys: Number(keys) };
   const history = given.text('history') ?? historyDefault;
   return { chosen, workload, servers, history, load, workloadOptions };
@@ -160,7 +170,8 @@ function workloadNamed({ protocol, catalogue }: Chosen, name: string | undefined
       ? `${protocol.name} has no client that a workload could use.`
       : `${protocol.name} can serve ${listed(served.map((workload) => workload.name))}.`;
   if (name === undefined) {
-    if (served[0] !== undefined) return served[0];
+    const own = ownWorkloadOf(byDefault(protocol), catalogue);
+    if (own !== undefined) return own;
     throw new UsageError(has);
   }
   const workload = catalogue.workloads.get(name);

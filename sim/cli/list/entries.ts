@@ -3,6 +3,7 @@
 import { readFile } from 'node:fs/promises';
 import { checkerOptionText } from '../../../reports/index.ts';
 import { notPromisedLines } from '../../../reports/words/promises.ts';
+import { capitalized } from '../../../reports/words/sentences.ts';
 import { catalogue, families } from '../../../scenarios/catalogue.ts';
 import { contracts } from '../../../scenarios/contracts/index.ts';
 import {
@@ -120,7 +121,7 @@ function promiseLines(protocol: Protocol): string[] {
   const checks = promises.checks ? checkNamesIn(promises) : workload.checks;
   return [
     `With its default options, the workload ${workload.name} tests it for: ${checks.join(', ')}`,
-    ...notPromisedLines(promises).map((line) => line.replace('n', 'N')),
+    ...notPromisedLines(promises).map((line) => capitalized(line)),
   ];
 }
 
