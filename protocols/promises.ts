@@ -64,7 +64,7 @@ export const limitations = {
   lostDisks: { 'surviving the loss of disks': 'nemesis: { storage: [wipe], budget: { damage: any } }' },
   outages: { 'answers during every fault': 'checks: [available]' },
   unorderedIds: { 'that ids rise': 'checks: [rising-ids]' },
-  drift: { 'surviving clocks that drift too much': 'clocks: { drift: 400000ppm }' },
+  drift: { 'surviving clocks that drift too much': 'clocks: { drift: 100000ppm }' },
 } as const;
 
 /** The conflict of a duration that is longer than the one that limits it, if it is. */

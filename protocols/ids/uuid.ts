@@ -58,7 +58,7 @@ export function uuidWith(replaced: { readonly entropy?: Entropy } = {}) {
       'independent: 62 bits are random in each. The ids of one worker sort by time between two restarts, even if the ' +
       'wall clock goes back; ids from different workers sort by time only as far as their clocks agree. RFC 9562, §5.7 ' +
       'and §6.2.',
-    promises: { checks: ['unique-ids', 'progress'], notPromised: limitations.unorderedIds },
+    promises: { checks: ['unique-ids', 'progress'], notPromised: limitations.outages },
     options: retryOptions,
     roles: { node: { prefix: 'n', count: 3, program: () => worker } },
     clients: {

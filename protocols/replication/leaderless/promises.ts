@@ -50,7 +50,6 @@ export function leaderlessPromises(given: LeaderlessOptions): Promises {
     notPromised: {
       'that a read returns the latest write': 'checks: [linearizable]',
       ...(!isOrdered && lastWriteMayLose),
-      ...(!antiEntropy && { 'that the replicas converge': `checks: [convergence: { settle: ${settle} }]` }),
     },
   };
 }

@@ -103,5 +103,6 @@ const naive = createSaga({
 export const orderNaively: Protocol = withLock({
   ...naive,
   guarantee: 'None: if a service or the client fails, an order stays half done.',
+  promises: {},
   knownBug: { about: 'Its clients undo nothing if a step fails, so the order stays half done.' },
 });

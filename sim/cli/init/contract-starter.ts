@@ -5,7 +5,7 @@ import { packageRoot } from '../../platform/installation.ts';
 /** By the name of the contract: what its scenario has to say besides the protocol. */
 const scenarioLines: Readonly<Record<string, string>> = {
   lock: '',
-  'replicated-store': 'workload: { cas: 0 }               # compare-and-set would need consensus\n',
+  'replicated-store': '',
   'replicated-log': '',
   'atomic-commit': '',
   saga: '',

@@ -78,7 +78,7 @@ async function tryClient(loaded: Loaded, options: OneRunOptions): Promise<void> 
   const { outcome } = await runOne(loaded, job, options, false);
   const missing = outcome.reasons.find((reason) => reason.type === 'missing-method');
   if (missing === undefined) return;
-  const hint = `add that to the client; if the workload has a weight for such operations, you can set that to 0 instead, as in cas: 0; see skerry list ${loaded.scenario.workload.type}`;
+  const hint = `add that to the client; if the workload has a weight for such operations, you can set that to 0 instead, as in puts: 0; see skerry list ${loaded.scenario.workload.type}`;
   const details = { code: 'missing', message: missing.text, hint } as const;
   throw new ModuleError([
     loaded.locate?.({ ...details, path: ['protocol'] }) ?? { file: loaded.file, ...details },

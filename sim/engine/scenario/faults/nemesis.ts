@@ -94,18 +94,20 @@ function limitProblem(
   };
 }
 
-export const faultList = z.array(weighted).min(1);
+export const faultList = z
+  .array(weighted)
+  .min(1)
+  .superRefine((value, context) => {
+    for (const [index, { kind }] of value.entries()) {
+      if (value.findIndex((other) => other.kind === kind) === index) continue;
+      const [message, hint] = [`${kind} is listed twice`, 'use a weight instead'];
+      report(context, { code: 'duplicate', name: kind, message, hint }, [index]);
+    }
+  });
 
 export const nemesis = map({
   faults: faultList
     .prefault([...kindsDefault])
-    .superRefine((value, context) => {
-      for (const [index, { kind }] of value.entries()) {
-        if (value.findIndex((other) => other.kind === kind) === index) continue;
-        const [message, hint] = [`${kind} is listed twice`, 'use a weight instead'];
-        report(context, { code: 'duplicate', name: kind, message, hint }, [index]);
-      }
-    })
     .describe(
       'The kinds of faults to choose from. The default excludes any faults that `assumes` rules out.',
     ),

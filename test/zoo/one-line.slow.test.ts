@@ -1,0 +1,113 @@
+/** Every built-in protocol gets the right verdict from a scenario of one line. A release gives each of them the default effort. */
+import { describe, expect, test } from 'vitest';
+import { parse } from 'yaml';
+import type { JsonReport } from '../../reports/formats/json.ts';
+import { catalogue } from '../../scenarios/catalogue.ts';
+import { byDefault, promisesOf } from '../../sim/engine/scenario/promises.ts';
+import { effortDefault } from '../../sim/engine/search/effort.ts';
+import { skerryIn, workplace } from '../cli/skerry.ts';
+import { isRelease } from '../release.ts';
+import { bugsOutOfReach } from './out-of-reach.ts';
+
+const { folder, write, skerry } = workplace();
+const protocols = [...catalogue.protocols.values()];
+const correct = protocols.filter(({ knownBug }) => knownBug === undefined);
+const knownBad = protocols.filter(({ knownBug }) => knownBug !== undefined);
+
+async function sweepOf(scenario: object, ...options: readonly string[]) {
+  const words = [
+    'run',
+    write('a.yaml', JSON.stringify(scenario)),
+    '--bail',
+    '--no-shrink',
+    '--reporter',
+    'json',
+  ];
+  const { out } = await skerryIn(folder, [...words, ...options], { effort: effortDefault });
+  const { sweeps, results }: JsonReport = JSON.parse(out);
+  return { ...sweeps[0]!, violations: results.flatMap(({ violations }) => violations) };
+}
+
+const textOf = async (scenario: string, ...options: readonly string[]) =>
+  (await skerry('run', write('a.yaml', scenario), '--no-shrink', ...options)).out;
+
+const pass = { verdict: 'passed', reasons: [], violations: [] };
+
+test.each(correct)('$name keeps its promises', async ({ name }) => {
+  expect(await sweepOf({ protocol: name }, ...(isRelease ? [] : ['--seeds', '2..4']))).toMatchObject(pass);
+});
+
+test.each([
+  ['protocol: replication/leaderless, options: { replicas: 5, readReplicas: 1, writeReplicas: 5 }', '2..4'],
+  ['protocol: replication/leaderless, options: { conflict: first-write-wins }', '2..3'],
+  ['protocol: replication/multi-primary, options: { conflict: siblings }', '2..3'],
+  ['protocol: raft, options: { consistency: eventual }', '2..3'],
+  ['protocol: transactions/order, duration: 3s', '2..2'],
+])('{ %s } passes', async (text, seeds) => {
+  expect(await sweepOf(parse(`{ ${text} }`), '--seeds', seeds)).toMatchObject(pass);
+});
+
+test('a pass says what the protocol does not promise', async () => {
+  expect(await textOf('protocol: replication/multi-primary', '--seeds', '2')).toContain(
+    'not promised: linearizability; to see why, write checks: [linearizable]',
+  );
+});
+
+test('a protocol that is wrong by design says so, whether it fails or passes', async () => {
+  expect(await textOf('protocol: transactions/order-naive', '--bail')).toMatch(
+    /^✗.*order-naive is wrong by design/s,
+  );
+  expect(await textOf('protocol: zoo/one-copy', '--seeds', '2')).toMatch(
+    /^✓.*has a known bug.*skerry run faults\/kill-wipe/s,
+  );
+});
+
+describe('a store with only get and put', () => {
+  const storeWith = (methods: string) =>
+    `protocol: ./${write(
+      `store${methods.length}.ts`,
+      `import { Refused } from 'skerry/host';
+function server(host) {
+  const values = new Map();
+  host.on('get', (key) => values.get(key) ?? null);
+  host.on('put', ([key, value]) => (values.set(key, value), null));
+}
+const kv = (host) => ({
+  get: (key) => host.call('n1', 'get', key, { timeoutMs: 100 }),
+  put: (key, value) => host.call('n1', 'put', [key, value], { timeoutMs: 100 }),
+  ${methods}
+});
+export const protocol = { name: 'store', about: '', options: {}, roles: { node: { prefix: 'n', count: 1, program: () => server } }, clients: { kv } };
+`,
+    )}\nfaults: []`;
+
+  test('passes, is told what was left out, and is not offered the checks of a log', async () => {
+    const text = await textOf(storeWith(''), '--seeds', '1');
+    expect(text).toMatch(/^✓.*never sent: cas, delete\n/s);
+    expect(text).not.toContain('election-safety');
+  });
+
+  test('is told what to write if it refuses every cas', async () => {
+    const scenario = storeWith("cas: () => Promise.reject(new Refused('no'))");
+    expect(await textOf(scenario, '--seeds', '1')).toContain(
+      'if the system has no cas, write workload: { cas: 0 }',
+    );
+  });
+});
+
+describe.runIf(isRelease)('with the default effort', () => {
+  const limitations = correct.flatMap((protocol) =>
+    Object.values(promisesOf(byDefault(protocol)).notPromised!).map((line) => [protocol.name, line] as const),
+  );
+
+  test.each(limitations)('%s fails with %s', async (protocol, line) => {
+    expect((await sweepOf({ protocol, ...parse(line) })).verdict).toBe('failed');
+  });
+
+  test.each(knownBad.filter(({ name }) => !bugsOutOfReach.includes(name)))(
+    '$name fails',
+    async ({ name }) => {
+      expect((await sweepOf({ protocol: name })).verdict).toBe('failed');
+    },
+  );
+});
