@@ -108,6 +108,8 @@ export const events = defineWorkload({
         const polls = hasJoined && !random.chance([1, 20], 'leave and join again');
         const reply = await ask(polls ? poll : { f: 'assign', value: fixed ?? changing.current() });
         hasJoined = reply !== undefined;
+        // If every pause outlasted the consumer's session, all polls would be refused, and that would look like a stall.
+        if (hasJoined && !polls && context.isRecovering()) hasJoined = (await ask(poll)) !== undefined;
       }
     }
   },

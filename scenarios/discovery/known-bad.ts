@@ -19,6 +19,6 @@ export const knownBad = [
     'zoo/discovery-counts-from-arrival',
     'Service discovery in which a late renewal prolongs the registration of an instance that is gone.',
     gossipDiscoveryWith({ leaseStartMs: (_, arrivedMs) => arrivedMs }),
-    { options: { ttl: 500, refreshInterval: 100, checkInterval: 100 } },
+    { options: { ttl: 500, refreshInterval: 100, checkInterval: 100 }, faults: ['kill', 'hold'] },
   ),
 ];

@@ -8,7 +8,7 @@ export const knownBad = [
     'zoo/events-committed-first',
     'An event log whose consumers commit events before they handle them.',
     eventLogWith({ commitsFirst: () => true }),
-    { options: { sessionTimeout: 400, pollEventsMax: 5 } },
+    { options: { requestTimeout: 200, attemptTimeout: 100 } },
   ),
   variant(
     'zoo/events-start-at-end',

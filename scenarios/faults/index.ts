@@ -28,7 +28,7 @@ export const protocols = [
   brokenBy('packet-loss', valueAhead, { faults: ['packet'] }),
   brokenBy('pause', leaseCache, { faults: ['pause', 'clock'], workload: { cas: 0 } }),
   brokenBy('kill-keep', memoryQuorum, { faults: ['kill'], operations }),
-  brokenBy('members-replace', movedQuorum, { faults: ['partition'], operations }),
+  brokenBy('members-replace', movedQuorum, { faults: ['members'], operations }),
   brokenBy('kill-lose-all', noSync, { faults: ['kill'] }),
   brokenBy('disk-io-error-sync', retriesSync, { faults: ['disk', 'kill'] }),
   brokenBy('kill-torn', orderedWrites, { faults: ['kill'] }),

@@ -93,6 +93,7 @@ export const knownBad = [
     'zoo/redlock-by-wall-clock',
     'Redlock on servers whose keys expire by the wall clock, which may jump, as in Redis (Kleppmann 2016).',
     redlockWith({ now: (clock) => clock.now() }),
+    { faults: ['clock'], checks: ['mutual-exclusion'] },
   ),
   variant(
     'zoo/lock-forgets',

@@ -19,7 +19,7 @@ export const knownBad = [
     'zoo/raft-reads-unconfirmed',
     'A Raft leader that answers reads without confirming that it still leads (§8, thesis §6.4).',
     raftWith({ leadershipConfirmed: () => true }),
-    { options: { attemptTimeout: 60, checkQuorum: false } },
+    { faults: ['partition', 'pause'] },
   ),
   variant(
     'zoo/raft-acknowledges-unsynced',
@@ -86,6 +86,6 @@ export const knownBad = [
     'zoo/raft-ages-from-reply',
     'Raft followers that count the age of their data from the reply of the leader, not from their question (thesis §6.4).',
     raftWith({ currentSince: (_, answeredMs) => answeredMs }),
-    { options: { consistency: 'eventual', maxAge: 200 } },
+    { options: { consistency: 'eventual', maxAge: 50 }, faults: ['hold', 'pause'] },
   ),
 ];

@@ -61,7 +61,10 @@ export const knownBadPrimaries = [
     'zoo/primary-asks-former-members',
     'A failover that counts the members which its coordinator knows, even if another server knows later ones.',
     primarySecondaryWith({ electorate: (self) => self }),
-    { options: { acknowledgements: 1 } },
+    {
+      options: { acknowledgements: 1 },
+      faults: [{ kind: 'members', weight: 3 }, { kind: 'partition', weight: 3 }, 'kill'],
+    },
   ),
   variant(
     'zoo/primary-promoted-unfenced',
@@ -132,6 +135,7 @@ export const knownBadLeaderless = [
     'zoo/leaderless-switches-at-once',
     'A leaderless store that uses only the new replicas of a key before these have read it from the old ones (RAMBO, DISC 2002).',
     leaderlessWith({ rules: { replacedBy: (_, next) => ({ current: next, next: null }) } }),
+    { faults: [{ kind: 'members', weight: 3 }, { kind: 'partition', weight: 3 }, 'kill'] },
   ),
 ];
 

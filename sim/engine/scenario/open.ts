@@ -56,7 +56,8 @@ export function variedSettings(
     // A list of kinds says what is allowed. Only together with `every` does it describe each run.
     'nemesis.faults': swarm === true || (isGiven('nemesis.faults') && isGiven('nemesis.every')),
     ...(swarm === false && Object.fromEntries(swarmPaths.map((path) => [path, true]))),
-    spares: isGiven('spares') || isGiven('nemesis.faults') || swarm === false,
+    spares:
+      isGiven('spares') || scenario.spares !== undefined || isGiven('nemesis.faults') || swarm === false,
     recovery: isGiven('recovery') || isBoundGiven,
     duration: isLengthFixed,
     core: isGiven('core') || isLengthFixed || scenario.faults.length > 0,

@@ -7,9 +7,10 @@ import type { Catalogue } from '../catalogue/catalogue.ts';
 import { isBuiltIn } from '../catalogue/catalogue.ts';
 import { notationsOf } from '../catalogue/plugin.ts';
 import { callsFunctions, hasMajority, isCluster } from '../cluster.ts';
-import { nemesis as nemesisSection } from '../faults/nemesis.ts';
+import { faultList, nemesis as nemesisSection } from '../faults/nemesis.ts';
 import { serverCount } from '../hosts.ts';
 import { isMaelstromNode, type Machines, soleProtocol } from '../machines/spec.ts';
+import { sparesDefault } from '../open.ts';
 import { assumptionsOf, promisesOf } from '../promises.ts';
 import { nothingRequired } from '../regression.ts';
 import type { Scenario, WorkloadSpec } from '../scenario.ts';
@@ -55,7 +56,13 @@ function withPromisedFaults(sections: Sections, written: DataMap, part: Part | u
   const { nemesis } = sections;
   const faults = part && promisesOf(part).faults;
   if (!nemesis || !faults || (isMap(written.nemesis) && 'faults' in written.nemesis)) return sections;
-  return { ...sections, nemesis: { ...nemesis, faults: nemesisSection.parse({ faults }).faults } };
+  const kinds = faultList.parse(faults);
+  const needsSpares = kinds.some(({ kind }) => kind === 'members') && !('spares' in written);
+  return {
+    ...sections,
+    nemesis: { ...nemesis, faults: kinds },
+    ...(needsSpares && { spares: sparesDefault }),
+  };
 }
 
 const warningsOfRegression = (check: string, catalogue: Catalogue) =>
