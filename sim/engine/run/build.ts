@@ -233,9 +233,9 @@ export function settingsOf(
 export const drawsSettings = ({ strategy }: Seed, { driver }: BuildOptions): boolean =>
   driver?.controlsRun !== true && strategy.keepsDefaults !== true;
 
-/** Whether random faults can wait for the first success. A script or another driver has its own timing. */
+/** Whether it is up to the seed to let random faults wait for the first success. A script or another driver has its own timing. */
 export const mayWarmUp = ({ nemesis, workload }: Scenario, { strategy }: Seed, { driver }: BuildOptions) =>
-  nemesis !== undefined && workload.script === undefined && driver === undefined && !strategy.skipsWarmUp;
+  nemesis !== undefined && !nemesis.warmUp && !workload.script && !driver && !strategy.skipsWarmUp;
 
 /** The random choices of a run. */
 const createChoices = (seed: Seed, options?: ChoicesOptions): Choices =>

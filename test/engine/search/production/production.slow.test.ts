@@ -4,7 +4,6 @@ import { describe, expect, test } from 'vitest';
 import type { Protocol } from '../../../../protocols/protocol.ts';
 import { raft } from '../../../../protocols/raft/main.ts';
 import { exclusionTexts } from '../../../../reports/words/assumptions.ts';
-import { propertiesOf } from '../../../../sim/check/plain.ts';
 import { exclusionsFor } from '../../../../sim/engine/explain/exclusions.ts';
 import {
   buildFinding,
@@ -373,9 +372,7 @@ describe('assumes', () => {
   test('maxSkew bounds standing errors and jumps, which never add up', async () => {
     const outcomes = await assuming('maxSkew: 20ms').runs('clocks', 4);
     const clockFaults = (some: readonly Outcome[]) =>
-      faultsOf(some).flatMap(({ fault }) =>
-        fault.kind === 'clock' ? [Math.abs(Number(propertiesOf(fault).offsetUs))] : [],
-      );
+      faultsOf(some).flatMap(({ fault }) => ('offsetUs' in fault ? [Math.abs(fault.offsetUs)] : []));
     expect(new Set(clockFaults(outcomes))).toEqual(new Set([10_000]));
     const skewed = outcomes.filter(({ skewUs }) => skewUs !== undefined);
     expect(new Set(skewed.map(({ skewUs }) => skewUs))).toEqual(new Set([10_000]));
