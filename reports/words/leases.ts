@@ -1,13 +1,15 @@
 /** Findings about locks in words, and what the check `lease` has accepted or left out. */
+import { lostToFigure } from '../../sim/check/index.ts';
 import type { Cause, Finding, Violation } from '../../sim/engine/index.ts';
 import { counted } from '../numbers.ts';
 import type { Result } from '../result.ts';
+import { listed } from './faults.ts';
 
 const cures: Partial<Record<NonNullable<Cause['kind']>, string>> = {
   'lost lease':
     'No lease can rule out two holders under every fault. Give each holder a fencing token, and let your data refuse writes with an older one. To accept it, add the length of the lease to the workload, as in lease: 10s.',
   'two holders':
-    'Take the lock, or take over an expired one, in a single atomic step. Renew it before it expires, or stop the holder in time by calling lost.',
+    'Take the lock, or take over an expired one, in a single atomic step. Renew it before it expires, or stop the holder in time by calling lost. If the lease belongs to a session that begins before the grant, add session: true to the workload.',
   'unnoticed loss':
     'Call lost when the lock expires or a renewal fails. Renew it only if it still has the value that this holder gave it, and never create it again. If the holder only needs more time, raise notice in the workload; if it cannot be told at all, remove the parameter lost.',
   'stale release':
@@ -43,6 +45,8 @@ export function leaseHint({ counterexample }: Pick<Finding, 'counterexample'>): 
   );
 }
 
+const faultsShownMax = 3;
+
 /** Empty unless the scenario has the check `lease`. */
 export function leaseLines({ sweep: { outcomes }, scenario, replay }: Result): string[] {
   if (
@@ -59,6 +63,17 @@ export function leaseLines({ sweep: { outcomes }, scenario, replay }: Result): s
     early > 0
       ? `. For ${early} of them, the fault was a crash of a database or a broken connection, which is taken to end a lease at any age`
       : '';
+  const ofSessions = total('leases lost with a session');
+  const sessions =
+    ofSessions > 0
+      ? `. For ${ofSessions} of them, the lease belonged to a session that began before the grant`
+      : '';
+  const faults = [...new Set(outcomes.flatMap(({ figures = {} }) => Object.keys(figures)))]
+    .filter((name) => name.startsWith(lostToFigure))
+    .sort((left, right) => total(right) - total(left))
+    .map((name) => name.slice(lostToFigure.length));
+  const shown =
+    faults.length > faultsShownMax ? [...faults.slice(0, faultsShownMax), 'another fault'] : faults;
   const unchecked = [
     lost === 0 && 'what a holder does after it has lost its lock, since no fault has led to two holders',
     total('holds that can be told') === 0 &&
@@ -73,7 +88,7 @@ export function leaseLines({ sweep: { outcomes }, scenario, replay }: Result): s
   return [
     ...(lost > 0 && leaseMs > 0
       ? [
-          `accepted: ${counted(lost, 'lost lease')}, where a fault gave the lock two holders. Only fencing protects your data from those${breakdowns}`,
+          `accepted: ${counted(lost, 'lost lease')}, where ${listed(shown, 'or')} gave the lock two holders. Only fencing protects your data from those${sessions}${breakdowns}`,
         ]
       : []),
     ...(unchecked.length > 0 ? [`not checked: ${unchecked.join('; ')}`] : []),

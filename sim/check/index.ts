@@ -122,8 +122,16 @@ export { deletedStaysDeleted, type TableEntry, tableNeverGoesBack } from './inva
 export { eventLog } from './jepsen/event-log.ts';
 export { setFull, stableLatenciesUs } from './jepsen/set-full.ts';
 export { uniqueIds } from './jepsen/unique-ids.ts';
-export { type Hindrance, type LeaseTerms, type LockHold, type LockLog, termsOf } from './leases/holds.ts';
-export { countLostLeases, leasesKept } from './leases/leases.ts';
+export {
+  type Hindrance,
+  type LeaseTerms,
+  type LockHold,
+  type LockLayout,
+  type LockLog,
+  type RedisWrite,
+  termsOf,
+} from './leases/holds.ts';
+export { leasesKept, lostLeases, lostToFigure } from './leases/leases.ts';
 export { isGoingOn, isLong, shouldGoOn } from './leases/overtime.ts';
 export { isFreedOnlyByExpiry, orphanedLocks } from './leases/stuck.ts';
 export { linearizable } from './linearizable/linearizable.ts';

@@ -92,10 +92,15 @@ export const consistencyCheckers: readonly Checker[] = [
         about: 'How long a newer value may go unseen after its write returned.',
       },
       k: { type: 'integer', default: 1, min: 1, about: 'A read returns one of this many newest versions.' },
+      misses: {
+        type: 'flag',
+        default: false,
+        about: 'Any read may find no value, as in a cache, but some read must find one.',
+      },
       initial,
     },
-    judge: (history, { within, k, initial: value }) =>
-      boundedStaleness(history, { versions: k, withinUs: within * 1000, initial: value }),
+    judge: (history, { within, k, misses, initial: value }) =>
+      boundedStaleness(history, { versions: k, withinUs: within * 1000, mayMiss: misses, initial: value }),
   }),
   checker({
     ...common,

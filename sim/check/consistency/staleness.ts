@@ -15,6 +15,8 @@ export interface StalenessOptions {
   readonly versions: number;
   /** How long a newer version may go unseen after its write returned, in virtual microseconds. */
   readonly withinUs: number;
+  /** Whether any read may return null, as that of a cache does for an entry that it has dropped. Only the hits are judged then. */
+  readonly mayMiss?: boolean;
   readonly initial?: unknown;
 }
 
@@ -40,6 +42,10 @@ export function boundedStaleness(history: History, options: StalenessOptions): V
     reads += judgeKey(part, options, violations);
   }
   if (violations.length > 0) return failed(...violations.slice(0, violationsMax));
+  if (options.mayMiss)
+    return reads > 0
+      ? { verdict: 'passed', judged: reads }
+      : inconclusive('no read was a hit, so there was nothing to judge');
   return reads > 0 ? passed : inconclusive('no read succeeded, so there was nothing to judge');
 }
 
@@ -54,14 +60,17 @@ interface Source {
 
 /** Adds the violations of one key, and returns the number of its reads. */
 function judgeKey(part: readonly Operation[], options: StalenessOptions, violations: Violation[]): number {
-  const { versions, withinUs, initial = null } = options;
+  const { versions, withinUs, mayMiss = false, initial = null } = options;
   const sources = sourcesIn(part, initial);
   const stored = part
     .filter((operation) => operation.type === 'ok' && writtenBy(operation) !== undefined)
     .sort((left, right) => endOf(left) - endOf(right));
   const newer = new CallsAfter(stored);
   const reads = part
-    .filter((operation) => readBy(operation) !== undefined)
+    .filter(
+      (operation) =>
+        readBy(operation) !== undefined && !(mayMiss && (readBy(operation)!.value ?? null) === null),
+    )
     .sort((left, right) => left.call - right.call);
   let counting = 0;
   for (const read of reads) {

@@ -1,32 +1,41 @@
 /** Decides whether a fault can have cost a given holder its lock, and for how long nothing has kept it from learning so. */
 import type { PeriodUs } from '../availability.ts';
 import { getOrCreate } from '../collections.ts';
-import type { Hindrance, LeaseTerms, LockHold, LockLog } from './holds.ts';
+import {
+  endsLease,
+  type Hindrance,
+  type LeaseTerms,
+  type LockHold,
+  type LockLog,
+  stops,
+  touches,
+} from './holds.ts';
+import { quorumOf, survivable } from './quorum.ts';
+import { Reach } from './reach.ts';
+import { leaseStartUs } from './sessions.ts';
 
 /** Between the grant of a lock and the return of `acquire`, there may be so many messages that are on time. */
 const messagesAfterGrant = 5;
 /** A lease may seem this much shorter than it is, since stores round times and clocks differ. */
 const leaseShareMin = 0.9;
 
-const stops = ({ kind }: Hindrance) => ['stall', 'delay', 'wait', 'disk', 'dns'].includes(kind);
-/** Whether it can end a lock at once, however long its lease is. */
-export const isBreakdown = ({ kind }: Hindrance): boolean => kind === 'crash' || kind === 'reset';
-const touches = (period: PeriodUs, fromUs: number, toUs: number) =>
-  period.fromUs <= toUs && period.toUs >= fromUs;
-
 export class Excuses {
   readonly #terms: LeaseTerms;
-  readonly #holds: readonly LockHold[];
-  readonly #hindrances: readonly Hindrance[];
-  readonly #waits: readonly Hindrance[];
+  readonly #log: LockLog;
+  readonly #reach: Reach;
   readonly #grantsUs = new Map<LockHold, number>();
+  readonly #startsUs = new Map<LockHold, number>();
+  #quorum: readonly string[] | undefined;
 
   constructor(log: LockLog) {
     this.#terms = log.terms;
-    this.#holds = log.holds;
-    const all = log.hindrances();
-    this.#hindrances = all.filter(({ kind }) => kind !== 'wait');
-    this.#waits = all.filter(({ kind }) => kind === 'wait');
+    this.#log = log;
+    this.#reach = new Reach(log);
+  }
+
+  /** The earliest time from which the lease of a hold may count. It is before the grant if the lease belongs to a session. */
+  leaseStartUs(hold: LockHold): number {
+    return getOrCreate(this.#startsUs, hold, () => leaseStartUs(hold, this.grantedUs(hold), this.#log));
   }
 
   /**
@@ -38,7 +47,9 @@ export class Excuses {
   }
 
   #earliestGrantUs(hold: LockHold): number {
-    const periods = this.#of(hold).filter((each) => stops(each) && touches(each, hold.askedUs, hold.fromUs));
+    const periods = this.#reach
+      .of(hold)
+      .filter((each) => stops(each) && touches(each, hold.askedUs, hold.fromUs));
     let [atUs, spareUs] = [hold.fromUs, messagesAfterGrant * this.#terms.lateUs];
     for (const period of periods.toSorted((left, right) => right.toUs - left.toUs)) {
       const gapUs = Math.max(0, atUs - period.toUs);
@@ -61,21 +72,20 @@ export class Excuses {
    */
   forLoss(hold: LockHold, atUs: number, refusedUs = 0): Hindrance | undefined {
     const { leaseUs, marginUs } = this.#terms;
-    const grantedUs = this.grantedUs(hold);
-    // What the holder has survived by more than a lease no longer matters. The refusal may be due to a successor that nobody has seen yet.
-    const fromUs = Math.max(grantedUs, leaseUs === undefined ? 0 : refusedUs - 2 * leaseUs);
-    const hindrances = this.#of(hold).filter((each) => touches(each, fromUs, atUs));
+    const startUs = this.leaseStartUs(hold);
+    const { harmful } = this.duringLease(hold, atUs);
 
     // A store may forget a lock at any age, and some locks end with their connection.
     // A refusal does not show that the lock has survived that, since `acquire` may refuse whenever it fails.
-    const breakdown = this.#of(hold).find(
-      (each) => isBreakdown(each) && each.fromUs >= grantedUs && each.fromUs <= atUs,
-    );
+    const breakdown = harmful.find((each) => endsLease(each) && each.fromUs >= startUs && each.toUs <= atUs);
     if (breakdown !== undefined) return breakdown;
 
-    const clock = this.#worstClock(hold, fromUs, atUs);
+    // What the holder has survived by more than a lease no longer matters. The refusal may be due to a successor that nobody has seen yet.
+    const fromUs = Math.max(startUs, leaseUs === undefined ? 0 : refusedUs - 2 * leaseUs);
+    const hindrances = harmful.filter((each) => touches(each, fromUs, atUs));
+    const clock = this.#worstClock(hold, hindrances, fromUs, atUs);
     const errorUs = clock?.errorUs ?? 0;
-    if (leaseUs !== undefined && atUs - grantedUs + errorUs < leaseShareMin * leaseUs) return undefined;
+    if (leaseUs !== undefined && atUs - startUs + errorUs < leaseShareMin * leaseUs) return undefined;
 
     const periods = hindrances.filter(stops);
     const stoppedUs = hold.doneUs ?? hold.untilUs ?? Number.POSITIVE_INFINITY;
@@ -83,7 +93,8 @@ export class Excuses {
     // Even a short hindrance is to blame if the holder would have stopped in time without it.
     const isExplained =
       lostUs(atUs) >= marginUs || (Number.isFinite(stoppedUs) && lostUs(stoppedUs) >= stoppedUs - atUs);
-    if (!isExplained) return undefined;
+    // However short an outage is, the renewals may end with it.
+    if (!isExplained) return harmful.find((each) => each.kind === 'outage' && each.fromUs >= startUs);
     const weightOf = (each: Hindrance) => each.errorUs ?? coveredUs([each], fromUs, atUs);
     const [worst] = [...periods, ...(clock ? [clock] : [])].sort(
       (left, right) => weightOf(right) - weightOf(left),
@@ -91,9 +102,30 @@ export class Excuses {
     return worst;
   }
 
+  /** The hindrances that have reached a lease by a given time: those that the lock must survive, and the others. */
+  duringLease(hold: LockHold, atUs: number): { harmless: Hindrance[]; harmful: Hindrance[] } {
+    const startUs = this.leaseStartUs(hold);
+    const period = { fromUs: Math.min(startUs, hold.askedUs), toUs: atUs };
+    this.#quorum ??= quorumOf(this.#log);
+    const [{ layout }, stores] = [this.#log, this.#quorum];
+    // A peer has no part in a lease unless it has heard of it. But what is stuck on the way there may hold up a later request.
+    const isInvolved = ({ kind, machine, peer }: Hindrance) =>
+      peer === undefined ||
+      kind === 'delay' ||
+      stores.includes(peer) ||
+      layout.haveTalked(machine, peer, period);
+    const reached = this.#reach
+      .of(hold, period)
+      .filter((each) => touches(each, startUs, atUs) && isInvolved(each));
+    const harmless = survivable(reached, stores, hold, this.#log);
+    return { harmless, harmful: reached.filter((each) => !harmless.includes(each)) };
+  }
+
   /** The longest part of a period in which nothing hindered a holder. */
   calmest(hold: LockHold, { fromUs, toUs }: PeriodUs): PeriodUs {
-    const periods = this.#of(hold).filter((each) => each.kind !== 'skew' && touches(each, fromUs, toUs));
+    const periods = this.#reach
+      .of(hold)
+      .filter((each) => each.kind !== 'skew' && touches(each, fromUs, toUs));
     let [longest, sinceUs] = [{ fromUs, toUs: fromUs }, fromUs];
     for (const period of [...periods.toSorted(byStart), { fromUs: toUs, toUs }]) {
       if (period.fromUs - sinceUs > longest.toUs - longest.fromUs)
@@ -104,36 +136,17 @@ export class Excuses {
   }
 
   isHindered(hold: LockHold, atUs: number): boolean {
-    return this.#of(hold).some((each) => each.kind !== 'skew' && touches(each, atUs, atUs));
+    return this.#reach.of(hold).some((each) => each.kind !== 'skew' && touches(each, atUs, atUs));
   }
 
-  /** A renewal may have to wait for a row that a hindered rival has locked. */
-  #of({ machine, client, fromUs }: LockHold): Hindrance[] {
-    const isOfHolder = (each: Hindrance) => each.machine === machine || each.machine === client;
-    const blocked = this.#waits
-      .filter((wait) => isOfHolder(wait) && wait.fromUs > fromUs)
-      .flatMap((wait) =>
-        this.#hindrances
-          .filter((other) => stops(other) && !isOfHolder(other) && touches(other, wait.fromUs, wait.toUs))
-          .map((other) => ({
-            ...wait,
-            fromUs: Math.max(wait.fromUs, other.fromUs),
-            toUs: Math.min(wait.toUs, other.toUs),
-          })),
-      );
-    return [...this.#hindrances.filter(isOfHolder), ...blocked];
-  }
-
-  /** Some locks expire by the clock of whoever asks for them, so the machines of the other holders count, too. */
-  #worstClock(hold: LockHold, fromUs: number, toUs: number): Hindrance | undefined {
-    const rivals = new Set(this.#holds.flatMap(({ key, machine }) => (key === hold.key ? [machine] : [])));
-    return this.#hindrances
-      .filter(
-        (each) =>
-          each.errorUs !== undefined &&
-          touches(each, fromUs, toUs) &&
-          (each.machine === hold.machine || (rivals.has(each.machine) && each.peer === undefined)),
-      )
+  #worstClock(
+    hold: LockHold,
+    hindrances: readonly Hindrance[],
+    fromUs: number,
+    toUs: number,
+  ): Hindrance | undefined {
+    return [...hindrances, ...this.#reach.clocksOfRivals(hold, { fromUs, toUs })]
+      .filter((each) => each.errorUs !== undefined && touches(each, fromUs, toUs))
       .sort((left, right) => right.errorUs! - left.errorUs!)[0];
   }
 
@@ -147,13 +160,13 @@ export class Excuses {
     if (lastArrivalUs > fromUs + this.#terms.lateUs) return false;
     if (kind !== 'stall' || all.some((other) => other.kind !== 'stall' && touches(other, fromUs, toUs)))
       return false;
-    return this.#holds.some(
+    return this.#log.holds.some(
       (other) =>
         other.key === hold.key &&
         other.fromUs < fromUs &&
         (other.untilUs ?? Number.POSITIVE_INFINITY) > fromUs + this.#terms.lateUs &&
-        this.#worstClock(other, other.askedUs, fromUs) === undefined &&
-        !this.#of(other).some((each) => touches(each, this.grantedUs(other) + 1, fromUs - 1)),
+        this.#worstClock(other, this.#reach.of(other), other.askedUs, fromUs) === undefined &&
+        !this.#reach.of(other).some((each) => touches(each, this.grantedUs(other) + 1, fromUs - 1)),
     );
   }
 }

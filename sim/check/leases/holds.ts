@@ -32,12 +32,23 @@ export interface Hindrance extends PeriodUs {
    * - `delay`: a message between it and `peer` was late, or waited for the peer to go on.
    * - `wait`: `peer`, a database, was slow to answer it, perhaps because of a lock. That only counts while another machine was hindered.
    * - `disk`, `dns`: these were faulty.
-   * - `reset`: a connection to `peer` broke.
-   * - `crash`: `peer`, a database that it uses, went down. That lasts until it next sends something to the restarted database.
+   * - `reset`: a connection to `peer` broke, and the lock may have ended with it.
+   * - `outage`: it lost its connection to `peer`, and so perhaps a renewal. After a crash, that lasts until it next sends something there.
+   * - `crash`: `peer`, a database, went down and may have forgotten its locks. That ends when it is back, or a replica can take over.
    * - `clock`: its clock, or that of `peer`, was wrong by up to `errorUs`.
    * - `skew`: such a clock has stayed wrong after a fault.
    */
-  readonly kind: 'stall' | 'delay' | 'wait' | 'disk' | 'dns' | 'reset' | 'crash' | 'clock' | 'skew';
+  readonly kind:
+    | 'stall'
+    | 'delay'
+    | 'wait'
+    | 'disk'
+    | 'dns'
+    | 'reset'
+    | 'outage'
+    | 'crash'
+    | 'clock'
+    | 'skew';
   readonly machine: string;
   readonly peer?: string | undefined;
   readonly errorUs?: number;
@@ -45,10 +56,43 @@ export interface Hindrance extends PeriodUs {
   readonly lastArrivalUs?: number | undefined;
 }
 
+/** Whether a hindrance keeps its machine from acting for as long as it lasts. */
+export const stops = ({ kind }: Hindrance): boolean =>
+  ['stall', 'delay', 'wait', 'disk', 'dns'].includes(kind);
+
+/** Whether a hindrance can end a lease at once, however long that is. */
+export const endsLease = ({ kind }: Hindrance): boolean => kind === 'crash' || kind === 'reset';
+
+export const touches = (period: PeriodUs, fromUs: number, toUs: number): boolean =>
+  period.fromUs <= toUs && period.toUs >= fromUs;
+
+/** A machine has asked a Redis server to change a key. */
+export interface RedisWrite {
+  readonly machine: string;
+  readonly store: string;
+  readonly key: string;
+  readonly atUs: number;
+}
+
+/** How the machines of a run depend on each other. */
+export interface LockLayout {
+  /** In the order of `atUs`. */
+  readonly writes: readonly RedisWrite[];
+  /** The machines to which it has opened a connection or sent a datagram. */
+  calleesOf(machine: string): readonly string[];
+  /** Whether either of two machines has sent something to the other in a period. */
+  haveTalked(machine: string, peer: string, period: PeriodUs): boolean;
+  isDatabase(machine: string): boolean;
+  /** The machines that run the same program, including this one. */
+  replicasOf(machine: string): readonly string[];
+}
+
 /** What a scenario says about its lock, and the times that follow from it. */
 export interface LeaseTerms {
   /** The length of the lease, if the scenario gives it. */
   readonly leaseUs: number | undefined;
+  /** Whether the scenario says that the lease belongs to a session, and so may begin before the grant. */
+  readonly hasSession: boolean;
   /** The longest time for which a client works. */
   readonly holdUs: number;
   /** A holder that nothing hinders must learn of its loss within this time. */
@@ -66,7 +110,10 @@ export interface LockLog {
   readonly hasStore: boolean;
   /** In the order of `fromUs`. */
   readonly holds: LockHold[];
+  readonly layout: LockLayout;
   hindrances(): readonly Hindrance[];
+  /** Names the fault that has caused a hindrance, as in `a pause of worker1`. Undefined if there was none, as on a slow network. */
+  faultBehind(hindrance: Hindrance): string | undefined;
 }
 
 const second = 1_000_000;
@@ -82,6 +129,7 @@ export function termsOf(options: Readonly<Record<string, unknown>>, latencyUs: n
   const shortUs = Math.min(leaseUs ?? holdUs, second);
   return {
     leaseUs,
+    hasSession: options.session === true,
     holdUs,
     noticeUs: microseconds('notice') ?? 10 * second + (leaseUs ?? 2 * holdUs),
     marginUs: (leaseUs ?? shortUs) / 10,

@@ -12,8 +12,8 @@ import { linearizable } from '../linearizable/linearizable.ts';
 import { risingIds } from '../models/ids.ts';
 import { show, showUs } from '../plain.ts';
 import { failed, inconclusive, passed, type Verdict, type Violation } from '../verdict.ts';
-import { Excuses, isBreakdown } from './excuses.ts';
-import type { Hindrance, LockHold, LockLog } from './holds.ts';
+import { Excuses } from './excuses.ts';
+import { endsLease, type Hindrance, type LockHold, type LockLog } from './holds.ts';
 import { isGoingOn } from './overtime.ts';
 
 const check = 'lease';
@@ -65,21 +65,25 @@ export function leasesKept(log: LockLog, history: History, endUs: number): Verdi
       );
 }
 
-/** How often a fault has led to two holders, and how often that fault was a crash of a store or a broken connection. */
-export function countLostLeases(
-  log: LockLog,
-  history: History,
-  endUs: number,
-): { all: number; toBreakdowns: number } {
-  const { explained } = new Judge(log, history, endUs);
-  return {
-    all: explained.length,
-    toBreakdowns: explained.filter(({ excuse }) => isBreakdown(excuse!)).length,
-  };
+/** A fault has given a lock two holders. */
+interface LostLease {
+  /** Such as `a pause of worker1`. */
+  readonly fault: string;
+  /** Whether the fault can end a lease at any age, as a store that forgets it does. */
+  readonly isBreakdown: boolean;
+  /** Whether the lease was counted from before its grant. */
+  readonly isOfSession: boolean;
 }
 
+/** The prefix of the figures that count the lost leases for each fault. */
+export const lostToFigure = 'lost leases: ';
+
+/** The leases of a run that faults have cost their holders, in order. */
+export const lostLeases = (log: LockLog, history: History, endUs: number): LostLease[] =>
+  new Judge(log, history, endUs).losses();
+
 class Judge {
-  readonly explained: readonly Overlap[];
+  readonly #explained: readonly Overlap[];
   readonly #overlaps: readonly Overlap[];
   readonly #log: LockLog;
   readonly #history: History;
@@ -92,7 +96,15 @@ class Judge {
     this.#endUs = endUs;
     this.#excuses = new Excuses(log);
     this.#overlaps = this.#findOverlaps();
-    this.explained = this.#overlaps.filter(({ excuse }) => excuse !== undefined);
+    this.#explained = this.#overlaps.filter(({ excuse }) => excuse !== undefined);
+  }
+
+  losses(): LostLease[] {
+    return this.#explained.map(({ loser, excuse }) => ({
+      fault: this.#log.faultBehind(excuse!) ?? `a delay of ${excuse!.machine}`,
+      isBreakdown: endsLease(excuse!),
+      isOfSession: this.#excuses.leaseStartUs(loser) < this.#excuses.grantedUs(loser),
+    }));
   }
 
   unexplainedOverlap(): Violation | undefined {
@@ -102,12 +114,17 @@ class Judge {
     const suspects = this.#log.holds.filter((hold) => this.#mayBeStaleRelease(hold, overlap));
     if (suspects.length > 0) return this.#staleRelease(suspects, overlap);
     const { leaseUs } = this.#log.terms;
-    const ageUs = atUs - this.#excuses.grantedUs(loser);
+    const ageUs = atUs - this.#excuses.leaseStartUs(loser);
+    const [fault] = this.#excuses
+      .duringLease(loser, atUs)
+      .harmless.flatMap((each) => this.#log.faultBehind(each) ?? []);
+    const minority =
+      fault === undefined ? '' : `; ${fault} is no excuse, since a majority of the stores was unaffected`;
     const although =
       leaseUs !== undefined && ageUs < leaseUs
         ? `its lease of ${moment(leaseUs)} cannot have run out`
         : 'no fault had kept it from renewing the lock or stopping in time';
-    const message = `${winner.client} got ${show(loser.key)} at ${moment(atUs)}, although ${loser.client} had held it since ${moment(loser.fromUs)} and ${although}`;
+    const message = `${winner.client} got ${show(loser.key)} at ${moment(atUs)}, although ${loser.client} had held it since ${moment(loser.fromUs)} and ${although}${minority}`;
     return this.#violation('two holders', message, atUs, [loser, winner]);
   }
 
@@ -126,7 +143,7 @@ class Judge {
 
   unnoticedLoss(): Violation | undefined {
     const { noticeUs } = this.#log.terms;
-    for (const { atUs, loser, winner, isCertain } of this.explained) {
+    for (const { atUs, loser, winner, isCertain } of this.#explained) {
       if (!isCertain || !loser.canBeTold) continue;
       const calm = this.#excuses.calmest(loser, { fromUs: atUs, toUs: loser.untilUs ?? this.#endUs });
       if (calm.toUs - calm.fromUs < noticeUs) continue;
@@ -149,10 +166,11 @@ class Judge {
   }
 
   lostLease(): Violation | undefined {
-    const [first] = this.explained;
+    const [first] = this.#explained;
     if (first === undefined || this.#log.terms.leaseUs !== undefined) return undefined;
     const { atUs, loser, winner, excuse } = first;
-    const message = `${loser.client} and ${winner.client} both held ${show(loser.key)} at ${moment(atUs)}, because ${excuseText(excuse!, atUs)}`;
+    const fault = this.#log.faultBehind(excuse!);
+    const message = `${loser.client} and ${winner.client} both held ${show(loser.key)} at ${moment(atUs)}, because ${fault === undefined ? '' : `of ${fault}: `}${excuseText(excuse!, atUs)}`;
     // Nothing suggests that any other lock is a lease. It may well promise a single holder, whatever happens.
     const isLease = this.#log.hasStore || loser.canBeTold;
     return this.#violation('lost lease', message, atUs, [loser, winner], isLease ? 'warning' : 'data');
@@ -214,17 +232,18 @@ class Judge {
       .filter((late) => late.kind === 'delay' && late.machine === hold.machine)
       .filter((late) => late.fromUs <= endedUs && late.toUs > fromUs)
       .reduce((latestUs, late) => Math.max(latestUs, late.toUs), endedUs);
-    const mayHaveLost =
+    if (fromUs >= atUs || toUs <= this.#excuses.grantedUs(loser)) return false;
+    return (
       hold.wasTold === true ||
       this.#excuses.forLoss(hold, fromUs) !== undefined ||
       this.#overlaps.some((overlap) => overlap.loser === hold) ||
-      toUs - fromUs >= this.#log.terms.marginUs;
-    return mayHaveLost && fromUs < atUs && toUs > this.#excuses.grantedUs(loser);
+      toUs - fromUs >= this.#log.terms.marginUs
+    );
   }
 
   /** Two holds of which the second was granted later, but has no greater token. */
   #tokensOutOfOrder(): readonly LockHold[] | undefined {
-    const overtaken = this.explained.find(
+    const overtaken = this.#explained.find(
       ({ loser, winner, isCertain }) => isCertain && loser.token! >= winner.token!,
     );
     if (overtaken !== undefined) return [overtaken.loser, overtaken.winner];
@@ -294,6 +313,7 @@ function excuseText({ kind, machine, peer, fromUs, toUs, errorUs = 0 }: Hindranc
     disk: `the disk of ${peer ?? machine} had been faulty ${period}`,
     dns: `${machine} had been unable to resolve names ${period}`,
     reset: `a connection between ${machine} and ${peer} had broken at ${moment(fromUs)}`,
+    outage: `${machine} had lost its connection to ${peer} at ${moment(fromUs)}`,
     crash: `${peer} had gone down at ${moment(fromUs)}, and may have forgotten the lock`,
     clock: `the clock of ${peer ?? machine} had been wrong by up to ${moment(errorUs)}`,
     skew: `a fault had left the clock of ${peer ?? machine} wrong by ${moment(errorUs)}`,

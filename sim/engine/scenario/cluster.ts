@@ -1,7 +1,9 @@
 /** Which systems are clusters, and which of their machines are replicas. Their search, their trial and their final reads depend on it. */
 
+import { groupBy } from '../../check/collections.ts';
 import { sharedNameOf } from '../world/sockets/addresses.ts';
 import { calledFunctions } from './called-functions.ts';
+import { numbered } from './hosts.ts';
 import { entriesOf, type Machines, protocolsOf, runsProcesses, soleProtocol } from './machines/spec.ts';
 import type { Scenario } from './scenario.ts';
 import { isComparedSerially } from './self-model.ts';
@@ -72,6 +74,16 @@ function groupSizesOf(machines: Machines): Map<string, number> {
     if (disk === 'own') sizes.set(group, (sizes.get(group) ?? 0) + count);
   }
   return sizes;
+}
+
+/** The sets of two or more machines that run the same program, or that are databases whose names only differ in their numbers. */
+export function replicaSetsOf(machines: Machines): string[][] {
+  const idsOf = (entry: string, spec = machines[entry]!) =>
+    spec.kind === 'program' && spec.count > 1 ? numbered(entry, spec.count) : entry;
+  const groups = groupBy(Object.keys(machines), (entry) => sharedNameOf(firstReplicaOf(entry, machines)));
+  return [...groups.values()]
+    .map((entries) => entries.flatMap((entry) => idsOf(entry)))
+    .filter(({ length }) => length > 1);
 }
 
 /** A name that is the same for the entries whose machines are replicas of each other. In a service, each entry stands alone. */

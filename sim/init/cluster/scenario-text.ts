@@ -160,6 +160,7 @@ export function workloadGapLines({
       'requests:',
       ...indented([...entryLines('put', requestEntry(put)), `get: GET /${gapMark}/{key} -> value`]),
       '# If there are no keys to read, as in a two-phase commit, write model: self, with the requests and the target that clients use.',
+      '# Do the same for a quorum store that chooses its own ids: capture the id, and add the request that reads it back.',
     ]),
   ];
 }
@@ -186,10 +187,16 @@ export const guaranteeLines = (type: 'kv' | 'mutex', durability: Durability): st
         'nemesis: { faults: [partition, packet, pause] }',
       ]),
   ...(type === 'mutex'
-    ? []
+    ? [
+        '# If the lock expires, add its lease to the workload, as in lease: 10s. If that belongs to a session, also add session: true.',
+      ]
     : [
         '# Reads must return the latest write: skerry checks linearizability. If the nodes only promise to agree in the end, use this line:',
         '# checks: [convergence: { settle: 10s }, progress]',
+        '# For a quorum store, whose reads may disagree until a write is acknowledged, use this one:',
+        '# checks: [bounded-staleness, progress]',
+        '# For a cache, which may miss, use this one. "within" is how long it may still return a value that was overwritten:',
+        '# checks: [bounded-staleness: { within: 0s, misses: true }, progress]',
       ]),
 ];
 

@@ -1,6 +1,6 @@
 /** The check of the workload `mutex`. */
 import { groupBy } from '../../check/collections.ts';
-import { countLostLeases, isGoingOn, leasesKept } from '../../check/index.ts';
+import { isGoingOn, leasesKept, lostLeases, lostToFigure } from '../../check/index.ts';
 import type { Check } from '../../engine/scenario/catalogue/content.ts';
 import { throughout } from '../../engine/scenario/catalogue/obligation.ts';
 
@@ -14,11 +14,15 @@ export const keepsLeases: Check = {
   judge: ({ locks, history, faultTimeline }) => leasesKept(locks!, history, faultTimeline.endUs!),
   figures({ locks, history, faultTimeline }) {
     const { holds } = locks!;
-    const lost = countLostLeases(locks!, history, faultTimeline.endUs!);
+    const lost = lostLeases(locks!, history, faultTimeline.endUs!);
     const machines = [...groupBy(history, ({ answer }) => answer?.by).entries()];
     return {
-      'lost leases': lost.all,
-      'leases lost to a breakdown': lost.toBreakdowns,
+      'lost leases': lost.length,
+      'leases lost to a breakdown': lost.filter(({ isBreakdown }) => isBreakdown).length,
+      'leases lost with a session': lost.filter(({ isOfSession }) => isOfSession).length,
+      ...Object.fromEntries(
+        [...groupBy(lost, ({ fault }) => fault)].map(([fault, { length }]) => [lostToFigure + fault, length]),
+      ),
       'holds that can be told': holds.filter(({ canBeTold }) => canBeTold).length,
       'holds with a token': holds.filter(({ token }) => token !== undefined).length,
       'holders still waiting to be told': holds.filter(isGoingOn).length,

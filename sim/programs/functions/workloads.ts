@@ -1,7 +1,7 @@
 /** The workloads `kv` and `mutex`, and those of contracts, for programs: their clients call the functions that the programs export. */
 import { type KvClient, programClients, type Value } from '../../../protocols/clients.ts';
 import type { Host } from '../../../protocols/host.ts';
-import { duration } from '../../../protocols/options.ts';
+import { duration, flag } from '../../../protocols/options.ts';
 import type { Answer, Operation } from '../../check/index.ts';
 import { calledFunctions } from '../../engine/scenario/called-functions.ts';
 import { writtenValue } from '../../engine/scenario/catalogue/key-writes.ts';
@@ -250,6 +250,10 @@ export function createMutexWorkload(startClient?: StartClient): Workload {
       lease: duration(
         0,
         'The time after which the lock expires unless it is renewed. If you give it, two holders are accepted where a fault has cost one of them its lease.',
+      ),
+      session: flag(
+        false,
+        'The lease belongs to a session, as in etcd or ZooKeeper, so it may have begun before the lock was granted.',
       ),
       expires,
       notice: duration(

@@ -72,6 +72,8 @@ export class Machine implements MachineContext {
   incarnation: Incarnation | undefined;
   /** The database server that the machine runs, if it runs one. */
   database: DatabaseServer | undefined;
+  /** What its latest crash has done to its disk. */
+  lastCrash: Storage = 'keep';
   paused = false;
   /** While this is set, the machine does not boot. */
   staysDown = false;
@@ -184,6 +186,7 @@ export class Machine implements MachineContext {
     if (this.incarnation === undefined && !this.isHalted) return 0;
     this.#cancelRestart();
     this.kills += 1;
+    this.lastCrash = storage;
     if (wanted !== 'keep') this.world.network.stackOf(this.index).losePower();
     this.#end();
     const writesLost: LostWrites[] = [];

@@ -5,6 +5,7 @@
 
 import { z } from 'zod';
 import { distinctBy, groupBy } from '../../../check/collections.ts';
+import { replicaSetsOf } from '../../../engine/scenario/cluster.ts';
 import type { Interruption } from '../../../engine/scenario/interruption.ts';
 import { map, nameOf, text, whole } from '../../../engine/scenario/notation/values.ts';
 import type { StepFault } from '../../end-states.ts';
@@ -17,6 +18,7 @@ import { clientMove, microseconds } from '../move-notation.ts';
 import { duplicateOf, Moves } from '../moves.ts';
 import type { WorkEnding } from '../recovery/findings.ts';
 import { causeOf, violationOf } from '../recovery/findings.ts';
+import { usedAmong } from '../recovery/read-back.ts';
 import { awaitTime } from '../recovery/rest.ts';
 import { studyOf } from '../recovery/study.ts';
 import { timelineOf } from '../recovery/timeline.ts';
@@ -140,17 +142,24 @@ export function recoveryOf(
   const { profiler, moves } = survey;
   const variant = variantNameOf([...meeting.state, ...meeting.round], profiler.profiles, moves);
   const { state, round, probes } = subjectOf(meeting, profiler).subject;
+  const footprintOf = (f: string) => profiler.profiles.get(f)?.situations[0]?.call.footprint;
   // Keep only reads that show the request's effect without using a store. The stores are inspected directly, so other reads add nothing.
   const reads = probes.filter(
     ({ f }) =>
-      profiler.profiles.get(f)?.situations[0]?.call.footprint.every(({ store }) => store === 'call') &&
+      footprintOf(f)?.every(({ store }) => store === 'call') &&
       profiler.profiles.get(round[0]!.f)!.shownBy.includes(f),
   );
+  const written = replicaSetsOf(profiler.system.scenario.machines).filter(
+    (replicas) => usedAmong(replicas, meeting.situations[0]!.call.footprint).length > 1,
+  );
+  const readBack = moves
+    .probes([...state.flat(), ...round], round, true)
+    .filter(({ f }) => usedAmong(written.flat(), footprintOf(f) ?? []).length > 0);
   const experiment: RecoveryExperiment = {
     kind: 'recovery',
     state,
     round,
-    probes: [],
+    probes: readBack,
     settleUs: 0,
     faults: [],
     ...(variant && { variant }),

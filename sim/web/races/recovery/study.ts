@@ -5,6 +5,7 @@
 
 import { distinctBy, getOrCreate, groupBy } from '../../../check/collections.ts';
 import { answerOf } from '../../../check/index.ts';
+import { replicaSetsOf } from '../../../engine/scenario/cluster.ts';
 import type { Change } from '../../../engine/world/programs/changes.ts';
 import { noSuccess, passes } from '../../end-states.ts';
 import type { ClientMove } from '../experiment.ts';
@@ -27,6 +28,7 @@ import { leaseUsOn, watchIdle } from './idle.ts';
 import type { WorkState } from './lens.ts';
 import { Lens, lastArrival, outlineOf } from './lens.ts';
 import { Masks } from './masks.ts';
+import { fitsAnswer, isQuorumRead, isTelling, missesWork, missingCopies, type Reading } from './read-back.ts';
 import { awaitRest, ignoredRepetitionsMax } from './rest.ts';
 import type { WorkStep } from './steps.ts';
 import { changedIn, generalPlace, isActivity, isInBackground, isVisible, nameKeyOf } from './steps.ts';
@@ -72,7 +74,7 @@ export async function studyOf(
       reads,
       faults: [],
     };
-    const study = new Study(plain, idles.get(restUs)!, restUs, system.ignore);
+    const study = new Study(plain, idles.get(restUs)!, restUs, system);
     await study.prepare(lab, others);
     studies.set(key, study);
   }
@@ -98,13 +100,15 @@ export class Study {
   readonly plain: RecoveryExperiment;
   readonly idle: IdleSystem;
   readonly restUs: number;
-  /** These three are set by `prepare`. */
+  /** These four are set by `prepare`. */
   usual!: FollowedWork;
   lens!: Lens;
+  #nothing!: WorkSoFar;
   #references!: ReferenceStates;
   /** The tables, keys and files whose contents read requests may show to clients. */
   #shown: readonly string[] = [];
   readonly #ignore: readonly string[];
+  readonly #replicaSets: readonly string[][];
   readonly #idleSignatures: Set<string>;
   readonly #endless = new Set<string>();
   /** The keys of the states after which nothing has happened for a whole `restUs`. */
@@ -119,15 +123,21 @@ export class Study {
   /** For how long the idle system has been watched. */
   #idleUs: number;
 
-  constructor(plain: RecoveryExperiment, idle: IdleSystem, restUs: number, ignore: readonly string[]) {
+  constructor(
+    plain: RecoveryExperiment,
+    idle: IdleSystem,
+    restUs: number,
+    { ignore, scenario }: TestedSystem,
+  ) {
     [this.plain, this.idle, this.restUs, this.#ignore] = [plain, idle, restUs, ignore];
+    this.#replicaSets = replicaSetsOf(scenario.machines);
     this.#idleUs = restUs;
     this.#idleSignatures = new Set(idle.steps.map(({ signature }) => signature));
   }
 
   async prepare(lab: Lab, others: OtherRequests): Promise<void> {
     const { plain, idle, restUs } = this;
-    const isBare = plain.state.length === 0 && !plain.reads?.length;
+    const isBare = plain.state.length + plain.probes.length === 0 && !plain.reads?.length;
     const nothing: WorkSoFar = isBare
       ? { calls: [], changes: [], probes: [], steps: [], strikes: [], recurring: [] }
       : await this.#play({ ...plain, round: [] }, lab, () => restUs, { isCold: true });
@@ -148,7 +158,7 @@ export class Study {
       return restUs;
     };
     const usual = await this.#play(plain, lab, silenceUsIn, { isCold: true, onStep, notesCallers: true });
-    this.usual = usual;
+    [this.usual, this.#nothing] = [usual, nothing];
     this.#shown = others.shown ?? [];
     this.lens = new Lens({
       idle,
@@ -332,12 +342,35 @@ export class Study {
     const judged = judgeState(state, references, this.#hasReacted(work));
     if (pair === undefined) this.#noteSingle(state);
     else if (judged.verdict === 'complete' || this.#isExplained(state, pair)) return undefined;
+    const readings = this.#readingsOf(work);
+    const isReadable = readings.every((reading) => fitsAnswer(reading, state));
+    if (!passes(judged.verdict) && isReadable && this.#onlyLacksCopies(state, references, readings))
+      return { ...common, verdict: 'complete', telling: [] };
     if (['partial', 'lost'].includes(judged.verdict) && this.#onlyLeavesDrafts(work, references))
       return { ...common, ...judged, verdict: 'open', hasDrafts: true };
-    const unqueued = judged.verdict === 'complete' ? this.lens.unqueuedIn(work) : [];
-    if (unqueued.length === 0) return { ...common, ...judged };
-    const usual = { ...common.usual, effects: [...common.usual.effects, ...unqueued] };
-    return { ...common, usual, verdict: hasSucceeded(first) ? 'lost' : 'partial', telling: unqueued };
+    const unread = isReadable ? [] : readings.filter(missesWork).flatMap(({ usual }) => usual ?? []);
+    const absent = judged.verdict === 'complete' ? [...this.lens.unqueuedIn(work), ...unread] : [];
+    if (absent.length === 0) return { ...common, ...judged };
+    const usual = { ...common.usual, effects: [...common.usual.effects, ...absent] };
+    return { ...common, usual, verdict: hasSucceeded(first) ? 'lost' : 'partial', telling: absent };
+  }
+
+  /** The reads of replicas that usually show the work. */
+  #readingsOf(work: WorkSoFar): Reading[] {
+    const [seen, usual, before] = [work, this.usual, this.#nothing].map((each) => this.lens.readBackIn(each));
+    return (this.usual.readBack ?? [])
+      .map(({ footprint }, at) => ({ seen: seen![at], usual: usual![at], before: before![at], footprint }))
+      .filter(isTelling);
+  }
+
+  /** Whether a state would be complete if the lagging members of a quorum had their copies. */
+  #onlyLacksCopies(state: WorkState, references: ReferenceStates, readings: readonly Reading[]): boolean {
+    const copies = this.#replicaSets
+      .filter((replicas) => isQuorumRead(readings, replicas))
+      .flatMap((replicas) => missingCopies(state, references.complete[0], replicas));
+    const { verdict } = judgeState({ ...state, effects: [...state.effects, ...copies] }, references, false);
+    if (verdict === 'complete') for (const { place } of copies) this.lens.omit('lagging', place);
+    return verdict === 'complete';
   }
 
   /**
@@ -430,6 +463,7 @@ export class Study {
       this.lens.bookkeepingIn(progress),
       distinctBy(missing.map(nameKeyOf)),
       callsInDoubt(progress),
+      this.lens.readBackIn(progress),
     ]);
   }
 

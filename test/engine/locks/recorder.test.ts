@@ -1,6 +1,6 @@
 /** What is recorded as a hindrance, for a worker and a database. Times are in milliseconds. */
 import { expect, test } from 'vitest';
-import { LockRecorder } from '../../../sim/engine/run/observing/locks.ts';
+import { LockRecorder } from '../../../sim/engine/locks/recorder.ts';
 import type { Subscriber } from '../../../sim/engine/world/observers.ts';
 
 function recording() {

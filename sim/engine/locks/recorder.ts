@@ -2,20 +2,16 @@
  * Records what hinders the holders of locks. It measures what has happened to machines and messages, instead of listing the faults: a
  * partition that delays no message has hindered nobody, and one that does goes on hindering until TCP has sent the message again.
  */
-import { getOrCreate } from '../../../check/collections.ts';
-import {
-  type Hindrance,
-  type LeaseTerms,
-  type LockHold,
-  type LockLog,
-  termsOf,
-} from '../../../check/index.ts';
-import type { Scenario } from '../../scenario/index.ts';
-import { recoverySettings } from '../../scenario/temporary.ts';
-import { medianUs } from '../../world/distribution.ts';
-import type { Faults, StartedFault } from '../../world/faults/faults.ts';
-import type { Machine } from '../../world/machines/machine.ts';
-import type { World } from '../../world/world.ts';
+import { getOrCreate } from '../../check/collections.ts';
+import { type Hindrance, type LeaseTerms, type LockHold, type LockLog, termsOf } from '../../check/index.ts';
+import type { Scenario } from '../scenario/index.ts';
+import { recoverySettings } from '../scenario/temporary.ts';
+import { medianUs } from '../world/distribution.ts';
+import type { Faults } from '../world/faults/faults.ts';
+import type { Machine } from '../world/machines/machine.ts';
+import type { World } from '../world/world.ts';
+import { faultBehind, unmeasuredEffectsOf } from './fault-effects.ts';
+import { ObservedLayout } from './layout.ts';
 
 /** Something that one machine has sent, and the other has not got yet. */
 interface Transit {
@@ -32,6 +28,7 @@ export class LockRecorder implements LockLog {
   readonly terms: LeaseTerms;
   readonly hasStore: boolean;
   readonly holds: LockHold[] = [];
+  readonly layout: ObservedLayout;
   readonly #world: World;
   readonly #faults: Faults;
   readonly #ended: Hindrance[] = [];
@@ -45,16 +42,19 @@ export class LockRecorder implements LockLog {
   readonly #unanswered = new Map<unknown, Hindrance>();
   readonly #stalledSinceUs = new Map<Machine, number>();
   readonly #downSinceUs = new Map<Machine, number>();
-  /** The crashes of databases that are up again, for each machine that has sent them nothing since. Its connection may be half open. */
+  /** The outages of databases that are up again, for each machine that has sent them nothing since. Its connection may be half open. */
   #unnoticed: Hindrance[] = [];
   /** By machine: those that have sent something to it. */
   readonly #users = new Map<Machine, Set<Machine>>();
+  /** By stream: how often its receiver had crashed when it was first used. */
+  readonly #killsAtStart = new Map<unknown, number>();
 
   constructor(scenario: Scenario, world: World, faults: Faults) {
     this.terms = termsOf(scenario.workload.options, medianUs(recoverySettings(scenario).network.latency));
     this.hasStore =
       Object.values(scenario.machines).some(({ kind }) => kind === 'service') ||
       world.machines.some(({ sharesDisk }) => sharesDisk);
+    this.layout = new ObservedLayout(scenario, world.programs.accesses);
     this.#world = world;
     this.#faults = faults;
     world.observers.subscribe({
@@ -62,9 +62,8 @@ export class LockRecorder implements LockLog {
       transit: (stage, stream, from, to, reverse) => {
         const [sender, receiver] = [world.machines[from]!, world.machines[to]!];
         if (stage !== 'received') this.#answered(stage === 'sent' ? reverse : stream);
-        if (stage === 'sent') this.#sent(stream, sender, receiver);
-        else if (stage === 'broken')
-          this.#ended.push(...between('reset', sender, receiver, world.nowUs, world.nowUs));
+        if (stage === 'sent') this.#sent(stream, reverse, sender, receiver);
+        else if (stage === 'broken') this.#broken(stream, sender, receiver);
         else if (stage === 'received') this.#received(stream);
         else this.#abandon(stream);
       },
@@ -80,19 +79,39 @@ export class LockRecorder implements LockLog {
       ...this.#unnoticed,
       ...[...this.#unanswered.values()].filter(isLate),
       ...[...this.#stalledSinceUs].map(([machine, fromUs]) => this.#stall(machine, fromUs, never)),
-      ...[...this.#downSinceUs].flatMap(([machine, fromUs]) => this.#crash(machine, fromUs, never)),
+      ...[...this.#downSinceUs].flatMap(([machine, fromUs]) => this.#downtime(machine, fromUs, never)),
       ...open.flatMap(({ from, to, fromUs }) =>
         between('delay', from, to, fromUs, never).filter(({ machine }) => machine !== to.id || !to.stalled),
       ),
-      ...this.#faults.started.flatMap((started) => this.#ofFault(started)),
+      ...this.#faults.started.flatMap((started) =>
+        unmeasuredEffectsOf(started, nowUs, (host) => this.#usersOf(this.#world.machine(host))),
+      ),
     ];
   }
 
-  #sent(stream: unknown, from: Machine, to: Machine): void {
+  faultBehind(hindrance: Hindrance): string | undefined {
+    return faultBehind(hindrance, this.#faults.started);
+  }
+
+  /** If a crash has broken the connection, only a lone lock server has taken its locks with it. `#downtime` speaks for databases. */
+  #broken(stream: unknown, from: Machine, to: Machine): void {
+    const [{ layout }, { nowUs }] = [this, this.#world];
+    const hasCrashed = !to.up || to.kills > (this.#killsAtStart.get(stream) ?? to.kills);
+    const keepsLocks =
+      [from, to].some(({ id }) => layout.keepsLocksOnReset(id)) ||
+      (hasCrashed && (layout.isDatabase(to.id) || layout.isDispensable(to.id)));
+    this.#ended.push(...between(keepsLocks ? 'outage' : 'reset', from, to, nowUs, nowUs));
+  }
+
+  #sent(stream: unknown, reverse: unknown, from: Machine, to: Machine): void {
+    getOrCreate(this.#killsAtStart, stream, () => to.kills);
+    // Only an attempt to connect and a datagram have no other direction.
+    if (reverse === undefined) this.layout.noteConnection(from.id, to.id);
+    this.layout.noteMessage(from.id, to.id, this.#world.nowUs);
     const isNoticed = ({ machine, peer }: Hindrance) => to.up && machine === from.id && peer === to.id;
-    for (const crash of this.#unnoticed.filter(isNoticed))
-      this.#ended.push({ ...crash, toUs: this.#world.nowUs });
-    this.#unnoticed = this.#unnoticed.filter((crash) => !isNoticed(crash));
+    for (const outage of this.#unnoticed.filter(isNoticed))
+      this.#ended.push({ ...outage, toUs: this.#world.nowUs });
+    this.#unnoticed = this.#unnoticed.filter((outage) => !isNoticed(outage));
     getOrCreate(this.#users, to, () => new Set()).add(from);
     getOrCreate(this.#underWay, stream, () => []).push({ from, to, fromUs: this.#world.nowUs });
   }
@@ -157,9 +176,8 @@ export class LockRecorder implements LockLog {
       this.#unread.delete(machine);
     }
     const downUs = changed(this.#downSinceUs, machine, !machine.up, nowUs);
-    if (downUs !== undefined && machine.database)
-      this.#unnoticed.push(...this.#crash(machine, downUs, never));
-    else if (downUs !== undefined) this.#ended.push(...this.#crash(machine, downUs, nowUs));
+    for (const each of downUs === undefined ? [] : this.#downtime(machine, downUs, nowUs))
+      (each.toUs === never ? this.#unnoticed : this.#ended).push(each);
     if (machine.up) return;
     for (const hold of this.holds)
       if (hold.machine === machine.id || hold.client === machine.id) hold.untilUs ??= nowUs;
@@ -169,45 +187,36 @@ export class LockRecorder implements LockLog {
   }
 
   /** A database may forget. Any other machine is part of the lock, so its crash is only an excuse for the wait. */
-  #crash(machine: Machine, fromUs: number, toUs: number): Hindrance[] {
-    const kind = machine.database === undefined ? 'delay' : 'crash';
-    return this.#usersOf(machine).map(({ id }) => ({ kind, machine: id, peer: machine.id, fromUs, toUs }));
+  #downtime(machine: Machine, fromUs: number, toUs: number): Hindrance[] {
+    const [{ layout }, { id }] = [this, machine];
+    const forUsers = (kind: Hindrance['kind'], untilUs: number) =>
+      this.#usersOf(machine).map((user) => ({ kind, machine: user, peer: id, fromUs, toUs: untilUs }));
+    if (machine.database === undefined)
+      return [...forUsers('delay', toUs), ...this.#disconnections(id, fromUs)];
+    const mayForget = !layout.keepsLocksOnCrash(id, machine.lastCrash);
+    return [
+      ...forUsers('outage', never),
+      ...(mayForget ? forUsers('crash', layout.mayFailOver(id) ? fromUs : toUs) : []),
+    ];
   }
 
-  /** The faults whose effects cannot be measured. */
-  #ofFault({
-    line: { fault, atUs: fromUs },
-    hosts,
-    endedUs: toUs = never,
-    tookEffect,
-  }: StartedFault): Hindrance[] {
-    if (fault.kind !== 'clock' && fault.kind !== 'disk' && fault.kind !== 'dns') return [];
-    const effects: Omit<Hindrance, 'machine'>[] = [];
-    if (fault.kind === 'clock') {
-      const lastedUs = Math.min(toUs, this.#world.nowUs) - fromUs;
-      const errorUs = Math.abs(
-        'offsetUs' in fault
-          ? fault.offsetUs
-          : 'skipUs' in fault
-            ? fault.skipUs
-            : lastedUs * ('driftPpm' in fault ? fault.driftPpm / 1_000_000 : 1),
-      );
-      effects.push({ kind: 'clock', fromUs, toUs, errorUs });
-      if ('driftPpm' in fault) effects.push({ kind: 'skew', fromUs: toUs, toUs: never, errorUs });
-    } else if (tookEffect()) effects.push({ kind: fault.kind, fromUs, toUs });
-    return hosts.flatMap((host) => {
-      const users = fault.kind === 'dns' ? [] : this.#usersOf(this.#world.machine(host));
-      const places = [{ machine: host }, ...users.map(({ id }) => ({ machine: id, peer: host }))];
-      return places.flatMap((place) =>
-        effects
-          .flatMap((effect) => ('peer' in place && 'offsetUs' in fault ? asSteps(effect) : effect))
-          .map((effect) => ({ ...place, ...effect })),
-      );
-    });
+  /** A gateway that crashes loses its connections to its databases. */
+  #disconnections(machine: string, atUs: number): Hindrance[] {
+    const { layout } = this;
+    return layout
+      .calleesOf(machine)
+      .filter((peer) => layout.isDatabase(peer))
+      .map((peer) => ({
+        kind: layout.keepsLocksOnReset(peer) ? 'outage' : 'reset',
+        machine,
+        peer,
+        fromUs: atUs,
+        toUs: atUs,
+      }));
   }
 
-  #usersOf(machine: Machine): Machine[] {
-    return [...(this.#users.get(machine) ?? [])];
+  #usersOf(machine: Machine): string[] {
+    return [...(this.#users.get(machine) ?? [])].map(({ id }) => id);
   }
 }
 
@@ -218,12 +227,6 @@ function changed(since: Map<Machine, number>, machine: Machine, isTrue: boolean,
   else if (sinceUs === undefined) since.set(machine, nowUs);
   return isTrue ? undefined : sinceUs;
 }
-
-/** A store whose clock is wrong by a constant only hinders its users when that clock jumps. */
-const asSteps = (offset: Omit<Hindrance, 'machine'>) =>
-  [offset.fromUs, offset.toUs].flatMap((atUs) =>
-    atUs === never ? [] : { ...offset, fromUs: atUs, toUs: atUs },
-  );
 
 /** The same hindrance for each of two machines. */
 const between = (kind: Hindrance['kind'], left: Machine, right: Machine, fromUs: number, toUs: number) => [

@@ -1,0 +1,85 @@
+/** Learns from the scenario and the traffic of a run which machines a lock depends on, and what each of them can lose. */
+import type { PeriodUs } from '../../check/availability.ts';
+import { countWhile, getOrCreate } from '../../check/collections.ts';
+import type { LockLayout, RedisWrite } from '../../check/index.ts';
+import { replicaSetsOf } from '../scenario/cluster.ts';
+import type { Scenario } from '../scenario/index.ts';
+import { type DatabaseSpec, entriesOf } from '../scenario/machines/spec.ts';
+import type { Accesses } from '../world/programs/accesses.ts';
+import type { Storage } from '../world/spec.ts';
+
+export class ObservedLayout implements LockLayout {
+  readonly writes: RedisWrite[] = [];
+  readonly #databases: ReadonlyMap<string, DatabaseSpec>;
+  readonly #replicaSets: readonly (readonly string[])[];
+  /** By machine and peer: when either has sent something to the other, in order. */
+  readonly #contactsUs = new Map<string, Map<string, number[]>>();
+  readonly #callees = new Map<string, Set<string>>();
+
+  constructor({ machines }: Pick<Scenario, 'machines'>, accesses: Accesses) {
+    this.#databases = new Map(entriesOf(machines, 'service'));
+    this.#replicaSets = replicaSetsOf(machines);
+    if ([...this.#databases.values()].every(({ service }) => service !== 'redis')) return;
+    accesses.isFollowing = true;
+    accesses.subscribe(({ store, host: machine, remote, writes, atUs, error }) => {
+      if (store !== 'redis' || error !== undefined) return;
+      for (const place of writes)
+        this.writes.push({ machine, store: remote!.server, key: place.slice(place.indexOf('/') + 1), atUs });
+    });
+  }
+
+  noteConnection(from: string, to: string): void {
+    getOrCreate(this.#callees, from, () => new Set()).add(to);
+  }
+
+  noteMessage(from: string, to: string, atUs: number): void {
+    const contactsOf = (machine: string) =>
+      getOrCreate(this.#contactsUs, machine, () => new Map<string, number[]>());
+    getOrCreate(contactsOf(from), to, () => []).push(atUs);
+    getOrCreate(contactsOf(to), from, () => []).push(atUs);
+  }
+
+  calleesOf(machine: string): string[] {
+    return [...(this.#callees.get(machine) ?? [])];
+  }
+
+  haveTalked(machine: string, peer: string, { fromUs, toUs }: PeriodUs): boolean {
+    const timesUs = this.#contactsUs.get(machine)?.get(peer) ?? [];
+    const firstUs = timesUs[countWhile(timesUs, (atUs) => atUs < fromUs)];
+    return firstUs !== undefined && firstUs <= toUs;
+  }
+
+  isDatabase(machine: string): boolean {
+    return this.#databases.has(machine);
+  }
+
+  replicasOf(machine: string): readonly string[] {
+    return this.#replicaSets.find((set) => set.includes(machine)) ?? [machine];
+  }
+
+  /** Whether a database has an asynchronous replica, or is one. A failover may lose the latest writes. */
+  mayFailOver(machine: string): boolean {
+    return [...this.#databases].some(
+      ([name, { replicaOf }]) => replicaOf !== undefined && [name, replicaOf].includes(machine),
+    );
+  }
+
+  /** Whether the locks on a machine outlive their connections, as keys of Redis do. The advisory locks of Postgres do not. */
+  keepsLocksOnReset(machine: string): boolean {
+    return this.#databases.get(machine)?.service === 'redis' && !this.mayFailOver(machine);
+  }
+
+  /** Whether a database still has all its locks after a crash that does this to its disk. */
+  keepsLocksOnCrash(machine: string, storage: Storage): boolean {
+    const { appendonly, appendfsync } = this.#databases.get(machine)!.settings;
+    const isOnDisk = storage === 'keep' || (storage !== 'wipe' && appendfsync === 'always');
+    return this.keepsLocksOnReset(machine) && appendonly === 'yes' && isOnDisk;
+  }
+
+  /** Whether the locks that a program serves are also kept elsewhere: in a database, or by a majority of its replicas. */
+  isDispensable(machine: string): boolean {
+    return (
+      this.replicasOf(machine).length > 2 || this.calleesOf(machine).some((callee) => this.isDatabase(callee))
+    );
+  }
+}
