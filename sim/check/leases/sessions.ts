@@ -8,16 +8,16 @@ import type { LockHold, LockLog, RedisWrite } from './holds.ts';
  */
 export function leaseStartUs(hold: LockHold, grantedUs: number, log: LockLog): number {
   const { hasSession, leaseUs = 0 } = log.terms;
-  // An older renewal does not count, since a session that has expired must not be granted a lock.
-  const renewalsUs = renewalsOf(hold.machine, log)
-    .map(({ atUs }) => atUs)
-    .filter((atUs) => atUs <= grantedUs && atUs >= grantedUs - leaseUs);
+  // A session that is never renewed again has been given up once its lease is over.
+  const renewalsUs = sessionsOf(hold.machine, log)
+    .filter((renewals) => renewals.at(-1)!.atUs >= grantedUs - leaseUs)
+    .flatMap((renewals) => renewals.findLast(({ atUs }) => atUs <= grantedUs)?.atUs ?? []);
   if (renewalsUs.length > 0) return Math.max(...renewalsUs);
   return hasSession ? grantedUs - leaseUs : grantedUs;
 }
 
-/** The writes to keys that belong to one of several machines, and that it keeps writing even while it has no lock. */
-function renewalsOf(machine: string, { layout, holds, terms }: LockLog): RedisWrite[] {
+/** The writes to each key that belongs to one of several machines, and that it keeps writing even while it has no lock. */
+function sessionsOf(machine: string, { layout, holds, terms }: LockLog): RedisWrite[][] {
   const isOwn = (write: RedisWrite) => write.machine === machine;
   const isDuringHold = ({ atUs }: RedisWrite) =>
     holds.some(
@@ -29,6 +29,5 @@ function renewalsOf(machine: string, { layout, holds, terms }: LockLog): RedisWr
   if (layout.writes.every(isOwn)) return [];
   return [...groupBy(layout.writes, ({ key }) => key).values()]
     .filter((writes) => writes.every(isOwn) && writes.at(-1)!.atUs - writes[0]!.atUs >= terms.marginUs)
-    .filter((writes) => !writes.every(isDuringHold))
-    .flat();
+    .filter((writes) => !writes.every(isDuringHold));
 }

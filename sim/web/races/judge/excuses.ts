@@ -10,6 +10,11 @@
 import { answerOf, isServerFailure, isThrottled } from '../../../check/index.ts';
 import { isMap } from '../../../check/plain.ts';
 import { changedBy, intersect, readBy, writtenBy } from '../../../engine/world/programs/footprints.ts';
+import {
+  areQuorumReads,
+  machineOf,
+  machinesChangedLike,
+} from '../../../engine/world/programs/replicated-data.ts';
 import type { Call } from '../observation.ts';
 import { behaviourOf, callsOf, hasFault, hasSucceeded } from '../observation.ts';
 import type { ExcuseName } from '../results.ts';
@@ -29,6 +34,7 @@ import type { Control } from './controls.ts';
 import { goneAfterWaiting, rejectedByTime, rejectionsIn } from './controls.ts';
 import type { AnswerDifference, ComparisonEvidence, DataDifference, SerialDifference } from './difference.ts';
 import { callsAt, changeOf, isQueried, isSurplus } from './difference.ts';
+import { scalarsIn } from './noise.ts';
 import { removesOnlyOnce } from './pops.ts';
 import { isHarmless } from './second-success.ts';
 
@@ -317,6 +323,13 @@ export const excuseTable: readonly (Excuse | Exclusion)[] = [
         observed.after.text === '',
     ),
   },
+  // A member of a quorum store has missed a write. The controls are the reads of the same object, whose answers are compared as usual.
+  // `recovery/read-back.ts` does the same for end states.
+  {
+    name: 'lagging',
+    basis: 'control run',
+    covers: ofLeftovers(isBehindQuorumReads),
+  },
   // Leftover data that may only record an attempt. The controls are the survey's requests, none of which has queried it.
   {
     name: 'unread',
@@ -370,6 +383,15 @@ export const excuseTable: readonly (Excuse | Exclusion)[] = [
 
 /** The rows that are asked about differences. */
 export const allExcuses: readonly Excuse[] = excuseTable.filter((row) => 'covers' in row);
+
+/** Whether data is on one of several machines that a write usually changes alike, and that reads of the same object ask together. */
+function isBehindQuorumReads(difference: DataDifference, { seen, orders }: ComparisonEvidence): boolean {
+  const usual = orders.find(({ order }) => order.length > 0)?.samples[0];
+  if (usual === undefined || !hasFault(seen)) return false;
+  const names = scalarsIn(callsOf(usual).map(({ sent, captured }) => [sent, captured]));
+  const reads = usual.probes.filter(({ sent }) => scalarsIn(sent).some((name) => names.includes(name)));
+  return areQuorumReads(reads, machinesChangedLike(machineOf(changeOf(difference).place), usual.changes));
+}
 
 /** Unless the consistency is strict, a read with several statements may see a part of a write that it overlaps. */
 function seesPartOfWrite(

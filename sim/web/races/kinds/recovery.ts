@@ -8,6 +8,7 @@ import { distinctBy, groupBy } from '../../../check/collections.ts';
 import { replicaSetsOf } from '../../../engine/scenario/cluster.ts';
 import type { Interruption } from '../../../engine/scenario/interruption.ts';
 import { map, nameOf, text, whole } from '../../../engine/scenario/notation/values.ts';
+import { usedAmong } from '../../../engine/world/programs/replicated-data.ts';
 import type { StepFault } from '../../end-states.ts';
 import { endVerdicts, passes, stepFaultKinds, stepFaultMoments } from '../../end-states.ts';
 import { serialEquivalenceCheck } from '../../evidence.ts';
@@ -18,7 +19,6 @@ import { clientMove, microseconds } from '../move-notation.ts';
 import { duplicateOf, Moves } from '../moves.ts';
 import type { WorkEnding } from '../recovery/findings.ts';
 import { causeOf, violationOf } from '../recovery/findings.ts';
-import { usedAmong } from '../recovery/read-back.ts';
 import { awaitTime } from '../recovery/rest.ts';
 import { studyOf } from '../recovery/study.ts';
 import { timelineOf } from '../recovery/timeline.ts';
@@ -142,24 +142,17 @@ export function recoveryOf(
   const { profiler, moves } = survey;
   const variant = variantNameOf([...meeting.state, ...meeting.round], profiler.profiles, moves);
   const { state, round, probes } = subjectOf(meeting, profiler).subject;
-  const footprintOf = (f: string) => profiler.profiles.get(f)?.situations[0]?.call.footprint;
   // Keep only reads that show the request's effect without using a store. The stores are inspected directly, so other reads add nothing.
   const reads = probes.filter(
     ({ f }) =>
-      footprintOf(f)?.every(({ store }) => store === 'call') &&
+      profiler.profiles.get(f)?.situations[0]?.call.footprint.every(({ store }) => store === 'call') &&
       profiler.profiles.get(round[0]!.f)!.shownBy.includes(f),
   );
-  const written = replicaSetsOf(profiler.system.scenario.machines).filter(
-    (replicas) => usedAmong(replicas, meeting.situations[0]!.call.footprint).length > 1,
-  );
-  const readBack = moves
-    .probes([...state.flat(), ...round], round, true)
-    .filter(({ f }) => usedAmong(written.flat(), footprintOf(f) ?? []).length > 0);
   const experiment: RecoveryExperiment = {
     kind: 'recovery',
     state,
     round,
-    probes: readBack,
+    probes: readBackOf(meeting, survey),
     settleUs: 0,
     faults: [],
     ...(variant && { variant }),
@@ -170,6 +163,19 @@ export function recoveryOf(
     ({ verdict }, { system }) => !system.lacksModel || verdict === 'endless' || verdict === 'closed',
     new Map(variants.map((move) => [move, recoveryOf({ ...meeting, round: [move] }, survey)])),
   );
+}
+
+/** If a request writes to several replicas: the reads that use them, also with the ids that it returns. */
+export function readBackOf(
+  { state, round, situations }: Meeting,
+  { profiler, moves }: SurveyResult,
+): ClientMove[] {
+  const replicas = replicaSetsOf(profiler.system.scenario.machines)
+    .filter((set) => usedAmong(set, situations[0]!.call.footprint).length > 1)
+    .flat();
+  const usesReplicas = ({ f }: ClientMove) =>
+    profiler.profiles.get(f)?.situations.some(({ call }) => usedAmong(replicas, call.footprint).length > 0);
+  return moves.probes([...state, ...round], round, true).filter(usesReplicas);
 }
 
 export const findsEndStates = ({ subject }: AgendaItem): boolean => subject.kind === recovery.name;

@@ -7,6 +7,7 @@ import { distinctBy, getOrCreate, groupBy } from '../../../check/collections.ts'
 import { answerOf } from '../../../check/index.ts';
 import { replicaSetsOf } from '../../../engine/scenario/cluster.ts';
 import type { Change } from '../../../engine/world/programs/changes.ts';
+import { areQuorumReads } from '../../../engine/world/programs/replicated-data.ts';
 import { noSuccess, passes } from '../../end-states.ts';
 import type { ClientMove } from '../experiment.ts';
 import { unscheduled } from '../experiment.ts';
@@ -28,7 +29,7 @@ import { leaseUsOn, watchIdle } from './idle.ts';
 import type { WorkState } from './lens.ts';
 import { Lens, lastArrival, outlineOf } from './lens.ts';
 import { Masks } from './masks.ts';
-import { fitsAnswer, isQuorumRead, isTelling, missesWork, missingCopies, type Reading } from './read-back.ts';
+import { fitsAnswer, isTelling, missesWork, missingCopies, type Reading } from './read-back.ts';
 import { awaitRest, ignoredRepetitionsMax } from './rest.ts';
 import type { WorkStep } from './steps.ts';
 import { changedIn, generalPlace, isActivity, isInBackground, isVisible, nameKeyOf } from './steps.ts';
@@ -366,7 +367,7 @@ export class Study {
   /** Whether a state would be complete if the lagging members of a quorum had their copies. */
   #onlyLacksCopies(state: WorkState, references: ReferenceStates, readings: readonly Reading[]): boolean {
     const copies = this.#replicaSets
-      .filter((replicas) => isQuorumRead(readings, replicas))
+      .filter((replicas) => areQuorumReads(readings, replicas))
       .flatMap((replicas) => missingCopies(state, references.complete[0], replicas));
     const { verdict } = judgeState({ ...state, effects: [...state.effects, ...copies] }, references, false);
     if (verdict === 'complete') for (const { place } of copies) this.lens.omit('lagging', place);
