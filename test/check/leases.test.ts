@@ -3,6 +3,7 @@ import { describe, expect, test } from 'vitest';
 import {
   type Hindrance,
   type LockHold,
+  type LockLayout,
   type LockLog,
   leasesKept,
   type Operation,
@@ -46,6 +47,26 @@ const logOf = (
   hasStore,
   holds,
   hindrances: () => hindrances,
+  layout: {
+    writes: [],
+    calleesOf: () => [],
+    haveTalked: () => true,
+    isDatabase: (machine) => machine.startsWith('db'),
+    replicasOf: (machine) => [machine],
+  },
+  faultBehind: () => undefined,
+});
+
+const withLayout = (log: LockLog, layout: Partial<LockLayout>): LockLog => ({
+  ...log,
+  layout: { ...log.layout, ...layout },
+});
+
+const write = (machine: string, store: string, key: string, ms: number) => ({
+  machine,
+  store,
+  key,
+  atUs: 1000 * ms,
 });
 
 /** The kinds of the violations, or else the verdict. */
@@ -180,6 +201,83 @@ describe('two holders', () => {
 
   test('are no error once the first has only gone on for the sake of the check', () => {
     expect(judged(logOf([hold(1, 1000, 4000, { doneUs: 2_000_000 }), hold(2, 3000, 3100)]))).toBe('passed');
+  });
+});
+
+describe('the fault that excuses a lost lease', () => {
+  const overlapping = [hold(1, 11_000, 12_600), hold(2, 12_100, 12_900)];
+  const judgedWith = (
+    hindrances: Hindrance[],
+    lease: number,
+    layout: Partial<LockLayout> = {},
+    options = {},
+  ) => judged(withLayout(logOf(overlapping, hindrances, { lease, ...options }), layout));
+  const during = (kind: Hindrance['kind'], peer?: string, machine = 'w1') =>
+    at(kind, machine, 11_200, 12_000, { peer, ...(kind === 'clock' && { errorUs: 60_000_000 }) });
+
+  test('is no crash of a store that is still down', () => {
+    expect(judgedWith([during('crash', 'db')], 5000)).toBe('passed');
+    expect(judgedWith([{ ...during('crash', 'db'), toUs: Infinity }], 5000)).toBe('two holders');
+  });
+
+  test('is no crash of a store that has never heard of the lease', () => {
+    expect(judgedWith([during('crash', 'db')], 5000, { haveTalked: () => false })).toBe('two holders');
+  });
+
+  test('is only the outage of a store that keeps its data once the lease can have run out', () => {
+    expect([1000, 5000].map((lease) => judgedWith([during('outage', 'db')], lease))).toEqual([
+      'passed',
+      'two holders',
+    ]);
+  });
+
+  test.each([
+    ['the clock of the store', during('clock', 'db', 'g1'), 'passed'],
+    ['a pause of its gateway', during('stall', undefined, 'g1'), 'passed'],
+    ["the clock of its rival's gateway", during('clock', undefined, 'g2'), 'passed'],
+    ['a pause of another gateway', during('stall', undefined, 'g2'), 'two holders'],
+    ['a late message for another client', during('delay', 'w3', 'g1'), 'two holders'],
+    ['a broken connection between replicas', during('reset', 'g2', 'g1'), 'two holders'],
+  ])('behind a gateway: %s', (_, hindrance, expected) => {
+    const callees: Record<string, string[]> = { w1: ['g1'], w2: ['g2'], g1: ['db', 'g2'], g2: ['db'] };
+    const replicasOf = (machine: string) => (machine.startsWith('g') ? ['g1', 'g2'] : [machine]);
+    expect(judgedWith([hindrance], 1000, { calleesOf: (machine) => callees[machine]!, replicasOf })).toBe(
+      expected,
+    );
+  });
+
+  const stores = ['db1', 'db2', 'db3'];
+  const unanimous = stores.map((store) => write('w1', store, 'a', 10_999));
+  const contested = [write('w2', 'db1', 'a', 10_990), ...unanimous];
+  const sharded = stores.map((store) => write('w1', store, `key of ${store}`, 10_999));
+
+  test.each([
+    ['one that is down', [during('outage', 'db3'), during('delay', 'db3')], contested, 'two holders'],
+    ['two that are down', [during('outage', 'db2'), during('outage', 'db3')], unanimous, 'passed'],
+    ['one that forgets what all have granted', [during('crash', 'db3')], unanimous, 'two holders'],
+    ['one that expires what all have granted', [during('clock', 'db3')], unanimous, 'two holders'],
+    ['one that forgets what two may have granted', [during('crash', 'db3')], contested, 'passed'],
+    ['one that expires what two may have granted', [during('clock', 'db3')], contested, 'passed'],
+    ['a shard that is down', [during('outage', 'db3')], sharded, 'passed'],
+  ])('with three stores: %s', (_, hindrances, writes, expected) => {
+    expect(judgedWith(hindrances, 1000, { writes })).toBe(expected);
+  });
+
+  test('is counted from the last renewal of a session', () => {
+    const renewedAt = (key: string, ...timesMs: number[]) => {
+      const writes = [write('w2', 'db', 'a', 0), ...timesMs.map((ms) => write('w1', 'db', key, ms))];
+      return judgedWith([during('stall')], 5000, { writes });
+    };
+    expect(renewedAt('session', 3000, 7000)).toBe('passed');
+    expect(renewedAt('session', 7000, 10_000)).toBe('two holders');
+    expect(renewedAt('a', 3000, 7000)).toBe('two holders');
+    expect(renewedAt('abandoned', 1000, 2000)).toBe('two holders');
+    expect(renewedAt('written once', 7000)).toBe('two holders');
+  });
+
+  test('is still needed if the scenario declares a session', () => {
+    expect(judgedWith([during('stall')], 5000, {}, { session: true })).toBe('passed');
+    expect(judgedWith([], 5000, {}, { session: true })).toBe('two holders');
   });
 });
 

@@ -2,19 +2,31 @@
 import { expect, test } from 'vitest';
 import { LockRecorder } from '../../../sim/engine/locks/recorder.ts';
 import type { Subscriber } from '../../../sim/engine/world/observers.ts';
+import { Accesses } from '../../../sim/engine/world/programs/accesses.ts';
 
-function recording() {
+/** @param started the faults */
+function recording(database: object = { service: 'postgres' }, started: object[] = []) {
   const [worker, db] = [
     { id: 'w1', up: true, stalled: false },
     { id: 'db', up: true, stalled: false, database: {} },
   ] as const;
   let subscriber!: Required<Subscriber<object>>;
   const subscribe = (given: typeof subscriber) => (subscriber = given);
-  const world = { nowUs: 0, machines: [worker, db], observers: { subscribe } };
+  const world = {
+    nowUs: 0,
+    machines: [worker, db],
+    observers: { subscribe },
+    programs: { accesses: new Accesses() },
+    machine: () => db,
+  };
   const network = { latency: { dist: 'constant', valueUs: 1000 } };
-  const scenario = { machines: {}, workload: { options: {} }, network };
+  const scenario = {
+    machines: { db: { kind: 'service', settings: {}, ...database } },
+    workload: { options: {} },
+    network,
+  };
   const recorder = new LockRecorder(
-    ...([scenario, world, { started: [] }] as unknown as ConstructorParameters<typeof LockRecorder>),
+    ...([scenario, world, { started }] as unknown as ConstructorParameters<typeof LockRecorder>),
   );
   const at = (ms: number) => {
     world.nowUs = 1000 * ms;
@@ -30,6 +42,7 @@ function recording() {
     reset: (ms: number) => at(ms).transit('broken', 0, 0, 1, 1),
     change: (ms: number, id: string, state: object) =>
       at(ms).turn(Object.assign(id === 'db' ? db : worker, state)),
+    recorder,
     ofWorker: () => recorder.hindrances().filter(({ machine }) => machine === 'w1'),
   };
 }
@@ -53,16 +66,54 @@ test('a stall has the time of the last message that arrived during it', () => {
   ]);
 });
 
-test('the crash of a database lasts until its client sends it something again', () => {
+test('the outage of a database lasts until its client sends it something again', () => {
   const { request, reply, reset, change, ofWorker } = recording();
   request(0);
   reply(1);
   change(100, 'db', { up: false });
   change(200, 'db', { up: true });
-  expect(ofWorker()).toMatchObject([{ kind: 'crash', toUs: Number.POSITIVE_INFINITY }]);
+  expect(ofWorker()).toMatchObject([
+    { kind: 'crash', toUs: 200_000 },
+    { kind: 'outage', toUs: Infinity },
+  ]);
   request(500);
   reset(501);
-  expect(ofWorker()).toMatchObject([{ kind: 'crash', fromUs: 100_000, toUs: 500_000 }, { kind: 'reset' }]);
+  expect(ofWorker()).toMatchObject([
+    { kind: 'crash' },
+    { kind: 'outage', fromUs: 100_000, toUs: 500_000 },
+    { kind: 'reset' },
+  ]);
+});
+
+test.each([
+  [{}, 'keep', true],
+  [{ appendonly: 'yes' }, 'keep', false],
+  [{ appendonly: 'yes' }, 'lose-all', true],
+  [{ appendonly: 'yes', appendfsync: 'always' }, 'lose-all', false],
+  [{ appendonly: 'yes', appendfsync: 'always' }, 'wipe', true],
+])('Redis with %o and the storage %s may forget its locks: %s', (settings, lastCrash, expected) => {
+  const { request, change, ofWorker } = recording({ service: 'redis', settings });
+  request(0);
+  change(100, 'db', { up: false, lastCrash });
+  change(200, 'db', { up: true });
+  expect(ofWorker().some(({ kind }) => kind === 'crash')).toBe(expected);
+});
+
+test('a broken connection does not end a lock in Redis', () => {
+  const { request, reset, ofWorker } = recording({ service: 'redis' });
+  request(0);
+  reset(1);
+  expect(ofWorker()).toMatchObject([{ kind: 'outage' }]);
+});
+
+test('the clock of a store only hinders its users when it jumps forward', () => {
+  const line = { fault: { kind: 'clock', offsetUs: -5000 }, atUs: 100 };
+  const { request, ofWorker, recorder } = recording(undefined, [
+    { line, hosts: ['db'], down: [], endedUs: 900 },
+  ]);
+  request(0);
+  expect(ofWorker()).toMatchObject([{ kind: 'clock', fromUs: 900, toUs: 900 }]);
+  expect(recorder.faultBehind(ofWorker()[0]!)).toMatch(/clock.*db/);
 });
 
 test('the reply of a database that has crashed is late if it still arrives, and no excuse if it never does', () => {

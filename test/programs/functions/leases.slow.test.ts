@@ -83,6 +83,17 @@ test.each([
   expect(kindsIn(await sweep('none', scripted(fault, { lease: '1s' })))).toEqual([]);
 });
 
+test('a fault behind a gateway excuses a lost lease, and is named', async () => {
+  const w = { run: fixture('lease'), count: 2 };
+  const machines = { backend: fixture('lease-store'), store: fixture('lease-gateway'), w };
+  const fault = { at: '1990ms', clock: { targets: ['backend'], offset: '5s' } };
+  const { outcomes } = await sweep('none', { ...scripted(fault, { lease: '1s' }), machines });
+  expect(outcomes[0]).toMatchObject({
+    verdict: 'passed',
+    figures: { 'lost leases: a wrong clock on backend': 1 },
+  });
+});
+
 test('the check mutual-exclusion accepts no excuse', async () => {
   const { verdict } = await sweep('none', { ...scripted(paused), checks: ['mutual-exclusion'] });
   expect(verdict).toBe('failed');
@@ -111,12 +122,13 @@ test('a pass says what it has accepted, and what it has not checked', () => {
     } as unknown as Result);
   const all = {
     'lost leases': 2,
+    'lost leases: a pause of w1': 2,
     'holds that can be told': 1,
     'holds with a token': 1,
     'processes with several clients': 1,
   };
   expect(linesOf(0, all)).toEqual([]);
-  expect(linesOf(1000, all)).toEqual([expect.stringMatching(/^accepted: 2 /)]);
+  expect(linesOf(1000, all)).toEqual([expect.stringMatching(/^accepted: 2 .*a pause of w1/)]);
   expect(linesOf(1000, {})).toEqual([
     expect.stringMatching(/^not checked: .*two holders.*lost.*in one process.*fencingToken/),
   ]);

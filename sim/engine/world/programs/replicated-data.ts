@@ -23,12 +23,12 @@ export function areQuorumReads(
   return counts.some((count) => count > 1) && !counts.includes(1);
 }
 
-/** The machines that have made the same changes as a given one, including itself. Empty if it has made none. */
+/** The machines that have changed the same rows, keys and files as a given one, including itself. Empty if it has changed nothing. */
 export function machinesChangedLike(machine: string, changes: readonly Change[]): string[] {
   const changesOn = (host: string) =>
     changes
       .filter(({ place }) => machineOf(place) === host)
-      .map(({ place, after }) => JSON.stringify([withoutMachine(place), after]))
+      .map(({ place, key }) => JSON.stringify([withoutMachine(place), key]))
       .sort()
       .join();
   return [...new Set(changes.map(({ place }) => machineOf(place)))].filter(

@@ -165,7 +165,7 @@ export const excuseTable: readonly (Excuse | Exclusion)[] = [
   {
     name: 'error',
     basis: 'control run',
-    covers: ofAnswer((call, _, { seen }) => !hasSucceeded(call) && hasFault(seen)),
+    covers: followsFromError,
   },
   {
     name: 'soft-refusal',
@@ -383,6 +383,14 @@ export const excuseTable: readonly (Excuse | Exclusion)[] = [
 
 /** The rows that are asked about differences. */
 export const allExcuses: readonly Excuse[] = excuseTable.filter((row) => 'covers' in row);
+
+/** Whether an answer is an error after a fault, or that of a read which needs an id from the request that has failed. */
+function followsFromError(difference: SerialDifference, { seen, serial }: ComparisonEvidence): boolean {
+  if (difference.part === 'data' || !hasFault(seen)) return false;
+  const [call, other] = callsAt(difference, seen, serial);
+  if (difference.part === 'answers') return !hasSucceeded(call);
+  return Boolean(call.isUnsent || other?.isUnsent) && !callsOf(seen).some(hasSucceeded);
+}
 
 /** Whether data is on one of several machines that a write usually changes alike, and that reads of the same object ask together. */
 function isBehindQuorumReads(difference: DataDifference, { seen, orders }: ComparisonEvidence): boolean {

@@ -17,11 +17,22 @@ const isSame = (left?: WorkEffect, right?: WorkEffect) =>
 /** Whether a read usually shows the work. */
 export const isTelling = ({ usual, before }: Reading): boolean => !isSame(usual, before);
 
-export const missesWork = ({ seen, before }: Reading): boolean => isSame(seen, before);
+const missesWork = ({ seen, before }: Reading): boolean => isSame(seen, before);
 
 /** A write that has failed may or may not take effect. */
 export const fitsAnswer = (reading: Reading, { told }: WorkState): boolean =>
   isSame(reading.seen, reading.usual) || (told[0] !== success && missesWork(reading));
+
+/** Judges an acknowledged write whose stored data is as usual, but which the reads do not show as usual. */
+export function asReadBack(state: WorkState, usual: WorkState, readings: readonly Reading[]) {
+  const shown = (when: 'seen' | 'usual') => readings.flatMap((reading) => reading[when] ?? []);
+  return {
+    state: { ...state, effects: [...state.effects, ...shown('seen')] },
+    usual: { ...usual, effects: [...usual.effects, ...shown('usual')] },
+    verdict: readings.some(missesWork) ? 'lost' : 'open',
+    telling: shown('usual'),
+  } as const;
+}
 
 /** The usual effects that a state lacks on one replica, but has on another of the same set. */
 export function missingCopies(state: WorkState, usual: WorkState, replicas: readonly string[]): WorkEffect[] {

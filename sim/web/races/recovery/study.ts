@@ -29,7 +29,7 @@ import { leaseUsOn, watchIdle } from './idle.ts';
 import type { WorkState } from './lens.ts';
 import { Lens, lastArrival, outlineOf } from './lens.ts';
 import { Masks } from './masks.ts';
-import { fitsAnswer, isTelling, missesWork, missingCopies, type Reading } from './read-back.ts';
+import { asReadBack, fitsAnswer, isTelling, missingCopies, type Reading } from './read-back.ts';
 import { awaitRest, ignoredRepetitionsMax } from './rest.ts';
 import type { WorkStep } from './steps.ts';
 import { changedIn, generalPlace, isActivity, isInBackground, isVisible, nameKeyOf } from './steps.ts';
@@ -349,11 +349,12 @@ export class Study {
       return { ...common, verdict: 'complete', telling: [] };
     if (['partial', 'lost'].includes(judged.verdict) && this.#onlyLeavesDrafts(work, references))
       return { ...common, ...judged, verdict: 'open', hasDrafts: true };
-    const unread = isReadable ? [] : readings.filter(missesWork).flatMap(({ usual }) => usual ?? []);
-    const absent = judged.verdict === 'complete' ? [...this.lens.unqueuedIn(work), ...unread] : [];
-    if (absent.length === 0) return { ...common, ...judged };
-    const usual = { ...common.usual, effects: [...common.usual.effects, ...absent] };
-    return { ...common, usual, verdict: hasSucceeded(first) ? 'lost' : 'partial', telling: absent };
+    if (judged.verdict === 'complete' && !isReadable && hasSucceeded(first))
+      return { ...common, ...asReadBack(state, common.usual, readings) };
+    const unqueued = judged.verdict === 'complete' ? this.lens.unqueuedIn(work) : [];
+    if (unqueued.length === 0) return { ...common, ...judged };
+    const usual = { ...common.usual, effects: [...common.usual.effects, ...unqueued] };
+    return { ...common, usual, verdict: hasSucceeded(first) ? 'lost' : 'partial', telling: unqueued };
   }
 
   /** The reads of replicas that usually show the work. */
