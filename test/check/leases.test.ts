@@ -220,8 +220,10 @@ describe('the fault that excuses a lost lease', () => {
     expect(judgedWith([{ ...during('crash', 'db'), toUs: Infinity }], 5000)).toBe('two holders');
   });
 
-  test('is no crash of a store that has never heard of the lease', () => {
-    expect(judgedWith([during('crash', 'db')], 5000, { haveTalked: () => false })).toBe('two holders');
+  test('is no crash of a store that is only contacted afterwards', () => {
+    expect(
+      judgedWith([during('crash', 'db')], 5000, { haveTalked: (_, __, { toUs }) => toUs >= 11_200_000 }),
+    ).toBe('two holders');
   });
 
   test('is only the outage of a store that keeps its data once the lease can have run out', () => {

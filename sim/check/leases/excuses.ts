@@ -108,12 +108,15 @@ export class Excuses {
     const period = { fromUs: Math.min(startUs, hold.askedUs), toUs: atUs };
     this.#quorum ??= quorumOf(this.#log);
     const [{ layout }, stores] = [this.#log, this.#quorum];
-    // A peer has no part in a lease unless it has heard of it. But what is stuck on the way there may hold up a later request.
-    const isInvolved = ({ kind, machine, peer }: Hindrance) =>
-      peer === undefined ||
-      kind === 'delay' ||
-      stores.includes(peer) ||
-      layout.haveTalked(machine, peer, period);
+    const isInvolved = (hindrance: Hindrance) => {
+      const { kind, machine, peer } = hindrance;
+      // What is stuck on the way to any peer may hold up a later request.
+      if (peer === undefined || kind === 'delay' || stores.includes(peer)) return true;
+      // A peer has no part in a lease unless it has heard of it, and an attempt to reconnect does not show that.
+      const toUs =
+        endsLease(hindrance) || kind === 'outage' ? Math.max(hold.fromUs, hindrance.fromUs - 1) : atUs;
+      return layout.haveTalked(machine, peer, { fromUs: period.fromUs, toUs });
+    };
     const reached = this.#reach
       .of(hold, period)
       .filter((each) => touches(each, startUs, atUs) && isInvolved(each));

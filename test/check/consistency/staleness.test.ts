@@ -9,8 +9,8 @@ import { evidenceOf, violationOf } from '../violations.ts';
 // A column of a timeline is a virtual millisecond.
 const judged = (
   picture: string,
-  { versions = 1, withinUs = 0, initial = null }: Partial<StalenessOptions> = {},
-) => boundedStaleness(timeline(picture), { versions, withinUs, initial });
+  { versions = 1, withinUs = 0, initial = null, mayMiss = false }: Partial<StalenessOptions> = {},
+) => boundedStaleness(timeline(picture), { versions, withinUs, initial, mayMiss });
 
 /** The number of newer versions that a read missed, or else the rule or verdict. */
 function missed(picture: string, options?: Partial<StalenessOptions>): number | string {
@@ -36,6 +36,11 @@ c2:                       [get x -> 1]`;
   test('within a time, it may miss newer values', () => {
     expect(missed(oneBehind, { withinUs: 4000 })).toBe('passed');
     expect(missed(oneBehind, { withinUs: 3999 })).toBe(1);
+  });
+  test('a cache may miss, but must sometimes hit, and never with an old value', () => {
+    const afterMiss = (value: string) =>
+      missed(`c1: [put x 1] [put x 2] [get x -> null] [get x -> ${value}]`, { mayMiss: true });
+    expect(['2', '1', 'null'].map(afterMiss)).toEqual(['passed', 1, 'inconclusive']);
   });
   test('a read during a write may return the old value or the new one', () => {
     const during = (value: string) => `

@@ -42,7 +42,7 @@ test.each([
   expect(outcomes[0]!.violations.map(({ cause }) => cause!.kind)).toEqual(expected);
 });
 
-test('a sweep reads back what replicas only keep in their memory', async () => {
-  const { findings } = await sweepOf({ ...storeWith(2, 1, 'memory'), nemesis: { faults: ['packet'] } });
+test('a sweep finds quorums that do not meet, even if the replicas only use their memory', async () => {
+  const { findings } = await sweepOf({ ...storeWith(1, 2, 'memory'), nemesis: { faults: ['packet'] } });
   expect(findings.map(({ title }) => title)).toEqual([expect.stringMatching(/lost work.*GET \/notes/)]);
 });
