@@ -5,8 +5,10 @@
 
 import { z } from 'zod';
 import { distinctBy, groupBy } from '../../../check/collections.ts';
+import { replicaSetsOf } from '../../../engine/scenario/cluster.ts';
 import type { Interruption } from '../../../engine/scenario/interruption.ts';
 import { map, nameOf, text, whole } from '../../../engine/scenario/notation/values.ts';
+import { usedAmong } from '../../../engine/world/programs/replicated-data.ts';
 import type { StepFault } from '../../end-states.ts';
 import { endVerdicts, passes, stepFaultKinds, stepFaultMoments } from '../../end-states.ts';
 import { serialEquivalenceCheck } from '../../evidence.ts';
@@ -150,7 +152,7 @@ export function recoveryOf(
     kind: 'recovery',
     state,
     round,
-    probes: [],
+    probes: readBackOf(meeting, survey),
     settleUs: 0,
     faults: [],
     ...(variant && { variant }),
@@ -161,6 +163,19 @@ export function recoveryOf(
     ({ verdict }, { system }) => !system.lacksModel || verdict === 'endless' || verdict === 'closed',
     new Map(variants.map((move) => [move, recoveryOf({ ...meeting, round: [move] }, survey)])),
   );
+}
+
+/** If a request writes to several replicas: the reads that use them, also with the ids that it returns. */
+export function readBackOf(
+  { state, round, situations }: Meeting,
+  { profiler, moves }: SurveyResult,
+): ClientMove[] {
+  const replicas = replicaSetsOf(profiler.system.scenario.machines)
+    .filter((set) => usedAmong(set, situations[0]!.call.footprint).length > 1)
+    .flat();
+  const usesReplicas = ({ f }: ClientMove) =>
+    profiler.profiles.get(f)?.situations.some(({ call }) => usedAmong(replicas, call.footprint).length > 0);
+  return moves.probes([...state, ...round], round, true).filter(usesReplicas);
 }
 
 export const findsEndStates = ({ subject }: AgendaItem): boolean => subject.kind === recovery.name;
