@@ -23,6 +23,7 @@ import {
   simulate,
   type Workload,
 } from '../../sim/engine/index.ts';
+import { workloadDriver } from '../../sim/engine/run/drivers/workload.ts';
 import { inTime, type Stage } from '../../sim/engine/scenario/catalogue/obligation.ts';
 import { makePump } from '../../sim/sandbox/guards/pump.ts';
 
@@ -158,7 +159,10 @@ export function parsed(file: object, ailment = healthy) {
 export async function runOf(ailment: Ailment, file: object, seed = '1', change: Partial<Scenario> = {}) {
   const parsing = parsed(file, ailment);
   if (!parsing.ok) throw new Error(JSON.stringify(parsing.problems));
+  // The store keeps its state outside the world. Naming the driver saves it from a run that measures its start.
+  const driver = parsing.scenario.workload.script === undefined ? workloadDriver : undefined;
   return simulate({ ...parsing.scenario, ...change }, seed, parsing.catalogue, await makePump(), {
+    driver,
     record: 'full',
   });
 }
