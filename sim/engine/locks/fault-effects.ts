@@ -15,9 +15,9 @@ export function unmeasuredEffectsOf(
   nowUs: number,
   usersOf: (host: string) => readonly string[],
 ): Hindrance[] {
-  const spread = (own: readonly Effect[], ofUsers = own) =>
+  const spread = (ofHost: readonly Effect[], ofUsers = ofHost) =>
     hosts.flatMap((host) => [
-      ...own.map((effect) => ({ machine: host, ...effect })),
+      ...ofHost.map((effect) => ({ machine: host, ...effect })),
       ...usersOf(host).flatMap((machine) => ofUsers.map((effect) => ({ machine, peer: host, ...effect }))),
     ]);
   if (fault.kind === 'disk' && tookEffect()) return spread([{ kind: 'disk', fromUs, toUs }]);

@@ -7,7 +7,8 @@ import { effectKeyOf, type WorkEffect, without } from './effects.ts';
 import type { WorkState } from './lens.ts';
 
 /** What a read shows after some work, after the same work without a fault, and without any work. Undefined if it has not succeeded. */
-export interface Reading extends Readonly<Record<'seen' | 'usual' | 'before', WorkEffect | undefined>> {
+export interface ReplicaReading
+  extends Readonly<Record<'seen' | 'usual' | 'before', WorkEffect | undefined>> {
   readonly footprint: Footprint;
 }
 
@@ -15,16 +16,16 @@ const isSame = (left?: WorkEffect, right?: WorkEffect) =>
   (left && effectKeyOf(left)) === (right && effectKeyOf(right));
 
 /** Whether a read usually shows the work. */
-export const isTelling = ({ usual, before }: Reading): boolean => !isSame(usual, before);
+export const isTelling = ({ usual, before }: ReplicaReading): boolean => !isSame(usual, before);
 
-const missesWork = ({ seen, before }: Reading): boolean => isSame(seen, before);
+const missesWork = ({ seen, before }: ReplicaReading): boolean => isSame(seen, before);
 
 /** A write that has failed may or may not take effect. */
-export const fitsAnswer = (reading: Reading, { told }: WorkState): boolean =>
+export const fitsAnswer = (reading: ReplicaReading, { told }: WorkState): boolean =>
   isSame(reading.seen, reading.usual) || (told[0] !== success && missesWork(reading));
 
 /** Judges an acknowledged write whose stored data is as usual, but which the reads do not show as usual. */
-export function asReadBack(state: WorkState, usual: WorkState, readings: readonly Reading[]) {
+export function asReadBack(state: WorkState, usual: WorkState, readings: readonly ReplicaReading[]) {
   const shown = (when: 'seen' | 'usual') => readings.flatMap((reading) => reading[when] ?? []);
   return {
     state: { ...state, effects: [...state.effects, ...shown('seen')] },

@@ -29,7 +29,7 @@ import { leaseUsOn, watchIdle } from './idle.ts';
 import type { WorkState } from './lens.ts';
 import { Lens, lastArrival, outlineOf } from './lens.ts';
 import { Masks } from './masks.ts';
-import { asReadBack, fitsAnswer, isTelling, missingCopies, type Reading } from './read-back.ts';
+import { asReadBack, fitsAnswer, isTelling, missingCopies, type ReplicaReading } from './read-back.ts';
 import { awaitRest, ignoredRepetitionsMax } from './rest.ts';
 import type { WorkStep } from './steps.ts';
 import { changedIn, generalPlace, isActivity, isInBackground, isVisible, nameKeyOf } from './steps.ts';
@@ -358,7 +358,7 @@ export class Study {
   }
 
   /** The reads of replicas that usually show the work. */
-  #readingsOf(work: WorkSoFar): Reading[] {
+  #readingsOf(work: WorkSoFar): ReplicaReading[] {
     const [seen, usual, before] = [work, this.usual, this.#nothing].map((each) => this.lens.readBackIn(each));
     return (this.usual.readBack ?? [])
       .map(({ footprint }, at) => ({ seen: seen![at], usual: usual![at], before: before![at], footprint }))
@@ -366,7 +366,11 @@ export class Study {
   }
 
   /** Whether a state would be complete if the lagging members of a quorum had their copies. */
-  #onlyLacksCopies(state: WorkState, references: ReferenceStates, readings: readonly Reading[]): boolean {
+  #onlyLacksCopies(
+    state: WorkState,
+    references: ReferenceStates,
+    readings: readonly ReplicaReading[],
+  ): boolean {
     const copies = this.#replicaSets
       .filter((replicas) => areQuorumReads(readings, replicas))
       .flatMap((replicas) => missingCopies(state, references.complete[0], replicas));
