@@ -336,6 +336,7 @@ const layers: readonly Layer[] = [
     mayImport: [
       'sim/check/availability.ts',
       'sim/check/collections.ts',
+      'sim/check/leases/holds.ts',
       'sim/check/names/nearest.ts',
       'sim/check/outages.ts',
       'sim/check/plain.ts',

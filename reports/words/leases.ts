@@ -1,5 +1,5 @@
 /** Findings about locks in words, and what the check `lease` has accepted or left out. */
-import { lostToFigure } from '../../sim/check/index.ts';
+import { lostToFigure } from '../../sim/check/leases/holds.ts';
 import type { Cause, Finding, Violation } from '../../sim/engine/index.ts';
 import { counted } from '../numbers.ts';
 import type { Result } from '../result.ts';

@@ -128,10 +128,11 @@ export {
   type LockHold,
   type LockLayout,
   type LockLog,
+  lostToFigure,
   type RedisWrite,
   termsOf,
 } from './leases/holds.ts';
-export { leasesKept, lostLeases, lostToFigure } from './leases/leases.ts';
+export { leasesKept, lostLeases } from './leases/leases.ts';
 export { isGoingOn, isLong, shouldGoOn } from './leases/overtime.ts';
 export { isFreedOnlyByExpiry, orphanedLocks } from './leases/stuck.ts';
 export { linearizable } from './linearizable/linearizable.ts';

@@ -116,6 +116,9 @@ export interface LockLog {
   faultBehind(hindrance: Hindrance): string | undefined;
 }
 
+/** The prefix of the figures that count the lost leases for each fault. */
+export const lostToFigure = 'lost leases: ';
+
 const second = 1_000_000;
 
 /**

@@ -75,9 +75,6 @@ interface LostLease {
   readonly isOfSession: boolean;
 }
 
-/** The prefix of the figures that count the lost leases for each fault. */
-export const lostToFigure = 'lost leases: ';
-
 /** The leases of a run that faults have cost their holders, in order. */
 export const lostLeases = (log: LockLog, history: History, endUs: number): LostLease[] =>
   new Judge(log, history, endUs).losses();
