@@ -23,7 +23,7 @@ const progress = ({ ttl, acquireTimeout }: ClientOptions, restartMs = 0): Promis
 /** The promises of a lock with fencing tokens. */
 export const fencedPromises = (options: ClientOptions): Promises => ({
   checks: [...exclusionChecks(options), 'fencing', 'fencing-tokens', 'tokens-unique', progress(options)],
-  notPromised: limitations.drift,
+  notPromised: { ...limitations.outages, ...limitations.drift },
 });
 
 const unfencedPromises = (options: NodeOptions): Promises => ({

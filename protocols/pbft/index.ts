@@ -24,7 +24,14 @@ export function pbftWith(replaced: Partial<Rules>) {
       'Fault Tolerance, OSDI 1999, §4; Practical Byzantine Fault Tolerance and Proactive Recovery, ACM TOCS 20(4), 2002, §4.',
     promises: {
       checks: ['linearizable', 'state-machine-safety', 'progress'],
-      faults: [{ kind: 'byzantine', weight: 5 }, 'partition', 'packet', 'kill', 'pause', 'clock'],
+      faults: [
+        { kind: 'byzantine', weight: 5, variants: ['under-a-third'] },
+        'partition',
+        'packet',
+        'kill',
+        'pause',
+        'clock',
+      ],
       notPromised: {
         'surviving a third or more of the servers being Byzantine':
           'faults: [{ at: 1s, byzantine: { targets: majority } }]',

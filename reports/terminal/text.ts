@@ -28,7 +28,7 @@ import { gradingText } from '../words/maelstrom.ts';
 import { omissionLines, unusedIgnoreLines } from '../words/omissions.ts';
 import { outageLines } from '../words/outages.ts';
 import { progressLines } from '../words/progress.ts';
-import { knownBugLines } from '../words/promises.ts';
+import { knownBugLines, notPromisedLines } from '../words/promises.ts';
 import { idleFaultText, reasonText, undeliveredText } from '../words/reasons.ts';
 import { shownLines } from '../words/shown.ts';
 import { localhostLines, thinPassLines } from '../words/treatment.ts';
@@ -103,6 +103,7 @@ function passed(result: Result, style: Style): string {
   return lines(
     `${style.palette.good('✓')} ${summary(result, style, shown.length === 0)}`,
     ...shown.map((line) => indented(line, style, style.palette.faint)),
+    ...(shown.length === 0 ? [] : notPromisedLines(sweep)).map((line) => indented(line, style)),
     ...(shown.length === 0 ? [] : thinPassLines(result)).map((line) =>
       indented(line, style, style.palette.doubt),
     ),

@@ -2,7 +2,9 @@
 import type { Sweep } from '../../sim/engine/index.ts';
 
 export const notPromisedLines = ({ notPromised = {} }: Pick<Sweep, 'notPromised'>): string[] =>
-  Object.entries(notPromised).map(([what, line]) => `not promised: ${what}; to see why, write ${line}`);
+  Object.entries(notPromised).map(
+    ([what, line]) => `not promised: ${what}; a full sweep with ${line} shows why`,
+  );
 
 export const knownBugLines = ({ knownBugs = [], verdict }: Sweep): string[] =>
   knownBugs.map(({ protocol, about, scenario }) =>

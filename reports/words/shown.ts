@@ -10,7 +10,6 @@ import { assumedText } from './assumptions.ts';
 import { checkedText } from './checked.ts';
 import { offerLines } from './facts.ts';
 import { listed } from './faults.ts';
-import { notPromisedLines } from './promises.ts';
 import { serviceReasons } from './treatment.ts';
 
 /** What happens in production, whether or not a scenario asks for it. */
@@ -42,7 +41,7 @@ export function shownLines({ scenario, sweep }: Result): string[] {
     'never sent': (sweep.unsentOperations ?? []).join(', '),
   };
   const labelled = Object.entries(lines).flatMap(([label, text]) => (text === '' ? [] : `${label}: ${text}`));
-  return [...labelled, ...notPromisedLines(sweep), ...offerLines(sweep)];
+  return [...labelled, ...offerLines(sweep)];
 }
 
 function undirectedText(outcomes: readonly Outcome[]): string {

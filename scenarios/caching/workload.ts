@@ -17,6 +17,7 @@ export const cache = defineWorkload({
     'get',
     ...inUse({ set: puts, delete: deletes, invalidateAll: invalidations }),
   ],
+  model: 'kv',
   options: {
     gets: weight(8, 'get'),
     puts: weight(2, 'put'),

@@ -19,7 +19,7 @@ export const knownBad = [
     'zoo/raft-reads-unconfirmed',
     'A Raft leader that answers reads without confirming that it still leads (§8, thesis §6.4).',
     raftWith({ leadershipConfirmed: () => true }),
-    { faults: ['partition', 'pause'] },
+    { options: { attemptTimeout: 60, checkQuorum: false } },
   ),
   variant(
     'zoo/raft-acknowledges-unsynced',

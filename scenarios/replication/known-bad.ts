@@ -129,6 +129,7 @@ export const knownBadLeaderless = [
         attemptTimeout: 70,
         readRepair: false,
       },
+      faults: ['partition', 'kill'],
     },
   ),
   variant(

@@ -1,4 +1,4 @@
-/** Correct protocols pass, in runs that do enough to prove something. */
+/** Correct protocols pass, in runs that do enough to prove something. `shipped.slow.test.ts` runs a few of their seeds. */
 import { describe, expect, test } from 'vitest';
 import { isOpen } from '../../sim/engine/scenario/open.ts';
 import { seedsOf } from '../../sim/engine/search/seeds.ts';
@@ -10,19 +10,14 @@ const withManyKeys = 'replication/cap-ages';
 /** Invariants that leadership, or a lock, passed from one holder to another. */
 const turnovers = ['leader-replaced', 'lock-passed-on', 'leader-replaced'];
 
-describe.each(correct.map((loaded, at) => [loaded.name, loaded, at] as const))('%s', (_, loaded, at) => {
-  /** In a sample, the scenarios take turns with the strategies. */
-  const from = isLong ? 1 : 1 + (at % 8);
-
+describe.runIf(isLong).each(correct.map((loaded) => [loaded.name, loaded] as const))('%s', (_, loaded) => {
   test(`passes ${seeds} seeds and those pinned, with enough operations, concurrency and faults at the median`, async () => {
     const { medians, sometimes, outcomes, verdict, reasons } = await sweepOver(
       loaded,
-      seedsOf({ kind: 'range', from, to: from + seeds - 1 }, loaded.scenario),
+      seedsOf({ kind: 'range', from: 1, to: seeds }, loaded.scenario),
     );
     const alarms = outcomes.filter((outcome) => outcome.verdict === 'failed');
     expect(alarms.map(({ seed, violations }) => `seed ${seed}: ${violations[0]?.message}`)).toEqual([]);
-    // A few seeds prove nothing else.
-    if (!isLong) return;
     expect({ verdict, reasons }).toEqual({ verdict: 'passed', reasons: [] });
     // Short runs are small on purpose. Their verdict already requires `atLeast` and every coverage point.
     if (isOpen(loaded.scenario, 'duration')) return;

@@ -3,8 +3,10 @@ import { describe, expect, test } from 'vitest';
 import { parse } from 'yaml';
 import type { JsonReport } from '../../reports/formats/json.ts';
 import { catalogue } from '../../scenarios/catalogue.ts';
+import { type Protocol, parseScenario } from '../../sim/engine/index.ts';
 import { byDefault, promisesOf } from '../../sim/engine/scenario/promises.ts';
 import { effortDefault } from '../../sim/engine/search/effort.ts';
+import { runGuarded } from '../../sim/sandbox/harness/guarded.ts';
 import { skerryIn, workplace } from '../cli/skerry.ts';
 import { isRelease } from '../release.ts';
 import { bugsOutOfReach } from './out-of-reach.ts';
@@ -25,7 +27,11 @@ async function sweepOf(scenario: object, ...options: readonly string[]) {
   ];
   const { out } = await skerryIn(folder, [...words, ...options], { effort: effortDefault });
   const { sweeps, results }: JsonReport = JSON.parse(out);
-  return { ...sweeps[0]!, violations: results.flatMap(({ violations }) => violations) };
+  return {
+    ...sweeps[0]!,
+    violations: results.flatMap(({ violations }) => violations),
+    seed: results.find(({ verdict }) => verdict === 'failed')?.seed,
+  };
 }
 
 const textOf = async (scenario: string, ...options: readonly string[]) =>
@@ -49,7 +55,7 @@ test.each([
 
 test('a pass says what the protocol does not promise', async () => {
   expect(await textOf('protocol: replication/multi-primary', '--seeds', '2')).toContain(
-    'not promised: linearizability; to see why, write checks: [linearizable]',
+    'not promised: linearizability; a full sweep with checks: [linearizable] shows why',
   );
 });
 
@@ -104,10 +110,32 @@ describe.runIf(isRelease)('with the default effort', () => {
     expect((await sweepOf({ protocol, ...parse(line) })).verdict).toBe('failed');
   });
 
-  test.each(knownBad.filter(({ name }) => !bugsOutOfReach.includes(name)))(
-    '$name fails',
-    async ({ name }) => {
-      expect((await sweepOf({ protocol: name })).verdict).toBe('failed');
-    },
-  );
+  const found = knownBad.filter(({ name }) => !bugsOutOfReach.includes(name));
+
+  test.each(found)('$name fails, in a seed that its correct twin passes', async (protocol) => {
+    const { verdict, seed } = await sweepOf({ protocol: protocol.name });
+    expect(verdict).toBe('failed');
+    expect(await violationsOfTwin(protocol, seed!)).toEqual([]);
+  });
+
+  test('that is at least nine in ten of the known-bad protocols', () => {
+    process.stdout.write(
+      `${found.length} of ${knownBad.length} known-bad protocols must fail from one line\n`,
+    );
+    expect(found.length / knownBad.length).toBeGreaterThanOrEqual(0.9);
+  });
 });
+
+/** Runs the correct programs with the settings of a known-bad variant. Protocols that are wrong in their very design have no twin. */
+async function violationsOfTwin(variant: Protocol, seed: string) {
+  const { roles, clients } = correct.find(({ guarantee }) => guarantee === variant.guarantee) ?? {};
+  if (roles === undefined || clients === undefined || roles === variant.roles) return [];
+  const twin = { ...variant, roles, clients };
+  const withTwin = {
+    ...catalogue,
+    protocols: new Map([[twin.name, twin]]),
+    builtInProtocols: new Set([twin]),
+  };
+  const parsed = parseScenario(`protocol: ${twin.name}`, { file: 'a.yaml', catalogue: withTwin });
+  return parsed.ok ? (await runGuarded(parsed.scenario, seed, withTwin)).violations : parsed.problems;
+}

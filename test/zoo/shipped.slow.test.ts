@@ -11,6 +11,15 @@ const names = (await builtInScenarios())
   .filter((name) => !name.startsWith('packages/'));
 
 test.each(names)('%s', async (name) => {
-  const { code, out, error } = await skerry('run', name, '--seeds', '1', '--bail', '--no-shrink');
+  // The scenarios take turns with the strategies.
+  const seed = 1 + (names.indexOf(name) % 8);
+  const { code, out, error } = await skerry(
+    'run',
+    name,
+    '--seeds',
+    `${seed}..${seed}`,
+    '--bail',
+    '--no-shrink',
+  );
   expect(code, out + error).toBe(0);
 });

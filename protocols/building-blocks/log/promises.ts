@@ -20,7 +20,11 @@ export const logChecks = [
  */
 export function mapPromises(level: string, others: readonly PromisedCheck[]): Promises {
   const rest = [...logChecks, ...others, 'progress'];
-  if (level === 'strong') return { checks: ['linearizable', ...rest], notPromised: limitations.lostDisks };
+  if (level === 'strong')
+    return {
+      checks: ['linearizable', ...rest],
+      notPromised: { ...limitations.outages, ...limitations.lostDisks },
+    };
   const sessions = level === 'causal' ? ['read-your-writes', 'monotonic-reads', 'causal'] : [];
   return {
     // These checks must be able to tell which write a read has returned.

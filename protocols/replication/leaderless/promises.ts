@@ -94,5 +94,13 @@ export function leaderlessConflict(
         hint: 'remove one of them',
       };
   }
+  for (const [long, short] of [
+    ['tombstoneGrace', 'requestTimeout'],
+    ['attemptTimeout', 'callTimeout'],
+  ] as const) {
+    if (options[long] >= 2 * options[short]) continue;
+    const hint = `write ${long}: ${asDuration(3 * options[short])}, or shorten ${short}`;
+    return { options: [long, short], message: `${long} must be at least twice as long as ${short}`, hint };
+  }
   return tooManyCopies('replicas', replicas, node);
 }

@@ -19,7 +19,7 @@ export function primaryPromises(given: PrimarySecondaryOptions): Promises {
   return options.mode === 'asynchronous'
     ? {
         checks: [
-          { convergence: { settle: asDuration(20 * options.failoverTimeout) } },
+          { 'followers-catch-up': { within: asDuration(10 * options.failoverTimeout) } },
           ...leadershipChecks,
           fencedEpochs,
           'replicated-stays',

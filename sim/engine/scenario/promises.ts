@@ -84,14 +84,18 @@ export function promisesIn(scenario: Scenario, catalogue: Entries): Promises {
   return part === undefined ? {} : promisesOf(part);
 }
 
+/** Whether all protocols can work with these options and numbers of machines. */
+export const isPossible = (scenario: Configuration, catalogue: Entries): boolean =>
+  !configuredParts(scenario, catalogue).some(conflictIn);
+
 /**
- * Whether the protocols still work, and promise the same checks, with other options or numbers of machines. Seeds and shrinking make no
+ * Whether the protocols still work, and promise and assume the same, with other options or numbers of machines. Seeds and shrinking make no
  * other changes, since a failure would then say nothing about the system that the scenario describes.
  */
 export function keepsPromises(scenario: Configuration, changed: Configuration, catalogue: Entries): boolean {
-  const checksOf = (parts: readonly Part[]) => String(parts.map(promisesOf).flatMap(checkNamesIn));
-  const parts = configuredParts(changed, catalogue);
-  return !parts.some(conflictIn) && checksOf(parts) === checksOf(configuredParts(scenario, catalogue));
+  const termsOf = (each: Configuration) =>
+    JSON.stringify(configuredParts(each, catalogue).map((part) => [promisesOf(part), assumptionsOf(part)]));
+  return isPossible(changed, catalogue) && termsOf(changed) === termsOf(scenario);
 }
 
 /** A protocol of a scenario that is wrong by design. */

@@ -3,6 +3,7 @@
 import type { Outcome } from '../run/outcome.ts';
 import { isBuiltIn } from '../scenario/catalogue/catalogue.ts';
 import { described, type FactDescription, lackOf } from '../scenario/catalogue/facts.ts';
+import { promisesIn } from '../scenario/promises.ts';
 import { checksIn } from '../scenario/standby-checks.ts';
 import type { Searchable } from './method.ts';
 import type { SweepReason, UnusedCheck } from './sweep-result.ts';
@@ -29,7 +30,7 @@ export function unusedChecks(
   });
 }
 
-/** The operations that a system may lack, and that no run had although the scenario gives them a weight. */
+/** The operations that a system may lack, and that no run had although the scenario has not turned them off. */
 export function unsentOperations(
   { scenario, catalogue }: Searchable,
   outcomes: readonly Outcome[],
@@ -38,7 +39,10 @@ export function unsentOperations(
   const sent = new Set(outcomes.flatMap(({ exercised }) => Object.keys(exercised?.kinds ?? {})));
   const weights = Object.entries(catalogue.workloads.get(type)?.weights ?? {});
   if (script !== undefined || sent.size === 0) return [];
-  return weights.flatMap(([f, option]) => (options[option] === 0 || sent.has(f) ? [] : f));
+  const { operations } = promisesIn(scenario, catalogue);
+  const isUnwanted = (f: string, option: string) =>
+    options[option] === 0 && (operations?.includes(f) ?? true);
+  return weights.flatMap(([f, option]) => (sent.has(f) || isUnwanted(f, option) ? [] : f));
 }
 
 /** The optional checks that have got their facts, and still had nothing to judge in any run. Those facts are probably reported wrongly. */

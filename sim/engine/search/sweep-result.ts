@@ -45,7 +45,7 @@ export interface Sweep {
   readonly availability?: SweepAvailability;
   /** The default checks that were left out, because the facts that they need were not reported. */
   readonly unusedChecks?: readonly UnusedCheck[];
-  /** The operations that have a weight and that no client has sent, usually because the system has no method for them. */
+  /** The operations of the workload that no client has sent, usually because the system does not support them. */
   readonly unsentOperations?: readonly string[];
   /** What the protocol does not promise, each with the line of a scenario that shows why. */
   readonly notPromised?: Readonly<Record<string, string>>;

@@ -83,6 +83,7 @@ describe("a user's promises", () => {
   test.each([
     [{ checks: ['linearisable'] }, 'linearizable'],
     [{ checks: ['siblings-kept'] }, 'cannot check the operations'],
+    [{ checks: [] }, 'checks'],
     [{ check: [] }, 'checks'],
     [{ workload: { type: 'lock' } }, 'needs a lock client'],
     [{ workload: { putz: 1 } }, 'puts'],
@@ -145,6 +146,8 @@ describe('impossible settings', () => {
     ['replication/primary-secondary', 'options: { acknowledgements: 1, mode: asynchronous }', 'remove it'],
     ['replication/cap', 'options: { availableMin: 4 }', 'write nodes: 4'],
     ['replication/cap', 'options: { conflict: siblings }', 'strategy: ap'],
+    ['replication/primary-secondary', 'vary: { options.acknowledgements: [2] }', 'list the checks'],
+    ['replication/leaderless', 'options: { tombstoneGrace: 1s }', 'write tombstoneGrace: 6000ms'],
     ['raft', 'options: { maxAge: 1s }', 'consistency: eventual'],
     ['caching', 'options: { copies: 4 }', 'write nodes: 4'],
     ['shards', 'options: { replicas: 5 }', 'write nodes: 5'],

@@ -122,11 +122,15 @@ describe('a running store', () => {
     },
   );
 
-  simulate('the last node is not removed', { ...stage, nodes: 1 }, async (world) => {
-    await world.client().put('x', 1);
-    await expect(change(world, 'remove', 'n1')).rejects.toThrow();
-    expect(await world.client().get('x')).toBe(1);
-  });
+  simulate(
+    'the last node is not removed',
+    { ...stage, nodes: 1, options: { replicas: 1 } },
+    async (world) => {
+      await world.client().put('x', 1);
+      await expect(change(world, 'remove', 'n1')).rejects.toThrow();
+      expect(await world.client().get('x')).toBe(1);
+    },
+  );
 });
 
 test('over TCP, two of four nodes are replaced by the others and lost', { timeout: 30_000 }, async () => {

@@ -22,12 +22,12 @@ import { formatDuration, formatOdds, rounded } from '../../scenario/notation/uni
 import { workloadOf } from '../../scenario/notation/workload-model.ts';
 import { writeDistribution, writeReorder } from '../../scenario/notation/write-values.ts';
 import { isOpen } from '../../scenario/open.ts';
-import { keepsPromises } from '../../scenario/promises.ts';
+import { isPossible, keepsPromises } from '../../scenario/promises.ts';
 import type { Changes, Scenario, TemporarySetting } from '../../scenario/scenario.ts';
 import { medianUs } from '../../world/distribution.ts';
 import { allowsFault } from '../../world/faults/permissions.ts';
 import type { Distribution } from '../../world/spec.ts';
-import { type ChosenSetting, createSetting } from './chosen.ts';
+import { type ChosenSetting, createSetting, withSettings } from './chosen.ts';
 import { commonTimeoutsUs, mayBeSlow, rateOf, stopAfter, timeoutUsMax } from './slow.ts';
 import { knownTimeouts, type Timescales, weightedTimeouts } from './timescales.ts';
 
@@ -102,7 +102,8 @@ class Draws {
     const quarters = this.#choices.below(5, 'vary');
     for (const { path, alternatives = [] } of this.#scenario.varied!) {
       const picked = this.#pickSometimes(`vary ${path}`, quarters, alternatives);
-      if (picked !== undefined) this.#settings.push(createSetting(path, picked.value, picked.changes));
+      if (picked !== undefined && isPossible(this.#with(picked.changes), this.#options.catalogue))
+        this.#settings.push(createSetting(path, picked.value, picked.changes));
     }
     return this.#settings;
   }
@@ -409,11 +410,12 @@ class Draws {
 
   #isSound(changes: Changes): boolean {
     if (changes.nodes === undefined && changes.options === undefined) return true;
-    const changed = [...this.#settings, { changes }].reduce(
-      (all, next) => merged(all, next.changes),
-      this.#scenario,
-    );
-    return keepsPromises(this.#scenario, changed, this.#options.catalogue);
+    return keepsPromises(this.#scenario, this.#with(changes), this.#options.catalogue);
+  }
+
+  /** The scenario with the settings so far, and these changes. */
+  #with(changes: Changes): Scenario {
+    return merged(withSettings(this.#scenario, this.#settings), changes);
   }
 
   #setTemporarily(path: TemporarySetting, written: unknown, changes: Changes): void {

@@ -12,7 +12,7 @@ export const byzantine = notation({
     'and some lists are empty. All targets always replace a given value in the same way, so their votes match their ' +
     'proposals. The programs on the targets are unaware of the changes. Only Byzantine fault-tolerant protocols, ' +
     'such as `pbft`, survive this fault, and only if it affects a limited number of machines over the whole run, so ' +
-    'list the targets by name. To make a machine withhold messages, add a one-way partition.',
+    'list the targets by name, or give the nemesis the variant `under-a-third`. To make a machine withhold messages, add a one-way partition.',
   examples: [
     '{ at: 2s, for: 3s, byzantine: { targets: leader } }',
     '{ at: 2s, for: 3s, byzantine: { targets: [n1], deceived: [n2], fields: [value] } }',

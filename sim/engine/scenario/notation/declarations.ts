@@ -20,7 +20,7 @@ import { map, optionValue } from './values.ts';
 const promises = map({
   workload: z.record(z.string(), optionValue).optional(),
   operations: z.array(z.string()).optional(),
-  checks: checkList.optional(),
+  checks: checkList.min(1).optional(),
   faults: faultList.optional(),
   notPromised: z.record(z.string(), z.string()).optional(),
 } satisfies Record<keyof Promises, z.ZodType>);

@@ -7,6 +7,7 @@ import { examplesFor, withCures } from '../hints/hints.ts';
 import { shortForm } from '../machines/spec.ts';
 import { variedSettings, withIncidents } from '../open.ts';
 import { type Issue, type Problem, type ProblemDetails, parsePath } from '../problem.ts';
+import { keepsPromises } from '../promises.ts';
 import type { Scenario } from '../scenario.ts';
 import { check, unknownKey } from './issues.ts';
 import { resolve } from './resolve.ts';
@@ -81,6 +82,12 @@ export function parseDraft(draft: Draft, options: Omit<ParseOptions, 'file'>): P
   return { ok: false, problems: distinctBy(problems).sort(byLocation) };
 }
 
+const changedPromise: ProblemDetails = {
+  code: 'conflict',
+  message: 'the protocol promises or assumes something else with this value',
+  hint: 'give it a scenario of its own, or list the checks that must hold for all values',
+};
+
 function checkAll(
   source: Source,
   catalogue: Catalogue,
@@ -117,7 +124,10 @@ function checkAll(
     const message = other.override(path, value);
     if (message !== undefined)
       return { scenario: undefined, issues: [{ path, code: 'invalid-path', message }] };
-    return checkAll(other, catalogue);
+    const result = checkAll(other, catalogue);
+    const isFair =
+      'checks' in root || !result.scenario || keepsPromises(resolved.scenario!, result.scenario, catalogue);
+    return isFair ? result : { scenario: undefined, issues: [{ path, ...changedPromise }] };
   });
   if (variations.issues.length > 0) return { scenario: undefined, issues: variations.issues };
   const varied = variedSettings(resolved.scenario, root, catalogue, variations.vary);

@@ -47,11 +47,6 @@ export function parseVariations(
         const message = 'the scenario already has this value';
         issues.push({ path: place, code: 'no-effect', message, hint: 'remove it' });
       }
-      if (checksOf(other.scenario) !== checksOf(scenario)) {
-        const message = 'the protocol promises something else with this value';
-        const hint = 'list the checks that must hold for all values, or give it a scenario of its own';
-        issues.push({ path: place, code: 'conflict', message, hint });
-      }
       for (const field of fields) {
         const before = variedBy.get(field) ?? key;
         variedBy.set(field, before);
@@ -65,5 +60,3 @@ export function parseVariations(
   });
   return { vary, issues };
 }
-
-const checksOf = ({ checks }: Scenario): string => String(checks.map(({ name }) => name));

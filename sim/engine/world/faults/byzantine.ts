@@ -2,13 +2,13 @@
 import type { Machine } from '../machines/machine.ts';
 import { Equivocation } from '../network/equivocation.ts';
 import type { FaultContext } from './context.ts';
+import { tolerableServers } from './context.ts';
 import { addTo, aimedAt, type FaultInjector } from './injector.ts';
 
 export const byzantine: FaultInjector<'byzantine'> = {
   inject(fault, context) {
     // A protocol that tolerates such machines counts them among those that may be down.
-    const chosen = context.targets(fault.targets);
-    const targets = context.withinBudget(context.options.midTurn ? withinThird(chosen, context) : chosen);
+    const targets = context.targetsToDown(fault.targets);
     if (targets.length === 0) return undefined;
     const { world, options } = context;
     const deceived = fault.deceived?.map((id) => world.machine(id)) ?? someOthers(targets, context);
@@ -30,18 +30,13 @@ export const byzantine: FaultInjector<'byzantine'> = {
 
   isDown: () => true,
 
-  draw: (_, targets) => ({ kind: 'byzantine', targets }),
-};
+  variants: [tolerableServers],
 
-/** Random faults corrupt fewer than a third of the servers in a whole run, since no protocol survives more (Pease, Shostak and Lamport, 1980). */
-function withinThird(chosen: readonly Machine[], { servers, world }: FaultContext): Machine[] {
-  const corrupted = servers.filter(({ index }) => world.network.path.wereByzantine.has(index));
-  const countMax = Math.max(1, Math.floor((servers.length - 1) / 3));
-  return [...new Set([...corrupted, ...chosen.filter((machine) => servers.includes(machine))])].slice(
-    0,
-    countMax,
-  );
-}
+  draw: (_, targets, __, { variants }) => ({
+    kind: 'byzantine',
+    targets: variants ? tolerableServers : targets,
+  }),
+};
 
 /** Half of the other servers, rounded up, and half of the clients. */
 function someOthers(targets: readonly Machine[], context: FaultContext): Machine[] {

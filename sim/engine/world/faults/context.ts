@@ -7,6 +7,9 @@ import type { Packet } from '../network/packet.ts';
 import type { DamageBudget, Targets } from '../spec.ts';
 import type { World } from '../world.ts';
 
+/** The target that is always the same servers, and fewer than a third. No protocol survives more Byzantine ones (Pease, Shostak and Lamport, 1980). */
+export const tolerableServers = 'under-a-third';
+
 /** A point within the turn of a machine. */
 export interface TurnPoint {
   readonly machine: Machine;
@@ -139,6 +142,8 @@ export class FaultContext {
         const next = this.servers[this.shared.nextInRing(size)];
         return next !== undefined && among.includes(next) ? [next] : [];
       }
+      case tolerableServers:
+        return this.servers.slice(0, Math.floor((size - 1) / 3));
       case 'one-client':
         return this.shuffled(this.clients).slice(0, 1);
       default:
