@@ -10,6 +10,7 @@ import { runGuarded } from '../../sim/sandbox/harness/guarded.ts';
 import { skerryIn, workplace } from '../cli/skerry.ts';
 import { isRelease } from '../release.ts';
 import { bugsOutOfReach } from './out-of-reach.ts';
+import { runBuiltIn } from '../scenarios/built-in.ts';
 
 const { folder, write, skerry } = workplace();
 const protocols = [...catalogue.protocols.values()];
@@ -131,11 +132,5 @@ async function violationsOfTwin(variant: Protocol, seed: string) {
   const { roles, clients } = correct.find(({ guarantee }) => guarantee === variant.guarantee) ?? {};
   if (roles === undefined || clients === undefined || roles === variant.roles) return [];
   const twin = { ...variant, roles, clients };
-  const withTwin = {
-    ...catalogue,
-    protocols: new Map([[twin.name, twin]]),
-    builtInProtocols: new Set([twin]),
-  };
-  const parsed = parseScenario(`protocol: ${twin.name}`, { file: 'a.yaml', catalogue: withTwin });
-  return parsed.ok ? (await runGuarded(parsed.scenario, seed, withTwin)).violations : parsed.problems;
+  return (await runBuiltIn(`protocol: ${twin.name}`, seed, twin)).violations;
 }

@@ -108,7 +108,7 @@ describe('built-in protocols', () => {
     ['replication/leaderless', 'sloppyQuorum: true', 'convergence', 'fresh-at-rest'],
     ['replication/leaderless', 'consistency: local-quorum, regions: 2', 'convergence', 'bounded-staleness'],
     ['replication/multi-primary', 'conflict: siblings', 'siblings-kept', 'convergence'],
-    ['replication/primary-secondary', 'mode: asynchronous', 'convergence', 'leader-completeness'],
+    ['replication/primary-secondary', 'mode: asynchronous', 'followers-catch-up', 'leader-completeness'],
     ['replication/cap', 'strategy: ap', 'convergence', 'linearizable'],
     ['raft', 'consistency: causal', 'causal', 'linearizable'],
     ['caching', 'invalidation: none', 'fresh-as-promised', 'feed-applied'],
