@@ -153,7 +153,7 @@ export const lock = defineWorkload({
       run: { noteLease, haveStopped },
     } = context;
     const { autoRenew, fair, limit, readers, ttlMax = 0 } = options;
-    if (fair && !locks.canBeFair) throw new TypeError(notFair);
+    if (fair && !locks.canBeFair) throw missingMethod(notFair);
     const isReader = limit > 0 || (readers > 0 && host.random.below(100, 'reader') < readers);
     const heldLocks = heldLocksOf(context);
     const habits: LockOptions = {
