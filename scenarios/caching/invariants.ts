@@ -30,8 +30,8 @@ const followsFeed = (state: unknown): boolean => feedPositionOf(state) !== undef
 
 const singleFlight = atMostOneInFlight(
   'single-flight',
-  'Only one client at a time loads a key.',
-  select(cacheView.of, ({ loading }) => loading),
+  'Only one client at a time loads a key, until the members change.',
+  select(cacheView.of, ({ loading, version }) => (version > 1 ? [] : loading)),
 );
 
 /** A cache that is ahead of the store misses the changes that reuse these numbers. Later writes usually hide that. */

@@ -1,3 +1,5 @@
+import type { Promises } from '../../protocols/promises.ts';
+import type { Protocol } from '../../protocols/protocol.ts';
 import { ignoresErrors, noChecksum } from './file-per-key.ts';
 import { heartbeatPrimary } from './heartbeat-primary.ts';
 import { impatient } from './impatient.ts';
@@ -11,18 +13,27 @@ import { retriesSync } from './retries-sync.ts';
 import { slowCas } from './slow-cas.ts';
 import { valueAhead } from './value-ahead.ts';
 
+/** A small store that one kind of fault breaks, as the scenario of that name in this folder shows. It is too simple for most others. */
+const brokenBy = (scenario: string, protocol: Protocol, promises: Promises): Protocol => ({
+  ...protocol,
+  promises: { checks: ['linearizable'], ...promises },
+  knownBug: { about: protocol.about, scenario: `faults/${scenario}` },
+});
+
+const operations = ['get', 'put', 'delete'];
+
 export const protocols = [
-  slowCas,
-  heartbeatPrimary,
-  valueAhead,
-  leaseCache,
-  memoryQuorum,
-  movedQuorum,
-  noSync,
-  retriesSync,
-  orderedWrites,
-  oneCopy,
-  impatient,
-  noChecksum,
-  ignoresErrors,
+  brokenBy('buggify', slowCas, { faults: ['slow'] }),
+  brokenBy('partition-halves', heartbeatPrimary, { faults: ['partition'] }),
+  brokenBy('packet-loss', valueAhead, { faults: ['packet'] }),
+  brokenBy('pause', leaseCache, { faults: ['pause', 'clock'], workload: { cas: 0 } }),
+  brokenBy('kill-keep', memoryQuorum, { faults: ['kill'], operations }),
+  brokenBy('members-replace', movedQuorum, { faults: ['members'], operations }),
+  brokenBy('kill-lose-all', noSync, { faults: ['kill'] }),
+  brokenBy('disk-io-error-sync', retriesSync, { faults: ['disk', 'kill'] }),
+  brokenBy('kill-torn', orderedWrites, { faults: ['kill'] }),
+  brokenBy('kill-wipe', oneCopy, { faults: ['kill'] }),
+  brokenBy('disk-slow', impatient, { faults: ['disk'] }),
+  brokenBy('disk-corrupt', noChecksum, { faults: ['disk'] }),
+  brokenBy('disk-io-error', ignoresErrors, { faults: ['disk'] }),
 ];

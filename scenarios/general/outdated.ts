@@ -1,4 +1,6 @@
 /** How much of what clients read was outdated, and how many acknowledged writes disappeared. */
+
+import { writtenBy } from '../../sim/check/consistency/registers.ts';
 import {
   failed,
   type History,
@@ -6,10 +8,11 @@ import {
   type Operation,
   passed,
   shownByOperations,
+  type Verdict,
 } from '../../sim/check/index.ts';
 import type { Check } from '../../sim/engine/index.ts';
 import { atRest } from './at-rest.ts';
-import { settleOption, withQuietReads } from './quiet-reads.ts';
+import { ofQuietReads, settleOption } from './quiet-reads.ts';
 
 /** A write whose outcome is unknown may take effect long after its client has given up. */
 const end = ({ type, return: position }: Operation): number =>
@@ -21,13 +24,13 @@ const isMissedBy = (read: Operation, returned: readonly Operation[]) => (write: 
 
 /** The writes of a value. Every value is written once, and nothing has to be written for null. */
 const writersOf = ({ output }: Operation, writes: readonly Operation[]): readonly Operation[] =>
-  writes.filter(({ f, value }) => (f === 'delete' ? null : value) === output);
+  writes.filter((write) => writtenBy(write)!.value === output);
 
 /** The successful reads of each key, with the acknowledged writes that they miss, in the order of their calls. */
 function readsIn(history: History): { readonly read: Operation; readonly missed: readonly Operation[] }[][] {
   return [...new Set(history.map((operation) => operation.key))].map((key) => {
     const part = history.filter((operation) => operation.key === key && operation.type !== 'fail');
-    const writes = part.filter(({ f }) => f === 'put' || f === 'delete');
+    const writes = part.filter((operation) => writtenBy(operation) !== undefined);
     const reads = part.filter(({ f, type }) => f === 'get' && type === 'ok');
     return reads
       .sort((left, right) => left.call - right.call)
@@ -76,19 +79,21 @@ export const writesKept: Check = {
   kind: 'history',
   options: { settle: { ...settleOption, default: 2000 } },
   fits: ({ name }) => name === 'kv' || name === 'versioned-kv',
-  judge({ history }, { settle }) {
-    const keys = readsIn(withQuietReads(history, ({ f }) => f === 'get', Number(settle)));
-    if (keys.every((reads) => reads.length === 0))
-      return inconclusive('no read succeeded after the last write');
-    for (const reads of keys) {
-      const { read, missed } = reads.at(-1) ?? {};
-      const [lost] = missed ?? [];
-      if (read === undefined || lost === undefined) continue;
-      const message =
-        `${read.client} read ${JSON.stringify(read.output)} from "${read.key}" at the end, but ${lost.client} had written ` +
-        `${JSON.stringify(lost.value)} after that value`;
-      return failed({ check: writesKept.name, message, ...shownByOperations([lost, read]) });
-    }
-    return passed;
-  },
+  ...ofQuietReads(({ f }) => f === 'get', lastWritesKept),
 };
+
+function lastWritesKept(history: History): Verdict {
+  const keys = readsIn(history);
+  if (keys.every((reads) => reads.length === 0))
+    return inconclusive('no read succeeded after the last write');
+  for (const reads of keys) {
+    const { read, missed } = reads.at(-1) ?? {};
+    const [lost] = missed ?? [];
+    if (read === undefined || lost === undefined) continue;
+    const message =
+      `${read.client} read ${JSON.stringify(read.output)} from "${read.key}" at the end, but ${lost.client} had written ` +
+      `${JSON.stringify(writtenBy(lost)!.value)} after that value`;
+    return failed({ check: writesKept.name, message, ...shownByOperations([lost, read]) });
+  }
+  return passed;
+}

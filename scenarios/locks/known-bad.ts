@@ -29,21 +29,29 @@ export const knownBad = [
         return grant;
       },
     }),
+    { options: { ttlMax: 1000 } },
   ),
   variant(
     'zoo/lock-counted-from-answer',
     'A lock on one server whose clients count the lease from the reply instead of the request.',
     singleServerLockWith({ leaseStartMs: (_, answeredMs) => answeredMs }),
+    { options: { ttl: 200, ttlMax: 200, callTimeout: 60 } },
   ),
   variant(
     'zoo/lock-serves-last-first',
     'A fair lock on one server that serves the client that came last.',
     singleServerLockWith({ firstWaiter: (queue) => queue.at(-1) }),
+    { workload: { fair: true }, checks: ['no-overtaking', 'progress'] },
   ),
   variant(
     'zoo/lock-loss-unreported',
     'A lock on one server whose holders are not informed when they lose it.',
     singleServerLockWith({ onLoss: () => {} }),
+    {
+      options: { ttl: 100, callTimeout: 40 },
+      workload: { using: true, autoRenew: true, hold: '130ms' },
+      checks: ['work-stops', 'progress'],
+    },
   ),
   variant(
     'zoo/lock-copied-later',
@@ -74,6 +82,7 @@ export const knownBad = [
         return isGone ? undefined : blockerOf(before, wish);
       },
     }),
+    { workload: { fair: true } },
   ),
   variant(
     'zoo/coordination-lock-without-fencing',
@@ -84,11 +93,13 @@ export const knownBad = [
     'zoo/redlock-by-wall-clock',
     'Redlock on servers whose keys expire by the wall clock, which may jump, as in Redis (Kleppmann 2016).',
     redlockWith({ now: (clock) => clock.now() }),
+    { faults: ['clock'], checks: ['mutual-exclusion'] },
   ),
   variant(
     'zoo/lock-forgets',
     'A lock on one server that saves its locks once a second, and grants new ones immediately after a restart.',
     singleServerLockWith({ restartDelayMs: () => 0 }),
+    { options: { persistence: 'every-second' } },
   ),
   variant(
     'zoo/redlock-forgets',

@@ -18,11 +18,16 @@ export const knownBad = [
     'zoo/shards-split-while-locked',
     'A sharded store that splits a shard although a transaction has locked keys of both parts, so that one of them misses the commit.',
     shardsWith({ splitWaits: false }),
+    { options: { keys: 'range' }, workload: { splits: 1, moves: 5 } },
   ),
   variant(
     'zoo/shards-without-sessions',
     'A sharded store whose shards move without their sessions, so that a repeated write takes effect twice.',
     shardsWith({ handedOver: (contents) => ({ ...contents, sessions: [] }) }),
+    {
+      options: { shards: 3, attemptTimeout: 80, groupTimeout: 120, lockTimeout: 50 },
+      workload: { moves: 5 },
+    },
   ),
   variant(
     'zoo/shards-decide-in-memory',
@@ -33,5 +38,9 @@ export const knownBad = [
         return wanted;
       },
     }),
+    {
+      options: { shards: 3, attemptTimeout: 80, groupTimeout: 120, lockTimeout: 50 },
+      workload: { moves: 5 },
+    },
   ),
 ];

@@ -5,6 +5,7 @@ import type { Violation } from '../../check/index.ts';
 import { Choices, type ChoicesOptions } from '../kernel/choices.ts';
 import { limitsDefault } from '../kernel/loop.ts';
 import { LockRecorder } from '../locks/recorder.ts';
+import { besideStandingErrors } from '../scenario/assumptions.ts';
 import type { Catalogue } from '../scenario/catalogue/catalogue.ts';
 import type { FinishedRun } from '../scenario/catalogue/content.ts';
 import { callsFunctions, isClusterOfPrograms, replicaGroupOf } from '../scenario/cluster.ts';
@@ -17,6 +18,7 @@ import { workloadOf } from '../scenario/notation/workload-model.ts';
 import { isOpen, withoutOpenSettings } from '../scenario/open.ts';
 import { isScripted } from '../scenario/scenario.ts';
 import { isComparedSerially } from '../scenario/self-model.ts';
+import { isGranted, isSlowStart, waitingFor, warmUpOdds } from '../scenario/slow-start.ts';
 import type { TraceEvent } from '../world/events.ts';
 import { Faults } from '../world/faults/faults.ts';
 import { Nemesis } from '../world/faults/nemesis.ts';
@@ -42,11 +44,11 @@ import { Phases } from './phases/phases.ts';
 import { Recovery } from './phases/recovery.ts';
 import type { AnalysedRun, RunAnalysis } from './plugin.ts';
 import { analysesOf } from './plugin.ts';
-import { type ChosenSetting, replacing, withSettings } from './settings/chosen.ts';
+import { type ChosenSetting, createSetting, replacing, withSettings } from './settings/chosen.ts';
 import { drawSettings } from './settings/draw.ts';
 import { drawIncident } from './settings/incidents.ts';
 import { laterStop, withTimeToRecover } from './settings/patience.ts';
-import type { Timescales } from './settings/timescales.ts';
+import { needsTimescales, type Timescales } from './settings/timescales.ts';
 import type { Seed } from './strategy.ts';
 
 export interface BuildOptions {
@@ -84,11 +86,19 @@ export function buildRun(given: Scenario, seed: Seed, catalogue: Catalogue, opti
   const drawn = withSettings(given, chosen);
   const patient = options.timescales ? withTimeToRecover(drawn, given, options.timescales, catalogue) : drawn;
   const later = laterStop(patient, given, catalogue);
+  const start = mayWarmUp(given, seed, options) ? options.timescales?.start : undefined;
+  if (start && isSlowStart(start, given) && choices.chance(warmUpOdds, 'draw warm-up'))
+    later.push(
+      createSetting('nemesis.start', 'at the first success', waitingFor(start, withSettings(patient, later))),
+    );
   const settings = replacing(chosen, later);
   const scenario = withSettings(patient, later);
 
   const checks = new CheckRunner(scenario, catalogue);
-  const recorder = createRecorder(() => world);
+  const recorder = createRecorder(
+    () => world,
+    (f) => nemesis?.warmUp.noteSuccess(f),
+  );
   const recording = record === 'full' ? new Recording() : undefined;
   const end = (violation?: Violation) => {
     if (violation !== undefined) checks.violations.push(violation);
@@ -136,7 +146,8 @@ export function buildRun(given: Scenario, seed: Seed, catalogue: Catalogue, opti
   world.programs.absences.explainsRequests = () =>
     faults.started.length + world.programs.disturbances.periods.length === 0;
   world.programs.disturbances.untilUs = disturbedUntilUs;
-  const nemesis = scenario.nemesis && new Nemesis(world, faults, scenario.nemesis, scenario.durationUs);
+  const limited = scenario.nemesis && besideStandingErrors(scenario.nemesis, scenario, given.clocks);
+  const nemesis = limited && new Nemesis(world, faults, limited, scenario.durationUs);
   const verdictOf = (check: string) => checks.verdictOf(check, finishedRun(run));
   const context: DriverContext = {
     given,
@@ -171,7 +182,7 @@ export function buildRun(given: Scenario, seed: Seed, catalogue: Catalogue, opti
     assertions: new Assertions(world, end),
     recording,
     storms: protocolsOf(scenario.machines).some(isMaelstromNode) ? new StormWatch(world) : undefined,
-    timescales: options.timescales,
+    timescales: needsTimescales(given) ? options.timescales : undefined,
     followsRequests,
     ...context,
   };
@@ -198,9 +209,9 @@ export function settingsOf(
 ): ChosenSetting[] {
   const { contention = [1, 3], allowsIncidents, hasSingleFault, undrawn = [] } = seed.strategy;
   const varying = drawsSettings(seed, options) ? scenario : withoutOpenSettings(scenario);
-  const { timescales, driver } = options;
+  const timescales = needsTimescales(scenario) ? options.timescales : undefined;
   const settings = drawSettings(varying, choices, { catalogue, timescales, contention });
-  if (seed.strategy.settings !== undefined && isOpen(scenario) && driver?.controlsRun !== true) {
+  if (seed.strategy.settings !== undefined && isOpen(scenario) && options.driver?.controlsRun !== true) {
     const wanted = seed.strategy
       .settings({ given: scenario, scenario: withSettings(scenario, settings), choices, timescales })
       .filter(({ path }) => isOpen(scenario, path));
@@ -221,6 +232,10 @@ export function settingsOf(
 /** Whether open settings are drawn. The body of a test counts on the machines and the timing that it has asked for. */
 export const drawsSettings = ({ strategy }: Seed, { driver }: BuildOptions): boolean =>
   driver?.controlsRun !== true && strategy.keepsDefaults !== true;
+
+/** Whether it is up to the seed to let random faults wait for the first success. A script or another driver has its own timing. */
+export const mayWarmUp = ({ nemesis, workload }: Scenario, { strategy }: Seed, { driver }: BuildOptions) =>
+  nemesis !== undefined && !nemesis.warmUp && !workload.script && !driver && !strategy.skipsWarmUp;
 
 /** The random choices of a run. */
 const createChoices = (seed: Seed, options?: ChoicesOptions): Choices =>
@@ -282,9 +297,10 @@ function shutdownsOf({ world, faults }: Run): FinishedRun['shutdowns'] {
 }
 
 /** Operations also go into the fingerprint and the trace, and a bug in client code counts like one in a server. */
-const createRecorder = (world: () => World): Recorder =>
+const createRecorder = (world: () => World, granted: (f: string) => void): Recorder =>
   new Recorder(() => world().nowUs, {
-    event(host, { f, key, type, value }) {
+    event(host, { f, key, type, value, ok, answer }) {
+      if (type === 'ok' && isGranted({ type, answer, output: ok ?? value })) granted(f);
       world().fingerprint.addText(type);
       world().observers.operates(world().indexOf(host), {
         stage: type,
@@ -312,6 +328,7 @@ function createMachines(
     ({ id, role, isSpare }): WorldMachine => ({
       id,
       entry: role.prefix,
+      roleName: Object.keys(system.roles).find((name) => system.roles[name] === role)!,
       group: replicaGroupOf(role.prefix, scenario),
       program: role.program(options as never),
       role: role.isExemptFromFaults === true ? 'operator' : isSpare ? 'spare' : 'server',

@@ -2,7 +2,7 @@
 import type { LockLog } from '../../check/index.ts';
 import type { Choices, ChoicesOptions, Odds, Tape } from '../kernel/choices.ts';
 import type { Scenario } from '../scenario/index.ts';
-import type { Faults } from '../world/faults/faults.ts';
+import type { RunningFaults } from '../world/faults/faults.ts';
 import type { Nemesis } from '../world/faults/nemesis.ts';
 import type { World } from '../world/world.ts';
 import type { Pacing } from './drivers/pacing.ts';
@@ -29,6 +29,8 @@ export interface Strategy {
   readonly hasSingleFault?: boolean;
   /** Whether it leaves faults to chance, so that its seeds may have an incident instead; see `settings/incidents.ts`. */
   readonly allowsIncidents?: boolean;
+  /** Whether it is aimed at the start of a system, too, so that its seeds never wait for the first success. */
+  readonly skipsWarmUp?: boolean;
   /** The odds that its seeds draw a contended run: a few clients that keep using one key. Default: one in three. */
   readonly contention?: Odds;
   /** How random choices are made. Default: all are drawn from the seed. */
@@ -65,7 +67,7 @@ export interface RunContext {
   readonly scenario: Scenario;
   readonly seed: Seed;
   readonly world: World;
-  readonly faults: Faults;
+  readonly faults: RunningFaults;
   /** Does nothing until the strategy starts it. Undefined if the scenario has no random faults. */
   readonly nemesis: Nemesis | undefined;
   readonly phases: Phases;

@@ -177,7 +177,7 @@ export type Targets =
   | 'majority'
   /** All servers. */
   | 'all'
-  /** The servers that expose `role: 'leader'`; one random server if none does. */
+  /** The servers that expose `role: 'leader'`, or else one that exposes `role: 'primary'`; one random server if none does. */
   | 'leader'
   /** The servers that expose `role: 'leader'` or `role: 'primary'`; none if none does. */
   | 'primaries'
@@ -185,6 +185,8 @@ export type Targets =
   | 'ring'
   /** One random client. */
   | 'one-client'
+  /** One random server of a role: one that it runs, such as `participant`, or one that it exposes, such as `follower`. */
+  | (string & {})
   | readonly HostId[];
 
 /** Something that breaks. A fault without a duration lasts until the recovery phase. */
@@ -411,6 +413,19 @@ export interface NemesisSpec {
   readonly incidents?: 'any length' | 'within the duration';
   /** The incident that the seed has drawn. */
   readonly incident?: Incident;
+  /** Present if the seed lets its faults wait until the system works. */
+  readonly warmUp?: WarmUpSpec;
+}
+
+/** The time before the first success, in which no random fault begins. */
+export interface WarmUpSpec {
+  /** When the system began to work in a run without faults. */
+  readonly expectedUs: number;
+  /** The kinds of operations that succeeded well before that, such as reads of a status. They do not end the warm-up. */
+  readonly trivialKinds: readonly string[];
+  /** The earliest and the latest end, whatever succeeds. */
+  readonly usMin: number;
+  readonly usMax: number;
 }
 
 /** Lasting trouble for one machine. */

@@ -1,12 +1,15 @@
 /** Starts random faults at random times until the safety phase ends. A search strategy can decide when each one begins. */
 import { createSampler, type Sampler } from '../distribution.ts';
+import type { Machine } from '../machines/machine.ts';
 import type { Fault, FaultKind, Incident, NemesisKind, NemesisSpec } from '../spec.ts';
 import type { World } from '../world.ts';
 import type { TurnPoint } from './context.ts';
 import { isLatent } from './disk.ts';
-import type { Faults, StartedFault } from './faults.ts';
+import type { FaultOptions, Faults, StartedFault } from './faults.ts';
 import { injectorOf } from './injectors.ts';
+import { clockLimitsOf, withinLimits } from './limits.ts';
 import { Permissions } from './permissions.ts';
+import { WarmUp } from './warm-up.ts';
 
 /** A fault of which only the kind is drawn. */
 export interface FaultDraft {
@@ -21,6 +24,13 @@ export interface PlannedFault extends FaultDraft {
   readonly lastsUs: number;
 }
 
+/** What a nemesis has in common with its successors; see `handOver`. */
+interface SharedState {
+  endUs: number;
+  count: number;
+  readonly warmUp: WarmUp;
+}
+
 export class Nemesis {
   isStarted = false;
   readonly spec: NemesisSpec;
@@ -29,18 +39,21 @@ export class Nemesis {
   readonly #faults: Faults;
   readonly #every: Sampler;
   readonly #lasts: Sampler;
-  /** What it has in common with its successors; see `handOver`. */
-  #shared: { endUs: number; count: number };
+  readonly #shared: SharedState;
   #handedOverUs = Number.POSITIVE_INFINITY;
 
-  constructor(world: World, faults: Faults, spec: NemesisSpec, untilUs: number) {
+  constructor(world: World, faults: Faults, spec: NemesisSpec, untilUs: number, shared?: SharedState) {
     this.#world = world;
     this.#faults = faults;
     this.spec = spec;
     this.#every = createSampler(spec.every);
     this.#lasts = createSampler(spec.lasts);
-    this.#shared = { endUs: untilUs, count: 0 };
+    this.#shared = shared ?? { endUs: untilUs, count: 0, warmUp: new WarmUp(world, spec.warmUp) };
     this.permissions = new Permissions(spec, world);
+  }
+
+  get warmUp(): WarmUp {
+    return this.#shared.warmUp;
   }
 
   /** Until when it starts faults. Usually that is the end of the safety phase, by which each of them has ended. */
@@ -55,18 +68,18 @@ export class Nemesis {
 
   /** Starts no more faults, and returns a nemesis that takes its place. That stops whatever strategy has been using this one. */
   handOver(): Nemesis {
-    const successor = new Nemesis(this.#world, this.#faults, this.spec, 0);
-    successor.#shared = this.#shared;
     this.#handedOverUs = this.#world.nowUs;
-    return successor;
+    return new Nemesis(this.#world, this.#faults, this.spec, 0, this.#shared);
   }
 
-  /** Calls `strike` at random times. By default, each fault begins at once. An incident may take their place. */
+  /** Calls `strike` at random times after the warm-up. By default, each fault begins at once. An incident may take their place. */
   start(strike = (draft: FaultDraft): unknown => this.begin(this.plan(draft))): void {
     this.isStarted = true;
     const { incident } = this.spec;
-    if (incident !== undefined) this.#startIncident(incident, incident.atUs);
-    if (incident === undefined || incident.hasRandomFaults) this.#strikeLater(strike);
+    this.warmUp.afterwards(() => {
+      if (incident !== undefined) this.#startIncident(incident, this.#world.nowUs + incident.atUs);
+      if (incident === undefined || incident.hasRandomFaults) this.#strikeLater(strike);
+    });
   }
 
   #strikeLater(strike: (draft: FaultDraft) => void): void {
@@ -84,11 +97,10 @@ export class Nemesis {
     if (atUs >= this.untilUs) return;
     this.#world.at(atUs, () => {
       if (this.#faults.areHeld) return this.#startIncident(incident, atUs + this.typicalGapUs);
-      const { downMax } = this.permissions;
       for (const [index, { afterUs, forUs: wantedUs, fault }] of incident.faults.entries()) {
-        const forUs = Math.min(this.withinOutage(wantedUs), this.untilUs - atUs - afterUs);
-        const options = { label: `incident ${index + 1}`, forUs, ...(downMax !== undefined && { downMax }) };
-        if (forUs > 0) this.#world.at(atUs + afterUs, () => this.#faults.start(fault, options));
+        const forUs = Math.min(wantedUs, this.untilUs - atUs - afterUs);
+        const options = { label: `incident ${index + 1}`, forUs };
+        if (forUs > 0) this.#world.at(atUs + afterUs, () => this.inject(fault, options));
       }
     });
   }
@@ -100,13 +112,8 @@ export class Nemesis {
 
   /** The `max` of `lasts`, or the assumed bound. It holds however a fault is aimed: the bounds of a scenario's checks may rely on it. */
   get lastsUsMax(): number {
-    const { lasts } = this.spec;
-    return this.withinOutage(('maxUs' in lasts ? lasts.maxUs : undefined) ?? Infinity);
-  }
-
-  /** For a fault that need not keep to `lasts`: its length, within what the system assumes. */
-  withinOutage(us: number): number {
-    return Math.min(us, this.spec.outageUsMax ?? Infinity);
+    const { lasts, outageUsMax = Infinity } = this.spec;
+    return Math.min(('maxUs' in lasts ? lasts.maxUs : undefined) ?? Infinity, outageUsMax);
   }
 
   /** A random time between two faults. */
@@ -149,11 +156,54 @@ export class Nemesis {
     return injectorOf(kind.kind).draw(random, random.pick(this.spec.targets), this.spec, kind);
   }
 
-  /** Starts a fault within the limits of the scenario. Does nothing after the safety phase. Returns the fault if it has started at once. */
+  /**
+   * Starts a fault that the search has chosen, as far as the system's assumptions allow: it may be milder, end sooner, or spare some of its
+   * targets. Strategies have no other way to start one. Returns undefined if nothing has started, as during the warm-up.
+   */
+  inject(
+    wanted: Fault,
+    options: Omit<FaultOptions, 'downMax' | 'skipsWrongClocks'>,
+  ): StartedFault | undefined {
+    const fault = this.warmUp.isOver ? withinLimits(wanted, this.spec, this.#world) : undefined;
+    if (fault === undefined) return undefined;
+    const { outageUsMax = Infinity } = this.spec;
+    const { offsetUsMax, driftPpmMax } = clockLimitsOf(this.spec);
+    const limits = {
+      forUs: options.forUs && Math.min(options.forUs, outageUsMax),
+      downMax: this.permissions.downMax,
+      skipsWrongClocks: (offsetUsMax ?? driftPpmMax) !== undefined,
+    };
+    const started = this.#faults.start(fault, Object.assign({}, options, limits));
+    if (started !== undefined && options.forUs === undefined && outageUsMax < Infinity)
+      this.#world.at(this.#world.nowUs + outageUsMax, () => this.#faults.endNow(started));
+    return started;
+  }
+
+  /**
+   * In half of the runs, kills the servers outside the recovery core, which must then recover without their help. To be called at the
+   * last moment of the safety phase, from which on the core takes the place of the budget.
+   */
+  killOutside(core: readonly Machine[], isCertain = false): void {
+    const { serverMachines, choices } = this.#world;
+    const { permissions } = this;
+    const others = serverMachines.filter(
+      (machine) => !core.includes(machine) && permissions.mayKill(machine),
+    );
+    if (others.length === 0 || (!isCertain && choices.below(2, 'recovery without the others') === 0)) return;
+    // The core comes back first, or a majority would be down for a moment.
+    for (const started of this.spec.keepsMajority ? this.#faults.started : [])
+      if (started.down.some((machine) => core.includes(machine))) this.#faults.endNow(started);
+    const targets = others.map(({ id }) => id);
+    this.#faults.start(
+      { kind: 'kill', targets, storage: permissions.storage('keep') },
+      { label: 'recovery' },
+    );
+  }
+
+  /** Injects a fault that ends within `lasts` and within the safety phase. Returns the fault if it has started at once. */
   begin({ label, kind, fault, lastsUs }: PlannedFault, interrupts?: TurnPoint): StartedFault | undefined {
     const { nowUs } = this.#world;
     const { permissions } = this;
-    const { downMax } = permissions;
     if (nowUs >= this.untilUs) return undefined;
     if (interrupts?.isBooting) {
       // A script could not repeat this: at the same instant, its fault would come before the boot.
@@ -161,13 +211,8 @@ export class Nemesis {
       return undefined;
     }
     const forUs = Math.min(lastsUs, this.lastsUsMax, this.untilUs - nowUs);
-    const options = {
-      midTurn: true,
-      damage: this.spec.damage ?? 'recoverable',
-      skipsWrongClocks: kind.offsetUsMax !== undefined || kind.driftPpmMax !== undefined,
-      ...(downMax !== undefined && { downMax }),
-    };
-    const started = this.#faults.start(fault, {
+    const options = { midTurn: true, damage: this.spec.damage ?? 'recoverable' };
+    const started = this.inject(fault, {
       label,
       forUs,
       ...options,
@@ -178,7 +223,7 @@ export class Nemesis {
     const crash: Fault = { kind: 'kill', targets: started.hosts, storage: permissions.storage('keep') };
     this.#world.at(nowUs + Math.floor(forUs / 2), () => {
       if (this.#world.nowUs < this.untilUs)
-        this.#faults.start(crash, { label: `${label} kill`, forUs: Math.floor(forUs / 4), ...options });
+        this.inject(crash, { label: `${label} kill`, forUs: Math.floor(forUs / 4), ...options });
     });
     return started;
   }
