@@ -124,6 +124,7 @@ export { setFull, stableLatenciesUs } from './jepsen/set-full.ts';
 export { uniqueIds } from './jepsen/unique-ids.ts';
 export {
   type Hindrance,
+  type KeyUse,
   type LeaseTerms,
   type LockHold,
   type LockLayout,

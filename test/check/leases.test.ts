@@ -49,6 +49,7 @@ const logOf = (
   hindrances: () => hindrances,
   layout: {
     writes: [],
+    expiringReads: [],
     calleesOf: () => [],
     haveTalked: () => true,
     isDatabase: (machine) => machine.startsWith('db'),
@@ -62,7 +63,8 @@ const withLayout = (log: LockLog, layout: Partial<LockLayout>): LockLog => ({
   layout: { ...log.layout, ...layout },
 });
 
-const write = (machine: string, store: string, key: string, ms: number) => ({
+const write = (machine: string, store: string, key: string, ms: number, hasChanged = true) => ({
+  hasChanged,
   machine,
   store,
   key,
@@ -250,26 +252,53 @@ describe('the fault that excuses a lost lease', () => {
 
   const stores = ['db1', 'db2', 'db3'];
   const unanimous = stores.map((store) => write('w1', store, 'a', 10_999));
-  const contested = [write('w2', 'db1', 'a', 10_990), ...unanimous];
+  const contested = [write('w2', 'db1', 'a', 10_999), write('w1', 'db1', 'a', 10_999, false), ...unanimous.slice(1)];
   const sharded = stores.map((store) => write('w1', store, `key of ${store}`, 10_999));
 
   test.each([
-    ['one that is down', [during('outage', 'db3'), during('delay', 'db3')], contested, 'two holders'],
+    ['one that is down', [during('outage', 'db3'), during('delay', 'db3')], unanimous, 'two holders'],
+['one that is down, of two that have granted', [during('delay', 'db3')], contested, 'passed'],
+['one that has refused, and then forgets', [during('crash', 'db1')], contested, 'two holders'],
     ['two that are down', [during('outage', 'db2'), during('outage', 'db3')], unanimous, 'passed'],
     ['one that forgets what all have granted', [during('crash', 'db3')], unanimous, 'two holders'],
     ['one that expires what all have granted', [during('clock', 'db3')], unanimous, 'two holders'],
-    ['one that forgets what two may have granted', [during('crash', 'db3')], contested, 'passed'],
-    ['one that expires what two may have granted', [during('clock', 'db3')], contested, 'passed'],
+    ['one that forgets what two have granted', [during('crash', 'db3')], contested, 'passed'],
+    ['one that expires what two have granted', [during('clock', 'db3')], contested, 'passed'],
     ['a shard that is down', [during('outage', 'db3')], sharded, 'passed'],
   ])('with three stores: %s', (_, hindrances, writes, expected) => {
     expect(judgedWith(hindrances, 1000, { writes })).toBe(expected);
   });
 
+  test.each([
+    ['brief outages more than a lease apart', at('outage', 'w1', 12_000, 12_200), true, 'two holders'],
+    ['brief outages within one lease', at('outage', 'w1', 14_000, 14_200), true, 'passed'],
+    ['the first has refused renewals since', at('outage', 'w1', 12_000, 12_200), false, 'passed'],
+    ['the first was away for a whole lease', at('outage', 'w1', 12_000, 13_000), true, 'passed'],
+    ['the first has forgotten the lock', at('crash', 'w1', 12_000, 12_200), true, 'passed'],
+  ])('with two of three stores in turn: %s', (_, first, isRenewed, expected) => {
+    const hindrances = [{ ...first, peer: 'db1' }, at('outage', 'w1', 15_000, 15_200, { peer: 'db2' })];
+    const log = logOf([hold(1, 11_000, 17_000), hold(2, 16_000, 16_500)], hindrances, { lease: 1000 });
+    const writes = [...unanimous, write('w1', 'db1', 'a', first.toUs / 1000 + 100, isRenewed)];
+    expect(judged(withLayout(log, { writes }))).toBe(expected);
+  });
+
+  /** w1 renews a key at some times, and reads it at others. */
+  const renewing = (key: string, timesMs: number[], readsMs = [10_999]) => ({
+    writes: [write('w2', 'db', 'a', 0), ...timesMs.map((ms) => write('w1', 'db', key, ms))],
+    expiringReads: readsMs.map((ms) => write('w1', 'db', key, ms)),
+  });
+
+  test('is counted from the grant if acquire does not read the key that a holder renews', () => {
+    for (const readsMs of [[], [8000]])
+      expect(judgedWith([during('stall')], 5000, renewing('stats', [3000, 7000], readsMs))).toBe('two holders');
+  });
+
+  test('is counted from a whole lease before the grant in a declared session, whichever keys are renewed', () => {
+    expect(judgedWith([during('stall')], 5000, renewing('other', [7000, 10_000]), { session: true })).toBe('passed');
+  });
+
   test('is counted from the last renewal of a session', () => {
-    const renewedAt = (key: string, ...timesMs: number[]) => {
-      const writes = [write('w2', 'db', 'a', 0), ...timesMs.map((ms) => write('w1', 'db', key, ms))];
-      return judgedWith([during('stall')], 5000, { writes });
-    };
+    const renewedAt = (key: string, ...timesMs: number[]) => judgedWith([during('stall')], 5000, renewing(key, timesMs));
     expect(renewedAt('session', 3000, 7000)).toBe('passed');
     expect(renewedAt('session', 7000, 10_000)).toBe('two holders');
     expect(renewedAt('a', 3000, 7000)).toBe('two holders');

@@ -49,6 +49,21 @@ export function boundedStaleness(history: History, options: StalenessOptions): V
   return reads > 0 ? passed : inconclusive('no read succeeded, so there was nothing to judge');
 }
 
+/** Whether some read has come so long after its key was overwritten that it could have exceeded the bound. A miss counts as a read. */
+export function testsBound(history: History, { versions, withinUs }: StalenessOptions): boolean {
+  return [...groupBy(history, ({ key }) => key).values()].some((part) => {
+    const stored = storedIn(part);
+    // In a key that is written no more often, only the initial value can be too old.
+    const write = stored[versions] ?? stored[versions - 1];
+    return write !== undefined && part.some((read) => readBy(read) !== undefined && isOver(write, read, withinUs));
+  });
+}
+
+/** The acknowledged writes, in the order of their returns. */
+const storedIn = (part: readonly Operation[]): Operation[] => part
+    .filter((operation) => operation.type === 'ok' && writtenBy(operation) !== undefined)
+    .sort((left, right) => endOf(left) - endOf(right));
+
 /** A write that a value may come from. */
 interface Source {
   readonly call: number;
@@ -62,9 +77,7 @@ interface Source {
 function judgeKey(part: readonly Operation[], options: StalenessOptions, violations: Violation[]): number {
   const { versions, withinUs, mayMiss = false, initial = null } = options;
   const sources = sourcesIn(part, initial);
-  const stored = part
-    .filter((operation) => operation.type === 'ok' && writtenBy(operation) !== undefined)
-    .sort((left, right) => endOf(left) - endOf(right));
+  const stored = storedIn(part);
   const newer = new CallsAfter(stored);
   const reads = part
     .filter(

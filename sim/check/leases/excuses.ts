@@ -93,7 +93,7 @@ export class Excuses {
     // Even a short hindrance is to blame if the holder would have stopped in time without it.
     const isExplained =
       lostUs(atUs) >= marginUs || (Number.isFinite(stoppedUs) && lostUs(stoppedUs) >= stoppedUs - atUs);
-    // However short an outage is, the renewals may end with it.
+    // A holder may stop renewing its lock once its connection breaks, so even a short outage explains why the lease has run out.
     if (!isExplained) return harmful.find((each) => each.kind === 'outage' && each.fromUs >= startUs);
     const weightOf = (each: Hindrance) => each.errorUs ?? coveredUs([each], fromUs, atUs);
     const [worst] = [...periods, ...(clock ? [clock] : [])].sort(
@@ -120,7 +120,7 @@ export class Excuses {
     const reached = this.#reach
       .of(hold, period)
       .filter((each) => touches(each, startUs, atUs) && isInvolved(each));
-    const harmless = survivable(reached, stores, hold, this.#log);
+    const harmless = survivable(reached, stores, hold, this.grantedUs(hold), this.#log);
     return { harmless, harmful: reached.filter((each) => !harmless.includes(each)) };
   }
 

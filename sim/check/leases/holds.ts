@@ -66,18 +66,26 @@ export const endsLease = ({ kind }: Hindrance): boolean => kind === 'crash' || k
 export const touches = (period: PeriodUs, fromUs: number, toUs: number): boolean =>
   period.fromUs <= toUs && period.toUs >= fromUs;
 
-/** A machine has asked a Redis server to change a key. */
-export interface RedisWrite {
+/** A machine has named a key in a command to a Redis server. */
+export interface KeyUse {
   readonly machine: string;
   readonly store: string;
   readonly key: string;
   readonly atUs: number;
 }
 
+/** A machine has asked a Redis server to change a key. */
+export interface RedisWrite extends KeyUse {
+  /** False if the server has left the key alone, as `SET … NX` does with one that exists. */
+  readonly hasChanged: boolean;
+}
+
 /** How the machines of a run depend on each other. */
 export interface LockLayout {
   /** In the order of `atUs`. */
   readonly writes: readonly RedisWrite[];
+  /** The reads of keys that have a time to live. Passing such a key as an argument counts, since the reads of scripts cannot be seen. */
+  readonly expiringReads: readonly KeyUse[];
   /** The machines to which it has opened a connection or sent a datagram. */
   calleesOf(machine: string): readonly string[];
   /** Whether either of two machines has sent something to the other in a period. */

@@ -1,6 +1,6 @@
 /** What a lock promises to survive if it is taken on a majority of independent stores (Sanfilippo, *Distributed locks with Redis*). */
 import { groupBy } from '../collections.ts';
-import { endsLease, type Hindrance, type LockHold, type LockLog, type RedisWrite } from './holds.ts';
+import { endsLease, type Hindrance, type LockHold, type LockLog, type RedisWrite, type LeaseTerms, touches } from './holds.ts';
 
 const storesIn = (writes: readonly RedisWrite[]) => [...new Set(writes.map(({ store }) => store))];
 
@@ -15,33 +15,36 @@ export function quorumOf({ layout }: LockLog): string[] {
 }
 
 /**
- * Those of the hindrances during a lease that a quorum lock must survive, because a majority of its stores was unaffected. One store
- * that forgets the lock or expires it early is enough, though, if a bare majority may have granted it.
+ * Those of the hindrances during a lease that a quorum lock must survive, because the stores that had granted it and were unaffected
+ * always made up a majority. So a lock that a bare majority has granted need not survive the loss of any of those.
+ * @param grantedUs the earliest time at which the lock can have been granted
  */
 export function survivable(
   hindrances: readonly Hindrance[],
   stores: readonly string[],
   hold: LockHold,
+  grantedUs: number,
   log: LockLog,
 ): Hindrance[] {
   const ofStores = hindrances.filter(({ peer }) => peer !== undefined && stores.includes(peer));
-  if (2 * new Set(ofStores.map(({ peer }) => peer)).size >= stores.length) return [];
-  return isUnanimous(hold, stores, log)
-    ? ofStores
-    : ofStores.filter((each) => !endsLease(each) && each.errorUs === undefined);
+  if (ofStores.length === 0) return [];
+  // A machine that never holds a lock may be the holder's gateway.
+  const rivals = new Set(log.holds.map(({ machine }) => machine).filter((other) => other !== hold.machine));
+  const writes = log.layout.writes.filter(({ machine, atUs }) => !rivals.has(machine) && atUs >= grantedUs);
+  const requests = writes.filter(({ atUs }) => atUs <= hold.fromUs + log.terms.lateUs);
+  const refusing = storesIn(requests.filter(({ hasChanged }) => !hasChanged));
+  const granting = storesIn(requests).filter((store) => stores.includes(store) && !refusing.includes(store));
+  const renewals = writes.filter(({ key, hasChanged }) => hasChanged && requests.some((each) => each.key === key));
+  const absences = ofStores.map((each) => ({ ...each, toUs: affectedUntilUs(each, renewals, log.terms) }));
+  const unaffectedAt = (atUs: number) =>
+    granting.filter((store) => !absences.some((each) => each.peer === store && touches(each, atUs, atUs)));
+  return absences.every(({ fromUs }) => 2 * unaffectedAt(fromUs).length > stores.length) ? ofStores : [];
 }
 
-/** Whether all stores have certainly granted a lock: each was asked once, and whatever it had been given before had expired. */
-function isUnanimous({ askedUs, fromUs }: LockHold, stores: readonly string[], log: LockLog): boolean {
-  const { leaseUs = Infinity, marginUs, lateUs } = log.terms;
-  if (log.hindrances().some((each) => each.errorUs !== undefined && each.fromUs <= fromUs)) return false;
-  const recent = log.layout.writes.filter(
-    ({ store, atUs }) =>
-      stores.includes(store) && atUs >= askedUs - leaseUs - marginUs && atUs <= fromUs + lateUs,
-  );
-  const isOfRequest = ({ atUs }: RedisWrite) => atUs >= askedUs;
-  const asked = [...groupBy(recent, ({ key }) => key).values()].filter((writes) => writes.some(isOfRequest));
-  const isOncePerStore = (writes: readonly RedisWrite[]) =>
-    writes.length === stores.length && storesIn(writes).length === stores.length;
-  return asked.length > 0 && asked.every((writes) => writes.every(isOfRequest) && isOncePerStore(writes));
+/** A store counts again one lease after a brief hindrance, if it still accepts renewals. One that may have lost the lock never does. */
+function affectedUntilUs(hindrance: Hindrance, renewals: readonly RedisWrite[], { leaseUs = Infinity }: LeaseTerms): number {
+  const { peer, fromUs, toUs, errorUs } = hindrance;
+  const mayHaveLost = endsLease(hindrance) || errorUs !== undefined || toUs - fromUs >= leaseUs / 2;
+  const isRenewed = renewals.some(({ store, atUs }) => store === peer && atUs >= toUs && atUs <= toUs + leaseUs);
+  return isRenewed && !mayHaveLost ? toUs + leaseUs : Infinity;
 }

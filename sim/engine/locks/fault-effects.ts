@@ -65,7 +65,8 @@ export function faultBehind(hindrance: Hindrance, faults: readonly StartedFault[
   for (const culprit of culprits.filter(({ causes }) => causes.includes(kind)))
     for (const { hosts, down } of inForce.filter(({ line }) => line.fault.kind === culprit.kind)) {
       const victim = [...down.map(({ id }) => id), ...hosts].find((host) => involved.includes(host));
-      if (victim !== undefined) return `${culprit.name} ${victim}`;
+      if (victim === undefined) continue;
+      return culprit.kind === 'partition' ? `${culprit.name} ${machine} from ${peer}` : `${culprit.name} ${victim}`;
     }
   return undefined;
 }

@@ -1,15 +1,17 @@
 /** Learns from the scenario and the traffic of a run which machines a lock depends on, and what each of them can lose. */
 import type { PeriodUs } from '../../check/availability.ts';
 import { countWhile, getOrCreate } from '../../check/collections.ts';
-import type { LockLayout, RedisWrite } from '../../check/index.ts';
+import type { KeyUse, LockLayout, RedisWrite } from '../../check/index.ts';
 import { replicaSetsOf } from '../scenario/cluster.ts';
 import type { Scenario } from '../scenario/index.ts';
 import { type DatabaseSpec, entriesOf } from '../scenario/machines/spec.ts';
-import type { Accesses } from '../world/programs/accesses.ts';
+import type { Access, Accesses } from '../world/programs/accesses.ts';
 import type { Storage } from '../world/spec.ts';
 
 export class ObservedLayout implements LockLayout {
   readonly writes: RedisWrite[] = [];
+  readonly expiringReads: KeyUse[] = [];
+  readonly #expiringKeys = new Set<string>();
   readonly #databases: ReadonlyMap<string, DatabaseSpec>;
   readonly #replicaSets: readonly (readonly string[])[];
   /** By machine and peer: when either has sent something to the other, in order. */
@@ -21,11 +23,24 @@ export class ObservedLayout implements LockLayout {
     this.#replicaSets = replicaSetsOf(machines);
     if ([...this.#databases.values()].every(({ service }) => service !== 'redis')) return;
     accesses.isFollowing = true;
-    accesses.subscribe(({ store, host: machine, remote, writes, atUs, error }) => {
-      if (store !== 'redis' || error !== undefined) return;
-      for (const place of writes)
-        this.writes.push({ machine, store: remote!.server, key: place.slice(place.indexOf('/') + 1), atUs });
+    accesses.notesParameters = true;
+    accesses.notesScripts = true;
+    accesses.subscribe((access) => {
+      if (access.store === 'redis' && access.error === undefined) this.#noteCommand(access);
     });
+  }
+
+  #noteCommand({ host: machine, remote, writes, atUs }: Access): void {
+    const { server: store, summary, parameters = [] } = remote!;
+    const name = summary.split(' ')[0]!;
+    const changed = remote!.changed.map(keyOf);
+    const written = [...new Set([...writes.map(keyOf), ...changed])];
+    for (const key of written) this.writes.push({ machine, store, key, atUs, hasChanged: changed.includes(key) });
+    // A script may only read some of the keys that it declares.
+    const targets = name === 'EVAL' ? changed : written;
+    if (setsExpiry(name, parameters)) for (const key of targets) this.#expiringKeys.add(key);
+    for (const key of parameters)
+      if (this.#expiringKeys.has(key) && !targets.includes(key)) this.expiringReads.push({ machine, store, key, atUs });
   }
 
   noteConnection(from: string, to: string): void {
@@ -82,4 +97,13 @@ export class ObservedLayout implements LockLayout {
       this.replicasOf(machine).length > 2 || this.calleesOf(machine).some((callee) => this.isDatabase(callee))
     );
   }
+}
+
+/** `lock` for `redis1/lock`. */
+const keyOf = (place: string): string => place.slice(place.indexOf('/') + 1);
+
+/** Whether a Redis command, or the text of its script, gives a key a time to live. */
+function setsExpiry(name: string, parameters: readonly string[]): boolean {
+  const words = name === 'EVAL' ? parameters[0]!.split(/['"]/) : name === 'SET' ? parameters.slice(2) : [name];
+  return words.some((word) => /^(p?setex|p?expire(at)?|[ep]x(at)?)$/i.test(word));
 }

@@ -1,5 +1,6 @@
 /** What is recorded as a hindrance, for a worker and a database. Times are in milliseconds. */
 import { expect, test } from 'vitest';
+import { faultBehind } from '../../../sim/engine/locks/fault-effects.ts';
 import { LockRecorder } from '../../../sim/engine/locks/recorder.ts';
 import type { Subscriber } from '../../../sim/engine/world/observers.ts';
 import { Accesses } from '../../../sim/engine/world/programs/accesses.ts';
@@ -126,4 +127,9 @@ test('the reply of a database that has crashed is late if it still arrives, and 
   expect(delays()).toEqual([]);
   slowReply(9000, 'received');
   expect(delays()).toMatchObject([{ fromUs: 1000, toUs: 9_000_000 }]);
+});
+
+test('a partition is named with the store that it has cut off', () => {
+  const partition = { line: { atUs: 0, fault: { kind: 'partition' } }, hosts: ['w1', 'db'], down: [] };
+  expect(faultBehind({ kind: 'delay', machine: 'w1', peer: 'db', fromUs: 1, toUs: 2 }, [partition as never])).toBe('a partition that cut off w1 from db');
 });
