@@ -1,8 +1,8 @@
 /** Consistency models weaker than linearizability as checks of finished histories. */
 import type { OptionValues } from '../../protocols/options.ts';
 import { testsBound } from '../../sim/check/consistency/staleness.ts';
-import { showUs } from '../../sim/check/plain.ts';
 import { checkers, type History, inconclusive, kv, type Verdict } from '../../sim/check/index.ts';
+import { showUs } from '../../sim/check/plain.ts';
 import type { Check } from '../../sim/engine/index.ts';
 import { throughout } from '../../sim/engine/scenario/catalogue/obligation.ts';
 import { convergenceOfRuns, hasRead, readsAndWritesIn } from './convergence.ts';
@@ -37,8 +37,15 @@ export const consistencyChecks: readonly Check[] = [...checkers.values()]
 /** A run cannot pass `bounded-staleness` if it ends before any value can be too old. */
 function unlessTooShort(verdict: Verdict, history: History, { within, k }: OptionValues): Verdict {
   const withinUs = 1000 * Number(within);
-  if (verdict.verdict !== 'passed' || withinUs === 0 || testsBound(history, { versions: Number(k), withinUs })) return verdict;
+  if (
+    verdict.verdict !== 'passed' ||
+    withinUs === 0 ||
+    testsBound(history, { versions: Number(k), withinUs })
+  )
+    return verdict;
   const lastedUs = history.at(-1)!.callUs ?? 0;
   const seconds = 10 * Math.ceil((2 * Math.max(withinUs, lastedUs)) / 10_000_000);
-  return inconclusive(`no key was read more than ${showUs(withinUs)} after it was overwritten, so the bound was not tested; write duration: ${seconds}s`);
+  return inconclusive(
+    `no key was read more than ${showUs(withinUs)} after it was overwritten, so the bound was not tested; write duration: ${seconds}s`,
+  );
 }

@@ -252,13 +252,17 @@ describe('the fault that excuses a lost lease', () => {
 
   const stores = ['db1', 'db2', 'db3'];
   const unanimous = stores.map((store) => write('w1', store, 'a', 10_999));
-  const contested = [write('w2', 'db1', 'a', 10_999), write('w1', 'db1', 'a', 10_999, false), ...unanimous.slice(1)];
+  const contested = [
+    write('w2', 'db1', 'a', 10_999),
+    write('w1', 'db1', 'a', 10_999, false),
+    ...unanimous.slice(1),
+  ];
   const sharded = stores.map((store) => write('w1', store, `key of ${store}`, 10_999));
 
   test.each([
     ['one that is down', [during('outage', 'db3'), during('delay', 'db3')], unanimous, 'two holders'],
-['one that is down, of two that have granted', [during('delay', 'db3')], contested, 'passed'],
-['one that has refused, and then forgets', [during('crash', 'db1')], contested, 'two holders'],
+    ['one that is down, of two that have granted', [during('delay', 'db3')], contested, 'passed'],
+    ['one that has refused, and then forgets', [during('crash', 'db1')], contested, 'two holders'],
     ['two that are down', [during('outage', 'db2'), during('outage', 'db3')], unanimous, 'passed'],
     ['one that forgets what all have granted', [during('crash', 'db3')], unanimous, 'two holders'],
     ['one that expires what all have granted', [during('clock', 'db3')], unanimous, 'two holders'],
@@ -290,15 +294,20 @@ describe('the fault that excuses a lost lease', () => {
 
   test('is counted from the grant if acquire does not read the key that a holder renews', () => {
     for (const readsMs of [[], [8000]])
-      expect(judgedWith([during('stall')], 5000, renewing('stats', [3000, 7000], readsMs))).toBe('two holders');
+      expect(judgedWith([during('stall')], 5000, renewing('stats', [3000, 7000], readsMs))).toBe(
+        'two holders',
+      );
   });
 
   test('is counted from a whole lease before the grant in a declared session, whichever keys are renewed', () => {
-    expect(judgedWith([during('stall')], 5000, renewing('other', [7000, 10_000]), { session: true })).toBe('passed');
+    expect(judgedWith([during('stall')], 5000, renewing('other', [7000, 10_000]), { session: true })).toBe(
+      'passed',
+    );
   });
 
   test('is counted from the last renewal of a session', () => {
-    const renewedAt = (key: string, ...timesMs: number[]) => judgedWith([during('stall')], 5000, renewing(key, timesMs));
+    const renewedAt = (key: string, ...timesMs: number[]) =>
+      judgedWith([during('stall')], 5000, renewing(key, timesMs));
     expect(renewedAt('session', 3000, 7000)).toBe('passed');
     expect(renewedAt('session', 7000, 10_000)).toBe('two holders');
     expect(renewedAt('a', 3000, 7000)).toBe('two holders');

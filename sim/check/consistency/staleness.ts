@@ -55,12 +55,15 @@ export function testsBound(history: History, { versions, withinUs }: StalenessOp
     const stored = storedIn(part);
     // In a key that is written no more often, only the initial value can be too old.
     const write = stored[versions] ?? stored[versions - 1];
-    return write !== undefined && part.some((read) => readBy(read) !== undefined && isOver(write, read, withinUs));
+    return (
+      write !== undefined && part.some((read) => readBy(read) !== undefined && isOver(write, read, withinUs))
+    );
   });
 }
 
 /** The acknowledged writes, in the order of their returns. */
-const storedIn = (part: readonly Operation[]): Operation[] => part
+const storedIn = (part: readonly Operation[]): Operation[] =>
+  part
     .filter((operation) => operation.type === 'ok' && writtenBy(operation) !== undefined)
     .sort((left, right) => endOf(left) - endOf(right));
 

@@ -1,6 +1,14 @@
 /** What a lock promises to survive if it is taken on a majority of independent stores (Sanfilippo, *Distributed locks with Redis*). */
 import { groupBy } from '../collections.ts';
-import { endsLease, type Hindrance, type LockHold, type LockLog, type RedisWrite, type LeaseTerms, touches } from './holds.ts';
+import {
+  endsLease,
+  type Hindrance,
+  type LeaseTerms,
+  type LockHold,
+  type LockLog,
+  type RedisWrite,
+  touches,
+} from './holds.ts';
 
 const storesIn = (writes: readonly RedisWrite[]) => [...new Set(writes.map(({ store }) => store))];
 
@@ -34,7 +42,9 @@ export function survivable(
   const requests = writes.filter(({ atUs }) => atUs <= hold.fromUs + log.terms.lateUs);
   const refusing = storesIn(requests.filter(({ hasChanged }) => !hasChanged));
   const granting = storesIn(requests).filter((store) => stores.includes(store) && !refusing.includes(store));
-  const renewals = writes.filter(({ key, hasChanged }) => hasChanged && requests.some((each) => each.key === key));
+  const renewals = writes.filter(
+    ({ key, hasChanged }) => hasChanged && requests.some((each) => each.key === key),
+  );
   const absences = ofStores.map((each) => ({ ...each, toUs: affectedUntilUs(each, renewals, log.terms) }));
   const unaffectedAt = (atUs: number) =>
     granting.filter((store) => !absences.some((each) => each.peer === store && touches(each, atUs, atUs)));
@@ -42,9 +52,15 @@ export function survivable(
 }
 
 /** A store counts again one lease after a brief hindrance, if it still accepts renewals. One that may have lost the lock never does. */
-function affectedUntilUs(hindrance: Hindrance, renewals: readonly RedisWrite[], { leaseUs = Infinity }: LeaseTerms): number {
+function affectedUntilUs(
+  hindrance: Hindrance,
+  renewals: readonly RedisWrite[],
+  { leaseUs = Infinity }: LeaseTerms,
+): number {
   const { peer, fromUs, toUs, errorUs } = hindrance;
   const mayHaveLost = endsLease(hindrance) || errorUs !== undefined || toUs - fromUs >= leaseUs / 2;
-  const isRenewed = renewals.some(({ store, atUs }) => store === peer && atUs >= toUs && atUs <= toUs + leaseUs);
+  const isRenewed = renewals.some(
+    ({ store, atUs }) => store === peer && atUs >= toUs && atUs <= toUs + leaseUs,
+  );
   return isRenewed && !mayHaveLost ? toUs + leaseUs : Infinity;
 }

@@ -27,13 +27,17 @@ function sessionsOf(machine: string, { layout, holds, terms }: LockLog): RedisWr
         atUs <= (hold.release?.toUs ?? hold.untilUs ?? Infinity),
     );
   const isOfAcquire = (read: KeyUse) =>
-    holds.some((hold) => hold.machine === read.machine && read.atUs >= hold.askedUs && read.atUs <= hold.fromUs);
+    holds.some(
+      (hold) => hold.machine === read.machine && read.atUs >= hold.askedUs && read.atUs <= hold.fromUs,
+    );
   if (layout.writes.every(isOwn)) return [];
   const changes = layout.writes.filter(({ hasChanged }) => hasChanged);
   // The key of a lock also expires and is read, but rivals ask to change it.
   const contested = new Set(layout.writes.filter((write) => !isOwn(write)).map(({ key }) => key));
   return [...groupBy(changes, ({ key }) => key).values()]
-    .filter((writes) => !contested.has(writes[0]!.key) && writes.at(-1)!.atUs - writes[0]!.atUs >= terms.marginUs)
+    .filter(
+      (writes) => !contested.has(writes[0]!.key) && writes.at(-1)!.atUs - writes[0]!.atUs >= terms.marginUs,
+    )
     .filter((writes) => !writes.every(isDuringHold))
-.filter(([first]) => layout.expiringReads.some((read) => read.key === first!.key && isOfAcquire(read)));
+    .filter(([first]) => layout.expiringReads.some((read) => read.key === first!.key && isOfAcquire(read)));
 }

@@ -66,7 +66,9 @@ export function faultBehind(hindrance: Hindrance, faults: readonly StartedFault[
     for (const { hosts, down } of inForce.filter(({ line }) => line.fault.kind === culprit.kind)) {
       const victim = [...down.map(({ id }) => id), ...hosts].find((host) => involved.includes(host));
       if (victim === undefined) continue;
-      return culprit.kind === 'partition' ? `${culprit.name} ${machine} from ${peer}` : `${culprit.name} ${victim}`;
+      return culprit.kind === 'partition'
+        ? `${culprit.name} ${machine} from ${peer}`
+        : `${culprit.name} ${victim}`;
     }
   return undefined;
 }

@@ -35,12 +35,14 @@ export class ObservedLayout implements LockLayout {
     const name = summary.split(' ')[0]!;
     const changed = remote!.changed.map(keyOf);
     const written = [...new Set([...writes.map(keyOf), ...changed])];
-    for (const key of written) this.writes.push({ machine, store, key, atUs, hasChanged: changed.includes(key) });
+    for (const key of written)
+      this.writes.push({ machine, store, key, atUs, hasChanged: changed.includes(key) });
     // A script may only read some of the keys that it declares.
     const targets = name === 'EVAL' ? changed : written;
     if (setsExpiry(name, parameters)) for (const key of targets) this.#expiringKeys.add(key);
     for (const key of parameters)
-      if (this.#expiringKeys.has(key) && !targets.includes(key)) this.expiringReads.push({ machine, store, key, atUs });
+      if (this.#expiringKeys.has(key) && !targets.includes(key))
+        this.expiringReads.push({ machine, store, key, atUs });
   }
 
   noteConnection(from: string, to: string): void {
@@ -104,6 +106,7 @@ const keyOf = (place: string): string => place.slice(place.indexOf('/') + 1);
 
 /** Whether a Redis command, or the text of its script, gives a key a time to live. */
 function setsExpiry(name: string, parameters: readonly string[]): boolean {
-  const words = name === 'EVAL' ? parameters[0]!.split(/['"]/) : name === 'SET' ? parameters.slice(2) : [name];
+  const words =
+    name === 'EVAL' ? parameters[0]!.split(/['"]/) : name === 'SET' ? parameters.slice(2) : [name];
   return words.some((word) => /^(p?setex|p?expire(at)?|[ep]x(at)?)$/i.test(word));
 }

@@ -5,35 +5,23 @@ import type { CounterexampleStep, StatementRole } from '../../engine/explain/can
 import type { TraceEventOf } from '../../engine/world/events.ts';
 import { intersect } from '../../engine/world/programs/footprints.ts';
 import type { EndStateEvidence, EndVerdict } from '../end-states.ts';
-import type { DeploymentMistake, SerialEvidence } from '../evidence.ts';
+import type { DeploymentMistake, SerialEvidence, WebBugKind } from '../evidence.ts';
 
 export type Pattern =
   | DeploymentMistake
+  | Exclude<WebBugKind, 'race condition' | 'other end state' | 'hang'>
   | 'check-then-act'
   | 'lost update'
   | 'write skew'
   | 'missing transaction'
-  | 'deadlock'
   | 'serialization failure'
   | 'job taken twice'
   | 'stale cache'
   | 'dual write'
   | 'invisible commit'
-  | 'error after a write'
-  | 'unsafe retry'
-  | 'repeated effect'
-  | 'lost work'
   | 'skipped retry'
   | 'late write'
-  | 'partial write'
-  | 'endless work'
   | 'compensation'
-  | 'start-up race'
-  | 'endless refusal'
-  | 'stale replica'
-  | 'cache stampede'
-  | 'pool deadlock'
-  | 'connection leak'
   | 'lock that is never released'
   | 'abandoned transaction'
   | 'half-open connection'

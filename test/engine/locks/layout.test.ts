@@ -6,9 +6,16 @@ import { ObservedLayout } from '../../../sim/engine/locks/layout.ts';
 function layoutAfter(...commands: [text: string, writes: string[], changed?: string[]][]) {
   const subscribe = (listener: (access: object) => void) => {
     for (const [summary, writes, changed = writes] of commands)
-      listener({ store: 'redis', writes, remote: { summary, parameters: summary.split(' ').slice(1), changed } });
+      listener({
+        store: 'redis',
+        writes,
+        remote: { summary, parameters: summary.split(' ').slice(1), changed },
+      });
   };
-  return new ObservedLayout({ machines: { db: { kind: 'service', service: 'redis' } } } as never, { subscribe } as never);
+  return new ObservedLayout(
+    { machines: { db: { kind: 'service', service: 'redis' } } } as never,
+    { subscribe } as never,
+  );
 }
 
 test.each([

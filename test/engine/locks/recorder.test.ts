@@ -131,5 +131,7 @@ test('the reply of a database that has crashed is late if it still arrives, and 
 
 test('a partition is named with the store that it has cut off', () => {
   const partition = { line: { atUs: 0, fault: { kind: 'partition' } }, hosts: ['w1', 'db'], down: [] };
-  expect(faultBehind({ kind: 'delay', machine: 'w1', peer: 'db', fromUs: 1, toUs: 2 }, [partition as never])).toBe('a partition that cut off w1 from db');
+  expect(
+    faultBehind({ kind: 'delay', machine: 'w1', peer: 'db', fromUs: 1, toUs: 2 }, [partition as never]),
+  ).toBe('a partition that cut off w1 from db');
 });

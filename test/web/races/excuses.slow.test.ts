@@ -955,6 +955,12 @@ const examples: Partial<Record<ExcuseName, Examples>> = {
     ],
     reports: [
       [
+        'an acknowledged write on a minority',
+        replicated(disturbed, [3], [1, 2, 3]),
+        replicating([1, 2, 3]),
+        'data',
+      ],
+      [
         'an object that a quorum read misses',
         replicated(disturbed, [3], [1, 2], 404),
         replicating([1, 2]),

@@ -35,3 +35,8 @@ export function machinesChangedLike(machine: string, changes: readonly Change[])
     (other) => changesOn(other) === changesOn(machine),
   );
 }
+
+/** Whether more than half of some replicas have one of these copies. */
+export const isOnMajority = (copies: readonly { place: string }[], replicas: readonly string[]): boolean =>
+  2 * replicas.filter((replica) => copies.some(({ place }) => machineOf(place) === replica)).length >
+  replicas.length;

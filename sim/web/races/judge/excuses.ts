@@ -12,6 +12,7 @@ import { isMap } from '../../../check/plain.ts';
 import { changedBy, intersect, readBy, writtenBy } from '../../../engine/world/programs/footprints.ts';
 import {
   areQuorumReads,
+  isOnMajority,
   machineOf,
   machinesChangedLike,
 } from '../../../engine/world/programs/replicated-data.ts';
@@ -323,7 +324,7 @@ export const excuseTable: readonly (Excuse | Exclusion)[] = [
         observed.after.text === '',
     ),
   },
-  // A member of a quorum store has missed a write. The controls are the reads of the same object, whose answers are compared as usual.
+  // A minority of a quorum store has missed a write. The controls are the reads of the same object, whose answers are compared as usual.
   // `recovery/read-back.ts` does the same for end states.
   {
     name: 'lagging',
@@ -398,7 +399,9 @@ function isBehindQuorumReads(difference: DataDifference, { seen, orders }: Compa
   if (usual === undefined || !hasFault(seen)) return false;
   const names = scalarsIn(callsOf(usual).map(({ sent, captured }) => [sent, captured]));
   const reads = usual.probes.filter(({ sent }) => scalarsIn(sent).some((name) => names.includes(name)));
-  return areQuorumReads(reads, machinesChangedLike(machineOf(changeOf(difference).place), usual.changes));
+  const replicas = machinesChangedLike(machineOf(changeOf(difference).place), usual.changes);
+  const isKept = !callsOf(seen).some(hasSucceeded) || isOnMajority(seen.changes, replicas);
+  return isKept && areQuorumReads(reads, replicas);
 }
 
 /** Unless the consistency is strict, a read with several statements may see a part of a write that it overlaps. */

@@ -17,7 +17,7 @@ import type {
   Suspect,
 } from './kind.ts';
 import { subjectLike, subjectOf, workOf } from './kind.ts';
-import { readBackOf, recoveryOf, worksIn } from './recovery.ts';
+import { recoveryOf, withReadBack, worksIn } from './recovery.ts';
 import type { ScheduledSubject } from './schedule-search.ts';
 import { itemSearchedBy, ScheduleSearch } from './schedule-search.ts';
 import { disturbances } from './schedules.ts';
@@ -60,11 +60,7 @@ function propose(survey: SurveyResult): Proposal[] {
     .filter(({ round }) => round.length === 1)
     .flatMap((meeting) => {
       const { round, situations, rank } = meeting;
-      const readBack = readBackOf(meeting, survey);
-      const probes = [
-        ...meeting.probes.filter(({ f }) => readBack.every((read) => read.f !== f)),
-        ...readBack,
-      ];
+      const probes = withReadBack(meeting.probes, meeting, survey);
       const [subject, isFollowed] = [subjectOf({ ...meeting, probes }, profiler), works.includes(meeting)];
       const isRetried = isRetriedIn(system, round[0]!);
       const usual = { ...situations[0]!, isRetried, usesMemory: lab.retentionUsOf(round) > 0 };

@@ -5,6 +5,8 @@
 
 import { distinctBy, groupBy } from '../../../check/collections.ts';
 import type { Cause } from '../../../check/index.ts';
+import { replicaSetsOf } from '../../../engine/scenario/cluster.ts';
+import { areQuorumReads } from '../../../engine/world/programs/replicated-data.ts';
 import type { EndState, EndStateTable, StepFault } from '../../end-states.ts';
 import { endVerdicts, passes, stepFaultsText } from '../../end-states.ts';
 import { routeText } from '../../evidence.ts';
@@ -217,7 +219,10 @@ export class RecoverySearch {
     const signatures = distinctBy(added.map(({ signature }) => signature)).sort();
     // A quorum that is too small only shows once a write has missed a second replica.
     const { by, when, step } = faults.at(-1)!;
-    const missesReplica = this.#study.plain.probes.length > 0 && when === 'before' && by !== 'caller-crash';
+    const isQuorum = replicaSetsOf(this.#permissions.machines).some((set) =>
+      areQuorumReads(this.#study.usual.probes, set),
+    );
+    const missesReplica = isQuorum && when === 'before' && by !== 'caller-crash';
     const again = faultsFor(missesReplica ? later : [], later, this.#permissions).filter(
       (fault) => fault.by === by && fault.when === when && fault.step === step && step !== 'connect',
     );

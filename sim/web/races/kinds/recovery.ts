@@ -142,17 +142,18 @@ export function recoveryOf(
   const { profiler, moves } = survey;
   const variant = variantNameOf([...meeting.state, ...meeting.round], profiler.profiles, moves);
   const { state, round, probes } = subjectOf(meeting, profiler).subject;
-  // Keep only reads that show the request's effect without using a store. The stores are inspected directly, so other reads add nothing.
-  const reads = probes.filter(
+  // Keep only reads that show the request's effect without using a store. The stores are inspected directly, so only replicas are read back.
+  const ofMemory = probes.filter(
     ({ f }) =>
       profiler.profiles.get(f)?.situations[0]?.call.footprint.every(({ store }) => store === 'call') &&
       profiler.profiles.get(round[0]!.f)!.shownBy.includes(f),
   );
+  const reads = withReadBack(ofMemory, meeting, survey);
   const experiment: RecoveryExperiment = {
     kind: 'recovery',
     state,
     round,
-    probes: readBackOf(meeting, survey),
+    probes: [],
     settleUs: 0,
     faults: [],
     ...(variant && { variant }),
@@ -165,8 +166,9 @@ export function recoveryOf(
   );
 }
 
-/** If a request writes to several replicas: the reads that use them, also with the ids that it returns. */
-export function readBackOf(
+/** If a request writes to several replicas, adds the reads that use them, also with the ids that it returns. */
+export function withReadBack(
+  reads: readonly ClientMove[],
   { state, round, situations }: Meeting,
   { profiler, moves }: SurveyResult,
 ): ClientMove[] {
@@ -175,7 +177,8 @@ export function readBackOf(
     .flat();
   const usesReplicas = ({ f }: ClientMove) =>
     profiler.profiles.get(f)?.situations.some(({ call }) => usedAmong(replicas, call.footprint).length > 0);
-  return moves.probes([...state, ...round], round, true).filter(usesReplicas);
+  const readBack = moves.probes([...state, ...round], round, true).filter(usesReplicas);
+  return [...reads.filter(({ f }) => readBack.every((read) => read.f !== f)), ...readBack];
 }
 
 export const findsEndStates = ({ subject }: AgendaItem): boolean => subject.kind === recovery.name;

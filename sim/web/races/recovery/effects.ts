@@ -8,7 +8,7 @@ import { isFields } from '../judge/noise.ts';
 import { answerIn, isPlainText, qualifiedPlaceOf, sidesOf } from '../judge/result.ts';
 import { isTime, timeOf } from '../judge/times.ts';
 import type { Call } from '../observation.ts';
-import { routeTextOf } from '../observation.ts';
+import { hasSucceeded, routeTextOf } from '../observation.ts';
 import { generalPlace, withoutIds } from './steps.ts';
 
 export type Scalar = string | number | boolean | null;
@@ -88,6 +88,8 @@ export function effectsOfChange(source: Change, ignore: readonly string[]): Work
 
 /** Returns the effects visible in a read's response, by comparing it with `usual`, the same read without the work under test. */
 export function effectsOfRead(usual: Call, call: Call, ignore: readonly string[]): WorkEffect[] {
+  // A read that needs an id from the work shows nothing until it succeeds.
+  if (usual.isUnsent && !hasSucceeded(call)) return [];
   return effectsWithin(routeTextOf(call), outputOf(usual, ignore), outputOf(call, ignore));
 }
 

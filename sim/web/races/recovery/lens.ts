@@ -20,7 +20,7 @@ import {
   sidesOf,
 } from '../judge/result.ts';
 import type { Call } from '../observation.ts';
-import { hasSucceeded, routeTextOf, statusOf } from '../observation.ts';
+import { hasSucceeded, statusOf } from '../observation.ts';
 import type { Omission } from '../results.ts';
 import type { Field, WorkEffect } from './effects.ts';
 import {
@@ -124,17 +124,8 @@ export class Lens {
   valuesIn(progress: WorkSoFar): WorkEffect[] {
     return [
       ...this.#effectsIn(progress),
-      ...[...progress.calls, ...(progress.readBack ?? [])]
-        .filter(hasSucceeded)
-        .map((call) => this.#answerIn(call)),
+      ...progress.calls.filter(hasSucceeded).map((call) => this.#answerIn(call)),
     ];
-  }
-
-  /** What each read of the replicas has shown. Undefined for one that has not succeeded. */
-  readBackIn({ readBack = [] }: WorkSoFar): (WorkEffect | undefined)[] {
-    return readBack.map((call) =>
-      hasSucceeded(call) ? { ...this.#masked(this.#answerIn(call)), place: routeTextOf(call) } : undefined,
-    );
   }
 
   /** What the libraries have stored, without any ids, numbers or times. It shows whether they still have something to do. */

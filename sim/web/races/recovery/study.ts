@@ -7,7 +7,6 @@ import { distinctBy, getOrCreate, groupBy } from '../../../check/collections.ts'
 import { answerOf } from '../../../check/index.ts';
 import { replicaSetsOf } from '../../../engine/scenario/cluster.ts';
 import type { Change } from '../../../engine/world/programs/changes.ts';
-import { areQuorumReads } from '../../../engine/world/programs/replicated-data.ts';
 import { noSuccess, passes } from '../../end-states.ts';
 import type { ClientMove } from '../experiment.ts';
 import { unscheduled } from '../experiment.ts';
@@ -29,7 +28,7 @@ import { leaseUsOn, watchIdle } from './idle.ts';
 import type { WorkState } from './lens.ts';
 import { Lens, lastArrival, outlineOf } from './lens.ts';
 import { Masks } from './masks.ts';
-import { asReadBack, fitsAnswer, isTelling, missingCopies, type ReplicaReading } from './read-back.ts';
+import { laggingIn } from './read-back.ts';
 import { awaitRest, ignoredRepetitionsMax } from './rest.ts';
 import type { WorkStep } from './steps.ts';
 import { changedIn, generalPlace, isActivity, isInBackground, isVisible, nameKeyOf } from './steps.ts';
@@ -101,15 +100,13 @@ export class Study {
   readonly plain: RecoveryExperiment;
   readonly idle: IdleSystem;
   readonly restUs: number;
-  /** These four are set by `prepare`. */
+  /** These three are set by `prepare`. */
   usual!: FollowedWork;
   lens!: Lens;
-  #nothing!: WorkSoFar;
   #references!: ReferenceStates;
   /** The tables, keys and files whose contents read requests may show to clients. */
   #shown: readonly string[] = [];
-  readonly #ignore: readonly string[];
-  readonly #replicaSets: readonly string[][];
+  readonly #system: TestedSystem;
   readonly #idleSignatures: Set<string>;
   readonly #endless = new Set<string>();
   /** The keys of the states after which nothing has happened for a whole `restUs`. */
@@ -124,21 +121,15 @@ export class Study {
   /** For how long the idle system has been watched. */
   #idleUs: number;
 
-  constructor(
-    plain: RecoveryExperiment,
-    idle: IdleSystem,
-    restUs: number,
-    { ignore, scenario }: TestedSystem,
-  ) {
-    [this.plain, this.idle, this.restUs, this.#ignore] = [plain, idle, restUs, ignore];
-    this.#replicaSets = replicaSetsOf(scenario.machines);
+  constructor(plain: RecoveryExperiment, idle: IdleSystem, restUs: number, system: TestedSystem) {
+    [this.plain, this.idle, this.restUs, this.#system] = [plain, idle, restUs, system];
     this.#idleUs = restUs;
     this.#idleSignatures = new Set(idle.steps.map(({ signature }) => signature));
   }
 
   async prepare(lab: Lab, others: OtherRequests): Promise<void> {
     const { plain, idle, restUs } = this;
-    const isBare = plain.state.length + plain.probes.length === 0 && !plain.reads?.length;
+    const isBare = plain.state.length === 0 && !plain.reads?.length;
     const nothing: WorkSoFar = isBare
       ? { calls: [], changes: [], probes: [], steps: [], strikes: [], recurring: [] }
       : await this.#play({ ...plain, round: [] }, lab, () => restUs, { isCold: true });
@@ -159,14 +150,14 @@ export class Study {
       return restUs;
     };
     const usual = await this.#play(plain, lab, silenceUsIn, { isCold: true, onStep, notesCallers: true });
-    [this.usual, this.#nothing] = [usual, nothing];
+    this.usual = usual;
     this.#shown = others.shown ?? [];
     this.lens = new Lens({
       idle,
       usual,
       reads: nothing.probes,
       others,
-      ignore: this.#ignore,
+      ignore: this.#system.ignore,
       entries: lab.entries,
     });
     await this.#learnValues(plain, usual, lab);
@@ -222,7 +213,8 @@ export class Study {
 
   /** Whether a step changes nothing but what the scenario ignores. */
   readonly #isIgnored = ({ access }: WorkStep): boolean =>
-    access !== undefined && isAccessIgnored(access, this.#ignore, this.usual?.changes ?? this.idle.changes);
+    access !== undefined &&
+    isAccessIgnored(access, this.#system.ignore, this.usual?.changes ?? this.idle.changes);
 
   workIn({ steps }: WorkSoFar): WorkStep[] {
     return steps.filter(this.isWork);
@@ -343,39 +335,27 @@ export class Study {
     const judged = judgeState(state, references, this.#hasReacted(work));
     if (pair === undefined) this.#noteSingle(state);
     else if (judged.verdict === 'complete' || this.#isExplained(state, pair)) return undefined;
-    const readings = this.#readingsOf(work);
-    const isReadable = readings.every((reading) => fitsAnswer(reading, state));
-    if (!passes(judged.verdict) && isReadable && this.#onlyLacksCopies(state, references, readings))
+    if (!passes(judged.verdict) && this.#onlyLags(state, references))
       return { ...common, verdict: 'complete', telling: [] };
     if (['partial', 'lost'].includes(judged.verdict) && this.#onlyLeavesDrafts(work, references))
       return { ...common, ...judged, verdict: 'open', hasDrafts: true };
-    if (judged.verdict === 'complete' && !isReadable && hasSucceeded(first))
-      return { ...common, ...asReadBack(state, common.usual, readings) };
     const unqueued = judged.verdict === 'complete' ? this.lens.unqueuedIn(work) : [];
     if (unqueued.length === 0) return { ...common, ...judged };
     const usual = { ...common.usual, effects: [...common.usual.effects, ...unqueued] };
     return { ...common, usual, verdict: hasSucceeded(first) ? 'lost' : 'partial', telling: unqueued };
   }
 
-  /** The reads of replicas that usually show the work. */
-  #readingsOf(work: WorkSoFar): ReplicaReading[] {
-    const [seen, usual, before] = [work, this.usual, this.#nothing].map((each) => this.lens.readBackIn(each));
-    return (this.usual.readBack ?? [])
-      .map(({ footprint }, at) => ({ seen: seen![at], usual: usual![at], before: before![at], footprint }))
-      .filter(isTelling);
-  }
-
   /** Whether a state would be complete if the lagging members of a quorum had their copies. */
-  #onlyLacksCopies(
-    state: WorkState,
-    references: ReferenceStates,
-    readings: readonly ReplicaReading[],
-  ): boolean {
-    const copies = this.#replicaSets
-      .filter((replicas) => areQuorumReads(readings, replicas))
-      .flatMap((replicas) => missingCopies(state, references.complete[0], replicas));
-    const { verdict } = judgeState({ ...state, effects: [...state.effects, ...copies] }, references, false);
-    if (verdict === 'complete') for (const { place } of copies) this.lens.omit('lagging', place);
+  #onlyLags(state: WorkState, references: ReferenceStates): boolean {
+    const lagging = replicaSetsOf(this.#system.scenario.machines).flatMap((replicas) =>
+      laggingIn(state, references.complete[0], this.usual.probes, replicas),
+    );
+    const { verdict } = judgeState(
+      { ...state, effects: [...state.effects, ...new Set(lagging)] },
+      references,
+      false,
+    );
+    if (verdict === 'complete') for (const { place } of lagging) this.lens.omit('lagging', place);
     return verdict === 'complete';
   }
 
@@ -469,7 +449,6 @@ export class Study {
       this.lens.bookkeepingIn(progress),
       distinctBy(missing.map(nameKeyOf)),
       callsInDoubt(progress),
-      this.lens.readBackIn(progress),
     ]);
   }
 

@@ -21,7 +21,7 @@ const storeWith = (WRITES: number, READS: number, MEDIUM = 'files') =>
 const losing = (...nths: number[]) => ({
   kind: 'recovery',
   round: [{ client: 'c1', f: 'add', value: { label: 'add' } }],
-  probes: [{ client: 'c1', f: 'get', value: { label: 'get', id: { from: 'add', at: '$.id' } } }],
+  reads: [{ client: 'c1', f: 'get', value: { label: 'get', id: { from: 'add', at: '$.id' } } }],
   faults: nths.map((nth) => ({
     by: 'reset',
     when: 'before',
@@ -36,6 +36,12 @@ test.each([
   ['a replica may miss a write that a quorum read finds', losing(1), storeWith(2, 2), []],
   ['a write that has failed may leave a copy', losing(1, 1), storeWith(2, 2), []],
   ['quorums that do not meet lose a write', losing(1, 1), storeWith(1, 2), ['lost work']],
+  [
+    'a minority must not acknowledge a write, even if reads ask all replicas',
+    losing(1, 1),
+    storeWith(1, 3),
+    ['lost work'],
+  ],
   ['each replica needs its copy if reads trust a single one', losing(2), storeWith(2, 1), ['lost work']],
 ])('%s', async (_, experiment, scenario, expected) => {
   const { outcomes } = await runOnly(experiment, scenario);
