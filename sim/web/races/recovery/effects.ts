@@ -1,5 +1,6 @@
 /** Takes the changes in stores apart into *effects*: one for each row, call, key, and element of a collection. */
 
+import { groupBy } from '../../../check/collections.ts';
 import { propertiesOf } from '../../../check/plain.ts';
 import type { Change } from '../../../engine/world/programs/changes.ts';
 import { isSql } from '../../../engine/world/programs/footprints.ts';
@@ -155,3 +156,7 @@ function changedFields(before: readonly Field[], after: readonly Field[]): Field
       : [field];
   });
 }
+
+/** The effects of each owner, without those that have none. */
+export const byOwner = (effects: readonly WorkEffect[]): WorkEffect[][] =>
+  [...groupBy(effects, ({ owner }) => owner).values()].filter(([first]) => first!.owner);

@@ -20,16 +20,17 @@ const copyKeyOf = (effect: WorkEffect) => effectKeyOf({ ...effect, place: withou
  */
 export function laggingIn(state: WorkState, usual: WorkState, reads: readonly Call[], replicas: string[]) {
   const telling = reads.filter((read) => usual.effects.some(({ place }) => place === routeTextOf(read)));
-  const isAcknowledged = state.told.includes(success);
   const isQuorum = areQuorumReads(telling, replicas);
-  return without(usual.effects, state.effects, effectKeyOf).filter((effect) => {
+  const missing = without(usual.effects, state.effects, effectKeyOf);
+  return missing.filter((effect) => {
     const read = telling.find((call) => routeTextOf(call) === effect.place);
     if (read !== undefined)
       return state.told[0] !== success && usedAmong(replicas, read.footprint).length > 0;
     if (!isQuorum || !replicas.includes(machineOf(effect.place))) return false;
-    const countIn = ({ effects }: WorkState, place: string) =>
-      effects.filter((other) => other.place === place && copyKeyOf(other) === copyKeyOf(effect)).length;
-    const copies = state.effects.filter(({ place }) => countIn(state, place) >= countIn(usual, effect.place));
-    return isAcknowledged ? isOnMajority(copies, replicas) : copies.length > 0;
+    // A ring keeps each object on only some of its machines.
+    const copies = usual.effects.filter((other) => copyKeyOf(other) === copyKeyOf(effect));
+    const holders = replicas.filter((replica) => copies.some(({ place }) => machineOf(place) === replica));
+    const kept = copies.filter((copy) => missing.every((other) => effectKeyOf(other) !== effectKeyOf(copy)));
+    return state.told.includes(success) ? isOnMajority(kept, holders) : kept.length > 0;
   });
 }
