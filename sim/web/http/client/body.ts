@@ -1,5 +1,4 @@
 /** Turns the body of a request, as `fetch` takes it, into bytes. */
-import { joined } from '../../../engine/world/sockets/bytes.ts';
 
 const encode = (text: string): Uint8Array<ArrayBuffer> => new TextEncoder().encode(text);
 
@@ -53,4 +52,14 @@ async function encodeForm(form: FormData): Promise<Content> {
     ]),
     type: `multipart/form-data; boundary=${boundary}`,
   };
+}
+
+function joined(chunks: readonly Uint8Array[]): Uint8Array<ArrayBuffer> {
+  const bytes = new Uint8Array(chunks.reduce((length, chunk) => length + chunk.length, 0));
+  let offset = 0;
+  for (const chunk of chunks) {
+    bytes.set(chunk, offset);
+    offset += chunk.length;
+  }
+  return bytes;
 }

@@ -18,7 +18,7 @@ test.each([
   ['it needs all copies if reads trust one', success, ['a/note', 'b/note', 'get'], ['a/note'], []],
   ['a failed write may leave one copy', noSuccess, ['a/note'], copies, ['b/note', 'c/note', 'get']],
 ])('%s', (_, told, places, reads, expected) => {
-  const read = { operation: { f: 'get' }, footprint: [{ store: 'file', reads, writes: [] }] };
+  const read = { route: { name: 'get' }, footprint: [{ store: 'file', reads, writes: [] }] };
   const lagging = laggingIn(
     stateOf(told, places),
     stateOf(success, [...copies, 'get']),
