@@ -36,6 +36,7 @@ const interfaces = [
   'protocols/clients.ts',
   'protocols/host.ts',
   'protocols/options.ts',
+  'protocols/promises.ts',
   'protocols/protocol.ts',
 ];
 

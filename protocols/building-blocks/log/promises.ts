@@ -5,7 +5,7 @@ import { limitations, type PromisedCheck, type Promises } from '../../promises.t
 export const leadershipChecks = ['election-safety', 'leader-append-only', 'log-matching'];
 
 /** The checks of a log that keeps what it has committed. */
-export const logChecks = [
+const logChecks = [
   'quorums-intersect',
   ...leadershipChecks,
   'leader-completeness',

@@ -170,8 +170,8 @@ function workloadNamed({ protocol, catalogue }: Chosen, name: string | undefined
       ? `${protocol.name} has no client that a workload could use.`
       : `${protocol.name} can serve ${listed(served.map((workload) => workload.name))}.`;
   if (name === undefined) {
-    const own = ownWorkloadOf(byDefault(protocol), catalogue);
-    if (own !== undefined) return own;
+    const usual = ownWorkloadOf(byDefault(protocol), catalogue);
+    if (usual !== undefined) return usual;
     throw new UsageError(has);
   }
   const workload = catalogue.workloads.get(name);

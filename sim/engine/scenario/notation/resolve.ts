@@ -368,8 +368,8 @@ class Resolver {
     const served = [...workloads.values()].filter(serves);
     if (type === undefined) {
       const [part] = this.#parts;
-      const own = (part && ownWorkloadOf(part, this.#catalogue)) ?? served[0];
-      if (system === undefined || own !== undefined) return own;
+      const usual = (part && ownWorkloadOf(part, this.#catalogue)) ?? served[0];
+      if (system === undefined || usual !== undefined) return usual;
       const message = `no workload supports the clients of "${system.name}"`;
       const hint =
         "a workload of your own must be in export const workloads = […], and the name in its needs: clientKind('…') must be a key of the protocol's clients";
