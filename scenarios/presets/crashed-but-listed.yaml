@@ -7,7 +7,7 @@ about: >
   clients stop calling the instance in time.
 protocol: zoo/discovery-renews-by-gossip
 nodes: { node: 3, instance: 2 }
-options: { ttl: 1s, refreshInterval: 200ms, healthyAfter: 1 }
+options: { checkInterval: 300ms, ttl: 1s, refreshInterval: 200ms, healthyAfter: 1 }
 duration: 8s
 recovery: 1s
 core: all

@@ -8,7 +8,6 @@ export const knownBad = [
     'zoo/raft-counts-older-terms',
     'A Raft leader that commits entries of earlier terms by counting replicas (§5.4.2, figure 8).',
     raftWith({ committedIndex: (commitIndex, replicated) => Math.max(commitIndex, replicated) }),
-    { options: { batchEntriesMax: 1, inflightMax: 1 } },
   ),
   variant(
     'zoo/raft-forgets-vote',

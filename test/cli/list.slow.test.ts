@@ -81,7 +81,7 @@ test('every contract that the package exports is listed', async () => {
 test('the page of a contract has its own checks, although two contracts share a workload', async () => {
   const [store, log] = [await listed('replicated-store'), await listed('replicated-log')];
   expect(store).toMatch(
-    /Workload: kv.*client needs get, put.*linearizable +only clients.*--from replicated-store$/s,
+    /Workload: kv.*client needs get and put.*linearizable +only clients.*--from replicated-store$/s,
   );
   expect(store).toMatch(/quorums-intersect +'quorum', 'sizes' or 'configuration'$/m);
   expect(store).not.toContain('election-safety');

@@ -65,7 +65,7 @@ test('compare leaves out the combinations that a protocol does not offer, but no
 }, async () => {
   const compare = (levels: string) =>
     skerry(
-      ...['analyze', 'compare', 'small.yaml', '--seeds', '1', '--reporter', 'json'],
+      ...['analyze', 'compare', 'small.yaml', '--set', 'nodes=3', '--seeds', '1', '--reporter', 'json'],
       ...['--by', 'protocol=raft,replication/leaderless', '--by', `options.consistency=${levels}`],
     );
   const { out } = await compare('causal,quorum');

@@ -3,7 +3,10 @@ import { expect, test } from 'vitest';
 import { runBuiltIn } from './built-in.ts';
 
 async function struckIn(settings: string, seed?: string): Promise<string[]> {
-  const { record } = await runBuiltIn(`{ duration: 2s, recovery: 1s, workload: { rate: 5 }, readBack: none, ${settings} }`, seed);
+  const { record } = await runBuiltIn(
+    `{ duration: 2s, recovery: 1s, workload: { rate: 5 }, readBack: none, ${settings} }`,
+    seed,
+  );
   return record!.faults.map(({ fault }) => ('targets' in fault ? String(fault.targets) : ''));
 }
 
@@ -11,12 +14,17 @@ const pausing = (...targets: readonly string[]) =>
   `faults: [${targets.map((target, at) => `{ at: ${1000 + 10 * at}ms, for: 1ms, pause: ${target} }`)}]`;
 
 test('the role of a protocol stands for one of its servers', async () => {
-  expect(await struckIn(`protocol: caching, ${pausing('store', 'cache')}`)).toEqual(['s1', expect.stringMatching(/^n\d$/)]);
+  expect(await struckIn(`protocol: caching, ${pausing('store', 'cache')}`)).toEqual([
+    's1',
+    expect.stringMatching(/^n\d$/),
+  ]);
 });
 
 test('so does a role that servers expose, and a primary counts as the leader', async () => {
   const faults = pausing('secondary', 'primaries', 'primary', 'leader', 'leader');
-  const [secondary, primary, ...others] = await struckIn(`protocol: replication/primary-secondary, nodes: 5, ${faults}`);
+  const [secondary, primary, ...others] = await struckIn(
+    `protocol: replication/primary-secondary, nodes: 5, ${faults}`,
+  );
   expect(others).toEqual([primary, primary, primary]);
   expect(secondary).not.toBe(primary);
 });
@@ -28,5 +36,7 @@ test('the search keeps to the role that the nemesis names', async () => {
 
 test('Byzantine faults can be kept to the same servers, which are under a third', async () => {
   const nemesis = '{ faults: [{ kind: byzantine, variants: [under-a-third] }], every: 300ms, lasts: 100ms }';
-  expect(new Set(await struckIn(`protocol: pbft, nodes: 7, nemesis: ${nemesis}`))).toEqual(new Set(['n1,n2']));
+  expect(new Set(await struckIn(`protocol: pbft, nodes: 7, nemesis: ${nemesis}`))).toEqual(
+    new Set(['n1,n2']),
+  );
 });

@@ -4,7 +4,8 @@ import { type Host, Refused } from '../../protocols/host.ts';
 import { order, shopClients } from '../../protocols/transactions/main.ts';
 import { runBuiltIn } from './built-in.ts';
 
-const shop = 'protocol: transactions/order\nduration: 2s\nrecovery: 1s\nfaults: []\nchecks: [progress: { within: 5s }]';
+const shop =
+  'protocol: transactions/order\nduration: 2s\nrecovery: 1s\nfaults: []\nchecks: [progress: { within: 5s }]';
 
 test('a shop that has stopped taking orders fails its probe', async () => {
   const closing = (host: Host<never>, servers: readonly string[], options: never) => {
@@ -33,6 +34,7 @@ checks: [progress: { within: 10s }]`);
 });
 
 test('a cas counts as a write when the last reads are judged', async () => {
-  const text = '{ protocol: raft, duration: 1s, recovery: 1s, faults: [], checks: [writes-kept, fresh-at-rest], workload: { cas: 9 } }';
+  const text =
+    '{ protocol: raft, duration: 1s, recovery: 1s, faults: [], checks: [writes-kept, fresh-at-rest], workload: { cas: 9 } }';
   expect((await runBuiltIn(text)).verdict).toBe('passed');
 });

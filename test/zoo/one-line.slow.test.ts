@@ -3,14 +3,13 @@ import { describe, expect, test } from 'vitest';
 import { parse } from 'yaml';
 import type { JsonReport } from '../../reports/formats/json.ts';
 import { catalogue } from '../../scenarios/catalogue.ts';
-import { type Protocol, parseScenario } from '../../sim/engine/index.ts';
+import type { Protocol } from '../../sim/engine/index.ts';
 import { byDefault, promisesOf } from '../../sim/engine/scenario/promises.ts';
 import { effortDefault } from '../../sim/engine/search/effort.ts';
-import { runGuarded } from '../../sim/sandbox/harness/guarded.ts';
 import { skerryIn, workplace } from '../cli/skerry.ts';
 import { isRelease } from '../release.ts';
-import { bugsOutOfReach } from './out-of-reach.ts';
 import { runBuiltIn } from '../scenarios/built-in.ts';
+import { bugsOutOfReach } from './out-of-reach.ts';
 
 const { folder, write, skerry } = workplace();
 const protocols = [...catalogue.protocols.values()];

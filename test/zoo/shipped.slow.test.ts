@@ -1,5 +1,6 @@
 /** Every scenario that comes with skerry gets the verdict that it expects from `skerry run`, with its pinned seeds and one more. */
 import { expect, test } from 'vitest';
+import { exitCodes } from '../../sim/cli/exit.ts';
 import { builtInScenarios } from '../../sim/sweep/load/scenario-files.ts';
 import { workplace } from '../cli/skerry.ts';
 
@@ -11,15 +12,10 @@ const names = (await builtInScenarios())
   .filter((name) => !name.startsWith('packages/'));
 
 test.each(names)('%s', async (name) => {
-  // The scenarios take turns with the strategies.
+  // The scenarios take turns with the strategies. A single short run may show too little, and only a count of seeds lets the sweep go on then.
   const seed = 1 + (names.indexOf(name) % 8);
-  const { code, out, error } = await skerry(
-    'run',
-    name,
-    '--seeds',
-    `${seed}..${seed}`,
-    '--bail',
-    '--no-shrink',
-  );
+  const sweep = (seeds: string) => skerry('run', name, '--seeds', seeds, '--bail', '--no-shrink');
+  const first = await sweep(`${seed}..${seed}`);
+  const { code, out, error } = first.code === exitCodes.inconclusive ? await sweep(String(seed)) : first;
   expect(code, out + error).toBe(0);
 });

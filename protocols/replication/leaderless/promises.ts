@@ -23,7 +23,11 @@ export function leaderlessPromises(given: LeaderlessOptions): Promises {
   const { reads, stamps, writes, writesBack } = demandsOf(options);
   if (conflict === 'siblings') return siblingPromises(seesWrites(reads, options) ? '0s' : settle);
   const operations = ['get', 'put', 'delete'];
-  const rest = ['stored-never-goes-back', 'values-kept', 'progress'];
+  const rest = [
+    ...(conflict === 'last-write-wins' ? ['stored-never-goes-back'] : []),
+    'values-kept',
+    'progress',
+  ];
   // A write only replaces the earlier ones for certain if it has read their timestamps.
   const isOrdered = conflict === 'last-write-wins' && timestamps === 'logical' && seesWrites(stamps, options);
   if (isOrdered && seesWrites(reads, options))

@@ -1,6 +1,6 @@
 protocol: zoo/leaderless-never-repairs
 nodes: {node: 2}
-options: {readLevel: one, writeLevel: one, timestamps: wall-clock, writeBack: false, hintedHandoff: false, antiEntropyInterval: 500ms, compactionRecords: 60}
+options: {replicas: 2, readLevel: one, writeLevel: one, timestamps: wall-clock, writeBack: false, hintedHandoff: false, antiEntropyInterval: 500ms, compactionRecords: 60}
 assumes: {allServers: true}
 duration: 996.56ms
 recovery: 5s

@@ -1,7 +1,7 @@
 protocol: zoo/leaderless-without-dots
 nodes: {node: 1}
 spares: 1
-options: {conflict: siblings, writeBack: false, antiEntropyInterval: 500ms, handoffInterval: 400ms, compactionRecords: 10}
+options: {replicas: 1, conflict: siblings, writeBack: false, antiEntropyInterval: 500ms, handoffInterval: 400ms, compactionRecords: 10}
 assumes: {allServers: true}
 duration: 220ms
 recovery: 0s

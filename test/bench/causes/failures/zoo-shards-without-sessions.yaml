@@ -1,6 +1,6 @@
 protocol: zoo/shards-without-sessions
 nodes: {node: 2}
-options: {electionTimeout: 120ms, heartbeatInterval: 40ms, snapshotEntries: 20, requestTimeout: 1s, attemptTimeout: 80ms, inflightMax: 1, shards: 3, groupTimeout: 120ms, lockTimeout: 50ms}
+options: {replicas: 2, electionTimeout: 120ms, heartbeatInterval: 40ms, snapshotEntries: 20, requestTimeout: 1s, attemptTimeout: 80ms, inflightMax: 1, shards: 3, groupTimeout: 120ms, lockTimeout: 50ms}
 assumes: {allServers: true}
 duration: 100ms
 recovery: 4s
