@@ -82,6 +82,9 @@ export class TestFaults {
       ...(damage !== undefined && { damage }),
     });
     if (started !== undefined) return started;
-    throw new TypeError(`there is no machine that this ${data.fault.kind} fault could affect`);
+    const { fault: idle } = data;
+    const target =
+      'targets' in idle && typeof idle.targets === 'string' ? ` (its target is "${idle.targets}")` : '';
+    throw new TypeError(`there is no machine that this ${idle.kind} fault could affect${target}`);
   }
 }

@@ -92,7 +92,7 @@ describe('protocols under machines', () => {
   test.each([
     [{ protocol: 'rafd' }, /machines\.kv\.protocol.*"rafd"/],
     [{ protocol: 'raft', options: { electionTimeot: '1s' } }, /machines\.kv\.options\.electionTimeot/],
-    [{ protocol: 'caching', count: 2 }, /machines\.kv\.count.*several roles/],
+    [{ protocol: 'transactions/shop', count: 2 }, /machines\.kv\.count.*several roles/],
     [{ protocol: 'raft', env: {} }, /machines\.kv\.env/],
   ])('a mistake in %j is reported where it is', async (kv, message) => {
     await expect(check({ schema: 1, name: 'wrong', machines: { kv } } as ScenarioValue)).rejects.toThrow(

@@ -102,7 +102,7 @@ test('a lock can be requested by hand, although other clients work for a while b
 
 test('after an action by hand, a lock without tokens still gets no tick for unique ones', async () => {
   const scenario = parsed(
-    '{ protocol: locks/redlock, duration: 2s, faults: [], workload: { clients: 2, rate: 10 } }',
+    '{ protocol: locks/redlock, duration: 2s, faults: [], workload: { clients: 2, rate: 10 }, checks: [mutual-exclusion, tokens-unique: { optional: true }, progress] }',
   );
   const { playback } = await played(scenario, branched([], nowUs, { type: 'kill', host: 'n1' }));
   expect(playback.run.outcome.checks['tokens-unique']!.is).toBe('no-subject');
