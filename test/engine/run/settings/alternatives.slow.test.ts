@@ -29,7 +29,7 @@ recovery: 1s
 network: { latency: { dist: lognormal, median: 1ms, p99: 5ms } }
 vary:
   nodes: [4]
-  options.replicas: [4, 1]
+  options.replicas: [2, 1]
   network.latency.p99: [250ms]
 `);
 
@@ -48,7 +48,7 @@ test('seeds choose every value', async () => {
     'nodes=4',
     'nodes=undefined',
     'options.replicas=1',
-    'options.replicas=4',
+    'options.replicas=2',
     'options.replicas=undefined',
   ]);
   expect(Math.min(...Object.values(chosen))).toBeGreaterThan(50);
