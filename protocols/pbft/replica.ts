@@ -324,7 +324,8 @@ class Replica {
 
   #tick(): void {
     const { last } = this.#execution;
-    this.#pending.expire(this.#options.requestTimeout);
+    // If requests were forgotten before the view's timeout, nobody would ever ask for another primary.
+    this.#pending.expire(Math.max(this.#options.requestTimeout, 1.5 * this.#viewTimeoutMs));
     this.#report();
     if (last === this.#executedBefore) {
       const reached = [...this.#statuses.values()].map(({ checkpoint }) => checkpoint);

@@ -139,7 +139,7 @@ simulate(
     protocol: leaderless,
     nodes: 3,
     seeds: 2,
-    options: { tombstoneGrace: '2s', antiEntropyInterval: '100ms' },
+    options: { tombstoneGrace: '2s', requestTimeout: '1s', antiEntropyInterval: '100ms' },
   },
   (world) =>
     world.use(versionedClients, async (map) => {

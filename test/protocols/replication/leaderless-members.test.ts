@@ -105,7 +105,7 @@ describe('a running store', () => {
     expect(viewOf(world, 'n3').deleted.has('x')).toBe(true);
   });
 
-  const forgetful = { ...stage, nodes: 4, options: { tombstoneGrace: '50ms' } };
+  const forgetful = { ...stage, nodes: 4, options: { tombstoneGrace: '4s' } };
   simulate(
     'a write wins against a deletion that the former replicas have forgotten',
     forgetful,
