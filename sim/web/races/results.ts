@@ -181,7 +181,6 @@ export type ExcuseName =
   | 'attempts'
   | 'expiring'
   | 'copies'
-  | 'lagging'
   | 'histories';
 
 /**

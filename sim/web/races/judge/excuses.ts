@@ -10,12 +10,6 @@
 import { answerOf, isServerFailure, isThrottled } from '../../../check/index.ts';
 import { isMap } from '../../../check/plain.ts';
 import { changedBy, intersect, readBy, writtenBy } from '../../../engine/world/programs/footprints.ts';
-import {
-  areQuorumReads,
-  isOnMajority,
-  machineOf,
-  machinesChangedLike,
-} from '../../../engine/world/programs/replicated-data.ts';
 import type { Call } from '../observation.ts';
 import { behaviourOf, callsOf, hasFault, hasSucceeded } from '../observation.ts';
 import type { ExcuseName } from '../results.ts';
@@ -35,7 +29,6 @@ import type { Control } from './controls.ts';
 import { goneAfterWaiting, rejectedByTime, rejectionsIn } from './controls.ts';
 import type { AnswerDifference, ComparisonEvidence, DataDifference, SerialDifference } from './difference.ts';
 import { callsAt, changeOf, isQueried, isSurplus } from './difference.ts';
-import { scalarsIn } from './noise.ts';
 import { removesOnlyOnce } from './pops.ts';
 import { isHarmless } from './second-success.ts';
 
@@ -166,7 +159,7 @@ export const excuseTable: readonly (Excuse | Exclusion)[] = [
   {
     name: 'error',
     basis: 'control run',
-    covers: followsFromError,
+    covers: ofAnswer((call, _, { seen }) => !hasSucceeded(call) && hasFault(seen)),
   },
   {
     name: 'soft-refusal',
@@ -324,13 +317,6 @@ export const excuseTable: readonly (Excuse | Exclusion)[] = [
         observed.after.text === '',
     ),
   },
-  // A minority of a quorum store has missed a write. The controls are the reads of the same object, whose answers are compared as usual.
-  // `recovery/read-back.ts` does the same for end states.
-  {
-    name: 'lagging',
-    basis: 'control run',
-    covers: ofLeftovers(isBehindQuorumReads),
-  },
   // Leftover data that may only record an attempt. The controls are the survey's requests, none of which has queried it.
   {
     name: 'unread',
@@ -384,25 +370,6 @@ export const excuseTable: readonly (Excuse | Exclusion)[] = [
 
 /** The rows that are asked about differences. */
 export const allExcuses: readonly Excuse[] = excuseTable.filter((row) => 'covers' in row);
-
-/** Whether an answer is an error after a fault, or that of a read which needs an id from the request that has failed. */
-function followsFromError(difference: SerialDifference, { seen, serial }: ComparisonEvidence): boolean {
-  if (difference.part === 'data' || !hasFault(seen)) return false;
-  const [call, other] = callsAt(difference, seen, serial);
-  if (difference.part === 'answers') return !hasSucceeded(call);
-  return Boolean(call.isUnsent || other?.isUnsent) && !callsOf(seen).some(hasSucceeded);
-}
-
-/** Whether data is on one of several machines that a write usually changes alike, and that reads of the same object ask together. */
-function isBehindQuorumReads(difference: DataDifference, { seen, orders }: ComparisonEvidence): boolean {
-  const usual = orders.find(({ order }) => order.length > 0)?.samples[0];
-  if (usual === undefined || !hasFault(seen)) return false;
-  const names = scalarsIn(callsOf(usual).map(({ sent, captured }) => [sent, captured]));
-  const reads = usual.probes.filter(({ sent }) => scalarsIn(sent).some((name) => names.includes(name)));
-  const replicas = machinesChangedLike(machineOf(changeOf(difference).place), usual.changes);
-  const isKept = !callsOf(seen).some(hasSucceeded) || isOnMajority(seen.changes, replicas);
-  return isKept && areQuorumReads(reads, replicas);
-}
 
 /** Unless the consistency is strict, a read with several statements may see a part of a write that it overlaps. */
 function seesPartOfWrite(

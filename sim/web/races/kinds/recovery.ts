@@ -5,10 +5,8 @@
 
 import { z } from 'zod';
 import { distinctBy, groupBy } from '../../../check/collections.ts';
-import { replicaSetsOf } from '../../../engine/scenario/cluster.ts';
 import type { Interruption } from '../../../engine/scenario/interruption.ts';
 import { map, nameOf, text, whole } from '../../../engine/scenario/notation/values.ts';
-import { usedAmong } from '../../../engine/world/programs/replicated-data.ts';
 import type { StepFault } from '../../end-states.ts';
 import { endVerdicts, passes, stepFaultKinds, stepFaultMoments } from '../../end-states.ts';
 import { serialEquivalenceCheck } from '../../evidence.ts';
@@ -142,13 +140,12 @@ export function recoveryOf(
   const { profiler, moves } = survey;
   const variant = variantNameOf([...meeting.state, ...meeting.round], profiler.profiles, moves);
   const { state, round, probes } = subjectOf(meeting, profiler).subject;
-  // Keep only reads that show the request's effect without using a store. The stores are inspected directly, so only replicas are read back.
-  const ofMemory = probes.filter(
+  // Keep only reads that show the request's effect without using a store. The stores are inspected directly, so other reads add nothing.
+  const reads = probes.filter(
     ({ f }) =>
       profiler.profiles.get(f)?.situations[0]?.call.footprint.every(({ store }) => store === 'call') &&
       profiler.profiles.get(round[0]!.f)!.shownBy.includes(f),
   );
-  const reads = withReadBack(ofMemory, meeting, survey);
   const experiment: RecoveryExperiment = {
     kind: 'recovery',
     state,
@@ -164,21 +161,6 @@ export function recoveryOf(
     ({ verdict }, { system }) => !system.lacksModel || verdict === 'endless' || verdict === 'closed',
     new Map(variants.map((move) => [move, recoveryOf({ ...meeting, round: [move] }, survey)])),
   );
-}
-
-/** If a request writes to several replicas, adds the reads that use them, also with the ids that it returns. */
-export function withReadBack(
-  reads: readonly ClientMove[],
-  { state, round, situations }: Meeting,
-  { profiler, moves }: SurveyResult,
-): ClientMove[] {
-  const replicas = replicaSetsOf(profiler.system.scenario.machines)
-    .filter((set) => usedAmong(set, situations[0]!.call.footprint).length > 1)
-    .flat();
-  const usesReplicas = ({ f }: ClientMove) =>
-    profiler.profiles.get(f)?.situations.some(({ call }) => usedAmong(replicas, call.footprint).length > 0);
-  const readBack = moves.probes([...state, ...round], round, true).filter(usesReplicas);
-  return [...reads.filter(({ f }) => readBack.every((read) => read.f !== f)), ...readBack];
 }
 
 export const findsEndStates = ({ subject }: AgendaItem): boolean => subject.kind === recovery.name;

@@ -5,7 +5,6 @@
 
 import { distinctBy, getOrCreate, groupBy } from '../../../check/collections.ts';
 import { answerOf } from '../../../check/index.ts';
-import { replicaSetsOf } from '../../../engine/scenario/cluster.ts';
 import type { Change } from '../../../engine/world/programs/changes.ts';
 import { noSuccess, passes } from '../../end-states.ts';
 import type { ClientMove } from '../experiment.ts';
@@ -28,7 +27,6 @@ import { leaseUsOn, watchIdle } from './idle.ts';
 import type { WorkState } from './lens.ts';
 import { Lens, lastArrival, outlineOf } from './lens.ts';
 import { Masks } from './masks.ts';
-import { laggingIn } from './read-back.ts';
 import { awaitRest, ignoredRepetitionsMax } from './rest.ts';
 import type { WorkStep } from './steps.ts';
 import { changedIn, generalPlace, isActivity, isInBackground, isVisible, nameKeyOf } from './steps.ts';
@@ -74,7 +72,7 @@ export async function studyOf(
       reads,
       faults: [],
     };
-    const study = new Study(plain, idles.get(restUs)!, restUs, system);
+    const study = new Study(plain, idles.get(restUs)!, restUs, system.ignore);
     await study.prepare(lab, others);
     studies.set(key, study);
   }
@@ -106,7 +104,7 @@ export class Study {
   #references!: ReferenceStates;
   /** The tables, keys and files whose contents read requests may show to clients. */
   #shown: readonly string[] = [];
-  readonly #system: TestedSystem;
+  readonly #ignore: readonly string[];
   readonly #idleSignatures: Set<string>;
   readonly #endless = new Set<string>();
   /** The keys of the states after which nothing has happened for a whole `restUs`. */
@@ -121,8 +119,8 @@ export class Study {
   /** For how long the idle system has been watched. */
   #idleUs: number;
 
-  constructor(plain: RecoveryExperiment, idle: IdleSystem, restUs: number, system: TestedSystem) {
-    [this.plain, this.idle, this.restUs, this.#system] = [plain, idle, restUs, system];
+  constructor(plain: RecoveryExperiment, idle: IdleSystem, restUs: number, ignore: readonly string[]) {
+    [this.plain, this.idle, this.restUs, this.#ignore] = [plain, idle, restUs, ignore];
     this.#idleUs = restUs;
     this.#idleSignatures = new Set(idle.steps.map(({ signature }) => signature));
   }
@@ -157,7 +155,7 @@ export class Study {
       usual,
       reads: nothing.probes,
       others,
-      ignore: this.#system.ignore,
+      ignore: this.#ignore,
       entries: lab.entries,
     });
     await this.#learnValues(plain, usual, lab);
@@ -213,8 +211,7 @@ export class Study {
 
   /** Whether a step changes nothing but what the scenario ignores. */
   readonly #isIgnored = ({ access }: WorkStep): boolean =>
-    access !== undefined &&
-    isAccessIgnored(access, this.#system.ignore, this.usual?.changes ?? this.idle.changes);
+    access !== undefined && isAccessIgnored(access, this.#ignore, this.usual?.changes ?? this.idle.changes);
 
   workIn({ steps }: WorkSoFar): WorkStep[] {
     return steps.filter(this.isWork);
@@ -335,28 +332,12 @@ export class Study {
     const judged = judgeState(state, references, this.#hasReacted(work));
     if (pair === undefined) this.#noteSingle(state);
     else if (judged.verdict === 'complete' || this.#isExplained(state, pair)) return undefined;
-    if (!passes(judged.verdict) && this.#onlyLags(state, references))
-      return { ...common, verdict: 'complete', telling: [] };
     if (['partial', 'lost'].includes(judged.verdict) && this.#onlyLeavesDrafts(work, references))
       return { ...common, ...judged, verdict: 'open', hasDrafts: true };
     const unqueued = judged.verdict === 'complete' ? this.lens.unqueuedIn(work) : [];
     if (unqueued.length === 0) return { ...common, ...judged };
     const usual = { ...common.usual, effects: [...common.usual.effects, ...unqueued] };
     return { ...common, usual, verdict: hasSucceeded(first) ? 'lost' : 'partial', telling: unqueued };
-  }
-
-  /** Whether a state would be complete if the lagging members of a quorum had their copies. */
-  #onlyLags(state: WorkState, references: ReferenceStates): boolean {
-    const lagging = replicaSetsOf(this.#system.scenario.machines).flatMap((replicas) =>
-      laggingIn(state, references.complete[0], this.usual.probes, replicas),
-    );
-    const { verdict } = judgeState(
-      { ...state, effects: [...state.effects, ...new Set(lagging)] },
-      references,
-      false,
-    );
-    if (verdict === 'complete') for (const { place } of lagging) this.lens.omit('lagging', place);
-    return verdict === 'complete';
   }
 
   /**

@@ -20,7 +20,7 @@ export interface RecoveryExperiment extends Experiment {
   readonly second?: (typeof secondMoments)[number] | undefined;
   /** The name of its variant of the route, as in `variants.ts`. */
   readonly variant?: string | undefined;
-  /** The reads that show what programs keep in their memory or on replicas. */
+  /** The reads that show what programs keep in their memory. */
   readonly reads?: readonly ClientMove[] | undefined;
   /** For how long after its faults a report shows the work. */
   readonly shownUs?: number | undefined;
