@@ -2,10 +2,10 @@
 
 import { distinctBy, groupBy } from '../../check/collections.ts';
 import { Fingerprint } from '../../engine/kernel/fingerprint.ts';
-import { sumOfCounts } from '../../engine/run/observing/exercised.ts';
 import type { KindCounts, Outcome } from '../../engine/run/outcome.ts';
 import type { Interruption } from '../../engine/scenario/interruption.ts';
 import { heldIn } from '../../engine/search/check-totals.ts';
+import { sumOfCounts } from '../../engine/search/unproven.ts';
 import { inDoubt } from '../../engine/verdict/ledger.ts';
 import { guessRoute } from '../../programs/requests.ts';
 import { serialEquivalenceCheck } from '../evidence.ts';
