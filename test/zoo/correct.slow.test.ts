@@ -2,7 +2,7 @@
 import { describe, expect, test } from 'vitest';
 import { isOpen } from '../../sim/engine/scenario/open.ts';
 import { seedsOf } from '../../sim/engine/search/seeds.ts';
-import { correct, isLong, seedsOf as seedCount, sweepOver } from './zoo.ts';
+import { correct, seedsOf as seedCount, sweepOver } from './zoo.ts';
 
 const seeds = seedCount(2000, 1);
 /** Its check judges reads of keys that a server lacks altogether. That takes many keys, on which operations rarely meet. */
@@ -10,7 +10,7 @@ const withManyKeys = 'replication/cap-ages';
 /** Invariants that leadership, or a lock, passed from one holder to another. */
 const turnovers = ['leader-replaced', 'lock-passed-on', 'leader-replaced'];
 
-describe.runIf(isLong).each(correct.map((loaded) => [loaded.name, loaded] as const))('%s', (_, loaded) => {
+describe.each(correct.map((loaded) => [loaded.name, loaded] as const))('%s', (_, loaded) => {
   test(`passes ${seeds} seeds and those pinned, with enough operations, concurrency and faults at the median`, async () => {
     const { medians, sometimes, outcomes, verdict, reasons } = await sweepOver(
       loaded,

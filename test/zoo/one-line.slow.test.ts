@@ -101,30 +101,33 @@ export const protocol = { name: 'store', about: '', options: {}, roles: { node: 
   });
 });
 
-describe.runIf(isRelease)('with the default effort', () => {
-  const limitations = correct.flatMap((protocol) =>
-    Object.values(promisesOf(byDefault(protocol)).notPromised!).map((line) => [protocol.name, line] as const),
-  );
-
-  test.each(limitations)('%s fails with %s', async (protocol, line) => {
-    expect((await sweepOf({ protocol, ...parse(line) })).verdict).toBe('failed');
-  });
-
-  const found = knownBad.filter(({ name }) => !bugsOutOfReach.includes(name));
-
-  test.each(found)('$name fails, in a seed that its correct twin passes', async (protocol) => {
-    const { verdict, seed } = await sweepOf({ protocol: protocol.name });
-    expect(verdict).toBe('failed');
-    expect(await violationsOfTwin(protocol, seed!)).toEqual([]);
-  });
-
-  test('that is at least nine in ten of the known-bad protocols', () => {
-    process.stdout.write(
-      `${found.length} of ${knownBad.length} known-bad protocols must fail from one line\n`,
+if (isRelease)
+  describe('with the default effort', () => {
+    const limitations = correct.flatMap((protocol) =>
+      Object.values(promisesOf(byDefault(protocol)).notPromised!).map(
+        (line) => [protocol.name, line] as const,
+      ),
     );
-    expect(found.length / knownBad.length).toBeGreaterThanOrEqual(0.9);
+
+    test.each(limitations)('%s fails with %s', async (protocol, line) => {
+      expect((await sweepOf({ protocol, ...parse(line) })).verdict).toBe('failed');
+    });
+
+    const found = knownBad.filter(({ name }) => !bugsOutOfReach.includes(name));
+
+    test.each(found)('$name fails, in a seed that its correct twin passes', async (protocol) => {
+      const { verdict, seed } = await sweepOf({ protocol: protocol.name });
+      expect(verdict).toBe('failed');
+      expect(await violationsOfTwin(protocol, seed!)).toEqual([]);
+    });
+
+    test('that is at least nine in ten of the known-bad protocols', () => {
+      process.stdout.write(
+        `${found.length} of ${knownBad.length} known-bad protocols must fail from one line\n`,
+      );
+      expect(found.length / knownBad.length).toBeGreaterThanOrEqual(0.9);
+    });
   });
-});
 
 /** Runs the correct programs with the settings of a known-bad variant. Protocols that are wrong in their very design have no twin. */
 async function violationsOfTwin(variant: Protocol, seed: string) {
