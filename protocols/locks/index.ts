@@ -2,7 +2,7 @@
 
 import { withReplaced } from '../building-blocks/replaced-rules.ts';
 import type { Host, HostId } from '../host.ts';
-import type { Protocol } from '../protocol.ts';
+import type { Protocol, Role } from '../protocol.ts';
 import { createLockClients } from './clients.ts';
 import type { LockWire } from './messages.ts';
 import {
@@ -21,11 +21,10 @@ import { type LockRules, soundRules } from './rules.ts';
 import { lockServer } from './server.ts';
 import { singleServer } from './single-server.ts';
 
-const createRoles = (nodes: number, nodesMin: number, rules: LockRules) => ({
+const createRoles = (counts: Pick<Role, 'count' | 'countMin' | 'countMax'>, rules: LockRules) => ({
   node: {
     prefix: nodePrefix,
-    count: nodes,
-    countMin: nodesMin,
+    ...counts,
     program: (options: NodeOptions) => lockServer(options, rules),
   },
   resource: { prefix: resourcePrefix, count: 1, program: () => guardedResource(rules) },
@@ -48,7 +47,7 @@ export function singleServerLockWith(replaced: Partial<LockRules>) {
     validate: lockConflict,
     assumes: { steadyClocks: true },
     options: singleServerOptions,
-    roles: createRoles(1, 1, rules),
+    roles: createRoles({ count: 1, countMax: 1 }, rules),
     clients: {
       lock: (host: Host<LockWire>, servers: readonly HostId[], options: NodeOptions) => {
         // Protocols that contain this one may call its server differently.
@@ -71,7 +70,7 @@ export const singleServerLock = singleServerLockWith({});
 /** Redlock with some rules replaced, for tests and known-bad protocols. */
 export function redlockWith(replaced: Partial<LockRules>) {
   const rules = withReplaced(soundRules, replaced);
-  const roles = createRoles(5, redlockServersMin, rules);
+  const roles = createRoles({ count: 5, countMin: redlockServersMin }, rules);
   const program = (options: NodeOptions) => lockServer(options, rules, redlockQuorums);
   return {
     name: 'locks/redlock',

@@ -40,3 +40,8 @@ test('Byzantine faults can be kept to the same servers, which are under a third'
     new Set(['n1,n2']),
   );
 });
+
+test('a learner is the server that was added as one', async () => {
+  const faults = '[{ at: 500ms, members: { addLearner: [n4] } }, { at: 1s, for: 1ms, pause: learner }]';
+  expect((await struckIn(`protocol: raft, nodes: 3, spares: 1, faults: ${faults}`)).at(-1)).toBe('n4');
+});

@@ -87,7 +87,11 @@ export function buildRun(given: Scenario, seed: Seed, catalogue: Catalogue, opti
   const patient = options.timescales ? withTimeToRecover(drawn, given, options.timescales, catalogue) : drawn;
   const later = laterStop(patient, given, catalogue);
   const start = mayWarmUp(given, seed, options) ? options.timescales?.start : undefined;
-  if (start && isSlowStart(start, given) && choices.chance(warmUpOdds, 'draw warm-up'))
+  if (
+    start &&
+    isSlowStart(start, options.timescales!.operationUs, given) &&
+    choices.chance(warmUpOdds, 'draw warm-up')
+  )
     later.push(
       createSetting('nemesis.start', 'at the first success', waitingFor(start, withSettings(patient, later))),
     );

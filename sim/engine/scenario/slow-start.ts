@@ -4,10 +4,14 @@ import { answerOf, type History, type Operation } from '../../check/index.ts';
 import type { Odds } from '../kernel/choices.ts';
 import type { WarmUpSpec } from '../world/spec.ts';
 import { merged } from './changes.ts';
+import { isOpen } from './open.ts';
 import type { Changes, Scenario } from './scenario.ts';
 
 /** How a system starts if nothing goes wrong. */
-export type SystemStart = Pick<WarmUpSpec, 'expectedUs' | 'trivialKinds'>;
+export interface SystemStart extends Pick<WarmUpSpec, 'expectedUs' | 'trivialKinds'> {
+  /** For how long clients had been trying by then. */
+  readonly waitedUs: number;
+}
 
 /** Whether an operation has got what it asked for. A lock that is taken, or a comparison that fails, is answered with `false`. */
 export const isGranted = (operation: Pick<Operation, 'type' | 'answer' | 'output'>): boolean =>
@@ -35,12 +39,24 @@ export function startIn(
     ? firstGrantUs(history.filter(isWrite))
     : Math.max(...first.map(({ f }) => byKind.get(f)!));
   if (!Number.isFinite(expectedUs)) return undefined;
-  return { expectedUs, trivialKinds: [...byKind].flatMap(([f, us]) => (10 * us < 9 * expectedUs ? f : [])) };
+  return {
+    expectedUs,
+    waitedUs: expectedUs - (first.find(isWrite) ?? first[0]!).callUs!,
+    trivialKinds: [...byKind].flatMap(([f, us]) => (10 * us < 9 * expectedUs ? f : [])),
+  };
 }
 
-/** Whether a start takes more than a second, or more than a quarter of the safety phase. After a quicker one, most faults are still to come. */
-export const isSlowStart = ({ expectedUs }: SystemStart, { durationUs }: Scenario): boolean =>
-  expectedUs > Math.min(1_000_000, durationUs / 4);
+/** A start is no longer instant if clients wait for as long as so many operations take. */
+const instantOperations = 5;
+
+/**
+ * Whether a start could use up a good part of the faults. In a short run, that is any start for which clients must wait, such as an
+ * election. In a long run, it takes more than a second, or more than a quarter of the safety phase.
+ * @param operationUs how long an operation usually takes
+ */
+export const isSlowStart = (start: SystemStart, operationUs: number, scenario: Scenario): boolean =>
+  (isOpen(scenario, 'duration') && start.waitedUs > instantOperations * operationUs) ||
+  start.expectedUs > Math.min(1_000_000, scenario.durationUs / 4);
 
 /** The odds that a seed waits for a slow start. The other seeds strike during it. */
 export const warmUpOdds: Odds = [7, 8];
@@ -70,9 +86,12 @@ const patience = 8;
  * The changes that make random faults wait for the first success. Deadlines of the workload must move by as much as the safety phase does,
  * and before the run begins. So if there are any, the faults wait for exactly as long as the start usually takes.
  */
-export function waitingFor(start: SystemStart, scenario: Scenario): Changes {
-  const ms = Math.ceil(start.expectedUs / 1000);
+export function waitingFor({ expectedUs, trivialKinds }: SystemStart, scenario: Scenario): Changes {
+  const ms = Math.ceil(expectedUs / 1000);
   const [usMin, usMax] =
     deadlinesOf(scenario).length > 0 ? [1000 * ms, 1000 * ms] : [0, patience * 1000 * ms];
-  return { nemesis: { warmUp: { usMin, usMax, ...start } }, ...withLaterDeadlines(scenario, ms) };
+  return {
+    nemesis: { warmUp: { usMin, usMax, expectedUs, trivialKinds } },
+    ...withLaterDeadlines(scenario, ms),
+  };
 }

@@ -8,22 +8,23 @@ import { firstDifference, planOf } from '../../../sim/engine/run/plan.ts';
 import { firstGrantUs, startIn } from '../../../sim/engine/scenario/slow-start.ts';
 import { strategies } from '../../../sim/engine/search/strategies/index.ts';
 import { makePump } from '../../../sim/sandbox/guards/pump.ts';
+import { runBuiltIn } from '../../scenarios/built-in.ts';
 import { subject } from '../search/production/runs.ts';
 import { runOf } from './fixture.ts';
 
 describe('when a system begins to work', () => {
   const ok = (f: string, returnUs: number, more: Partial<Operation> = {}) =>
-    ({ f, type: 'ok', returnUs, ...more }) as Operation;
+    ({ f, type: 'ok', callUs: returnUs - 1, returnUs, ...more }) as Operation;
 
   test('reads do not count if there are writes', () => {
     const history = [ok('get', 1), ok('put', 2, { value: 1, type: 'fail' }), ok('put', 50, { value: 2 })];
-    expect(startIn(history)).toEqual({ expectedUs: 50, trivialKinds: ['get'] });
+    expect(startIn(history)).toEqual({ expectedUs: 50, waitedUs: 49, trivialKinds: ['get'] });
     expect(startIn(history.slice(0, 2))).toBeUndefined();
   });
 
   test('neither a status nor a refusal counts', () => {
     const history = [ok('status', 1), ok('acquire', 2, { output: false }), ok('acquire', 50)];
-    expect(startIn(history)).toEqual({ expectedUs: 50, trivialKinds: ['status'] });
+    expect(startIn(history)).toEqual({ expectedUs: 50, waitedUs: 50, trivialKinds: ['status'] });
   });
 });
 
@@ -92,6 +93,11 @@ test.each(strategies.filter((strategy) => strategy.appliesTo(open.scenario)).map
     expect(firstDifference(outcome, planned)).toBeUndefined();
   },
 );
+
+test('a short run also waits for an election, which takes a fraction of a second', async () => {
+  const outcome = await runBuiltIn('protocol: raft', '1+majorities');
+  expect(firstFaultUs(outcome)).toBeGreaterThan(firstGrantUs(outcome.record!.history));
+});
 
 test('a short run counts its events from the first write', async () => {
   const outcome = (await open.runs('random', 1))[0]!;

@@ -90,12 +90,17 @@ class CheckResolver {
     // A user's promise must not go untested for lack of facts. Our own protocols report theirs, unless a run gives no occasion to.
     const needsFacts =
       !this.#catalogue.builtInProtocols.has(promiser.protocol) && this.#sections.nemesis !== undefined;
-    const specs = checkList.parse(checks).flatMap((check) => this.#defaultCheck(check, workload, needsFacts));
-    for (const { name } of specs) this.#checkFit(this.#catalogue.checks.get(name)!, workload, []);
+    const specs = checkList.parse(checks).flatMap((check) => this.#check(check, 0, workload.checkOptions));
+    for (const { name, options } of specs) {
+      const check = this.#catalogue.checks.get(name)!;
+      this.#checkFit(check, workload, []);
+      // A run goes on for a check that has patience, however short its phases are.
+      if (obligationOf(check, options).patienceMs === undefined) this.#checkBound(check, options, []);
+    }
     this.#issues.push(
       ...this.#issues.splice(before).map((issue) => inDeclaration(promiser, 'promises', issue)),
     );
-    return specs;
+    return needsFacts ? specs : specs.map((spec) => this.#ifReported(spec));
   }
 
   #standbyChecks(workload: Workload | undefined): CheckSpec[] {
@@ -106,13 +111,12 @@ class CheckResolver {
   }
 
   #defaultChecks(names: readonly string[], workload: Workload): CheckSpec[] {
-    return [...new Set(names)].flatMap((name) => this.#defaultCheck({ name, options: {} }, workload));
+    return [...new Set(names)].flatMap((name) => this.#defaultCheck(name, workload));
   }
 
   /** A default check is left out if it is for other protocols, or if the run is too short for it to fail. */
-  #defaultCheck(check: WrittenCheck, { checkOptions }: Workload, needsFacts = false): CheckSpec[] {
-    const { name } = check;
-    const { facts, protocols } = this.#catalogue.checks.get(name) ?? {};
+  #defaultCheck(name: string, { checkOptions }: Workload): CheckSpec[] {
+    const { protocols } = this.#catalogue.checks.get(name) ?? {};
     const { nemesis, faults = [], workload } = this.#sections;
     // The experiments of `model: self` have no recovery phase.
     const needsFaults = name === progressCheck && isComparedSerially(workload ?? {});
@@ -120,11 +124,17 @@ class CheckResolver {
       return [];
     if (protocols !== undefined && !isBuiltIn({ machines: this.#sections.machines }, this.#catalogue))
       return [];
-    return this.#check(check, 0, checkOptions)
+    return this.#check({ name, options: {} }, 0, checkOptions)
       .filter(({ options }) => this.#excess(this.#catalogue.checks.get(name)!, options) === undefined)
-      .map((spec) =>
-        facts === undefined || needsFacts ? spec : { name, options: { ...spec.options, optional: true } },
-      );
+      .map((spec) => this.#ifReported(spec));
+  }
+
+  /** A check of facts that then only applies if the system reports them. */
+  #ifReported({ name, options }: CheckSpec): CheckSpec {
+    return {
+      name,
+      options: { ...options, ...(this.#catalogue.checks.get(name)!.facts && { optional: true }) },
+    };
   }
 
   /** Suggests no check that could not read what the machines expose. */

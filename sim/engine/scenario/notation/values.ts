@@ -280,8 +280,16 @@ export const targetNames = [
   'one-client',
 ] as const;
 
-/** The roles that servers take turns in, and expose as `role`. */
-export const changingRoles = ['follower', 'candidate', 'primary', 'secondary', 'backup', 'replica'];
+/** The roles that servers take turns in, and expose as `role`. Who is a learner is known from the changes of members. */
+export const changingRoles = [
+  'follower',
+  'candidate',
+  'primary',
+  'secondary',
+  'backup',
+  'replica',
+  'learner',
+];
 
 /** The documentation of targets. */
 export const targetsAbout =

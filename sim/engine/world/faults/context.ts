@@ -147,10 +147,13 @@ export class FaultContext {
       case 'one-client':
         return this.shuffled(this.clients).slice(0, 1);
       default:
-        return this.shuffled(
-          among.filter((machine) => machine.roleName === targets || roleOf(machine) === targets),
-        ).slice(0, 1);
+        return this.shuffled(among.filter((machine) => this.#hasRole(machine, targets))).slice(0, 1);
     }
+  }
+
+  #hasRole(machine: Machine, role: string): boolean {
+    const isLearner = this.world.membership?.learners.includes(machine.id);
+    return role === machine.roleName || role === (isLearner ? 'learner' : roleOf(machine));
   }
 
   below(limit: number): number {
