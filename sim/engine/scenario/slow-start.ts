@@ -41,13 +41,13 @@ export function startIn(
   if (!Number.isFinite(expectedUs)) return undefined;
   return {
     expectedUs,
-    waitedUs: expectedUs - (first.find(isWrite) ?? first[0]!).callUs!,
+    waitedUs: expectedUs - first[0]!.callUs!,
     trivialKinds: [...byKind].flatMap(([f, us]) => (10 * us < 9 * expectedUs ? f : [])),
   };
 }
 
 /** A start is no longer instant if clients wait for as long as so many operations take. */
-const instantOperations = 5;
+const instantOperations = 10;
 
 /**
  * Whether a start could use up a good part of the faults. In a short run, that is any start for which clients must wait, such as an

@@ -18,7 +18,7 @@ describe('when a system begins to work', () => {
 
   test('reads do not count if there are writes', () => {
     const history = [ok('get', 1), ok('put', 2, { value: 1, type: 'fail' }), ok('put', 50, { value: 2 })];
-    expect(startIn(history)).toEqual({ expectedUs: 50, waitedUs: 49, trivialKinds: ['get'] });
+    expect(startIn(history)).toEqual({ expectedUs: 50, waitedUs: 50, trivialKinds: ['get'] });
     expect(startIn(history.slice(0, 2))).toBeUndefined();
   });
 

@@ -62,6 +62,15 @@ describe("a user's promises", () => {
     expect(read('protocol: mine', mine).checks[1]!.options.optional).toBe(false);
   });
 
+  test('are not dropped if the run is too short for their bound', () => {
+    const text = 'protocol: mine\nrecovery: 1s';
+    const promising = (check: object) => declaring({ promises: { checks: [check] } });
+    expect(problemsOf(text, promising({ recovers: { within: '5s' } }))).toEqual([
+      expect.stringContaining('make the recovery phase longer'),
+    ]);
+    expect(checksOf('{ protocol: locks/single-node, duration: 1s, recovery: 1s }')).toContain('lock-freed');
+  });
+
   test('apply to an entry of machines, but not to a workload that uses another client', () => {
     expect(checksOf('{ machines: { db: { protocol: mine } }, workload: { type: kv } }', mine)).toContain(
       'convergence',
