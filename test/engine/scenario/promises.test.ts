@@ -65,7 +65,7 @@ describe("a user's promises", () => {
   test('are not dropped if the run is too short for their bound', () => {
     const text = 'protocol: mine\nrecovery: 1s';
     const promising = (check: object) => declaring({ promises: { checks: [check] } });
-    expect(problemsOf(text, promising({ recovers: { within: '5s' } }))).toEqual([
+    expect(problemsOf(text, promising({ 'goodput-recovers': { within: '5s' } }))).toEqual([
       expect.stringContaining('make the recovery phase longer'),
     ]);
     expect(checksOf('{ protocol: locks/single-node, duration: 1s, recovery: 1s }')).toContain('lock-freed');
