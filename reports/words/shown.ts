@@ -7,6 +7,7 @@ import { isBranch, nearMissOf } from '../../sim/engine/search/seed.ts';
 import { counted, duration, grouped } from '../numbers.ts';
 import type { Result } from '../result.ts';
 import { assumedText } from './assumptions.ts';
+import { attackTexts } from './attacks.ts';
 import { checkedText } from './checked.ts';
 import { offerLines } from './facts.ts';
 import { listed } from './faults.ts';
@@ -33,6 +34,7 @@ export function shownLines({ scenario, sweep }: Result): string[] {
     checked: checkedText(scenario, sweep),
     faults: faultsText(faults, tried),
     ...treatmentOf(scenario, outcomes),
+    ...attackTexts(outcomes),
     'near misses': nearMissesText(outcomes),
     'weaker search': undirectedText(outcomes),
     timeouts: outcomes.some(({ isPaceGuessed }) => isPaceGuessed) ? guessedPace : '',

@@ -31,6 +31,7 @@ export interface BodyOptions
       | 'core'
       | 'readBack'
       | 'probes'
+      | 'study'
       | 'atLeast'
       | 'expect'
       | 'seeds'

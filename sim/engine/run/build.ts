@@ -96,7 +96,8 @@ export function buildRun(given: Scenario, seed: Seed, catalogue: Catalogue, opti
       createSetting('nemesis.start', 'at the first success', waitingFor(start, withSettings(patient, later))),
     );
   const settings = replacing(chosen, later);
-  const scenario = withSettings(patient, later);
+  const { study } = options.timescales ?? {};
+  const scenario = withSettings(study ? { ...patient, study } : patient, later);
 
   const checks = new CheckRunner(scenario, catalogue);
   const recorder = createRecorder(
@@ -144,7 +145,7 @@ export function buildRun(given: Scenario, seed: Seed, catalogue: Catalogue, opti
   world.programs.exported.areCalled = callsFunctions(scenario);
   world.programs.processIds.mayChange = !isComparedSerially(scenario.workload);
   checks.watch(world);
-  const faults = new Faults(world, new Set(scenario.without));
+  const faults = new Faults(world, new Set(scenario.without), scenario.study?.leader);
   // V8 creates a function in the old generation if it is assigned to a property right away, and there it would keep the whole run alive.
   const disturbedUntilUs = (): number => (faults.areHeld ? 0 : plannedDurationUs(context));
   world.programs.absences.explainsRequests = () =>
@@ -166,6 +167,7 @@ export function buildRun(given: Scenario, seed: Seed, catalogue: Catalogue, opti
     nemesis,
     phases: new Phases(world, nemesis, scenario),
     pacing: new Pacing(),
+    attacks: { effective: {}, failovers: 0 },
     nearMisses: new NearMisses(world, checks.facts),
     recovery: new Recovery(world, faults, scenario, given.recoveryUs),
     ending: new RunEnding(),

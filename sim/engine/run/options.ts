@@ -5,7 +5,8 @@ import type { TrialInspection } from './drivers/trial.ts';
 import type { TimescalesCache } from './fault-free-run.ts';
 import type { GuardHooks } from './judging/guard-reports.ts';
 import type { Tap } from './observing/tap.ts';
-import type { Observer } from './strategy.ts';
+import type { Timescales } from './settings/timescales.ts';
+import type { Observer, Seed } from './strategy.ts';
 
 /** How far a run goes, and what its outcome contains. A plug-in adds the controls of its search method, by declaration merging. */
 export interface RunControls extends Omit<BuildOptions, 'driver' | 'watchTrace' | 'timescales'> {
@@ -16,6 +17,13 @@ export interface RunControls extends Omit<BuildOptions, 'driver' | 'watchTrace' 
   /** Stops the run at this virtual time, in microseconds. Only what was violated until then is reported. */
   readonly untilUs?: number;
 }
+
+/** Completes the study that a scenario gives, with runs of its own. */
+export type StudyProcedure = (
+  scenario: Scenario,
+  timescales: Timescales,
+  runAside: (scenario: Scenario, seed: Seed) => Promise<unknown>,
+) => Promise<Scenario['study']>;
 
 /** Code that takes part in a run. */
 export interface RunHooks extends Pick<BuildOptions, 'driver' | 'watchTrace'>, GuardHooks {

@@ -73,6 +73,12 @@ export interface Measurements {
   readonly clientFaults?: readonly FaultKind[];
   /** The kinds of those faults that have struck a server. Absent if there are none. */
   readonly serverFaults?: readonly FaultKind[];
+  /** What is known about how the system behaves. */
+  readonly study?: Scenario['study'];
+  /** Absent unless the run has played attacks. */
+  readonly attacks?: AttackTally;
+  /** How many writes were acknowledged while a fault was in force. Only counted if there is a study. */
+  readonly writesUnderFaults?: number;
   /** The most calls that one client had in flight. Absent if none had more than one. */
   readonly callsInFlight?: number;
   /** Set if a run without faults has shown no timeouts, or no successful operation, so that the faults could not be scaled to the system. */
@@ -370,4 +376,12 @@ export interface UnhealthyProgram {
   readonly missed?: readonly { readonly capability: string; readonly instead: string }[];
   /** The environment variables that it has read and not found, each with whether its output or its error names it. */
   readonly unset?: readonly { readonly name: string; readonly isMentioned: boolean }[];
+}
+
+/** What the attacks of a run have achieved. */
+export interface AttackTally {
+  /** By the name of each attack that suits the system: in how many rounds it took effect. */
+  readonly effective: Record<string, number>;
+  /** How often the other servers have replaced a leader that was struck. */
+  failovers: number;
 }

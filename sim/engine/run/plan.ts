@@ -42,6 +42,7 @@ export function faultPlanOf(
     core,
     faults: faults.filter(({ label }) => !isFinalFault(label) && label !== interruptionLabel),
     ...ending,
+    ...(outcome.study && { study: outcome.study }),
   };
 }
 

@@ -14,10 +14,10 @@ import { tryStart } from './judging/start-up.ts';
 import { judge } from './judging/verdict.ts';
 import { describeRun, measure } from './observing/measure.ts';
 import { attachTap } from './observing/tap.ts';
-import type { RunControls, RunHooks } from './options.ts';
+import type { RunControls, RunHooks, StudyProcedure } from './options.ts';
 import type { Measurements, Outcome } from './outcome.ts';
 import { runStages } from './phases/stages.ts';
-import { needsTimescales, type Timescales } from './settings/timescales.ts';
+import { needsTimescales, type Timescales, withStudy } from './settings/timescales.ts';
 import { plainSeed, type Seed } from './strategy.ts';
 
 /** Runs a seed, together with the fault-free runs that it needs first. */
@@ -27,6 +27,7 @@ export async function runScenario(
   catalogue: Catalogue,
   pump: Pump,
   options: RunControls & RunHooks & Pick<SingleRunOptions, 'watch'>,
+  studySystem?: StudyProcedure,
 ): Promise<Outcome> {
   const { timescalesCache, endingsCache } = options;
   const runAside = (other: Scenario, base: string, more: SingleRunOptions) => {
@@ -48,9 +49,13 @@ export async function runScenario(
   let timescales = isMeasured ? timescalesCache?.get(scenario) : undefined;
   if (timescales === undefined && isMeasured) {
     const { outcome } = await runAside(measuredScenario(scenario), '1', { observer: observeTimescales });
-    timescales = outcome.observed as Timescales;
+    const outcomes = [outcome];
+    const study = await studySystem?.(scenario, outcome.observed as Timescales, async (other, otherSeed) =>
+      outcomes.push((await runOnce(other, otherSeed, catalogue, pump, guardHooksOf(options))).outcome),
+    );
+    timescales = withStudy(outcome.observed as Timescales, study, scenario.study?.startUs);
     // A run that must start again, because its modules were not ready, has shown nothing.
-    if (outcome.unsupported === undefined) timescalesCache?.set(scenario, timescales);
+    if (outcomes.every(({ unsupported }) => !unsupported)) timescalesCache?.set(scenario, timescales);
   }
 
   let learnt = options.driver?.controlsRun ? scenario : endingsCache?.get(scenario);

@@ -7,6 +7,7 @@ import type { Nemesis } from '../world/faults/nemesis.ts';
 import type { World } from '../world/world.ts';
 import type { Pacing } from './drivers/pacing.ts';
 import type { NearMisses } from './observing/near-misses.ts';
+import type { AttackTally } from './outcome.ts';
 import type { Phases } from './phases/phases.ts';
 import type { ChosenSetting } from './settings/chosen.ts';
 import type { Timescales } from './settings/timescales.ts';
@@ -73,6 +74,7 @@ export interface RunContext {
   readonly phases: Phases;
   readonly pacing: Pacing;
   readonly nearMisses: NearMisses;
+  readonly attacks: AttackTally;
   /** What the seed has drawn. `scenario` has these values. */
   readonly settings: readonly ChosenSetting[];
   /** Undefined unless the workload is `mutex`. */

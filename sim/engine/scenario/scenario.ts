@@ -15,6 +15,7 @@ import type {
 import type { AssumedSpec } from './assumptions.ts';
 import type { Interruption } from './interruption.ts';
 import type { Machines } from './machines/spec.ts';
+import type { Study } from './study.ts';
 
 export interface Scenario {
   readonly schema: 1;
@@ -52,6 +53,8 @@ export interface Scenario {
   readonly readBack?: ReadBackKind;
   /** When the workload's probes run. By default the seed decides, if the scenario has the check `progress`. */
   readonly probes?: ProbeTiming;
+  /** What the file says about how the system behaves. In a run and in its plan, also what experiments have shown. */
+  readonly study?: Study;
   readonly network: NetworkSpec;
   readonly clocks: ClockSpec;
   readonly disk: DiskSpec;
@@ -191,6 +194,8 @@ export interface ScriptedOperation {
   readonly f: string;
   readonly key?: string;
   readonly value?: unknown;
+  /** The server that the client turns to first, unless it chooses its servers itself. */
+  readonly server?: HostId;
   /** How many earlier operations of its client may still be running when it starts; `true` means any number. Default: none. */
   readonly overlaps?: boolean | number;
   /** Operations with the same number belong together, such as an acquire and its release. */

@@ -17,6 +17,9 @@ export interface SystemStart extends Pick<WarmUpSpec, 'expectedUs' | 'trivialKin
 export const isGranted = (operation: Pick<Operation, 'type' | 'answer' | 'output'>): boolean =>
   answerOf(operation) === 'success' && operation.output !== false;
 
+/** What is taken for a write if the workload does not say. */
+export const hasArgument = ({ value }: Operation): boolean => value !== undefined;
+
 /** A kind of operation that is not among so many first ones is too rare to wait for. */
 const firstOperations = 50;
 
@@ -26,13 +29,9 @@ export const firstGrantUs = (operations: History): number =>
 
 /**
  * A system works once a write has been granted. If no operation is known to be a write, one of each kind must have been.
- * @param isWrite default: whether the operation has an argument
  * @returns undefined if the system does not work by the end of the history
  */
-export function startIn(
-  history: History,
-  isWrite = ({ value }: Operation): boolean => value !== undefined,
-): SystemStart | undefined {
+export function startIn(history: History, isWrite = hasArgument): SystemStart | undefined {
   const first = history.slice(0, firstOperations);
   const byKind = new Map([...groupBy(history, ({ f }) => f)].map(([f, all]) => [f, firstGrantUs(all)]));
   const expectedUs = first.some(isWrite)

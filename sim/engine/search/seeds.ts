@@ -6,6 +6,7 @@ import { runsProcesses } from '../scenario/machines/spec.ts';
 import { isOpen } from '../scenario/open.ts';
 import { failsWithinDefault, type Scenario } from '../scenario/scenario.ts';
 import { formatSuffix } from './seed.ts';
+import { attacks } from './strategies/attacks/strategy.ts';
 import { rotations, strategies } from './strategies/index.ts';
 
 /** `range` comes after the seeds pinned in the scenario; `pinned` are those alone. */
@@ -47,7 +48,10 @@ function allSeeds(choice: SeedChoice, scenario: Subject): ReadonlySet<string> {
 /** The strategies of a scenario, each as often as it has turns. */
 function rotationOf(scenario: SearchSubject): Strategy[] {
   const rotation = isOpen(scenario, 'duration') ? rotations.shortRuns : rotations.longRuns;
-  return rotation.filter((strategy) => strategy.appliesTo(scenario));
+  const others = rotation.filter((strategy) => strategy.appliesTo(scenario));
+  if (!attacks.appliesTo(scenario)) return others;
+  // Attacks come first, and get two turns in five. Each kind of seed finds what the other misses.
+  return others.flatMap((strategy, at) => (at % 3 === 0 ? [attacks, attacks, strategy] : strategy));
 }
 
 /** The seeds of a range. They take turns with the strategies that apply to the scenario. */

@@ -10,6 +10,7 @@ import type { Scenario } from '../scenario/index.ts';
 import { observeNearMisses } from './branches.ts';
 import { methodOf } from './method.ts';
 import { parseSeed } from './seed.ts';
+import { studySystem } from './strategies/attacks/study.ts';
 import { observeAlternatives } from './strategies/fault-free.ts';
 import { retimed, timing } from './timings.ts';
 
@@ -48,6 +49,7 @@ export async function simulate(
       catalogue,
       pump,
       Object.assign(watch ? { watch, ...options } : options, observer),
+      studySystem,
     );
   };
   return methodOf({ scenario, catalogue }).run({ seed: parsed, catalogue, pump, options, runWorld });

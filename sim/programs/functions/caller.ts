@@ -26,6 +26,8 @@ export type FunctionCall = (name: string, ...args: unknown[]) => Promise<Returne
 /** Programs may take this long to load their main module. */
 const loadMsMax = 60_000;
 const labelLengthMax = 60;
+/** The function through which a client file can be told which server to ask next. */
+const serverSetter = 'useServer';
 
 const parameters: Readonly<Record<string, string>> = {
   put: 'key, value',
@@ -118,9 +120,12 @@ export class FunctionCaller {
    * @throws Refused if it had no effect; a programming error as it is; any other error, with an `answer`, if its outcome is unknown
    */
   async call(name: string, args: readonly unknown[], timeoutMs?: number): Promise<Returned> {
+    const { id: client } = this.host;
+    const server = this.exporters(serverSetter).includes(client) && this.#context.takeWantedServer?.(client);
+    if (server) await this.callOn(client, serverSetter, [server], timeoutMs);
     const machines = this.exporters(name);
     for (let left = machines.length; left > 0; left -= 1) {
-      const by = this.#choice.next(machines);
+      const by = this.#choice.next(machines.map((id) => ({ id, machine: id })));
       try {
         const returned = await this.callOn(by, name, args, timeoutMs);
         this.#choice.served(by);

@@ -32,6 +32,8 @@ export class Clients {
   waitedUs = 0;
   /** See `WorkloadContext.serverToRead`. */
   serverToRead: number | undefined;
+  /** By client: where its latest operation should go, until it has gone there. */
+  readonly wantedServers = new Map<HostId, HostId | undefined>();
   /** The clients whose handlers are ready. */
   readonly started = new Map<Incarnation, StartedClient>();
   readonly generators: Generators;
@@ -126,6 +128,11 @@ export class Clients {
       clients,
       get serverToRead() {
         return serverToRead();
+      },
+      takeWantedServer: (client) => {
+        const server = this.wantedServers.get(client);
+        this.wantedServers.delete(client);
+        return server;
       },
       get thinkUs() {
         return Math.max(

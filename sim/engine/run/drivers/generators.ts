@@ -1,5 +1,5 @@
 /** Runs the two halves of a workload on clients, in a simulation or on real machines. */
-import type { AnyProgram, Host, Random } from '../../../../protocols/host.ts';
+import type { AnyProgram, Host, HostId, Random } from '../../../../protocols/host.ts';
 import { getOrCreate } from '../../../check/collections.ts';
 import { show } from '../../../check/plain.ts';
 import { drawable } from '../../kernel/choices.ts';
@@ -68,6 +68,7 @@ export interface GeneratorControls {
     command: ClientCommand,
     group: number | undefined,
     onEnd?: (reply: Reply | undefined) => void,
+    server?: HostId,
   ): Promise<Reply | undefined>;
   /** Is called when a generator starts, if a search may decide when it acts. */
   pace?(): PacedGenerator;
@@ -125,7 +126,9 @@ export class Generators {
     return this.#workload.generate(
       (given, how) => {
         const [command, number] = [checkedCommand(given), how?.isOptional ? undefined : group];
-        return paced ? paced.ask(command, (onEnd) => ask(command, number, onEnd)) : ask(command, number);
+        return paced
+          ? paced.ask(command, (onEnd) => ask(command, number, onEnd, paced.server))
+          : ask(command, number);
       },
       {
         id: host.id,

@@ -3,7 +3,10 @@
  * any time, `choose` may return any name whose weight is not 0, and a client that may be paused may be late with its next operation. So no
  * operation is invented, changed, reordered or left out.
  */
+
+import type { HostId } from '../../../../protocols/host.ts';
 import type { ClientCommand, Reply } from '../../scenario/catalogue/session.ts';
+import { isGranted } from '../../scenario/slow-start.ts';
 import type { Incarnation } from '../../world/machines/incarnation.ts';
 import type { Machine } from '../../world/machines/machine.ts';
 
@@ -21,6 +24,7 @@ class Accesses {
   /** By the name that `choose` has returned. */
   readonly ofChoice = new Map<string, ReadOrWrite>();
   usesFreshValues = false;
+  hasWrites = false;
   /** The functions that have succeeded with neither an argument nor a result, such as `delete`. */
   readonly #silent = new Set<string>();
 
@@ -44,8 +48,8 @@ export class Pacing {
   holdUsMax: ((client: Machine) => number) | undefined;
   /** What clients that are not directed choose, if they can. */
   preferred: ReadOrWrite | undefined;
-  /** Is called when an operation has ended. */
-  onEnd: ((generator: PacedGenerator, isOk: boolean) => void) | undefined;
+  /** Is called when an operation has ended. `granted` is its kind, if it has got what it asked for. */
+  onEnd: ((generator: PacedGenerator, isOk: boolean, granted?: ReadOrWrite) => void) | undefined;
   readonly accesses = new Accesses();
   #generators: PacedGenerator[] = [];
   #lastReleaseUs = 0;
@@ -85,6 +89,8 @@ export class PacedGenerator {
   readonly client: Machine;
   /** That of its latest operation, while that is under way. */
   access: ReadOrWrite | undefined;
+  /** Where its operations should go, until the next `think`. */
+  server: HostId | undefined;
   readonly #pacing: Pacing;
   readonly #incarnation: Incarnation;
   readonly #after: After;
@@ -114,7 +120,8 @@ export class PacedGenerator {
   }
 
   /** Lets it go on. It performs an operation of the wanted kind if its workload chooses operations with `choose`. */
-  release(wanted?: ReadOrWrite): void {
+  release(wanted?: ReadOrWrite, server?: HostId): void {
+    this.server = server;
     const held = this.#held?.isReleased === false ? this.#held : undefined;
     if (held !== undefined) held.isReleased = true;
     const resume = held?.begin ?? this.#thinking.shift();
@@ -123,7 +130,7 @@ export class PacedGenerator {
   }
 
   think(ms: number): Promise<void> {
-    this.#choice = this.#wanted = undefined;
+    this.#choice = this.#wanted = this.server = undefined;
     this.#isFresh = this.#hasAsked = false;
     return new Promise((resolve) => {
       if (this.#pacing.isDirected) this.#thinking.push(resolve);
@@ -198,12 +205,14 @@ export class PacedGenerator {
     const isFresh = this.#isFresh;
     this.#hasAsked = true;
     this.access = accesses.of(command, isFresh);
+    accesses.hasWrites ||= this.access === 'write';
     if (choice !== undefined) accesses.ofChoice.set(choice, this.access);
     return perform((reply) => {
       this.access = undefined;
       if (reply !== undefined) accesses.learn(command, reply);
       if (choice !== undefined) accesses.ofChoice.set(choice, accesses.of(command, isFresh));
-      pacing.onEnd?.(this, reply !== undefined);
+      const isServed = reply && isGranted({ type: 'ok', answer: reply.answer, output: reply.ok });
+      pacing.onEnd?.(this, reply !== undefined, isServed ? accesses.of(command, isFresh) : undefined);
     });
   }
 }

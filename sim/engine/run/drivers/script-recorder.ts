@@ -81,7 +81,7 @@ export class ScriptRecorder {
         busyUs = world.nowUs;
       },
       /** Returns the function to call with the reply. That returns what the generator should get in its place. */
-      asked(command: ClientCommand, group: number | undefined) {
+      asked(command: ClientCommand, group: number | undefined, server?: HostId) {
         const start =
           wakingEvent === world.loop.event
             ? entries.pop()!.operation
@@ -92,6 +92,7 @@ export class ScriptRecorder {
           ...start,
           f: command.f,
           ...loggedFieldsOf(command),
+          ...(server !== undefined && { server }),
           ...(ids.length > 0 && { ids }),
         };
         const entry: Entry = { operation, group };

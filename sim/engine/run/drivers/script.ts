@@ -55,7 +55,7 @@ export const scriptDriver = (script: readonly ScriptedOperation[], isScripted: b
       const open = new OpenOperations();
       for (const [
         at,
-        { atUs, overlaps, interrupt, group, expects, ids, f, key, value },
+        { atUs, overlaps, interrupt, group, expects, ids, f, key, value, server },
       ] of entries.entries()) {
         if (overlaps !== true) await open.atMost(Number(overlaps ?? 0));
         // Even a timer of no length is an event, for which a slow client has to wait.
@@ -75,6 +75,7 @@ export const scriptDriver = (script: readonly ScriptedOperation[], isScripted: b
           key: translator.translated(key),
           value: translator.translated(copyOf(value)),
         });
+        clients.wantedServers.set(host.id, server);
         open.add(perform(command, gate), (reply) => {
           translator.learn(expects, reply);
           if (expects !== undefined && !isExpected(reply, translator.translated(expects))) abandon(group);

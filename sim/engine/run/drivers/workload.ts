@@ -45,7 +45,7 @@ export const workloadDriver: Driver = {
         sleep: (ms) => new Promise((resolve) => after(ms, resolve)),
         pace: () => run.pacing.add(machine, incarnation, after),
         // This is not async, so that its error also ends a loop that awaits nothing.
-        ask(command, group, onEnd) {
+        ask(command, group, onEnd, server) {
           if (run.recorder.admits(host.id)) return neverSettles();
           if (world.loop.event !== burst.event) Object.assign(burst, { event: world.loop.event, count: 0 });
           burst.count += 1;
@@ -53,7 +53,8 @@ export const workloadDriver: Driver = {
             throw new Error(
               `the workload "${workload.name}" asks for "${command.f}" again and again while no time passes; await think() and ask() in its loop`,
             );
-          const ended = recording?.asked(command, group);
+          const ended = recording?.asked(command, group, server);
+          clients.wantedServers.set(host.id, server);
           return perform(command, onEnd, ended);
         },
       });

@@ -5,6 +5,7 @@ import { isBuiltIn } from '../../scenario/catalogue/catalogue.ts';
 import { isClient } from '../../scenario/hosts.ts';
 import { runsProcesses } from '../../scenario/machines/spec.ts';
 import { fixedPaceOf, isOpen } from '../../scenario/open.ts';
+import { hasArgument, isGranted } from '../../scenario/slow-start.ts';
 import type { FaultKind } from '../../world/spec.ts';
 import type { World } from '../../world/world.ts';
 import { finishedRun, type Run } from '../build.ts';
@@ -71,6 +72,8 @@ export function measure(run: Run, operation: string | undefined): Measurements {
   return {
     faults: faults.counts(),
     ...extentOfFaults(run),
+    ...(run.scenario.study && { study: run.scenario.study, writesUnderFaults: writesUnderFaults(run) }),
+    ...(Object.keys(run.attacks.effective).length > 0 && { attacks: run.attacks }),
     ...(callsInFlight > 1 && { callsInFlight }),
     ...(run.timescales?.isReliable === false && { isPaceGuessed: true }),
     ...whyUndirected(run),
@@ -132,6 +135,18 @@ function messagesWithoutHandler({ world, faults }: Run): Pick<Outcome, 'undelive
     ...(messages.length > 0 && { undelivered: messages }),
     ...(undelivered.handled.size > 0 && { handled: [...undelivered.handled].sort() }),
   };
+}
+
+function writesUnderFaults({ faults, world, recorder, workload }: Run): number {
+  const periods = createFaultTimeline(faults.started, world.nowUs).faults.filter(({ started }) =>
+    started.tookEffect(),
+  );
+  const writes = recorder
+    .history()
+    .filter((each) => isGranted(each) && (workload.isWrite ?? hasArgument)(each));
+  return writes.filter(({ returnUs }) =>
+    periods.some(({ fromUs, toUs }) => fromUs < returnUs! && returnUs! < toUs),
+  ).length;
 }
 
 function extentOfFaults({

@@ -8,7 +8,7 @@ import { restartsAll } from '../../scenario/catalogue/stall.ts';
 import { minoritiesOf, replicasAmong } from '../../scenario/hosts.ts';
 import { readsBack } from '../../scenario/notation/defaults.ts';
 import { finalDownUs, progressBoundUs } from '../../scenario/progress-bound.ts';
-import type { ProbeTiming, ReadBackKind } from '../../scenario/scenario.ts';
+import type { ProbeTiming, ReadBackKind, Scenario } from '../../scenario/scenario.ts';
 import type { Run } from '../build.ts';
 import type { LastClient } from '../driver.ts';
 import type { AppliedCheck } from '../judging/check-runner.ts';
@@ -22,7 +22,7 @@ export const isFinalFault = (label = ''): boolean =>
   [restartLabel, failoverLabel, stepBackLabel].some((final) => label.startsWith(final));
 
 /** Servers are cut off until the reads are done, but no longer than this: the others may be unable to take over. */
-const cutOffUsMax = 3_000_000;
+const cutOffUsOf = ({ study }: Scenario): number => Math.max(3_000_000, 3 * (study?.failoverUs ?? 0));
 /** The time that servers get to rejoin before others are cut off. */
 const rejoinUs = 200_000;
 
@@ -38,7 +38,7 @@ export function chooseReadBack({ scenario, workload, nemesis, world, faults }: R
     world.servers.length > 2 &&
     replicasAmong(world).length > 1 &&
     nemesis.permissions.allows('partition', 'halves') &&
-    nemesis.lastsUsMax >= cutOffUsMax;
+    nemesis.lastsUsMax >= cutOffUsOf(scenario);
   if (mayFailOver && world.choices.chance([3, 4], failoverLabel)) return 'failovers';
   const storage = nemesis.permissions.restartOfAll;
   if (storage === undefined || (!mayFailOver && world.choices.below(2, restartLabel) === 0)) return 'reads';
@@ -94,7 +94,8 @@ export async function readAfterRestart(run: Run, client: LastClient): Promise<vo
 }
 
 /** Reads through each smallest majority of the replicas. The one that has answered last is cut off first, so that another has to answer. */
-export async function readWithFailovers({ world, faults }: Run, client: LastClient): Promise<void> {
+export async function readWithFailovers({ world, faults, scenario }: Run, client: LastClient): Promise<void> {
+  const cutOffUsMax = cutOffUsOf(scenario);
   world.network.path.healTheRest();
   for (const left = minoritiesOf(replicasAmong(world)); left.length > 0; ) {
     world.at(world.nowUs, () => faults.endAll());

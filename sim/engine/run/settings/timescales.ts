@@ -3,6 +3,7 @@ import { rounded } from '../../scenario/notation/units.ts';
 import { isOpen } from '../../scenario/open.ts';
 import type { Scenario } from '../../scenario/scenario.ts';
 import type { SystemStart } from '../../scenario/slow-start.ts';
+import type { Study } from '../../scenario/study.ts';
 import { medianUs } from '../../world/distribution.ts';
 
 /** What a fault-free run has shown. All times are in microseconds, and lists begin with the shortest. */
@@ -24,7 +25,20 @@ export interface Timescales {
   readonly start?: SystemStart | undefined;
   /** Whether the run has shown a timeout, and has gone on until an operation succeeded. If not, the pace of the seeds is a guess. */
   readonly isReliable: boolean;
+  /** What experiments with faults have added. */
+  readonly study?: Study;
 }
+
+/** @param startUs the length of the start, if the scenario gives it */
+export function withStudy(timescales: Timescales, study?: Study, startUs?: number): Timescales {
+  const start = startUs && { trivialKinds: [], ...timescales.start, expectedUs: startUs, waitedUs: startUs };
+  const isReliable = timescales.isReliable || studiedTimeouts(study).length > 0;
+  return { ...timescales, study, isReliable, ...(start && { start }) };
+}
+
+/** What a system has been seen to wait for: its failover, and the timeouts that are longer. */
+export const studiedTimeouts = ({ failoverUs = 0, timeoutsUs = [] }: Study = {}): number[] =>
+  [failoverUs, ...timeoutsUs].filter((us) => us > 0 && us >= failoverUs);
 
 const timedSettings = [
   'duration',
@@ -53,7 +67,15 @@ export function weightedTimeouts(timescales: Timescales, scenario: Scenario): nu
 }
 
 /** Every duration that the protocol is known to wait for, the shortest first. */
-export const knownTimeouts = ({ timersUs, callTimeoutsUs, leasesUs, optionsUs }: Timescales): number[] =>
-  [...new Set([...timersUs, ...callTimeoutsUs, ...leasesUs, ...optionsUs].map(rounded))].sort(
-    (left, right) => left - right,
-  );
+export const knownTimeouts = ({
+  timersUs,
+  callTimeoutsUs,
+  leasesUs,
+  optionsUs,
+  study,
+}: Timescales): number[] =>
+  [
+    ...new Set(
+      [...timersUs, ...callTimeoutsUs, ...leasesUs, ...optionsUs, ...studiedTimeouts(study)].map(rounded),
+    ),
+  ].sort((left, right) => left - right);

@@ -3,7 +3,7 @@ import type { Host, HostId } from '../../../../protocols/host.ts';
 import type { WorkloadContext } from './workload.ts';
 
 /**
- * A client picks servers at random until one has failed it or sent it elsewhere. From then on it follows the one that served it last,
+ * Unless the search or a script has chosen, a client picks servers at random until one has failed it or sent it elsewhere. From then on it follows the one that served it last,
  * which is the leader if there is one. Until the recovery phase it still tries others now and then, since they may answer wrongly.
  */
 export class ServerChoice {
@@ -22,7 +22,12 @@ export class ServerChoice {
     this.#host = host;
   }
 
-  next(servers: readonly HostId[]): HostId {
+  /** Returns the id of one of the candidates. That need not be the name of its machine. */
+  next(candidates: readonly { readonly id: string; readonly machine: HostId | undefined }[]): string {
+    const name = this.#context.takeWantedServer?.(this.#host.id);
+    const chosen = name && candidates.find(({ machine }) => machine === name);
+    if (chosen) return chosen.id;
+    const servers = candidates.map(({ id }) => id);
     const { serverToRead } = this.#context;
     const wanted = serverToRead === undefined ? undefined : servers[serverToRead % servers.length];
     if (wanted !== undefined && !this.#failedSince.has(wanted)) return wanted;

@@ -331,6 +331,8 @@ export interface WorkloadContext<Client = unknown> {
   haveStopped?(): boolean;
   /** The position of the server that the final reads should go to, if they compare servers. Available only in simulations. */
   readonly serverToRead?: number | undefined;
+  /** The server that the search or a script has chosen for the operation which a client has just begun. Only the first call returns it. Available only in simulations. */
+  takeWantedServer?(client: HostId): HostId | undefined;
   /** Whether a fault has changed a clock. Available only in simulations. */
   readonly hadWrongClock?: boolean;
   /** Whether the servers are a cluster, which may have a leader. Available only in simulations. */

@@ -20,6 +20,7 @@ export const generalExamples: readonly string[] = [
   'core: [n1, n2]',
   'readBack: restart',
   'probes: twice',
+  'study: { failover: 5s }',
   'ties: fifo',
   'warnings: fail',
   'temporary: [network.loss]',

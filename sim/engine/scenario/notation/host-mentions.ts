@@ -19,6 +19,7 @@ export function hostIssues(
   sections: Sections,
   written: DataMap,
 ): Issue[] {
+  const { leader = 'none' } = sections.study ?? {};
   const mentions: Mention[] = [
     ...(sections.network?.links ?? []).flatMap(({ from, to }, index): Mention[] => [
       { host: from, path: ['network', 'links', index, 'from'] },
@@ -41,6 +42,10 @@ export function hostIssues(
       host: client,
       path: ['workload', 'script', index, 'client'],
     })),
+    ...(sections.workload?.script ?? []).flatMap(({ server }, index) =>
+      server === undefined ? [] : { host: server, path: ['workload', 'script', index, 'server'] },
+    ),
+    ...(leader === 'none' || leader === 'elected' ? [] : [{ host: leader, path: ['study', 'leader'] }]),
     ...(sections.nemesis?.targets ?? []).flatMap((targets, index) =>
       among(targets, ['nemesis', 'targets', index]),
     ),

@@ -139,7 +139,8 @@ class Resolver {
     const { schema, name, about, machines, duration, recovery, network, clocks, disk } = this.#sections;
     const { faults, nemesis, seeds, expect, limits, ties, atLeast, core, buggify, without, spares } =
       this.#sections;
-    const { regression, invariants, readBack, probes, temporary, warnings, date, assumes } = this.#sections;
+    const { regression, invariants, readBack, probes, temporary, warnings, date, assumes, study } =
+      this.#sections;
     if (schema === undefined || name === undefined || about === undefined || machines === undefined)
       return undefined;
     if (nodes === undefined || options === undefined || workload === undefined || checks === undefined)
@@ -166,6 +167,7 @@ class Resolver {
       core,
       ...(readBack && { readBack }),
       ...(probes && { probes }),
+      ...(study && { study }),
       network,
       clocks,
       disk,

@@ -21,6 +21,7 @@ import {
   type ScriptedOperation,
   temporarySettings,
 } from '../scenario.ts';
+import { study } from '../study.ts';
 import { interruption } from './interruption.ts';
 import { reject, whenValid } from './issues.ts';
 import { network } from './network.ts';
@@ -139,6 +140,11 @@ const scriptedOperation = map({
   f: text(100).describe('The operation, such as `get` or `put`. With `(idle)`, the client only wakes up.'),
   key: text(1_000).optional(),
   value: z.json().optional().describe('The argument: the value to write, or `[from, to]` for `cas`.'),
+  server: hostId
+    .optional()
+    .describe(
+      'The server that the client turns to first. Clients of protocols choose by themselves, and so do client files without `useServer`.',
+    ),
   overlaps: z
     .union([z.boolean(), whole(0, 1_000_000)])
     .optional()
@@ -394,6 +400,7 @@ export const scenarioFile = map({
         'the harshest restart that the nemesis allows. If the seeds choose a random duration and the nemesis may ' +
         'partition the servers, most seeds use `failovers` instead.',
     ),
+  study: study.optional(),
   probes: nameOf('timing', probeTimings)
     .optional()
     .describe(

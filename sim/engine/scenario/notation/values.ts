@@ -294,7 +294,7 @@ export const changingRoles = [
 /** The documentation of targets. */
 export const targetsAbout =
   'The machines that a fault affects, chosen when it starts. For servers, use `one`, `minority`, `majority`, ' +
-  '`all`, `leader` (a random server if there is no leader), `primaries` (all leaders) or `ring` (a different ' +
+  '`all`, `leader` (among programs, the one that talks to the others most; a random server if there is none), `primaries` (all leaders) or `ring` (a different ' +
   'server each time). A role, such as `coordinator`, `primary` or `follower`, stands for one random server that has it. ' +
   'For a client, use `one-client`. You can also list machines by name: `[n1, c2]`.';
 

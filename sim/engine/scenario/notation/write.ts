@@ -23,6 +23,7 @@ import {
   temporarySettings,
   type WorkloadSpec,
 } from '../scenario.ts';
+import { writeStudy } from '../study.ts';
 import { hasPatientBound } from './defaults.ts';
 import { writeOption, writeOptions } from './options.ts';
 import type { WrittenScenario } from './schema.ts';
@@ -95,6 +96,7 @@ function writeSections(scenario: Scenario, catalogue: Catalogue): WrittenScenari
     core: typeof scenario.core === 'string' ? scenario.core : [...scenario.core],
     ...(scenario.readBack && { readBack: scenario.readBack }),
     ...(scenario.probes && { probes: scenario.probes }),
+    ...(scenario.study && { study: writeStudy(scenario.study) }),
     network: writeNetwork(network),
     clocks: writeClocks(scenario.clocks),
     disk: {

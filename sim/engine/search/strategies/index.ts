@@ -1,5 +1,6 @@
 import type { Strategy } from '../../run/strategy.ts';
 import { timing } from '../timings.ts';
+import { attacks } from './attacks/strategy.ts';
 import { background } from './background.ts';
 import { clients } from './clients.ts';
 import { clocks } from './clocks.ts';
@@ -51,5 +52,5 @@ export const rotations: Readonly<Record<'longRuns' | 'shortRuns', readonly Strat
 
 /** Everything that a seed can name. */
 export const strategies: readonly Strategy[] = [
-  ...new Set([...rotations.longRuns, ...rotations.shortRuns, faultFree, timing]),
+  ...new Set([attacks, ...rotations.longRuns, ...rotations.shortRuns, faultFree, timing]),
 ];

@@ -16,7 +16,7 @@ import type { StartedFault } from '../../world/faults/faults.ts';
 import type { Nemesis } from '../../world/faults/nemesis.ts';
 import { allowsFault } from '../../world/faults/permissions.ts';
 import type { Machine } from '../../world/machines/machine.ts';
-import type { Fault } from '../../world/spec.ts';
+import type { Fault, FaultOf } from '../../world/spec.ts';
 import { includingClients } from './client-faults.ts';
 
 /** Longer than the usual default of a lease, which is up to half a minute. */
@@ -81,6 +81,12 @@ interface Stop {
   readonly waitsForRelease: boolean;
 }
 
+/** A fault that may cost a running holder its lock. */
+interface Revocation {
+  readonly fault: FaultOf<'clock' | 'kill'>;
+  readonly forUs: number;
+}
+
 class HolderStops {
   readonly #run: RunContext;
   readonly #nemesis: Nemesis;
@@ -94,7 +100,7 @@ class HolderStops {
   /** The stop whose end has not been handled. The nemesis may have ended it already. */
   #stop: StartedFault | undefined;
   /** Those that are still to come. They follow the first stop. */
-  #revocations: Fault[] | undefined;
+  #revocations: Revocation[] | undefined;
   /** A lock that lasts as long as its connection does. */
   #survivesPauses = false;
   /** What to do after the next turn of any machine, and before the next message or file operation. */
@@ -154,32 +160,40 @@ class HolderStops {
   }
 
   /** The clock of a store jumps past the lease, and the store restarts. A token may come from a clock, so one is also set back. */
-  #revocationsFor({ machine, token }: LockHold): Fault[] {
+  #revocationsFor({ machine, token }: LockHold): Revocation[] {
     const { permissions, lastsUsMax } = this.#nemesis;
     const stores = this.#run.world.serverMachines.filter(
       (each) => each.database && permissions.mayStrike(each),
     );
     const targets = stores.length === 0 ? [] : [this.#random.pick(stores).id];
-    const faults: Fault[] = [
-      { kind: 'clock', targets, offsetUs: lastsUsMax },
-      { kind: 'clock', targets: token === undefined ? [] : [machine], offsetUs: -lastsUsMax },
+    const { holdUs } = this.#locks.terms;
+    const jump = { fault: { kind: 'clock', targets, offsetUs: lastsUsMax }, forUs: revocationUs } as const;
+    const kill = { kind: 'kill', targets, storage: permissions.storage('keep') } as const;
+    const stepBack = {
+      kind: 'clock',
+      targets: token === undefined ? [] : [machine],
+      offsetUs: -lastsUsMax,
+    } as const;
+    const revocations = [
+      // A lock on a quorum of stores must do without one of them for a whole hold, with all of its renewals.
+      ...(stores.length > 2 ? [{ fault: kill, forUs: Math.min(holdUs, lastsUsMax) }] : []),
+      jump,
+      // A clock that is set back must stay so until its machine has been granted the lock again.
+      { fault: stepBack, forUs: 2 * holdUs },
       // Another client must happen to ask before the holder next renews the lock.
-      { kind: 'clock', targets, offsetUs: lastsUsMax },
-      { kind: 'kill', targets, storage: permissions.storage('keep') },
+      jump,
+      { fault: kill, forUs: revocationUs },
     ];
-    return faults.filter(
-      (fault) =>
-        'targets' in fault &&
-        fault.targets!.length > 0 &&
+    return revocations.filter(
+      ({ fault }) =>
+        fault.targets.length > 0 &&
         permissions.allows(fault.kind, fault.kind === 'clock' ? 'offset' : undefined),
     );
   }
 
-  #revoke(fault: Fault): void {
+  #revoke({ fault, forUs }: Revocation): void {
     const { world, phases } = this.#run;
     const { holdUs } = this.#locks.terms;
-    // A clock that is set back must stay so until its machine has been granted the lock again.
-    const forUs = 'offsetUs' in fault && fault.offsetUs < 0 ? 2 * holdUs : revocationUs;
     const label = `revocation ${this.#revocations!.length}`;
     if (world.nowUs + forUs < this.#nemesis.untilUs - 1)
       world.at(world.nowUs + 1, () => this.#nemesis.inject(fault, { label, forUs }));

@@ -6,6 +6,7 @@ import type { Partition } from '../network/link-faults.ts';
 import type { Packet } from '../network/packet.ts';
 import type { DamageBudget, Targets } from '../spec.ts';
 import type { World } from '../world.ts';
+import type { LeaderGuess } from './leader.ts';
 
 /** The target that is always the same servers, and fewer than a third. No protocol survives more Byzantine ones (Pease, Shostak and Lamport, 1980). */
 export const tolerableServers = 'under-a-third';
@@ -64,6 +65,7 @@ export interface SharedFaultState {
   readonly killed: ReferenceCounts;
   readonly paused: ReferenceCounts;
   readonly wrongClocks: ReferenceCounts;
+  readonly leader: LeaderGuess;
   /** Returns 0, 1, … `size - 1`, 0, … */
   nextInRing(size: number): number;
 }
@@ -131,10 +133,10 @@ export class FaultContext {
       case 'majority':
         return some(Math.floor(size / 2) + 1);
       case 'leader': {
-        const leaders = among.filter(isLeader);
-        return leaders.length > 0
-          ? leaders
-          : this.shuffled(among.some(isPrimary) ? among.filter(isPrimary) : among).slice(0, 1);
+        if (among.some(isLeader)) return among.filter(isLeader);
+        if (among.some(isPrimary)) return this.shuffled(among.filter(isPrimary)).slice(0, 1);
+        const guessed = this.shared.leader.among(among);
+        return guessed ? [guessed] : some(1);
       }
       case 'primaries':
         return among.filter(isPrimary);

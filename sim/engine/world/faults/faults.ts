@@ -7,6 +7,7 @@ import type { World } from '../world.ts';
 import { FaultContext, type FaultOptions, ReferenceCounts, type SharedFaultState } from './context.ts';
 import type { Injection } from './injector.ts';
 import { injectorOf } from './injectors.ts';
+import { LeaderGuess, type Leadership } from './leader.ts';
 
 export type { FaultOptions } from './context.ts';
 
@@ -25,7 +26,7 @@ export interface StartedFault {
 }
 
 /** What strategies may do with the faults of a run. They start theirs with `Nemesis.inject`, which enforces the system's assumptions. */
-export type RunningFaults = Pick<Faults, 'started' | 'areHeld' | 'down' | 'endNow'>;
+export type RunningFaults = Pick<Faults, 'started' | 'areHeld' | 'down' | 'endNow' | 'leader'>;
 
 export class Faults implements SharedFaultState {
   /** All faults of the run, in the order in which they started. */
@@ -39,6 +40,7 @@ export class Faults implements SharedFaultState {
   readonly killed = new ReferenceCounts();
   readonly paused = new ReferenceCounts();
   readonly wrongClocks = new ReferenceCounts();
+  readonly leader: LeaderGuess;
   readonly #world: World;
   readonly #inForce = new Map<StartedFault, Injection>();
   #ring = -1;
@@ -47,7 +49,8 @@ export class Faults implements SharedFaultState {
    * @param without kinds of faults that have no effect. Their random choices are made, so that the others do not
    * change.
    */
-  constructor(world: World, without: ReadonlySet<FaultKind> = new Set()) {
+  constructor(world: World, without: ReadonlySet<FaultKind> = new Set(), leadership?: Leadership) {
+    this.leader = new LeaderGuess(world, leadership);
     this.#world = world;
     this.without = without;
   }

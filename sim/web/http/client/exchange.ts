@@ -96,7 +96,7 @@ async function sendToReplica(
 ): Promise<Received> {
   const { choice, all = [] } = sender.replicas ?? {};
   if (choice === undefined || all.length < 2) return send(sender, request, patienceMs);
-  const chosen = choice.next(all.map(({ id }) => id));
+  const chosen = choice.next(all);
   const asked = all.filter(({ id }) => id === chosen);
   const by = () => (asked.at(-1)!.machine === undefined ? {} : { by: asked.at(-1)!.machine });
   const machineFor = (next: URL) => {

@@ -1,0 +1,55 @@
+/** What the study of a system has found, and what the attacks have put it through. */
+import type { Outcome, Scenario } from '../../sim/engine/index.ts';
+import { counted, duration, grouped } from '../numbers.ts';
+import { listed } from './faults.ts';
+
+type Attacked = Pick<Outcome, 'study' | 'attacks' | 'writesUnderFaults'>;
+
+/** Texts by their labels. Some may be empty. */
+export function attackTexts(outcomes: readonly Attacked[]): Record<string, string> {
+  const study = outcomes.find((outcome) => outcome.study)?.study;
+  if (study === undefined) return {};
+  const total = (of: (outcome: Attacked) => number | undefined) =>
+    outcomes.reduce((sum, outcome) => sum + (of(outcome) ?? 0), 0);
+  const names = [...new Set(outcomes.flatMap(({ attacks }) => Object.keys(attacks?.effective ?? {})))];
+  const roundsOf = (name: string) => total(({ attacks }) => attacks?.effective[name]);
+  const failovers = total(({ attacks }) => attacks?.failovers);
+  return {
+    study: studyText(study),
+    'went through': joined([
+      names
+        .filter(roundsOf)
+        .map((name) => `${name}×${grouped(roundsOf(name))}`)
+        .join(', '),
+      failovers > 0 && counted(failovers, 'forced failover'),
+      `${counted(
+        total(({ writesUnderFaults }) => writesUnderFaults),
+        'write',
+      )} under faults`,
+    ]),
+    'never took effect': names.filter((name) => roundsOf(name) === 0).join(', '),
+  };
+}
+
+const joined = (parts: readonly (string | false)[]): string => parts.filter(Boolean).join('; ');
+
+const time = (us: number): string => duration(us / 1000);
+
+const studyText = ({
+  startUs,
+  leader,
+  failoverUs,
+  timeoutsUs = [],
+}: NonNullable<Scenario['study']>): string =>
+  joined([
+    startUs !== undefined && `starts in ${time(startUs)}`,
+    leaderText(leader),
+    failoverUs !== undefined && `a failover takes ${time(failoverUs)}`,
+    timeoutsUs.length > 0 && `callers retry or give up after ${listed(timeoutsUs.map(time), 'or')}`,
+  ]);
+
+function leaderText(leader: string | undefined): string {
+  if (leader === undefined) return 'could not tell who leads';
+  if (leader === 'none') return 'nobody leads';
+  return leader === 'elected' ? 'elects a leader' : `${leader} leads, and nobody takes over`;
+}

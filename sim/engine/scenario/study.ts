@@ -1,0 +1,51 @@
+/** The section `study`: what experiments have shown about a system. `search/strategies/attacks/study.ts` performs them. */
+import { z } from 'zod';
+import type { Leadership } from '../world/faults/leader.ts';
+import { whenValid } from './notation/issues.ts';
+import { formatDuration } from './notation/units.ts';
+import { map, positiveDuration, text } from './notation/values.ts';
+
+/** How a system behaves. It decides what the search tries, but never makes a check stricter. Times are in microseconds. */
+export interface Study {
+  /** When the first write succeeds. */
+  readonly startUs?: number;
+  readonly leader?: Leadership;
+  /** From the loss of the leader until the others accept a write. Absent if they never do, or if nobody leads. */
+  readonly failoverUs?: number;
+  /** After how long the callers of a silent server retry or give up, the shortest first. */
+  readonly timeoutsUs?: readonly number[];
+}
+
+export const study = map({
+  start: positiveDuration.optional().describe('When the first write succeeds.'),
+  leader: text(100).optional().describe('`elected`, `none`, or the name of the machine that always leads.'),
+  failover: positiveDuration
+    .optional()
+    .describe(
+      'The time from the loss of the leader until the others accept a write. It implies `leader: elected`.',
+    ),
+  timeouts: z
+    .array(positiveDuration)
+    .optional()
+    .describe('After how long the callers of a silent server retry or give up.'),
+})
+  .transform(
+    whenValid(
+      ({ start, leader, failover, timeouts }): Study => ({
+        ...(start !== undefined && { startUs: start }),
+        ...(failover !== undefined && { leader: 'elected', failoverUs: failover }),
+        ...(leader !== undefined && { leader }),
+        ...(timeouts && { timeoutsUs: timeouts.toSorted((left, right) => left - right) }),
+      }),
+    ),
+  )
+  .describe(
+    'Corrects what skerry finds out about a cluster of programs before the first seed. The lengths of faults and the patience of clients follow from it.',
+  );
+
+export const writeStudy = ({ startUs, leader, failoverUs, timeoutsUs }: Study): z.input<typeof study> => ({
+  ...(startUs !== undefined && { start: formatDuration(startUs) }),
+  ...(leader !== undefined && { leader }),
+  ...(failoverUs !== undefined && { failover: formatDuration(failoverUs) }),
+  ...(timeoutsUs && { timeouts: timeoutsUs.map(formatDuration) }),
+});

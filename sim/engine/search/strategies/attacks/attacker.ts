@@ -1,0 +1,156 @@
+/** What attacks are written with. Every wait is for an effect, and has a deadline that follows from the study of the system. */
+import type { RandomStream } from '../../../kernel/choices.ts';
+import type { ReadOrWrite } from '../../../run/drivers/pacing.ts';
+import type { RunContext } from '../../../run/strategy.ts';
+import { replicasAmong } from '../../../scenario/hosts.ts';
+import type { Study } from '../../../scenario/study.ts';
+import type { Nemesis } from '../../../world/faults/nemesis.ts';
+import type { Machine } from '../../../world/machines/machine.ts';
+import type { FaultKind, Storage } from '../../../world/spec.ts';
+import { type Call, DirectedClients } from './clients.ts';
+import { AttackFaults, isInForce, type Strike } from './faults.ts';
+import type { Waiting } from './waits.ts';
+
+/** A short story of faults and operations, which is known to break many systems of some family. */
+export interface Attack {
+  /** As a report lists it. */
+  readonly name: string;
+  /** The kinds of faults without which it is pointless. */
+  readonly needs: readonly FaultKind[];
+  suits(attacker: Attacker): boolean;
+  /**
+   * Plays one round, which begins right after a write has succeeded without faults. The faults that it leaves are ended for it.
+   * @returns whether it took effect, so that the system has been through what its name says
+   */
+  play(attacker: Attacker): Waiting<boolean>;
+}
+
+/** The time scale of the attacks on a system: a failover, or a guess if there is none. */
+export const unitUsOf = ({ failoverUs = 500_000 }: Study = {}): number => failoverUs;
+
+/** How many units of time the system gets to serve a client. */
+const patience = 5;
+/** No wait takes more events than this, in case a fault makes the servers spin. */
+const waitEventsMax = 6000;
+/** A system gets this long to start. */
+const startUsMax = 80_000_000;
+
+export class Attacker {
+  readonly run: RunContext;
+  readonly random: RandomStream;
+  readonly clients: DirectedClients;
+  readonly faults: AttackFaults;
+  readonly study: Study;
+  /** See `unitUsOf`. */
+  readonly unitUs: number;
+  /** The largest group of servers that run the same program. */
+  readonly replicas: readonly Machine[];
+
+  constructor(run: RunContext, nemesis: Nemesis) {
+    const { world, scenario } = run;
+    this.run = run;
+    this.random = world.choices.stream('attacks');
+    this.clients = new DirectedClients(run, this.random);
+    this.faults = new AttackFaults(run, nemesis);
+    this.study = scenario.study ?? {};
+    this.unitUs = unitUsOf(this.study);
+    this.replicas = replicasAmong(world).map((id) => world.machine(id));
+  }
+
+  /** The replica that seems to lead now, or a random one. */
+  leader(among = this.replicas): Machine {
+    return this.run.faults.leader.among(among) ?? this.random.pick(among);
+  }
+
+  /** The other replicas, in random order. */
+  besides(server: Machine): Machine[] {
+    return this.random.shuffled(this.replicas.filter((other) => other !== server));
+  }
+
+  /** Returns a test of whether so much time, or so many events, have passed from now. */
+  deadline(us: number, events = waitEventsMax): () => boolean {
+    const { world } = this.run;
+    const [untilUs, lastEvent] = [world.nowUs + us, world.loop.event + events];
+    return () => world.nowUs >= untilUs || world.loop.event >= lastEvent;
+  }
+
+  /** Waits until the system works, and has each client use it once. Returns false if it does not start, or its clients cannot be directed. */
+  *awaitStart(): Waiting<boolean> {
+    const { clients, replicas, run } = this;
+    const { startUs = 0 } = this.study;
+    const isTimeUp = this.deadline(startUsMax + startUs, 8 * waitEventsMax);
+    const hasBegun = () => !run.faults.areHeld && clients.free + run.pacing.busy.length > 0;
+    yield { us: startUsMax, until: () => hasBegun() || isTimeUp() };
+    yield { us: patience * this.unitUs + startUs, until: () => clients.free > 0 };
+    if (clients.free === 0) return false;
+    if (!(yield* clients.askUntilServed('write', replicas, Math.max(startUs, this.unitUs) / 4, isTimeUp)))
+      return false;
+    const servers = Array.from({ length: clients.free }, (_, at) => replicas[at % replicas.length]!);
+    yield* clients.askEach('read', servers, this.unitUs);
+    return true;
+  }
+
+  /** Returns as soon as one of the servers has served a client, or false if none does. */
+  serve(access: ReadOrWrite, servers = this.replicas): Waiting<boolean> {
+    return this.clients.askUntilServed(
+      access,
+      servers,
+      this.unitUs / 5,
+      this.deadline(patience * this.unitUs),
+    );
+  }
+
+  /** Writes so many times, one after the other. Returns false as soon as that fails. */
+  *write(times: number, servers = this.replicas): Waiting<boolean> {
+    for (let left = times; left > 0; left -= 1) if (!(yield* this.serve('write', servers))) return false;
+    return true;
+  }
+
+  /** Returns how many replicas have answered. */
+  readEverywhere(): Waiting<number> {
+    return this.clients.askEach('read', this.replicas, this.unitUs / 4);
+  }
+
+  /** Waits until the others serve a client while a fault hinders the leader. Returns whether they had to replace it for that. */
+  *awaitFailover(leader: Machine, strike: Strike, access: ReadOrWrite = 'write'): Waiting<boolean> {
+    const { world, attacks } = this.run;
+    if (strike === undefined || !(yield* this.serve(access, this.besides(leader)))) return false;
+    // If they are much quicker than a failover, the guess at the leader was wrong, or they do not need one for this.
+    const isReplaced = isInForce(strike) && world.nowUs - strike.line.atUs > this.unitUs / 8;
+    if (isReplaced) attacks.failovers += 1;
+    return isReplaced;
+  }
+
+  /** Kills a server, and boots it at once. Returns false if the scenario does not allow that. */
+  *restart(server: Machine, storage: Storage): Waiting<boolean> {
+    const strike = this.faults.kill(server, storage);
+    yield { us: 1 };
+    this.faults.end(strike);
+    yield { us: 1 };
+    return strike !== undefined;
+  }
+
+  /** Waits until servers have sent each other so many messages during a call. Returns the last, which is still on its way. */
+  *awaitMessage(call: Call, count: number): Waiting<{ from: Machine; to: Machine } | undefined> {
+    const { observers, serverMachines } = this.run.world;
+    const messages: { from: Machine; to: Machine }[] = [];
+    const unsubscribe = observers.subscribe({
+      departure(packet) {
+        const [from, to] = [serverMachines[packet.from], serverMachines[packet.to]];
+        if (from && to && from !== to) messages.push({ from, to });
+      },
+    });
+    yield { us: this.unitUs, until: () => call.isOver || messages.length >= count };
+    unsubscribe();
+    return messages[count - 1];
+  }
+
+  /** Ends all faults, and gives the servers some time to find each other again. */
+  *heal(units: number): Waiting {
+    const { world } = this.run;
+    this.faults.endAll();
+    const retransmitsAtUs = world.network.retransmitsAtUs(this.replicas.map(({ index }) => index)) ?? 0;
+    const catchUpUs = Math.min(this.unitUs, Math.max(0, retransmitsAtUs - world.nowUs));
+    yield { us: Math.max(units * (this.unitUs + 2 * catchUpUs), this.faults.disksBusyUntilUs - world.nowUs) };
+  }
+}

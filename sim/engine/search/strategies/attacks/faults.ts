@@ -1,0 +1,80 @@
+/** The faults of attacks. Each lasts until it is ended, and none starts unless the scenario allows it. */
+import type { RunContext } from '../../../run/strategy.ts';
+import type { StartedFault } from '../../../world/faults/faults.ts';
+import type { Nemesis } from '../../../world/faults/nemesis.ts';
+import type { Machine } from '../../../world/machines/machine.ts';
+import type { Fault, Storage } from '../../../world/spec.ts';
+
+/** Undefined if the fault has not started. */
+export type Strike = StartedFault | undefined;
+
+/** Whether a fault has started, and has not ended yet. `assumes` may end it at any time. */
+export const isInForce = (strike: Strike): boolean => strike !== undefined && strike.endedUs === undefined;
+
+export class AttackFaults {
+  readonly #run: RunContext;
+  readonly #nemesis: Nemesis;
+  readonly #started: StartedFault[] = [];
+  /** When the last file operation that a fault has slowed down will have ended. */
+  disksBusyUntilUs = 0;
+
+  constructor(run: RunContext, nemesis: Nemesis) {
+    this.#run = run;
+    this.#nemesis = nemesis;
+  }
+
+  /** Cuts a server off from the others. Clients still reach it. */
+  isolate(server: Machine): Strike {
+    return this.#start(server, { kind: 'partition', shape: 'isolate', targets: [server.id] });
+  }
+
+  /** Drops what one server sends to another. */
+  block(from: Machine, to: Machine): Strike {
+    if (!this.#nemesis.permissions.mayStrike(to)) return undefined;
+    return this.#start(from, { kind: 'partition', shape: 'one-way', from: [from.id], to: [to.id] });
+  }
+
+  pause(server: Machine): Strike {
+    return this.#start(server, { kind: 'pause', targets: [server.id] });
+  }
+
+  /** The server boots again when the fault ends. */
+  kill(server: Machine, wanted: Storage): Strike {
+    const storage = this.#nemesis.permissions.storage(wanted);
+    return this.#start(server, { kind: 'kill', targets: [server.id], storage, afterEffects: [0] });
+  }
+
+  /** Makes a server fall silent, in the first way that the scenario allows. */
+  silence(server: Machine): Strike {
+    return this.isolate(server) ?? this.pause(server) ?? this.kill(server, 'keep');
+  }
+
+  /** Adds `delayUs` to each file operation that begins within `forUs`. The last of them ends within all limits on the length of a fault. */
+  slowDisk(server: Machine, delayUs: number, forUs: number): Strike {
+    const { nowUs } = this.#run.world;
+    const { lastsUsMax, untilUs } = this.#nemesis;
+    if (forUs + delayUs > Math.min(lastsUsMax, untilUs - nowUs)) return undefined;
+    const delay = { dist: 'constant', valueUs: Math.ceil(delayUs) } as const;
+    const fault = { kind: 'disk', targets: [server.id], shape: 'slow', delay, factor: 1 } as const;
+    const started = this.#start(server, fault, Math.ceil(forUs));
+    if (started) this.disksBusyUntilUs = Math.max(this.disksBusyUntilUs, nowUs + forUs + delayUs);
+    return started;
+  }
+
+  end(strike: Strike): void {
+    if (strike !== undefined) this.#run.faults.endNow(strike);
+  }
+
+  endAll(): void {
+    for (const started of this.#started) this.end(started);
+  }
+
+  #start(server: Machine, fault: Fault, lastsUs = Number.POSITIVE_INFINITY): Strike {
+    const { permissions } = this.#nemesis;
+    const variant = fault.kind === 'partition' ? fault.shape : undefined;
+    if (!permissions.allows(fault.kind, variant) || !permissions.mayStrike(server)) return undefined;
+    const started = this.#nemesis.begin({ ...this.#nemesis.draftOf(fault.kind)!, fault, lastsUs });
+    if (started !== undefined) this.#started.push(started);
+    return started;
+  }
+}

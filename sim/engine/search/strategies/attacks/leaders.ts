@@ -1,0 +1,139 @@
+/** Attacks on stores and logs whose replicas elect a leader. Most of them recur in Kingsbury's Jepsen analyses. */
+import type { Machine } from '../../../world/machines/machine.ts';
+import type { Attack, Attacker } from './attacker.ts';
+import type { Waiting } from './waits.ts';
+
+const electsLeader = ({ study, replicas }: Attacker): boolean =>
+  study.leader === 'elected' && replicas.length > 1;
+
+/** Leaves writes with a leader that can no longer commit them. Some clients stay free for the other servers. */
+function strandWrites({ clients, random }: Attacker, leader: Machine): void {
+  for (let left = random.pick([0, 1, 2, 4]); left > 0 && clients.free > 3; left -= 1)
+    clients.ask('write', leader);
+}
+
+/** A leader that has been replaced must neither answer reads, nor keep the writes that it has taken meanwhile. */
+export const isolatedLeader: Attack = {
+  name: 'isolated leader',
+  needs: ['partition'],
+  suits: electsLeader,
+  *play(attacker) {
+    const leader = attacker.leader();
+    const cut = attacker.faults.isolate(leader);
+    strandWrites(attacker, leader);
+    const isReplaced = yield* attacker.awaitFailover(leader, cut);
+    yield* attacker.readEverywhere();
+    return isReplaced;
+  },
+};
+
+/** A leader wakes up after it has been replaced. Old messages reach it before any news does, and must not reassure it. */
+export const pausedLeader: Attack = {
+  name: 'paused leader',
+  needs: ['pause'],
+  suits: electsLeader,
+  *play(attacker) {
+    const { clients, faults, random, unitUs } = attacker;
+    const leader = attacker.leader();
+    const followers = attacker.besides(leader);
+    // One follower hears the last words of the leader late, so it both repeats its requests and answers them.
+    const delay = faults.block(leader, followers[0]!);
+    for (const follower of followers) clients.ask(random.pick(['read', 'read', 'read', 'write']), follower);
+    yield { us: unitUs / random.pick([32, 32, 256]) };
+    const pause = faults.pause(leader);
+    const links = followers.map((follower) => faults.block(follower, leader));
+    yield { us: unitUs / random.pick([3, 4, 6]) };
+    faults.end(delay);
+    const isReplaced = yield* attacker.awaitFailover(leader, pause);
+    clients.ask('read', leader);
+    faults.end(links[0]);
+    yield* untilShortlyBeforeDelivery(attacker, followers[0]!, leader);
+    faults.end(pause);
+    for (const link of links) {
+      faults.end(link);
+      yield* clients.askEach('read', [leader], unitUs / 2);
+    }
+    return isReplaced;
+  },
+};
+
+/** TCP only repeats what a link has lost when its timer expires. A leader that was awake for all that time would have stepped down. */
+function* untilShortlyBeforeDelivery(
+  { run: { world }, unitUs }: Attacker,
+  from: Machine,
+  to: Machine,
+): Waiting {
+  const atUs = world.network.retransmitsAtUs([from.index, to.index]) ?? 0;
+  yield { us: Math.max(0, Math.min(unitUs, atUs - world.nowUs - unitUs / 2)) };
+}
+
+/** The disk of a leader stalls for longer than a failover. Its heartbeats and its reads may go on, or not. */
+export const stalledLeader: Attack = {
+  name: 'stalled disk',
+  needs: ['disk'],
+  suits: (attacker) => electsLeader(attacker) && attacker.run.world.disks.syncs > 0,
+  *play(attacker) {
+    const { clients, faults, unitUs } = attacker;
+    const leader = attacker.leader();
+    const stall = faults.slowDisk(leader, 2 * unitUs, 2 * unitUs);
+    yield* clients.askEach('write', [leader], unitUs / 16);
+    yield* attacker.readEverywhere();
+    yield* attacker.awaitFailover(leader, stall);
+    yield* attacker.readEverywhere();
+    return stall?.tookEffect() ?? false;
+  },
+};
+
+/** Each new leader is read from at once, and is cut off before it has brought the others up to date. */
+export const quickFailovers: Attack = {
+  name: 'quick failovers',
+  needs: ['partition'],
+  suits: electsLeader,
+  *play(attacker) {
+    const { faults, random } = attacker;
+    let failovers = 0;
+    for (let left = 3, leader = attacker.leader(); left > 0; left -= 1) {
+      faults.endAll();
+      const cut = faults.isolate(leader);
+      strandWrites(attacker, leader);
+      const others = attacker.besides(leader);
+      let isReplaced = yield* attacker.awaitFailover(leader, cut, 'read');
+      if (!isReplaced) isReplaced = yield* attacker.awaitFailover(leader, cut);
+      else if (random.below(3) > 0) yield* attacker.serve('write', others);
+      if (!isReplaced) break;
+      failovers += 1;
+      leader = attacker.leader(others);
+    }
+    return failovers > 1;
+  },
+};
+
+/** A replica misses many writes, restarts, and is then made to lead. Only that shows whether it has caught up correctly. */
+export const promotedReplica: Attack = {
+  name: 'restarted replica leads',
+  needs: ['kill'],
+  suits: electsLeader,
+  *play(attacker) {
+    const { clients, faults, random, replicas, unitUs } = attacker;
+    const replica = attacker.besides(attacker.leader())[0]!;
+    // The log that it replays should also have writes that were rejected.
+    yield* clients.askEach('write', replicas, unitUs / 4);
+    yield* attacker.write(1);
+    if (faults.kill(replica, 'keep') === undefined) return false;
+    yield* attacker.write(random.pick([0, 2, 16]), attacker.besides(replica));
+    for (let left = replicas.length; left > 0; left -= 1) {
+      yield* attacker.heal(0.5);
+      const [leader, rivals] = [attacker.leader(), attacker.besides(replica)];
+      // A rival that lacks the latest write cannot win the election.
+      const cut =
+        replicas.length > 2 ? faults.block(leader, rivals.find((rival) => rival !== leader)!) : undefined;
+      yield* attacker.write(1, [leader]);
+      const silence = faults.silence(leader);
+      faults.end(cut);
+      yield* attacker.awaitFailover(leader, silence, 'read');
+      yield* attacker.readEverywhere();
+      if (attacker.leader(attacker.besides(leader)) === replica) return true;
+    }
+    return false;
+  },
+};

@@ -1,0 +1,109 @@
+/** The strategy that plays the attacks of `table.ts`, many rounds for each start of the system. */
+import { createSetting, replacing } from '../../../run/settings/chosen.ts';
+import { stopAfter } from '../../../run/settings/slow.ts';
+import type { Strategy } from '../../../run/strategy.ts';
+import { isClusterOfPrograms } from '../../../scenario/cluster.ts';
+import { hasDefaultKinds } from '../../../scenario/faults/nemesis.ts';
+import { formatDuration, rounded } from '../../../scenario/notation/units.ts';
+import { isOpen } from '../../../scenario/open.ts';
+import type { Scenario } from '../../../scenario/scenario.ts';
+import type { Nemesis } from '../../../world/faults/nemesis.ts';
+import { allowsFault } from '../../../world/faults/permissions.ts';
+import { steps } from '../steps/steps.ts';
+import { Attacker, unitUsOf } from './attacker.ts';
+import { cheapSilence } from './calls.ts';
+import { attacksOn } from './table.ts';
+import { follow, type Waiting } from './waits.ts';
+
+/** Several clients wait for a server that is cut off, while others keep asking the rest. */
+const clients = 8;
+/** No round begins once a run has had as many events as so many operations take, or at least so many. */
+const length = { operations: 200, eventsMin: 5000 };
+/** The most rounds of each entry of the table, and the most units of time of a run. */
+const [passesMax, unitsMax] = [3, 200];
+
+export const attacks: Strategy = {
+  name: 'attacks',
+  about:
+    'Textbook attacks, such as cutting off the leader until another has accepted a write, and then reading from both.',
+  appliesTo: (subject) => isClusterOfPrograms(subject) && steps.appliesTo(subject),
+  contention: [1, 1],
+  // It waits for the first write by itself.
+  skipsWarmUp: true,
+  undrawn: [...steps.undrawn!, 'workload.timeout'],
+  settings(drawn) {
+    const { given, choices, timescales } = drawn;
+    if (timescales?.study === undefined || !attacks.appliesTo(given)) return [];
+    const { study, startEvents, operationEvents } = timescales;
+    const silenceUs = Math.max(cheapSilence.us, ...(study.timeoutsUs ?? []));
+    const durationUs = (study.startUs ?? 0) + unitsMax * unitUsOf(study) + 2 * passesMax * silenceUs;
+    const shortRunEvents = rounded(
+      startEvents + Math.max(length.eventsMin, length.operations * operationEvents),
+    );
+    const timeoutUs = rounded(
+      Math.max(8 * timescales.operationUs, unitUsOf(study) * choices.stream('draw attacks').pick([1, 1.5])),
+    );
+    return replacing(steps.settings!(drawn), [
+      createSetting('duration', `up to ${formatDuration(durationUs)}`, { durationUs, shortRunEvents }),
+      stopAfter(given, durationUs),
+      createSetting('workload.clients', clients, { workload: { clients } }),
+      createSetting('workload.keys', 1, { workload: { keys: 1 } }),
+      createSetting('workload.timeout', formatDuration(timeoutUs), {
+        temporary: { 'workload.timeout': true },
+        workload: { options: { timeout: timeoutUs / 1000 } },
+      }),
+      ...withSlowDisks(given),
+    ]);
+  },
+  install(run) {
+    const { nemesis, phases, pacing, scenario, world } = run;
+    if (nemesis === undefined) return;
+    if (!attacks.appliesTo(run.given) || scenario.shortRunEvents === undefined) return nemesis.start();
+    nemesis.isStarted = true;
+    phases.atLastMoment(() => pacing.free());
+    // The safety phase only ends between two rounds.
+    phases.safetyEndUsMin = Number.POSITIVE_INFINITY;
+    follow(attack(new Attacker(run, nemesis), nemesis), world, nemesis);
+  },
+};
+
+/** Every correct system survives a slow disk, unless the scenario has narrowed the faults, or assumes how fast disks are. */
+function withSlowDisks(given: Scenario) {
+  const nemesis = given.nemesis!;
+  if (!hasDefaultKinds(nemesis) || allowsFault(nemesis, 'disk') || !isOpen(given, 'disk.sync')) return [];
+  const faults = [...nemesis.faults, { kind: 'disk', weight: 0 } as const];
+  return [
+    createSetting(
+      'nemesis.faults',
+      faults.map(({ kind }) => kind),
+      { nemesis: { faults } },
+    ),
+  ];
+}
+
+function* attack(attacker: Attacker, nemesis: Nemesis): Waiting {
+  const { phases, world } = attacker.run;
+  if (yield* attacker.awaitStart()) yield* playRounds(attacker, nemesis);
+  phases.safetyEndUsMin = 0;
+  phases.endSafetyAt(world.nowUs + 2);
+}
+
+function* playRounds(attacker: Attacker, { permissions }: Nemesis): Waiting {
+  const { random, clients: directed, unitUs } = attacker;
+  const { scenario, world, attacks: tally } = attacker.run;
+  // The first operations show whether the workload has writes, and the servers have disks.
+  yield* attacker.write(2);
+  const suitable = attacksOn(scenario.workload).filter(
+    ({ needs, suits }) => needs.every((kind) => permissions.allows(kind)) && suits(attacker),
+  );
+  for (const { name } of suitable) tally.effective[name] = 0;
+  for (const { name, play } of Array.from({ length: passesMax }, () => random.shuffled(suitable)).flat()) {
+    yield { us: 2 * unitUs, until: () => directed.areIdle };
+    // If the system no longer works, it is for the recovery phase to judge that.
+    if (world.loop.event >= scenario.shortRunEvents! || !(yield* attacker.write(2))) return;
+    if (yield* play(attacker)) tally.effective[name]! += 1;
+    yield* attacker.heal(0.5);
+    // The next write would hide a loss.
+    yield* attacker.serve('read');
+  }
+}

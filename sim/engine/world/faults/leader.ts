@@ -1,0 +1,48 @@
+/** Guesses which server leads a cluster of programs, whatever their language is. A guess only aims faults, and decides no verdict. */
+import type { HostId } from '../../../../protocols/host.ts';
+import type { Machine } from '../machines/machine.ts';
+import type { Packet } from '../network/packet.ts';
+import type { World } from '../world.ts';
+
+/** Whether the replicas elect a leader, have none, or always have the one with this name. */
+export type Leadership = 'elected' | 'none' | HostId;
+
+/** How many of the latest departures and arrivals count, for each server. That is a few rounds of heartbeats. */
+const windowPerServer = 12;
+
+/** A leader talks to all replicas, and the others mostly talk to it. So it is the one that has lately sent and received the most. */
+export class LeaderGuess {
+  readonly #world: World;
+  readonly #leadership: Leadership;
+  /** A ring of the indices of the machines that have sent or received something. */
+  readonly #latest: Int16Array;
+  #count = 0;
+
+  constructor(world: World, leadership: Leadership = 'elected') {
+    this.#world = world;
+    this.#leadership = leadership;
+    this.#latest = new Int16Array(windowPerServer * world.serverMachines.length).fill(-1);
+    if (!world.hasReplicas || leadership !== 'elected') return;
+    world.observers.subscribe({
+      departure: (packet) => this.#note(packet, packet.from),
+      arrival: (packet) => this.#note(packet, packet.to),
+    });
+  }
+
+  /** Undefined if none of these machines is known to lead, or has talked to its replicas lately. */
+  among(machines: readonly Machine[]): Machine | undefined {
+    if (this.#leadership !== 'elected') return machines.find(({ id }) => id === this.#leadership);
+    const counts = machines.map(({ index, up }) =>
+      up ? this.#latest.filter((each) => each === index).length : 0,
+    );
+    return machines[counts.indexOf(Math.max(1, ...counts))];
+  }
+
+  #note({ from, to }: Packet, actor: number): void {
+    const { serverMachines } = this.#world;
+    const group = serverMachines[from]?.group;
+    if (from === to || group === undefined || group !== serverMachines[to]?.group) return;
+    this.#latest[this.#count % this.#latest.length] = actor;
+    this.#count += 1;
+  }
+}
