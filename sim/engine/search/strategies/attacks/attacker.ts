@@ -25,6 +25,11 @@ export interface Attack {
   play(attacker: Attacker): Waiting<boolean>;
 }
 
+export interface Message {
+  readonly from: Machine;
+  readonly to: Machine;
+}
+
 /** The time scale of the attacks on a system: a failover, or a guess if there is none. */
 export const unitUsOf = ({ failoverUs = 500_000 }: Study = {}): number => failoverUs;
 
@@ -130,14 +135,18 @@ export class Attacker {
     return strike !== undefined;
   }
 
-  /** Waits until servers have sent each other so many messages during a call. Returns the last, which is still on its way. */
-  *awaitMessage(call: Call, count: number): Waiting<{ from: Machine; to: Machine } | undefined> {
+  /**
+   * Waits until servers have sent each other so many messages during a call. Returns the last, which is still on its way.
+   * @param kind of two servers, the one that speaks first is taken to send the requests
+   */
+  *awaitMessage(call: Call, count: number, kind: 'request' | 'any'): Waiting<Message | undefined> {
     const { observers, serverMachines } = this.run.world;
-    const messages: { from: Machine; to: Machine }[] = [];
+    const messages: Message[] = [];
     const unsubscribe = observers.subscribe({
       departure(packet) {
         const [from, to] = [serverMachines[packet.from], serverMachines[packet.to]];
-        if (from && to && from !== to) messages.push({ from, to });
+        const isSkipped = kind === 'request' && messages.some((each) => each.from === to && each.to === from);
+        if (from && to && from !== to && !isSkipped) messages.push({ from, to });
       },
     });
     yield { us: this.unitUs, until: () => call.isOver || messages.length >= count };

@@ -81,7 +81,7 @@ export const lateFill: Attack = {
   *play(attacker) {
     const { clients, faults, random, replicas } = attacker;
     const read = clients.ask('read', random.pick(replicas));
-    const message = yield* attacker.awaitMessage(read, 1 + random.below(4));
+    const message = yield* attacker.awaitMessage(read, 1 + random.below(4), 'any');
     if (message === undefined) return false;
     // TCP repeats the lost message much later than other connections deliver theirs.
     const loss = faults.block(message.from, message.to);

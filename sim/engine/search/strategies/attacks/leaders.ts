@@ -38,33 +38,32 @@ export const pausedLeader: Attack = {
     const followers = attacker.besides(leader);
     // One follower hears the last words of the leader late, so it both repeats its requests and answers them.
     const delay = faults.block(leader, followers[0]!);
-    for (const follower of followers) clients.ask(random.pick(['read', 'read', 'read', 'write']), follower);
-    yield { us: unitUs / random.pick([32, 32, 256]) };
+    clients.ask('read', followers[0]!);
+    for (const follower of followers.slice(1)) clients.ask(random.pick(['read', 'write']), follower);
+    yield { us: unitUs / 32 };
     const pause = faults.pause(leader);
     const links = followers.map((follower) => faults.block(follower, leader));
     yield { us: unitUs / random.pick([3, 4, 6]) };
     faults.end(delay);
     const isReplaced = yield* attacker.awaitFailover(leader, pause);
-    clients.ask('read', leader);
-    faults.end(links[0]);
-    yield* untilShortlyBeforeDelivery(attacker, followers[0]!, leader);
     faults.end(pause);
+    yield* clients.askEach('read', [leader], unitUs / 32);
+    faults.end(links[0]);
+    yield* sleepUntilHeard(attacker, leader, followers[0]!);
     for (const link of links) {
       faults.end(link);
-      yield* clients.askEach('read', [leader], unitUs / 2);
+      yield* clients.askEach('read', [leader], link === links[0] ? unitUs : unitUs / 4);
     }
     return isReplaced;
   },
 };
 
-/** TCP only repeats what a link has lost when its timer expires. A leader that was awake for all that time would have stepped down. */
-function* untilShortlyBeforeDelivery(
-  { run: { world }, unitUs }: Attacker,
-  from: Machine,
-  to: Machine,
-): Waiting {
-  const atUs = world.network.retransmitsAtUs([from.index, to.index]) ?? 0;
-  yield { us: Math.max(0, Math.min(unitUs, atUs - world.nowUs - unitUs / 2)) };
+/** TCP only repeats what a link has lost when its timer expires. A leader that was awake for all that time would step down. */
+function* sleepUntilHeard({ run: { world }, faults, unitUs }: Attacker, leader: Machine, follower: Machine): Waiting {
+  const pause = faults.pause(leader);
+  const lastUs = world.network.retransmitsAtUs([leader.index, follower.index]) ?? 0;
+  yield { us: Math.max(0, Math.min(unitUs / 2, lastUs - world.nowUs)) };
+  faults.end(pause);
 }
 
 /** The disk of a leader stalls for longer than a failover. Its heartbeats and its reads may go on, or not. */
@@ -92,7 +91,7 @@ export const quickFailovers: Attack = {
   *play(attacker) {
     const { faults, random } = attacker;
     let failovers = 0;
-    for (let left = 3, leader = attacker.leader(); left > 0; left -= 1) {
+    for (let left = random.pick([2, 2, 3]), leader = attacker.leader(); left > 0; left -= 1) {
       faults.endAll();
       const cut = faults.isolate(leader);
       strandWrites(attacker, leader);

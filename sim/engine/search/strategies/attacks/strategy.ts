@@ -16,9 +16,9 @@ import { attacksOn } from './table.ts';
 import { follow, type Waiting } from './waits.ts';
 
 /** Several clients wait for a server that is cut off, while others keep asking the rest. */
-const clients = 8;
+const clients = 10;
 /** No round begins once a run has had as many events as so many operations take, or at least so many. */
-const length = { operations: 200, eventsMin: 5000 };
+const length = { operations: 400, eventsMin: 5000 };
 /** The most rounds of each entry of the table, and the most units of time of a run. */
 const [passesMax, unitsMax] = [3, 200];
 
@@ -30,20 +30,23 @@ export const attacks: Strategy = {
   contention: [1, 1],
   // It waits for the first write by itself.
   skipsWarmUp: true,
-  undrawn: [...steps.undrawn!, 'workload.timeout'],
+  undrawn: [...steps.undrawn!, 'workload.timeout', 'workload.writes'],
   settings(drawn) {
     const { given, choices, timescales } = drawn;
     if (timescales?.study === undefined || !attacks.appliesTo(given)) return [];
     const { study, startEvents, operationEvents } = timescales;
+    const random = choices.stream('draw attacks');
     const silenceUs = Math.max(cheapSilence.us, ...(study.timeoutsUs ?? []));
     const durationUs = (study.startUs ?? 0) + unitsMax * unitUsOf(study) + 2 * passesMax * silenceUs;
     const shortRunEvents = rounded(
       startEvents + Math.max(length.eventsMin, length.operations * operationEvents),
     );
     const timeoutUs = rounded(
-      Math.max(8 * timescales.operationUs, unitUsOf(study) * choices.stream('draw attacks').pick([1, 1.5])),
+      Math.max(8 * timescales.operationUs, unitUsOf(study) * random.pick([1.5, 2])),
     );
-    return replacing(steps.settings!(drawn), [
+    // Every round ends with a read, so most runs can overwrite their key. That leaves far less to read back.
+    const usual = steps.settings!(drawn).filter(({ path }) => path !== 'workload.writes' || random.below(2) === 0);
+    return replacing(usual, [
       createSetting('duration', `up to ${formatDuration(durationUs)}`, { durationUs, shortRunEvents }),
       stopAfter(given, durationUs),
       createSetting('workload.clients', clients, { workload: { clients } }),
@@ -96,12 +99,15 @@ function* playRounds(attacker: Attacker, { permissions }: Nemesis): Waiting {
   const suitable = attacksOn(scenario.workload).filter(
     ({ needs, suits }) => needs.every((kind) => permissions.allows(kind)) && suits(attacker),
   );
+if(Number(attacker.run.seed.base)>=900) suitable.splice(0,99,...Array(4).fill(suitable[1])); //DBG
   for (const { name } of suitable) tally.effective[name] = 0;
   for (const { name, play } of Array.from({ length: passesMax }, () => random.shuffled(suitable)).flat()) {
     yield { us: 2 * unitUs, until: () => directed.areIdle };
     // If the system no longer works, it is for the recovery phase to judge that.
     if (world.loop.event >= scenario.shortRunEvents! || !(yield* attacker.write(2))) return;
+const L=((tally as any).log??=[]); const B=[name,attacker.leader().id,world.nowUs/1e6,world.loop.event]; //DBG
     if (yield* play(attacker)) tally.effective[name]! += 1;
+L.push([...B,'->',world.nowUs/1e6,world.loop.event,tally.effective[name]].join(' ')); //DBG
     yield* attacker.heal(0.5);
     // The next write would hide a loss.
     yield* attacker.serve('read');
