@@ -42,6 +42,8 @@ const titles: Readonly<Record<Omission['reason'], string>> = {
   expiring: 'in end states, keys that expire within an hour',
   attempts: 'in end states, how many attempts a job has taken, and its last error',
   copies: 'in end states, a repeated PUT or DELETE, and second copies of a message in a queue',
+  lagging:
+    'replicas that have missed a write after a fault, as long as a majority has every acknowledged write and reads give the right answer',
   histories: 'in end states, the versions of rows that a trigger records',
   texts: 'in end states, the contents of files that are not JSON',
   'loop-steps': 'faults at the later repetitions of a step',

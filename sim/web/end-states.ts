@@ -1,5 +1,7 @@
 /** The states in which work comes to rest after faults, as plain JSON data for reports, failure files and baselines. */
+
 import type { Operation } from '../check/history.ts';
+import type { WebBugKind } from './evidence.ts';
 
 export const stepFaultKinds = [
   'caller-crash',
@@ -184,3 +186,12 @@ export function stepFaultText({
 
 export const stepFaultsText = (faults: readonly StepFault[]): string =>
   faults.map(stepFaultText).join(', and then ');
+
+export const bugKinds: Partial<Record<EndVerdict, Exclude<WebBugKind, 'race condition' | 'hang'>>> = {
+  open: 'other end state',
+  partial: 'partial write',
+  endless: 'endless work',
+  closed: 'endless refusal',
+  lost: 'lost work',
+  repeated: 'repeated effect',
+};

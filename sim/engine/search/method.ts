@@ -44,7 +44,7 @@ export interface SearchMethod {
 }
 
 /** A seed that a method is asked to run. */
-interface SeedRun {
+export interface SeedRun {
   readonly seed: Seed;
   readonly catalogue: Catalogue;
   readonly pump: Pump;

@@ -160,6 +160,7 @@ export function workloadGapLines({
       'requests:',
       ...indented([...entryLines('put', requestEntry(put)), `get: GET /${gapMark}/{key} -> value`]),
       '# If there are no keys to read, as in a two-phase commit, write model: self, with the requests and the target that clients use.',
+      '# Do the same for a quorum store that chooses its own ids: capture the id, and add the request that reads it back.',
     ]),
   ];
 }

@@ -4,36 +4,24 @@ import type { Violation } from '../../check/index.ts';
 import type { CounterexampleStep, StatementRole } from '../../engine/explain/candidates.ts';
 import type { TraceEventOf } from '../../engine/world/events.ts';
 import { intersect } from '../../engine/world/programs/footprints.ts';
-import type { EndStateEvidence, EndVerdict } from '../end-states.ts';
-import type { DeploymentMistake, SerialEvidence } from '../evidence.ts';
+import { bugKinds, type EndStateEvidence } from '../end-states.ts';
+import type { DeploymentMistake, SerialEvidence, WebBugKind } from '../evidence.ts';
 
 export type Pattern =
   | DeploymentMistake
+  | Exclude<WebBugKind, 'race condition' | 'other end state' | 'hang'>
   | 'check-then-act'
   | 'lost update'
   | 'write skew'
   | 'missing transaction'
-  | 'deadlock'
   | 'serialization failure'
   | 'job taken twice'
   | 'stale cache'
   | 'dual write'
   | 'invisible commit'
-  | 'error after a write'
-  | 'unsafe retry'
-  | 'repeated effect'
-  | 'lost work'
   | 'skipped retry'
   | 'late write'
-  | 'partial write'
-  | 'endless work'
   | 'compensation'
-  | 'start-up race'
-  | 'endless refusal'
-  | 'stale replica'
-  | 'cache stampede'
-  | 'pool deadlock'
-  | 'connection leak'
   | 'lock that is never released'
   | 'abandoned transaction'
   | 'half-open connection'
@@ -58,18 +46,11 @@ const ofWaits = {
   program: 'missing response',
 } as const;
 
-const ofEndStates: Partial<Record<EndVerdict, Pattern>> = {
-  repeated: 'repeated effect',
-  lost: 'lost work',
-  partial: 'partial write',
-  endless: 'endless work',
-  closed: 'endless refusal',
-  open: 'compensation',
-};
-
 function ofEndState({ state, steps }: EndStateEvidence): Pattern | undefined {
   if (steps.some(({ role }) => role === 'skips')) return 'skipped retry';
-  return steps.some(({ role }) => role === 'overwrites') ? 'late write' : ofEndStates[state.verdict];
+  if (steps.some(({ role }) => role === 'overwrites')) return 'late write';
+  const kind = bugKinds[state.verdict];
+  return kind === 'other end state' ? 'compensation' : kind;
 }
 
 /** Undefined if the violation is not about requests, or fits no pattern. */

@@ -5,7 +5,7 @@ import { causeOf } from '../../engine/run/judging/causes.ts';
 import type { Outcome } from '../../engine/run/outcome.ts';
 import type { Scenario } from '../../engine/scenario/scenario.ts';
 import { isComparedSerially } from '../../engine/scenario/self-model.ts';
-import type { SearchMethod } from '../../engine/search/method.ts';
+import type { SearchMethod, SeedRun } from '../../engine/search/method.ts';
 import { undisturbedHistoryOf } from './odd-answers.ts';
 import { isUnfinished } from './progress.ts';
 import { runExperiments, withOddAnswers, withOneAtATime } from './run.ts';
@@ -22,12 +22,9 @@ export function raceMethodOf(scenario: Scenario): SearchMethod | undefined {
   if (!isComparedSerially(scenario.workload) && !isJudgedSerially(scenario) && !lacksModel) return undefined;
   return {
     async run(seedRun) {
-      const { seed, catalogue, pump, options } = seedRun;
-      const outcome = await (runExperiments(scenario, seed, catalogue, pump, options) ??
+      const outcome = await (runExperiments(scenario, seedRun.seed, seedRun) ??
         runRandomly(scenario, seedRun));
-      return scenario.regression === undefined
-        ? outcome
-        : withOneAtATime(outcome, scenario, catalogue, pump, options);
+      return scenario.regression === undefined ? outcome : withOneAtATime(outcome, scenario, seedRun);
     },
     isShare: (seed) => isPartOfAgenda(scenario, seed) || isRecoverySeed(scenario, seed),
     isMinimal: isExperiment(scenario),
@@ -44,10 +41,8 @@ export function raceMethodOf(scenario: Scenario): SearchMethod | undefined {
  * Performs an ordinary random run. If it passes and is part of a systematic search for races, also investigates its "odd answers":
  * responses that only occurred while requests overlapped.
  */
-async function runRandomly(
-  scenario: Scenario,
-  { catalogue, pump, options, runWorld }: Parameters<SearchMethod['run']>[0],
-): Promise<Outcome> {
+async function runRandomly(scenario: Scenario, seedRun: SeedRun): Promise<Outcome> {
+  const { options, runWorld } = seedRun;
   const isWhole = !options.driver && !options.isTrial && !options.isAlone && options.untilUs === undefined;
   if (!hasAgenda(scenario) || scenario.planned || !isWhole) return runWorld();
   let watched!: Run;
@@ -55,6 +50,6 @@ async function runRandomly(
     watched = run;
   });
   return outcome.verdict === 'passed'
-    ? withOddAnswers(outcome, undisturbedHistoryOf(watched), scenario, catalogue, pump, options)
+    ? withOddAnswers(outcome, undisturbedHistoryOf(watched), scenario, seedRun)
     : outcome;
 }

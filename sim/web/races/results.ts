@@ -181,6 +181,7 @@ export type ExcuseName =
   | 'attempts'
   | 'expiring'
   | 'copies'
+  | 'lagging'
   | 'histories';
 
 /**

@@ -15,6 +15,7 @@ import { plainSeed, type Seed } from '../../engine/run/strategy.ts';
 import type { Catalogue } from '../../engine/scenario/catalogue/catalogue.ts';
 import { workloadOf } from '../../engine/scenario/notation/workload-model.ts';
 import type { Scenario } from '../../engine/scenario/scenario.ts';
+import type { SeedRun } from '../../engine/search/method.ts';
 import { type Agenda, agendaOf } from './agenda.ts';
 import { type Experiment, sequenceOf } from './experiment.ts';
 import { failureScenarioOf } from './failure-scenario.ts';
@@ -50,18 +51,14 @@ import { steadyScenario, type TestedSystem } from './system.ts';
 import { isRecoverySeed, withSelfModel } from './without-model.ts';
 
 type Options = RunControls & RunHooks;
+type Runner = Pick<SeedRun, 'catalogue' | 'pump' | 'options'>;
 
 /** The sweep has run out of time, or has been interrupted. */
 class AskedToStop extends Error {}
 
 /** Runs the race finder's experiments for a seed. Returns undefined if the seed is an ordinary run instead. */
-export function runExperiments(
-  scenario: Scenario,
-  seed: Seed,
-  catalogue: Catalogue,
-  pump: Pump,
-  options: Options,
-): Promise<Outcome> | undefined {
+export function runExperiments(scenario: Scenario, seed: Seed, runner: Runner): Promise<Outcome> | undefined {
+  const { catalogue, pump, options } = runner;
   if (options.driver !== undefined || options.isTrial || scenario.planned) return undefined;
   const isPart = isPartOfAgenda(scenario, seed.text) || isRecoverySeed(scenario, seed.text);
   if (!isPart && (hasAgenda(scenario) || !isJudgedSerially(scenario))) return undefined;
@@ -71,7 +68,7 @@ export function runExperiments(
     return runScenario(scenario, seed, catalogue, pump, options).then((outcome) => undecided(outcome, text));
   }
   const startMs = pump.nowMs();
-  const run = new RaceRun(scenario, seed, catalogue, pump, options);
+  const run = new RaceRun(scenario, seed, runner);
   const running = () => {
     if (!isPart)
       return seed.strategy.name === 'timing' ? run.otherSchedules() : run.replay(scenario, options);
@@ -95,12 +92,10 @@ export async function withOddAnswers(
   outcome: Outcome,
   history: History,
   scenario: Scenario,
-  catalogue: Catalogue,
-  pump: Pump,
-  options: Options,
+  runner: Runner,
 ): Promise<Outcome> {
   if (oddAnswersIn(history).length === 0) return outcome;
-  const run = new RaceRun(scenario, plainSeed('1'), catalogue, pump, options);
+  const run = new RaceRun(scenario, plainSeed('1'), runner);
   try {
     return await run.pursue(outcome, history);
   } catch (error) {
@@ -112,18 +107,13 @@ export async function withOddAnswers(
 }
 
 /** Adds `oneAtATime` to the outcome of a regression test that needs it. */
-export async function withOneAtATime(
-  outcome: Outcome,
-  scenario: Scenario,
-  catalogue: Catalogue,
-  pump: Pump,
-  options: Options,
-): Promise<Outcome> {
+export async function withOneAtATime(outcome: Outcome, scenario: Scenario, runner: Runner): Promise<Outcome> {
+  const { options } = runner;
   const isPlain = !options.driver && !options.isTrial && !options.isAlone && options.untilUs === undefined;
   if (!options.findsPremise && !(isPlain && needsPremise(scenario, outcome))) return outcome;
   const seed = plainSeed(/^[^+~]*/.exec(outcome.seed)![0]);
   try {
-    const run = new RaceRun(steadyScenario(scenario), seed, catalogue, pump, options);
+    const run = new RaceRun(steadyScenario(scenario), seed, runner);
     return withResults(outcome, { oneAtATime: await run.inTurn(scenario.premise) });
   } catch (error) {
     if (!(error instanceof WorldEnded)) throw error;
@@ -190,7 +180,7 @@ class RaceRun {
   /** The items of this part and of the later ones. Undefined until the survey is over. */
   #due: readonly AgendaItem[] | undefined;
 
-  constructor(scenario: Scenario, seed: Seed, catalogue: Catalogue, pump: Pump, options: Options) {
+  constructor(scenario: Scenario, seed: Seed, { catalogue, pump, options }: Runner) {
     this.#lacksModel = isRecoverySeed(scenario, seed.text);
     this.#scenario = this.#lacksModel ? withSelfModel(scenario) : scenario;
     this.#isShare = hasAgenda(this.#scenario);

@@ -37,6 +37,21 @@ const killed = (more: Partial<Call> = {}) => call(502, undefined, { fault: { by:
 const transfer: SerialBehaviour = (count) =>
   seen([ok], count > 0 ? [...counted(1), row('bank', { n: 1 }, { n: 0 })] : []);
 
+/** A write of the object 7 that has reached some replicas, and a read of it that asks others. */
+function replicated(write: Call, written: number[], asked: number[], status = 200, more: Partial<Call> = {}) {
+  const footprint = footprintOf(...asked.map((number) => `r db${number}/object`));
+  return seen(
+    [{ ...write, captured: [7] }],
+    written.map((number) => ({ ...row('object', undefined, { id: 7 }), place: `db${number}/object` })),
+    { probes: [call(status, undefined, { isRead: true, sent: [7], footprint, ...more })] },
+  );
+}
+const replicating =
+  (asked: number[], more: Partial<Call> = {}): SerialBehaviour =>
+  (count) =>
+    replicated(ok, count > 0 ? [1, 2, 3] : [], asked, count > 0 ? 200 : 404, more);
+const disturbed: Call = { ...ok, fault: { by: 'kill' } };
+
 const touched = (atMs: number) => row('session', { at: 0 }, { at: 1_767_225_600_000 + atMs });
 const touching: SerialBehaviour = (count, run) =>
   seen([ok], count > 0 ? [touched(1 + run), ...counted(1)] : []);
@@ -919,6 +934,48 @@ const examples: Partial<Record<ExcuseName, Examples>> = {
         seen([killed()], [{ ...touched(9), before: { at: null } }]),
         (count, run) =>
           seen([ok], count > 0 ? [{ ...touched(run), before: { at: null } }, ...counted(1)] : []),
+        'data',
+      ],
+    ],
+  },
+  lagging: {
+    excuses: [
+      [
+        'a missing copy of what a quorum read finds',
+        replicated(disturbed, [2, 3], [1, 2]),
+        replicating([1, 2]),
+        'passed',
+      ],
+      [
+        'a single copy whose id the client has never learnt',
+        replicated(killed(), [3], [], 503, { isUnsent: true }),
+        replicating([1, 2]),
+        'passed',
+      ],
+    ],
+    reports: [
+      [
+        'an acknowledged write on a minority',
+        replicated(disturbed, [3], [1, 2, 3]),
+        replicating([1, 2, 3]),
+        'data',
+      ],
+      [
+        'an object that a quorum read misses',
+        replicated(disturbed, [3], [1, 2], 404),
+        replicating([1, 2]),
+        'data',
+      ],
+      [
+        'a missing copy if reads trust one replica',
+        replicated(disturbed, [1, 2], [1]),
+        replicating([1]),
+        'data',
+      ],
+      [
+        'a missing copy that no read asks for',
+        replicated(disturbed, [1, 2], [1, 2]),
+        replicating([1, 2], { sent: [] }),
         'data',
       ],
     ],

@@ -38,6 +38,9 @@ const weight = whole(0, 1_000)
   .optional()
   .describe('How often this request is chosen, relative to the others. Default: 1.');
 
+const captures = z.record(z.string(), capture).optional();
+const namedLists = z.record(z.string(), z.array(z.string())).optional();
+
 const stepKeys = {
   request: line,
   headers: fields.optional().describe("Headers for this request, in addition to the workload's headers."),
@@ -48,13 +51,10 @@ const stepKeys = {
       "A JSON body. A string that consists of a single variable takes the type of that variable's value, so `'{value}'` is a number. `'{value as string}'` is a string.",
     ),
   form: fields.optional().describe('Form fields to send as the body.'),
-  capture: z
-    .record(z.string(), capture)
-    .optional()
-    .describe(
-      'Variables to capture from the response for later requests. Each value is a JSONPath such as `$.user.token` or ' +
-        '`$.items[*].id`, `header Location`, `cookie session` or `regex value="(.*?)"`. Of a list, the first 50 values are kept.',
-    ),
+  capture: captures.describe(
+    'Variables to capture from the response for later requests. Each value is a JSONPath such as `$.user.token` or ' +
+      '`$.items[*].id`, `header Location`, `cookie session` or `regex value="(.*?)"`. Of a list, the first 50 values are kept.',
+  ),
   retries: whole(0, 10)
     .optional()
     .describe(
@@ -116,10 +116,7 @@ const sqlStep = map({
     "A statement for Postgres, such as one that adds a user. Variables are inserted as they are: `'{client}@example.com'`.",
   ),
   service: text(100).optional().describe('The service that runs it. Default: the only Postgres.'),
-  capture: z
-    .record(z.string(), capture)
-    .optional()
-    .describe('Variables to capture from the first row of the result: `{ user: $.id }`.'),
+  capture: captures.describe('Variables to capture from the first row of the result: `{ user: $.id }`.'),
 });
 
 const signStep = map({
@@ -232,19 +229,13 @@ export const requestKeys = {
         'in `leftOut`. With `some`, reports only list such routes. A list of routes or request names also limits the collisions to ' +
         'those, as `--route` does. Default: `all`.',
     ),
-  leftOut: z
-    .record(z.string(), z.array(z.string()))
-    .optional()
-    .describe(
-      'The routes that are untested on purpose, grouped by reason: `{ they are only for staff: [POST /reindex, /admin/*] }`. `skerry init` ' +
-        'adds those that it could not learn.',
-    ),
-  unsent: z
-    .record(z.string(), z.array(z.string()))
-    .optional()
-    .describe(
-      'For each route, the fields and headers that its handler reads but no request sends. `skerry init` writes this list, and reports include it.',
-    ),
+  leftOut: namedLists.describe(
+    'The routes that are untested on purpose, grouped by reason: `{ they are only for staff: [POST /reindex, /admin/*] }`. `skerry init` ' +
+      'adds those that it could not learn.',
+  ),
+  unsent: namedLists.describe(
+    'For each route, the fields and headers that its handler reads but no request sends. `skerry init` writes this list, and reports include it.',
+  ),
 };
 
 type Fields = Readonly<Record<string, string | number | boolean>>;

@@ -179,23 +179,18 @@ class Mock {
     if (method === 'POST' && url === signPath && sender === undefined)
       return [404, { error: `${id} cannot sign tokens, because it has no issuer` }];
     if (this.#spec.host === undefined || sender === undefined) return [404, this.#noRoute(method, url)];
+    const caller = { host: sender.host, task: sender.origin.task };
     const issuer = issuerBehind('encrypted' in socket ? 'https' : 'http', this.#spec.host, url);
     if (issuer !== undefined) {
       const refusal = { capability: `the provider ${issuer}`, instead: `add "issuer: ${issuer}" to ${id}` };
-      run.absences.note({
-        kind: 'provider',
-        name: issuer,
-        host: sender.host,
-        refusal,
-        task: sender.origin.task,
-      });
+      run.absences.note({ kind: 'provider', name: issuer, refusal, ...caller });
       return [200, { id: 0 }];
     }
     const path = withoutIds(url, (at) => `{id${at}}`);
     const name = `${method} ${this.#spec.host}${path}`;
     const instead = `add it to the routes of ${id}: "${method} ${path}": { json: … }`;
     const refusal = { capability: `the answer to ${name}`, instead };
-    run.absences.note({ kind: 'answer', name, host: sender.host, refusal, task: sender.origin.task });
+    run.absences.note({ kind: 'answer', name, refusal, ...caller });
     return [200, { id: 0 }];
   }
 

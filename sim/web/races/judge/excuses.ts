@@ -10,6 +10,7 @@
 import { answerOf, isServerFailure, isThrottled } from '../../../check/index.ts';
 import { isMap } from '../../../check/plain.ts';
 import { changedBy, intersect, readBy, writtenBy } from '../../../engine/world/programs/footprints.ts';
+import { mayDisagree } from '../../../engine/world/programs/quorums.ts';
 import type { Call } from '../observation.ts';
 import { behaviourOf, callsOf, hasFault, hasSucceeded } from '../observation.ts';
 import type { ExcuseName } from '../results.ts';
@@ -29,6 +30,7 @@ import type { Control } from './controls.ts';
 import { goneAfterWaiting, rejectedByTime, rejectionsIn } from './controls.ts';
 import type { AnswerDifference, ComparisonEvidence, DataDifference, SerialDifference } from './difference.ts';
 import { callsAt, changeOf, isQueried, isSurplus } from './difference.ts';
+import { scalarsIn } from './noise.ts';
 import { removesOnlyOnce } from './pops.ts';
 import { isHarmless } from './second-success.ts';
 
@@ -159,7 +161,7 @@ export const excuseTable: readonly (Excuse | Exclusion)[] = [
   {
     name: 'error',
     basis: 'control run',
-    covers: ofAnswer((call, _, { seen }) => !hasSucceeded(call) && hasFault(seen)),
+    covers: followsFromError,
   },
   {
     name: 'soft-refusal',
@@ -317,6 +319,13 @@ export const excuseTable: readonly (Excuse | Exclusion)[] = [
         observed.after.text === '',
     ),
   },
+  // A minority of a quorum store has missed a write. The controls are the reads of the same object, whose answers are compared as usual.
+  // `recovery/read-back.ts` does the same for end states.
+  {
+    name: 'lagging',
+    basis: 'control run',
+    covers: ofLeftovers(isBehindQuorumReads),
+  },
   // Leftover data that may only record an attempt. The controls are the survey's requests, none of which has queried it.
   {
     name: 'unread',
@@ -370,6 +379,33 @@ export const excuseTable: readonly (Excuse | Exclusion)[] = [
 
 /** The rows that are asked about differences. */
 export const allExcuses: readonly Excuse[] = excuseTable.filter((row) => 'covers' in row);
+
+/** Whether an answer is an error after a fault, or that of a read which needs an id from the request that has failed. */
+function followsFromError(difference: SerialDifference, { seen, serial }: ComparisonEvidence): boolean {
+  if (difference.part === 'data' || !hasFault(seen)) return false;
+  const [call, other] = callsAt(difference, seen, serial);
+  const lacksId = Boolean(call.isUnsent || other?.isUnsent) && !callsOf(seen).some(hasSucceeded);
+  return !hasSucceeded(call) && (difference.part === 'answers' || lacksId);
+}
+
+/** Whether a copy in a quorum store is missing, or was left by a write that has failed. A copy with other contents is neither. */
+function isBehindQuorumReads(
+  difference: DataDifference,
+  { seen, serial, orders }: ComparisonEvidence,
+): boolean {
+  const usual = orders.find(({ order }) => order.length > 0)?.samples[0];
+  if (usual === undefined || !hasFault(seen) || (difference.observed && serial.order.length > 0))
+    return false;
+  const names = scalarsIn(callsOf(usual).map(({ sent, captured }) => [sent, captured]));
+  const reads = usual.probes.filter(({ sent }) => scalarsIn(sent).some((name) => names.includes(name)));
+  const isAcknowledged = callsOf(seen).some(hasSucceeded);
+  return mayDisagree(changeOf(difference).place, {
+    usual: usual.changes,
+    actual: seen.changes,
+    reads,
+    isAcknowledged,
+  });
+}
 
 /** Unless the consistency is strict, a read with several statements may see a part of a write that it overlaps. */
 function seesPartOfWrite(

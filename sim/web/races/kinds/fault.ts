@@ -17,7 +17,7 @@ import type {
   Suspect,
 } from './kind.ts';
 import { subjectLike, subjectOf, workOf } from './kind.ts';
-import { recoveryOf, worksIn } from './recovery.ts';
+import { quorumReadsOf, recoveryOf, worksIn } from './recovery.ts';
 import type { ScheduledSubject } from './schedule-search.ts';
 import { itemSearchedBy, ScheduleSearch } from './schedule-search.ts';
 import { disturbances } from './schedules.ts';
@@ -59,8 +59,10 @@ function propose(survey: SurveyResult): Proposal[] {
   return meetings
     .filter(({ round }) => round.length === 1)
     .flatMap((meeting) => {
-      const { round, probes, situations, rank } = meeting;
-      const [subject, isFollowed] = [subjectOf(meeting, profiler), works.includes(meeting)];
+      const { round, situations, rank } = meeting;
+      const quorumReads = quorumReadsOf(meeting, survey);
+      const probes = quorumReads.length > 0 ? quorumReads : meeting.probes;
+      const [subject, isFollowed] = [subjectOf({ ...meeting, probes }, profiler), works.includes(meeting)];
       const isRetried = isRetriedIn(system, round[0]!);
       const usual = { ...situations[0]!, isRetried, usesMemory: lab.retentionUsOf(round) > 0 };
       const { length } = disturbances(round[0]!, usual, allowed).filter(

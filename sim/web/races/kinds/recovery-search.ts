@@ -215,14 +215,20 @@ export class RecoverySearch {
     const steps = this.#stepsOf(work);
     const added = addedSteps(steps, this.#stepsOf(this.#study.usual), later);
     const signatures = distinctBy(added.map(({ signature }) => signature)).sort();
+    // A quorum that is too small only shows once a write has missed a second replica.
+    const { by, when, step } = faults.at(-1)!;
+    const missesReplica = this.#study.plain.probes.length > 0 && when === 'before' && by !== 'caller-crash';
+    const again = faultsFor(missesReplica ? later : [], later, this.#permissions).filter(
+      (fault) => fault.by === by && fault.when === when && fault.step === step && step !== 'connect',
+    );
     return {
       faults,
-      next: work.recurring.length > 0 ? [] : faultsFor(added, later, this.#permissions),
+      next: work.recurring.length > 0 ? [] : [...faultsFor(added, later, this.#permissions), ...again],
       // An idle fault is itself part of the key, since the steps do not show which of several connections it broke.
       path: JSON.stringify([
         signatures,
         keyOf(this.#study.endingOf(work)!),
-        faults[0]!.when === 'idle' && faults[0],
+        (faults[0]!.when === 'idle' || again.length > 0) && faults[0],
       ]),
       hasRecovered: added.some(isActivity),
     };

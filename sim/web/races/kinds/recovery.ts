@@ -5,8 +5,10 @@
 
 import { z } from 'zod';
 import { distinctBy, groupBy } from '../../../check/collections.ts';
+import { replicaSetsOf } from '../../../engine/scenario/cluster.ts';
 import type { Interruption } from '../../../engine/scenario/interruption.ts';
 import { map, nameOf, text, whole } from '../../../engine/scenario/notation/values.ts';
+import { mayUseQuorums } from '../../../engine/world/programs/quorums.ts';
 import type { StepFault } from '../../end-states.ts';
 import { endVerdicts, passes, stepFaultKinds, stepFaultMoments } from '../../end-states.ts';
 import { serialEquivalenceCheck } from '../../evidence.ts';
@@ -150,7 +152,7 @@ export function recoveryOf(
     kind: 'recovery',
     state,
     round,
-    probes: [],
+    probes: quorumReadsOf(meeting, survey),
     settleUs: 0,
     faults: [],
     ...(variant && { variant }),
@@ -161,6 +163,14 @@ export function recoveryOf(
     ({ verdict }, { system }) => !system.lacksModel || verdict === 'endless' || verdict === 'closed',
     new Map(variants.map((move) => [move, recoveryOf({ ...meeting, round: [move] }, survey)])),
   );
+}
+
+/** The reads that follow a write to what may be a quorum store, also with the ids that it returns. Empty for any other request. */
+export function quorumReadsOf({ state, round, situations }: Meeting, { profiler, moves }: SurveyResult) {
+  const reads = moves.probes([...state, ...round], round, true);
+  const calls = reads.flatMap(({ f }) => profiler.profiles.get(f)?.situations ?? []).map(({ call }) => call);
+  const sets = replicaSetsOf(profiler.system.scenario.machines);
+  return mayUseQuorums(situations[0]!.call, calls, sets) ? reads : [];
 }
 
 export const findsEndStates = ({ subject }: AgendaItem): boolean => subject.kind === recovery.name;

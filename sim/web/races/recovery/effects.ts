@@ -1,5 +1,6 @@
 /** Takes the changes in stores apart into *effects*: one for each row, call, key, and element of a collection. */
 
+import { groupBy } from '../../../check/collections.ts';
 import { propertiesOf } from '../../../check/plain.ts';
 import type { Change } from '../../../engine/world/programs/changes.ts';
 import { isSql } from '../../../engine/world/programs/footprints.ts';
@@ -8,7 +9,7 @@ import { isFields } from '../judge/noise.ts';
 import { answerIn, isPlainText, qualifiedPlaceOf, sidesOf } from '../judge/result.ts';
 import { isTime, timeOf } from '../judge/times.ts';
 import type { Call } from '../observation.ts';
-import { routeTextOf } from '../observation.ts';
+import { hasSucceeded, routeTextOf } from '../observation.ts';
 import { generalPlace, withoutIds } from './steps.ts';
 
 export type Scalar = string | number | boolean | null;
@@ -88,6 +89,8 @@ export function effectsOfChange(source: Change, ignore: readonly string[]): Work
 
 /** Returns the effects visible in a read's response, by comparing it with `usual`, the same read without the work under test. */
 export function effectsOfRead(usual: Call, call: Call, ignore: readonly string[]): WorkEffect[] {
+  // A read that needs an id from the work shows nothing until it succeeds.
+  if (usual.isUnsent && !hasSucceeded(call)) return [];
   return effectsWithin(routeTextOf(call), outputOf(usual, ignore), outputOf(call, ignore));
 }
 
@@ -153,3 +156,7 @@ function changedFields(before: readonly Field[], after: readonly Field[]): Field
       : [field];
   });
 }
+
+/** The effects of each owner, without those that have none. */
+export const byOwner = (effects: readonly WorkEffect[]): WorkEffect[][] =>
+  [...groupBy(effects, ({ owner }) => owner).values()].filter(([first]) => first!.owner);

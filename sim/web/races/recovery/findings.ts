@@ -7,6 +7,7 @@ import { hashText } from '../../../engine/kernel/choices.ts';
 import type { EndState, EndStateEvidence, EndVerdict, ShownEffect, StepFault } from '../../end-states.ts';
 import {
   briefList,
+  bugKinds,
   deltaText,
   endStateKind,
   hiddenValue,
@@ -14,11 +15,11 @@ import {
   stepFaultsText,
   success,
 } from '../../end-states.ts';
-import type { Route, WebBugKind } from '../../evidence.ts';
+import type { Route } from '../../evidence.ts';
 import { routeText, serialEquivalenceCheck } from '../../evidence.ts';
 import { roughly } from '../judge/violation.ts';
 import type { Field, WorkEffect } from './effects.ts';
-import { effectKeyOf, fieldOf, without } from './effects.ts';
+import { byOwner, effectKeyOf, fieldOf, without } from './effects.ts';
 import type { WorkState } from './lens.ts';
 import type { WorkStep } from './steps.ts';
 import type { JudgedState } from './verdicts.ts';
@@ -36,15 +37,6 @@ export interface WorkEnding extends JudgedState {
   /** As in `WorkSoFar`. */
   readonly recurring: readonly WorkStep[];
 }
-
-const bugKinds: Partial<Record<EndVerdict, WebBugKind>> = {
-  open: 'other end state',
-  partial: 'partial write',
-  endless: 'endless work',
-  closed: 'endless refusal',
-  lost: 'lost work',
-  repeated: 'repeated effect',
-};
 
 /** With its title, a message or a name of this length fits on two lines of 120 columns. */
 const lengthsMax = { value: 40, line: 300, message: 210, name: 150 };
@@ -192,12 +184,7 @@ function accountOf(ending: WorkEnding, textOf: (field: Field, usual?: Field) => 
 function ownerLinesOf({ effects }: WorkState, usual: WorkState): string[] {
   const keys = new Set(usual.effects.map(effectKeyOf));
   const linesOf = (all: readonly WorkEffect[]) =>
-    [
-      ...groupBy(
-        all.filter(({ owner }) => owner),
-        ({ owner }) => owner,
-      ).values(),
-    ].map((group) => {
+    byOwner(all).map((group) => {
       const places = group.map(
         (effect) => `${keys.has(effectKeyOf(effect)) ? '' : 'unusual '}${effect.place}`,
       );

@@ -54,7 +54,7 @@ export interface LensBasis {
   readonly idle: IdleSystem;
   /** One piece of work without a fault. */
   readonly usual: WorkSoFar;
-  /** The results of the read requests when the work has not been done. */
+  /** The results of `probes` and then of `readBack` when the work has not been done. */
   readonly reads: readonly Call[];
   readonly others: OtherRequests;
   readonly ignore: readonly string[];
@@ -124,8 +124,19 @@ export class Lens {
   valuesIn(progress: WorkSoFar): WorkEffect[] {
     return [
       ...this.#effectsIn(progress),
+      ...this.#effectsReadBack(progress),
       ...progress.calls.filter(hasSucceeded).map((call) => this.#answerIn(call)),
     ];
+  }
+
+  /** What the reads of a quorum store show of the work. */
+  readBackIn(progress: WorkSoFar): WorkEffect[] {
+    return this.#effectsReadBack(progress).map((effect) => this.#masked(effect));
+  }
+
+  #effectsReadBack({ probes, readBack = [] }: WorkSoFar): WorkEffect[] {
+    const { ignore, reads } = this.#basis;
+    return readBack.flatMap((call, at) => effectsOfRead(reads[probes.length + at]!, call, ignore));
   }
 
   /** What the libraries have stored, without any ids, numbers or times. It shows whether they still have something to do. */
@@ -202,16 +213,16 @@ export class Lens {
       if (isChangeIgnored(change, ignore) || this.#isRoutine(change) || this.#isHistory(change, progress))
         return [];
       const library = this.#libraryOf(change);
-      if (library !== undefined) this.#omit('library', library);
-      else if (expiresSoon(change)) this.#omit('expiring', generalPlace(change.place, change.store));
+      if (library !== undefined) this.omit('library', library);
+      else if (expiresSoon(change)) this.omit('expiring', generalPlace(change.place, change.store));
       else {
-        if (isPlainText(change)) this.#omit('texts', generalPlace(change.place, change.store));
+        if (isPlainText(change)) this.omit('texts', generalPlace(change.place, change.store));
         return effectsOfChange(change, ignore);
       }
       return this.#showsLibraries && !expiresSoon(change) ? this.#ofLibrary(change) : [];
     });
     const isAmbient = (effect: WorkEffect) => this.#ambient.has(outlineOf(effect));
-    for (const { place } of stored.filter(isAmbient)) this.#omit('ambient', place);
+    for (const { place } of stored.filter(isAmbient)) this.omit('ambient', place);
     return [
       ...stored.filter((effect) => !isAmbient(effect)),
       ...progress.probes.flatMap((call, at) => effectsOfRead(reads[at]!, call, ignore)),
@@ -243,7 +254,7 @@ export class Lens {
       change.before && change.after
         ? Object.keys(propertiesOf(changedPart(change.before, change.after)))
         : [];
-    for (const entry of ignoreEntriesFor(change, columns)) this.#omit('routine', entry);
+    for (const entry of ignoreEntriesFor(change, columns)) this.omit('routine', entry);
     return true;
   }
 
@@ -267,14 +278,14 @@ export class Lens {
         written.includes(other.place) && columns.length > 1 && columns.every((name) => names.includes(name))
       );
     });
-    if (isCopy) this.#omit('histories', place);
+    if (isCopy) this.omit('histories', place);
     return isCopy;
   }
 
   #masked(effect: WorkEffect): WorkEffect {
     const masked = this.masks.apply(effect);
     for (const [at, { name, value }] of masked.fields.entries())
-      if (value !== effect.fields[at]!.value) this.#omit('varying', effect.place, name);
+      if (value !== effect.fields[at]!.value) this.omit('varying', effect.place, name);
     return masked;
   }
 
@@ -306,7 +317,7 @@ export class Lens {
         usualEffects.some((other) => other.place === place && fieldOf(other, field)?.value === value)
       )
         return field;
-      this.#omit('attempts', place, field.name);
+      this.omit('attempts', place, field.name);
       return { ...normal!, actual: value };
     });
     return { ...effect, fields };
@@ -355,7 +366,7 @@ export class Lens {
       normal.value <= usualUpdates + 1 && growth > 0 && growth <= updatesIn(progress) - usualUpdates;
     const name = version.name.split('.')[0]!.toLowerCase();
     if (!isCount || statements.some((text) => text.toLowerCase().includes(name))) return effect;
-    this.#omit('histories', place, version.name);
+    this.omit('histories', place, version.name);
     return {
       ...effect,
       fields: fields.map((field) => (field === version ? { ...normal, actual: field.value } : field)),
@@ -376,7 +387,7 @@ export class Lens {
         : at;
     };
     return [...groupBy(effects.keys(), identityOf).values()].map(([first, copy]) => {
-      if (copy !== undefined) this.#omit('copies', effects[copy]!.place);
+      if (copy !== undefined) this.omit('copies', effects[copy]!.place);
       return effects[first!]!;
     });
   }
@@ -414,7 +425,7 @@ export class Lens {
     ].join(' with ');
   }
 
-  #omit(reason: Omission['reason'], ...path: string[]): void {
+  omit(reason: Omission['reason'], ...path: string[]): void {
     this.#omissions.set(`${reason} ${path}`, { reason, path });
   }
 }

@@ -27,6 +27,7 @@ import { leaseUsOn, watchIdle } from './idle.ts';
 import type { WorkState } from './lens.ts';
 import { Lens, lastArrival, outlineOf } from './lens.ts';
 import { Masks } from './masks.ts';
+import { readBack } from './read-back.ts';
 import { awaitRest, ignoredRepetitionsMax } from './rest.ts';
 import type { WorkStep } from './steps.ts';
 import { changedIn, generalPlace, isActivity, isInBackground, isVisible, nameKeyOf } from './steps.ts';
@@ -127,7 +128,7 @@ export class Study {
 
   async prepare(lab: Lab, others: OtherRequests): Promise<void> {
     const { plain, idle, restUs } = this;
-    const isBare = plain.state.length === 0 && !plain.reads?.length;
+    const isBare = plain.state.length + plain.probes.length === 0 && !plain.reads?.length;
     const nothing: WorkSoFar = isBare
       ? { calls: [], changes: [], probes: [], steps: [], strikes: [], recurring: [] }
       : await this.#play({ ...plain, round: [] }, lab, () => restUs, { isCold: true });
@@ -153,7 +154,7 @@ export class Study {
     this.lens = new Lens({
       idle,
       usual,
-      reads: nothing.probes,
+      reads: [...nothing.probes, ...(nothing.readBack ?? [])],
       others,
       ignore: this.#ignore,
       entries: lab.entries,
@@ -332,10 +333,15 @@ export class Study {
     const judged = judgeState(state, references, this.#hasReacted(work));
     if (pair === undefined) this.#noteSingle(state);
     else if (judged.verdict === 'complete' || this.#isExplained(state, pair)) return undefined;
-    if (['partial', 'lost'].includes(judged.verdict) && this.#onlyLeavesDrafts(work, references))
-      return { ...common, ...judged, verdict: 'open', hasDrafts: true };
-    const unqueued = judged.verdict === 'complete' ? this.lens.unqueuedIn(work) : [];
-    if (unqueued.length === 0) return { ...common, ...judged };
+    const ending = readBack({ ...common, ...judged }, work, this.usual, this.lens);
+    if (
+      ending.verdict === judged.verdict &&
+      ['partial', 'lost'].includes(judged.verdict) &&
+      this.#onlyLeavesDrafts(work, references)
+    )
+      return { ...ending, verdict: 'open', hasDrafts: true };
+    const unqueued = ending.verdict === 'complete' ? this.lens.unqueuedIn(work) : [];
+    if (unqueued.length === 0) return ending;
     const usual = { ...common.usual, effects: [...common.usual.effects, ...unqueued] };
     return { ...common, usual, verdict: hasSucceeded(first) ? 'lost' : 'partial', telling: unqueued };
   }

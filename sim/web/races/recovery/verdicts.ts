@@ -4,7 +4,7 @@ import { groupBy } from '../../../check/collections.ts';
 import type { EndVerdict } from '../../end-states.ts';
 import { noSuccess, success } from '../../end-states.ts';
 import type { WorkEffect } from './effects.ts';
-import { effectKeyOf, fieldOf, without } from './effects.ts';
+import { byOwner, effectKeyOf, fieldOf, without } from './effects.ts';
 import type { WorkState } from './lens.ts';
 
 export interface ReferenceStates {
@@ -109,12 +109,7 @@ export function isSumOfTwo(
       .filter((key, at, keys) => !shared.has(key) || keys.indexOf(key) === at)
       .sort()
       .join();
-  const groups = [
-    ...groupBy(
-      effects.filter(({ owner }) => owner),
-      ({ owner }) => owner,
-    ).values(),
-  ];
+  const groups = byOwner(effects);
   const holds = (single: WorkState, group: readonly WorkEffect[]) =>
     without(group, single.effects, effectKeyOf).length === 0;
   const [firsts, seconds] = told.map((answer) => singles.filter((single) => single.told[0] === answer));

@@ -20,7 +20,7 @@ export interface RecoveryExperiment extends Experiment {
   readonly second?: (typeof secondMoments)[number] | undefined;
   /** The name of its variant of the route, as in `variants.ts`. */
   readonly variant?: string | undefined;
-  /** The reads that show what programs keep in their memory. */
+  /** The reads that show what programs keep in their memory. Those that read a quorum store back are the `probes`. */
   readonly reads?: readonly ClientMove[] | undefined;
   /** For how long after its faults a report shows the work. */
   readonly shownUs?: number | undefined;
@@ -31,6 +31,8 @@ export interface RecoveryExperiment extends Experiment {
 /** What some work has done so far. */
 export interface WorkSoFar extends Pick<Observed, 'changes' | 'probes'> {
   readonly calls: readonly Call[];
+  /** The reads of a quorum store. Unlike `probes`, they are no part of the end state; see `read-back.ts`. */
+  readonly readBack?: readonly Call[];
   readonly steps: readonly WorkStep[];
   readonly strikes: readonly Strike[];
   /** The steps that keep coming back, if the work does not come to rest. */
@@ -103,7 +105,9 @@ export async function followWork(
       id !== undefined && calls.every(({ operation }) => operation.id !== id);
     const look = async (): Promise<WorkSoFar> => {
       const changes = await bench.changes();
-      return { calls, changes, steps, strikes, probes: await sendReads(experiment, bench), recurring: [] };
+      const probes = await sendReads(experiment.reads ?? [], bench);
+      const readBack = await sendReads(experiment.probes, bench);
+      return { calls, changes, steps, strikes, probes, readBack, recurring: [] };
     };
     programs.isWaitingLong = true;
     progress = await wait({ bench, saboteur, look });
@@ -152,7 +156,7 @@ export async function sleepUntil(dueUs: () => number, bench: Bench): Promise<voi
 const sendLate = async (move: ClientMove, bench: Bench): Promise<Call> =>
   (await bench.retry(move, [1], 0)).call;
 
-async function sendReads({ reads = [] }: RecoveryExperiment, bench: Bench): Promise<Call[]> {
+async function sendReads(reads: readonly ClientMove[], bench: Bench): Promise<Call[]> {
   const calls = await bench.probe(reads);
   for (const [at, { operation }] of calls.entries())
     if (answerOf(operation) === 'rejected') calls[at] = await sendLate(reads[at]!, bench);

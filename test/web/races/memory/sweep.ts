@@ -96,7 +96,7 @@ export async function sweepOf(service: Service, setting: Setting, controls: Race
   const isDamaged = ({ violations }: Outcome) => violations[0]?.cause?.severity === 'data';
   do
     outcomes.push(
-      await runExperiments(scenario, parseSeed(`${outcomes.length + 1}`), catalogue, pump, options)!,
+      await runExperiments(scenario, parseSeed(`${outcomes.length + 1}`), { catalogue, pump, options })!,
     );
   while (
     outcomes.length < raceCoveragesOf(outcomes)[0]!.parts &&
@@ -172,7 +172,7 @@ export async function seedOf(
   const { scenario, catalogue } = parsed(written(setting));
   const { activities, stopping } = pumpUntil(stopsAt);
   const options = { openBench: benchFor(service), ...controls };
-  const outcome = await runExperiments(scenario, parseSeed(seed), catalogue, stopping, options)!;
+  const outcome = await runExperiments(scenario, parseSeed(seed), { catalogue, pump: stopping, options })!;
   return { outcome, activities, scenario, catalogue };
 }
 
@@ -183,10 +183,10 @@ export async function regressionVerdictOf(saved: Scenario, service: Service, set
   const options = { openBench: benchFor(service) };
   const outcomes: Outcome[] = [];
   for (const seed of [saved.seeds[0]!, `${saved.seeds[0]}+timing`]) {
-    const outcome = await runExperiments(scenario, parseSeed(seed), catalogue, pump, options)!;
+    const outcome = await runExperiments(scenario, parseSeed(seed), { catalogue, pump, options })!;
     if (outcome.verdict !== 'passed')
       return outcomes.length === 0 ? outcome.verdict : `${outcome.verdict} in another schedule`;
-    outcomes.push(await withOneAtATime(outcome, scenario, catalogue, pump, options));
+    outcomes.push(await withOneAtATime(outcome, scenario, { catalogue, pump, options }));
   }
   return unprovenByExperiments(scenario, outcomes).length > 0 ? 'inconclusive' : 'passed';
 }

@@ -1,0 +1,54 @@
+/** A write to replicas is judged by what can be read back. */
+import { fileURLToPath } from 'node:url';
+import { expect, test } from 'vitest';
+import type { ScenarioValue } from '../../../../sim/main.ts';
+import { runOnly, sweepOf } from '../experiments.ts';
+
+const run = fileURLToPath(new URL('fixtures/quorum.js', import.meta.url));
+
+const storeWith = (WRITES: number, READS: number, MEDIUM = 'files') =>
+  ({
+    machines: { replica: { run, count: 3, env: { MEDIUM } }, api: { run, env: { WRITES, READS } } },
+    workload: {
+      model: 'self',
+      target: 'http://api',
+      clients: 1,
+      requests: { add: { request: 'POST /notes', capture: { id: '$.id' } }, get: 'GET /notes/{id}' },
+    },
+  }) as ScenarioValue;
+
+/** The nth write to a replica is lost, counted from the previous loss. */
+const losing = (...nths: number[]) => ({
+  kind: 'recovery',
+  round: [{ client: 'c1', f: 'add', value: { label: 'add' } }],
+  probes: [{ client: 'c1', f: 'get', value: { label: 'get', id: { from: 'add', at: '$.id' } } }],
+  faults: nths.map((nth) => ({
+    by: 'reset',
+    when: 'before',
+    caller: 'api',
+    callee: 'replica',
+    step: 'PUT /notes/#',
+    nth,
+  })),
+});
+
+test.each([
+  ['a replica may miss a write that a quorum read finds', losing(1), storeWith(2, 2), []],
+  ['a write that has failed may leave a copy', losing(1, 1), storeWith(2, 2), []],
+  ['quorums that do not meet lose a write', losing(1, 1), storeWith(1, 2), ['lost work']],
+  [
+    'a minority must not acknowledge a write, even if reads ask all replicas',
+    losing(1, 1),
+    storeWith(1, 3),
+    ['lost work'],
+  ],
+  ['each replica needs its copy if reads trust a single one', losing(2), storeWith(2, 1), ['lost work']],
+])('%s', async (_, experiment, scenario, expected) => {
+  const { outcomes } = await runOnly(experiment, scenario);
+  expect(outcomes[0]!.violations.map(({ cause }) => cause!.kind)).toEqual(expected);
+});
+
+test('a sweep finds quorums that do not meet, even if the replicas only use their memory', async () => {
+  const { findings } = await sweepOf({ ...storeWith(1, 2, 'memory'), nemesis: { faults: ['packet'] } });
+  expect(findings.map(({ title }) => title)).toEqual([expect.stringMatching(/lost work.*GET \/notes/)]);
+});
