@@ -57,4 +57,5 @@ export { coveredLines } from './words/covered.ts';
 export { causeLines, differenceText } from './words/difference.ts';
 export { factNames, reportingLine } from './words/facts.ts';
 export { omissionLines, unusedIgnoreLines } from './words/omissions.ts';
+export { caveatLines } from './words/promises.ts';
 export { reasonsText, reasonText } from './words/reasons.ts';

@@ -14,6 +14,7 @@ import { absenceTexts, occurrenceText, renameText, standingText } from '../termi
 import { findingText, resultText } from '../terminal/text.ts';
 import { coveredLines } from '../words/covered.ts';
 import { headlineOf } from '../words/crashes.ts';
+import { caveatLines } from '../words/promises.ts';
 import { mermaidDiagram } from './mermaid.ts';
 import { runsOf } from './runs.ts';
 
@@ -105,7 +106,10 @@ function markdownText(report: Report): string {
     ...report.results
       .filter((result) => statusOf(result) === 'passed')
       .flatMap((result) =>
-        coveredLines(result).flatMap((line) => ['', cell(`${result.sweep.scenario}, ${line}`)]),
+        [...caveatLines(result), ...coveredLines(result)].flatMap((line) => [
+          '',
+          cell(`${result.sweep.scenario}, ${line}`),
+        ]),
       ),
     ...bad.slice(0, failuresMax).flatMap((result) => details(report, result)),
   ].join('\n');

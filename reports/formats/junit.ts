@@ -7,6 +7,7 @@ import type { Reporter } from '../style.ts';
 import { plainStyle } from '../style.ts';
 import { findingText, resultText } from '../terminal/text.ts';
 import { coveredLines } from '../words/covered.ts';
+import { caveatLines } from '../words/promises.ts';
 
 export const junitReporter: Reporter = {
   name: 'junit',
@@ -56,7 +57,7 @@ function casesOf(result: Result): TestCase[] {
   if (status === 'failed' && cases.some(({ element }) => element === 'failure')) return cases;
   const text = resultText(result, plainStyle);
   if (isGood(status)) {
-    const isTelling = status === 'found' || coveredLines(result).length > 0;
+    const isTelling = status === 'found' || [...caveatLines(result), ...coveredLines(result)].length > 0;
     return [{ result, name, element: isTelling ? 'system-out' : undefined, text }, ...cases];
   }
   const [first = '', second = first] = text.split('\n');

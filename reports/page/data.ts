@@ -55,6 +55,8 @@ export interface PageSweep extends JsonSweep {
   /** What the comparison with serial runs has left out, a line for each reason. */
   readonly notCompared: readonly string[];
   readonly endStates: readonly EndStateSummary[];
+  /** The known bugs of its protocols, and what they do not promise. */
+  readonly caveats: readonly string[];
   /** What a pass has covered, and what it has not. */
   readonly covered: readonly string[];
   /** Empty unless it has tested a service with `model: self`. */

@@ -55,6 +55,11 @@ function Sweep({ sweep }: { readonly sweep: PageSweep }) {
       <h2>
         {scenario} <span class="status">{statusTexts[status]}</span>
       </h2>
+      {sweep.caveats.map((line) => (
+        <p key={line} class="caveat">
+          {line}
+        </p>
+      ))}
       {table.length === 0 && (
         <ol class="seeds" aria-label="Seeds">
           {outcomes.map((outcome) => (

@@ -57,11 +57,7 @@ export function resultText(result: Result, style: Style): string {
   if (outcomes.length === 0 && result.origin?.asked.some(({ shard }) => shard !== undefined)) return '';
   return lines(
     texts[statusOf(result)](result, result.replay === undefined ? style : { ...style, isExplained: true }),
-    // A scenario that is expected to fail explains its bug itself.
-    ...(result.scenario.expect.verdict === 'passed' && result.replay === undefined
-      ? knownBugLines(result.sweep)
-      : []
-    ).map((text) => indented(text, style, style.palette.doubt)),
+    ...knownBugLines(result).map((text) => indented(text, style, style.palette.doubt)),
     statusOf(result) === 'failed' ? '' : replayLine(result, style),
     ...(statusOf(result) === 'passed'
       ? coveredLines(result).map((line, at) =>

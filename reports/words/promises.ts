@@ -1,14 +1,28 @@
 /** What a verdict must not be taken for: the things that a protocol does not promise, and the bugs that it has by design. */
 import type { Sweep } from '../../sim/engine/index.ts';
+import { type Result, statusOf } from '../result.ts';
 
 export const notPromisedLines = ({ notPromised = {} }: Pick<Sweep, 'notPromised'>): string[] =>
   Object.entries(notPromised).map(
     ([what, line]) => `not promised: ${what}; a full sweep with ${line} shows why`,
   );
 
-export const knownBugLines = ({ knownBugs = [], verdict }: Sweep): string[] =>
-  knownBugs.map(({ protocol, about, scenario }) =>
+/** Empty for a replay, and for a scenario that is expected to fail, which explains its bug itself. */
+export function knownBugLines({
+  scenario: { expect },
+  sweep: { knownBugs = [], verdict },
+  replay,
+}: Result): string[] {
+  if (expect.verdict !== 'passed' || replay !== undefined) return [];
+  return knownBugs.map(({ protocol, about, scenario }) =>
     verdict === 'failed'
       ? `${protocol} is wrong by design: ${about}`
       : `${protocol} has a known bug that these seeds did not show: ${about}${scenario ? ` To see it: skerry run ${scenario}` : ''}`,
   );
+}
+
+/** The known bugs of a result's protocols, and for a pass also what they do not promise. */
+export const caveatLines = (result: Result): string[] => [
+  ...knownBugLines(result),
+  ...(statusOf(result) === 'passed' ? notPromisedLines(result.sweep) : []),
+];

@@ -7,10 +7,24 @@ import type { Check } from '../../sim/engine/index.ts';
 import { throughout } from '../../sim/engine/scenario/catalogue/obligation.ts';
 import { convergenceOfRuns, hasRead, readsAndWritesIn } from './convergence.ts';
 
+type HistoryCheck = Extract<Check, { judge: unknown }>;
+
+/** What some models require of a run, beyond a consistent history. */
+const refinements: Readonly<Record<string, (check: HistoryCheck) => HistoryCheck>> = {
+  convergence: (check) => ({ ...check, ...convergenceOfRuns }),
+  'bounded-staleness': (check) => ({
+    ...check,
+    judge(run, values) {
+      const verdict = check.judge(run, values);
+      return run.isScripted ? verdict : unlessTooShort(verdict, readsAndWritesIn(run.history), values);
+    },
+  }),
+};
+
 export const consistencyChecks: readonly Check[] = [...checkers.values()]
   .filter(({ kind }) => kind === 'consistency')
   .map(
-    ({ name, about, options, judge }): Check => ({
+    ({ name, about, options, judge }): HistoryCheck => ({
       name,
       about,
       kind: 'history',
@@ -25,14 +39,13 @@ export const consistencyChecks: readonly Check[] = [...checkers.values()]
         operations.every((f) => f === 'invalidate' || Object.hasOwn(kv.vocabulary, f)),
       judge({ history, isScripted = false }, values) {
         const operations = readsAndWritesIn(history);
-        if (isScripted) return judge(operations, values);
-        if (!operations.some(hasRead)) return inconclusive('no read succeeded');
-        const verdict = judge(operations, values);
-        return name === 'bounded-staleness' ? unlessTooShort(verdict, operations, values) : verdict;
+        return isScripted || operations.some(hasRead)
+          ? judge(operations, values)
+          : inconclusive('no read succeeded');
       },
-      ...(name === 'convergence' && convergenceOfRuns),
     }),
-  );
+  )
+  .map((check) => refinements[check.name]?.(check) ?? check);
 
 /** A run cannot pass `bounded-staleness` if it ends before any value can be too old. */
 function unlessTooShort(verdict: Verdict, history: History, { within, k }: OptionValues): Verdict {

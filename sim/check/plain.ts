@@ -90,3 +90,12 @@ export function jsonOrText(text: string): unknown {
 export function counted(count: number, noun: string): string {
   return `${count} ${noun}${count === 1 ? '' : 's'}`;
 }
+
+/** What a function returns, or undefined if it throws. */
+export function unlessFailed<T>(run: () => T): T | undefined {
+  try {
+    return run();
+  } catch {
+    return undefined;
+  }
+}

@@ -1,5 +1,7 @@
 /** The commit that is being tested. */
-import { git, unlessFailed } from '../web/routes/changes/git.ts';
+
+import { unlessFailed } from '../check/plain.ts';
+import { git } from '../web/routes/changes/git.ts';
 
 /** Where CI systems name the commit: GitHub, GitLab, Jenkins and images that you build yourself, Buildkite, CircleCI. */
 export const commitVariables = [

@@ -68,6 +68,15 @@ test('a protocol that is wrong by design says so, whether it fails or passes', a
   );
 });
 
+test.each(['markdown', 'junit'])(
+  'the reporter %s does not hide the known bug of a pass',
+  async (reporter) => {
+    expect(await textOf('protocol: zoo/one-copy', '--seeds', '2', '--reporter', reporter)).toContain(
+      'has a known bug',
+    );
+  },
+);
+
 describe('a store with only get and put', () => {
   const storeWith = (methods: string) =>
     `protocol: ./${write(

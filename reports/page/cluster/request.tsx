@@ -91,7 +91,7 @@ export function RequestForm({ scene, controls, clients }: RequestFormProps) {
 const askedIn = ({ playback: { run } }: ClusterScene) =>
   (run.script ?? run.scenario.workload.script ?? []).filter(({ f }) => f !== idle);
 
-/** Arguments like those that the run has, with a number that was not written yet. Undefined: the function takes none. */
+/** Arguments like those that the run has, with the lowest number that it does not write. Undefined: the function takes none. */
 function suggestionFor(
   f: string,
   scene: ClusterScene,
@@ -106,9 +106,8 @@ function suggestionFor(
   if (example === undefined ? keyOnly.includes(f) : example.value === undefined)
     return { key, value: undefined };
   const sample = example?.value ?? (Object.hasOwn(samples, f) ? samples[f] : 0);
-  const highest = known.reduce(
-    (most, { value }) => (typeof value === 'number' ? Math.max(most, value) : most),
-    0,
-  );
-  return { key, value: JSON.stringify(typeof sample === 'number' ? highest + 1 : sample) };
+  const used = new Set(known.map(({ value }) => value));
+  let unused = 1;
+  while (used.has(unused)) unused += 1;
+  return { key, value: JSON.stringify(typeof sample === 'number' ? unused : sample) };
 }

@@ -29,10 +29,11 @@ export const configuredParts = ({ machines, options, nodes }: Configuration, cat
 
 const declared = <T extends object>(
   declaration: T | ((options: never, counts: RoleCounts) => T | undefined) | undefined,
-  { options, counts }: Part,
+  { options, counts }: Omit<Part, 'name'>,
 ): T | undefined => (typeof declaration === 'function' ? declaration(options as never, counts) : declaration);
 
-export const promisesOf = (part: Part): Promises => declared(part.protocol.promises, part) ?? {};
+export const promisesOf = (part: Omit<Part, 'name'>): Promises =>
+  declared(part.protocol.promises, part) ?? {};
 
 export const checkNamesIn = ({ checks = [] }: Promises): string[] =>
   checks.flatMap((check) => (typeof check === 'string' ? check : Object.keys(check)));

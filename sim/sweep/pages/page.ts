@@ -3,6 +3,7 @@
 import {
   adviceFor,
   type CheckReport,
+  caveatLines,
   coveredLines,
   groupOf,
   isGood,
@@ -91,6 +92,7 @@ export async function sweepPage(results: readonly LoadedResult[]): Promise<strin
       table: routeSummaries(result),
       endStates: endStateSummaries(result),
       ...(files?.length && { unexecuted: unexecutedIn(files) }),
+      caveats: caveatLines(result),
       covered:
         statusOf(result) === 'passed'
           ? [...coveredLines(withoutRows(result)), ...engineLimits(result.scenario)]

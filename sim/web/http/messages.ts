@@ -1,6 +1,6 @@
 /** Requests and responses as the clients of a scenario handle them. */
 import type { Answer } from '../../check/index.ts';
-import { jsonOrText } from '../../check/plain.ts';
+import { jsonOrText, unlessFailed } from '../../check/plain.ts';
 
 export interface Outgoing {
   readonly method: string;
@@ -43,13 +43,7 @@ export interface Received {
 }
 
 /** Decodes a URL's percent-encoding. Text with invalid escapes is returned unchanged. */
-export function percentDecoded(text: string): string {
-  try {
-    return decodeURIComponent(text);
-  } catch {
-    return text;
-  }
-}
+export const percentDecoded = (text: string): string => unlessFailed(() => decodeURIComponent(text)) ?? text;
 
 /** Parses text as JSON, or returns it unchanged if it is not JSON. Returns null for an empty string. */
 export const parsed = (text: string): unknown => (text === '' ? null : jsonOrText(text));
@@ -57,11 +51,7 @@ export const parsed = (text: string): unknown => (text === '' ? null : jsonOrTex
 /** The body of a request as text. Undefined if it has none, or if its bytes are not UTF-8. */
 export function bodyText({ body }: Pick<Outgoing, 'body'>): string | undefined {
   if (body === undefined || typeof body === 'string') return body;
-  try {
-    return new TextDecoder('utf-8', { fatal: true, ignoreBOM: true }).decode(body);
-  } catch {
-    return undefined;
-  }
+  return unlessFailed(() => new TextDecoder('utf-8', { fatal: true, ignoreBOM: true }).decode(body));
 }
 
 /** Collapses text onto one line, and truncates it after `lengthMax` characters. */

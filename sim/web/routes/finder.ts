@@ -1,5 +1,6 @@
 /** Finds the routes of a service while it runs. */
 import { readFileSync } from 'node:fs';
+import { unlessFailed } from '../../check/plain.ts';
 import type { InspectedThread, ProgramInspector } from '../../engine/world/programs/inspector.ts';
 import { unguarded } from '../../sandbox/guards/guards.ts';
 import { expectSlowEvent } from '../../sandbox/guards/pump.ts';
@@ -141,10 +142,4 @@ function mentionAll(files: Iterable<string>, keys: readonly string[]): boolean {
 }
 
 /** Undefined for a module that is only on a simulated disk. */
-function contentOf(file: string): Buffer | undefined {
-  try {
-    return readFileSync(file);
-  } catch {
-    return undefined;
-  }
-}
+const contentOf = (file: string): Buffer | undefined => unlessFailed(() => readFileSync(file));

@@ -1,5 +1,6 @@
 /** The interface of route readers, and their helpers. */
 
+import { unlessFailed } from '../../check/plain.ts';
 import type { Untyped } from '../../sandbox/modules/node-internals.ts';
 import type { Received } from '../http/messages.ts';
 import type { ServiceRoute } from './route.ts';
@@ -33,13 +34,7 @@ export interface RouteReader {
 
 /** Like `flatMap`, but skips the items for which `read` throws, since they only resembled the objects that it expects. */
 export const readEach = <T, R>(items: readonly T[], read: (item: T) => R | R[]): R[] =>
-  items.flatMap((item) => {
-    try {
-      return read(item);
-    } catch {
-      return [];
-    }
-  });
+  items.flatMap((item) => unlessFailed(() => read(item)) ?? []);
 
 /** Where a library may be mounted: the known paths that `hint` matches, then its usual paths, then all other mount points. */
 export function mountPoints(

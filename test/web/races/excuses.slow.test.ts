@@ -955,6 +955,18 @@ const examples: Partial<Record<ExcuseName, Examples>> = {
     ],
     reports: [
       [
+        'a copy with other contents',
+        {
+          ...replicated(disturbed, [2, 3], [1, 2]),
+          changes: [
+            ...replicated(disturbed, [2, 3], []).changes,
+            { ...row('object', undefined, { id: 7, isTorn: true }), place: 'db1/object' },
+          ],
+        },
+        replicating([1, 2]),
+        'data',
+      ],
+      [
         'an acknowledged write on a minority',
         replicated(disturbed, [3], [1, 2, 3]),
         replicating([1, 2, 3]),

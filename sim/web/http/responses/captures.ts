@@ -1,5 +1,6 @@
 /** Finds values in a response. The queries follow those of Hurl: `$.user.token`, `header Location`, `cookie sid`, `regex id=(\d+)`. */
 import { hashText } from '../../../../protocols/building-blocks/hash.ts';
+import { unlessFailed } from '../../../check/plain.ts';
 import {
   endsAtEmptyData,
   formatJsonPath,
@@ -32,12 +33,8 @@ function partsOf(query: string): { readonly kind: string; readonly argument: str
 export function captureProblem(query: string): ProblemDetails | undefined {
   const { kind, argument } = partsOf(query);
   if (kind === 'regex') {
-    try {
-      new RegExp(argument);
-      return undefined;
-    } catch {
-      return { code: 'syntax', message: 'this is not a valid regular expression' };
-    }
+    if (unlessFailed(() => new RegExp(argument))) return undefined;
+    return { code: 'syntax', message: 'this is not a valid regular expression' };
   }
   const isPath = kind === 'jsonpath' && (argument.startsWith('$') || !/\s/.test(argument));
   if (isPath) return jsonPathProblem(argument);

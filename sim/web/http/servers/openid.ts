@@ -6,7 +6,7 @@ import { createPrivateKey, createPublicKey } from 'node:crypto';
 import type http from 'node:http';
 import querystring from 'node:querystring';
 import jws from 'jws';
-import { propertiesOf } from '../../../check/plain.ts';
+import { propertiesOf, unlessFailed } from '../../../check/plain.ts';
 import { entriesOf, type Machines } from '../../../engine/scenario/machines/spec.ts';
 import type { ProcessHost } from '../../../engine/world/programs/process-host.ts';
 import { rsaSecret } from '../../../programs/process/crypto/keys.ts';
@@ -84,13 +84,10 @@ const keys = () =>
     return { key, jwk, certificate: mockCredentials([], key).cert };
   });
 
-function verified(token = ''): Claims | undefined {
-  try {
-    return jws.verify(token, header.alg, keys().certificate) ? jws.decode(token)!.payload : undefined;
-  } catch {
-    return undefined;
-  }
-}
+const verified = (token = ''): Claims | undefined =>
+  unlessFailed(() =>
+    jws.verify(token, header.alg, keys().certificate) ? jws.decode(token)!.payload : undefined,
+  );
 
 export class OpenIdProvider {
   readonly #host: ProcessHost;

@@ -1,6 +1,6 @@
 /** How clients log in again. `expiry.ts` decides when. */
 
-import { propertiesOf } from '../../../check/plain.ts';
+import { propertiesOf, unlessFailed } from '../../../check/plain.ts';
 import type { SetUpFailure, WorkloadContext } from '../../../engine/scenario/catalogue/workload.ts';
 import type { CookieJar } from '../client/cookies.ts';
 import { parsed } from '../messages.ts';
@@ -27,12 +27,9 @@ export function expiryOf(context: WorkloadContext): Expiry {
 /** When a JSON Web Token in a text expires (RFC 7519, §4.1.4), in milliseconds since 1970. Infinite without one. */
 function tokenEndMs(text = ''): number {
   const claims = /eyJ[\w-]+\.(eyJ[\w-]+)\./.exec(text)?.[1];
-  try {
-    const { exp } = propertiesOf(parsed(atob(claims!.replaceAll('-', '+').replaceAll('_', '/'))));
-    return typeof exp === 'number' ? exp * 1000 : Number.POSITIVE_INFINITY;
-  } catch {
-    return Number.POSITIVE_INFINITY;
-  }
+  const json = unlessFailed(() => atob(claims!.replaceAll('-', '+').replaceAll('_', '/')));
+  const { exp } = propertiesOf(parsed(json ?? ''));
+  return typeof exp === 'number' ? exp * 1000 : Number.POSITIVE_INFINITY;
 }
 
 /** Keeps one client logged in. */

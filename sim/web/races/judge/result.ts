@@ -1,7 +1,7 @@
 /** The part of an observation that is compared, as JSON data. */
 
 import { addTo } from '../../../check/collections.ts';
-import { propertiesOf } from '../../../check/plain.ts';
+import { propertiesOf, unlessFailed } from '../../../check/plain.ts';
 import { withoutSelected } from '../../../engine/scenario/json-path.ts';
 import type { Access } from '../../../engine/world/programs/accesses.ts';
 import type { Change } from '../../../engine/world/programs/changes.ts';
@@ -213,13 +213,8 @@ function inLines(file: unknown): unknown {
 
 /** Unpacks JSON inside of texts, so that one noisy field does not hide the others. A list whose order counts becomes a map. */
 export function parsed(value: unknown, isOrdered: boolean): unknown {
-  if (typeof value === 'string' && /^[[{]/.test(value)) {
-    try {
-      return parsed(JSON.parse(value), isOrdered);
-    } catch {
-      return value;
-    }
-  }
+  if (typeof value === 'string' && /^[[{]/.test(value))
+    return unlessFailed(() => parsed(JSON.parse(value), isOrdered)) ?? value;
   if (typeof value !== 'object' || value === null) return value;
   if (Array.isArray(value) && !isOrdered) return value.map((part) => parsed(part, isOrdered));
   return Object.fromEntries(Object.entries(value).map(([name, part]) => [name, parsed(part, isOrdered)]));

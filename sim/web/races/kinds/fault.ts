@@ -60,8 +60,7 @@ function propose(survey: SurveyResult): Proposal[] {
     .filter(({ round }) => round.length === 1)
     .flatMap((meeting) => {
       const { round, situations, rank } = meeting;
-      const quorumReads = quorumReadsOf(meeting, survey);
-      const probes = quorumReads.length > 0 ? quorumReads : meeting.probes;
+      const probes = [...meeting.probes, ...quorumReadsOf(meeting, survey)];
       const [subject, isFollowed] = [subjectOf({ ...meeting, probes }, profiler), works.includes(meeting)];
       const isRetried = isRetriedIn(system, round[0]!);
       const usual = { ...situations[0]!, isRetried, usesMemory: lab.retentionUsOf(round) > 0 };

@@ -16,7 +16,7 @@ import type { ClientMove } from '../experiment.ts';
 import type { Lab } from '../lab/lab.ts';
 import { Abandoned, unlessAbandoned } from '../lab/lab.ts';
 import { clientMove, microseconds } from '../move-notation.ts';
-import { duplicateOf, Moves } from '../moves.ts';
+import { duplicateOf, Moves, withValues } from '../moves.ts';
 import type { WorkEnding } from '../recovery/findings.ts';
 import { causeOf, violationOf } from '../recovery/findings.ts';
 import { awaitTime } from '../recovery/rest.ts';
@@ -170,7 +170,8 @@ export function quorumReadsOf({ state, round, situations }: Meeting, { profiler,
   const reads = moves.probes([...state, ...round], round, true);
   const calls = reads.flatMap(({ f }) => profiler.profiles.get(f)?.situations ?? []).map(({ call }) => call);
   const sets = replicaSetsOf(profiler.system.scenario.machines);
-  return mayUseQuorums(situations[0]!.call, calls, sets) ? reads : [];
+  if (!mayUseQuorums(situations[0]!.call, calls, sets)) return [];
+  return reads.map((read, at) => withValues(read, { label: `quorum.${at + 1}` }));
 }
 
 export const findsEndStates = ({ subject }: AgendaItem): boolean => subject.kind === recovery.name;

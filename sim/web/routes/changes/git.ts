@@ -2,6 +2,7 @@
 import { execFileSync } from 'node:child_process';
 import { existsSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
+import { unlessFailed } from '../../../check/plain.ts';
 import { UsageError } from '../../../platform/usage-error.ts';
 
 export interface ChangedFile {
@@ -15,14 +16,6 @@ export interface ChangedFile {
 
 export const git = (folder: string, ...args: string[]): string =>
   execFileSync('git', args, { cwd: folder, encoding: 'utf8', stdio: 'pipe', maxBuffer: 1 << 30 });
-
-export function unlessFailed(run: () => string): string | undefined {
-  try {
-    return run();
-  } catch {
-    return undefined;
-  }
-}
 
 /**
  * The files that differ from the last common ancestor of a revision and `HEAD`, including uncommitted and untracked ones.

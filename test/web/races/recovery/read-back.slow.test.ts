@@ -6,9 +6,9 @@ import { runOnly, sweepOf } from '../experiments.ts';
 
 const run = fileURLToPath(new URL('fixtures/quorum.js', import.meta.url));
 
-const storeWith = (WRITES: number, READS: number, MEDIUM = 'files') =>
+const storeWith = (WRITES: number, READS: number, MEDIUM = 'files', COPIES = 1) =>
   ({
-    machines: { replica: { run, count: 3, env: { MEDIUM } }, api: { run, env: { WRITES, READS } } },
+    machines: { replica: { run, count: 3, env: { MEDIUM } }, api: { run, env: { WRITES, READS, COPIES } } },
     workload: {
       model: 'self',
       target: 'http://api',
@@ -40,6 +40,12 @@ test.each([
     'a minority must not acknowledge a write, even if reads ask all replicas',
     losing(1, 1),
     storeWith(1, 3),
+    ['lost work'],
+  ],
+  [
+    'a majority is not enough if the read misses the write',
+    losing(1),
+    storeWith(2, 3, 'files', 3),
     ['lost work'],
   ],
   ['each replica needs its copy if reads trust a single one', losing(2), storeWith(2, 1), ['lost work']],
