@@ -38,6 +38,12 @@ export interface Promises {
 /** The number of machines of each role. */
 export type RoleCounts = Readonly<Record<string, number>>;
 
+/** What a protocol's `promises` or `assumes` come to with these options and numbers of machines. */
+export const declared = <T extends object>(
+  declaration: T | ((options: never, counts: RoleCounts) => T | undefined) | undefined,
+  { options, counts }: { readonly options: OptionValues; readonly counts: RoleCounts },
+): T | undefined => (typeof declaration === 'function' ? declaration(options as never, counts) : declaration);
+
 /** Why a protocol cannot work with the given options and numbers of machines. */
 export interface OptionConflict {
   /** The options that take part. The error points at the first one that the scenario sets, or else at its number of machines. */

@@ -2,8 +2,8 @@
 
 import type { Option, OptionValues } from '../../protocols/options.ts';
 import type { PromisedCheck, Promises, RoleCounts } from '../../protocols/promises.ts';
+import { declared } from '../../protocols/promises.ts';
 import type { Protocol } from '../../protocols/protocol.ts';
-import { promisesOf } from '../../sim/engine/scenario/promises.ts';
 
 /** What a bug needs in order to show. The correct protocol must pass with the same settings. */
 export interface BugSettings extends Pick<Promises, 'workload' | 'faults'>, Pick<Protocol, 'assumes'> {
@@ -20,7 +20,7 @@ export function variant(
   protocol: Protocol,
   { options = {}, assumes, ...changed }: BugSettings = {},
 ): Protocol {
-  const { options: table } = protocol;
+  const { promises, options: table } = protocol;
   const defaults = Object.entries(options).map(([key, value]) => [
     key,
     { ...table[key], default: value } as Option,
@@ -32,7 +32,7 @@ export function variant(
     knownBug: { about, scenario: name },
     options: { ...table, ...Object.fromEntries(defaults) },
     promises(values: never, counts: RoleCounts) {
-      const { notPromised: _, ...usual } = promisesOf({ protocol, options: values, counts });
+      const { notPromised: _, ...usual } = declared(promises, { options: values, counts }) ?? {};
       const hasOtherWorkload = changed.workload?.type !== undefined;
       return hasOtherWorkload
         ? changed

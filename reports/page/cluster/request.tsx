@@ -106,7 +106,7 @@ function suggestionFor(
   if (example === undefined ? keyOnly.includes(f) : example.value === undefined)
     return { key, value: undefined };
   const sample = example?.value ?? (Object.hasOwn(samples, f) ? samples[f] : 0);
-  const used = new Set(known.map(({ value }) => value));
+  const used = new Set(known.map(({ value }) => value).flat(2));
   let unused = 1;
   while (used.has(unused)) unused += 1;
   return { key, value: JSON.stringify(typeof sample === 'number' ? unused : sample) };

@@ -4,7 +4,8 @@ import type { Part } from '../../../protocols/building-blocks/system.ts';
 import { roleNameIn } from '../../../protocols/building-blocks/system.ts';
 import type { OptionValues } from '../../../protocols/options.ts';
 import { defaultsOf } from '../../../protocols/options.ts';
-import type { KnownBug, OptionConflict, Promises, RoleCounts } from '../../../protocols/promises.ts';
+import type { KnownBug, OptionConflict, Promises } from '../../../protocols/promises.ts';
+import { declared } from '../../../protocols/promises.ts';
 import type { Assumptions, Protocol } from '../../../protocols/protocol.ts';
 import type { Catalogue } from './catalogue/catalogue.ts';
 import { zeroWeights } from './catalogue/implemented.ts';
@@ -27,13 +28,7 @@ export const configuredParts = ({ machines, options, nodes }: Configuration, cat
     return { ...part, ...(part.name === unnamed && { options }), counts: Object.fromEntries(counts) };
   });
 
-const declared = <T extends object>(
-  declaration: T | ((options: never, counts: RoleCounts) => T | undefined) | undefined,
-  { options, counts }: Omit<Part, 'name'>,
-): T | undefined => (typeof declaration === 'function' ? declaration(options as never, counts) : declaration);
-
-export const promisesOf = (part: Omit<Part, 'name'>): Promises =>
-  declared(part.protocol.promises, part) ?? {};
+export const promisesOf = (part: Part): Promises => declared(part.protocol.promises, part) ?? {};
 
 export const checkNamesIn = ({ checks = [] }: Promises): string[] =>
   checks.flatMap((check) => (typeof check === 'string' ? check : Object.keys(check)));

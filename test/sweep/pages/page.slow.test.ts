@@ -288,6 +288,7 @@ describe.skipIf(browserPath === undefined)('in a browser (skipped without Chromi
         file: loaded.file,
         outcomes,
         ...judgeSweep({ ...loaded, scenario }, outcomes),
+        knownBugs: [{ protocol: 'mine', about: 'It forgets.' }],
       },
       scenario,
       wallMs: 1,
@@ -296,6 +297,7 @@ describe.skipIf(browserPath === undefined)('in a browser (skipped without Chromi
       nondeterministic: [],
     };
     const { page, complaints } = await open(save(await sweepPage([{ loaded, result }])));
+    expect(await page.locator('.caveat').innerText()).toBe('mine is wrong by design: It forgets.');
     expect(await page.locator('.seeds li').count()).toBe(2);
     expect(await page.locator('.sweep tbody tr').count()).toBe(Object.keys(result.sweep.metrics).length);
     await page.setViewportSize({ width: 400, height: 800 });

@@ -2,7 +2,6 @@
  * Recognises a quorum store by what its requests do: a write makes the same change on three or more machines, and reads ask several of
  * them. Running the same program is not enough, since shards do that too, and so may a coordinator and its participants.
  */
-import { groupBy } from '../../../check/collections.ts';
 import type { Change } from './changes.ts';
 import { type Footprint, kindOfData, readBy, writtenBy } from './footprints.ts';
 
@@ -18,8 +17,8 @@ type Copy = Pick<Change, 'place' | 'key' | 'after'>;
 
 /** A write that a fault has disturbed. */
 export interface DisturbedWrite {
-  /** What it changes without a fault. */
-  readonly usual: readonly Copy[];
+  /** What it has changed in one or more runs without a fault. */
+  readonly usual: readonly (readonly Copy[])[];
   /** Where it has changed something this time. */
   readonly actual: readonly Pick<Copy, 'place'>[];
   /** The reads that show it without a fault. */
@@ -47,14 +46,16 @@ export const mayUseQuorums = (
 ): boolean =>
   sets.some((set) => countUsed(set, write) >= replicasMin && reads.some((read) => countUsed(set, read) > 1));
 
-/** Each replica may stamp its copy with its own time. */
-const timestamps = /\d{4}-\d\d-\d\d[T ][\d:.]+|\b1\d{9}(\d{3}){0,2}\b/g;
+const wordsIn = ({ key, after }: Copy): string[] => JSON.stringify([key, after]).split(/[\s",[\]{}]+/);
 
-const contentOf = (copies: readonly Copy[] = []): string =>
-  copies
-    .map(({ key, after }) => JSON.stringify([key, after]).replace(timestamps, ''))
+/** What the copies of all runs have in common. That leaves out the ids and times that each replica may choose by itself. */
+function commonContentOf([first = [], ...others]: DisturbedWrite['usual']): string {
+  const otherWords = others.map((copies) => new Set(copies.flatMap(wordsIn)));
+  return first
+    .map((copy) => wordsIn(copy).filter((word) => otherWords.every((words) => words.has(word))))
     .sort()
     .join();
+}
 
 /**
  * Whether the replicas of a table, key or file may disagree about a write. No read may trust a single one of them. An acknowledged write
@@ -65,18 +66,17 @@ export function mayDisagree(
   place: string,
   { usual, actual, reads, isAcknowledged }: DisturbedWrite,
 ): boolean {
-  const byMachine = <T extends Pick<Copy, 'place'>>(copies: readonly T[]) =>
-    groupBy(
-      copies.filter((copy) => dataOf(copy.place) === dataOf(place)),
-      (copy) => machineOf(copy.place),
-    );
-  const [expected, found] = [byMachine(usual), byMachine(actual)];
-  const content = contentOf(expected.get(machineOf(place)));
-  const replicas = [...expected.keys()].filter((machine) => contentOf(expected.get(machine)) === content);
+  const isOn = (machine: string) => (copy: Pick<Copy, 'place'>) =>
+    machineOf(copy.place) === machine && dataOf(copy.place) === dataOf(place);
+  const contentOn = (machine: string) => commonContentOf(usual.map((copies) => copies.filter(isOn(machine))));
+  const [expected = []] = usual;
+  const replicas = [...new Set(expected.map((copy) => machineOf(copy.place)))].filter(
+    (machine) => expected.some(isOn(machine)) && contentOn(machine) === contentOn(machineOf(place)),
+  );
   const asked = reads.map((read) => countUsed(replicas, read));
   if (replicas.length < replicasMin || asked.includes(1) || !asked.some((count) => count > 1)) return false;
   const written = replicas.filter(
-    (machine) => found.get(machine)?.length === expected.get(machine)!.length,
+    (machine) => actual.filter(isOn(machine)).length === expected.filter(isOn(machine)).length,
   ).length;
   return written < replicas.length && written > (isAcknowledged ? replicas.length / 2 : 0);
 }

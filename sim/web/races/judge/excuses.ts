@@ -393,14 +393,15 @@ function isBehindQuorumReads(
   difference: DataDifference,
   { seen, serial, orders }: ComparisonEvidence,
 ): boolean {
-  const usual = orders.find(({ order }) => order.length > 0)?.samples[0];
+  const samples = orders.find(({ order }) => order.length > 0)?.samples ?? [];
+  const [usual] = samples;
   if (usual === undefined || !hasFault(seen) || (difference.observed && serial.order.length > 0))
     return false;
   const names = scalarsIn(callsOf(usual).map(({ sent, captured }) => [sent, captured]));
   const reads = usual.probes.filter(({ sent }) => scalarsIn(sent).some((name) => names.includes(name)));
   const isAcknowledged = callsOf(seen).some(hasSucceeded);
   return mayDisagree(changeOf(difference).place, {
-    usual: usual.changes,
+    usual: samples.map(({ changes }) => changes),
     actual: seen.changes,
     reads,
     isAcknowledged,

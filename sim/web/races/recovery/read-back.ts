@@ -22,11 +22,12 @@ export function readBack(ending: WorkEnding, work: WorkSoFar, faultless: WorkSoF
       ? { ...ending, usual: { ...usual, effects }, verdict: 'lost', telling: expected }
       : ending;
   }
+  const copies = usual.effects.map(({ place, fields }) => ({
+    place,
+    after: fields.map(({ value }) => value),
+  }));
   const write = {
-    usual: usual.effects.map(({ place, change, fields }) => ({
-      place,
-      after: [change, fields.map(({ value }) => value)],
-    })),
+    usual: [copies],
     actual: state.effects,
     reads: faultless.readBack!.filter((read) => expected.some(({ place }) => place === routeTextOf(read))),
     isAcknowledged: state.told.some((answer) => answer !== noSuccess),

@@ -9,7 +9,7 @@ const asking = (machines: string) =>
   ({ footprint: [{ store: 'file', reads: on(machines).map(({ place }) => place), writes: [] }] }) as never;
 
 const write: DisturbedWrite = {
-  usual: on('abc'),
+  usual: [on('abc')],
   actual: on('bc'),
   reads: [asking('ab')],
   isAcknowledged: true,
@@ -20,18 +20,18 @@ test.each<[string, Partial<DisturbedWrite>]>([
   ['a failed write that one of them has', { actual: on('c'), isAcknowledged: false }],
   [
     'a write that each stamps with its own time',
-    { usual: [...on('a', { at: 1_767_225_600_001 }), ...on('bc', { at: 1_767_225_600_002 })] },
+    { usual: [100, 200].map((at) => [...on('a', { at }), ...on('bc', { at: at + 1 })]) },
   ],
 ])('replicas may disagree about %s', (_, changed) => {
   expect(mayDisagree('a/note', { ...write, ...changed })).toBe(true);
 });
 
 test.each<[string, Partial<DisturbedWrite>]>([
-  ['only half of them have an acknowledged write', { usual: on('abcd') }],
-  ['there are only two', { usual: on('ab'), actual: on('b'), isAcknowledged: false }],
+  ['only half of them have an acknowledged write', { usual: [on('abcd')] }],
+  ['there are only two', { usual: [on('ab')], actual: on('b'), isAcknowledged: false }],
   [
     'they store different things, as shards do',
-    { usual: [...on('a', { amount: -10 }), ...on('bc', { amount: 5 })] },
+    { usual: [[...on('a', { amount: -5 }), ...on('bc', { amount: 5 })]] },
   ],
   ['some read trusts a single one', { reads: [asking('ab'), asking('c')] }],
   ['no read asks them', { reads: [asking('de')] }],
