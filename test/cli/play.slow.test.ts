@@ -38,6 +38,14 @@ describe.skipIf(browserPath === undefined)(
       expect(complaints).toEqual([]);
     });
 
+    test('the form suggests a small number to write, and a pattern to invalidate', async () => {
+      const { page } = await played('caching', '--set', 'duration=1s');
+      const value = page.getByLabel('Value', { exact: true });
+      expect(await value.inputValue()).toMatch(/^\d{1,3}$/);
+      await page.getByLabel('Operation', { exact: true }).selectOption('invalidate');
+      await expect.poll(() => value.inputValue(), { timeout: 20_000 }).toBe('*');
+    });
+
     test('a failure file is a story that has its fault, and ends in the violation', async () => {
       write('split.yaml', 'extends: lessons/03-split-brain');
       const { out } = await skerry('run', 'split.yaml', '--seed', '1');

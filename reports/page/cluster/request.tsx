@@ -15,7 +15,7 @@ interface RequestFormProps {
 }
 
 /** Functions that are known to take no value, and values that suit others. */
-const keyOnly = ['get', 'delete', 'acquire', 'release', 'renew', 'unlock', 'info', 'invalidate'];
+const keyOnly = ['get', 'delete', 'acquire', 'release', 'renew', 'unlock', 'info'];
 const samples: Readonly<Record<string, unknown>> = { cas: [1, 2] };
 
 export function RequestForm({ scene, controls, clients }: RequestFormProps) {
@@ -99,6 +99,8 @@ function suggestionFor(
   // The history may record an operation in another form than the one in which it was asked for, so it comes last.
   const known = [...askedIn(scene), ...scene.playback.run.history];
   const example = known.find((operation) => operation.f === f);
+  // The value of `invalidate` is a pattern of keys.
+  if (example === undefined && f === 'invalidate') return { key: undefined, value: '*' };
   const key =
     example === undefined
       ? (known.find((operation) => operation.key !== undefined)?.key ?? 'x')

@@ -89,9 +89,14 @@ export function effectsOfChange(source: Change, ignore: readonly string[]): Work
 
 /** Returns the effects visible in a read's response, by comparing it with `usual`, the same read without the work under test. */
 export function effectsOfRead(usual: Call, call: Call, ignore: readonly string[]): WorkEffect[] {
-  // A read that needs an id from the work shows nothing until it succeeds.
-  if (usual.isUnsent && !hasSucceeded(call)) return [];
   return effectsWithin(routeTextOf(call), outputOf(usual, ignore), outputOf(call, ignore));
+}
+
+/** Like `effectsOfRead`, but a success counts by itself. A read that needs an id from the work shows nothing until it succeeds. */
+export function effectsOfReadBack(usual: Call, call: Call, ignore: readonly string[]): WorkEffect[] {
+  const answerOf = (read: Call) => ({ found: hasSucceeded(read), body: outputOf(read, ignore) });
+  if (usual.isUnsent && !hasSucceeded(call)) return [];
+  return effectsWithin(routeTextOf(call), answerOf(usual), answerOf(call));
 }
 
 export const outputOf = (call: Call, ignore: readonly string[]): unknown =>

@@ -28,6 +28,7 @@ import {
   effectKeyOf,
   effectsOfChange,
   effectsOfRead,
+  effectsOfReadBack,
   fieldOf,
   fieldsIn,
   outputOf,
@@ -136,7 +137,7 @@ export class Lens {
 
   #effectsReadBack({ probes, readBack = [] }: WorkSoFar): WorkEffect[] {
     const { ignore, reads } = this.#basis;
-    return readBack.flatMap((call, at) => effectsOfRead(reads[probes.length + at]!, call, ignore));
+    return readBack.flatMap((call, at) => effectsOfReadBack(reads[probes.length + at]!, call, ignore));
   }
 
   /** What the libraries have stored, without any ids, numbers or times. It shows whether they still have something to do. */
