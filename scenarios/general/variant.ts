@@ -2,6 +2,7 @@
 
 import type { Option, OptionValues } from '../../protocols/options.ts';
 import type { PromisedCheck, Promises, RoleCounts } from '../../protocols/promises.ts';
+import { declared } from '../../protocols/promises.ts';
 import type { Protocol } from '../../protocols/protocol.ts';
 
 /** What a bug needs in order to show. The correct protocol must pass with the same settings. */
@@ -31,8 +32,7 @@ export function variant(
     knownBug: { about, scenario: name },
     options: { ...table, ...Object.fromEntries(defaults) },
     promises(values: never, counts: RoleCounts) {
-      const { notPromised: _, ...usual } =
-        (typeof promises === 'function' ? promises(values, counts) : promises) ?? {};
+      const { notPromised: _, ...usual } = declared(promises, { options: values, counts }) ?? {};
       const hasOtherWorkload = changed.workload?.type !== undefined;
       return hasOtherWorkload
         ? changed

@@ -15,7 +15,7 @@ interface RequestFormProps {
 }
 
 /** Functions that are known to take no value, and values that suit others. */
-const keyOnly = ['get', 'delete', 'acquire', 'release', 'renew', 'unlock', 'info', 'invalidate'];
+const keyOnly = ['get', 'delete', 'acquire', 'release', 'renew', 'unlock', 'info'];
 const samples: Readonly<Record<string, unknown>> = { cas: [1, 2] };
 
 export function RequestForm({ scene, controls, clients }: RequestFormProps) {
@@ -91,7 +91,7 @@ export function RequestForm({ scene, controls, clients }: RequestFormProps) {
 const askedIn = ({ playback: { run } }: ClusterScene) =>
   (run.script ?? run.scenario.workload.script ?? []).filter(({ f }) => f !== idle);
 
-/** Arguments like those that the run has, with a number that was not written yet. Undefined: the function takes none. */
+/** Arguments like those that the run has, with the lowest number that it does not write. Undefined: the function takes none. */
 function suggestionFor(
   f: string,
   scene: ClusterScene,
@@ -99,6 +99,8 @@ function suggestionFor(
   // The history may record an operation in another form than the one in which it was asked for, so it comes last.
   const known = [...askedIn(scene), ...scene.playback.run.history];
   const example = known.find((operation) => operation.f === f);
+  // The value of `invalidate` is a pattern of keys.
+  if (example === undefined && f === 'invalidate') return { key: undefined, value: '*' };
   const key =
     example === undefined
       ? (known.find((operation) => operation.key !== undefined)?.key ?? 'x')
@@ -106,9 +108,8 @@ function suggestionFor(
   if (example === undefined ? keyOnly.includes(f) : example.value === undefined)
     return { key, value: undefined };
   const sample = example?.value ?? (Object.hasOwn(samples, f) ? samples[f] : 0);
-  const highest = known.reduce(
-    (most, { value }) => (typeof value === 'number' ? Math.max(most, value) : most),
-    0,
-  );
-  return { key, value: JSON.stringify(typeof sample === 'number' ? highest + 1 : sample) };
+  const used = new Set(known.map(({ value }) => value).flat(2));
+  let unused = 1;
+  while (used.has(unused)) unused += 1;
+  return { key, value: JSON.stringify(typeof sample === 'number' ? unused : sample) };
 }

@@ -288,14 +288,17 @@ describe.skipIf(browserPath === undefined)('in a browser (skipped without Chromi
         file: loaded.file,
         outcomes,
         ...judgeSweep({ ...loaded, scenario }, outcomes),
+        verdict: 'failed',
+        knownBugs: [{ protocol: 'mine', about: 'It forgets.' }],
       },
-      scenario,
+      scenario: { ...scenario, expect: { verdict: 'passed' } },
       wallMs: 1,
       seedsAsked: 2,
       findings: [finding],
       nondeterministic: [],
     };
     const { page, complaints } = await open(save(await sweepPage([{ loaded, result }])));
+    expect(await page.locator('.caveat').innerText()).toBe('mine is wrong by design: It forgets.');
     expect(await page.locator('.seeds li').count()).toBe(2);
     expect(await page.locator('.sweep tbody tr').count()).toBe(Object.keys(result.sweep.metrics).length);
     await page.setViewportSize({ width: 400, height: 800 });
