@@ -74,7 +74,6 @@ export interface Run extends AnalysedRun {
   readonly invariants: DataInvariants;
   readonly recording: Recording | undefined;
   readonly storms: StormWatch | undefined;
-  readonly timescales: Timescales | undefined;
 }
 
 /** Every machine is about to boot, and no fault is scheduled yet. */
@@ -166,6 +165,7 @@ export function buildRun(given: Scenario, seed: Seed, catalogue: Catalogue, opti
     faults,
     nemesis,
     phases: new Phases(world, nemesis, scenario),
+    timescales: needsTimescales(given) ? options.timescales : undefined,
     pacing: new Pacing(),
     attacks: { effective: {}, failovers: 0 },
     nearMisses: new NearMisses(world, checks.facts),
@@ -188,7 +188,6 @@ export function buildRun(given: Scenario, seed: Seed, catalogue: Catalogue, opti
     assertions: new Assertions(world, end),
     recording,
     storms: protocolsOf(scenario.machines).some(isMaelstromNode) ? new StormWatch(world) : undefined,
-    timescales: needsTimescales(given) ? options.timescales : undefined,
     followsRequests,
     ...context,
   };

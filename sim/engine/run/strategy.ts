@@ -74,6 +74,8 @@ export interface RunContext {
   readonly phases: Phases;
   readonly pacing: Pacing;
   readonly nearMisses: NearMisses;
+  /** Undefined if no time is left open. */
+  readonly timescales: Timescales | undefined;
   readonly attacks: AttackTally;
   /** What the seed has drawn. `scenario` has these values. */
   readonly settings: readonly ChosenSetting[];

@@ -1,6 +1,7 @@
 /** What attacks are written with. Every wait is for an effect, and has a deadline that follows from the study of the system. */
 import type { RandomStream } from '../../../kernel/choices.ts';
 import type { ReadOrWrite } from '../../../run/drivers/pacing.ts';
+import type { Timescales } from '../../../run/settings/timescales.ts';
 import type { RunContext } from '../../../run/strategy.ts';
 import { replicasAmong } from '../../../scenario/hosts.ts';
 import type { Study } from '../../../scenario/study.ts';
@@ -30,8 +31,9 @@ export interface Message {
   readonly to: Machine;
 }
 
-/** The time scale of the attacks on a system: a failover, or a guess if there is none. */
-export const unitUsOf = ({ failoverUs = 500_000 }: Study = {}): number => failoverUs;
+/** The time scale of the attacks on a system: a failover, or a guess if there is none. A few operations always fit into it. */
+export const unitUsOf = ({ study, operationUs }: Timescales): number =>
+  Math.max(study?.failoverUs ?? 500_000, 4 * operationUs);
 
 /** How many units of time the system gets to serve a client. */
 const patience = 5;
@@ -51,14 +53,14 @@ export class Attacker {
   /** The largest group of servers that run the same program. */
   readonly replicas: readonly Machine[];
 
-  constructor(run: RunContext, nemesis: Nemesis) {
-    const { world, scenario } = run;
+  constructor(run: RunContext, nemesis: Nemesis, timescales: Timescales) {
+    const { world } = run;
     this.run = run;
     this.random = world.choices.stream('attacks');
     this.clients = new DirectedClients(run, this.random);
     this.faults = new AttackFaults(run, nemesis);
-    this.study = scenario.study ?? {};
-    this.unitUs = unitUsOf(this.study);
+    this.study = timescales.study ?? {};
+    this.unitUs = unitUsOf(timescales);
     this.replicas = replicasAmong(world).map((id) => world.machine(id));
   }
 
@@ -87,6 +89,7 @@ export class Attacker {
     const hasBegun = () => !run.faults.areHeld && clients.free + run.pacing.busy.length > 0;
     yield { us: startUsMax, until: () => hasBegun() || isTimeUp() };
     yield { us: patience * this.unitUs + startUs, until: () => clients.free > 0 };
+    run.pacing.hasNeverWaited = clients.free === 0;
     if (clients.free === 0) return false;
     if (!(yield* clients.askUntilServed('write', replicas, Math.max(startUs, this.unitUs) / 4, isTimeUp)))
       return false;
@@ -109,6 +112,15 @@ export class Attacker {
   *write(times: number, servers = this.replicas): Waiting<boolean> {
     for (let left = times; left > 0; left -= 1) if (!(yield* this.serve('write', servers))) return false;
     return true;
+  }
+
+  /** Waits until the system has got over the last faults, which may take as long as a start. Returns false if it does not. */
+  *awaitRecovery(): Waiting<boolean> {
+    const { clients, replicas, unitUs } = this;
+    yield { us: 2 * unitUs, until: () => clients.areIdle };
+    const isTimeUp = this.deadline(startUsMax, waitEventsMax / 2);
+    // The second write makes the leader stand out from the servers that were only catching up.
+    return (yield* clients.askUntilServed('write', replicas, unitUs / 5, isTimeUp)) && (yield* this.write(1));
   }
 
   /** Returns how many replicas have answered. */

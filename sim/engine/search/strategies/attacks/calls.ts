@@ -1,7 +1,7 @@
 /** Attacks on work that takes several calls between servers, such as a commit or a saga. Each round strikes at one of its messages. */
 import type { Attack, Attacker, Message } from './attacker.ts';
 import { isInForce } from './faults.ts';
-import { type Waiting } from './waits.ts';
+import type { Waiting } from './waits.ts';
 
 /** A deadline that is only compared with a clock cannot be measured. So a silence goes on for this long, if that takes few events. */
 export const cheapSilence = { us: 150_000_000, events: 1000 };
@@ -34,7 +34,8 @@ export const unansweredCall: Attack = {
     if (silence === undefined) return false;
     yield { us: 1.25 * (study.timeoutsUs?.at(-1) ?? unitUs) };
     const hasLasted = isInForce(silence);
-    if (hasLasted && random.below(3) > 0) yield { us: cheapSilence.us, until: attacker.deadline(cheapSilence.us, cheapSilence.events) };
+    if (hasLasted && random.below(3) > 0)
+      yield { us: cheapSilence.us, until: attacker.deadline(cheapSilence.us, cheapSilence.events) };
     faults.end(silence);
     if (random.below(4) === 0) yield* attacker.restart(step.from, 'keep');
     return hasLasted && silence.tookEffect();

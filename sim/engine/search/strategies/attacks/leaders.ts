@@ -59,7 +59,11 @@ export const pausedLeader: Attack = {
 };
 
 /** TCP only repeats what a link has lost when its timer expires. A leader that was awake for all that time would step down. */
-function* sleepUntilHeard({ run: { world }, faults, unitUs }: Attacker, leader: Machine, follower: Machine): Waiting {
+function* sleepUntilHeard(
+  { run: { world }, faults, unitUs }: Attacker,
+  leader: Machine,
+  follower: Machine,
+): Waiting {
   const pause = faults.pause(leader);
   const lastUs = world.network.retransmitsAtUs([leader.index, follower.index]) ?? 0;
   yield { us: Math.max(0, Math.min(unitUs / 2, lastUs - world.nowUs)) };

@@ -10,6 +10,7 @@ import type { Scenario } from '../../../scenario/scenario.ts';
 import type { Nemesis } from '../../../world/faults/nemesis.ts';
 import { allowsFault } from '../../../world/faults/permissions.ts';
 import { steps } from '../steps/steps.ts';
+import { stoppingKinds } from '../stops.ts';
 import { Attacker, unitUsOf } from './attacker.ts';
 import { cheapSilence } from './calls.ts';
 import { attacksOn } from './table.ts';
@@ -26,7 +27,10 @@ export const attacks: Strategy = {
   name: 'attacks',
   about:
     'Textbook attacks, such as cutting off the leader until another has accepted a write, and then reading from both.',
-  appliesTo: (subject) => isClusterOfPrograms(subject) && steps.appliesTo(subject),
+  appliesTo: (subject) =>
+    isClusterOfPrograms(subject) &&
+    steps.appliesTo(subject) &&
+    stoppingKinds.some((kind) => allowsFault(subject.nemesis!, kind)),
   contention: [1, 1],
   // It waits for the first write by itself.
   skipsWarmUp: true,
@@ -37,15 +41,15 @@ export const attacks: Strategy = {
     const { study, startEvents, operationEvents } = timescales;
     const random = choices.stream('draw attacks');
     const silenceUs = Math.max(cheapSilence.us, ...(study.timeoutsUs ?? []));
-    const durationUs = (study.startUs ?? 0) + unitsMax * unitUsOf(study) + 2 * passesMax * silenceUs;
+    const durationUs = (study.startUs ?? 0) + unitsMax * unitUsOf(timescales) + 2 * passesMax * silenceUs;
     const shortRunEvents = rounded(
       startEvents + Math.max(length.eventsMin, length.operations * operationEvents),
     );
-    const timeoutUs = rounded(
-      Math.max(8 * timescales.operationUs, unitUsOf(study) * random.pick([1.5, 2])),
-    );
+    const timeoutUs = rounded(unitUsOf(timescales) * random.pick([1.5, 2]));
     // Every round ends with a read, so most runs can overwrite their key. That leaves far less to read back.
-    const usual = steps.settings!(drawn).filter(({ path }) => path !== 'workload.writes' || random.below(2) === 0);
+    const usual = steps.settings!(drawn).filter(
+      ({ path }) => path !== 'workload.writes' || random.below(2) === 0,
+    );
     return replacing(usual, [
       createSetting('duration', `up to ${formatDuration(durationUs)}`, { durationUs, shortRunEvents }),
       stopAfter(given, durationUs),
@@ -59,14 +63,14 @@ export const attacks: Strategy = {
     ]);
   },
   install(run) {
-    const { nemesis, phases, pacing, scenario, world } = run;
+    const { nemesis, phases, pacing, timescales, world } = run;
     if (nemesis === undefined) return;
-    if (!attacks.appliesTo(run.given) || scenario.shortRunEvents === undefined) return nemesis.start();
+    if (!attacks.appliesTo(run.given) || timescales?.study === undefined) return nemesis.start();
     nemesis.isStarted = true;
     phases.atLastMoment(() => pacing.free());
     // The safety phase only ends between two rounds.
     phases.safetyEndUsMin = Number.POSITIVE_INFINITY;
-    follow(attack(new Attacker(run, nemesis), nemesis), world, nemesis);
+    follow(attack(new Attacker(run, nemesis, timescales), nemesis), world, nemesis);
   },
 };
 
@@ -92,22 +96,18 @@ function* attack(attacker: Attacker, nemesis: Nemesis): Waiting {
 }
 
 function* playRounds(attacker: Attacker, { permissions }: Nemesis): Waiting {
-  const { random, clients: directed, unitUs } = attacker;
+  const { random } = attacker;
   const { scenario, world, attacks: tally } = attacker.run;
   // The first operations show whether the workload has writes, and the servers have disks.
   yield* attacker.write(2);
   const suitable = attacksOn(scenario.workload).filter(
     ({ needs, suits }) => needs.every((kind) => permissions.allows(kind)) && suits(attacker),
   );
-if(Number(attacker.run.seed.base)>=900) suitable.splice(0,99,...Array(4).fill(suitable[1])); //DBG
   for (const { name } of suitable) tally.effective[name] = 0;
   for (const { name, play } of Array.from({ length: passesMax }, () => random.shuffled(suitable)).flat()) {
-    yield { us: 2 * unitUs, until: () => directed.areIdle };
     // If the system no longer works, it is for the recovery phase to judge that.
-    if (world.loop.event >= scenario.shortRunEvents! || !(yield* attacker.write(2))) return;
-const L=((tally as any).log??=[]); const B=[name,attacker.leader().id,world.nowUs/1e6,world.loop.event]; //DBG
+    if (world.loop.event >= scenario.shortRunEvents! || !(yield* attacker.awaitRecovery())) return;
     if (yield* play(attacker)) tally.effective[name]! += 1;
-L.push([...B,'->',world.nowUs/1e6,world.loop.event,tally.effective[name]].join(' ')); //DBG
     yield* attacker.heal(0.5);
     // The next write would hide a loss.
     yield* attacker.serve('read');

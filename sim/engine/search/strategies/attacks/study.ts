@@ -5,6 +5,7 @@
  */
 import { distinctBy } from '../../../../check/collections.ts';
 import type { StudyProcedure } from '../../../run/options.ts';
+import type { Timescales } from '../../../run/settings/timescales.ts';
 import { plainSeed, type RunContext } from '../../../run/strategy.ts';
 import { merged } from '../../../scenario/changes.ts';
 import { isClusterOfPrograms } from '../../../scenario/cluster.ts';
@@ -26,6 +27,8 @@ const silenceMax = { us: 65_000_000, events: 3000 };
 const stallFactor = 4;
 /** How many kinds of servers are silenced at most. */
 const groupsMax = 3;
+/** Only the longest waits are kept. The shorter ones are mostly the pauses between heartbeats. */
+const timeoutsMax = 2;
 /** Clients wait at least this long for an answer before they ask another server. */
 const pauseUsMin = 10_000;
 
@@ -33,11 +36,12 @@ const pauseUsMin = 10_000;
 const isStudied = (scenario: Scenario): boolean =>
   isClusterOfPrograms(scenario) && isOpen(scenario, 'nemesis.lasts') && scenario.workload.type !== 'mutex';
 
-export const studySystem: StudyProcedure = async (scenario, { start, operationUs }, runAside) => {
+export const studySystem: StudyProcedure = async (scenario, timescales, runAside) => {
+  const { start, operationUs } = timescales;
   if (!isStudied(scenario) || start === undefined) return scenario.study;
   const known = { startUs: rounded(start.expectedUs), ...scenario.study };
   const perform = (patienceUs: number, experiment: (attacker: Attacker) => Waiting) =>
-    runAside(laboratoryFor(scenario, known.startUs, patienceUs), seedFor(experiment));
+    runAside(laboratoryFor(scenario, patienceUs), seedFor(experiment, { ...timescales, study: known }));
 
   let leadership: Study = {};
   const pauseUs = Math.max(pauseUsMin, 2 * operationUs);
@@ -49,15 +53,15 @@ export const studySystem: StudyProcedure = async (scenario, { start, operationUs
   const timeouts = new Timeouts();
   if (known.timeoutsUs === undefined)
     await perform(2 * silenceMax.us, (attacker) => findTimeouts(attacker, timeouts, 4 * pauseUs));
-  return { ...leadership, timeoutsUs: distinctBy(timeouts.all.map(rounded)), ...known };
+  return { ...leadership, timeoutsUs: distinctBy(timeouts.all.map(rounded)).slice(-timeoutsMax), ...known };
 };
 
 /** The scenario in which nothing goes wrong by chance, and clients wait for `patienceUs`. */
-function laboratoryFor(scenario: Scenario, startUs: number, patienceUs: number): Scenario {
+function laboratoryFor(scenario: Scenario, patienceUs: number): Scenario {
   const calm = faultFreeScenario(scenario);
   const nemesis = { ...scenario.nemesis!, lasts: { dist: 'constant', valueUs: silenceMax.us } } as const;
   return merged(
-    { ...withPatientClients(calm, calm.durationUs), nemesis, study: { startUs }, readBack: 'none' },
+    { ...withPatientClients(calm, calm.durationUs), nemesis, readBack: 'none' },
     {
       workload: {
         ...(isOpen(scenario, 'workload.clients') && { clients: 6 }),
@@ -67,13 +71,13 @@ function laboratoryFor(scenario: Scenario, startUs: number, patienceUs: number):
   );
 }
 
-function seedFor(experiment: (attacker: Attacker) => Waiting) {
+function seedFor(experiment: (attacker: Attacker) => Waiting, timescales: Timescales) {
   function* afterStart(attacker: Attacker): Waiting {
     if (yield* attacker.awaitStart()) yield* experiment(attacker);
     attacker.run.world.loop.stop({ reason: 'interrupted' });
   }
   const install = (run: RunContext) =>
-    follow(afterStart(new Attacker(run, run.nemesis!)), run.world, run.nemesis!);
+    follow(afterStart(new Attacker(run, run.nemesis!, timescales)), run.world, run.nemesis!);
   const seed = plainSeed('1');
   return { ...seed, strategy: { ...seed.strategy, install } };
 }

@@ -1,0 +1,153 @@
+/** The study of a cluster of programs, and the attacks on it. */
+import { fileURLToPath } from 'node:url';
+import { describe, expect, test } from 'vitest';
+import { firstDifference, planOf } from '../../../../sim/engine/run/plan.ts';
+import { formatScenario } from '../../../../sim/engine/scenario/notation/write.ts';
+import { seedsBetween } from '../../../../sim/engine/search/seeds.ts';
+import type { ScenarioValue } from '../../../../sim/main.ts';
+import { runGuarded } from '../../../../sim/sandbox/harness/guarded.ts';
+import { loadInput } from '../../../../sim/testing/input.ts';
+
+const fixture = (name: string) => fileURLToPath(new URL(`fixtures/${name}.js`, import.meta.url));
+
+async function cluster(program: string, env: object, more: object) {
+  const machines = { n: { run: fixture(program), count: 3, env: { PEERS: '{peers}', ...env } } };
+  const given = { machines, workload: { type: 'kv' }, checks: [], readBack: undefined, ...more };
+  const { scenario, catalogue } = (await loadInput(given as ScenarioValue, {})).loaded;
+  const options = { record: 'full', timescalesCache: new WeakMap() } as const;
+  return {
+    scenario,
+    catalogue,
+    run: (seed: string, other = scenario) => runGuarded(other, seed, catalogue, options),
+    study: async (seed = '1') => (await runGuarded(scenario, seed, catalogue, { untilUs: 1 })).study!,
+  };
+}
+
+const store = (more: object = {}, LEADER = 'elected') => cluster('ticking-store', { LEADER }, more);
+const withoutCrashes = { nemesis: { faults: ['partition', 'pause'] } };
+const cache = (BUG: string) =>
+  cluster('ticking-cache', { BUG }, { ...withoutCrashes, checks: ['bounded-staleness'] });
+
+const elected = await store();
+
+describe('the study', () => {
+  test('measures a failover that is counted in ticks, whatever the seed is', async () => {
+    const study = await elected.study();
+    expect(study.leader).toBe('elected');
+    expect(study.failoverUs).toBeGreaterThan(2_000_000);
+    expect(study.failoverUs).toBeLessThan(3_600_000);
+    expect(await elected.study('7+events')).toEqual(study);
+  });
+
+  test.each(['none', 'n2'])('finds the leader %s, and no failover', async (leader) => {
+    const study = await (await store({}, leader)).study();
+    expect([study.leader, study.failoverUs]).toEqual([leader, undefined]);
+  });
+
+  test('measures when a caller gives up', async () => {
+    expect((await (await cache('none')).study()).timeoutsUs!.at(-1)! / 1_000_000).toBeCloseTo(7, 0);
+  });
+
+  test('gives way to the scenario', async () => {
+    const { study } = await store({ study: { start: '4s', failover: '9s', timeouts: ['1m'] } });
+    expect(await study()).toEqual({ startUs: 4e6, leader: 'elected', failoverUs: 9e6, timeoutsUs: [60e6] });
+  });
+
+  test('makes some random faults outlast a failover', async () => {
+    const outcomes = [];
+    for (const seed of '1234') outcomes.push(await elected.run(seed));
+    const longest = outcomes.map(({ drawn }) => /max: ([\d.]+)s/.exec(drawn['nemesis.lasts']!)?.[1]);
+    expect(longest).toContain(String((4 * outcomes[0]!.study!.failoverUs!) / 1_000_000));
+  });
+
+  test.each([
+    [{ study: { leader: 'n9' } }],
+    [{ workload: { type: 'kv', script: [{ client: 'c1', at: '1s', f: 'get', key: 'a', server: 'n9' }] } }],
+  ])('%j names no machine', async (more) => {
+    await expect(store(more)).rejects.toThrow('there is no machine "n9"');
+  });
+});
+
+test('the target leader follows the elections', async () => {
+  const faults = ['4s', '9s'].map((at) => ({ at, for: '4s', pause: 'leader' }));
+  const { run } = await store({ faults, duration: '10s', workload: { type: 'kv', rate: 2 } });
+  expect((await run('1')).record!.hits.map(({ hosts }) => hosts)).toEqual([['n3'], ['n2']]);
+});
+
+test.each([
+  ['the functions of servers', { type: 'kv' }],
+  ['a client file', { type: 'kv', run: fixture('client') }],
+  [
+    'HTTP',
+    {
+      model: 'kv',
+      target: ['http://n1', 'http://n2', 'http://n3'],
+      requests: { get: 'GET /{key}', put: 'PUT /{key} {value}' },
+    },
+  ],
+])('a script chooses the server of each operation, for %s', async (_, workload) => {
+  const servers = ['n3', 'n1', 'n2', 'n2', 'n3'];
+  const script = servers.map((server) => ({ client: 'c1', at: '1s', f: 'get', key: 'a', server }));
+  const { run } = await store({ workload: { ...workload, script }, checks: ['linearizable'] }, 'none');
+  const { history } = (await run('1')).record!;
+  expect(history.map(({ answer, output }) => answer?.by ?? `n${output}`)).toEqual(servers);
+});
+
+describe('attacks', () => {
+  test('get the first seeds, and leave most to the other strategies', () => {
+    const seeds = seedsBetween(1, 20, elected.scenario);
+    expect(seeds.slice(0, 3)).toEqual(['1+attacks', '2+attacks', '3']);
+    expect(seeds.filter((seed) => seed.endsWith('attacks')).length).toBeLessThan(10);
+  });
+
+  test('on a leader all take effect, and a plan repeats them', async () => {
+    const { run, scenario, catalogue } = elected;
+    const effective = new Set<string>();
+    for (const seed of ['1+attacks', '2+attacks']) {
+      const outcome = await run(seed);
+      for (const [name, rounds] of Object.entries(outcome.attacks!.effective))
+        if (rounds > 0) effective.add(name);
+      expect(Math.min(outcome.attacks!.failovers, outcome.writesUnderFaults!)).toBeGreaterThan(3);
+      const plan = planOf(scenario, outcome);
+      expect(firstDifference(outcome, await run(seed, plan))).toBeUndefined();
+      expect(formatScenario(plan, catalogue)).toMatch(/failover: .*server: n/s);
+    }
+    expect([...effective].sort()).toEqual([
+      'conflicting writes',
+      'crash after an acknowledgment',
+      'isolated leader',
+      'paused leader',
+      'quick failovers',
+      'restarted replica leads',
+      'stalled disk',
+    ]);
+  });
+
+  test('find the stale read of a deposed leader, with only the faults that the scenario allows', async () => {
+    const { run } = await store({ nemesis: { faults: ['partition'] }, checks: ['linearizable'] });
+    const { violations, faults } = await run('1+attacks');
+    expect([violations[0]?.check, Object.keys(faults)]).toEqual(['linearizable', ['partition']]);
+  });
+
+  test('keep to an assumed bound on outages, and then claim no failover', async () => {
+    const { run } = await store({
+      assumes: { maxOutage: '500ms' },
+      study: { failover: '3s' },
+      ...withoutCrashes,
+    });
+    const { attacks, record } = await run('1+attacks');
+    expect(attacks).toMatchObject({ failovers: 0, effective: { 'isolated leader': 0 } });
+    expect(Math.max(...record!.faults.map(({ forUs }) => forUs!))).toBe(500_000);
+  });
+
+  test.each([
+    ['none', undefined],
+    ['exits', 'no-uncaught-error'],
+    ['late-fill', 'bounded-staleness'],
+    ['best-effort', 'bounded-staleness'],
+  ])('on a cache with the bug %s violate %s', async (bug, check) => {
+    const { run } = await cache(bug);
+    const first = (await run('1+attacks')).violations[0] ?? (await run('2+attacks')).violations[0];
+    expect(first?.check).toBe(check);
+  });
+});

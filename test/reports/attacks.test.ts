@@ -1,0 +1,24 @@
+import { expect, test } from 'vitest';
+import { attackTexts } from '../../reports/words/attacks.ts';
+
+test('a pass adds up what its runs went through, and names the attacks that never took effect', () => {
+  const study = { startUs: 2e6, leader: 'elected', failoverUs: 1_500_000, timeoutsUs: [1e6, 7e6] };
+  const attacked = {
+    study,
+    writesUnderFaults: 3,
+    attacks: { effective: { cut: 2, stall: 0 }, failovers: 2 },
+  };
+  expect(attackTexts([attacked, attacked, { study, writesUnderFaults: 1 }])).toEqual({
+    study: 'starts in 2s; elects a leader; a failover takes 1.5s; callers retry or give up after 1s or 7s',
+    'went through': 'cut×4; 4 forced failovers; 7 writes under faults',
+    'never took effect': 'stall',
+  });
+});
+
+test.each([
+  [{ leader: 'none' }, 'nobody leads'],
+  [{ leader: 'n1' }, 'n1 leads, and nobody takes over'],
+  [{}, 'could not tell who leads'],
+])('the study %j reads "%s"', (study, text) => {
+  expect(attackTexts([{ study }]).study).toBe(text);
+});
