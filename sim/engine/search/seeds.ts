@@ -47,11 +47,9 @@ function allSeeds(choice: SeedChoice, scenario: Subject): ReadonlySet<string> {
 
 /** The strategies of a scenario, each as often as it has turns. */
 function rotationOf(scenario: SearchSubject): Strategy[] {
-  const rotation = isOpen(scenario, 'duration') ? rotations.shortRuns : rotations.longRuns;
-  const others = rotation.filter((strategy) => strategy.appliesTo(scenario));
-  if (!attacks.appliesTo(scenario)) return others;
-  // Attacks come first, and get two turns in five. Each kind of seed finds what the other misses.
-  return others.flatMap((strategy, at) => (at % 3 === 0 ? [attacks, attacks, strategy] : strategy));
+  const usual = isOpen(scenario, 'duration') ? rotations.shortRuns : rotations.longRuns;
+  const rotation = attacks.appliesTo(scenario) ? rotations.attacksFirst : usual;
+  return rotation.filter((strategy) => strategy.appliesTo(scenario));
 }
 
 /** The seeds of a range. They take turns with the strategies that apply to the scenario. */

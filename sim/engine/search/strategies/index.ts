@@ -20,7 +20,7 @@ import { stepBack } from './step-back.ts';
 import { members, steps } from './steps/steps.ts';
 
 /** The order in which the seeds of a sweep use the strategies that apply. Those that find more bugs get more turns. */
-export const rotations: Readonly<Record<'longRuns' | 'shortRuns', readonly Strategy[]>> = {
+export const rotations: Readonly<Record<'longRuns' | 'shortRuns' | 'attacksFirst', readonly Strategy[]>> = {
   longRuns: [
     random,
     leases,
@@ -48,9 +48,18 @@ export const rotations: Readonly<Record<'longRuns' | 'shortRuns', readonly Strat
     ...[steps, steps, leases, events, steps, majorities, members, leases, messages, steps, overlaps],
     ...[quorums, steps, clients, events, outages, steps, majorities, resets, background, background],
   ],
+  // A real cluster may only get twenty seeds. Attacks and random faults each find what the other misses.
+  attacksFirst: [
+    ...[attacks, attacks, random, events, steps],
+    ...[attacks, majorities, messages, steps, quorums],
+    ...[attacks, overlaps, clients, outages, steps],
+    ...[attacks, crashes, clocks, resets, stepBack],
+    ...[attacks, steps, events, majorities, background],
+    ...[attacks, steps, messages, quorums, background],
+  ],
 };
 
 /** Everything that a seed can name. */
 export const strategies: readonly Strategy[] = [
-  ...new Set([attacks, ...rotations.longRuns, ...rotations.shortRuns, faultFree, timing]),
+  ...new Set([...Object.values(rotations).flat(), faultFree, timing]),
 ];

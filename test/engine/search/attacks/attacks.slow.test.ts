@@ -12,7 +12,7 @@ const fixture = (name: string) => fileURLToPath(new URL(`fixtures/${name}.js`, i
 
 async function cluster(program: string, env: object, more: object) {
   const machines = { n: { run: fixture(program), count: 3, env: { PEERS: '{peers}', ...env } } };
-  const given = { machines, workload: { type: 'kv' }, checks: [], readBack: undefined, ...more };
+  const given = { machines, workload: { type: 'kv' }, checks: [], ...more };
   const { scenario, catalogue } = (await loadInput(given as ScenarioValue, {})).loaded;
   const options = { record: 'full', timescalesCache: new WeakMap() } as const;
   return {
@@ -56,7 +56,7 @@ describe('the study', () => {
   test('makes some random faults outlast a failover', async () => {
     const outcomes = [];
     for (const seed of '1234') outcomes.push(await elected.run(seed));
-    const longest = outcomes.map(({ drawn }) => /max: ([\d.]+)s/.exec(drawn['nemesis.lasts']!)?.[1]);
+    const longest = outcomes.map(({ drawn }) => /max: ([\d.]+)s/.exec(drawn!['nemesis.lasts']!)?.[1]);
     expect(longest).toContain(String((4 * outcomes[0]!.study!.failoverUs!) / 1_000_000));
   });
 

@@ -69,6 +69,14 @@ export class Attacker {
     return this.run.faults.leader.among(among) ?? this.random.pick(among);
   }
 
+  /** Whether any two servers have talked to each other. In some systems, the clients do all the work. */
+  get haveServersTalked(): boolean {
+    const { serverMachines, network } = this.run.world;
+    return serverMachines.some((_, one) =>
+      serverMachines.slice(0, one).some(({ index }) => network.haveTalked(one, index)),
+    );
+  }
+
   /** The other replicas, in random order. */
   besides(server: Machine): Machine[] {
     return this.random.shuffled(this.replicas.filter((other) => other !== server));

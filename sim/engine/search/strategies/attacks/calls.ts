@@ -9,8 +9,8 @@ export const cheapSilence = { us: 150_000_000, events: 1000 };
 const stepsMax = 16;
 
 /** The heartbeats of a leader would be mistaken for the steps of the work. */
-const hasSteps = ({ study, run }: Attacker): boolean =>
-  study.leader !== 'elected' && run.world.serverMachines.length > 1;
+const hasSteps = ({ study, haveServersTalked }: Attacker): boolean =>
+  study.leader !== 'elected' && haveServersTalked;
 
 /** Begins a write, and waits for one of its messages. Nobody knows how many it has, so after a miss the next write is struck earlier. */
 function* awaitStep(attacker: Attacker, kind: 'request' | 'any'): Waiting<Message | undefined> {

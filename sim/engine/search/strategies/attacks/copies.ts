@@ -1,6 +1,10 @@
 /** Attacks on the copies of a store or a cache, whether or not one of them leads. */
 import { crashes } from '../crashes.ts';
 import type { Attack, Attacker } from './attacker.ts';
+import type { Waiting } from './waits.ts';
+
+/** A read that fills a cache takes two round trips. */
+const readStepsMax = 4;
 
 const hasWrites = ({ run }: Attacker): boolean => run.pacing.accesses.hasWrites;
 
@@ -77,19 +81,28 @@ export const missedWrite: Attack = {
 export const lateFill: Attack = {
   name: 'read held across a write',
   needs: ['partition'],
-  suits: hasEqualCopies,
+  suits: (attacker) => hasEqualCopies(attacker) && attacker.haveServersTalked,
   *play(attacker) {
-    const { clients, faults, random, replicas } = attacker;
-    const read = clients.ask('read', random.pick(replicas));
-    const message = yield* attacker.awaitMessage(read, 1 + random.below(4), 'any');
-    if (message === undefined) return false;
-    // TCP repeats the lost message much later than other connections deliver theirs.
-    const loss = faults.block(message.from, message.to);
-    yield { us: attacker.unitUs / 16 };
-    faults.end(loss);
-    const isHeld = (yield* attacker.write(1)) && !read.isOver;
-    yield { us: attacker.unitUs, until: () => read.isOver };
-    yield* attacker.readEverywhere();
+    let isHeld = false;
+    for (let step = 1; step <= readStepsMax; step += 1) if (yield* holdRead(attacker, step)) isHeld = true;
     return isHeld;
   },
 };
+
+/** Holds back the message of a read that has this number. Returns whether a write has overtaken it. */
+function* holdRead(attacker: Attacker, step: number): Waiting<boolean> {
+  const { clients, faults, random, replicas, unitUs } = attacker;
+  // After a write, no cache has the value.
+  if (!(yield* attacker.write(1))) return false;
+  const read = clients.ask('read', random.pick(replicas));
+  const message = yield* attacker.awaitMessage(read, step, 'any');
+  if (message === undefined) return false;
+  // TCP repeats the lost message much later than other connections deliver theirs.
+  const loss = faults.block(message.from, message.to);
+  yield { us: unitUs / 16 };
+  faults.end(loss);
+  const isHeld = (yield* attacker.write(1)) && !read.isOver;
+  yield { us: unitUs, until: () => read.isOver };
+  yield* attacker.readEverywhere();
+  return isHeld;
+}

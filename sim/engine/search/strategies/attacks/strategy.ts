@@ -21,7 +21,7 @@ const clients = 10;
 /** No round begins once a run has had as many events as so many operations take, or at least so many. */
 const length = { operations: 400, eventsMin: 5000 };
 /** The most rounds of each entry of the table, and the most units of time of a run. */
-const [passesMax, unitsMax] = [3, 200];
+const [passesMax, unitsMax] = [2, 200];
 
 export const attacks: Strategy = {
   name: 'attacks',
@@ -48,7 +48,7 @@ export const attacks: Strategy = {
     const timeoutUs = rounded(unitUsOf(timescales) * random.pick([1.5, 2]));
     // Every round ends with a read, so most runs can overwrite their key. That leaves far less to read back.
     const usual = steps.settings!(drawn).filter(
-      ({ path }) => path !== 'workload.writes' || random.below(2) === 0,
+      ({ path }) => path !== 'workload.writes' || random.below(3) === 0,
     );
     return replacing(usual, [
       createSetting('duration', `up to ${formatDuration(durationUs)}`, { durationUs, shortRunEvents }),
