@@ -199,7 +199,12 @@ class Replica {
     this.#execute();
   }
 
-  /** Whether a client sent the request: to this replica, or to one of f + 1 others, not all of which can be faulty. */
+  /**
+   * Whether a client sent the request: to this replica, or to one of f + 1 others, not all of which can be faulty.
+   *
+   * Requests are not signed. If only the primary has one, such as a late copy that its client no longer repeats, the backups cannot
+   * tell it from a forgery. Its number then blocks all later ones until the next view.
+   */
   #isAuthentic(request: string, { prepares, commits }: Slot): boolean {
     if (request === '' || this.#pending.has(request)) return true;
     if (this.#execution.answerTo(request) !== undefined) return true;

@@ -56,10 +56,15 @@ export function mayChange({ configurationIndex, commitIndex, commitTerm, term }:
   return commitIndex >= configurationIndex && commitTerm === term;
 }
 
-/** The latest committed configuration, and the one after it if there is one. Both may be in force. */
+/**
+ * The latest committed configuration, and the one after it if there is one. Both may be in force.
+ *
+ * A server that restarts forgets which entries were committed. But a change only starts once the previous one is committed, so
+ * all configurations before the last two are over.
+ */
 export function configurationsInForce({ log, state }: Pick<Replica, 'log' | 'state'>): Configuration[] {
-  const committed = state.configuration;
-  return [committed, ...log.configurations.filter(({ index }) => index > committed.index)];
+  const applied = state.configuration;
+  return [applied, ...log.configurations.filter(({ index }) => index > applied.index)].slice(-2);
 }
 
 /**

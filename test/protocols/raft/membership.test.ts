@@ -89,6 +89,10 @@ describe('decisions', () => {
     expect(mayCampaign('n4', added), 'it may still be needed').toBe(true);
   });
 
+  test('§4.1 a later change shows that a removal is committed, even to a server that has restarted', () => {
+    expect(mayCampaign('n3', replicaOf([0, three], { 4: ['n1', 'n2'], 5: ['n1', 'n2', 'n4'] }))).toBe(false);
+  });
+
   test('§4.2.2 a leader steps down once the configuration without it is committed', () => {
     const configuration = { index: 4, term: 1, voters: ['n1', 'n2'] };
     const removed = [3, 4, 9].map((commitIndex) => isRemoved('n3', { commitIndex, configuration }));
