@@ -32,7 +32,7 @@ export function eventLogWith(replaced: Partial<EventRules>, replacedOfRaft: Part
       'repeated when a partition passes to another consumer. With at-most-once delivery, no event is repeated, but ' +
       'events can be missed at such a handover. Available while a majority of the servers is up and connected. Kreps, ' +
       'Narkhede & Rao, Kafka: a Distributed Messaging System for Log Processing, NetDB 2011; replicated by Raft.',
-    promises: { notPromised: limitations.lostDisks },
+    promises: { notPromised: limitations.outages },
     options: eventOptions,
     roles: {
       node: {
