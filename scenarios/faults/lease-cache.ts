@@ -102,8 +102,6 @@ export const leaseCache: Protocol = {
   name: 'zoo/lease-cache',
   about: 'Two caches that take turns by means of leases, and a store that accepts late writes.',
   guarantee: 'Linearizable as long as all clocks run at the same rate and no machine is slow or paused.',
-  // If the store's clock stepped back by hours, no lease would end, and so no write could be late.
-  assumes: { maxSkew: '5s' },
   options,
   roles: {
     node: {
