@@ -6,6 +6,7 @@ import type { Order } from '../../protocols/transactions/main.ts';
 import { identityOf } from '../../protocols/transactions/order/order.ts';
 import type { StorefrontView } from '../../protocols/transactions/order/storefront.ts';
 import { storefrontView } from '../../protocols/transactions/order/storefront.ts';
+import { orchestratorView } from '../../protocols/transactions/saga/orchestrator.ts';
 import {
   atTheEnd,
   type FinalInvariant,
@@ -27,11 +28,12 @@ const storefront = storefrontView.of;
 
 const announced: FinalInvariant = atTheEnd(
   'order-events',
-  'By the end of the run, every order has been announced by exactly one event, and no other order has.',
+  'By the end of the run, every order that is not parked has been announced by exactly one event, and no other order has.',
   () => {
     let orders: ReadonlyMap<string, Order> | undefined;
     /** By machine of the event log, because some are behind. */
     const logs = new Map<string, EventView['partitions']>();
+    const parkedAt = new Map<string, readonly string[]>();
     let desk = '';
     return {
       observe({ host, state }) {
@@ -39,6 +41,8 @@ const announced: FinalInvariant = atTheEnd(
         if (service === 'orders') [desk, orders] = [host, created];
         const partitions = eventLog(state)?.partitions;
         if (partitions !== undefined) logs.set(host, partitions);
+        const parked = orchestratorView.of(state)?.parked;
+        if (parked !== undefined) parkedAt.set(host, parked);
       },
       judge(lastUs) {
         const events = [...logs.values()].map((partitions) =>
@@ -49,14 +53,16 @@ const announced: FinalInvariant = atTheEnd(
         const latest = events.sort((left, right) => right.length - left.length)[0] ?? [];
         if (orders === undefined || orders.size + latest.length === 0)
           return inconclusive('nothing was ordered');
-        const counts = new Map([...orders.values()].map((order) => [identityOf(order), 0]));
-        for (const event of latest) {
-          const id = identityOf(event);
-          counts.set(id, (counts.get(id) ?? -1) + 1);
-        }
+        // The order of a parked saga has failed and waits to be undone, so it must not be announced.
+        const parked = new Set([...parkedAt.values()].flat());
+        const due = new Set(
+          [...orders].flatMap(([saga, order]) => (parked.has(saga) ? [] : identityOf(order))),
+        );
+        const counts = new Map([...due].map((id) => [id, 0]));
+        for (const id of latest.map(identityOf)) counts.set(id, (counts.get(id) ?? 0) + 1);
         for (const [id, count] of counts) {
-          if (count === 1) continue;
-          const what = count === 0 ? 'never' : count < 0 ? 'but does not exist' : `${count} times`;
+          if (due.has(id) && count === 1) continue;
+          const what = due.has(id) ? `${count} times` : 'but is parked or does not exist';
           const message = `order ${id} was announced ${what}`;
           return failed({
             check: 'order-events',

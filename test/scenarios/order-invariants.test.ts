@@ -1,7 +1,10 @@
 import { expect, test } from 'vitest';
+import { eventView } from '../../protocols/events/machine.ts';
+import { raftView } from '../../protocols/raft/view.ts';
 import { holdingsView } from '../../protocols/transactions/order/holdings.ts';
 import { orchestratorView } from '../../protocols/transactions/saga/orchestrator.ts';
 import { orderChecks } from '../../scenarios/transactions/order-invariants.ts';
+import { shopChecks } from '../../scenarios/transactions/shop-invariants.ts';
 import type { Observation } from '../../sim/engine/index.ts';
 import { partialView } from './partial-view.ts';
 
@@ -22,7 +25,7 @@ function verdictOf(
   name: string,
   observations: readonly Observation[],
 ): readonly string[] | string | undefined {
-  const check = orderChecks.find((candidate) => candidate.name === name)!;
+  const check = [...orderChecks, ...shopChecks].find((candidate) => candidate.name === name)!;
   if (check.kind === 'finally') {
     const fold = check.start({});
     for (const observation of observations) fold.observe(observation);
@@ -85,4 +88,22 @@ test('stock-and-money-conserved: what is left plus what orders took equals the i
   expect(verdictOf('stock-and-money-conserved', [part('payments', {}, { account: undoneTwice })])).toEqual([
     'payments',
   ]);
+});
+
+test.each([
+  ['an order is announced once', { x: order }, [], 1],
+  ['a parked order is not announced', { x: order }, ['x'], 0],
+  ['an order is announced although another one is parked', { x: order }, ['y'], 1],
+  ['an order that does not exist is not announced', {}, [], 0],
+])('order-events: %s', (_, held, parked, due) => {
+  const other = { ...order, number: 8 };
+  for (const count of [0, 1, 2]) {
+    const partitions = new Map([['order.created/0', { events: [other, ...Array(count).fill(order)] }]]);
+    const verdict = verdictOf('order-events', [
+      part('orders', { other, ...held }),
+      shown('o1', partialView(orchestratorView, { parked })),
+      shown('n1', partialView(raftView, { machine: partialView(eventView, { partitions }) })),
+    ]);
+    expect(verdict).toEqual(count === due ? 'passed' : ['1/7']);
+  }
 });

@@ -33,7 +33,7 @@ const firstOf = (prefix: string, servers: readonly HostId[]) =>
 const orders = ordersWith({ admits });
 
 /**
- * `transactions/shop` extends `order` with an outbox and a storefront. Every order that is created is announced by exactly one
+ * `transactions/shop` extends `order` with an outbox and a storefront. Every order that succeeds is announced by exactly one
  * event, and the stock levels on the storefront are never older than `cacheTtl`.
  *
  * Source: Richardson, *Microservices Patterns*, §3.3.
@@ -43,7 +43,7 @@ export const shop = {
   name: 'transactions/shop',
   about: 'Orders as sagas, announced by events, and a storefront that caches the stock.',
   guarantee:
-    `${orders.guarantee} Every order that is created is announced by exactly one event, and no other is. The storefront ` +
+    `${orders.guarantee} Every order that succeeds is announced by exactly one event, and no other is. The storefront ` +
     'shows no stock that is older than cacheTtl. Richardson, Microservices Patterns, §3.3 (transactional outbox).',
   promises: shopPromises.storefront,
   options: { ...orders.options, ...orderOptions, ...shopOptions },
