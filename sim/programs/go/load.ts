@@ -9,26 +9,32 @@ import { type GoLaunch, shownNameOf } from '../commands/go.ts';
 import type { LoadedProgram } from '../process/process.ts';
 import { Project } from '../process/project.ts';
 import { buildGo, type GoBinary } from './build/build.ts';
+import { InstancePool } from './process/instance-pool.ts';
 import { type GoProgram, startGoProcess } from './process/process.ts';
 
 /** What `wasm_exec.js` uses without naming `globalThis`. */
 const glueGlobals = ['fs', 'crypto', 'Date', 'performance'];
 
-type Code = Pick<GoProgram, 'module' | 'evaluateGlue'>;
+type Code = Pick<GoProgram, 'borrowInstance' | 'evaluateGlue'>;
 
 /** By the file of a binary. All machines and runs of a thread share its code, which V8 optimises as it goes. */
 const prepared = new Map<string, Code & { readonly hash: string }>();
 
-function codeOf({ file, hash, glue }: GoBinary): Code {
+/** Each thread has its own. The limit is enough for a cluster of large programs. */
+const instances = new InstancePool(512 * 2 ** 20);
+/** A pool that keeps nothing. */
+const newInstances = new InstancePool(0);
+
+function codeOf({ file, hash, glue, canReuseMemory }: GoBinary): Code {
   if (prepared.get(file)?.hash !== hash) {
     const bytes = readFileSync(file);
     const evaluate = compileFunction(glue, ['globalThis', ...glueGlobals], { filename: 'node:wasm_exec' });
     let module: object | undefined;
     prepared.set(file, {
       hash,
-      module() {
+      borrowInstance(imports) {
         module ??= new (globalThis as Untyped).WebAssembly.Module(bytes) as object;
-        return module;
+        return (canReuseMemory ? instances : newInstances).borrow(module, imports);
       },
       evaluateGlue: (globals: Untyped) => evaluate(globals, ...glueGlobals.map((name) => globals[name])),
     });

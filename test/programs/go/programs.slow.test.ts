@@ -31,6 +31,14 @@ describe.skipIf(!hasGo)(`Go (${withoutGo})`, () => {
     expect([code, out]).toEqual([0, expect.stringContaining('no pre-emption')]);
   });
 
+  test('a process finds the same memory after a restart as at its first start', async () => {
+    const file = habit('litters', 'faults: [{ at: 100ms, kill: { targets: [a] }, restartAfter: 100ms }]');
+    const { out } = await skerry('replay', file, '--seed', '1', '--log', 'a');
+    const [first, second] = [...out.matchAll(/litter (0x\w+) 0 1/g)].map(([, address]) => Number(address));
+    // Each process has its own random numbers, which may move an object a little.
+    expect(Math.abs(second! - first!), out).toBeLessThan(10 * 2 ** 20);
+  });
+
   test('a loop that never synchronises is a limit of skerry', async () => {
     const { out, error } = await skerry('run', habit('spins'), '--seed', '1', '--budget', 'event=100ms');
     expect(out + error).toContain('a needs the pre-emption of a goroutine that spins in main.spinBlindly');

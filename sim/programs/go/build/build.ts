@@ -25,6 +25,8 @@ export interface GoBinary {
   readonly version: string;
   /** The text of that version's `wasm_exec.js`, which the module needs in order to run. */
   readonly glue: string;
+  /** Whether it runs the same in a memory that has already grown. Before Go 1.24, the heap begins wherever the memory ends. */
+  readonly canReuseMemory: boolean;
   /** The real folder of each package outside the standard library and the module cache, by its import path. */
   readonly folders: Readonly<Record<string, string>>;
   /** The import paths of the packages of the standard library. */
@@ -198,6 +200,7 @@ function describe(
     ]),
   ];
   return {
+    canReuseMemory: go.minor >= 24,
     folders: Object.fromEntries(local.map(({ ImportPath, Dir }) => [ImportPath, Dir!])),
     standard: packages.flatMap(({ Standard, ImportPath }) => (Standard ? ImportPath : [])),
     ownFiles: ofUser.flatMap((found) => filesOf(found, found.GoFiles)).filter((path) => existsSync(path)),

@@ -13,6 +13,7 @@ import type { Project } from '../../process/project.ts';
 import { createRuntime, type Runtime } from '../../process/runtime.ts';
 import { type ProcessOptions, signalNames } from '../../process/system/supervision.ts';
 import type { GoBinary } from '../build/build.ts';
+import type { Imports, Loan } from './instance-pool.ts';
 import { GoSockets } from './sockets.ts';
 import { errorOf, framesIn } from './stacks.ts';
 import { GoStreams } from './streams.ts';
@@ -23,8 +24,8 @@ export interface GoProgram {
   readonly name: string;
   readonly binary: GoBinary;
   readonly project: Project;
-  /** Returns its compiled module. */
-  module(): object;
+  /** Lends an instance of its module that is ready to start. */
+  borrowInstance(imports: Imports): Loan;
   /** Evaluates `wasm_exec.js` with these global variables, to which it adds the class `Go`. */
   evaluateGlue(globals: object): void;
 }
@@ -75,6 +76,7 @@ class GoProcess {
   /** What package syscall calls. Go adds `deliverSignal`. */
   readonly #system: Untyped;
   readonly #signalListeners = new Map<number, () => void>();
+  #loan: Loan | undefined;
   #exitStatus: number | undefined;
   /** The last call that has failed because it is not simulated, and when. */
   #missing: { readonly refusal: Refusal; readonly atMs: number } | undefined;
@@ -118,9 +120,11 @@ class GoProcess {
     process.on('beforeExit', () => Object.assign(go, { _pendingEvent: { id: 0 } })._resume());
     // The first process of a thread compiles the module.
     expectSlowEvent();
-    const { Instance } = (globalThis as Untyped).WebAssembly;
-    const instance = new Instance(this.#program.module(), this.#imports());
-    this.#enter(() => go.run(instance).catch((error: Error) => this.#trapped(error)));
+    const loan = this.#program.borrowInstance(this.#imports());
+    this.#loan = loan;
+    void this.#host.ended.then(loan.end);
+    this.#host.run.cleanUps.push(loan.end);
+    this.#enter(() => go.run(loan.instance).catch((error: Error) => this.#trapped(error)));
   }
 
   /** All that the program can reach of JavaScript. Without `fetch`, package net/http uses sockets. */
@@ -155,7 +159,7 @@ class GoProcess {
     };
   }
 
-  #imports(): object {
+  #imports(): Imports {
     const go = this.#go;
     const { clock, timers } = this.#runtime.loop;
     const timeouts = new Map<number, NodeJS.Timeout>();
@@ -204,7 +208,8 @@ class GoProcess {
   /** Runs goroutines until all of them wait, or the program has ended. */
   #enter(task: () => void): void {
     const { loop, process } = this.#runtime;
-    if (!loop.isRunning) return;
+    // After the end of its loan, the instance may belong to another process.
+    if (!loop.isRunning || this.#loan?.instance === undefined) return;
     try {
       task();
     } catch (error) {
