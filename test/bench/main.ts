@@ -5,6 +5,7 @@
  * `npm run bench -- compare COMMIT` measures whole runs side by side with those of another commit. Further words select scenarios.
  * `npm run bench -- depth` counts the seeds that find each known bug in a fixed amount of work; see `protocols/README.md`.
  * `npm run bench -- causes` counts the counterexamples that show their guilty turn; see `causes/README.md`.
+ * `npm run bench -- published` searches releases of real systems for their published bugs; see `published/README.md`.
  * `npm run bench -- check` checks histories of `OPERATIONS_MIN` to `OPERATIONS_MAX` operations, once each.
  * `npm run bench -- histories` writes histories of up to `OPERATIONS_MAX` operations to `.skerry/histories`, for other checkers.
  * `npm run bench -- processors` runs sweeps of short, dense runs and of `SEEDS` long ones in 1, 2, 4 … workers.
@@ -32,6 +33,7 @@ import { peers } from './peers.ts';
 import { placement } from './placement.ts';
 import { processes } from './processes.ts';
 import { processors } from './processors.ts';
+import { published } from './published/command.ts';
 import { races } from './races.ts';
 import { scenarios } from './scenarios.ts';
 import { services } from './services.ts';
@@ -45,6 +47,7 @@ const measuring = { rounds: Number(process.env.ROUNDS ?? 7), roundMs: Number(pro
 if (words[0] === 'compare') await compare(words[1] ?? 'HEAD', words.slice(2));
 else if (words[0] === 'causes') await causes(words.slice(1));
 else if (words[0] === 'depth') await depth(words.slice(1));
+else if (words[0] === 'published') published(words.slice(1));
 else if (words.includes('check')) {
   judging(Number(process.env.OPERATIONS_MIN ?? 0), Number(process.env.OPERATIONS_MAX ?? 1_000_000));
 } else if (words.includes('histories')) {

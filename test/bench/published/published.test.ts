@@ -1,0 +1,129 @@
+import { join } from 'node:path';
+import { expect, test } from 'vitest';
+import type { JsonReport } from '../../../reports/formats/json.ts';
+import { parseDraft } from '../../../sim/engine/scenario/index.ts';
+import { loadCatalogue } from '../../../sim/sweep/load/catalogue.ts';
+import { readDraft } from '../../../sim/sweep/load/drafts.ts';
+import { publishedBugs, systemsFolder } from './bugs.ts';
+import { resultOf } from './result.ts';
+import { type Failure, type SymptomName, symptoms } from './symptoms.ts';
+
+test.each(publishedBugs.flatMap(({ scenario, script = [] }) => [scenario, script].flat()))(
+  '%s has only valid keys and values',
+  async (file) => {
+    const { catalogue } = await loadCatalogue({});
+    const parsed = parseDraft(await readDraft(join(systemsFolder, file)), { catalogue });
+    // Loading the programs would mean fetching and building them.
+    const problems = parsed.ok ? [] : parsed.problems.filter(({ code }) => code !== 'not-found');
+    expect(problems).toEqual([]);
+  },
+);
+
+const operation = (f: string, atUs: number, more: object = {}) => ({
+  f,
+  type: 'ok',
+  key: 'a',
+  call: atUs,
+  callUs: atUs,
+  returnUs: atUs + 1,
+  ...more,
+});
+const kill = (host: string, atUs: number) => ({ type: 'kill', host, atUs });
+const failure = (violation: object, trace: object[] = [], history: object[] = []) =>
+  ({ violation: { about: {}, ...violation }, trace, history }) as unknown as Failure;
+
+/** n1 has stored 2 at time 20, and a server returns something else at time 30. */
+function reading(output: number | null, by: string, trace: object[] = [], others: object[] = []): Failure {
+  const operations = [
+    ...(output === null ? [] : [operation('put', 10, { value: output })]),
+    operation('put', 20, { value: 2, answer: { by: 'n1' } }),
+    operation('get', 30, { output, answer: { by } }),
+  ];
+  return failure({ check: 'linearizable', about: { operations } }, trace, [...operations, ...others]);
+}
+
+const rejection = operation('cas', 12, { value: [7, 8], output: false });
+const survivor = [operation('put', 5, { key: 'b', value: 9 }), operation('get', 40, { key: 'b', output: 9 })];
+
+/** Item 4 is left over, and dtm has logged the status of a saga. */
+function halfBooked(status: string, item: number): Failure {
+  const operations = [operation('book', 10, { value: [['s1', 4]] })];
+  const saga = JSON.stringify({ payloads: [JSON.stringify({ item })] });
+  const line = JSON.stringify({ msg: `ChangeGlobalStatus to ${status} ok for ${saga}` });
+  return failure({ check: 'all-or-nothing', about: { operations } }, [{ type: 'log', fields: { line } }]);
+}
+
+/** Clients have acquired a lock at times 10 and 30, and a store has run some commands. */
+function heldTwice(atUs: number, ...commands: string[]): Failure {
+  const operations = [operation('acquire', 10), operation('acquire', 30)];
+  const trace = commands.map((text) => ({
+    type: 'statement',
+    host: 'redis1',
+    atUs,
+    scriptWrites: [{ text }],
+  }));
+  return failure({ cause: { kind: 'two holders' }, about: { operations } }, trace);
+}
+
+const examples: Record<SymptomName, { accepted: Failure[]; rejected: Failure[] }> = {
+  uncompensatedStep: {
+    accepted: [halfBooked('failed', 4)],
+    rejected: [halfBooked('aborting', 4), halfBooked('failed', 44)],
+  },
+  writeMissingAfterRestart: {
+    accepted: [reading(1, 'n2', [kill('n2', 25)]), reading(null, 'n2', [kill('n2', 25)])],
+    rejected: [reading(1, 'n2', [kill('n2', 15), kill('n3', 25), kill('n2', 35)])],
+  },
+  changedRevision: {
+    accepted: [failure({ cause: { name: 'assertion "a write keeps its revision"' } })],
+    rejected: [reading(1, 'n1', [kill('n1', 25)])],
+  },
+  staleReadWithoutKill: {
+    accepted: [reading(1, 'n2', [kill('n2', 15), kill('c1', 25), kill('n2', 35)])],
+    rejected: [reading(1, 'n2', [kill('n2', 25)])],
+  },
+  staleCopyAtAnotherNode: {
+    accepted: [reading(1, 'n2')],
+    rejected: [reading(1, 'n1'), reading(null, 'n2')],
+  },
+  replicaOutOfSync: {
+    accepted: [reading(1, 'n2', [kill('n2', 15)], [rejection])],
+    rejected: [
+      reading(1, 'n2', [kill('n2', 15)]),
+      reading(1, 'n2', [kill('n2', 5), kill('n2', 25)], [rejection]),
+      reading(null, 'n2', [kill('n2', 15)], [rejection]),
+    ],
+  },
+  lostBucket: {
+    accepted: [reading(null, 'n2', [kill('n2', 25)])],
+    rejected: [
+      reading(null, 'n2'),
+      reading(1, 'n2', [kill('n2', 25)]),
+      reading(null, 'n2', [kill('n2', 25)], survivor),
+    ],
+  },
+  lockDeletedByExtension: {
+    accepted: [heldTwice(20, 'PEXPIRE a 2000', 'DEL a')],
+    rejected: [
+      heldTwice(20, 'DEL a'),
+      heldTwice(20, 'PEXPIRE a 2000', 'DEL b'),
+      heldTwice(40, 'PEXPIRE a 2000', 'DEL a'),
+    ],
+  },
+};
+
+test.each(Object.keys(symptoms) as SymptomName[])('%s tells its bug from other failures', (name) => {
+  const { accepted, rejected } = examples[name];
+  expect([...accepted, ...rejected, failure({ check: 'progress' })].filter(symptoms[name])).toEqual(accepted);
+});
+
+test('only a failure with the symptom counts as found', () => {
+  const { violation, ...record } = reading(1, 'n2');
+  const violations = [violation];
+  const finding = { seed: '3', violations, run: { outcome: { violations }, ...record } };
+  const report = (verdict: string, ...findings: object[]) =>
+    ({ sweeps: [{ verdict }], findings }) as unknown as JsonReport;
+  expect(resultOf(report('failed', finding), 'staleReadWithoutKill')).toEqual({ result: 'found', seed: '3' });
+  expect(resultOf(report('failed', finding), 'lostBucket')).toEqual({ result: 'other failure', seed: '3' });
+  expect(resultOf(report('inconclusive'), 'lostBucket')).toEqual({ result: 'inconclusive' });
+});

@@ -1,0 +1,113 @@
+/** Tells each published bug from the other failures of its release. */
+import type { RunRecord, Violation } from '../../../sim/engine/index.ts';
+import { isClient } from '../../../sim/engine/scenario/hosts.ts';
+
+/** A violation, and the record of its run. */
+export interface Failure extends Pick<RunRecord, 'history' | 'trace'> {
+  readonly violation: Violation;
+}
+
+type Operation = Failure['history'][number];
+type Symptom = (failure: Failure) => boolean;
+
+interface StaleRead extends Failure {
+  readonly read: Operation;
+  /** The first write of the violation whose value the read has not returned. */
+  readonly missed: Operation;
+}
+
+/** Undefined unless the operation is a write that may have taken effect. */
+function valueWrittenBy({ f, type, value, output }: Operation): string | undefined {
+  if (f === 'get' || type === 'fail' || output === false) return undefined;
+  return String(f === 'cas' ? (value as unknown[])[1] : value);
+}
+
+const hasSeen = (read: Operation, write: Operation): boolean =>
+  read.f === 'get' && read.key === write.key && String(read.output) === valueWrittenBy(write);
+
+/** The symptom of a read that has missed a write, under a further condition. */
+function staleRead(condition: (stale: StaleRead) => boolean): Symptom {
+  return (failure) => {
+    const { check, about } = failure.violation;
+    const { operations = [] } = about;
+    const read = operations.findLast(({ f }) => f === 'get');
+    if (check !== 'linearizable' || read === undefined) return false;
+    const missed = operations.find((write) => valueWrittenBy(write) !== undefined && !hasSeen(read, write));
+    return missed !== undefined && condition({ read, missed, ...failure });
+  };
+}
+
+/** The events from the call of one operation to the return of another. */
+const between = (trace: Failure['trace'], first: Operation, last: Operation) =>
+  trace.filter(({ atUs }) => first.callUs! <= atUs && atUs <= (last.returnUs ?? last.callUs!));
+
+const serversKilledIn = (events: Failure['trace']): string[] =>
+  events.flatMap((event) => (event.type === 'kill' && !isClient(event.host) ? event.host : []));
+
+/** Whether the read has found nothing, and no later read has seen anything from before the missed write either. */
+function isEverythingGone({ read, missed, history }: StaleRead): boolean {
+  const earlier = history.filter(({ type, call }) => type === 'ok' && call <= missed.call);
+  const later = history.filter(({ call }) => call > read.call);
+  return read.output === null && !later.some((each) => earlier.some((write) => hasSeen(each, write)));
+}
+
+export const symptoms = {
+  /** A step is still booked, although dtm has logged that the rollback of its saga is complete. */
+  uncompensatedStep({ violation: { check, about }, trace }) {
+    if (check !== 'all-or-nothing') return false;
+    const items = (about.operations![0]!.value as [service: string, item: number][]).map(([, item]) => item);
+    const itemsIn = (line: string) => [...line.matchAll(/item\\*":(\d+)/g)].map(([, item]) => item);
+    return trace
+      .flatMap((event) => (event.type === 'log' ? String(event.fields.line) : []))
+      .some((line) => line.includes('ChangeGlobalStatus to failed') && itemsIn(line).join() === items.join());
+  },
+
+  /** A server lacks a write, and has been killed since that write. If the history does not say who has answered, any server counts. */
+  writeMissingAfterRestart: staleRead(({ read, missed, trace }) =>
+    serversKilledIn(between(trace, missed, read)).some((server) => server === (read.answer?.by ?? server)),
+  ),
+
+  /** The client has seen one write under two revisions. */
+  changedRevision: ({ violation }) => violation.cause?.name === 'assertion "a write keeps its revision"',
+
+  /** No server has been killed since the missed write, so none can have lost it. */
+  staleReadWithoutKill: staleRead(
+    ({ read, missed, trace }) => serversKilledIn(between(trace, missed, read)).length === 0,
+  ),
+
+  /** A node still serves the old value after a write at another node. */
+  staleCopyAtAnotherNode: staleRead(
+    ({ read, missed }) => read.output !== null && read.answer?.by !== missed.answer?.by,
+  ),
+
+  /** A compare-and-set is rejected, a server is killed, and a later write is missing from a bucket that still exists. */
+  replicaOutOfSync: staleRead((stale) => {
+    const rejected = stale.history.find(({ f, output }) => f === 'cas' && output === false);
+    if (rejected === undefined || isEverythingGone(stale)) return false;
+    return serversKilledIn(between(stale.trace, rejected, stale.missed)).length > 0;
+  }),
+
+  /** All keys are gone after a kill. */
+  lostBucket: staleRead(
+    (stale) =>
+      isEverythingGone(stale) && serversKilledIn(between(stale.trace, stale.missed, stale.read)).length > 0,
+  ),
+
+  /** A lock has two holders, and a store has extended it and then deleted it between their acquisitions. */
+  lockDeletedByExtension({ violation: { cause, about }, trace }) {
+    if (cause?.kind !== 'two holders') return false;
+    const acquisitions = about.operations!.filter(({ f }) => f === 'acquire');
+    const [first, second] = [acquisitions[0]!, acquisitions.at(-1)!];
+    const extendedAt = new Set<string>();
+    for (const event of between(trace, first, second)) {
+      if (event.type !== 'statement' || event.atUs < first.returnUs!) continue;
+      for (const { text } of event.scriptWrites ?? []) {
+        if (text.startsWith(`PEXPIRE ${first.key} `)) extendedAt.add(event.host);
+        if (text === `DEL ${first.key}` && extendedAt.has(event.host)) return true;
+      }
+    }
+    return false;
+  },
+} satisfies Record<string, Symptom>;
+
+export type SymptomName = keyof typeof symptoms;

@@ -1,0 +1,2 @@
+extends: ./requests.yaml
+nemesis: {}

@@ -1,0 +1,3 @@
+extends: ./requests.yaml
+machines: { n: { count: 1 } }
+nemesis: {}

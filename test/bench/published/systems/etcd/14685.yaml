@@ -1,0 +1,3 @@
+extends: ./members.yaml
+machines: { n: { count: 1 } }
+workload: { type: kv, run: ./defragment.mjs }
