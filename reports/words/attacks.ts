@@ -49,7 +49,8 @@ const studyText = ({
   ]);
 
 function leaderText(leader: string | undefined): string {
-  if (leader === undefined) return 'could not tell who leads';
+  if (leader === undefined)
+    return 'could not tell who leads, so no attack aimed at a leader (give its failover, as in study: { failover: 10s })';
   if (leader === 'none') return 'nobody leads';
   return leader === 'elected' ? 'elects a leader' : `${leader} leads, and nobody takes over`;
 }

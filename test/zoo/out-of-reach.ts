@@ -1,8 +1,6 @@
 /** The known-bad protocols whose bugs the default effort does not find from one line. Their reports name a scenario that does. */
 export const bugsOutOfReach: readonly string[] = [
   'zoo/cache-tells-once',
-  // A clock that steps back stalls it, and that inconclusive run ends the sweep early.
-  'zoo/lease-cache',
   'zoo/no-checksum',
   'zoo/one-copy',
   'zoo/pbft-trusts-one-copy',

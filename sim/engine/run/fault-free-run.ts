@@ -2,7 +2,7 @@
 
 import { faultFreeScenario } from '../scenario/fault-free.ts';
 import type { Scenario } from '../scenario/index.ts';
-import { startIn, withPatientClients } from '../scenario/slow-start.ts';
+import { hasArgument, startIn, withPatientClients } from '../scenario/slow-start.ts';
 import { Timeouts } from '../world/machines/timeouts.ts';
 import type { Run } from './build.ts';
 import type { Timescales } from './settings/timescales.ts';
@@ -46,7 +46,10 @@ export function observeTimescales({ world, recorder, system, scenario, workload 
   world.at(stepUs, look);
   return () => {
     const succeeded = recorder.history().filter(({ type }) => type === 'ok');
-    const latencies = succeeded.map(({ callUs = 0, returnUs }) => (returnUs ?? callUs) - callUs);
+    const latenciesOf = (some: typeof succeeded) =>
+      some
+        .map(({ callUs = 0, returnUs }) => (returnUs ?? callUs) - callUs)
+        .sort((left, right) => left - right);
     const optionsUs = Object.keys(system.options)
       .filter((name) => system.options[name]!.type === 'duration')
       .map((name) => 1000 * Number(scenario.options[name]))
@@ -57,7 +60,8 @@ export function observeTimescales({ world, recorder, system, scenario, workload 
       callTimeoutsUs: calls.all,
       leasesUs: leases.all,
       optionsUs,
-      operationUs: latencies.sort((left, right) => left - right)[latencies.length >> 1] ?? 0,
+      operationUs: latenciesOf(succeeded)[succeeded.length >> 1] ?? 0,
+      writeUs: latenciesOf(succeeded.filter(workload.isWrite ?? hasArgument))[0],
       startEvents,
       operationEvents: (world.loop.event - startEvents) / Math.max(succeeded.length, operationsMin),
       start: start() ?? startIn(succeeded, () => true),

@@ -58,6 +58,8 @@ export function variedSettings(
     ...(swarm === false && Object.fromEntries(swarmPaths.map((path) => [path, true]))),
     spares:
       isGiven('spares') || scenario.spares !== undefined || isGiven('nemesis.faults') || swarm === false,
+    // Attacks may stall a disk whose speed is open, which is a further kind of fault.
+    'disk.write': isGiven('disk.write') || isGiven('disk.sync') || isGiven('nemesis.faults'),
     recovery: isGiven('recovery') || isBoundGiven,
     duration: isLengthFixed,
     core: isGiven('core') || isLengthFixed || scenario.faults.length > 0,
@@ -137,6 +139,7 @@ export function drawableSettings(scenario: Scenario, catalogue: Catalogue): stri
     ...swarmPaths,
     // Only strategies give values to the rest.
     'nemesis.targets',
+    ...(mayBeSlow && isClusterOfPrograms(scenario) ? ['disk.write'] : []),
     ...(clients.members !== undefined && mayGrow && mayBeSlow && !namesMachines(scenario) ? ['spares'] : []),
     ...(allowsClocks('offset') ? ['clocks.skew'] : []),
     ...(allowsClocks('drift') ? ['clocks.drift'] : []),

@@ -135,11 +135,13 @@ export function* batchesOf(
   }
 }
 
-/** Whether a sweep has passed so far. A coverage point that has not been reached is a reason to search on, not to stop. */
+/** Whether a sweep has passed so far. A coverage point that has not been reached, or a few undecided runs, are a reason to search on, not to stop. */
 function maySearchOn(searched: Searchable, outcomes: readonly Outcome[]): boolean {
   const { verdict, reasons } = judgeSweep(searched, outcomes, { areTolerated: true });
+  if (verdict !== 'inconclusive') return verdict === 'passed';
+  const undecided = outcomes.filter((outcome) => outcome.verdict === 'inconclusive').length;
   return (
-    verdict === 'passed' || (verdict === 'inconclusive' && reasons.every(({ type }) => type === 'never-true'))
+    reasons.every(({ type }) => type === 'never-true') || (undecided > 0 && 4 * undecided < outcomes.length)
   );
 }
 

@@ -22,7 +22,8 @@ export const isFinalFault = (label = ''): boolean =>
   [restartLabel, failoverLabel, stepBackLabel].some((final) => label.startsWith(final));
 
 /** Servers are cut off until the reads are done, but no longer than this: the others may be unable to take over. */
-const cutOffUsOf = ({ study }: Scenario): number => Math.max(3_000_000, 3 * (study?.failoverUs ?? 0));
+const cutOffUsOf = (scenario: Scenario): number =>
+  Math.max(3_000_000, withinOutage(3 * (scenario.study?.failoverUs ?? 0), scenario));
 /** The time that servers get to rejoin before others are cut off. */
 const rejoinUs = 200_000;
 

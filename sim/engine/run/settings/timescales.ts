@@ -18,6 +18,8 @@ export interface Timescales {
   readonly optionsUs: readonly number[];
   /** The median latency of an operation, which is a few round trips. */
   readonly operationUs: number;
+  /** The latency of the quickest write. Absent if none has succeeded. */
+  readonly writeUs?: number | undefined;
   /** The number of events until the first operation succeeded, and for each further one. */
   readonly startEvents: number;
   readonly operationEvents: number;

@@ -59,7 +59,7 @@ function commonContentOf([first = [], ...others]: DisturbedWrite['usual']): stri
 
 /**
  * Whether the replicas of a table, key or file may disagree about a write. No read may trust a single one of them. An acknowledged write
- * must be on a majority, since a read that meets no fault could find even a single copy. The caller must still compare what the reads
+ * must be on a majority that every read meets, since a read that meets no fault could find even a single copy. The caller must still compare what the reads
  * return, and the contents of the copies that exist.
  */
 export function mayDisagree(
@@ -78,5 +78,6 @@ export function mayDisagree(
   const written = replicas.filter(
     (machine) => actual.filter(isOn(machine)).length === expected.filter(isOn(machine)).length,
   ).length;
-  return written < replicas.length && written > (isAcknowledged ? replicas.length / 2 : 0);
+  const unasked = replicas.length - Math.min(...asked.filter((count) => count > 0));
+  return written < replicas.length && written > (isAcknowledged ? Math.max(replicas.length / 2, unasked) : 0);
 }

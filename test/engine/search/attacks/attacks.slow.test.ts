@@ -33,7 +33,8 @@ const elected = await store();
 describe('the study', () => {
   test('measures a failover that is counted in ticks, whatever the seed is', async () => {
     const study = await elected.study();
-    expect(study.leader).toBe('elected');
+    // Heartbeats are no timeouts.
+    expect(study).toMatchObject({ leader: 'elected', timeoutsUs: [] });
     expect(study.failoverUs).toBeGreaterThan(2_000_000);
     expect(study.failoverUs).toBeLessThan(3_600_000);
     expect(await elected.study('7+events')).toEqual(study);
@@ -123,20 +124,33 @@ describe('attacks', () => {
     ]);
   });
 
-  test('find the stale read of a deposed leader, with only the faults that the scenario allows', async () => {
-    const { run } = await store({ nemesis: { faults: ['partition'] }, checks: ['linearizable'] });
+  test.each([
+    { faults: ['partition'] },
+    { faults: ['partition'], targets: ['leader'] },
+    { faults: [{ kind: 'partition', variants: ['halves'] }] },
+  ])('find the stale read of a deposed leader with nothing but %j', async (nemesis) => {
+    const { run } = await store({ nemesis, checks: ['linearizable'] });
     const { violations, faults } = await run('1+attacks');
     expect([violations[0]?.check, Object.keys(faults)]).toEqual(['linearizable', ['partition']]);
   });
 
-  test('keep to an assumed bound on outages, and then claim no failover', async () => {
+  test('leave a seed to other faults if none of them suits', async () => {
+    const { run } = await store({ nemesis: { faults: ['pause'] } }, 'none');
+    expect((await run('1+attacks')).faults.pause).toBeGreaterThan(0);
+  });
+
+  test('keep to the listed kinds and to a bound on outages, and then claim no failover', async () => {
     const { run } = await store({
       assumes: { maxOutage: '500ms' },
       study: { failover: '3s' },
-      ...withoutCrashes,
+      nemesis: { faults: ['partition', 'packet', 'kill', 'pause', 'clock'] },
     });
-    const { attacks, record } = await run('1+attacks');
-    expect(attacks).toMatchObject({ failovers: 0, effective: { 'isolated leader': 0 } });
+    const { attacks, record, faults } = await run('1+attacks');
+    expect(attacks).toMatchObject({
+      failovers: 0,
+      effective: { 'isolated leader': 0, 'restarted replica leads': 0 },
+    });
+    expect(faults.disk).toBeUndefined();
     expect(Math.max(...record!.faults.map(({ forUs }) => forUs!))).toBe(500_000);
   });
 

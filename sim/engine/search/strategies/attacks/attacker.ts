@@ -8,7 +8,7 @@ import type { Study } from '../../../scenario/study.ts';
 import type { Nemesis } from '../../../world/faults/nemesis.ts';
 import type { Machine } from '../../../world/machines/machine.ts';
 import type { FaultKind, Storage } from '../../../world/spec.ts';
-import { type Call, DirectedClients } from './clients.ts';
+import { type DirectedCall, DirectedClients } from './clients.ts';
 import { AttackFaults, isInForce, type Strike } from './faults.ts';
 import type { Waiting } from './waits.ts';
 
@@ -32,12 +32,12 @@ export interface Message {
 }
 
 /** The time scale of the attacks on a system: a failover, or a guess if there is none. A few operations always fit into it. */
-export const unitUsOf = ({ study, operationUs }: Timescales): number =>
-  Math.max(study?.failoverUs ?? 500_000, 4 * operationUs);
+export const unitUsOf = ({ study, operationUs, writeUs = 0 }: Timescales): number =>
+  Math.max(study?.failoverUs ?? Math.max(500_000, 4 * writeUs), 4 * operationUs);
 
 /** How many units of time the system gets to serve a client. */
 const patience = 5;
-/** No wait takes more events than this, in case a fault makes the servers spin. */
+/** No wait for an answer takes more events than this, in case a fault makes the servers spin. */
 const waitEventsMax = 6000;
 /** A system gets this long to start. */
 const startUsMax = 80_000_000;
@@ -97,7 +97,6 @@ export class Attacker {
     const hasBegun = () => !run.faults.areHeld && clients.free + run.pacing.busy.length > 0;
     yield { us: startUsMax, until: () => hasBegun() || isTimeUp() };
     yield { us: patience * this.unitUs + startUs, until: () => clients.free > 0 };
-    run.pacing.hasNeverWaited = clients.free === 0;
     if (clients.free === 0) return false;
     if (!(yield* clients.askUntilServed('write', replicas, Math.max(startUs, this.unitUs) / 4, isTimeUp)))
       return false;
@@ -141,7 +140,7 @@ export class Attacker {
     const { world, attacks } = this.run;
     if (strike === undefined || !(yield* this.serve(access, this.besides(leader)))) return false;
     // If they are much quicker than a failover, the guess at the leader was wrong, or they do not need one for this.
-    const isReplaced = isInForce(strike) && world.nowUs - strike.line.atUs > this.unitUs / 8;
+    const isReplaced = isInForce(strike) && world.nowUs - strike.line.atUs > this.unitUs / 4;
     if (isReplaced) attacks.failovers += 1;
     return isReplaced;
   }
@@ -159,7 +158,7 @@ export class Attacker {
    * Waits until servers have sent each other so many messages during a call. Returns the last, which is still on its way.
    * @param kind of two servers, the one that speaks first is taken to send the requests
    */
-  *awaitMessage(call: Call, count: number, kind: 'request' | 'any'): Waiting<Message | undefined> {
+  *awaitMessage(call: DirectedCall, count: number, kind: 'request' | 'any'): Waiting<Message | undefined> {
     const { observers, serverMachines } = this.run.world;
     const messages: Message[] = [];
     const unsubscribe = observers.subscribe({

@@ -4,7 +4,7 @@ import { isInForce } from './faults.ts';
 import type { Waiting } from './waits.ts';
 
 /** A deadline that is only compared with a clock cannot be measured. So a silence goes on for this long, if that takes few events. */
-export const cheapSilence = { us: 150_000_000, events: 1000 };
+export const cheapSilence = { us: 75_000_000, events: 1000 };
 
 const stepsMax = 16;
 
@@ -23,7 +23,7 @@ function* awaitStep(attacker: Attacker, kind: 'request' | 'any'): Waiting<Messag
 
 /** A server gets a request, but its caller hears nothing until it has given up. The request may still take effect, early or late. */
 export const unansweredCall: Attack = {
-  name: 'silence until callers give up',
+  name: 'long silence',
   needs: ['pause'],
   suits: hasSteps,
   *play(attacker) {
@@ -32,7 +32,8 @@ export const unansweredCall: Attack = {
     if (step === undefined) return false;
     const silence = (random.below(2) === 0 && faults.block(step.to, step.from)) || faults.pause(step.to);
     if (silence === undefined) return false;
-    yield { us: 1.25 * (study.timeoutsUs?.at(-1) ?? unitUs) };
+    const us = 1.25 * (study.timeoutsUs?.at(-1) ?? unitUs);
+    yield { us, until: attacker.deadline(us) };
     const hasLasted = isInForce(silence);
     if (hasLasted && random.below(3) > 0)
       yield { us: cheapSilence.us, until: attacker.deadline(cheapSilence.us, cheapSilence.events) };
@@ -44,7 +45,7 @@ export const unansweredCall: Attack = {
 
 /** A coordinator or a participant loses power right after it has told another one something. */
 export const crashBetweenSteps: Attack = {
-  name: 'crash between two steps',
+  name: 'crash after a message',
   needs: ['kill'],
   suits: hasSteps,
   *play(attacker) {

@@ -6,8 +6,10 @@ import type { Machine } from '../../../world/machines/machine.ts';
 import type { Waiting } from './waits.ts';
 
 /** What one client was asked to do. In some workloads, that takes several operations. */
-export interface Call {
+export interface DirectedCall {
   readonly access: ReadOrWrite;
+  /** The indices of the machines to which the client has sent something. Calling a function takes no message. */
+  readonly contacted: number[];
   isOver: boolean;
   /** Whether it has succeeded. A write has only if it has changed something. */
   isServed: boolean;
@@ -19,7 +21,7 @@ const pausesPerWait = 6;
 export class DirectedClients {
   readonly #run: RunContext;
   readonly #random: RandomStream;
-  readonly #open = new Map<PacedGenerator, Call>();
+  readonly #open = new Map<PacedGenerator, DirectedCall>();
   /** By the index of each client: that of the server which has last sent it something. */
   readonly #lastServers: number[] = [];
 
@@ -38,6 +40,9 @@ export class DirectedClients {
     world.observers.subscribe({
       arrival: ({ from, to }) => {
         this.#lastServers[to] = from;
+      },
+      departure: ({ from, to }) => {
+        for (const [{ client }, call] of this.#open) if (client.index === from) call.contacted.push(to);
       },
       turn: () => {
         for (const [generator, call] of this.#open) {
@@ -58,13 +63,22 @@ export class DirectedClients {
   }
 
   /** A client may choose its servers itself, so this prefers one that has last used the server. If none is free, the call fails at once. */
-  ask(access: ReadOrWrite, server: Machine): Call {
+  ask(access: ReadOrWrite, server: Machine): DirectedCall {
     const free = this.#random.shuffled(this.#run.pacing.waiting);
     const generator = free.find(({ client }) => this.#lastServers[client.index] === server.index) ?? free[0];
-    const call = { access, isOver: generator === undefined, isServed: false };
+    const call = { access, contacted: [], isOver: generator === undefined, isServed: false };
     if (generator !== undefined) this.#open.set(generator, call);
     generator?.release(access, server.id);
     return call;
+  }
+
+  /** Waits for up to `us` for a free client, and as long for its answer. Returns whether the server was really asked. */
+  *askOne(access: ReadOrWrite, server: Machine, us: number): Waiting<boolean> {
+    yield { us, until: () => this.free > 0 };
+    if (this.free === 0) return false;
+    const call = this.ask(access, server);
+    yield { us, until: () => call.isOver };
+    return call.contacted.length === 0 || call.contacted.includes(server.index);
   }
 
   /** Asks all of the servers at once, and waits for up to `us`. Returns how many have served their client. */
@@ -86,7 +100,7 @@ export class DirectedClients {
   ): Waiting<boolean> {
     const { world } = this.#run;
     const fromUs = world.nowUs;
-    const calls: Call[] = [];
+    const calls: DirectedCall[] = [];
     const isServed = () => calls.some((call) => call.isServed);
     while (!isServed() && !isTimeUp()) {
       const us = Math.max(pauseUsMin, (world.nowUs - fromUs) / pausesPerWait);

@@ -24,6 +24,7 @@ export const powerFailure: Attack = {
     for (const victim of victims) faults.slowDisk(victim, unitUs / 32, unitUs);
     if (!(yield* attacker.write(1))) return false;
     faults.endAll();
+    // None of them has booted before the last one has crashed, so this is as harsh as the strategy `crashes`.
     let hasCrashed = false;
     for (const victim of victims) if (yield* attacker.restart(victim, 'lose-all')) hasCrashed = true;
     // The leader would repair the others.
@@ -101,7 +102,7 @@ function* holdRead(attacker: Attacker, step: number): Waiting<boolean> {
   const loss = faults.block(message.from, message.to);
   yield { us: unitUs / 16 };
   faults.end(loss);
-  const isHeld = (yield* attacker.write(1)) && !read.isOver;
+  const isHeld = (yield* attacker.write(1)) && !read.isOver && loss?.tookEffect() === true;
   yield { us: unitUs, until: () => read.isOver };
   yield* attacker.readEverywhere();
   return isHeld;

@@ -25,12 +25,16 @@ export class AttackFaults {
 
   /** Cuts a server off from the others. Clients still reach it. */
   isolate(server: Machine): Strike {
-    return this.#start(server, { kind: 'partition', shape: 'isolate', targets: [server.id] });
+    const { id } = server;
+    const groups = [[id], this.#run.world.servers.filter((other) => other !== id)];
+    return this.#nemesis.permissions.allows('partition', 'isolate')
+      ? this.#start(server, { kind: 'partition', shape: 'isolate', targets: [id] })
+      : this.#start(server, { kind: 'partition', shape: 'groups', groups });
   }
 
   /** Drops what one server sends to another. */
   block(from: Machine, to: Machine): Strike {
-    if (!this.#nemesis.permissions.mayStrike(to)) return undefined;
+    if (!this.#mayStrike(to)) return undefined;
     return this.#start(from, { kind: 'partition', shape: 'one-way', from: [from.id], to: [to.id] });
   }
 
@@ -69,10 +73,19 @@ export class AttackFaults {
     for (const started of this.#started) this.end(started);
   }
 
+  #mayStrike(server: Machine): boolean {
+    const { permissions, spec } = this.#nemesis;
+    const { faults, world } = this.#run;
+    return (
+      permissions.mayStrike(server) ||
+      (spec.targets.includes('leader') && faults.leader.among(world.serverMachines) === server)
+    );
+  }
+
   #start(server: Machine, fault: Fault, lastsUs = Number.POSITIVE_INFINITY): Strike {
     const { permissions } = this.#nemesis;
-    const variant = fault.kind === 'partition' ? fault.shape : undefined;
-    if (!permissions.allows(fault.kind, variant) || !permissions.mayStrike(server)) return undefined;
+    const variant = fault.kind === 'partition' ? fault.shape.replace('groups', 'halves') : undefined;
+    if (!permissions.allows(fault.kind, variant) || !this.#mayStrike(server)) return undefined;
     const started = this.#nemesis.begin({ ...this.#nemesis.draftOf(fault.kind)!, fault, lastsUs });
     if (started !== undefined) this.#started.push(started);
     return started;

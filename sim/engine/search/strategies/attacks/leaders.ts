@@ -1,6 +1,7 @@
 /** Attacks on stores and logs whose replicas elect a leader. Most of them recur in Kingsbury's Jepsen analyses. */
 import type { Machine } from '../../../world/machines/machine.ts';
 import type { Attack, Attacker } from './attacker.ts';
+import type { Strike } from './faults.ts';
 import type { Waiting } from './waits.ts';
 
 const electsLeader = ({ study, replicas }: Attacker): boolean =>
@@ -10,6 +11,13 @@ const electsLeader = ({ study, replicas }: Attacker): boolean =>
 function strandWrites({ clients, random }: Attacker, leader: Machine): void {
   for (let left = random.pick([0, 1, 2, 4]); left > 0 && clients.free > 3; left -= 1)
     clients.ask('write', leader);
+}
+
+/** Waits for a failover with reads, which repair nothing. If followers answer those by themselves, it takes a write. */
+function* awaitFirstAnswer(attacker: Attacker, leader: Machine, strike: Strike): Waiting<boolean> {
+  return (
+    (yield* attacker.awaitFailover(leader, strike, 'read')) || (yield* attacker.awaitFailover(leader, strike))
+  );
 }
 
 /** A leader that has been replaced must neither answer reads, nor keep the writes that it has taken meanwhile. */
@@ -22,8 +30,9 @@ export const isolatedLeader: Attack = {
     const cut = attacker.faults.isolate(leader);
     strandWrites(attacker, leader);
     const isReplaced = yield* attacker.awaitFailover(leader, cut);
+    const isRead = yield* attacker.clients.askOne('read', leader, attacker.unitUs / 4);
     yield* attacker.readEverywhere();
-    return isReplaced;
+    return isReplaced && isRead;
   },
 };
 
@@ -47,14 +56,14 @@ export const pausedLeader: Attack = {
     faults.end(delay);
     const isReplaced = yield* attacker.awaitFailover(leader, pause);
     faults.end(pause);
-    yield* clients.askEach('read', [leader], unitUs / 32);
+    const isRead = yield* clients.askOne('read', leader, unitUs / 32);
     faults.end(links[0]);
     yield* sleepUntilHeard(attacker, leader, followers[0]!);
     for (const link of links) {
       faults.end(link);
-      yield* clients.askEach('read', [leader], link === links[0] ? unitUs : unitUs / 4);
+      yield* clients.askOne('read', leader, link === links[0] ? unitUs : unitUs / 4);
     }
-    return isReplaced;
+    return isReplaced && isRead;
   },
 };
 
@@ -100,10 +109,8 @@ export const quickFailovers: Attack = {
       const cut = faults.isolate(leader);
       strandWrites(attacker, leader);
       const others = attacker.besides(leader);
-      let isReplaced = yield* attacker.awaitFailover(leader, cut, 'read');
-      if (!isReplaced) isReplaced = yield* attacker.awaitFailover(leader, cut);
-      else if (random.below(3) > 0) yield* attacker.serve('write', others);
-      if (!isReplaced) break;
+      if (!(yield* awaitFirstAnswer(attacker, leader, cut))) break;
+      if (random.below(3) > 0) yield* attacker.serve('write', others);
       failovers += 1;
       leader = attacker.leader(others);
     }
@@ -133,9 +140,9 @@ export const promotedReplica: Attack = {
       yield* attacker.write(1, [leader]);
       const silence = faults.silence(leader);
       faults.end(cut);
-      yield* attacker.awaitFailover(leader, silence, 'read');
+      if (!(yield* awaitFirstAnswer(attacker, leader, silence))) return false;
       yield* attacker.readEverywhere();
-      if (attacker.leader(attacker.besides(leader)) === replica) return true;
+      if (attacker.run.faults.leader.among(attacker.besides(leader)) === replica) return true;
     }
     return false;
   },

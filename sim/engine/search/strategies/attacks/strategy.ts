@@ -3,13 +3,12 @@ import { createSetting, replacing } from '../../../run/settings/chosen.ts';
 import { stopAfter } from '../../../run/settings/slow.ts';
 import type { Strategy } from '../../../run/strategy.ts';
 import { isClusterOfPrograms } from '../../../scenario/cluster.ts';
-import { hasDefaultKinds } from '../../../scenario/faults/nemesis.ts';
 import { formatDuration, rounded } from '../../../scenario/notation/units.ts';
 import { isOpen } from '../../../scenario/open.ts';
 import type { Scenario } from '../../../scenario/scenario.ts';
 import type { Nemesis } from '../../../world/faults/nemesis.ts';
 import { allowsFault } from '../../../world/faults/permissions.ts';
-import { steps } from '../steps/steps.ts';
+import { mayGoOn, steps } from '../steps/steps.ts';
 import { stoppingKinds } from '../stops.ts';
 import { Attacker, unitUsOf } from './attacker.ts';
 import { cheapSilence } from './calls.ts';
@@ -21,7 +20,7 @@ const clients = 10;
 /** No round begins once a run has had as many events as so many operations take, or at least so many. */
 const length = { operations: 400, eventsMin: 5000 };
 /** The most rounds of each entry of the table, and the most units of time of a run. */
-const [passesMax, unitsMax] = [2, 200];
+const [passesMax, unitsMax] = [2, 100];
 
 export const attacks: Strategy = {
   name: 'attacks',
@@ -30,6 +29,7 @@ export const attacks: Strategy = {
   appliesTo: (subject) =>
     isClusterOfPrograms(subject) &&
     steps.appliesTo(subject) &&
+    mayGoOn(subject) &&
     stoppingKinds.some((kind) => allowsFault(subject.nemesis!, kind)),
   contention: [1, 1],
   // It waits for the first write by itself.
@@ -41,7 +41,7 @@ export const attacks: Strategy = {
     const { study, startEvents, operationEvents } = timescales;
     const random = choices.stream('draw attacks');
     const silenceUs = Math.max(cheapSilence.us, ...(study.timeoutsUs ?? []));
-    const durationUs = (study.startUs ?? 0) + unitsMax * unitUsOf(timescales) + 2 * passesMax * silenceUs;
+    const durationUs = (study.startUs ?? 0) + unitsMax * unitUsOf(timescales) + passesMax * silenceUs;
     const shortRunEvents = rounded(
       startEvents + Math.max(length.eventsMin, length.operations * operationEvents),
     );
@@ -74,10 +74,10 @@ export const attacks: Strategy = {
   },
 };
 
-/** Every correct system survives a slow disk, unless the scenario has narrowed the faults, or assumes how fast disks are. */
+/** Every correct system survives a slow disk, unless the scenario lists its kinds of faults, or says how fast disks are. */
 function withSlowDisks(given: Scenario) {
   const nemesis = given.nemesis!;
-  if (!hasDefaultKinds(nemesis) || allowsFault(nemesis, 'disk') || !isOpen(given, 'disk.sync')) return [];
+  if (!isOpen(given, 'disk.write')) return [];
   const faults = [...nemesis.faults, { kind: 'disk', weight: 0 } as const];
   return [
     createSetting(
@@ -89,10 +89,12 @@ function withSlowDisks(given: Scenario) {
 }
 
 function* attack(attacker: Attacker, nemesis: Nemesis): Waiting {
-  const { phases, world } = attacker.run;
+  const { phases, world, faults } = attacker.run;
   if (yield* attacker.awaitStart()) yield* playRounds(attacker, nemesis);
   phases.safetyEndUsMin = 0;
-  phases.endSafetyAt(world.nowUs + 2);
+  if (faults.started.length > 0) phases.endSafetyAt(world.nowUs + 2);
+  // No attack suits this scenario, but the seed must not go without faults.
+  else steps.install(attacker.run);
 }
 
 function* playRounds(attacker: Attacker, { permissions }: Nemesis): Waiting {

@@ -23,11 +23,15 @@ import { follow, type Waiting } from './waits.ts';
 
 /** The longest silence of a server, and the most events that it may take. */
 const silenceMax = { us: 65_000_000, events: 3000 };
+/** The same for the wait for a failover. */
+const stallMax = { us: 45_000_000, events: 12_000 };
+/** For how long an idle system is watched, to tell its heartbeats from its retries. */
+const idleMax = { us: 12_000_000, events: 500 };
 /** A server leads if its loss holds writes up for so many times as long as that of another one. */
 const stallFactor = 4;
 /** How many kinds of servers are silenced at most. */
 const groupsMax = 3;
-/** Only the longest waits are kept. The shorter ones are mostly the pauses between heartbeats. */
+/** Only the longest waits are kept. A fault that outlasts them outlasts the others, too. */
 const timeoutsMax = 2;
 /** Clients wait at least this long for an answer before they ask another server. */
 const pauseUsMin = 10_000;
@@ -37,7 +41,7 @@ const isStudied = (scenario: Scenario): boolean =>
   isClusterOfPrograms(scenario) && isOpen(scenario, 'nemesis.lasts') && scenario.workload.type !== 'mutex';
 
 export const studySystem: StudyProcedure = async (scenario, timescales, runAside) => {
-  const { start, operationUs } = timescales;
+  const { start, operationUs, writeUs = 0 } = timescales;
   if (!isStudied(scenario) || start === undefined) return scenario.study;
   const known = { startUs: rounded(start.expectedUs), ...scenario.study };
   const perform = (patienceUs: number, experiment: (attacker: Attacker) => Waiting) =>
@@ -46,13 +50,15 @@ export const studySystem: StudyProcedure = async (scenario, timescales, runAside
   let leadership: Study = {};
   const pauseUs = Math.max(pauseUsMin, 2 * operationUs);
   if ((known.leader ?? 'elected') === 'elected' && known.failoverUs === undefined)
-    await perform(32 * pauseUs, function* (attacker) {
-      leadership = yield* findLeadership(attacker, pauseUs);
+    await perform(Math.max(32 * pauseUs, 4 * writeUs), function* (attacker) {
+      leadership = yield* findLeadership(attacker);
     });
 
   const timeouts = new Timeouts();
   if (known.timeoutsUs === undefined)
-    await perform(2 * silenceMax.us, (attacker) => findTimeouts(attacker, timeouts, 4 * pauseUs));
+    await perform(2 * silenceMax.us, (attacker) =>
+      findTimeouts(attacker, timeouts, Math.max(4 * pauseUs, 2 * writeUs)),
+    );
   return { ...leadership, timeoutsUs: distinctBy(timeouts.all.map(rounded)).slice(-timeoutsMax), ...known };
 };
 
@@ -83,9 +89,15 @@ function seedFor(experiment: (attacker: Attacker) => Waiting, timescales: Timesc
 }
 
 /** Silences a replica that seems to follow, and then the one that seems to lead. The result is empty if that has shown nothing. */
-function* findLeadership(attacker: Attacker, pauseUs: number): Waiting<Study> {
+function* findLeadership(attacker: Attacker): Waiting<Study> {
   const { run, replicas } = attacker;
-  yield* attacker.write(4);
+  // As long as the quickest of a few writes. The others may still suffer from the start.
+  let pauseUs = Infinity;
+  for (let left = 4; left > 0; left -= 1) {
+    const fromUs = run.world.nowUs;
+    if (!(yield* attacker.write(1))) return {};
+    pauseUs = Math.max(pauseUsMin, Math.min(pauseUs, run.world.nowUs - fromUs));
+  }
   if (run.faults.leader.among(replicas) === undefined) return { leader: 'none' };
   const usualUs = yield* stallWithout(attacker, attacker.besides(attacker.leader())[0]!, pauseUs);
   if (usualUs === undefined) return {};
@@ -99,7 +111,8 @@ function* findLeadership(attacker: Attacker, pauseUs: number): Waiting<Study> {
     const leader = attacker.leader();
     const us = yield* stallWithout(attacker, leader, pauseUs);
     if (us === Infinity && stallsUs.length === 0) return { leader: leader.id };
-    if (us !== undefined && us < Infinity) stallsUs.push(us);
+    if (us === undefined || us === Infinity) break;
+    stallsUs.push(us);
   }
   if (stallsUs.length === 0) return {};
   const failoversUs = stallsUs.filter((us) => us > stallFactor * Math.max(usualUs, pauseUs));
@@ -108,11 +121,11 @@ function* findLeadership(attacker: Attacker, pauseUs: number): Waiting<Study> {
     : { leader: 'elected', failoverUs: rounded(Math.max(...failoversUs)) };
 }
 
-/** How long the others take to accept a write while a server is silent. Undefined if the scenario allows no such silence. */
+/** How long the others take to accept a write while a server is silent. Undefined if the scenario or the limit on events keeps that unknown. */
 function* stallWithout(attacker: Attacker, server: Machine, pauseUs: number): Waiting<number | undefined> {
   const silence = attacker.faults.silence(server);
   if (silence === undefined) return undefined;
-  const isTimeUp = attacker.deadline(silenceMax.us);
+  const isTimeUp = attacker.deadline(stallMax.us, stallMax.events);
   const isServed = yield* attacker.clients.askUntilServed(
     'write',
     attacker.besides(server),
@@ -120,7 +133,8 @@ function* stallWithout(attacker: Attacker, server: Machine, pauseUs: number): Wa
     isTimeUp,
   );
   if (!isInForce(silence)) return undefined;
-  return isServed ? attacker.run.world.nowUs - silence.line.atUs : Infinity;
+  const us = attacker.run.world.nowUs - silence.line.atUs;
+  return isServed ? us : us < stallMax.us ? undefined : Infinity;
 }
 
 /**
@@ -131,30 +145,42 @@ function* stallWithout(attacker: Attacker, server: Machine, pauseUs: number): Wa
 function* findTimeouts(attacker: Attacker, timeouts: Timeouts, usMin: number): Waiting {
   const { clients, faults, replicas } = attacker;
   const { world } = attacker.run;
-  const note = (sinceUs = world.nowUs) =>
-    world.nowUs - sinceUs >= usMin && timeouts.note(world.nowUs - sinceUs);
-  if (world.serverMachines.length < 2 || !(yield* attacker.write(2))) return;
-  for (const silent of distinctBy([attacker.leader(), ...world.serverMachines], ({ group }) => group).slice(
-    0,
-    groupsMax,
-  )) {
+  if (!(yield* attacker.write(2)) || !attacker.haveServersTalked) return;
+  const kinds = distinctBy([attacker.leader(), ...world.serverMachines], ({ group }) => group);
+  for (const silent of kinds.slice(0, groupsMax)) {
+    const usualGaps = new Timeouts();
+    yield* watchGaps(attacker, silent, idleMax, (us) => usualGaps.note(us));
+    const note = (us: number) =>
+      us >= Math.max(usMin, 1.5 * (usualGaps.all.at(-1) ?? 0)) && timeouts.note(us);
     const silence = faults.pause(silent) ?? faults.silence(silent);
     if (silence === undefined) continue;
-    const fromUs = world.nowUs;
-    /** When each server has last sent it something. */
-    const lastUs = new Map<number, number>();
+    const noteIfSilent = (us: number) => void (isInForce(silence) && note(us));
     const unsubscribe = world.observers.subscribe({
-      transit(stage, _, from, to) {
-        if (stage !== 'sent' || to !== silent.index || from >= world.serverMachines.length) return;
-        note(lastUs.get(from));
-        lastUs.set(from, world.nowUs);
-      },
-      operation: (_, stage) => void (stage !== 'invoke' && note(fromUs)),
+      operation: (_, stage) => void (stage !== 'invoke' && noteIfSilent(world.nowUs - silence.line.atUs)),
     });
     clients.ask('write', attacker.besides(silent)[0] ?? replicas[0]!);
-    const isTimeUp = attacker.deadline(silenceMax.us, silenceMax.events);
-    yield { us: silenceMax.us, until: () => isTimeUp() || !isInForce(silence) };
+    yield* watchGaps(attacker, silent, silenceMax, noteIfSilent);
     unsubscribe();
     yield* attacker.heal(1);
   }
+}
+
+/** Whenever a server sends something to the target, calls `onGap` with the time since it last did. */
+function* watchGaps(
+  attacker: Attacker,
+  target: Machine,
+  { us, events }: typeof idleMax,
+  onGap: (us: number) => void,
+): Waiting {
+  const { world } = attacker.run;
+  const lastUs = new Map<number, number>();
+  const unsubscribe = world.observers.subscribe({
+    transit(stage, _, from, to) {
+      if (stage !== 'sent' || to !== target.index || from >= world.serverMachines.length) return;
+      if (lastUs.has(from)) onGap(world.nowUs - lastUs.get(from)!);
+      lastUs.set(from, world.nowUs);
+    },
+  });
+  yield { us, until: attacker.deadline(us, events) };
+  unsubscribe();
 }

@@ -2,7 +2,7 @@
 import { createSetting } from '../../../run/settings/chosen.ts';
 import { stopAfter } from '../../../run/settings/slow.ts';
 import { weightedTimeouts } from '../../../run/settings/timescales.ts';
-import type { RunContext, Strategy } from '../../../run/strategy.ts';
+import type { RunContext, SearchSubject, Strategy } from '../../../run/strategy.ts';
 import { writesOption } from '../../../scenario/catalogue/key-writes.ts';
 import { isCluster, isClusterOfPrograms } from '../../../scenario/cluster.ts';
 import { formatDuration, rounded } from '../../../scenario/notation/units.ts';
@@ -17,6 +17,10 @@ import { Moments } from './moments.ts';
 
 /** The safety phase ends after so many timeouts or events, even if steps are left. */
 const [timeoutsMax, eventsMax] = [400, { protocols: 12_000, programs: 4000 }];
+
+/** Whether the clients can keep working for as long as a seed wants. */
+export const mayGoOn = (subject: SearchSubject): boolean =>
+  subject.workload?.options.stopAfter === undefined || isOpen(subject, 'workload.stopAfter');
 
 export const steps: Strategy = {
   name: 'steps',
@@ -41,8 +45,7 @@ export const steps: Strategy = {
     } as const;
     // The default has a bound, which would end a cut before a slow system has reacted to it.
     const lasts = { dist: 'exponential', meanUs: timeoutUs } as const;
-    const mayLast = !('stopAfter' in given.workload.options) || isOpen(given, 'workload.stopAfter');
-    const durationUs = Math.max(given.durationUs, mayLast ? timeoutsMax * timeoutUs : 0);
+    const durationUs = Math.max(given.durationUs, mayGoOn(given) ? timeoutsMax * timeoutUs : 0);
     const shortRunEvents =
       timescales.startEvents + eventsMax[isClusterOfPrograms(given) ? 'programs' : 'protocols'];
     const [clients, keys] = [random.pick([3, 3, 4]), random.pick([1, 1, 2])];

@@ -1,4 +1,4 @@
-# Without power failures, which lose writes in this release for another reason.
+# Only kills. A power failure loses writes in this release, and reads are not promised to be fresh during a change of leader.
 extends: ./cluster.yaml
-nemesis: { storage: [keep] }
+nemesis: { faults: [kill], storage: [keep] }
 workload: { run: ./without-cas.mjs }
