@@ -115,6 +115,16 @@ describe('an effort', () => {
     expect(batches(plan, () => outcome(0, { events: 20_000 }))).toEqual([plan.seeds]);
   });
 
+  test('goes on after a few undecided runs, but not if all are', () => {
+    const undecided = outcome(0, {
+      events: 700,
+      verdict: 'inconclusive',
+      reasons: [{ type: 'unanswered-reads', text: '' }],
+    });
+    expect(batches(plan, (seed) => (seed === '6' ? undecided : run())).flat()).toHaveLength(300);
+    expect(batches(plan, () => undecided)).toEqual([plan.seeds]);
+  });
+
   test('announces how many seeds there will be', () => {
     const estimates: number[] = [];
     batches({ ...plan, onEstimate: (seeds) => estimates.push(seeds) }, run);

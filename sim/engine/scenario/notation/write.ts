@@ -54,8 +54,8 @@ export function writeScenario(scenario: Scenario, catalogue: Catalogue): Written
   const nemesis = file.nemesis as typeof file;
   // If the original had listed kinds along with `every`, they would not be open. So these are the defaults, and are left out.
   if (isOpen(scenario, 'nemesis.faults') && !isOpen(scenario, 'nemesis.every')) delete nemesis.faults;
-  // The same goes for a list of kinds and the spare servers.
-  if (isOpen(scenario, 'spares')) delete nemesis.faults;
+  // The same goes for a list of kinds and the spare servers, or slow disks.
+  if (isOpen(scenario, 'spares') || isOpen(scenario, 'disk.write')) delete nemesis.faults;
   if (varied.some(({ isRequested, alternatives }) => isRequested && !alternatives)) nemesis.swarm = true;
   const { incidents } = scenario.nemesis ?? {};
   if (incidents !== undefined) for (const key of ['every', 'lasts']) delete nemesis[key];

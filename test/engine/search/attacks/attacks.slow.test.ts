@@ -1,6 +1,7 @@
 /** The study of a cluster of programs, and the attacks on it. */
 import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from 'vitest';
+import { parseScenario } from '../../../../sim/engine/index.ts';
 import { firstDifference, planOf } from '../../../../sim/engine/run/plan.ts';
 import { formatScenario } from '../../../../sim/engine/scenario/notation/write.ts';
 import { seedsBetween } from '../../../../sim/engine/search/seeds.ts';
@@ -132,6 +133,12 @@ describe('attacks', () => {
     const { run } = await store({ nemesis, checks: ['linearizable'] });
     const { violations, faults } = await run('1+attacks');
     expect([violations[0]?.check, Object.keys(faults)]).toEqual(['linearizable', ['partition']]);
+  });
+
+  test('may still stall a disk after their scenario has been saved', () => {
+    const { scenario, catalogue } = elected;
+    const saved = parseScenario(formatScenario(scenario, catalogue), { file: 'a.yaml', catalogue });
+    expect(saved).toMatchObject({ scenario: { varied: scenario.varied } });
   });
 
   test('leave a seed to other faults if none of them suits', async () => {

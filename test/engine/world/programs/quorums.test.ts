@@ -28,6 +28,7 @@ test.each<[string, Partial<DisturbedWrite>]>([
 
 test.each<[string, Partial<DisturbedWrite>]>([
   ['only half of them have an acknowledged write', { usual: [on('abcd')] }],
+  ['a read may miss the majority', { usual: [on('abcde')], actual: on('cde') }],
   ['there are only two', { usual: [on('ab')], actual: on('b'), isAcknowledged: false }],
   [
     'they store different things, as shards do',

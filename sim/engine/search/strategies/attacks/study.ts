@@ -99,8 +99,7 @@ function* findLeadership(attacker: Attacker): Waiting<Study> {
     pauseUs = Math.max(pauseUsMin, Math.min(pauseUs, run.world.nowUs - fromUs));
   }
   if (run.faults.leader.among(replicas) === undefined) return { leader: 'none' };
-  const usualUs = yield* stallWithout(attacker, attacker.besides(attacker.leader())[0]!, pauseUs);
-  if (usualUs === undefined) return {};
+  const usualUs = (yield* stallWithout(attacker, attacker.besides(attacker.leader())[0]!, pauseUs)) ?? 0;
   // A system that needs all of its servers has no failovers, whoever leads.
   if (usualUs === Infinity) return { leader: 'none' };
   const stallsUs: number[] = [];
