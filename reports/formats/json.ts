@@ -159,6 +159,7 @@ function jsonResult(scenario: string, outcome: Outcome, expected: boolean): Json
       'servers',
       'callsInFlight',
       'isPaceGuessed',
+      'hasMissedLeader',
       'study',
       'attacks',
       'writesUnderFaults',

@@ -35,6 +35,7 @@ export function shownLines({ scenario, sweep }: Result): string[] {
     faults: faultsText(faults, tried),
     ...treatmentOf(scenario, outcomes),
     ...attackTexts(outcomes),
+    'no leader': missedLeaderText(outcomes),
     'near misses': nearMissesText(outcomes),
     'weaker search': undirectedText(outcomes),
     timeouts: outcomes.some(({ isPaceGuessed }) => isPaceGuessed) ? guessedPace : '',
@@ -44,6 +45,13 @@ export function shownLines({ scenario, sweep }: Result): string[] {
   };
   const labelled = Object.entries(lines).flatMap(([label, text]) => (text === '' ? [] : `${label}: ${text}`));
   return [...labelled, ...offerLines(sweep)];
+}
+
+function missedLeaderText(outcomes: readonly Outcome[]): string {
+  const { length } = outcomes.filter(({ hasMissedLeader }) => hasMissedLeader);
+  return length === 0
+    ? ''
+    : `in ${counted(length, 'seed')}, a fault that was meant for the leader struck a random server`;
 }
 
 function undirectedText(outcomes: readonly Outcome[]): string {

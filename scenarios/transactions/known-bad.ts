@@ -37,6 +37,11 @@ export const knownBadCommits = [
     twoPhaseCommitWith({ mayForget: ({ kind }) => kind === 'commit' }),
   ),
   variant(
+    'zoo/two-phase-commit-aborts-alone',
+    'Two-phase commit whose prepared participants abort after a timeout, instead of blocking (Bernstein et al. §7.4).',
+    twoPhaseCommitWith({ isInCharge: () => true }),
+  ),
+  variant(
     'zoo/three-phase-commit-splits',
     'Three-phase commit in a network that is partitioned and loses messages (Bernstein et al. §7.5).',
     threePhaseCommit,

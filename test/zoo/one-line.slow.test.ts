@@ -59,6 +59,20 @@ test('a pass says what the protocol does not promise', async () => {
   );
 });
 
+test.each([
+  ['raft', false],
+  ['replication/leaderless', true],
+])('a pass of %s says that there was no leader to strike: %s', async (protocol, isSaid) => {
+  const scenario = `{ protocol: ${protocol}, duration: 2s, faults: [{ at: 1s, for: 500ms, pause: leader }] }`;
+  expect((await textOf(scenario, '--seeds', '1')).includes('no leader: in 1 seed')).toBe(isSaid);
+});
+
+test('asking Redlock to be fair is not reported as a bug', async () => {
+  expect(await textOf('{ protocol: locks/redlock, workload: { fair: true } }', '--seeds', '1')).toMatch(
+    /^\?.*Redlock cannot be fair/s,
+  );
+});
+
 test('a protocol that is wrong by design says so, whether it fails or passes', async () => {
   expect(await textOf('protocol: transactions/order-naive', '--bail')).toMatch(
     /^✗.*order-naive is wrong by design/s,

@@ -47,7 +47,7 @@ export const leaderlessOptions = {
     default: 'logical',
     of: ['logical', 'wall-clock'],
     about:
-      'How writes are ordered, unless siblings are kept: by a logical clock based on a quorum read, or by the ' +
+      'How writes are ordered, unless siblings are kept: by a logical clock based on reading readReplicas copies, or by the ' +
       "coordinator's wall clock, which loses writes if that clock is behind.",
   },
   writeBack: flag(

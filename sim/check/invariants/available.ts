@@ -72,7 +72,10 @@ function tooSeldom(
   const whose = client === undefined ? '' : ` of ${client}`;
   const message =
     `operations${whose} succeeded within ${showUs(withinUs)} for ${percent(servedShare(service))} of the time${periods[during]}, ` +
-    `but at least ${percent(share)} is required`;
+    `but at least ${percent(share)} is required` +
+    (servedShare(service) > 0 && during !== 'fault-free'
+      ? '; to allow for failovers, lower the option share'
+      : '');
   return [
     buildViolation(
       message,

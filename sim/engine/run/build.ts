@@ -8,6 +8,7 @@ import { LockRecorder } from '../locks/recorder.ts';
 import { besideStandingErrors } from '../scenario/assumptions.ts';
 import type { Catalogue } from '../scenario/catalogue/catalogue.ts';
 import type { FinishedRun } from '../scenario/catalogue/content.ts';
+import { missingMethodError } from '../scenario/catalogue/implemented.ts';
 import { callsFunctions, isClusterOfPrograms, replicaGroupOf } from '../scenario/cluster.ts';
 import { changesMembers, hostsOf, operatorId, testHostId } from '../scenario/hosts.ts';
 import type { Scenario } from '../scenario/index.ts';
@@ -119,6 +120,8 @@ export function buildRun(given: Scenario, seed: Seed, catalogue: Catalogue, opti
       if (violation !== undefined) end(violation);
     },
     uncaught(machine, error) {
+      // Asking a client for what it does not offer is a mistake in the scenario, not a bug.
+      if ((error as Error | undefined)?.name === missingMethodError) world.observers.failure ??= { error };
       const plain = uncaughtViolation(machine.id, error, world.nowUs);
       end(
         run.analyses.reduce((violation, analysis) => analysis.explainCrash(violation, machine, run), plain),

@@ -73,6 +73,8 @@ export interface Measurements {
   readonly clientFaults?: readonly FaultKind[];
   /** The kinds of those faults that have struck a server. Absent if there are none. */
   readonly serverFaults?: readonly FaultKind[];
+  /** Set if a timed fault was aimed at the leader when none was known, and struck a random server. */
+  readonly hasMissedLeader?: true;
   /** What is known about how the system behaves. */
   readonly study?: Scenario['study'];
   /** Absent unless the run has played attacks. */

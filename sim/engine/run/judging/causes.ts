@@ -9,7 +9,7 @@ import type { Run } from '../build.ts';
 import type { Outcome } from '../outcome.ts';
 
 /** Violations of these checks have the severity `error`, as do those of `progress` and of rates. */
-const errorChecks = ['no-uncaught-error', 'no-livelock', 'memory-bounded'];
+const errorChecks = ['no-uncaught-error', 'no-livelock', 'memory-bounded', 'in-doubt'];
 
 export function withCause(violation: Violation, run: Run): Violation {
   const { check, cause } = violation;

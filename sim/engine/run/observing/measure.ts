@@ -77,6 +77,7 @@ export function measure(run: Run, operation: string | undefined): Measurements {
     ...(callsInFlight > 1 && { callsInFlight }),
     ...(run.timescales?.isReliable === false && { isPaceGuessed: true }),
     ...whyUndirected(run),
+    ...(run.script.hasMissedLeader && { hasMissedLeader: true }),
     ...(skewUs > 0 && { skewUs }),
     ...(driftPpm > 0 && { driftPpm }),
     servers: world.servers.length,

@@ -1,5 +1,6 @@
 /** Reads and writes the options of a protocol, workload or check. */
 import type { Option, OptionTable, OptionValues } from '../../../../protocols/options.ts';
+import { listed } from '../../../check/names/nearest.ts';
 import type { Issue, Path } from '../problem.ts';
 import { unknownKey, unknownName } from './issues.ts';
 import {
@@ -102,7 +103,7 @@ function readOption(name: string, option: Option, value: unknown): Reading<numbe
     case 'flag':
       return typeof value === 'boolean' ? { ok: true, value } : invalid(['true', 'false'], 'true or false');
     case 'choice':
-      return typeof value === 'string' ? { ok: true, value } : invalid(['name'], 'a name');
+      return typeof value === 'string' ? { ok: true, value } : invalid(['name'], listed(option.of, 'or'));
     case 'text':
       return typeof value === 'string' && new RegExp(option.pattern ?? '').test(value)
         ? { ok: true, value }

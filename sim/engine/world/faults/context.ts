@@ -136,6 +136,7 @@ export class FaultContext {
         if (among.some(isLeader)) return among.filter(isLeader);
         if (among.some(isPrimary)) return this.shuffled(among.filter(isPrimary)).slice(0, 1);
         const guessed = this.shared.leader.among(among);
+        if (guessed === undefined) this.shared.leader.missedBy.add(this.options.label);
         return guessed ? [guessed] : some(1);
       }
       case 'primaries':

@@ -12,6 +12,8 @@ const windowPerServer = 12;
 
 /** A leader talks to all replicas, and the others mostly talk to it. So it is the one that has lately sent and received the most. */
 export class LeaderGuess {
+  /** The labels of the faults that were aimed at the leader when none was known, and so struck a random server. */
+  readonly missedBy = new Set<string>();
   readonly #world: World;
   readonly #leadership: Leadership;
   /** A ring of the indices of the machines that have sent or received something. */

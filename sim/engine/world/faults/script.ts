@@ -51,6 +51,12 @@ export class FaultScript {
     }
   }
 
+  /** Whether a fault that was meant for the leader has struck a random server instead. */
+  get hasMissedLeader(): boolean {
+    const { missedBy } = this.#faults.leader;
+    return this.#lines.some(({ started }) => started.some((fault) => missedBy.has(fault?.line.label ?? '')));
+  }
+
   /** The first fault that had no effect; undefined if each had one. */
   idle(): IdleFault | undefined {
     for (const { number, spec, started, count } of this.#lines) {
