@@ -1,3 +1,4 @@
 machines:
   n: { run: go run github.com/nats-io/nats-server/v2 -c nats.conf, count: 3, env: { SYNC: '"2m"' } }
 workload: { type: kv, run: ./client.mjs }
+nemesis: { faults: [kill] }

@@ -44,7 +44,7 @@ test('the cluster of the guide gets its requests, fails linearizability, and pas
   write('skerry.yaml', read().replace('# checks:', 'checks:'));
   const passed = await run('--seeds', '2');
   expect(passed.out).toMatch(
-    /^✓[\s\S]*cluster: 3 servers[\s\S]*thin pass: 2 seeds.*\s+.*--seeds 500[\s\S]*localhost: passed on/m,
+    /^✓[\s\S]*cluster: 3 servers[\s\S]*node1 leads[\s\S]*thin pass: 2 seeds.*\s+.*--seeds 500[\s\S]*localhost: passed on/m,
   );
 });
 

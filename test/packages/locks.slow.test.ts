@@ -36,6 +36,17 @@ describe.runIf(hasPackages && hasServers)(`locks (${withoutPackages}; ${withoutS
     expect(await kindsWith(defect)).toEqual(expected);
   });
 
+  test('the strategy leases keeps one of three stores down for a whole hold', async () => {
+    const store = { service: 'redis' };
+    const worker = { run: inPackages('locks/watchdog.js'), args: ['none'], count: 2 };
+    const scenario = {
+      machines: { worker, redis: store, spare1: store, spare2: store },
+      workload: { type: 'mutex', hold: '2s', lease: '1s' },
+    } as ScenarioValue;
+    const { outcomes } = await check(scenario, { seed: '2+leases', shrink: false, twice: false, jobs: 0 });
+    expect(outcomes[0]!.longestFaultsUs!.kill).toBe(2_000_000);
+  });
+
   test('a clock of the store that stays wrong does not keep a holder from being told', async () => {
     const script = [
       { client: 'c1', at: '100ms', f: 'acquire', key: 'a', value: 2000 },

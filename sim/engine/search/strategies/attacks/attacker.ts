@@ -102,6 +102,8 @@ export class Attacker {
       return false;
     const servers = Array.from({ length: clients.free }, (_, at) => replicas[at % replicas.length]!);
     yield* clients.askEach('read', servers, this.unitUs);
+    // Servers that replicate in the background may not have shown yet who talks to whom.
+    for (let left = patience; left > 0 && !this.haveServersTalked; left -= 1) yield { us: this.unitUs };
     return true;
   }
 

@@ -71,10 +71,12 @@ export const missedWrite: Attack = {
     yield* attacker.readEverywhere();
     const absence = (random.below(3) === 0 && faults.kill(absent, 'keep')) || faults.isolate(absent);
     const isWritten = yield* attacker.write(1, attacker.besides(absent));
+    // The update may be sent in the background.
+    if (absence?.tookEffect() === false) yield { us: 4 * attacker.unitUs, until: absence.tookEffect };
     yield* attacker.readEverywhere();
     yield* attacker.heal(random.pick([0, 1]));
     yield* attacker.readEverywhere();
-    return absence !== undefined && isWritten;
+    return isWritten && absence?.tookEffect() === true;
   },
 };
 

@@ -92,7 +92,7 @@ function* attack(attacker: Attacker, nemesis: Nemesis): Waiting {
   const { phases, world, faults } = attacker.run;
   if (yield* attacker.awaitStart()) yield* playRounds(attacker, nemesis);
   phases.safetyEndUsMin = 0;
-  if (faults.started.length > 0) phases.endSafetyAt(world.nowUs + 2);
+  if (faults.started.some((fault) => fault.tookEffect())) phases.endSafetyAt(world.nowUs + 2);
   // No attack suits this scenario, but the seed must not go without faults.
   else steps.install(attacker.run);
 }

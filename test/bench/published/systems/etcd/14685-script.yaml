@@ -1,9 +1,12 @@
 # The member is killed after a put and a defragmentation.
-extends: ./14685.yaml
+extends: ./members.yaml
+machines: { n: { count: 1 } }
 duration: 6s
 recovery: 100ms
 checks: [linearizable]
 workload:
+  type: kv
+  run: ./defragment.mjs
   env: { DEFRAGMENT: 1 }
   clients: 1
   script:
