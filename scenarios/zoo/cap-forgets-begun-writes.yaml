@@ -1,4 +1,4 @@
 extends: replication/cap-consistent
 protocol: zoo/cap-forgets-begun-writes
-seeds: [3+majorities]
+seeds: [13+clients]
 expect: { verdict: failed, by: linearizable, within: 200 }

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { parse } from 'shell-quote';
 import { describe, expect, test } from 'vitest';
 import { workplace } from '../../cli/skerry.ts';
-import { commandsOf, fencesOf, fits } from '../../reports/fences.ts';
+import { commandsOf, fencesOf } from '../../reports/fences.ts';
 
 const { folder, start } = workplace('built');
 const timeout = 900_000;
@@ -45,7 +45,8 @@ test('NATS loses an acknowledged write, unless it always syncs', { timeout }, as
   const commands = commandsOf(fencesOf(readFileSync('README.md', 'utf8')));
   const shown = commands.find(({ line }) => line.includes('examples/nats'))!;
   const { out: printed } = await skerry('.', ...(parse(shown.line).slice(2) as string[]));
-  expect(fits(printed, shown.output), printed).toBe(true);
+  // Which seed fails depends on the binary.
+  for (const text of [printed, shown.output]) expect(text).toMatch(/^✗.*linearizable: .*power failure/s);
   const { code, out } = await skerry(
     'examples/nats',
     'run',

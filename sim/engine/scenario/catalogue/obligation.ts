@@ -31,7 +31,7 @@ export interface Obligation {
   readonly patienceMs?: number;
   /** Set if the system may keep its data in memory. The check then only judges a restart of all servers if the scenario asks for one. */
   readonly mayBeVolatile?: boolean;
-  /** The name of an option that is a time limit. A scenario that is too short for it to expire is rejected. */
+  /** The name of an option that is a time limit. Without `patienceMs`, a scenario that is too short for it to expire is rejected. */
   readonly boundOption?: string;
   /** The name of the option behind `patienceMs`, if its default should be raised to suit a system with long timeouts. */
   readonly scaledOption?: string;

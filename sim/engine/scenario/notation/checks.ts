@@ -94,8 +94,7 @@ class CheckResolver {
     for (const { name, options } of specs) {
       const check = this.#catalogue.checks.get(name)!;
       this.#checkFit(check, workload, []);
-      // A run goes on for a check that has patience, however short its phases are.
-      if (obligationOf(check, options).patienceMs === undefined) this.#checkBound(check, options, []);
+      this.#checkBound(check, options, []);
     }
     this.#issues.push(
       ...this.#issues.splice(before).map((issue) => inDeclaration(promiser, 'promises', issue)),
@@ -283,7 +282,8 @@ class CheckResolver {
 
   #checkBound(check: Check, options: OptionValues, path: Path): void {
     const excess = this.#excess(check, options);
-    if (excess === undefined) return;
+    // A run goes on for a check that has patience, however short its phases are.
+    if (excess === undefined || obligationOf(check, options).patienceMs !== undefined) return;
     const { option, phase, phaseUs } = excess;
     const max = formatDuration(phaseUs);
     const half = formatDuration(Math.ceil(phaseUs / 2000) * 1000);

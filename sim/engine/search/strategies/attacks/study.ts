@@ -102,27 +102,34 @@ function* findLeadership(attacker: Attacker): Waiting<Study> {
   const usualUs = (yield* stallWithout(attacker, attacker.besides(attacker.leader())[0]!, pauseUs)) ?? 0;
   // A system that needs all of its servers has no failovers, whoever leads.
   if (usualUs === Infinity) return { leader: 'none' };
+  const isFailover = (us: number) => us > stallFactor * Math.max(usualUs, pauseUs);
   const stallsUs: number[] = [];
   for (let left = 2; left > 0; left -= 1) {
     yield* attacker.heal(1);
     yield { us: Math.max(0, ...stallsUs) };
     if (!(yield* attacker.write(4))) break;
     const leader = attacker.leader();
-    const us = yield* stallWithout(attacker, leader, pauseUs);
-    if (us === Infinity && stallsUs.length === 0) return { leader: leader.id };
+    // Clients may have been sent on to a leader that is cut off, and that does not wait for its replicas. So the second try pauses it.
+    const us = yield* stallWithout(attacker, leader, pauseUs, !stallsUs.every(isFailover));
+    if (us === Infinity && !stallsUs.some(isFailover)) return { leader: leader.id };
     if (us === undefined || us === Infinity) break;
     stallsUs.push(us);
   }
   if (stallsUs.length === 0) return {};
-  const failoversUs = stallsUs.filter((us) => us > stallFactor * Math.max(usualUs, pauseUs));
+  const failoversUs = stallsUs.filter(isFailover);
   return failoversUs.length === 0
     ? { leader: 'none' }
     : { leader: 'elected', failoverUs: rounded(Math.max(...failoversUs)) };
 }
 
 /** How long the others take to accept a write while a server is silent. Undefined if the scenario or the limit on events keeps that unknown. */
-function* stallWithout(attacker: Attacker, server: Machine, pauseUs: number): Waiting<number | undefined> {
-  const silence = attacker.faults.silence(server);
+function* stallWithout(
+  attacker: Attacker,
+  server: Machine,
+  pauseUs: number,
+  mustPause = false,
+): Waiting<number | undefined> {
+  const silence = (mustPause && attacker.faults.pause(server)) || attacker.faults.silence(server);
   if (silence === undefined) return undefined;
   const isTimeUp = attacker.deadline(stallMax.us, stallMax.events);
   const isServed = yield* attacker.clients.askUntilServed(
