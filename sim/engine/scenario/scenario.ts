@@ -15,7 +15,7 @@ import type {
 import type { AssumedSpec } from './assumptions.ts';
 import type { Interruption } from './interruption.ts';
 import type { Machines } from './machines/spec.ts';
-import type { Study } from './study.ts';
+import type { ClusterStudy } from './study.ts';
 
 export interface Scenario {
   readonly schema: 1;
@@ -54,7 +54,7 @@ export interface Scenario {
   /** When the workload's probes run. By default the seed decides, if the scenario has the check `progress`. */
   readonly probes?: ProbeTiming;
   /** What the file says about how the system behaves. In a run and in its plan, also what experiments have shown. */
-  readonly study?: Study;
+  readonly study?: ClusterStudy;
   readonly network: NetworkSpec;
   readonly clocks: ClockSpec;
   readonly disk: DiskSpec;

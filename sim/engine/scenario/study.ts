@@ -1,15 +1,15 @@
 /** The section `study`: what experiments have shown about a system. `search/strategies/attacks/study.ts` performs them. */
 import { z } from 'zod';
-import type { Leadership } from '../world/faults/leader.ts';
+import type { LeaderKind } from '../world/faults/leader.ts';
 import { whenValid } from './notation/issues.ts';
 import { formatDuration } from './notation/units.ts';
 import { map, positiveDuration, text } from './notation/values.ts';
 
 /** How a system behaves. It decides what the search tries, but never makes a check stricter. Times are in microseconds. */
-export interface Study {
+export interface ClusterStudy {
   /** When the first write succeeds. */
   readonly startUs?: number;
-  readonly leader?: Leadership;
+  readonly leader?: LeaderKind;
   /** From the loss of the leader until the others accept a write. Absent if they never do, or if nobody leads. */
   readonly failoverUs?: number;
   /** After how long the callers of a silent server retry or give up, the shortest first. */
@@ -31,7 +31,7 @@ export const study = map({
 })
   .transform(
     whenValid(
-      ({ start, leader, failover, timeouts }): Study => ({
+      ({ start, leader, failover, timeouts }): ClusterStudy => ({
         ...(start !== undefined && { startUs: start }),
         ...(failover !== undefined && { leader: 'elected', failoverUs: failover }),
         ...(leader !== undefined && { leader }),
@@ -43,7 +43,12 @@ export const study = map({
     'Corrects what skerry finds out about a cluster of programs before the first seed. The lengths of faults and the patience of clients follow from it.',
   );
 
-export const writeStudy = ({ startUs, leader, failoverUs, timeoutsUs }: Study): z.input<typeof study> => ({
+export const writeStudy = ({
+  startUs,
+  leader,
+  failoverUs,
+  timeoutsUs,
+}: ClusterStudy): z.input<typeof study> => ({
   ...(startUs !== undefined && { start: formatDuration(startUs) }),
   ...(leader !== undefined && { leader }),
   ...(failoverUs !== undefined && { failover: formatDuration(failoverUs) }),

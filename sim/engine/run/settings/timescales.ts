@@ -3,7 +3,7 @@ import { rounded } from '../../scenario/notation/units.ts';
 import { isOpen } from '../../scenario/open.ts';
 import type { Scenario } from '../../scenario/scenario.ts';
 import type { SystemStart } from '../../scenario/slow-start.ts';
-import type { Study } from '../../scenario/study.ts';
+import type { ClusterStudy } from '../../scenario/study.ts';
 import { medianUs } from '../../world/distribution.ts';
 
 /** What a fault-free run has shown. All times are in microseconds, and lists begin with the shortest. */
@@ -28,18 +28,18 @@ export interface Timescales {
   /** Whether the run has shown a timeout, and has gone on until an operation succeeded. If not, the pace of the seeds is a guess. */
   readonly isReliable: boolean;
   /** What experiments with faults have added. */
-  readonly study?: Study;
+  readonly study?: ClusterStudy;
 }
 
 /** @param startUs the length of the start, if the scenario gives it */
-export function withStudy(timescales: Timescales, study?: Study, startUs?: number): Timescales {
+export function withStudy(timescales: Timescales, study?: ClusterStudy, startUs?: number): Timescales {
   const start = startUs && { trivialKinds: [], ...timescales.start, expectedUs: startUs, waitedUs: startUs };
   const isReliable = timescales.isReliable || studiedTimeouts(study).length > 0;
   return { ...timescales, study, isReliable, ...(start && { start }) };
 }
 
 /** What a system has been seen to wait for: its failover, and the timeouts that are longer. */
-export const studiedTimeouts = ({ failoverUs = 0, timeoutsUs = [] }: Study = {}): number[] =>
+export const studiedTimeouts = ({ failoverUs = 0, timeoutsUs = [] }: ClusterStudy = {}): number[] =>
   [failoverUs, ...timeoutsUs].filter((us) => us > 0 && us >= failoverUs);
 
 const timedSettings = [

@@ -7,7 +7,7 @@ import type { World } from '../world.ts';
 import { FaultContext, type FaultOptions, ReferenceCounts, type SharedFaultState } from './context.ts';
 import type { Injection } from './injector.ts';
 import { injectorOf } from './injectors.ts';
-import { LeaderGuess, type Leadership } from './leader.ts';
+import { LeaderGuess, type LeaderKind } from './leader.ts';
 
 export type { FaultOptions } from './context.ts';
 
@@ -49,7 +49,7 @@ export class Faults implements SharedFaultState {
    * @param without kinds of faults that have no effect. Their random choices are made, so that the others do not
    * change.
    */
-  constructor(world: World, without: ReadonlySet<FaultKind> = new Set(), leadership?: Leadership) {
+  constructor(world: World, without: ReadonlySet<FaultKind> = new Set(), leadership?: LeaderKind) {
     this.leader = new LeaderGuess(world, leadership);
     this.#world = world;
     this.without = without;

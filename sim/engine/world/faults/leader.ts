@@ -5,7 +5,7 @@ import type { Packet } from '../network/packet.ts';
 import type { World } from '../world.ts';
 
 /** Whether the replicas elect a leader, have none, or always have the one with this name. */
-export type Leadership = 'elected' | 'none' | HostId;
+export type LeaderKind = 'elected' | 'none' | HostId;
 
 /** How many of the latest departures and arrivals count, for each server. That is a few rounds of heartbeats. */
 const windowPerServer = 12;
@@ -15,12 +15,12 @@ export class LeaderGuess {
   /** The labels of the faults that were aimed at the leader when none was known, and so struck a random server. */
   readonly missedBy = new Set<string>();
   readonly #world: World;
-  readonly #leadership: Leadership;
+  readonly #leadership: LeaderKind;
   /** A ring of the indices of the machines that have sent or received something. */
   readonly #latest: Int16Array;
   #count = 0;
 
-  constructor(world: World, leadership: Leadership = 'elected') {
+  constructor(world: World, leadership: LeaderKind = 'elected') {
     this.#world = world;
     this.#leadership = leadership;
     this.#latest = new Int16Array(windowPerServer * world.serverMachines.length).fill(-1);

@@ -4,13 +4,13 @@ import type { ReadOrWrite } from '../../../run/drivers/pacing.ts';
 import type { Timescales } from '../../../run/settings/timescales.ts';
 import type { RunContext } from '../../../run/strategy.ts';
 import { replicasAmong } from '../../../scenario/hosts.ts';
-import type { Study } from '../../../scenario/study.ts';
+import type { ClusterStudy } from '../../../scenario/study.ts';
 import type { Nemesis } from '../../../world/faults/nemesis.ts';
 import type { Machine } from '../../../world/machines/machine.ts';
 import type { FaultKind, Storage } from '../../../world/spec.ts';
 import { type DirectedCall, DirectedClients } from './clients.ts';
-import { AttackFaults, isInForce, type Strike } from './faults.ts';
-import type { Waiting } from './waits.ts';
+import { AttackFaults, type AttemptedFault, isInForce } from './faults.ts';
+import type { Coroutine } from './waits.ts';
 
 /** A short story of faults and operations, which is known to break many systems of some family. */
 export interface Attack {
@@ -23,10 +23,10 @@ export interface Attack {
    * Plays one round, which begins right after a write has succeeded without faults. The faults that it leaves are ended for it.
    * @returns whether it took effect, so that the system has been through what its name says
    */
-  play(attacker: Attacker): Waiting<boolean>;
+  play(attacker: Attacker): Coroutine<boolean>;
 }
 
-export interface Message {
+export interface PeerMessage {
   readonly from: Machine;
   readonly to: Machine;
 }
@@ -47,7 +47,7 @@ export class Attacker {
   readonly random: RandomStream;
   readonly clients: DirectedClients;
   readonly faults: AttackFaults;
-  readonly study: Study;
+  readonly study: ClusterStudy;
   /** See `unitUsOf`. */
   readonly unitUs: number;
   /** The largest group of servers that run the same program. */
@@ -72,8 +72,8 @@ export class Attacker {
   /** Whether any two servers have talked to each other. In some systems, the clients do all the work. */
   get haveServersTalked(): boolean {
     const { serverMachines, network } = this.run.world;
-    return serverMachines.some((_, one) =>
-      serverMachines.slice(0, one).some(({ index }) => network.haveTalked(one, index)),
+    return serverMachines.some((_, at) =>
+      serverMachines.slice(0, at).some(({ index }) => network.haveTalked(at, index)),
     );
   }
 
@@ -90,7 +90,7 @@ export class Attacker {
   }
 
   /** Waits until the system works, and has each client use it once. Returns false if it does not start, or its clients cannot be directed. */
-  *awaitStart(): Waiting<boolean> {
+  *awaitStart(): Coroutine<boolean> {
     const { clients, replicas, run } = this;
     const { startUs = 0 } = this.study;
     const isTimeUp = this.deadline(startUsMax + startUs, 8 * waitEventsMax);
@@ -108,7 +108,7 @@ export class Attacker {
   }
 
   /** Returns as soon as one of the servers has served a client, or false if none does. */
-  serve(access: ReadOrWrite, servers = this.replicas): Waiting<boolean> {
+  serve(access: ReadOrWrite, servers = this.replicas): Coroutine<boolean> {
     return this.clients.askUntilServed(
       access,
       servers,
@@ -118,13 +118,13 @@ export class Attacker {
   }
 
   /** Writes so many times, one after the other. Returns false as soon as that fails. */
-  *write(times: number, servers = this.replicas): Waiting<boolean> {
+  *write(times: number, servers = this.replicas): Coroutine<boolean> {
     for (let left = times; left > 0; left -= 1) if (!(yield* this.serve('write', servers))) return false;
     return true;
   }
 
   /** Waits until the system has got over the last faults, which may take as long as a start. Returns false if it does not. */
-  *awaitRecovery(): Waiting<boolean> {
+  *awaitRecovery(): Coroutine<boolean> {
     const { clients, replicas, unitUs } = this;
     yield { us: 2 * unitUs, until: () => clients.areIdle };
     const isTimeUp = this.deadline(startUsMax, waitEventsMax / 2);
@@ -133,12 +133,12 @@ export class Attacker {
   }
 
   /** Returns how many replicas have answered. */
-  readEverywhere(): Waiting<number> {
+  readEverywhere(): Coroutine<number> {
     return this.clients.askEach('read', this.replicas, this.unitUs / 4);
   }
 
   /** Waits until the others serve a client while a fault hinders the leader. Returns whether they had to replace it for that. */
-  *awaitFailover(leader: Machine, strike: Strike, access: ReadOrWrite = 'write'): Waiting<boolean> {
+  *awaitFailover(leader: Machine, strike: AttemptedFault, access: ReadOrWrite = 'write'): Coroutine<boolean> {
     const { world, attacks } = this.run;
     if (strike === undefined || !(yield* this.serve(access, this.besides(leader)))) return false;
     // If they are much quicker than a failover, the guess at the leader was wrong, or they do not need one for this.
@@ -148,7 +148,7 @@ export class Attacker {
   }
 
   /** Kills a server, and boots it at once. Returns false if the scenario does not allow that. */
-  *restart(server: Machine, storage: Storage): Waiting<boolean> {
+  *restart(server: Machine, storage: Storage): Coroutine<boolean> {
     const strike = this.faults.kill(server, storage);
     yield { us: 1 };
     this.faults.end(strike);
@@ -160,9 +160,13 @@ export class Attacker {
    * Waits until servers have sent each other so many messages during a call. Returns the last, which is still on its way.
    * @param kind of two servers, the one that speaks first is taken to send the requests
    */
-  *awaitMessage(call: DirectedCall, count: number, kind: 'request' | 'any'): Waiting<Message | undefined> {
+  *awaitMessage(
+    call: DirectedCall,
+    count: number,
+    kind: 'request' | 'any',
+  ): Coroutine<PeerMessage | undefined> {
     const { observers, serverMachines } = this.run.world;
-    const messages: Message[] = [];
+    const messages: PeerMessage[] = [];
     const unsubscribe = observers.subscribe({
       departure(packet) {
         const [from, to] = [serverMachines[packet.from], serverMachines[packet.to]];
@@ -176,7 +180,7 @@ export class Attacker {
   }
 
   /** Ends all faults, and gives the servers some time to find each other again. */
-  *heal(units: number): Waiting {
+  *heal(units: number): Coroutine {
     const { world } = this.run;
     this.faults.endAll();
     const retransmitsAtUs = world.network.retransmitsAtUs(this.replicas.map(({ index }) => index)) ?? 0;

@@ -1,7 +1,7 @@
 /** Attacks on work that takes several calls between servers, such as a commit or a saga. Each round strikes at one of its messages. */
-import type { Attack, Attacker, Message } from './attacker.ts';
+import type { Attack, Attacker, PeerMessage } from './attacker.ts';
 import { isInForce } from './faults.ts';
-import type { Waiting } from './waits.ts';
+import type { Coroutine } from './waits.ts';
 
 /** A deadline that is only compared with a clock cannot be measured. So a silence goes on for this long, if that takes few events. */
 export const cheapSilence = { us: 75_000_000, events: 1000 };
@@ -13,7 +13,7 @@ const hasSteps = ({ study, haveServersTalked }: Attacker): boolean =>
   study.leader !== 'elected' && haveServersTalked;
 
 /** Begins a write, and waits for one of its messages. Nobody knows how many it has, so after a miss the next write is struck earlier. */
-function* awaitStep(attacker: Attacker, kind: 'request' | 'any'): Waiting<Message | undefined> {
+function* awaitStep(attacker: Attacker, kind: 'request' | 'any'): Coroutine<PeerMessage | undefined> {
   const { clients, random, replicas } = attacker;
   for (let count = 1 + random.below(stepsMax); ; count = 1 + random.below(count - 1)) {
     const step = yield* attacker.awaitMessage(clients.ask('write', random.pick(replicas)), count, kind);

@@ -3,7 +3,7 @@ import type { RandomStream } from '../../../kernel/choices.ts';
 import type { PacedGenerator, ReadOrWrite } from '../../../run/drivers/pacing.ts';
 import type { RunContext } from '../../../run/strategy.ts';
 import type { Machine } from '../../../world/machines/machine.ts';
-import type { Waiting } from './waits.ts';
+import type { Coroutine } from './waits.ts';
 
 /** What one client was asked to do. In some workloads, that takes several operations. */
 export interface DirectedCall {
@@ -73,7 +73,7 @@ export class DirectedClients {
   }
 
   /** Waits for up to `us` for a free client, and as long for its answer. Returns whether the server was really asked. */
-  *askOne(access: ReadOrWrite, server: Machine, us: number): Waiting<boolean> {
+  *askOne(access: ReadOrWrite, server: Machine, us: number): Coroutine<boolean> {
     yield { us, until: () => this.free > 0 };
     if (this.free === 0) return false;
     const call = this.ask(access, server);
@@ -82,7 +82,7 @@ export class DirectedClients {
   }
 
   /** Asks all of the servers at once, and waits for up to `us`. Returns how many have served their client. */
-  *askEach(access: ReadOrWrite, servers: readonly Machine[], us: number): Waiting<number> {
+  *askEach(access: ReadOrWrite, servers: readonly Machine[], us: number): Coroutine<number> {
     const calls = servers.map((server) => this.ask(access, server));
     yield { us, until: () => calls.every(({ isOver }) => isOver) };
     return calls.filter(({ isServed }) => isServed).length;
@@ -97,7 +97,7 @@ export class DirectedClients {
     servers: readonly Machine[],
     pauseUsMin: number,
     isTimeUp: () => boolean,
-  ): Waiting<boolean> {
+  ): Coroutine<boolean> {
     const { world } = this.#run;
     const fromUs = world.nowUs;
     const calls: DirectedCall[] = [];

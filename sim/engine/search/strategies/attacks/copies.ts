@@ -1,7 +1,7 @@
 /** Attacks on the copies of a store or a cache, whether or not one of them leads. */
 import { crashes } from '../crashes.ts';
 import type { Attack, Attacker } from './attacker.ts';
-import type { Waiting } from './waits.ts';
+import type { Coroutine } from './waits.ts';
 
 /** A read that fills a cache takes two round trips. */
 const readStepsMax = 4;
@@ -93,7 +93,7 @@ export const lateFill: Attack = {
 };
 
 /** Holds back the message of a read that has this number. Returns whether a write has overtaken it. */
-function* holdRead(attacker: Attacker, step: number): Waiting<boolean> {
+function* holdRead(attacker: Attacker, step: number): Coroutine<boolean> {
   const { clients, faults, random, replicas, unitUs } = attacker;
   // After a write, no cache has the value.
   if (!(yield* attacker.write(1))) return false;

@@ -6,10 +6,11 @@ import type { Machine } from '../../../world/machines/machine.ts';
 import type { Fault, Storage } from '../../../world/spec.ts';
 
 /** Undefined if the fault has not started. */
-export type Strike = StartedFault | undefined;
+export type AttemptedFault = StartedFault | undefined;
 
 /** Whether a fault has started, and has not ended yet. `assumes` may end it at any time. */
-export const isInForce = (strike: Strike): boolean => strike !== undefined && strike.endedUs === undefined;
+export const isInForce = (strike: AttemptedFault): boolean =>
+  strike !== undefined && strike.endedUs === undefined;
 
 export class AttackFaults {
   readonly #run: RunContext;
@@ -24,7 +25,7 @@ export class AttackFaults {
   }
 
   /** Cuts a server off from the others. Clients still reach it. */
-  isolate(server: Machine): Strike {
+  isolate(server: Machine): AttemptedFault {
     const { id } = server;
     const groups = [[id], this.#run.world.servers.filter((other) => other !== id)];
     return this.#nemesis.permissions.allows('partition', 'isolate')
@@ -33,28 +34,28 @@ export class AttackFaults {
   }
 
   /** Drops what one server sends to another. */
-  block(from: Machine, to: Machine): Strike {
+  block(from: Machine, to: Machine): AttemptedFault {
     if (!this.#mayStrike(to)) return undefined;
     return this.#start(from, { kind: 'partition', shape: 'one-way', from: [from.id], to: [to.id] });
   }
 
-  pause(server: Machine): Strike {
+  pause(server: Machine): AttemptedFault {
     return this.#start(server, { kind: 'pause', targets: [server.id] });
   }
 
   /** The server boots again when the fault ends. */
-  kill(server: Machine, wanted: Storage): Strike {
+  kill(server: Machine, wanted: Storage): AttemptedFault {
     const storage = this.#nemesis.permissions.storage(wanted);
     return this.#start(server, { kind: 'kill', targets: [server.id], storage, afterEffects: [0] });
   }
 
   /** Makes a server fall silent, in the first way that the scenario allows. */
-  silence(server: Machine): Strike {
+  silence(server: Machine): AttemptedFault {
     return this.isolate(server) ?? this.pause(server) ?? this.kill(server, 'keep');
   }
 
   /** Adds `delayUs` to each file operation that begins within `forUs`. The last of them ends within all limits on the length of a fault. */
-  slowDisk(server: Machine, delayUs: number, forUs: number): Strike {
+  slowDisk(server: Machine, delayUs: number, forUs: number): AttemptedFault {
     const { nowUs } = this.#run.world;
     const { lastsUsMax, untilUs } = this.#nemesis;
     if (forUs + delayUs > Math.min(lastsUsMax, untilUs - nowUs)) return undefined;
@@ -65,7 +66,7 @@ export class AttackFaults {
     return started;
   }
 
-  end(strike: Strike): void {
+  end(strike: AttemptedFault): void {
     if (strike !== undefined) this.#run.faults.endNow(strike);
   }
 
@@ -82,7 +83,7 @@ export class AttackFaults {
     );
   }
 
-  #start(server: Machine, fault: Fault, lastsUs = Number.POSITIVE_INFINITY): Strike {
+  #start(server: Machine, fault: Fault, lastsUs = Number.POSITIVE_INFINITY): AttemptedFault {
     const { permissions } = this.#nemesis;
     const variant = fault.kind === 'partition' ? fault.shape.replace('groups', 'halves') : undefined;
     if (!permissions.allows(fault.kind, variant) || !this.#mayStrike(server)) return undefined;

@@ -1,8 +1,8 @@
 /** Attacks on stores and logs whose replicas elect a leader. Most of them recur in Kingsbury's Jepsen analyses. */
 import type { Machine } from '../../../world/machines/machine.ts';
 import type { Attack, Attacker } from './attacker.ts';
-import type { Strike } from './faults.ts';
-import type { Waiting } from './waits.ts';
+import type { AttemptedFault } from './faults.ts';
+import type { Coroutine } from './waits.ts';
 
 const electsLeader = ({ study, replicas }: Attacker): boolean =>
   study.leader === 'elected' && replicas.length > 1;
@@ -14,7 +14,7 @@ function strandWrites({ clients, random }: Attacker, leader: Machine): void {
 }
 
 /** Waits for a failover with reads, which repair nothing. If followers answer those by themselves, it takes a write. */
-function* awaitFirstAnswer(attacker: Attacker, leader: Machine, strike: Strike): Waiting<boolean> {
+function* awaitFirstAnswer(attacker: Attacker, leader: Machine, strike: AttemptedFault): Coroutine<boolean> {
   return (
     (yield* attacker.awaitFailover(leader, strike, 'read')) || (yield* attacker.awaitFailover(leader, strike))
   );
@@ -72,7 +72,7 @@ function* sleepUntilHeard(
   { run: { world }, faults, unitUs }: Attacker,
   leader: Machine,
   follower: Machine,
-): Waiting {
+): Coroutine {
   const pause = faults.pause(leader);
   const lastUs = world.network.retransmitsAtUs([leader.index, follower.index]) ?? 0;
   yield { us: Math.max(0, Math.min(unitUs / 2, lastUs - world.nowUs)) };

@@ -13,7 +13,7 @@ import { stoppingKinds } from '../stops.ts';
 import { Attacker, unitUsOf } from './attacker.ts';
 import { cheapSilence } from './calls.ts';
 import { attacksOn } from './table.ts';
-import { follow, type Waiting } from './waits.ts';
+import { type Coroutine, follow } from './waits.ts';
 
 /** Several clients wait for a server that is cut off, while others keep asking the rest. */
 const clients = 10;
@@ -88,7 +88,7 @@ function withSlowDisks(given: Scenario) {
   ];
 }
 
-function* attack(attacker: Attacker, nemesis: Nemesis): Waiting {
+function* attack(attacker: Attacker, nemesis: Nemesis): Coroutine {
   const { phases, world, faults } = attacker.run;
   if (yield* attacker.awaitStart()) yield* playRounds(attacker, nemesis);
   phases.safetyEndUsMin = 0;
@@ -97,7 +97,7 @@ function* attack(attacker: Attacker, nemesis: Nemesis): Waiting {
   else steps.install(attacker.run);
 }
 
-function* playRounds(attacker: Attacker, { permissions }: Nemesis): Waiting {
+function* playRounds(attacker: Attacker, { permissions }: Nemesis): Coroutine {
   const { random } = attacker;
   const { scenario, world, attacks: tally } = attacker.run;
   // The first operations show whether the workload has writes, and the servers have disks.

@@ -14,12 +14,12 @@ import { rounded } from '../../../scenario/notation/units.ts';
 import { isOpen } from '../../../scenario/open.ts';
 import type { Scenario } from '../../../scenario/scenario.ts';
 import { withPatientClients } from '../../../scenario/slow-start.ts';
-import type { Study } from '../../../scenario/study.ts';
+import type { ClusterStudy } from '../../../scenario/study.ts';
 import type { Machine } from '../../../world/machines/machine.ts';
 import { Timeouts } from '../../../world/machines/timeouts.ts';
 import { Attacker } from './attacker.ts';
 import { isInForce } from './faults.ts';
-import { follow, type Waiting } from './waits.ts';
+import { type Coroutine, follow } from './waits.ts';
 
 /** The longest silence of a server, and the most events that it may take. */
 const silenceMax = { us: 65_000_000, events: 3000 };
@@ -44,10 +44,10 @@ export const studySystem: StudyProcedure = async (scenario, timescales, runAside
   const { start, operationUs, writeUs = 0 } = timescales;
   if (!isStudied(scenario) || start === undefined) return scenario.study;
   const known = { startUs: rounded(start.expectedUs), ...scenario.study };
-  const perform = (patienceUs: number, experiment: (attacker: Attacker) => Waiting) =>
+  const perform = (patienceUs: number, experiment: (attacker: Attacker) => Coroutine) =>
     runAside(laboratoryFor(scenario, patienceUs), seedFor(experiment, { ...timescales, study: known }));
 
-  let leadership: Study = {};
+  let leadership: ClusterStudy = {};
   const pauseUs = Math.max(pauseUsMin, 2 * operationUs);
   if ((known.leader ?? 'elected') === 'elected' && known.failoverUs === undefined)
     await perform(Math.max(32 * pauseUs, 4 * writeUs), function* (attacker) {
@@ -77,8 +77,8 @@ function laboratoryFor(scenario: Scenario, patienceUs: number): Scenario {
   );
 }
 
-function seedFor(experiment: (attacker: Attacker) => Waiting, timescales: Timescales) {
-  function* afterStart(attacker: Attacker): Waiting {
+function seedFor(experiment: (attacker: Attacker) => Coroutine, timescales: Timescales) {
+  function* afterStart(attacker: Attacker): Coroutine {
     if (yield* attacker.awaitStart()) yield* experiment(attacker);
     attacker.run.world.loop.stop({ reason: 'interrupted' });
   }
@@ -89,7 +89,7 @@ function seedFor(experiment: (attacker: Attacker) => Waiting, timescales: Timesc
 }
 
 /** Silences a replica that seems to follow, and then the one that seems to lead. The result is empty if that has shown nothing. */
-function* findLeadership(attacker: Attacker): Waiting<Study> {
+function* findLeadership(attacker: Attacker): Coroutine<ClusterStudy> {
   const { run, replicas } = attacker;
   // As long as the quickest of a few writes. The others may still suffer from the start.
   let pauseUs = Infinity;
@@ -128,7 +128,7 @@ function* stallWithout(
   server: Machine,
   pauseUs: number,
   mustPause = false,
-): Waiting<number | undefined> {
+): Coroutine<number | undefined> {
   const silence = (mustPause && attacker.faults.pause(server)) || attacker.faults.silence(server);
   if (silence === undefined) return undefined;
   const isTimeUp = attacker.deadline(stallMax.us, stallMax.events);
@@ -148,7 +148,7 @@ function* stallWithout(
  * or tell their client. A program may crash at that point, so each finding is noted at once.
  * @param usMin shorter waits are ordinary latencies
  */
-function* findTimeouts(attacker: Attacker, timeouts: Timeouts, usMin: number): Waiting {
+function* findTimeouts(attacker: Attacker, timeouts: Timeouts, usMin: number): Coroutine {
   const { clients, faults, replicas } = attacker;
   const { world } = attacker.run;
   if (!(yield* attacker.write(2)) || !attacker.haveServersTalked) return;
@@ -177,7 +177,7 @@ function* watchGaps(
   target: Machine,
   { us, events }: typeof idleMax,
   onGap: (us: number) => void,
-): Waiting {
+): Coroutine {
   const { world } = attacker.run;
   const lastUs = new Map<number, number>();
   const unsubscribe = world.observers.subscribe({

@@ -3,21 +3,21 @@ import type { Nemesis } from '../../../world/faults/nemesis.ts';
 import type { World } from '../../../world/world.ts';
 
 /** Ends after `us` virtual microseconds, or as soon as `until` holds. That is tested after each turn of any machine. */
-export interface Wait {
+export interface AwaitedEffect {
   readonly us: number;
   until?(): unknown;
 }
 
 /** Code that yields what it waits for. */
-export type Waiting<Result = void> = Generator<Wait, Result, void>;
+export type Coroutine<Result = void> = Generator<AwaitedEffect, Result, void>;
 
 /**
  * Runs the code until it returns, or the nemesis starts no more faults. It always goes on at an instant of its own, because a script could
  * not repeat a fault in the middle of one.
  */
-export function follow(code: Waiting, world: World, nemesis: Nemesis): void {
-  let current: Wait | undefined;
-  const end = (wait: Wait) => {
+export function follow(code: Coroutine, world: World, nemesis: Nemesis): void {
+  let current: AwaitedEffect | undefined;
+  const end = (wait: AwaitedEffect) => {
     if (wait !== current) return;
     current = undefined;
     world.at(world.nowUs + 1, advance);
