@@ -44,8 +44,8 @@ export const studySystem: StudyProcedure = async (scenario, timescales, runAside
   const { start, operationUs, writeUs = 0 } = timescales;
   if (!isStudied(scenario) || start === undefined) return scenario.study;
   const known = { startUs: rounded(start.expectedUs), ...scenario.study };
-  const perform = (patienceUs: number, experiment: (attacker: Attacker) => Coroutine) =>
-    runAside(laboratoryFor(scenario, patienceUs), seedFor(experiment, { ...timescales, study: known }));
+  const perform = (patienceUs: number, measure: (attacker: Attacker) => Coroutine) =>
+    runAside(laboratoryFor(scenario, patienceUs), seedFor(measure, { ...timescales, study: known }));
 
   let leadership: ClusterStudy = {};
   const pauseUs = Math.max(pauseUsMin, 2 * operationUs);
@@ -77,9 +77,9 @@ function laboratoryFor(scenario: Scenario, patienceUs: number): Scenario {
   );
 }
 
-function seedFor(experiment: (attacker: Attacker) => Coroutine, timescales: Timescales) {
+function seedFor(measure: (attacker: Attacker) => Coroutine, timescales: Timescales) {
   function* afterStart(attacker: Attacker): Coroutine {
-    if (yield* attacker.awaitStart()) yield* experiment(attacker);
+    if (yield* attacker.awaitStart()) yield* measure(attacker);
     attacker.run.world.loop.stop({ reason: 'interrupted' });
   }
   const install = (run: RunContext) =>

@@ -3,7 +3,7 @@ import type { Nemesis } from '../../../world/faults/nemesis.ts';
 import type { World } from '../../../world/world.ts';
 
 /** Ends after `us` virtual microseconds, or as soon as `until` holds. That is tested after each turn of any machine. */
-export interface AwaitedEffect {
+interface AwaitedEffect {
   readonly us: number;
   until?(): unknown;
 }
