@@ -1,4 +1,4 @@
-# Only kills. A power failure loses writes in this release, and reads are not promised to be fresh during a change of leader.
+# Only kills that keep the disk. Other faults lead to other failures first.
 extends: ./cluster.yaml
 nemesis: { faults: [kill], storage: [keep] }
 workload: { run: ./without-cas.mjs }
