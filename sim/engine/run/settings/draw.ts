@@ -29,7 +29,7 @@ import { allowsFault } from '../../world/faults/permissions.ts';
 import type { Distribution } from '../../world/spec.ts';
 import { type ChosenSetting, createSetting, withSettings } from './chosen.ts';
 import { commonTimeoutsUs, mayBeSlow, rateOf, stopAfter, timeoutUsMax } from './slow.ts';
-import { knownTimeouts, studiedTimeouts, type Timescales, weightedTimeouts } from './timescales.ts';
+import { hiddenTimeouts, knownTimeouts, type Timescales, weightedTimeouts } from './timescales.ts';
 
 interface DrawOptions {
   readonly catalogue: Catalogue;
@@ -274,12 +274,12 @@ class Draws {
       isBuiltIn(scenario, this.#options.catalogue)
     )
       return undefined;
-    const { failoverUs = 0 } = timescales.study ?? {};
-    if (failoverUs > 2 * shortUs && this.#below('failover', 2) === 1) return failoverUs;
-    const studied = studiedTimeouts(timescales.study);
+    const hidden = hiddenTimeouts(timescales, scenario);
+    const failoverUs = hidden.find((us) => us === timescales.study?.failoverUs);
+    if (failoverUs !== undefined && this.#below('failover', 2) === 1) return failoverUs;
     const usMax = Math.min(timeoutUsMax, timersPerTimeoutMax * (timescales.timersUs[0] ?? Infinity));
     const [known, common] = [knownTimeouts(timescales), commonTimeoutsUs].map((all) =>
-      all.filter((us) => us > 4 * shortUs && (us <= usMax || studied.includes(us))),
+      all.filter((us) => us > 4 * shortUs && (us <= usMax || hidden.includes(us))),
     );
     const lists = [known!, common!].filter(({ length }) => length > 0);
     if (lists.length === 0 || this.#below('slow', slowSeeds) < slowSeeds - 1) return undefined;

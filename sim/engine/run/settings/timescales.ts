@@ -39,7 +39,7 @@ export function withStudy(timescales: Timescales, study?: ClusterStudy, startUs?
 }
 
 /** What a system has been seen to wait for: its failover, and the timeouts that are longer. */
-export const studiedTimeouts = ({ failoverUs = 0, timeoutsUs = [] }: ClusterStudy = {}): number[] =>
+const studiedTimeouts = ({ failoverUs = 0, timeoutsUs = [] }: ClusterStudy = {}): number[] =>
   [failoverUs, ...timeoutsUs].filter((us) => us > 0 && us >= failoverUs);
 
 const timedSettings = [
@@ -66,6 +66,13 @@ export function weightedTimeouts(timescales: Timescales, scenario: Scenario): nu
   const [shortestUs = rounded(10 * Math.max(10_000, operationUs))] = distinct;
   const weightOf = (us: number) => (us <= 4 * shortestUs ? 4 : us <= 16 * shortestUs ? 1 : 0);
   return [shortestUs, ...distinct.flatMap((us) => Array.from({ length: weightOf(us) }, () => us))];
+}
+
+/** Those of the study that are far longer than the usual timers, so that faults at the pace of those would never outlast them. */
+export function hiddenTimeouts(timescales: Timescales, scenario: Scenario): number[] {
+  const weighted = weightedTimeouts(timescales, scenario);
+  const usualUs = weighted.findLast((us) => us <= 4 * weighted[0]!)!;
+  return studiedTimeouts(timescales.study).filter((us) => us > 4 * usualUs);
 }
 
 /** Every duration that the protocol is known to wait for, the shortest first. */

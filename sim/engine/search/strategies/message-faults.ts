@@ -249,7 +249,8 @@ export class MessageFaults {
 
 export const isReply = ({ role }: Packet): boolean => role !== 'send' && role !== 'call';
 
-const faultFor = (
+/** The fault that hits the next message of a kind on a link. */
+export const faultFor = (
   fate: Fate,
   sender: Machine,
   receiver: Machine,

@@ -8,8 +8,10 @@ import type { ClusterStudy } from '../../../scenario/study.ts';
 import type { Nemesis } from '../../../world/faults/nemesis.ts';
 import type { Machine } from '../../../world/machines/machine.ts';
 import type { FaultKind, Storage } from '../../../world/spec.ts';
+import { crashes } from '../crashes.ts';
 import { type DirectedCall, DirectedClients } from './clients.ts';
 import { AttackFaults, type AttemptedFault, isInForce } from './faults.ts';
+import { isStreamed, type PeerMessage, watchPeers } from './peers.ts';
 import type { Coroutine } from './waits.ts';
 
 /** A short story of faults and operations, which is known to break many systems of some family. */
@@ -24,11 +26,6 @@ export interface Attack {
    * @returns whether it took effect, so that the system has been through what its name says
    */
   play(attacker: Attacker): Coroutine<boolean>;
-}
-
-export interface PeerMessage {
-  readonly from: Machine;
-  readonly to: Machine;
 }
 
 /** The time scale of the attacks on a system: a failover, or a guess if there is none. A few operations always fit into it. */
@@ -52,6 +49,8 @@ export class Attacker {
   readonly unitUs: number;
   /** The largest group of servers that run the same program. */
   readonly replicas: readonly Machine[];
+  /** Whether servers have sent each other something that the network may deliver twice. */
+  hasDatagrams = false;
 
   constructor(run: RunContext, nemesis: Nemesis, timescales: Timescales) {
     const { world } = run;
@@ -62,6 +61,9 @@ export class Attacker {
     this.study = timescales.study ?? {};
     this.unitUs = unitUsOf(timescales);
     this.replicas = replicasAmong(world).map((id) => world.machine(id));
+    watchPeers(world, ({ packet }) => {
+      this.hasDatagrams ||= !isStreamed(packet);
+    });
   }
 
   /** The replica that seems to lead now, or a random one. */
@@ -75,6 +77,15 @@ export class Attacker {
     return serverMachines.some((_, at) =>
       serverMachines.slice(0, at).some(({ index }) => network.haveTalked(at, index)),
     );
+  }
+
+  get electsLeader(): boolean {
+    return this.study.leader === 'elected' && this.replicas.length > 1;
+  }
+
+  /** Whether the scenario allows more than a minority to lose their memory at the same time. */
+  get mayCrashAll(): boolean {
+    return crashes.appliesTo(this.run.given);
   }
 
   /** The other replicas, in random order. */
@@ -147,6 +158,16 @@ export class Attacker {
     return isReplaced;
   }
 
+  /** Waits for a failover with reads, which repair nothing. If followers answer those by themselves, it takes a write. */
+  *awaitFirstAnswer(leader: Machine, strike: AttemptedFault): Coroutine<boolean> {
+    return (yield* this.awaitFailover(leader, strike, 'read')) || (yield* this.awaitFailover(leader, strike));
+  }
+
+  /** Makes the followers answer for their copies, before the leader can repair them. Returns whether they have. */
+  depose(leader = this.leader()): Coroutine<boolean> {
+    return this.awaitFirstAnswer(leader, this.faults.disconnect([leader]) ?? this.faults.silence(leader));
+  }
+
   /** Kills a server, and boots it at once. Returns false if the scenario does not allow that. */
   *restart(server: Machine, storage: Storage): Coroutine<boolean> {
     const strike = this.faults.kill(server, storage);
@@ -157,25 +178,18 @@ export class Attacker {
   }
 
   /**
-   * Waits until servers have sent each other so many messages during a call. Returns the last, which is still on its way.
-   * @param kind of two servers, the one that speaks first is taken to send the requests
+   * Waits until servers have sent each other so many messages that count, or the call is over. Returns the last, which is still on its way.
+   * @param counts gets a message, and those that have counted so far
    */
   *awaitMessage(
-    call: DirectedCall,
     count: number,
-    kind: 'request' | 'any',
+    call?: DirectedCall,
+    counts: (message: PeerMessage, earlier: readonly PeerMessage[]) => boolean = () => true,
   ): Coroutine<PeerMessage | undefined> {
-    const { observers, serverMachines } = this.run.world;
     const messages: PeerMessage[] = [];
-    const unsubscribe = observers.subscribe({
-      departure(packet) {
-        const [from, to] = [serverMachines[packet.from], serverMachines[packet.to]];
-        const isSkipped = kind === 'request' && messages.some((each) => each.from === to && each.to === from);
-        if (from && to && from !== to && !isSkipped) messages.push({ from, to });
-      },
-    });
-    yield { us: this.unitUs, until: () => call.isOver || messages.length >= count };
-    unsubscribe();
+    const stop = watchPeers(this.run.world, (message) => counts(message, messages) && messages.push(message));
+    yield { us: this.unitUs, until: () => call?.isOver || messages.length >= count };
+    stop();
     return messages[count - 1];
   }
 

@@ -1,6 +1,9 @@
 /** Attacks on work that takes several calls between servers, such as a commit or a saga. Each round strikes at one of its messages. */
-import type { Attack, Attacker, PeerMessage } from './attacker.ts';
+
+import { listens } from '../aim.ts';
+import type { Attack, Attacker } from './attacker.ts';
 import { isInForce } from './faults.ts';
+import { isStreamed, type PeerMessage } from './peers.ts';
 import type { Coroutine } from './waits.ts';
 
 /** A deadline that is only compared with a clock cannot be measured. So a silence goes on for this long, if that takes few events. */
@@ -12,11 +15,21 @@ const stepsMax = 16;
 const hasSteps = ({ study, haveServersTalked }: Attacker): boolean =>
   study.leader !== 'elected' && haveServersTalked;
 
+/** Of two servers, the one that speaks first is taken to send the requests. */
+const isRequest = ({ from, to }: PeerMessage, requests: readonly PeerMessage[]): boolean =>
+  !requests.some((request) => request.from === to && request.to === from);
+
+/** Waits until callers have given up, as far as the study knows. */
+function* outlastTimeouts(attacker: Attacker): Coroutine {
+  const us = 1.25 * (attacker.study.timeoutsUs?.at(-1) ?? attacker.unitUs);
+  yield { us, until: attacker.deadline(us) };
+}
+
 /** Begins a write, and waits for one of its messages. Nobody knows how many it has, so after a miss the next write is struck earlier. */
-function* awaitStep(attacker: Attacker, kind: 'request' | 'any'): Coroutine<PeerMessage | undefined> {
+function* awaitStep(attacker: Attacker, counts?: typeof isRequest): Coroutine<PeerMessage | undefined> {
   const { clients, random, replicas } = attacker;
   for (let count = 1 + random.below(stepsMax); ; count = 1 + random.below(count - 1)) {
-    const step = yield* attacker.awaitMessage(clients.ask('write', random.pick(replicas)), count, kind);
+    const step = yield* attacker.awaitMessage(count, clients.ask('write', random.pick(replicas)), counts);
     if (step !== undefined || count === 1) return step;
   }
 }
@@ -27,13 +40,12 @@ export const unansweredCall: Attack = {
   needs: ['pause'],
   suits: hasSteps,
   *play(attacker) {
-    const { faults, random, study, unitUs } = attacker;
-    const step = yield* awaitStep(attacker, 'request');
+    const { faults, random } = attacker;
+    const step = yield* awaitStep(attacker, isRequest);
     if (step === undefined) return false;
     const silence = (random.below(2) === 0 && faults.block(step.to, step.from)) || faults.pause(step.to);
     if (silence === undefined) return false;
-    const us = 1.25 * (study.timeoutsUs?.at(-1) ?? unitUs);
-    yield { us, until: attacker.deadline(us) };
+    yield* outlastTimeouts(attacker);
     const hasLasted = isInForce(silence);
     if (hasLasted && random.below(3) > 0)
       yield { us: cheapSilence.us, until: attacker.deadline(cheapSilence.us, cheapSilence.events) };
@@ -43,13 +55,38 @@ export const unansweredCall: Attack = {
   },
 };
 
+/** A request arrives after its caller has given up and cancelled it. The server must remember the cancellation, even across a restart. */
+export const lateRequest: Attack = {
+  name: 'request after its timeout',
+  needs: ['partition'],
+  suits: hasSteps,
+  *play(attacker) {
+    const { faults, random, run, unitUs } = attacker;
+    const step = yield* awaitStep(attacker, isRequest);
+    if (step === undefined) return false;
+    const delay = faults.hold(step);
+    // A caller that retries would otherwise get through, and never give up.
+    const silence = faults.block(step.to, step.from);
+    yield* outlastTimeouts(attacker);
+    const hasLasted = isInForce(delay);
+    faults.end(silence);
+    // No connection would outlive a restart.
+    if (!isStreamed(step.packet)) {
+      yield { us: unitUs };
+      if (random.below(2) === 0 && (yield* attacker.restart(step.to, 'lose-all')))
+        yield { us: unitUs, until: () => listens(step.to, run.world) };
+    }
+    return hasLasted && delay!.tookEffect();
+  },
+};
+
 /** A coordinator or a participant loses power right after it has told another one something. */
 export const crashBetweenSteps: Attack = {
   name: 'crash after a message',
   needs: ['kill'],
   suits: hasSteps,
   *play(attacker) {
-    const step = yield* awaitStep(attacker, 'any');
+    const step = yield* awaitStep(attacker);
     return step !== undefined && (yield* attacker.restart(step.from, 'lose-all'));
   },
 };

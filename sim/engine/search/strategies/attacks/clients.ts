@@ -8,9 +8,13 @@ import type { Coroutine } from './waits.ts';
 /** What one client was asked to do. In some workloads, that takes several operations. */
 export interface DirectedCall {
   readonly access: ReadOrWrite;
+  /** Undefined if none was free. */
+  readonly client: Machine | undefined;
   /** The indices of the machines to which the client has sent something. Calling a function takes no message. */
   readonly contacted: number[];
   isOver: boolean;
+  /** Whether it has got an answer, if only that its condition did not hold. */
+  isAnswered: boolean;
   /** Whether it has succeeded. A write has only if it has changed something. */
   isServed: boolean;
 }
@@ -31,10 +35,11 @@ export class DirectedClients {
     this.#run = run;
     this.#random = random;
     pacing.isDirected = true;
-    pacing.onEnd = (generator, _, granted) => {
+    pacing.onEnd = (generator, isOk, granted) => {
       const call = this.#open.get(generator);
       if (call === undefined) return;
       const mustWrite = call.access === 'write' && pacing.accesses.hasWrites;
+      call.isAnswered = isOk;
       call.isServed ||= mustWrite ? granted === 'write' : granted !== undefined;
     };
     world.observers.subscribe({
@@ -62,11 +67,23 @@ export class DirectedClients {
     return this.#open.size === 0;
   }
 
-  /** A client may choose its servers itself, so this prefers one that has last used the server. If none is free, the call fails at once. */
-  ask(access: ReadOrWrite, server: Machine): DirectedCall {
-    const free = this.#random.shuffled(this.#run.pacing.waiting);
+  /**
+   * A client may choose its servers itself, so this prefers one that has last used the server. If none is free, the call fails at once.
+   * @param only the client to ask
+   */
+  ask(access: ReadOrWrite, server: Machine, only?: Machine): DirectedCall {
+    const free = this.#random
+      .shuffled(this.#run.pacing.waiting)
+      .filter(({ client }) => client === (only ?? client));
     const generator = free.find(({ client }) => this.#lastServers[client.index] === server.index) ?? free[0];
-    const call = { access, contacted: [], isOver: generator === undefined, isServed: false };
+    const call = {
+      access,
+      client: generator?.client,
+      contacted: [],
+      isOver: generator === undefined,
+      isAnswered: false,
+      isServed: false,
+    };
     if (generator !== undefined) this.#open.set(generator, call);
     generator?.release(access, server.id);
     return call;
@@ -102,13 +119,19 @@ export class DirectedClients {
     const fromUs = world.nowUs;
     const calls: DirectedCall[] = [];
     const isServed = () => calls.some((call) => call.isServed);
+    const attempt = (call: DirectedCall, us: number) => {
+      if (call.access === access) calls.push(call);
+      return { us, until: () => call.isOver || isServed() };
+    };
     while (!isServed() && !isTimeUp()) {
       const us = Math.max(pauseUsMin, (world.nowUs - fromUs) / pausesPerWait);
       const nextUs = world.nowUs + us;
       for (const server of this.#random.shuffled(servers)) {
         const call = this.ask(access, server);
-        calls.push(call);
-        yield { us, until: () => call.isOver || isServed() };
+        yield attempt(call, us);
+        // A conditional write is rejected until its client has seen the current value.
+        for (const next of call.isAnswered ? (['read', access] as const) : [])
+          if (!isServed()) yield attempt(this.ask(next, server, call.client), us);
         if (isServed()) return true;
       }
       if (world.nowUs < nextUs) yield { us: nextUs - world.nowUs, until: isServed };

@@ -1,6 +1,7 @@
-/** Attacks on the copies of a store or a cache, whether or not one of them leads. */
-import { crashes } from '../crashes.ts';
+import type { ReadOrWrite } from '../../../run/drivers/pacing.ts';
+import type { Machine } from '../../../world/machines/machine.ts';
 import type { Attack, Attacker } from './attacker.ts';
+import { isStreamed } from './peers.ts';
 import type { Coroutine } from './waits.ts';
 
 /** A read that fills a cache takes two round trips. */
@@ -9,7 +10,7 @@ const readStepsMax = 4;
 const hasWrites = ({ run }: Attacker): boolean => run.pacing.accesses.hasWrites;
 
 const hasEqualCopies = (attacker: Attacker): boolean =>
-  hasWrites(attacker) && attacker.replicas.length > 1 && attacker.study.leader !== 'elected';
+  hasWrites(attacker) && attacker.replicas.length > 1 && !attacker.electsLeader;
 
 /** One server, a majority or all lose power as soon as a write is acknowledged. Slow disks leave an early answer no time to come true. */
 export const powerFailure: Attack = {
@@ -17,20 +18,79 @@ export const powerFailure: Attack = {
   needs: ['kill'],
   suits: hasWrites,
   *play(attacker) {
-    const { faults, random, replicas, unitUs, run } = attacker;
+    const { clients, faults, random, replicas, unitUs } = attacker;
     const leader = attacker.leader();
-    const counts = crashes.appliesTo(run.given) ? [1, (replicas.length >> 1) + 1, replicas.length] : [1];
+    const counts = attacker.mayCrashAll ? [1, (replicas.length >> 1) + 1, replicas.length] : [1];
     const victims = random.shuffled(replicas).slice(0, random.pick(counts));
     for (const victim of victims) faults.slowDisk(victim, unitUs / 32, unitUs);
-    if (!(yield* attacker.write(1))) return false;
+    // A value that somebody has read must last as well, even if its writer is still waiting.
+    const access = random.pick(['write', 'write', 'read'] as const);
+    if (access === 'read') yield* clients.askOne('write', leader, unitUs / 64);
+    if (!(yield* attacker.serve(access))) return false;
     faults.endAll();
     // None of them has booted before the last one has crashed, so this is as harsh as the strategy `crashes`.
     let hasCrashed = false;
     for (const victim of victims) if (yield* attacker.restart(victim, 'lose-all')) hasCrashed = true;
     // The leader would repair the others.
-    if (attacker.study.leader === 'elected' && !victims.includes(leader)) faults.isolate(leader);
+    if (attacker.electsLeader && !victims.includes(leader)) faults.isolate(leader);
     yield* attacker.serve('read');
     return hasCrashed;
+  },
+};
+
+/** A disk stalls for longer than a failover: that of the leader, if there is one. Its heartbeats and its reads may go on, or not. */
+export const stalledDisk: Attack = {
+  name: 'stalled disk',
+  needs: ['disk'],
+  suits: ({ run }) => run.world.disks.syncs > 0,
+  *play(attacker) {
+    const { clients, faults, unitUs } = attacker;
+    const server = attacker.leader();
+    const stall = faults.slowDisk(server, 2 * unitUs, 2 * unitUs);
+    yield* clients.askEach('write', [server], unitUs / 16);
+    yield* attacker.readEverywhere();
+    yield* attacker.electsLeader ? attacker.awaitFailover(server, stall) : attacker.write(1);
+    yield* attacker.readEverywhere();
+    return stall?.tookEffect() ?? false;
+  },
+};
+
+/** A write reaches a single replica. Quorums with and without that one must agree, also after its client has given up and written again. */
+export const partialWrite: Attack = {
+  name: 'partial write',
+  needs: ['partition'],
+  suits: (attacker) => hasEqualCopies(attacker) && attacker.replicas.length > 2,
+  *play(attacker) {
+    const { clients, faults, random, unitUs } = attacker;
+    const holder = attacker.leader();
+    const others = attacker.besides(holder);
+    const write = clients.ask('write', holder);
+    const sender = attacker.haveServersTalked ? holder : (write.client ?? holder);
+    // A write may first ask a quorum for its versions.
+    if (sender === holder)
+      yield* attacker.awaitMessage(random.pick([1, others.length + 1]), write, ({ from }) => from === holder);
+    else if (random.below(4) > 0)
+      yield { us: unitUs, until: () => write.isOver || write.contacted.length > others.length + 1 };
+    const cuts = others.map((other) => faults.block(sender, other));
+    yield { us: 2 * unitUs, until: () => write.isOver };
+    faults.endAll();
+    const steps: [Machine, ReadOrWrite][] = [
+      [holder, 'write'],
+      [others[0]!, 'read'],
+      [holder, 'read'],
+      [others[1]!, 'read'],
+    ];
+    for (const [absent, access] of steps.slice(random.below(2))) {
+      const absence = faults.disconnect([absent]);
+      const call = clients.ask(
+        access,
+        attacker.besides(absent)[0]!,
+        access === 'write' ? write.client : undefined,
+      );
+      yield { us: unitUs, until: () => call.isOver };
+      faults.end(absence);
+    }
+    return cuts.some((cut) => cut?.tookEffect());
   },
 };
 
@@ -69,7 +129,9 @@ export const missedWrite: Attack = {
     const { faults, random } = attacker;
     const absent = attacker.besides(attacker.leader())[0]!;
     yield* attacker.readEverywhere();
-    const absence = (random.below(3) === 0 && faults.kill(absent, 'keep')) || faults.isolate(absent);
+    const absence =
+      (random.below(3) === 0 && faults.kill(absent, 'keep')) ||
+      (attacker.haveServersTalked ? faults.isolate(absent) : faults.disconnect([absent]));
     const isWritten = yield* attacker.write(1, attacker.besides(absent));
     // The update may be sent in the background.
     if (absence?.tookEffect() === false) yield { us: 4 * attacker.unitUs, until: absence.tookEffect };
@@ -98,13 +160,13 @@ function* holdRead(attacker: Attacker, step: number): Coroutine<boolean> {
   // After a write, no cache has the value.
   if (!(yield* attacker.write(1))) return false;
   const read = clients.ask('read', random.pick(replicas));
-  const message = yield* attacker.awaitMessage(read, step, 'any');
+  const message = yield* attacker.awaitMessage(step, read);
   if (message === undefined) return false;
-  // TCP repeats the lost message much later than other connections deliver theirs.
-  const loss = faults.block(message.from, message.to);
+  const delay = faults.hold(message);
   yield { us: unitUs / 16 };
-  faults.end(loss);
-  const isHeld = (yield* attacker.write(1)) && !read.isOver && loss?.tookEffect() === true;
+  if (isStreamed(message.packet)) faults.end(delay);
+  const isHeld = (yield* attacker.write(1)) && !read.isOver && delay?.tookEffect() === true;
+  faults.end(delay);
   yield { us: unitUs, until: () => read.isOver };
   yield* attacker.readEverywhere();
   return isHeld;

@@ -4,6 +4,8 @@ import type { StartedFault } from '../../../world/faults/faults.ts';
 import type { Nemesis } from '../../../world/faults/nemesis.ts';
 import type { Machine } from '../../../world/machines/machine.ts';
 import type { Fault, Storage } from '../../../world/spec.ts';
+import { allowedFates, faultFor } from '../message-faults.ts';
+import { isStreamed, type PeerMessage } from './peers.ts';
 
 /** Undefined if the fault has not started. */
 export type AttemptedFault = StartedFault | undefined;
@@ -33,10 +35,38 @@ export class AttackFaults {
       : this.#start(server, { kind: 'partition', shape: 'groups', groups });
   }
 
-  /** Drops what one server sends to another. */
+  /** Cuts some servers off from all other machines, including the clients. */
+  disconnect(servers: readonly Machine[]): AttemptedFault {
+    const ids = servers.map(({ id }) => id);
+    const groups = [ids, this.#run.world.names.filter((other) => !ids.includes(other))];
+    if (!servers.every((server) => this.#mayStrike(server))) return undefined;
+    return this.#start(servers[0]!, { kind: 'partition', shape: 'groups', groups });
+  }
+
+  /** Drops what one machine sends to another. */
   block(from: Machine, to: Machine): AttemptedFault {
     if (!this.#mayStrike(to)) return undefined;
     return this.#start(from, { kind: 'partition', shape: 'one-way', from: [from.id], to: [to.id] });
+  }
+
+  /**
+   * Keeps a message that is on its way from arriving before the fault ends. TCP would repeat it, so its whole link is blocked. Since TCP
+   * backs off, it then arrives later than what other connections send.
+   */
+  hold({ from, to, packet }: PeerMessage): AttemptedFault {
+    if (isStreamed(packet) || !allowedFates(this.#nemesis).includes('held')) return this.block(from, to);
+    return this.#start(to, faultFor('held', from, to, packet.kind));
+  }
+
+  /** Delivers a message that is on its way a second time, when the fault ends. */
+  copy({ from, to, packet }: PeerMessage): AttemptedFault {
+    if (!allowedFates(this.#nemesis).includes('copied')) return undefined;
+    return this.#start(to, faultFor('copied', from, to, packet.kind));
+  }
+
+  setClockBack(server: Machine, us: number): AttemptedFault {
+    if (!this.#nemesis.permissions.allows('clock', 'offset')) return undefined;
+    return this.#start(server, { kind: 'clock', targets: [server.id], offsetUs: -Math.ceil(us) });
   }
 
   pause(server: Machine): AttemptedFault {

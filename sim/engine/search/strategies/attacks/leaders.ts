@@ -1,23 +1,14 @@
 /** Attacks on stores and logs whose replicas elect a leader. Most of them recur in Kingsbury's Jepsen analyses. */
 import type { Machine } from '../../../world/machines/machine.ts';
 import type { Attack, Attacker } from './attacker.ts';
-import type { AttemptedFault } from './faults.ts';
 import type { Coroutine } from './waits.ts';
 
-const electsLeader = ({ study, replicas }: Attacker): boolean =>
-  study.leader === 'elected' && replicas.length > 1;
+const electsLeader = (attacker: Attacker): boolean => attacker.electsLeader;
 
 /** Leaves writes with a leader that can no longer commit them. Some clients stay free for the other servers. */
 function strandWrites({ clients, random }: Attacker, leader: Machine): void {
   for (let left = random.pick([0, 1, 2, 4]); left > 0 && clients.free > 3; left -= 1)
     clients.ask('write', leader);
-}
-
-/** Waits for a failover with reads, which repair nothing. If followers answer those by themselves, it takes a write. */
-function* awaitFirstAnswer(attacker: Attacker, leader: Machine, strike: AttemptedFault): Coroutine<boolean> {
-  return (
-    (yield* attacker.awaitFailover(leader, strike, 'read')) || (yield* attacker.awaitFailover(leader, strike))
-  );
 }
 
 /** A leader that has been replaced must neither answer reads, nor keep the writes that it has taken meanwhile. */
@@ -28,11 +19,83 @@ export const isolatedLeader: Attack = {
   *play(attacker) {
     const leader = attacker.leader();
     const cut = attacker.faults.isolate(leader);
+    // A lease must not depend on the wall clock.
+    if (attacker.random.below(2) === 0) attacker.faults.setClockBack(leader, 4 * attacker.unitUs);
     strandWrites(attacker, leader);
     const isReplaced = yield* attacker.awaitFailover(leader, cut);
     const isRead = yield* attacker.clients.askOne('read', leader, attacker.unitUs / 4);
     yield* attacker.readEverywhere();
     return isReplaced && isRead;
+  },
+};
+
+/** The followers restart after a failover, and then only hear from the old leader. They must remember whom they have promised to obey. */
+export const restartedVoters: Attack = {
+  name: 'old leader meets restarted voters',
+  needs: ['partition', 'kill'],
+  suits: (attacker) => attacker.electsLeader && attacker.replicas.length > 2,
+  *play(attacker) {
+    const { clients, faults, unitUs } = attacker;
+    const leader = attacker.leader();
+    const others = attacker.besides(leader);
+    // A leader that is awake may step down by itself.
+    const silences = [faults.isolate(leader), faults.pause(leader)];
+    if (!(yield* attacker.awaitFailover(leader, silences[0]))) return false;
+    const successor = attacker.leader(others);
+    faults.isolate(successor);
+    const voters = others.filter((other) => other !== successor).slice(0, others.length >> 1);
+    for (const voter of voters) if (!(yield* attacker.restart(voter, 'lose-all'))) return false;
+    for (const silence of silences) faults.end(silence);
+    yield* clients.askOne('write', leader, unitUs / 4);
+    return yield* attacker.serve('read', [leader, ...voters]);
+  },
+};
+
+/** A leader loses a write that it has sent on but not yet stored, and is back before anybody misses it. It must not reuse that position. */
+export const forgetfulLeader: Attack = {
+  name: 'leader crashes during a write',
+  needs: ['kill'],
+  suits: electsLeader,
+  *play(attacker) {
+    const { clients, faults, unitUs } = attacker;
+    const leader = attacker.leader();
+    const stall = faults.slowDisk(leader, unitUs / 8, unitUs / 8);
+    const call = clients.ask('write', leader);
+    yield { us: unitUs / 16, until: () => call.isOver };
+    faults.end(stall);
+    // A retry would put the same write in the same position.
+    if (call.client !== undefined && !call.isOver) faults.pause(call.client);
+    if (!(yield* attacker.restart(leader, 'lose-all'))) return false;
+    return (yield* attacker.write(1)) && (yield* attacker.depose());
+  },
+};
+
+/** A leader is lost while it brings a replica up to date, and writes go on. That replica must not count before it has everything. */
+export const interruptedCatchUp: Attack = {
+  name: 'failover during a catch-up',
+  needs: ['partition'],
+  suits: electsLeader,
+  *play(attacker) {
+    const { faults, random, replicas, run, unitUs } = attacker;
+    const leader = attacker.leader();
+    const replica = attacker.besides(leader)[0]!;
+    const absence = faults.isolate(replica);
+    if (!(yield* attacker.write(random.pick([1, 2, 6]), [leader]))) return false;
+    faults.end(absence);
+    const report = yield* attacker.awaitMessage(
+      random.pick([1, 1, 2, 3]),
+      undefined,
+      ({ from, to }) => from === replica && to === leader,
+    );
+    if (report === undefined) return false;
+    faults.block(leader, replica);
+    // Either the leader learns late how far the replica has got, or it never learns what a coordinator has made of that.
+    const delay = random.below(2) === 0 ? faults.hold(report) : undefined;
+    for (const other of run.world.serverMachines) if (!replicas.includes(other)) faults.block(other, leader);
+    yield* attacker.clients.askUntilServed('write', [leader], unitUs / 16, attacker.deadline(unitUs / 4));
+    faults.end(delay);
+    yield { us: unitUs / 16 };
+    return yield* attacker.depose(leader);
   },
 };
 
@@ -79,23 +142,6 @@ function* sleepUntilHeard(
   faults.end(pause);
 }
 
-/** The disk of a leader stalls for longer than a failover. Its heartbeats and its reads may go on, or not. */
-export const stalledLeader: Attack = {
-  name: 'stalled disk',
-  needs: ['disk'],
-  suits: (attacker) => electsLeader(attacker) && attacker.run.world.disks.syncs > 0,
-  *play(attacker) {
-    const { clients, faults, unitUs } = attacker;
-    const leader = attacker.leader();
-    const stall = faults.slowDisk(leader, 2 * unitUs, 2 * unitUs);
-    yield* clients.askEach('write', [leader], unitUs / 16);
-    yield* attacker.readEverywhere();
-    yield* attacker.awaitFailover(leader, stall);
-    yield* attacker.readEverywhere();
-    return stall?.tookEffect() ?? false;
-  },
-};
-
 /** Each new leader is read from at once, and is cut off before it has brought the others up to date. */
 export const quickFailovers: Attack = {
   name: 'quick failovers',
@@ -109,7 +155,7 @@ export const quickFailovers: Attack = {
       const cut = faults.isolate(leader);
       strandWrites(attacker, leader);
       const others = attacker.besides(leader);
-      if (!(yield* awaitFirstAnswer(attacker, leader, cut))) break;
+      if (!(yield* attacker.awaitFirstAnswer(leader, cut))) break;
       if (random.below(3) > 0) yield* attacker.serve('write', others);
       failovers += 1;
       leader = attacker.leader(others);
@@ -140,7 +186,7 @@ export const promotedReplica: Attack = {
       yield* attacker.write(1, [leader]);
       const silence = faults.silence(leader);
       faults.end(cut);
-      if (!(yield* awaitFirstAnswer(attacker, leader, silence))) return false;
+      if (!(yield* attacker.awaitFirstAnswer(leader, silence))) return false;
       yield* attacker.readEverywhere();
       if (attacker.run.faults.leader.among(attacker.besides(leader)) === replica) return true;
     }

@@ -102,7 +102,9 @@ function* findLeadership(attacker: Attacker): Coroutine<ClusterStudy> {
   const usualUs = (yield* stallWithout(attacker, attacker.besides(attacker.leader())[0]!, pauseUs)) ?? 0;
   // A system that needs all of its servers has no failovers, whoever leads.
   if (usualUs === Infinity) return { leader: 'none' };
-  const isFailover = (us: number) => us > stallFactor * Math.max(usualUs, pauseUs);
+  // A chain, or a set of in-sync replicas, also takes a failover to do without a follower.
+  const isFailover = (us: number) =>
+    us > stallFactor * (usualUs > stallFactor ** 2 * pauseUs ? pauseUs : Math.max(usualUs, pauseUs));
   const stallsUs: number[] = [];
   for (let left = 2; left > 0; left -= 1) {
     yield* attacker.heal(1);

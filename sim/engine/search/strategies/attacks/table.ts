@@ -1,9 +1,26 @@
 /** The textbook attacks on each family of systems. To add one, write an `Attack` (see `attacker.ts`) and list it here. */
 import type { WorkloadSpec } from '../../../scenario/scenario.ts';
 import type { Attack } from './attacker.ts';
-import { crashBetweenSteps, unansweredCall } from './calls.ts';
-import { conflictingWrites, lateFill, missedWrite, overwrittenCopies, powerFailure } from './copies.ts';
-import { isolatedLeader, pausedLeader, promotedReplica, quickFailovers, stalledLeader } from './leaders.ts';
+import { crashBetweenSteps, lateRequest, unansweredCall } from './calls.ts';
+import {
+  conflictingWrites,
+  lateFill,
+  missedWrite,
+  overwrittenCopies,
+  partialWrite,
+  powerFailure,
+  stalledDisk,
+} from './copies.ts';
+import {
+  forgetfulLeader,
+  interruptedCatchUp,
+  isolatedLeader,
+  pausedLeader,
+  promotedReplica,
+  quickFailovers,
+  restartedVoters,
+} from './leaders.ts';
+import { lateCopies, lostAnswer } from './repeats.ts';
 
 /** An attack that is listed twice gets twice the rounds. */
 const onLeaders = [
@@ -11,12 +28,22 @@ const onLeaders = [
   pausedLeader,
   pausedLeader,
   quickFailovers,
-  stalledLeader,
+  restartedVoters,
+  forgetfulLeader,
+  interruptedCatchUp,
   promotedReplica,
 ];
-const onCopies = [overwrittenCopies, missedWrite, lateFill];
-const onSteps = [unansweredCall, crashBetweenSteps];
-const onAll = [...onLeaders, ...onSteps, powerFailure, conflictingWrites];
+const onCopies = [overwrittenCopies, missedWrite, partialWrite, lateFill];
+const onSteps = [unansweredCall, lateRequest, crashBetweenSteps];
+const onAll = [
+  ...onLeaders,
+  ...onSteps,
+  powerFailure,
+  stalledDisk,
+  conflictingWrites,
+  lostAnswer,
+  lateCopies,
+];
 
 /** The workloads of commits and sagas. Their servers hold different data, even if they run the same program. */
 const commitWorkloads = ['transfer', 'book'];

@@ -1,0 +1,64 @@
+/** Attacks in which a request or a message arrives a second time, after the system has moved on. */
+import { runsClientCode } from '../../../scenario/cluster.ts';
+import { isReply } from '../message-faults.ts';
+import type { Attack } from './attacker.ts';
+import { type AttemptedFault, isInForce } from './faults.ts';
+import { watchPeers } from './peers.ts';
+
+/** A client library hears no answer, and repeats its write after later ones and after a restart. The write must not take effect twice. */
+export const lostAnswer: Attack = {
+  name: 'lost answer',
+  needs: ['partition'],
+  suits: ({ run, haveServersTalked }) =>
+    haveServersTalked && run.pacing.accesses.hasWrites && runsClientCode(run.scenario),
+  *play(attacker) {
+    const { clients, faults, random, replicas, unitUs } = attacker;
+    const leader = attacker.leader();
+    const write = clients.ask('write', leader);
+    const { client } = write;
+    if (client === undefined) return false;
+    const losses = replicas.map((replica) => faults.block(replica, client));
+    yield { us: unitUs / 16 };
+    yield* attacker.serve('read', [leader]);
+    yield* attacker.write(random.pick([1, 4, 4]), [leader]);
+    for (const victim of attacker.mayCrashAll ? replicas : [leader]) yield* attacker.restart(victim, 'keep');
+    faults.endAll();
+    yield { us: 2 * unitUs, until: () => write.isOver };
+    return losses.some((loss) => loss?.tookEffect());
+  },
+};
+
+/** The messages with which servers have dealt with the absence of one of them arrive again after a write. They must not undo it. */
+export const lateCopies: Attack = {
+  name: 'old messages arrive again',
+  needs: ['packet', 'partition'],
+  suits: ({ hasDatagrams }) => hasDatagrams,
+  *play(attacker) {
+    const { faults, run, unitUs } = attacker;
+    // The first message of each kind on each link.
+    const copies = new Map<string, AttemptedFault>();
+    const stop = watchPeers(run.world, (message) => {
+      const key = `${message.from.id} ${message.to.id} ${message.packet.kind.name}`;
+      if (copies.has(key) || isReply(message.packet)) return;
+      copies.set(key, undefined);
+      run.world.at(run.world.nowUs + 1, () => copies.set(key, faults.copy(message)));
+    });
+    const absent = attacker.leader();
+    const absence = faults.isolate(absent);
+    yield* attacker.write(1, attacker.besides(absent));
+    // While it is still away, the next write has no copy to spare.
+    if (attacker.random.below(2) === 0) {
+      faults.end(absence);
+      yield { us: unitUs };
+    }
+    stop();
+    const isWritten = yield* attacker.write(2, attacker.besides(absent));
+    const isRepeated = [...copies.values()].some((copy) => isInForce(copy) && copy!.tookEffect());
+    const leader = attacker.leader();
+    for (const copy of copies.values()) faults.end(copy);
+    yield { us: unitUs / 256 };
+    faults.end(absence);
+    if (attacker.electsLeader) yield* attacker.depose(leader);
+    return isWritten && isRepeated;
+  },
+};
