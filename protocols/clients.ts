@@ -21,7 +21,7 @@ export interface Connect<T> {
  */
 export interface Clients {
   /** The workload `kv` leaves out `cas` and `delete` if the client has no such methods. */
-  readonly kv?: Connect<Pick<KvClient, 'get' | 'put'> & Partial<KvClient>>;
+  readonly kv?: Connect<Pick<KvClient, 'get' | 'put'> & Partial<KvClient & SteerableClient>>;
   readonly members?: Connect<MembersClient>;
   readonly learners?: Connect<LearnersClient>;
   readonly [kind: string]: Connect<unknown> | undefined;
@@ -60,6 +60,12 @@ export const clientKind = <T>(name: string): ClientKind<T> => ({
     throw new TypeError(`${host.id} cannot reach "${entry}": list both protocols under machines`);
   },
 });
+
+/** A client library of any kind may offer this, unless its promises only hold while it stays with one server. */
+export interface SteerableClient {
+  /** Makes the next operation go to this server first. Attacks call it, and so does `server` in a script. */
+  useServer(server: HostId): void;
+}
 
 /** What a key may hold; null stands for nothing. */
 export type Value = string | number | null;

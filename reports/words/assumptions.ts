@@ -1,8 +1,9 @@
 /** What a scenario assumes, and what it could assume to rule out a failure. */
-import type { Assumptions, Finding, Scenario } from '../../sim/engine/index.ts';
+import type { Assumptions, Finding, Outcome, Scenario } from '../../sim/engine/index.ts';
 import { duration } from '../numbers.ts';
 
 const needs: Readonly<Partial<Record<keyof Assumptions, string>>> = {
+  allServers: 'a server that stays down',
   clientsStayUp: 'a client to crash',
   sequentialClients: 'a client with several calls in flight',
   majorityUp: 'half or more of the servers to be down at once',
@@ -13,6 +14,7 @@ const needs: Readonly<Partial<Record<keyof Assumptions, string>>> = {
 
 /** What is no longer tested under an assumption. */
 const untested: typeof needs = {
+  allServers: 'the loss of a server',
   clientsStayUp: 'crashes of clients',
   sequentialClients: 'overlapping calls',
   majorityUp: 'such outages',
@@ -30,7 +32,7 @@ export const exclusionTexts = ({ excludedBy = {} }: Pick<Finding, 'excludedBy'>)
   });
 
 /** What has limited the faults. Assumptions that the scenario breaks on purpose are left out. */
-export function assumedText(scenario: Scenario): string {
+export function assumedText(scenario: Scenario, outcomes: readonly Pick<Outcome, 'drawn'>[] = []): string {
   const { core, nemesis, faults, workload, assumes = {} } = scenario;
   const kinds = [...(nemesis?.faults ?? []), ...faults.map(({ fault }) => fault)].map(({ kind }) => kind);
   if (kinds.length === 0) return '';
@@ -41,7 +43,9 @@ export function assumedText(scenario: Scenario): string {
   );
   const { outageUsMax, keepsMajority } = nemesis ?? {};
   return [
-    core === 'all' && 'all servers recover from their faults',
+    core === 'all' &&
+      !outcomes.some(({ drawn }) => drawn?.core === 'majority') &&
+      'all servers recover from their faults',
     isAllRandom && keepsMajority && 'a majority of the servers stays up',
     isAllRandom && assumes.clientsStayUp && choosesTargets && 'clients do not crash',
     assumes.sequentialClients &&

@@ -8,24 +8,24 @@ type Attacked = Pick<Outcome, 'study' | 'attacks' | 'writesUnderFaults'>;
 /** Texts by their labels. Some may be empty. */
 export function attackTexts(outcomes: readonly Attacked[]): Record<string, string> {
   const study = outcomes.find((outcome) => outcome.study)?.study;
-  if (study === undefined) return {};
   const total = (of: (outcome: Attacked) => number | undefined) =>
     outcomes.reduce((sum, outcome) => sum + (of(outcome) ?? 0), 0);
   const names = [...new Set(outcomes.flatMap(({ attacks }) => Object.keys(attacks?.effective ?? {})))];
   const roundsOf = (name: string) => total(({ attacks }) => attacks?.effective[name]);
   const failovers = total(({ attacks }) => attacks?.failovers);
   return {
-    study: studyText(study),
+    study: study ? studyText(study) : '',
     'went through': joined([
       names
         .filter(roundsOf)
         .map((name) => `${name}×${grouped(roundsOf(name))}`)
         .join(', '),
       failovers > 0 && counted(failovers, 'forced failover'),
-      `${counted(
-        total(({ writesUnderFaults }) => writesUnderFaults),
-        'write',
-      )} under faults`,
+      study !== undefined &&
+        `${counted(
+          total(({ writesUnderFaults }) => writesUnderFaults),
+          'write',
+        )} under faults`,
     ]),
     'never took effect': names.filter((name) => roundsOf(name) === 0).join(', '),
   };
@@ -51,6 +51,6 @@ const studyText = ({
 function leaderText(leader: string | undefined): string {
   if (leader === undefined)
     return 'could not tell who leads, so no attack aimed at a leader (give its failover, as in study: { failover: 10s })';
-  if (leader === 'none') return 'nobody leads';
+  if (leader === 'none') return 'elects no leader';
   return leader === 'elected' ? 'elects a leader' : `${leader} leads, and nobody takes over`;
 }

@@ -39,7 +39,7 @@ export function shownLines({ scenario, sweep }: Result): string[] {
     'near misses': nearMissesText(outcomes),
     'weaker search': undirectedText(outcomes),
     timeouts: outcomes.some(({ isPaceGuessed }) => isPaceGuessed) ? guessedPace : '',
-    assumed: assumedText(scenario),
+    assumed: assumedText(scenario, outcomes),
     'never injected': absentText(scenario, outcomes, tried),
     'never sent': (sweep.unsentOperations ?? []).join(', '),
   };

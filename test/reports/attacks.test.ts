@@ -16,7 +16,7 @@ test('a pass adds up what its runs went through, and names the attacks that neve
 });
 
 test.each([
-  [{ leader: 'none' }, 'nobody leads'],
+  [{ leader: 'none' }, 'elects no leader'],
   [{ leader: 'n1' }, 'n1 leads, and nobody takes over'],
   [{}, 'could not tell who leads'],
 ])('the study %j reads "%s"', (study, text) => {

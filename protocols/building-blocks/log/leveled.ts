@@ -1,5 +1,5 @@
 /** Clients of a replicated map that choose the consistency of each operation. */
-import type { Value } from '../../clients.ts';
+import type { SteerableClient, Value } from '../../clients.ts';
 import { type Host, type HostId, type Message, Refused } from '../../host.ts';
 import { type Consistency, type LeveledClient, offeredLevel, type VersionedClient } from '../consistency.ts';
 import { createKvClient, LogClient, type LogWire } from './client.ts';
@@ -45,28 +45,33 @@ export function leveledClient(
   options: RouteOptions,
   { offered, usual, tokenAfter, maxAgeMs }: Settings,
   route = new LeaderRoute(host, servers, options),
-): VersionedClient & LeaderClient {
+): VersionedClient & LeaderClient & SteerableClient {
   const log = new LogClient(route);
   // Separate, so that reads elsewhere do not make writes forget who the leader is.
   let readRoute: LeaderRoute<MapWire> | undefined;
   /** The index up to which causal reads must show the log. */
   let token = 0;
+  /** The server that has been chosen for the next operation. */
+  let chosen: HostId | undefined;
 
   const read: VersionedClient['read'] = async (key, { consistency, atLeast = 0 } = {}) => {
     if (typeof atLeast !== 'number') throw new Refused('this is a version of another store');
     const level = offeredLevel(offered, consistency) ?? usual;
+    const first = chosen;
+    chosen = undefined;
     const ask = () => {
       if (level === 'strong') return route.request('read', { key }, route.deadline());
       readRoute ??= new LeaderRoute(host, servers, options);
       const seenTo = Math.max(atLeast, level === 'causal' ? token : 0);
       const request = { key, seenTo, ...(maxAgeMs !== undefined && { maxAgeMs }) };
-      return readRoute.request('read', request, route.deadline(), readRoute.anyServer());
+      return readRoute.request('read', request, route.deadline(), first ?? readRoute.anyServer());
     };
     const { value, index } = await ask();
     token = tokenAfter(token, index, 'read');
     return { value, version: index };
   };
   const submit = async (operation: KvOperation) => {
+    chosen = undefined;
     const { result, index } = await log.submit(operation);
     token = tokenAfter(token, index, 'write');
     return { result, index };
@@ -85,6 +90,10 @@ export function leveledClient(
     async delete(key, { consistency } = {}) {
       offeredLevel(offered, consistency);
       await submit({ kind: 'delete', key });
+    },
+    useServer(server) {
+      chosen = server;
+      route.leads(server);
     },
     onLeader: (listener) => followLeaders(host, servers, options, route, listener),
   };

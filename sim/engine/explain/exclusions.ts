@@ -44,6 +44,7 @@ export function exclusionsFor(scenario: Scenario, shrunk: Scenario): Assumptions
     shrunk.workload.script?.some(({ overlaps }) => overlaps) ??
     Number(shrunk.workload.options.concurrency) > 1;
   return writeAssumptions({
+    ...(scenario.core === 'all' && shrunk.core !== 'all' && { allServers: true }),
     ...(choosesTargets && killedBy(faults).some(isClient) && { clientsStayUp: true }),
     ...(isOpen(scenario, 'workload.concurrency') && hasOverlaps && { sequentialClients: true }),
     ...(nemesis.down === 'minority' &&

@@ -7,9 +7,10 @@ import { limitsDefault } from '../kernel/loop.ts';
 import { LockRecorder } from '../locks/recorder.ts';
 import { besideStandingErrors } from '../scenario/assumptions.ts';
 import type { Catalogue } from '../scenario/catalogue/catalogue.ts';
+import { isBuiltIn } from '../scenario/catalogue/catalogue.ts';
 import type { FinishedRun } from '../scenario/catalogue/content.ts';
 import { missingMethodError } from '../scenario/catalogue/implemented.ts';
-import { callsFunctions, isClusterOfPrograms, replicaGroupOf } from '../scenario/cluster.ts';
+import { callsFunctions, isCluster, isClusterOfPrograms, replicaGroupOf } from '../scenario/cluster.ts';
 import { changesMembers, hostsOf, operatorId, testHostId } from '../scenario/hosts.ts';
 import type { Scenario } from '../scenario/index.ts';
 import type { Machines } from '../scenario/machines/spec.ts';
@@ -147,7 +148,9 @@ export function buildRun(given: Scenario, seed: Seed, catalogue: Catalogue, opti
   world.programs.exported.areCalled = callsFunctions(scenario);
   world.programs.processIds.mayChange = !isComparedSerially(scenario.workload);
   checks.watch(world);
-  const faults = new Faults(world, new Set(scenario.without), scenario.study?.leader);
+  // A built-in protocol says who leads.
+  const leadership = isCluster(scenario) && !isBuiltIn(scenario, catalogue) ? 'elected' : 'none';
+  const faults = new Faults(world, new Set(scenario.without), scenario.study?.leader ?? leadership);
   // V8 creates a function in the old generation if it is assigned to a property right away, and there it would keep the whole run alive.
   const disturbedUntilUs = (): number => (faults.areHeld ? 0 : plannedDurationUs(context));
   world.programs.absences.explainsRequests = () =>

@@ -71,7 +71,7 @@ export interface LastClient {
   /** Runs a task that uses the methods below. Pauses the loop when that has ended, or has stalled; see `RunEnding.stall`. */
   perform(task: () => Promise<void>): void;
   /** @param hinderedUs for how long a fault may keep the reads from being served */
-  read(hinderedUs?: number): Promise<void>;
+  read(hinderedUs?: number, cutOff?: readonly string[]): Promise<void>;
   probe(): Promise<void>;
   rest(us: number): Promise<void>;
   /** The machine that has last sent it a message. */

@@ -3,7 +3,7 @@
 import { groupBy } from '../../check/collections.ts';
 import { sharedNameOf } from '../world/sockets/addresses.ts';
 import { calledFunctions } from './called-functions.ts';
-import { numbered } from './hosts.ts';
+import { numbered, serverCount } from './hosts.ts';
 import { entriesOf, type Machines, protocolsOf, runsProcesses, soleProtocol } from './machines/spec.ts';
 import type { Scenario } from './scenario.ts';
 import { isComparedSerially } from './self-model.ts';
@@ -27,7 +27,7 @@ export type ServiceReason = 'self-model' | 'store' | 'one-disk' | 'no-replicas';
 
 /**
  * Why a system is a service. Undefined for a cluster, which keeps its own state on several machines: a protocol, a library, copies of a
- * program, or programs that implement a model together.
+ * program, or programs that implement a model together. A single server with a model counts as a cluster of one.
  */
 export function whyService(subject: Subject): ServiceReason | undefined {
   const { machines = {}, workload = {} } = subject;
@@ -37,6 +37,8 @@ export function whyService(subject: Subject): ServiceReason | undefined {
   if (Object.values(machines).some(({ kind }) => kind === 'service' || kind === 'protocol')) return 'store';
   const sizes = [...groupSizesOf(machines).values()];
   if (sizes.some((size) => size > 1)) return undefined;
+  const isAlone = sizes.length === 1 && Object.keys(machines).length === 1;
+  if (isAlone && workload.model !== undefined) return undefined;
   if (sizes.length < 2) return 'one-disk';
   return workload.model === undefined ? 'no-replicas' : undefined;
 }
@@ -93,6 +95,22 @@ export const replicaGroupOf = (entry: string, subject: Subject): string =>
 /** Whether a cluster of programs has so many replicas that a majority of them survives the loss of one. */
 export const hasMajority = (subject: Subject): boolean =>
   isCluster(subject) && [...groupSizesOf(subject.machines ?? {}).values()].some((size) => size > 2);
+
+/**
+ * Whether nothing speaks against programs serving their clients while a minority stays down: they are all replicas, and no client is tied to
+ * one of them. A client file may be.
+ */
+export function mayDoWithMajority(scenario: Scenario): boolean {
+  const { machines, workload, assumes = {} } = scenario;
+  if (!hasMajority(scenario) || assumes.allServers || assumes.outageUsMax !== undefined) return false;
+  const [replicas = []] = replicaSetsOf(machines);
+  const targets = [workload.settings?.target ?? []].flat().map(String);
+  const isSharedName = (url: string) =>
+    URL.canParse(url) && replicas.every((id) => sharedNameOf(id) === new URL(url).hostname);
+  const reachesAll =
+    callsFunctions(scenario) || targets.length >= replicas.length || targets.some(isSharedName);
+  return replicas.length === serverCount(scenario) && reachesAll && !runsClientCode(scenario);
+}
 
 /** Whether the machines of a cluster run ordinary programs. */
 export const isClusterOfPrograms = (subject: Subject): boolean =>

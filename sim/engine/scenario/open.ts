@@ -3,9 +3,15 @@ import type { OptionTable } from '../../../protocols/options.ts';
 import { isMap } from '../../check/plain.ts';
 import { allowsFault } from '../world/faults/permissions.ts';
 import { alternativesOf, countsOf } from './alternatives.ts';
-import type { Catalogue } from './catalogue/catalogue.ts';
+import { type Catalogue, isBuiltIn } from './catalogue/catalogue.ts';
 import { classOf } from './catalogue/obligation.ts';
-import { hasShortRuns, isCluster, isClusterOfPrograms, runsClientCode } from './cluster.ts';
+import {
+  hasShortRuns,
+  isCluster,
+  isClusterOfPrograms,
+  mayDoWithMajority,
+  runsClientCode,
+} from './cluster.ts';
 import { protocolsOf, soleProtocol } from './machines/spec.ts';
 import { systemOf } from './machines/system.ts';
 import type { DataMap } from './notation/source.ts';
@@ -60,6 +66,8 @@ export function variedSettings(
       isGiven('spares') || scenario.spares !== undefined || isGiven('nemesis.faults') || swarm === false,
     // Attacks may stall a disk whose speed is open, which is a further kind of fault.
     'disk.write': isGiven('disk.write') || isGiven('disk.sync') || isGiven('nemesis.faults'),
+    // A scenario may give a part of the study. If it fixes the length of faults, nothing would follow from the rest.
+    study: isGiven('nemesis.lasts') || swarm === false,
     recovery: isGiven('recovery') || isBoundGiven,
     duration: isLengthFixed,
     core: isGiven('core') || isLengthFixed || scenario.faults.length > 0,
@@ -116,6 +124,8 @@ export function drawableSettings(scenario: Scenario, catalogue: Catalogue): stri
   const mayGrow = (scenario.nodes[firstName] ?? count) + sparesDefault <= countMax;
   const hasClients = workload.clients > 0 && operations?.length !== 0;
   const mayOverlap = runsClientCode(scenario) && !assumes?.sequentialClients;
+  // The timeouts of a built-in protocol are known. Clients of `mutex` wait without a limit, and their lease sets the pace.
+  const isStudied = !isBuiltIn(scenario, catalogue) && hasClients && workload.type !== 'mutex';
   return [
     ...(namesMachines(scenario)
       ? []
@@ -123,7 +133,7 @@ export function drawableSettings(scenario: Scenario, catalogue: Catalogue): stri
     ...names('options', varying(options)),
     ...(scenario.faults.length > 0 ? [] : ['duration']),
     'recovery',
-    ...(scenario.core === 'majority' ? ['core'] : []),
+    ...(scenario.core === 'majority' || mayDoWithMajority(scenario) ? ['core'] : []),
     ...names('network', [
       ...(hasOneLatency && mayBeSlow ? ['latency'] : []),
       ...(allowsPackets('loss') ? ['loss'] : []),
@@ -137,9 +147,10 @@ export function drawableSettings(scenario: Scenario, catalogue: Catalogue): stri
     ...(isClusterOfPrograms(scenario) && 'timeout' in workloadOptions ? ['workload.timeout'] : []),
     ...names('workload', preserving ? [preserving.option] : []),
     ...swarmPaths,
+    ...(isStudied ? ['study'] : []),
     // Only strategies give values to the rest.
     'nemesis.targets',
-    ...(mayBeSlow && isClusterOfPrograms(scenario) ? ['disk.write'] : []),
+    ...(mayBeSlow && isStudied ? ['disk.write'] : []),
     ...(clients.members !== undefined && mayGrow && mayBeSlow && !namesMachines(scenario) ? ['spares'] : []),
     ...(allowsClocks('offset') ? ['clocks.skew'] : []),
     ...(allowsClocks('drift') ? ['clocks.drift'] : []),

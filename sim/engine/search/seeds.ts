@@ -48,7 +48,8 @@ function allSeeds(choice: SeedChoice, scenario: Subject): ReadonlySet<string> {
 /** The strategies of a scenario, each as often as it has turns. */
 function rotationOf(scenario: SearchSubject): Strategy[] {
   const usual = isOpen(scenario, 'duration') ? rotations.shortRuns : rotations.longRuns;
-  const rotation = attacks.appliesTo(scenario) ? rotations.attacksFirst : usual;
+  const rotation =
+    isClusterOfPrograms(scenario) && attacks.appliesTo(scenario) ? rotations.attacksFirst : usual;
   return rotation.filter((strategy) => strategy.appliesTo(scenario));
 }
 

@@ -121,13 +121,14 @@ export class FunctionCaller {
    */
   async call(name: string, args: readonly unknown[], timeoutMs?: number): Promise<Returned> {
     const { id: client } = this.host;
-    const server = this.exporters(serverSetter).includes(client) && this.#context.takeWantedServer?.(client);
-    if (server) await this.callOn(client, serverSetter, [server], timeoutMs);
-    const machines = this.exporters(name);
+    const isSteered = this.exporters(serverSetter).includes(client);
+    const machines = isSteered ? this.#context.replicas! : this.exporters(name);
     for (let left = machines.length; left > 0; left -= 1) {
       const by = this.#choice.next(machines.map((id) => ({ id, machine: id })));
       try {
-        const returned = await this.callOn(by, name, args, timeoutMs);
+        const returned = await (isSteered
+          ? this.#callVia(by, name, args, timeoutMs)
+          : this.callOn(by, name, args, timeoutMs));
         this.#choice.served(by);
         return returned;
       } catch (error) {
@@ -136,6 +137,17 @@ export class FunctionCaller {
       }
     }
     throw new Refused(`no program exports ${name}`);
+  }
+
+  /** Tells the client file which server to ask, and calls it in the same turn, before a concurrent call can choose another. */
+  #callVia(server: HostId, name: string, args: readonly unknown[], timeoutMs?: number): Promise<Returned> {
+    const process = this.#processOn(this.host.id)!;
+    const task = process.isRunning ? process.find(name) : undefined;
+    const steered = () => {
+      const switching = process.find(serverSetter)!(server);
+      return switching === undefined ? task!(...args) : Promise.resolve(switching).then(() => task!(...args));
+    };
+    return this.#run(process, this.host.id, task && steered, timeoutMs);
   }
 
   /** Like `call`, on a given machine. */

@@ -1,11 +1,12 @@
 /** The clients of a run, as all drivers that use the scenario's workload need them. */
 
+import type { SteerableClient } from '../../../../protocols/clients.ts';
 import type { AnyProgram, Host, HostId } from '../../../../protocols/host.ts';
 import { getOrCreate } from '../../../check/collections.ts';
 import { keyNames } from '../../scenario/catalogue/key-writes.ts';
-import type { SetUpFailure, WorkloadContext } from '../../scenario/catalogue/workload.ts';
+import type { FinalRoute, SetUpFailure, WorkloadContext } from '../../scenario/catalogue/workload.ts';
 import { isCluster } from '../../scenario/cluster.ts';
-import { clientIds, hostsOf } from '../../scenario/hosts.ts';
+import { clientIds, hostsOf, replicasAmong } from '../../scenario/hosts.ts';
 import { isNeededBy } from '../../scenario/standby-checks.ts';
 import type { Incarnation } from '../../world/machines/incarnation.ts';
 import { alarm } from '../../world/machines/timers.ts';
@@ -30,10 +31,10 @@ export class Clients {
   setUpFailure: SetUpFailure | undefined;
   /** How long the system has made the set-up wait. */
   waitedUs = 0;
-  /** See `WorkloadContext.serverToRead`. */
-  serverToRead: number | undefined;
+  readonly finalRoute: FinalRoute = { cutOff: [] };
   /** By client: where its latest operation should go, until it has gone there. */
-  readonly wantedServers = new Map<HostId, HostId | undefined>();
+  readonly #wantedServers = new Map<HostId, HostId | undefined>();
+  readonly #libraries = new Map<HostId, Partial<SteerableClient> | undefined>();
   /** The clients whose handlers are ready. */
   readonly started = new Map<Incarnation, StartedClient>();
   readonly generators: Generators;
@@ -56,6 +57,12 @@ export class Clients {
     const client = await startClient(workload, this.context, host);
     this.started.set(incarnation, client);
     return client;
+  }
+
+  /** To be called in the turn of a client, before each of its operations. Without a server, the choice is left to the client. */
+  sendTo(client: HostId, server: HostId | undefined): void {
+    this.#wantedServers.set(client, server);
+    if (server !== undefined) this.#libraries.get(client)?.useServer?.(server);
   }
 
   /** Runs a task on the machine of a client, at the given time or at once. Never settles if the client is killed before. */
@@ -122,16 +129,14 @@ export class Clients {
     const shared = new Map<unknown, unknown>();
     const used =
       scenario.workload.script === undefined ? (workload.uses?.(scenario.workload.options) ?? []) : [];
-    const serverToRead = () => this.serverToRead;
     return {
       servers,
       clients,
-      get serverToRead() {
-        return serverToRead();
-      },
+      replicas: replicasAmong(world),
+      finalRoute: this.finalRoute,
       takeWantedServer: (client) => {
-        const server = this.wantedServers.get(client);
-        this.wantedServers.delete(client);
+        const server = this.#wantedServers.get(client);
+        this.#wantedServers.delete(client);
         return server;
       },
       get thinkUs() {
@@ -155,8 +160,16 @@ export class Clients {
       locks,
       isNeeded: (kind) => isNeededBy(scenario, kind, catalogue),
       keys: keyNames(keys),
-      connect: (host: Host<never>) =>
-        withStandIns(connect(host, servers, scenario.options as never), workload, used, world),
+      connect: (host: Host<never>) => {
+        const library = withStandIns(
+          connect(host, servers, scenario.options as never),
+          workload,
+          used,
+          world,
+        );
+        this.#libraries.set(host.id, library as Partial<SteerableClient>);
+        return library;
+      },
       session: (host) => recorder.session(host),
       shared: <T>(create: () => T) => getOrCreate(shared, create, create) as T,
       noteLease: ({ id }, ms) => world.observers.leases(world.indexOf(id), 1000 * ms),

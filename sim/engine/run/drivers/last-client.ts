@@ -1,5 +1,6 @@
 /** Performs the final reads and the probes of a workload, one operation at a time, once all other operations have stopped. */
 
+import type { HostId } from '../../../../protocols/host.ts';
 import { isThrottled } from '../../../check/answers.ts';
 import { groupBy } from '../../../check/collections.ts';
 import type { History, Operation } from '../../../check/index.ts';
@@ -138,10 +139,11 @@ export class WorkloadLastClient implements LastClient {
     return alarm(this.#machine!.incarnation!, us);
   }
 
-  async read(hinderedUs = 0): Promise<void> {
+  async read(hinderedUs = 0, cutOff: readonly HostId[] = []): Promise<void> {
     const { workload, recorder, world } = this.#run;
     const machine = this.#machine!;
     const attempt = async (command: ClientCommand) => {
+      this.#clients.finalRoute.cutOff = world.nowUs < this.#hinderedUntilUs ? cutOff : [];
       const reply = await this.#attempt(machine, command);
       if (reply !== undefined) this.#waitAnew();
       return reply;
@@ -162,10 +164,10 @@ export class WorkloadLastClient implements LastClient {
     await this.#retry(machine, async () => {
       const position = recorder.length;
       for (const server of this.#serversToRead()) {
-        this.#clients.serverToRead = server;
+        this.#clients.finalRoute.position = server;
         await workload.readBack!(operations, this.#contextOf(machine));
       }
-      this.#clients.serverToRead = undefined;
+      this.#clients.finalRoute.position = undefined;
       const performed = recorder.since(position);
       this.#hasRead ||= performed.some(({ type }) => type === 'ok');
       return (
@@ -174,6 +176,7 @@ export class WorkloadLastClient implements LastClient {
       );
     });
     this.#hinderedUntilUs = 0;
+    this.#clients.finalRoute.cutOff = [];
   }
 
   /** The position of each server, if a check compares them. Otherwise there is one round, in which the client chooses. */

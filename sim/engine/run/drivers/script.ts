@@ -75,7 +75,7 @@ export const scriptDriver = (script: readonly ScriptedOperation[], isScripted: b
           key: translator.translated(key),
           value: translator.translated(copyOf(value)),
         });
-        clients.wantedServers.set(host.id, server);
+        clients.sendTo(host.id, server);
         open.add(perform(command, gate), (reply) => {
           translator.learn(expects, reply);
           if (expects !== undefined && !isExpected(reply, translator.translated(expects))) abandon(group);

@@ -54,7 +54,7 @@ export const workloadDriver: Driver = {
               `the workload "${workload.name}" asks for "${command.f}" again and again while no time passes; await think() and ask() in its loop`,
             );
           const ended = recording?.asked(command, group, server);
-          clients.wantedServers.set(host.id, server);
+          clients.sendTo(host.id, server);
           return perform(command, onEnd, ended);
         },
       });

@@ -109,8 +109,12 @@ export async function readWithFailovers({ world, faults, scenario }: Run, client
       const started = faults.start({ kind: 'partition', shape: 'groups', groups }, { label });
       world.at(world.nowUs + cutOffUsMax, () => started && faults.end(started));
     });
-    await client.rest(1);
-    await client.read(cutOffUsMax);
+    // Until the failover, a program would pass the reads on to its old leader.
+    const isDeposed =
+      world.hasReplicas && minority.includes(faults.leader.among(world.serverMachines)?.id ?? '');
+    const restUs = isDeposed ? Math.min(cutOffUsMax >> 1, scenario.study?.failoverUs ?? 0) : 0;
+    await client.rest(restUs + 1);
+    await client.read(cutOffUsMax - restUs, minority);
   }
   world.at(world.nowUs, () => faults.endAll());
   await client.rest(1);

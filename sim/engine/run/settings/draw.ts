@@ -222,11 +222,14 @@ class Draws {
 
   /** Few protocols promise progress while a server is half connected. Unless the scenario asks for that, each one is either healed or down. */
   #drawCore(): void {
-    const { nemesis } = this.#scenario;
+    const { nemesis, core } = this.#scenario;
+    // Programs declare no promises, but they elect a leader in order to do without some of them.
+    if (core === 'all' && this.#options.timescales?.study?.leader !== 'elected') return;
     const mayKill =
       allowsFault(nemesis!, 'kill') &&
       nemesis!.targets.some((target) => target === 'one' || target === 'minority');
-    if (mayKill && this.#below('core', 2) === 1) this.#set('core', 'majority', { killsOutsideCore: true });
+    if (mayKill && this.#below('core', 2) === 1)
+      this.#set('core', 'majority', { core: 'majority', killsOutsideCore: true });
     else this.#set('core', 'all', { core: 'all' });
   }
 

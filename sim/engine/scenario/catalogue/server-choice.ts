@@ -27,9 +27,10 @@ export class ServerChoice {
     const name = this.#context.takeWantedServer?.(this.#host.id);
     const chosen = name && candidates.find(({ machine }) => machine === name);
     if (chosen) return chosen.id;
-    const servers = candidates.map(({ id }) => id);
-    const { serverToRead } = this.#context;
-    const wanted = serverToRead === undefined ? undefined : servers[serverToRead % servers.length];
+    const { position, cutOff } = this.#context.finalRoute ?? {};
+    const reachable = candidates.filter(({ machine = '' }) => !cutOff?.includes(machine));
+    const servers = (reachable.length > 0 ? reachable : candidates).map(({ id }) => id);
+    const wanted = position === undefined ? undefined : servers[position % servers.length];
     if (wanted !== undefined && !this.#failedSince.has(wanted)) return wanted;
     if (this.#home !== undefined && this.#failed === undefined) return servers[this.#home % servers.length]!;
     const { random } = this.#host;

@@ -329,8 +329,10 @@ export interface WorkloadContext<Client = unknown> {
   readonly isRecovering?: boolean;
   /** Whether the clients have been told to stop. Available only in simulations. */
   haveStopped?(): boolean;
-  /** The position of the server that the final reads should go to, if they compare servers. Available only in simulations. */
-  readonly serverToRead?: number | undefined;
+  /** The largest group of servers that run the same program. Available only in simulations. */
+  readonly replicas?: readonly HostId[];
+  /** Available only in simulations. */
+  readonly finalRoute?: Readonly<FinalRoute>;
   /** The server that the search or a script has chosen for the operation which a client has just begun. Only the first call returns it. Available only in simulations. */
   takeWantedServer?(client: HostId): HostId | undefined;
   /** Whether a fault has changed a clock. Available only in simulations. */
@@ -350,4 +352,12 @@ export interface WorkloadContext<Client = unknown> {
   session(host: Host<never>): Session;
   /** Returns the milliseconds since the run started. Unlike `host.clock.elapsed()`, it does not reset when a client restarts. */
   elapsedMs(): number;
+}
+
+/** Where the final reads should go. */
+export interface FinalRoute {
+  /** The position of the server whose turn it is, if they compare servers. */
+  position?: number | undefined;
+  /** The servers that a final failover has cut off. A client that waited for one of them would miss the failover. */
+  cutOff: readonly HostId[];
 }

@@ -143,7 +143,7 @@ const scriptedOperation = map({
   server: hostId
     .optional()
     .describe(
-      'The server that the client turns to first. Clients of protocols choose by themselves, and so do client files without `useServer`.',
+      'The server that the client turns to first. It is ignored by client files and client libraries without `useServer`.',
     ),
   overlaps: z
     .union([z.boolean(), whole(0, 1_000_000)])
@@ -388,7 +388,8 @@ export const scenarioFile = map({
       'The servers that are healed for the recovery phase: a random majority, all, or a list of machines. Clients are ' +
         'always healed. Faults on all other servers persist, and in half of the runs with a nemesis these servers are ' +
         'down. If the seeds choose a random duration and you do not set `core`, each run either takes those servers down ' +
-        'or heals them as well. The default is `all` for a protocol that has several roles or assumes `allServers`.',
+        'or heals them as well. The default is `all` for a protocol that has several roles or assumes `allServers`. ' +
+        'It is also `all` for `machines`, except in half of the runs of replicas that elect a leader and have no client file.',
     ),
   readBack: nameOf('ending', readBackKinds)
     .optional()

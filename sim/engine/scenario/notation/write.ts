@@ -44,6 +44,8 @@ export function writeScenario(scenario: Scenario, catalogue: Catalogue): Written
   // Only a file that lists no checks gets those of the contracts to which its machines report.
   if (scenario.standbyChecks !== undefined && scenario.regression === undefined) delete file.checks;
   for (const path of drawableSettings(scenario, catalogue)) {
+    // The study has no default, and what a scenario gives of it leaves the rest open.
+    if (path === 'study') continue;
     const [first = '', second] = path.split('.');
     const [section, key] = second === undefined ? [file, first] : [file[first] as typeof file, second];
     // Seeds draw the settings that a file leaves out. So write every fixed setting, even if it has its default value.

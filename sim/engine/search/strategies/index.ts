@@ -42,9 +42,10 @@ export const rotations: Readonly<Record<'longRuns' | 'shortRuns' | 'attacksFirst
     stepBack,
   ],
   // These have no use for `priorities`: they draw uneven latencies anyway, and `quorums` starves messages, too.
+  // A protocol gets hundreds of seeds, and the short ones come first because their failures shrink best.
   shortRuns: [
     ...[random, leases, events, leases, majorities, leases, messages, overlaps, leases, quorums],
-    ...[clients, outages, clocks, crashes, resets, stepBack],
+    ...[clients, outages, clocks, crashes, resets, stepBack, attacks],
     ...[steps, steps, leases, events, steps, majorities, members, leases, messages, steps, overlaps],
     ...[quorums, steps, clients, events, outages, steps, majorities, resets, background, background],
   ],

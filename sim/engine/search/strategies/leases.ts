@@ -28,6 +28,8 @@ const [requestsPerHold, rateMax] = [10, 50];
 /** Long enough for a client to be granted the lock, and for Redis to look for expired keys. */
 const revocationUs = 200_000;
 
+const stoppedHolder = 'holder stopped until it lost its lock';
+
 export const leases: Strategy = {
   name: 'leases',
   about: 'The holder of a lock is paused or cut off until another client has got the lock.',
@@ -83,6 +85,8 @@ interface Stop {
 
 /** A fault that may cost a running holder its lock. */
 interface Revocation {
+  /** As a report lists it. */
+  readonly name: string;
   readonly fault: FaultOf<'clock' | 'kill'>;
   readonly forUs: number;
 }
@@ -115,6 +119,7 @@ class HolderStops {
   }
 
   start(): void {
+    this.#run.attacks.effective[stoppedHolder] = 0;
     this.#run.world.observers.subscribe({
       effect: (machine) => this.#onEffect?.(machine),
       turn: () => {
@@ -134,6 +139,7 @@ class HolderStops {
     if (!mayStrike(machine) || (!isLong(hold, this.#locks.terms) && random.below(8) > 0)) return;
     this.#isBusy = true;
     this.#revocations ??= this.#revocationsFor(hold);
+    for (const { name } of this.#revocations) this.#run.attacks.effective[name] ??= 0;
     if (this.#revocations.length > 0 && isLong(hold, this.#locks.terms) && this.#count > 0) {
       this.#revoke(this.#revocations.shift()!);
       return;
@@ -162,12 +168,21 @@ class HolderStops {
   /** The clock of a store jumps past the lease, and the store restarts. A token may come from a clock, so one is also set back. */
   #revocationsFor({ machine, token }: LockHold): Revocation[] {
     const { permissions, lastsUsMax } = this.#nemesis;
-    const stores = this.#run.world.serverMachines.filter(
-      (each) => each.database && permissions.mayStrike(each),
+    const { world, faults } = this.#run;
+    // If the holder is a server, then the other programs are its rivals.
+    const areStores =
+      !world.servers.includes(machine) && !world.serverMachines.some(({ database }) => database);
+    const stores = world.serverMachines.filter(
+      (each) => (areStores || each.database) && permissions.mayStrike(each),
     );
-    const targets = stores.length === 0 ? [] : [this.#random.pick(stores).id];
+    const targets =
+      stores.length === 0 ? [] : [(faults.leader.among(stores) ?? this.#random.pick(stores)).id];
     const { holdUs } = this.#locks.terms;
-    const jump = { fault: { kind: 'clock', targets, offsetUs: lastsUsMax }, forUs: revocationUs } as const;
+    const jump = {
+      name: 'clock of a store jumps',
+      fault: { kind: 'clock', targets, offsetUs: lastsUsMax },
+      forUs: revocationUs,
+    } as const;
     const kill = { kind: 'kill', targets, storage: permissions.storage('keep') } as const;
     const stepBack = {
       kind: 'clock',
@@ -176,13 +191,15 @@ class HolderStops {
     } as const;
     const revocations = [
       // A lock on a quorum of stores must do without one of them for a whole hold, with all of its renewals.
-      ...(stores.length > 2 ? [{ fault: kill, forUs: Math.min(holdUs, lastsUsMax) }] : []),
+      ...(stores.length > 2
+        ? [{ name: 'store down for a whole hold', fault: kill, forUs: Math.min(holdUs, lastsUsMax) }]
+        : []),
       jump,
       // A clock that is set back must stay so until its machine has been granted the lock again.
-      { fault: stepBack, forUs: 2 * holdUs },
+      { name: 'clock of a holder set back', fault: stepBack, forUs: 2 * holdUs },
       // Another client must happen to ask before the holder next renews the lock.
       jump,
-      { fault: kill, forUs: revocationUs },
+      { name: 'store restarts during a hold', fault: kill, forUs: revocationUs },
     ];
     return revocations.filter(
       ({ fault }) =>
@@ -191,12 +208,14 @@ class HolderStops {
     );
   }
 
-  #revoke({ fault, forUs }: Revocation): void {
-    const { world, phases } = this.#run;
+  #revoke({ name, fault, forUs }: Revocation): void {
+    const { world, phases, attacks } = this.#run;
     const { holdUs } = this.#locks.terms;
     const label = `revocation ${this.#revocations!.length}`;
     if (world.nowUs + forUs < this.#nemesis.untilUs - 1)
-      world.at(world.nowUs + 1, () => this.#nemesis.inject(fault, { label, forUs }));
+      world.at(world.nowUs + 1, () => {
+        if (this.#nemesis.inject(fault, { label, forUs })) attacks.effective[name]! += 1;
+      });
     world.at(world.nowUs + forUs + holdUs, () => {
       this.#isBusy = false;
     });
@@ -231,6 +250,7 @@ class HolderStops {
       if (successor === undefined) return;
       if (waitsForRelease ? successor.release?.toUs === undefined : !isLong(successor, terms)) return;
       this.#onTurn = undefined;
+      if (started.endedUs === undefined) this.#run.attacks.effective[stoppedHolder]! += 1;
       world.at(world.nowUs + 1, () => this.#end(started));
     };
   }

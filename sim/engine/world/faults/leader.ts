@@ -1,4 +1,4 @@
-/** Guesses which server leads a cluster of programs, whatever their language is. A guess only aims faults, and decides no verdict. */
+/** Guesses which server leads a cluster, whatever its language is. A guess only aims faults, and decides no verdict. */
 import type { HostId } from '../../../../protocols/host.ts';
 import type { Machine } from '../machines/machine.ts';
 import type { Packet } from '../network/packet.ts';
@@ -20,11 +20,11 @@ export class LeaderGuess {
   readonly #latest: Int16Array;
   #count = 0;
 
-  constructor(world: World, leadership: LeaderKind = 'elected') {
+  constructor(world: World, leadership: LeaderKind = 'none') {
     this.#world = world;
     this.#leadership = leadership;
     this.#latest = new Int16Array(windowPerServer * world.serverMachines.length).fill(-1);
-    if (!world.hasReplicas || leadership !== 'elected') return;
+    if (leadership !== 'elected') return;
     world.observers.subscribe({
       departure: (packet) => this.#note(packet, packet.from),
       arrival: (packet) => this.#note(packet, packet.to),

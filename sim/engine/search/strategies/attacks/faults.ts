@@ -18,8 +18,7 @@ export class AttackFaults {
   readonly #run: RunContext;
   readonly #nemesis: Nemesis;
   readonly #started: StartedFault[] = [];
-  /** When the last file operation that a fault has slowed down will have ended. */
-  disksBusyUntilUs = 0;
+  readonly #stalls: { readonly fault: StartedFault; readonly untilUs: number }[] = [];
 
   constructor(run: RunContext, nemesis: Nemesis) {
     this.#run = run;
@@ -92,8 +91,13 @@ export class AttackFaults {
     const delay = { dist: 'constant', valueUs: Math.ceil(delayUs) } as const;
     const fault = { kind: 'disk', targets: [server.id], shape: 'slow', delay, factor: 1 } as const;
     const started = this.#start(server, fault, Math.ceil(forUs));
-    if (started) this.disksBusyUntilUs = Math.max(this.disksBusyUntilUs, nowUs + forUs + delayUs);
+    if (started) this.#stalls.push({ fault: started, untilUs: nowUs + forUs + delayUs });
     return started;
+  }
+
+  /** When the last file operation that a fault has slowed down will have ended. */
+  get disksBusyUntilUs(): number {
+    return Math.max(0, ...this.#stalls.map(({ fault, untilUs }) => (fault.tookEffect() ? untilUs : 0)));
   }
 
   end(strike: AttemptedFault): void {

@@ -38,16 +38,21 @@ export const restartedVoters: Attack = {
     const { clients, faults, unitUs } = attacker;
     const leader = attacker.leader();
     const others = attacker.besides(leader);
+    const cut = faults.isolate(leader);
+    yield* clients.askOne('write', leader, unitUs / 32);
     // A leader that is awake may step down by itself.
-    const silences = [faults.isolate(leader), faults.pause(leader)];
-    if (!(yield* attacker.awaitFailover(leader, silences[0]))) return false;
+    const pause = faults.pause(leader);
+    if (!(yield* attacker.awaitFailover(leader, cut))) return false;
     const successor = attacker.leader(others);
     faults.isolate(successor);
+    faults.end(pause);
     const voters = others.filter((other) => other !== successor).slice(0, others.length >> 1);
     for (const voter of voters) if (!(yield* attacker.restart(voter, 'lose-all'))) return false;
-    for (const silence of silences) faults.end(silence);
+    faults.end(cut);
+    // Clients may have moved on, but the old leader also repeats the writes that it has been left with.
     yield* clients.askOne('write', leader, unitUs / 4);
-    return yield* attacker.serve('read', [leader, ...voters]);
+    yield* attacker.serve('read', [leader, ...voters]);
+    return true;
   },
 };
 

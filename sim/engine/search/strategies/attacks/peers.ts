@@ -11,7 +11,8 @@ export interface PeerMessage {
 }
 
 /** Whether TCP carries a packet, which repeats lost ones and ignores copies. */
-export const isStreamed = ({ carrier }: Packet): boolean => carrier instanceof Segment;
+export const isStreamed = ({ kind, carrier }: Packet): boolean =>
+  kind.name.startsWith('tcp/') || carrier instanceof Segment;
 
 /** Calls the listener whenever a message departs. Returns a function that stops that. */
 export const watchPeers = (

@@ -2,7 +2,6 @@
 import { createSetting, replacing } from '../../../run/settings/chosen.ts';
 import { stopAfter } from '../../../run/settings/slow.ts';
 import type { Strategy } from '../../../run/strategy.ts';
-import { isClusterOfPrograms } from '../../../scenario/cluster.ts';
 import { formatDuration, rounded } from '../../../scenario/notation/units.ts';
 import { isOpen } from '../../../scenario/open.ts';
 import type { Scenario } from '../../../scenario/scenario.ts';
@@ -27,7 +26,7 @@ export const attacks: Strategy = {
   about:
     'Textbook attacks, such as cutting off the leader until another has accepted a write, and then reading from both.',
   appliesTo: (subject) =>
-    isClusterOfPrograms(subject) &&
+    isOpen(subject, 'study') &&
     steps.appliesTo(subject) &&
     mayGoOn(subject) &&
     stoppingKinds.some((kind) => allowsFault(subject.nemesis!, kind)),
@@ -74,10 +73,10 @@ export const attacks: Strategy = {
   },
 };
 
-/** Every correct system survives a slow disk, unless the scenario lists its kinds of faults, or says how fast disks are. */
+/** A system that survives a pause also survives a slow disk. But a scenario may list its kinds of faults, or say how fast disks are. */
 function withSlowDisks(given: Scenario) {
   const nemesis = given.nemesis!;
-  if (!isOpen(given, 'disk.write')) return [];
+  if (!isOpen(given, 'disk.write') || !allowsFault(nemesis, 'pause')) return [];
   const faults = [...nemesis.faults, { kind: 'disk', weight: 0 } as const];
   return [
     createSetting(

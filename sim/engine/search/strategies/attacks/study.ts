@@ -8,7 +8,6 @@ import type { StudyProcedure } from '../../../run/options.ts';
 import type { Timescales } from '../../../run/settings/timescales.ts';
 import { plainSeed, type RunContext } from '../../../run/strategy.ts';
 import { merged } from '../../../scenario/changes.ts';
-import { isClusterOfPrograms } from '../../../scenario/cluster.ts';
 import { faultFreeScenario } from '../../../scenario/fault-free.ts';
 import { rounded } from '../../../scenario/notation/units.ts';
 import { isOpen } from '../../../scenario/open.ts';
@@ -36,13 +35,9 @@ const timeoutsMax = 2;
 /** Clients wait at least this long for an answer before they ask another server. */
 const pauseUsMin = 10_000;
 
-/** Whether seeds are free to adapt to a study. Clients of `mutex` wait without a limit, and their lease sets the pace. */
-const isStudied = (scenario: Scenario): boolean =>
-  isClusterOfPrograms(scenario) && isOpen(scenario, 'nemesis.lasts') && scenario.workload.type !== 'mutex';
-
 export const studySystem: StudyProcedure = async (scenario, timescales, runAside) => {
   const { start, operationUs, writeUs = 0 } = timescales;
-  if (!isStudied(scenario) || start === undefined) return scenario.study;
+  if (!isOpen(scenario, 'study') || start === undefined) return scenario.study;
   const known = { startUs: rounded(start.expectedUs), ...scenario.study };
   const perform = (patienceUs: number, measure: (attacker: Attacker) => Coroutine) =>
     runAside(laboratoryFor(scenario, patienceUs), seedFor(measure, { ...timescales, study: known }));
@@ -102,9 +97,9 @@ function* findLeadership(attacker: Attacker): Coroutine<ClusterStudy> {
   const usualUs = (yield* stallWithout(attacker, attacker.besides(attacker.leader())[0]!, pauseUs)) ?? 0;
   // A system that needs all of its servers has no failovers, whoever leads.
   if (usualUs === Infinity) return { leader: 'none' };
-  // A chain, or a set of in-sync replicas, also takes a failover to do without a follower.
-  const isFailover = (us: number) =>
-    us > stallFactor * (usualUs > stallFactor ** 2 * pauseUs ? pauseUs : Math.max(usualUs, pauseUs));
+  // A chain, or a set of in-sync replicas, takes a failover to do without a follower, too.
+  const quickUs = usualUs > stallFactor ** 2 * pauseUs ? pauseUs : Math.max(usualUs, pauseUs);
+  const isFailover = (us: number) => us > stallFactor * quickUs;
   const stallsUs: number[] = [];
   for (let left = 2; left > 0; left -= 1) {
     yield* attacker.heal(1);
