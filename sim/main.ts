@@ -23,6 +23,7 @@ export {
   learnerClients,
   type MembersClient,
   memberClients,
+  type SteerableClient,
 } from '../protocols/clients.ts';
 
 // It only adds fields to the exported types, such as those of `Outcome.methodResults`.

@@ -22,3 +22,11 @@ test.each([
 ])('the study %j reads "%s"', (study, text) => {
   expect(attackTexts([{ study }]).study).toContain(text);
 });
+
+test('a lock has no study, but lists its attacks', () => {
+  expect(attackTexts([{ attacks: { effective: { stop: 2, jump: 0 }, failovers: 0 } }])).toEqual({
+    study: '',
+    'went through': 'stop×2',
+    'never took effect': 'jump',
+  });
+});

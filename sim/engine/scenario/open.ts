@@ -124,8 +124,9 @@ export function drawableSettings(scenario: Scenario, catalogue: Catalogue): stri
   const mayGrow = (scenario.nodes[firstName] ?? count) + sparesDefault <= countMax;
   const hasClients = workload.clients > 0 && operations?.length !== 0;
   const mayOverlap = runsClientCode(scenario) && !assumes?.sequentialClients;
-  // The timeouts of a built-in protocol are known. Clients of `mutex` wait without a limit, and their lease sets the pace.
-  const isStudied = !isBuiltIn(scenario, catalogue) && hasClients && workload.type !== 'mutex';
+  // The timeouts of a built-in protocol are known. Clients of a lock wait for each other, and their lease sets the pace.
+  const isStudied =
+    !isBuiltIn(scenario, catalogue) && hasClients && !['mutex', 'lock'].includes(workload.type);
   return [
     ...(namesMachines(scenario)
       ? []

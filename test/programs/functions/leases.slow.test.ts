@@ -52,6 +52,18 @@ test('a correct lease passes, although its holders lose it', async () => {
   const { verdict, outcomes } = await sweep('none', searched, { seeds: 4 });
   expect(verdict).toBe('passed');
   expect(outcomes[1]!.figures!['lost leases']).toBeGreaterThan(0);
+  expect(outcomes[1]!.attacks!.effective['holder stopped until it lost its lock']).toBeGreaterThan(0);
+});
+
+test('a program that keeps the locks of clients restarts during a hold', async () => {
+  const workload = { ...searched.workload, run: fixture('lease'), env: { BUG: 'none' } };
+  const scenario = {
+    machines: { store: fixture('lease-store') },
+    workload,
+    nemesis: { faults: ['pause', 'kill'] },
+  };
+  const { outcomes } = await check(scenario as ScenarioValue, { seed: '2+leases', shrink: false });
+  expect(outcomes[0]!.attacks!.effective['store restarts during a hold']).toBe(1);
 });
 
 /** c1 works on w1 from 0.1 s on, and c2 asks on w2 at 2 s. */

@@ -5,10 +5,12 @@
 
 import { withinOutage } from '../../scenario/assumptions.ts';
 import { restartsAll } from '../../scenario/catalogue/stall.ts';
+import { isClusterOfPrograms } from '../../scenario/cluster.ts';
 import { minoritiesOf, replicasAmong } from '../../scenario/hosts.ts';
 import { readsBack } from '../../scenario/notation/defaults.ts';
 import { finalDownUs, progressBoundUs } from '../../scenario/progress-bound.ts';
 import type { ProbeTiming, ReadBackKind, Scenario } from '../../scenario/scenario.ts';
+import type { ClusterStudy } from '../../scenario/study.ts';
 import type { Run } from '../build.ts';
 import type { LastClient } from '../driver.ts';
 import type { AppliedCheck } from '../judging/check-runner.ts';
@@ -22,8 +24,12 @@ export const isFinalFault = (label = ''): boolean =>
   [restartLabel, failoverLabel, stepBackLabel].some((final) => label.startsWith(final));
 
 /** Servers are cut off until the reads are done, but no longer than this: the others may be unable to take over. */
-const cutOffUsOf = (scenario: Scenario): number =>
-  Math.max(3_000_000, withinOutage(3 * (scenario.study?.failoverUs ?? 0), scenario));
+function cutOffUsOf(scenario: Scenario): number {
+  const { failoverUs = 0 } = scenario.study ?? (isClusterOfPrograms(scenario) ? unstudied : {});
+  return Math.max(3_000_000, withinOutage(3 * failoverUs, scenario));
+}
+/** Real servers may take this long to elect a leader. */
+const unstudied: ClusterStudy = { failoverUs: 10_000_000 };
 /** The time that servers get to rejoin before others are cut off. */
 const rejoinUs = 200_000;
 

@@ -8,6 +8,9 @@ import type { Machine } from '../../world/machines/machine.ts';
 import type { World } from '../../world/world.ts';
 import { lastPartFactor } from '../settings/patience.ts';
 
+/** Clients slow down after so many successes in a row, to no fewer than one operation in this time. */
+const [successesMin, slowThinkUsMax] = [12, 1_000_000];
+
 export class Recovery {
   /** Undefined until it is chosen, at the end of the safety phase. */
   core: readonly Machine[] | undefined;
@@ -22,6 +25,7 @@ export class Recovery {
   readonly drawn: Record<string, string> = {};
   /** What links, disks and clients do now. Temporary settings end when the phase begins. */
   settings: Pick<Scenario, 'network' | 'disk' | 'workload'>;
+  #isSlowedDown = false;
   readonly #world: World;
   readonly #faults: Faults;
   readonly #scenario: Scenario;
@@ -47,6 +51,7 @@ export class Recovery {
   get thinkUsMin(): number {
     const { phaseUs, usualUs } = this;
     const { nowUs } = this.#world;
+    if (phaseUs && this.#isSlowedDown) return Math.min(slowThinkUsMax, nowUs - phaseUs.from);
     if (phaseUs === undefined || !this.isPatient || nowUs < phaseUs.from + usualUs) return 0;
     const untilLastPartUs = phaseUs.to - lastPartFactor * usualUs - nowUs;
     return Math.floor(Math.min((nowUs - phaseUs.from) / 8, untilLastPartUs / 2));
@@ -60,6 +65,7 @@ export class Recovery {
       world.reconfigure(this.settings);
     }
     if (lastsUs > 0) this.phaseUs = { from: world.nowUs, to: world.nowUs + lastsUs };
+    if (world.hasReplicas && this.#scenario.shortRunEvents !== undefined) this.#slowDownOnceServed();
     const core = this.chooseCore();
     world.membership?.end(this.#scenario.core === 'all');
     if (this.#scenario.core === 'all') this.#faults.endAll();
@@ -71,6 +77,19 @@ export class Recovery {
     if (this.#faults.lasting.length > 0) this.wallClocks = 'wrong';
     this.settledUs = world.network.retransmitsAtUs(core.map(({ index }) => index)) ?? 0;
     world.observers.traceWorld('recovery', () => ({ core: core.map(({ id }) => id) }));
+  }
+
+  /** Requests to programs are expensive, and show little once they succeed. If one fails after that, the checks need all that they can get. */
+  #slowDownOnceServed(): void {
+    let successes = 0;
+    const unsubscribe = this.#world.observers.subscribe({
+      operation: (_, stage) => {
+        if (stage === 'invoke') return;
+        if (stage !== 'ok' && this.#isSlowedDown) unsubscribe();
+        successes = stage === 'ok' ? successes + 1 : 0;
+        this.#isSlowedDown = successes >= successesMin;
+      },
+    });
   }
 
   chooseCore(): readonly Machine[] {

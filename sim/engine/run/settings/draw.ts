@@ -171,7 +171,8 @@ class Draws {
 
   /** A client that keeps waiting for a server which is cut off would miss most of a short run. */
   #drawPatience({ timeoutUs, operationUs, isSlow }: Pace): void {
-    if (!isClusterOfPrograms(this.#scenario) || isSlow) return;
+    const isFailover = timeoutUs === this.#options.timescales?.study?.failoverUs;
+    if (!isClusterOfPrograms(this.#scenario) || (isSlow && !isFailover)) return;
     const us = rounded(Math.max(timeoutUs, 4 * operationUs) * this.#pick('workload.timeout', [4, 2, 2]));
     const changes = { workload: { options: { timeout: us / 1000 } } };
     this.#setTemporarily('workload.timeout', formatDuration(us), changes);

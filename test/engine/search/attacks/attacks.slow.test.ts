@@ -1,6 +1,7 @@
 /** The study of a cluster of programs, and the attacks on it. */
 import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from 'vitest';
+import { exclusionsFor } from '../../../../sim/engine/explain/exclusions.ts';
 import { parseScenario } from '../../../../sim/engine/index.ts';
 import { firstDifference, planOf } from '../../../../sim/engine/run/plan.ts';
 import { formatScenario } from '../../../../sim/engine/scenario/notation/write.ts';
@@ -95,6 +96,52 @@ test.each([
   expect(history.map(({ answer, output }) => answer?.by ?? `n${output}`)).toEqual(servers);
 });
 
+test('random seeds send a client file to all servers', async () => {
+  const { run } = await store({ workload: { type: 'kv', run: fixture('client') } }, 'none');
+  const reads = (await run('3')).record!.history.filter(({ f, type }) => f === 'get' && type === 'ok');
+  expect(new Set(reads.map(({ output }) => Number(output)))).toEqual(new Set([1, 2, 3]));
+});
+
+test('the final failovers of a script outlast a slow election, and no read goes to the server that is cut off', async () => {
+  const script = [{ client: 'c1', at: '12s', f: 'put', key: 'a', value: 1 }];
+  const { run } = await cluster(
+    'ticking-store',
+    { TICK: '800' },
+    { workload: { type: 'kv', script }, duration: '13s', readBack: 'failovers' },
+  );
+  const reads = (await run('1')).record!.history.filter(({ f, type }) => f === 'get' && type === 'ok');
+  expect(reads.slice(0, 2).map(({ answer }) => answer!.by)).toEqual(['n3', 'n2']);
+});
+
+describe('a minority stays down', () => {
+  const requests = { get: 'GET /{key}', put: 'PUT /{key} {value}' };
+  const http = (target: unknown) => ({ workload: { model: 'kv', target, requests } });
+
+  test.each([
+    [{}, true],
+    [http('http://n'), true],
+    [http(['http://n1', 'http://n2', 'http://n3']), true],
+    [http('http://n1'), false],
+    [{ workload: { type: 'kv', run: fixture('client') } }, false],
+    [{ study: { leader: 'none', timeouts: [] } }, false],
+    [{ assumes: { allServers: true } }, false],
+    [{ assumes: { maxOutage: '10s' } }, false],
+    [{ core: 'all' }, false],
+  ])('with %j: %s', async (more, expected) => {
+    const { scenario, catalogue } = await store({ study: { failover: '3s', timeouts: [] }, ...more });
+    const options = { untilUs: 1, timescalesCache: new WeakMap() };
+    const cores = [];
+    for (const seed of '1234') cores.push((await runGuarded(scenario, seed, catalogue, options)).drawn?.core);
+    expect(cores.includes('majority')).toBe(expected);
+  });
+
+  test('unless the user rules that out, which a failure offers', () => {
+    const { scenario } = elected;
+    expect(exclusionsFor(scenario, { ...scenario, core: ['n1', 'n2'] })).toEqual({ allServers: true });
+    expect(exclusionsFor(scenario, scenario)).toEqual({});
+  });
+});
+
 describe('attacks', () => {
   test('get the first seeds, and leave most to the other strategies', () => {
     const seeds = seedsBetween(1, 20, elected.scenario);
@@ -105,7 +152,7 @@ describe('attacks', () => {
   test('on a leader all take effect, and a plan repeats them', async () => {
     const { run, scenario, catalogue } = elected;
     const effective = new Set<string>();
-    for (const seed of ['1+attacks', '2+attacks']) {
+    for (const seed of ['1+attacks', '2+attacks', '3+attacks']) {
       const outcome = await run(seed);
       for (const [name, rounds] of Object.entries(outcome.attacks!.effective))
         if (rounds > 0) effective.add(name);
@@ -117,7 +164,11 @@ describe('attacks', () => {
     expect([...effective].sort()).toEqual([
       'conflicting writes',
       'crash after an acknowledgment',
+      'failover during a catch-up',
       'isolated leader',
+      'leader crashes during a write',
+      'old leader meets restarted voters',
+      'old messages arrive again',
       'paused leader',
       'quick failovers',
       'restarted replica leads',

@@ -69,12 +69,9 @@ export class DirectedClients {
 
   /**
    * A client may choose its servers itself, so this prefers one that has last used the server. If none is free, the call fails at once.
-   * @param only the client to ask
    */
-  ask(access: ReadOrWrite, server: Machine, only?: Machine): DirectedCall {
-    const free = this.#random
-      .shuffled(this.#run.pacing.waiting)
-      .filter(({ client }) => client === (only ?? client));
+  ask(access: ReadOrWrite, server: Machine, mayAsk = (_client: Machine) => true): DirectedCall {
+    const free = this.#random.shuffled(this.#run.pacing.waiting).filter(({ client }) => mayAsk(client));
     const generator = free.find(({ client }) => this.#lastServers[client.index] === server.index) ?? free[0];
     const call = {
       access,
@@ -117,6 +114,7 @@ export class DirectedClients {
   ): Coroutine<boolean> {
     const { world } = this.#run;
     const fromUs = world.nowUs;
+    const bystander = this.#bystanderOf(servers);
     const calls: DirectedCall[] = [];
     const isServed = () => calls.some((call) => call.isServed);
     const attempt = (call: DirectedCall, us: number) => {
@@ -127,15 +125,27 @@ export class DirectedClients {
       const us = Math.max(pauseUsMin, (world.nowUs - fromUs) / pausesPerWait);
       const nextUs = world.nowUs + us;
       for (const server of this.#random.shuffled(servers)) {
-        const call = this.ask(access, server);
+        const call = this.ask(access, server, (client) => client !== bystander);
         yield attempt(call, us);
         // A conditional write is rejected until its client has seen the current value.
         for (const next of call.isAnswered ? (['read', access] as const) : [])
-          if (!isServed()) yield attempt(this.ask(next, server, call.client), us);
+          if (!isServed())
+            yield attempt(
+              this.ask(next, server, (client) => client === call.client),
+              us,
+            );
         if (isServed()) return true;
       }
       if (world.nowUs < nextUs) yield { us: nextUs - world.nowUs, until: isServed };
     }
     return isServed();
+  }
+
+  /** A client that trusts none of these servers, if one can be spared. Were it asked, it might follow the others to their new leader. */
+  #bystanderOf(servers: readonly Machine[]): Machine | undefined {
+    const free = this.#run.pacing.waiting.map(({ client }) => client);
+    const isElsewhere = (client: Machine) =>
+      servers.every(({ index }) => index !== this.#lastServers[client.index]);
+    return free.length > 2 ? free.find(isElsewhere) : undefined;
   }
 }

@@ -85,7 +85,7 @@ export const partialWrite: Attack = {
       const call = clients.ask(
         access,
         attacker.besides(absent)[0]!,
-        access === 'write' ? write.client : undefined,
+        (client) => access === 'read' || client === write.client,
       );
       yield { us: unitUs, until: () => call.isOver };
       faults.end(absence);

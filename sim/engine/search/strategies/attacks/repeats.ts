@@ -17,7 +17,7 @@ export const lostAnswer: Attack = {
     const write = clients.ask('write', leader);
     const { client } = write;
     if (client === undefined) return false;
-    const losses = replicas.map((replica) => faults.block(replica, client));
+    const losses = attacker.run.world.serverMachines.map((server) => faults.block(server, client));
     yield { us: unitUs / 16 };
     yield* attacker.serve('read', [leader]);
     yield* attacker.write(random.pick([1, 4, 4]), [leader]);
