@@ -1,4 +1,5 @@
 /** Partitioned logs with consumers (Kreps, Narkhede & Rao, *Kafka*, NetDB 2011). */
+import { count, factTable, number, string, unknown } from '../building-blocks/fact.ts';
 import { clientKind } from '../clients.ts';
 import { type Contract, clientsOf } from './contract.ts';
 
@@ -41,18 +42,52 @@ export interface EventLogClient {
 
 export const eventLogClients = clientKind<EventLogClient>('events');
 
+/** What the servers of an event log report. An event may be reported again, and in any order. */
+export type EventLogFact =
+  /**
+   * A broker regards an event as final, and may acknowledge or serve it. `previous` is the offset of the event before it, or -1 for the
+   * first one. Removing old events does not change it.
+   */
+  | {
+      readonly type: 'committed';
+      readonly partition: string;
+      readonly offset: number;
+      readonly previous: number;
+      readonly event: unknown;
+    }
+  /** A replica has stored an event, which may still be discarded. This only guides the search. */
+  | { readonly type: 'stored'; readonly partition: string; readonly offset: number; readonly event: unknown }
+  /** A broker begins to take a partition over. This only guides the search. */
+  | { readonly type: 'leads'; readonly partition: string };
+
 /**
  * The contract of event logs. Clients send events to a few partitions, and poll them in one consumer group. No acknowledged event may be
- * lost, stored twice, reordered or skipped. Machines report nothing.
+ * lost, stored twice, reordered or skipped.
  *
  * @example
  * import { type EventLogClient, eventLogContract } from 'skerry/contracts';
  *
  * export const clientsOf = (client: EventLogClient) => eventLogContract.clients(() => client);
  */
-export const eventLogContract: Contract<EventLogClient, never> = {
-  name: 'event-log',
-  facts: {},
+export const eventLogContract: Contract<EventLogClient, EventLogFact> = {
+  ...factTable<EventLogFact>('event-log', 'eventLogContract', {
+    committed: {
+      about:
+        'A broker reports it before it acknowledges or serves an event, with the offset of the previous event, or -1 if there is none.',
+      fields: { partition: string, offset: count, previous: number, event: unknown },
+      example: "partition: 'a', offset: 7, previous: 6, event: 42",
+    },
+    stored: {
+      about: 'A replica reports it when it has stored an event, committed or not. It only guides the search.',
+      fields: { partition: string, offset: count, event: unknown },
+      example: "partition: 'a', offset: 7, event: 42",
+    },
+    leads: {
+      about: 'A broker reports it when it begins to take a partition over. It only guides the search.',
+      fields: { partition: string },
+      example: "partition: 'a'",
+    },
+  }),
   about: 'A log keeps each acknowledged event once and in order, and its consumers miss none.',
   workload: 'events',
   clients: clientsOf(eventLogClients.name),

@@ -9,7 +9,13 @@
 export { type CacheFact, type CachingClient, type Contents, cacheContract } from './cache.ts';
 export { type BankClient, type CommitFact, commitContract } from './commit.ts';
 export type { Contract } from './contract.ts';
-export { type EventLogClient, eventLogContract, type LogConsumer, type LoggedEvent } from './event-log.ts';
+export {
+  type EventLogClient,
+  type EventLogFact,
+  eventLogContract,
+  type LogConsumer,
+  type LoggedEvent,
+} from './event-log.ts';
 export { type HeldLock, type Lease, type LeaseClient, type LockFact, lockContract } from './lock.ts';
 export { type LogFact, type LogState, logContract } from './log.ts';
 export { report } from './report.ts';
@@ -19,6 +25,7 @@ export {
   type Isolation,
   type Transaction,
   type TransactionalClient,
+  type TransactionFact,
   type TransactionStep,
   transactionContract,
 } from './transactions.ts';

@@ -1,4 +1,5 @@
 /** Stores with transactions over several keys (Adya, *Weak Consistency*, MIT 1999; Kingsbury & Alvaro, *Elle*, VLDB 2020). */
+import { factTable, oneOf, string } from '../building-blocks/fact.ts';
 import { type Clients, type Connect, clientKind, type Value } from '../clients.ts';
 import type { Contract } from './contract.ts';
 
@@ -43,14 +44,23 @@ export type TransactionalClient =
 
 export const txnClients = clientKind<TransactionalClient>('txn');
 
-interface TransactionContract extends Contract<TransactionalClient, never> {
+/** What the machines of a transactional store report. Each attempt at a transaction needs a name of its own. Repeating a fact is harmless. */
+export type TransactionFact =
+  /** A server or client knows whether a transaction commits, and acts on that. */
+  | { readonly type: 'decided'; readonly transaction: string; readonly decision: 'commit' | 'abort' }
+  /** A server has locked a key, or stored a provisional write, and awaits the decision. This only guides the search. */
+  | { readonly type: 'prepared'; readonly transaction: string; readonly key: string }
+  /** A server has been asked to read a key. This only guides the search. */
+  | { readonly type: 'read'; readonly transaction: string; readonly key: string };
+
+interface TransactionContract extends Contract<TransactionalClient, TransactionFact> {
   /** @param promises the level that is checked, unless a scenario says `workload: { isolation: … }`. One of the two must name a level */
   clients(connect: Connect<TransactionalClient>, promises?: { readonly isolation: Isolation }): Clients;
 }
 
 /**
  * The contract of transactional stores. Clients read and write several keys in each transaction. They must see no anomaly that the
- * declared isolation level forbids, and a list must keep every committed element. Machines report nothing.
+ * declared isolation level forbids, and a list must keep every committed element.
  *
  * @example
  * import { type Transaction, transactionContract } from 'skerry/contracts';
@@ -59,8 +69,24 @@ interface TransactionContract extends Contract<TransactionalClient, never> {
  *   transactionContract.clients(() => ({ begin }), { isolation: 'snapshot-isolation' });
  */
 export const transactionContract: TransactionContract = {
-  name: 'transactional-store',
-  facts: {},
+  ...factTable<TransactionFact>('transactional-store', 'transactionContract', {
+    decided: {
+      about: 'A server or client reports it when it commits or aborts a transaction for good.',
+      fields: { transaction: string, decision: oneOf('commit', 'abort') },
+      example: "transaction: 't7', decision: 'commit'",
+    },
+    prepared: {
+      about:
+        'A server reports it when it has locked a key, or stored a provisional write. It only guides the search.',
+      fields: { transaction: string, key: string },
+      example: "transaction: 't7', key: 'a'",
+    },
+    read: {
+      about: 'A server reports it when it is asked to read a key. It only guides the search.',
+      fields: { transaction: string, key: string },
+      example: "transaction: 't7', key: 'a'",
+    },
+  }),
   about: 'Transactions over several keys are isolated as declared, and lists keep what was committed.',
   workload: 'txn',
   clients(connect, promises) {

@@ -31,6 +31,7 @@ function knownFact({ contract, fact }: Reported): string | undefined {
     case 'atomic-commit/voted':
       return given([vote, transaction], `voted ${vote} on ${transaction}`);
     case 'atomic-commit/decided':
+    case 'transactional-store/decided':
       return given([decision, transaction], `decided to ${decision} ${transaction}`);
     case 'saga/begun':
       return given([saga], `began saga ${saga}`);

@@ -1,5 +1,5 @@
 /** What atomic commitment guarantees (Bernstein, Hadzilacos & Goodman, *Concurrency Control and Recovery*, 1987, §7.3). */
-import { type CommitFact, commitContract } from '../../protocols/contracts/index.ts';
+import { type CommitFact, commitContract, transactionContract } from '../../protocols/contracts/index.ts';
 import { duration, flag } from '../../protocols/options.ts';
 import {
   atomicCommitment,
@@ -16,12 +16,14 @@ import type { Check } from '../../sim/engine/index.ts';
 import { inTime } from '../../sim/engine/scenario/catalogue/obligation.ts';
 import { withOptions } from '../../sim/engine/scenario/catalogue/with-options.ts';
 import { commitDangers } from './dangers/commit.ts';
+import { transactionDangers } from './dangers/transactions.ts';
 import { books, moneyConserved } from './money.ts';
 import { factsOf, fromFacts, reading } from './reading.ts';
 import { atRest, pendingWork } from './settling.ts';
 
 const { begun, voted, decided, gained } = commitContract.facts;
-const commits = factsOf(commitContract, commitDangers);
+/** A transactional store must agree on its decisions, too. It has no votes. */
+const commits = factsOf([commitContract, transactionContract], [...commitDangers, ...transactionDangers]);
 
 const commitment = atomicCommitment(
   'atomic-commitment',
@@ -130,7 +132,7 @@ const transactionsEnd = atTheEnd(
 );
 
 export const commitChecks: readonly Check[] = [
-  fromFacts(commitment, commits, [begun, voted, decided]),
+  fromFacts(commitment, commits, [begun, voted, decided], [transactionContract.facts.decided]),
   fromFacts(inDoubt, doubts, [voted, decided]),
   fromFacts(atRest(transactionsEnd, pendingWork), doubts, [voted, decided]),
   fromFacts(atRest(moneyConserved, pendingWork), books, [gained]),

@@ -18,6 +18,7 @@ import { failedForGood, type Violation } from '../../sim/check/verdict.ts';
 import type { Check } from '../../sim/engine/index.ts';
 import { startOf } from '../../sim/engine/scenario/catalogue/content.ts';
 import { onceRead, throughout } from '../../sim/engine/scenario/catalogue/obligation.ts';
+import { offsetsAgree } from './offsets.ts';
 
 export const beginning = 'beginning';
 
@@ -196,4 +197,4 @@ const delivered: Check = {
   },
 };
 
-export const eventLogChecks: readonly Check[] = [kept, delivered];
+export const eventLogChecks: readonly Check[] = [kept, delivered, offsetsAgree];

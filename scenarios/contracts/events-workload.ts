@@ -35,7 +35,7 @@ export const events = defineWorkload({
     writesMax: writesMax(0, 'Unless the client lists its partitions, a partition'),
   },
   operations: ['send', 'assign', 'poll'],
-  checks: ['event-log', 'events-delivered', 'progress'],
+  checks: ['event-log', 'events-delivered', 'offsets-agree', 'progress'],
   view: ({ client }) => (isImplemented(client.partitions) ? client.partitions!(topic) : undefined),
   handlers({ client: log, keys, operate }) {
     let consumer: LogConsumer | undefined;

@@ -18,7 +18,7 @@ type Holding = Extract<LockFact, { readonly type: 'holds' }>;
 type Write = Extract<LockFact, { readonly type: 'accepted' }>;
 
 const { holds, accepted } = lockContract.facts;
-const writes = factsOf(lockContract, lockDangers);
+const writes = factsOf([lockContract], lockDangers);
 const acceptedWrites = select(writes.state, (facts) => ofType(facts, 'accepted'));
 
 /** A machine that reports its locks whenever they change, instead of as a function, holds them until its next report or its end. */

@@ -25,11 +25,11 @@ export const reading = <State>(reader: FactReader<State>): Reading<State> => ({
 
 /** Reads the facts of a turn as they are. */
 export const factsOf = <F extends Fact>(
-  { facts }: FactTable<F>,
+  contracts: readonly Pick<FactTable, 'facts'>[],
   dangers: readonly Danger<readonly F[]>[] = [],
 ): Reading<readonly F[]> =>
   reading({
-    kinds: Object.values(facts),
+    kinds: contracts.flatMap(({ facts }) => Object.values(facts)),
     dangers,
     start: () => (reports) => reports.map(({ fact }) => fact as F),
   });

@@ -6,7 +6,7 @@ import { sagaDangers } from './dangers/saga.ts';
 import { exoneratedBy, factsOf, fromFacts } from './reading.ts';
 import { atRest, pendingWork } from './settling.ts';
 
-const sagas = factsOf(sagaContract, sagaDangers);
+const sagas = factsOf([sagaContract], sagaDangers);
 const { begun, done, compensated } = sagaContract.facts;
 
 const order = sagaOrder(

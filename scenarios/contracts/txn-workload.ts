@@ -4,6 +4,7 @@ import {
   type Transaction,
   type TransactionalClient,
   type TransactionStep,
+  transactionContract,
   txnClients,
 } from '../../protocols/contracts/transactions.ts';
 import { Refused } from '../../protocols/host.ts';
@@ -47,7 +48,8 @@ export const txn = defineWorkload({
     writesMax: writesMax(16, 'A key'),
   },
   operations: ['txn'],
-  checks: ['transactions-isolated', 'commits-kept', 'progress'],
+  checks: ['transactions-isolated', 'commits-kept', 'atomic-commitment', 'progress'],
+  contract: transactionContract.name,
   handlers({ client: library, options, operate }) {
     const client = library as Client;
     const isOneShot =

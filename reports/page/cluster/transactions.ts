@@ -82,6 +82,8 @@ function stageOf({ fact }: TraceEventOf<'fact'>): Omit<TransactionStage, 'transa
       return 'participants' in fact ? { text: 'collecting votes', tone: 'open' } : undefined;
     case 'voted':
       return { text: `voted ${fact.vote}`, tone: fact.vote === 'yes' ? 'open' : 'bad' };
+    case 'prepared':
+      return { text: 'prepared', tone: 'open' };
     case 'decided':
       return fact.decision === 'commit'
         ? { text: 'committed', tone: 'good' }

@@ -2,9 +2,20 @@
  * The near misses of atomic commitment. It is safe as long as a vote binds its participant, and whoever decides for a participant in doubt
  * can find out what has been decided before (Bernstein, Hadzilacos & Goodman, *Concurrency Control and Recovery*, 1987, §7.4).
  */
-import type { CommitFact } from '../../../protocols/contracts/index.ts';
+import {
+  type CommitFact,
+  commitContract,
+  type TransactionFact,
+  transactionContract,
+} from '../../../protocols/contracts/index.ts';
 import { getOrCreate } from '../../../sim/check/collections.ts';
 import type { Danger } from '../../../sim/engine/index.ts';
+
+type Fact = CommitFact | TransactionFact;
+
+/** To prepare a write is to vote for its transaction. */
+const isYes = (fact: Fact): boolean =>
+  fact.type === 'prepared' || (fact.type === 'voted' && fact.vote === 'yes');
 
 interface Transaction {
   /** The machines that have voted yes, and have not learnt the decision. */
@@ -17,8 +28,8 @@ interface Transaction {
 function followTransactions() {
   const all = new Map<string, Transaction>();
   const open = new Set<Transaction>();
-  const note = (host: string, fact: CommitFact): Transaction | undefined => {
-    if (fact.type !== 'voted' && fact.type !== 'decided') return undefined;
+  const note = (host: string, fact: Fact): Transaction | undefined => {
+    if (fact.type !== 'voted' && fact.type !== 'prepared' && fact.type !== 'decided') return undefined;
     const transaction = getOrCreate(all, fact.transaction, () => ({
       inDoubt: new Set<string>(),
       informed: new Set<string>(),
@@ -26,7 +37,7 @@ function followTransactions() {
     const { inDoubt, informed } = transaction;
     if (fact.type === 'decided') informed.add(host);
     if (informed.has(host)) inDoubt.delete(host);
-    else if (fact.type === 'voted' && fact.vote === 'yes') inDoubt.add(host);
+    else if (isYes(fact)) inDoubt.add(host);
     if (inDoubt.size > 0) open.add(transaction);
     else open.delete(transaction);
     return transaction;
@@ -39,7 +50,7 @@ const atRestart = (
   name: string,
   about: string,
   isDangerous: (host: string, transaction: Transaction) => boolean,
-): Danger<readonly CommitFact[]> => ({
+): Danger<readonly Fact[]> => ({
   name,
   about,
   start() {
@@ -55,22 +66,19 @@ const atRestart = (
   },
 });
 
-const lateVote: Danger<readonly CommitFact[]> = {
+const lateVote: Danger<readonly Fact[]> = {
   name: 'late-vote',
   about: 'A participant votes yes for a transaction that has been decided already.',
   start() {
     const { note } = followTransactions();
     return {
       enters: ({ host, state: facts = [] }) =>
-        facts.filter(
-          (fact) =>
-            (note(host, fact)?.informed.size ?? 0) > 0 && fact.type === 'voted' && fact.vote === 'yes',
-        ).length > 0,
+        facts.filter((fact) => (note(host, fact)?.informed.size ?? 0) > 0 && isYes(fact)).length > 0,
     };
   },
 };
 
-const partlyApplied: Danger<readonly CommitFact[]> = {
+const partlyApplied: Danger<readonly Fact[]> = {
   name: 'partly-applied',
   about: 'One participant acts on a decision while another is still in doubt.',
   start() {
@@ -78,7 +86,7 @@ const partlyApplied: Danger<readonly CommitFact[]> = {
     const voters = new Set<string>();
     return {
       enters({ host, state: facts = [] }) {
-        if (facts.some(({ type }) => type === 'voted')) voters.add(host);
+        if (facts.some(({ type }) => type === 'voted' || type === 'prepared')) voters.add(host);
         const acted = facts.filter(
           (fact) => (note(host, fact)?.inDoubt.size ?? 0) > 0 && fact.type === 'decided',
         );
@@ -104,4 +112,4 @@ export const commitDangers = [
     'Another machine restarts while a participant is in doubt, and nobody has decided.',
     (host, { inDoubt, informed }) => informed.size === 0 && !inDoubt.has(host),
   ),
-];
+].map((danger) => ({ ...danger, contracts: [commitContract.name, transactionContract.name] }));

@@ -33,10 +33,11 @@ export function contractPage(contract: Contract<unknown>, layout: ListStyle): st
   ];
 }
 
-/** A reader may also take the facts of other contracts, but belongs to that of its first kind. */
 function dangersOf({ name }: Contract<unknown>): Danger[] {
   const readers = new Set([...catalogue.checks.values()].flatMap(({ facts }) => facts?.reader ?? []));
-  return [...readers].flatMap(({ kinds, dangers = [] }) => (kinds[0]!.contract === name ? dangers : []));
+  return [...readers].flatMap(({ kinds, dangers = [] }) =>
+    dangers.filter(({ contracts = [kinds[0]!.contract] }) => contracts.includes(name)),
+  );
 }
 
 function clientText({ calls = [], uses, options }: Workload): string {

@@ -20,12 +20,13 @@ export function unusedChecks(
   });
   const kinds = optional.flatMap(({ facts }) => facts.reader.kinds);
   const inUse = new Set(kinds.filter(({ id }) => reported.has(id)).map(({ contract }) => contract));
-  // The first contract is that of the workload. A store only has a log if it reports one.
-  const offered = inUse.size > 0 ? inUse : new Set([kinds[0]?.contract]);
+  const own = catalogue.workloads.get(scenario.workload.type)?.contract ?? kinds[0]?.contract;
+  // A store only has a log if it reports one.
+  const offered = inUse.size > 0 ? inUse : new Set([own]);
   const isWorthSaying = ({ contract }: FactDescription) =>
     offered.has(contract) && !isBuiltIn(scenario, catalogue);
   return optional.flatMap(({ name, facts }) => {
-    const lack = lackOf(facts, reported);
+    const lack = lackOf(facts, reported, own);
     return lack === undefined ? [] : [{ check: name, needs: lack.facts.filter(isWorthSaying) }];
   });
 }

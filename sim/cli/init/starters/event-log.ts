@@ -29,7 +29,9 @@ async function broker(host: Host<Wire>) {
       if (log.some((entry) => entry.id === id)) return before;
       return { ...before, logs: { ...before.logs, [partition]: [...log, { id, event }] } };
     });
-    return logs[partition]!.findIndex((entry) => entry.id === id);
+    const offset = logs[partition]!.findIndex((entry) => entry.id === id);
+    host.report(eventLogContract, { type: 'committed', partition, offset, previous: offset - 1, event });
+    return offset;
   });
   host.on('fetch', (offsets) =>
     Object.entries(offsets).flatMap(([partition, from]) => {

@@ -31,7 +31,10 @@ async function store(host: Host<Wire>) {
       before.slice(snapshot).some(overlaps) ? before : [...before, { id, writes }],
     );
     // A request that arrives twice conflicts with itself, and must still get the same answer.
-    return after.some((commit) => commit.id === id);
+    const isCommitted = after.some((commit) => commit.id === id);
+    const decision = isCommitted ? 'commit' : 'abort';
+    host.report(transactionContract, { type: 'decided', transaction: id, decision });
+    return isCommitted;
   });
 }
 

@@ -26,6 +26,8 @@ export interface Danger<State = unknown> {
   readonly name: string;
   /** One sentence that describes the state. */
   readonly about: string;
+  /** The names of the contracts whose facts can show it. Default: that of its reader's first kind. */
+  readonly contracts?: readonly string[];
   /** Returns a watcher for one run, which tells whether a turn has just led to the state. It sees no state while a machine is down. */
   start(): { enters(observation: Observation<State | undefined>): boolean };
 }
@@ -67,12 +69,18 @@ export interface Lack {
 /**
  * Undefined if a check has what it needs. Otherwise the rest of the alternative that was begun, or else of the first one.
  * @param reported the ids of the kinds of facts that were reported
+ * @param preferred the contract whose alternatives come first
  */
-export function lackOf({ needs }: FactUse, reported: ReadonlySet<string>): Lack | undefined {
+export function lackOf(
+  { needs }: FactUse,
+  reported: ReadonlySet<string>,
+  preferred?: string,
+): Lack | undefined {
   const isThere = ({ id }: FactKind) => reported.has(id);
   if (needs.some((kinds) => kinds.every(isThere))) return undefined;
   const begun = needs.find((kinds) => kinds.some(isThere));
-  const facts = (begun ?? needs[0]!).filter((kind) => !isThere(kind)).map(described);
+  const first = needs.find(([kind]) => kind!.contract === preferred) ?? needs[0]!;
+  const facts = (begun ?? first).filter((kind) => !isThere(kind)).map(described);
   return { facts, isPartial: begun !== undefined };
 }
 
@@ -85,6 +93,6 @@ export interface Reliance {
 
 /** @param reported the ids of the kinds of facts that were reported */
 export const relianceOn = ({ needs, exonerating }: FactUse, reported: readonly string[]): Reliance => ({
-  contract: needs[0]![0]!.contract,
+  contract: (needs.flat().find(({ id }) => reported.includes(id)) ?? needs[0]![0]!).contract,
   ...(exonerating !== undefined && !reported.includes(exonerating.id) && { unreported: exonerating.type }),
 });

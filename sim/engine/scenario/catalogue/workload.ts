@@ -55,6 +55,8 @@ export interface WorkloadDefinition<Client, Table extends OptionTable, Name exte
   readonly weights?: Readonly<Record<string, string>>;
   /** The names of the checks that apply if neither the scenario nor the protocol lists any. Those that need facts apply if the facts are reported. */
   readonly checks: readonly string[];
+  /** The contract whose facts a pass suggests, if its checks take those of several. Default: that of the first check that needs facts. */
+  readonly contract?: string;
   /**
    * Default options for checks, keyed by check name. They apply when a scenario does not list the check, or lists it without
    * options.
