@@ -25,8 +25,8 @@ const contractChecks: Readonly<Record<string, readonly string[]>> = {
   'atomic-commit': ['atomic-commitment', 'transactions-end', 'money-conserved'],
   saga: ['sagas-end', 'saga-order'],
   cache: ['fresh-as-promised', 'cache-coherent'],
-  'transactional-store': ['transactions-isolated', 'commits-kept', 'progress'],
-  'event-log': ['event-log', 'events-delivered', 'progress'],
+  'transactional-store': ['transactions-isolated', 'commits-kept', 'atomic-commitment', 'progress'],
+  'event-log': ['event-log', 'events-delivered', 'offsets-agree', 'progress'],
 };
 
 describe.each(starterContracts)('the starter for %s', (contract) => {
@@ -92,6 +92,16 @@ test.each([
     check: 'transactions-isolated',
   },
   {
+    bug: 'both aborts and commits a transaction',
+    contract: 'transactional-store',
+    edit: [
+      'const overlaps =',
+      "host.report(transactionContract, { type: 'decided', transaction: id, decision: 'abort' }); $&",
+    ],
+    scenario: 'faults: []',
+    check: 'atomic-commitment',
+  },
+  {
     bug: 'holds an event back until the next one comes',
     contract: 'event-log',
     edit: [
@@ -122,6 +132,20 @@ test.each([
   write(`${name}.yaml`, `protocol: ./${name}.ts\nduration: 2s\n${scenario}\n`);
   expect((await firstViolation(join(folder, `${name}.yaml`), 3))?.check).toBe(check);
 });
+
+test.each([
+  ['transactional-store', /on offer: atomic-commitment, .*skerry list transactional-store/],
+  ['event-log', /on offer: offsets-agree, .*skerry list event-log/],
+])(
+  'without facts, the starter for %s passes, and is offered those of its own contract',
+  async (contract, offer) => {
+    const name = `silent-${contract}`;
+    await skerry('init', name, '--from', contract);
+    write(`${name}.ts`, read(`${name}.ts`).replace(/host\.report\(.*/, ''));
+    const { code, out } = await skerry('run', `${name}.yaml`, '--seeds', '2');
+    expect([code, inOneLine(out)]).toEqual([exitCodes.ok, expect.stringMatching(offer)]);
+  },
+);
 
 test('an unknown contract gets the names of the others', async () => {
   const { code, error } = await skerry('init', 'mine', '--from', 'paxos');

@@ -200,3 +200,75 @@ describe('a lock', () => {
     expect(foundAfter(holds('c1', 500), holds('c2', 5000), accepted('c1'))).toEqual(['late-write']);
   });
 });
+
+describe('a transactional store', () => {
+  const foundAfter = (...turns: Turn[]) => dangersAfter('atomic-commitment', ...turns);
+  const prepared = (transaction: string, key = 'a', host = 's1'): Turn => [
+    host,
+    { type: 'prepared', transaction, key },
+  ];
+  const read = (transaction: string, key = 'a'): Turn => ['s1', { type: 'read', transaction, key }];
+  const decided: Turn = ['s1', { type: 'decided', transaction: 't1', decision: 'abort' }];
+
+  test('has a read in doubt while another transaction that writes the key is undecided', () => {
+    expect(foundAfter(prepared('t1'), read('t2'))).toEqual(['read-in-doubt']);
+    expect(foundAfter(prepared('t1'), read('t1'))).toEqual([]);
+    expect(foundAfter(prepared('t1'), read('t2', 'b'))).toEqual([]);
+    expect(foundAfter(prepared('t1'), decided, read('t2'))).toEqual([]);
+  });
+
+  test('has rival writes while two transactions that write one key are undecided', () => {
+    expect(foundAfter(prepared('t1'), prepared('t2'))).toEqual(['rival-writes']);
+    expect(foundAfter(prepared('t1'), prepared('t1'))).toEqual([]);
+    expect(foundAfter(prepared('t1'), decided, prepared('t2'))).toEqual([]);
+  });
+
+  test('has the dangers of an atomic commit, with prepared writes as votes', () => {
+    expect(foundAfter(prepared('t1'), prepared('t1', 'b', 's2'), decided)).toEqual(['partly-applied']);
+    expect(foundAfter(decided, prepared('t1'))).toEqual(['late-vote']);
+    expect(foundAfter(prepared('t1'), ['s1', 'down'], ['s1'])).toEqual(['doubt-at-restart']);
+  });
+});
+
+describe('an event log', () => {
+  const leads = (host: string, partition = 'a'): Turn => [host, { type: 'leads', partition }];
+  const stored = (host: string, event = 7): Turn => [
+    host,
+    { type: 'stored', partition: 'a', offset: 0, event },
+  ];
+  const committed = (host: string): Turn => [
+    host,
+    { type: 'committed', partition: 'a', offset: 0, previous: -1, event: 7 },
+  ];
+  const foundAfter = (...turns: Turn[]) => dangersAfter('offsets-agree', leads('n1'), stored('n1'), ...turns);
+
+  test('has an uncommitted tail if its partition is taken over before the commit', () => {
+    expect(foundAfter(leads('n2'))).toEqual(['uncommitted-tail']);
+    expect(foundAfter(leads('n2', 'b'))).toEqual([]);
+    expect(foundAfter(committed('n1'), leads('n2'))).toEqual([]);
+  });
+
+  test('has a late copy if an uncommitted event reaches another replica after a takeover', () => {
+    expect(foundAfter(leads('n2'), stored('n3'))).toEqual(['late-copy']);
+    expect(foundAfter(leads('n2'), stored('n1'))).toEqual([]);
+    expect(foundAfter(stored('n3'))).toEqual([]);
+    expect(foundAfter(committed('n1'), leads('n2'), stored('n3'))).toEqual([]);
+  });
+
+  test('has a late commit if the former leader is the first to commit', () => {
+    expect(foundAfter(leads('n2'), committed('n1'))).toEqual(['late-commit']);
+    expect(foundAfter(leads('n2'), committed('n2'))).toEqual([]);
+    expect(foundAfter(leads('n2'), committed('n2'), committed('n1'))).toEqual([]);
+  });
+
+  test('has a contested offset when a second event is first stored there', () => {
+    expect(foundAfter(stored('n2', 8))).toEqual(['contested-offset']);
+    expect(foundAfter(stored('n2', 8), stored('n3', 8))).toEqual([]);
+  });
+
+  test('has a lone copy only if there are other replicas', () => {
+    expect(foundAfter(stored('n2', 8), stored('n1'), committed('n1'))).toEqual(['lone-copy']);
+    expect(foundAfter(stored('n2'), committed('n1'))).toEqual([]);
+    expect(foundAfter(committed('n1'))).toEqual([]);
+  });
+});

@@ -2,6 +2,8 @@
 import { describe, expect, test } from 'vitest';
 import { eventLogChecks } from '../../scenarios/contracts/event-log.ts';
 import type { Check } from '../../sim/engine/index.ts';
+import { alwaysNamed, hostsIn } from '../check/watched.ts';
+import { inMount, takingFacts } from './reported.ts';
 import { type Entry, historyOf, standingOf } from './sequential-history.ts';
 
 const [kept, delivered] = eventLogChecks as Extract<Check, { judge: unknown }>[];
@@ -105,4 +107,33 @@ describe('events-delivered', () => {
     expect([finding([0, 1, 2]), finding([2]), finding([0, 1])]).toEqual(['passed', 'failed', 'late']);
     expect(finding([0, 1], [0, 1, 2])).toBe('passed');
   });
+});
+
+describe('offsets-agree', () => {
+  const invariant = alwaysNamed(takingFacts(eventLogChecks), 'offsets-agree');
+  const committed = (previous: number, offset: number, event = 10 * offset) => ({
+    type: 'committed',
+    partition: 'a',
+    offset,
+    previous,
+    event,
+  });
+  const culpritsOf = (facts: readonly object[]) =>
+    hostsIn(invariant, ['n1', [committed(-1, 0), committed(0, 5)]], ['n2', facts]);
+
+  test.each([
+    ['repeats and gaps, in any order', [committed(9, 10), committed(0, 5), committed(5, 9)]],
+    ['an event at two offsets, which the check event-log judges', [committed(5, 6, 50)]],
+    ['another event that is only stored', [{ type: 'stored', partition: 'a', offset: 5, event: 7 }]],
+    ['another event in another partition', [{ ...committed(0, 5, 7), partition: 'b' }]],
+    ['another event in another mount', inMount('other', committed(0, 5, 7))],
+  ])('accepts %s', (_, facts) => expect(culpritsOf(facts)).toEqual([]));
+
+  test.each([
+    ['another event at the same offset', committed(0, 5, 7)],
+    ['an event that passes over a committed one', committed(0, 9)],
+    ['an event in a gap that another broker has left', committed(0, 1)],
+    ['another predecessor', committed(4, 5)],
+    ['a second beginning', committed(-1, 9)],
+  ])('rejects %s', (_, fact) => expect(culpritsOf([fact])).toEqual([['n1', 'n2']]));
 });

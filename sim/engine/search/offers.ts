@@ -20,13 +20,13 @@ export function unusedChecks(
   });
   const kinds = optional.flatMap(({ facts }) => facts.reader.kinds);
   const inUse = new Set(kinds.filter(({ id }) => reported.has(id)).map(({ contract }) => contract));
-  const own = catalogue.workloads.get(scenario.workload.type)?.contract ?? kinds[0]?.contract;
+  const ofWorkload = catalogue.workloads.get(scenario.workload.type)?.contract ?? kinds[0]?.contract;
   // A store only has a log if it reports one.
-  const offered = inUse.size > 0 ? inUse : new Set([own]);
+  const offered = inUse.size > 0 ? inUse : new Set([ofWorkload]);
   const isWorthSaying = ({ contract }: FactDescription) =>
     offered.has(contract) && !isBuiltIn(scenario, catalogue);
   return optional.flatMap(({ name, facts }) => {
-    const lack = lackOf(facts, reported, own);
+    const lack = lackOf(facts, reported, ofWorkload);
     return lack === undefined ? [] : [{ check: name, needs: lack.facts.filter(isWorthSaying) }];
   });
 }
