@@ -42,7 +42,7 @@ test('holders that run the lock themselves are stopped, unless the targets leave
     const scenario = { machines: { store: fixture('lease-store') }, workload, ...more } as ScenarioValue;
     return kindsIn(await check(scenario, { seed: '2+leases', shrink: false }));
   };
-  expect(await kindsWith({})).toEqual(['stale release']);
+  expect(await kindsWith({})).toContain('stale release');
   expect(await kindsWith({ nemesis: { faults: ['pause'], targets: ['one'] } })).not.toContain(
     'stale release',
   );

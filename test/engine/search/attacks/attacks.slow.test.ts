@@ -107,15 +107,18 @@ test('the final failovers of a script outlast a slow election, and no read goes 
   const { run } = await cluster(
     'ticking-store',
     { TICK: '800' },
-    { workload: { type: 'kv', script }, duration: '13s', readBack: 'failovers' },
+    { workload: { type: 'kv', script }, duration: '13s', readBack: 'failovers', checks: ['linearizable'] },
   );
   const reads = (await run('1')).record!.history.filter(({ f, type }) => f === 'get' && type === 'ok');
-  expect(reads.slice(0, 2).map(({ answer }) => answer!.by)).toEqual(['n3', 'n2']);
+  expect([reads[0]!.answer!.by, reads.at(-1)!.answer!.by]).toEqual(['n3', 'n2']);
 });
 
 describe('a minority stays down', () => {
   const requests = { get: 'GET /{key}', put: 'PUT /{key} {value}' };
-  const http = (target: unknown) => ({ workload: { model: 'kv', target, requests } });
+  const http = (target: unknown) => ({
+    workload: { model: 'kv', target, requests },
+    checks: ['linearizable'],
+  });
 
   test.each([
     [{}, true],
@@ -128,7 +131,11 @@ describe('a minority stays down', () => {
     [{ assumes: { maxOutage: '10s' } }, false],
     [{ core: 'all' }, false],
   ])('with %j: %s', async (more, expected) => {
-    const { scenario, catalogue } = await store({ study: { failover: '3s', timeouts: [] }, ...more });
+    const { scenario, catalogue } = await store({
+      study: { failover: '3s', timeouts: [] },
+      nemesis: {},
+      ...more,
+    });
     const options = { untilUs: 1, timescalesCache: new WeakMap() };
     const cores = [];
     for (const seed of '1234') cores.push((await runGuarded(scenario, seed, catalogue, options)).drawn?.core);

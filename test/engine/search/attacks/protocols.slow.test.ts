@@ -29,8 +29,8 @@ test.each([
 test.each([
   ['abd', 'ack-before-sync', 2],
   ['abd', 'tag-reused', 1],
-  ['lease', 'wall-clock', 2],
-  ['queue', 'joins-behind', 5],
+  ['lease', 'wall-clock', 3],
+  ['queue', 'joins-behind', 11],
   ['queue', 'resumes-old-epoch', 1],
   ['viewstamped', 'checkpoint-without-clients', 5],
   ['viewstamped', 'late-start-view', 2],
@@ -60,7 +60,7 @@ test('the target leader needs no set-up', async () => {
   const { run } = await load(
     'viewstamped',
     'faults=[{ at: 1s, for: 1s, pause: leader }]',
-    'nemesis=null',
+    'nemesis={ faults: [pause], every: 1500ms }',
     'duration=2s',
   );
   for (const seed of '123') expect((await run(seed)).record!.hits[0]!.hosts).toEqual(['n1']);
@@ -80,7 +80,7 @@ test.each(['strong', 'eventual'])(
     const given = { protocol: 'raft', options: { consistency }, workload: { script } };
     const { scenario, catalogue } = (await loadInput(given as ScenarioValue, {})).loaded;
     const { trace, history } = (await runGuarded(scenario, '1', catalogue, { record: 'full' })).record!;
-    const sent = trace.filter((event) => event.type === 'send').filter(({ host }) => host === 'c1');
+    const sent = trace.filter((event) => event.type === 'deliver').filter(({ from }) => from === 'c1');
     expect(history.map(({ callUs }) => sent.find(({ atUs }) => atUs >= callUs!)!.to)).toEqual(servers);
   },
 );

@@ -149,17 +149,21 @@ export const lateFill: Attack = {
   suits: (attacker) => hasEqualCopies(attacker) && attacker.haveServersTalked,
   *play(attacker) {
     let isHeld = false;
-    for (let step = 1; step <= readStepsMax; step += 1) if (yield* holdRead(attacker, step)) isHeld = true;
+    // The owner of the key fetches it from nobody, so a second server gets a chance.
+    const [first, second] = attacker.random.shuffled(attacker.replicas);
+    for (let step = 1; step <= readStepsMax; step += 1)
+      if ((yield* holdRead(attacker, first!, step)) || (yield* holdRead(attacker, second!, step)))
+        isHeld = true;
     return isHeld;
   },
 };
 
 /** Holds back the message of a read that has this number. Returns whether a write has overtaken it. */
-function* holdRead(attacker: Attacker, step: number): Coroutine<boolean> {
-  const { clients, faults, random, replicas, unitUs } = attacker;
+function* holdRead(attacker: Attacker, server: Machine, step: number): Coroutine<boolean> {
+  const { clients, faults, unitUs } = attacker;
   // After a write, no cache has the value.
   if (!(yield* attacker.write(1))) return false;
-  const read = clients.ask('read', random.pick(replicas));
+  const read = clients.ask('read', server);
   const message = yield* attacker.awaitMessage(step, read);
   if (message === undefined) return false;
   const delay = faults.hold(message);

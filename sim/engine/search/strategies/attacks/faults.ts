@@ -48,6 +48,12 @@ export class AttackFaults {
     return this.#start(from, { kind: 'partition', shape: 'one-way', from: [from.id], to: [to.id] });
   }
 
+  /** Blocks each link between a server and the others. Unlike `isolate`, this leaves room in the budget for another server to crash. */
+  blockAll(server: Machine): AttemptedFault[] {
+    const others = this.#run.world.serverMachines.filter((other) => other !== server);
+    return others.flatMap((other) => [this.block(server, other), this.block(other, server)]);
+  }
+
   /**
    * Keeps a message that is on its way from arriving before the fault ends. TCP would repeat it, so its whole link is blocked. Since TCP
    * backs off, it then arrives later than what other connections send.

@@ -38,17 +38,17 @@ export const restartedVoters: Attack = {
     const { clients, faults, unitUs } = attacker;
     const leader = attacker.leader();
     const others = attacker.besides(leader);
-    const cut = faults.isolate(leader);
+    const links = faults.blockAll(leader);
     yield* clients.askOne('write', leader, unitUs / 32);
     // A leader that is awake may step down by itself.
     const pause = faults.pause(leader);
-    if (!(yield* attacker.awaitFailover(leader, cut))) return false;
+    if (!(yield* attacker.awaitFailover(leader, pause ?? links[0]))) return false;
     const successor = attacker.leader(others);
-    faults.isolate(successor);
+    faults.blockAll(successor);
     faults.end(pause);
     const voters = others.filter((other) => other !== successor).slice(0, others.length >> 1);
     for (const voter of voters) if (!(yield* attacker.restart(voter, 'lose-all'))) return false;
-    faults.end(cut);
+    for (const link of links) faults.end(link);
     // Clients may have moved on, but the old leader also repeats the writes that it has been left with.
     yield* clients.askOne('write', leader, unitUs / 4);
     yield* attacker.serve('read', [leader, ...voters]);
