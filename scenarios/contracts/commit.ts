@@ -99,7 +99,7 @@ const inDoubt = withOptions(
         ),
       ),
     ),
-  ({ within, from }) => inTime({ within: Number(within) + Number(from) }),
+  ({ within, from }) => ({ ...inTime({ within: Number(within) + Number(from) }), severity: 'error' }),
 );
 
 /** AC5. A participant may block for as long as another machine has not recovered. */

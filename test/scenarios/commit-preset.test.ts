@@ -6,7 +6,7 @@ import { failingRun } from '../zoo/pins.ts';
 test('two-phase commit blocks: all participants are in doubt while the coordinator is down', async () => {
   const loaded = await loadedNamed('presets/commit-blocked');
   const outcome = await failingRun(loaded);
-  expect(outcome.violations.map(({ check }) => check)).toEqual(['in-doubt']);
+  expect(outcome.violations).toMatchObject([{ check: 'in-doubt', cause: { severity: 'error' } }]);
   expect(logged(outcome).filter(({ name }) => name === 'in doubt')).toHaveLength(2);
 });
 

@@ -32,7 +32,7 @@ export const assumes = map({
   maxSkew: positiveDuration
     .optional()
     .describe(
-      'Two wall clocks never differ by more than this, and none jumps further. Drift then only affects monotonic clocks and timers.',
+      'Two wall clocks never differ by more than this, and none jumps further. Drift then only affects monotonic clocks and timers, unless it is listed in `faults`.',
     ),
   maxOutage: positiveDuration
     .optional()

@@ -97,7 +97,7 @@ export interface ClockSpec {
   readonly driftPpm?: number;
   /** Half the width of `clock.interval()`. It is wider while the wall clock is further off. Default: 7 ms. */
   readonly uncertaintyUs?: number;
-  /** Whether drift only affects the monotonic clocks. It follows from an assumed bound on skew. Default: false. */
+  /** Whether standing drift and that of a nemesis only affect the monotonic clocks. It follows from an assumed bound on skew. Default: false. */
   readonly isWallSteady?: boolean;
   /** Corrects the wall clocks. By default nothing does. */
   readonly service?: TimeServiceSpec;
@@ -299,8 +299,8 @@ export type Fault =
           readonly offsetUs: number;
           readonly outlastsRecovery?: true;
         }
-      /** Both clocks run fast or slow. */
-      | { readonly driftPpm: number }
+      /** Both clocks run fast or slow, or only the monotonic one does. */
+      | { readonly driftPpm: number; readonly monotonicOnly?: true }
       /** The monotonic clock skips ahead for good, so pending timers and timeouts fire this much earlier. */
       | { readonly skipUs: number }
       /** The wall clock stops. When the fault ends it jumps to where it would have been. */

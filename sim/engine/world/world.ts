@@ -106,6 +106,8 @@ export class World implements WorldContext, NetworkContext {
   readonly hasReplicas: boolean;
   readonly messageReader: WorldSpec['messageReader'];
   readonly hasTimeService: boolean;
+  /** Whether random drift spares the wall clocks. */
+  readonly isWallSteady: boolean;
   readonly buggify: Buggify | undefined;
   /** Decides the order of events, and must be set before the run. Without it, each latency is drawn independently. */
   order: EventOrder | undefined;
@@ -143,6 +145,7 @@ export class World implements WorldContext, NetworkContext {
         : new Buggify(spec.buggify, choices, (site) =>
             this.observers.reach(site, this.actor?.machine.index ?? -1),
           );
+    this.isWallSteady = spec.clocks.isWallSteady ?? false;
     this.hasTimeService = spec.clocks.service !== undefined;
     this.disks = new Disks(spec.disk, this.servers, choices);
     this.network = new Network(spec.network, this);
@@ -193,14 +196,13 @@ export class World implements WorldContext, NetworkContext {
   ): void {
     const around = (limit: number, label: string) =>
       this.choices.stream(`${id} clock ${label}`).around(limit);
-    clock.isWallSteady = isWallSteady;
     clock.standing = {
       skewUs: around(skewUs, 'skew'),
       driftPpm: driftPpm > 0 ? around(driftPpm, 'drift') : 0,
     };
     clock.offsetUs = clock.standing.skewUs;
     clock.uncertaintyUs = uncertaintyUs ?? uncertaintyUsDefault;
-    if (driftPpm > 0) clock.drift(0, clock.standing.driftPpm);
+    if (driftPpm > 0) clock.drift(0, clock.standing.driftPpm, isWallSteady);
     if (service === undefined) return;
     const daemon = new TimeService(service, clock, this.choices, id);
     const measure = () => {

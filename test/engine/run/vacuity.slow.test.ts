@@ -187,6 +187,17 @@ function harmless(check: Check, errors: unknown[]): Check {
   };
 }
 
+test.each([
+  ['zoo/two-phase-commit-blocks', ['in-doubt']],
+  ['transactions/two-phase-commit', []],
+])('a run of %s goes on for a check whose bound is longer than its phases', async (protocol, expected) => {
+  const lines = 'faults: [{ at: 1s, for: 500ms, kill: coordinator }]\nchecks: [in-doubt: { within: 20s }]';
+  const parsed = parseScenario(text(protocol, lines), { file: 'x.yaml', catalogue });
+  if (!parsed.ok) throw new Error(JSON.stringify(parsed.problems));
+  const { violations } = await simulate(parsed.scenario, '1', catalogue, await makePump());
+  expect(violations.map(({ check }) => check)).toEqual(expected);
+});
+
 describe('what could never happen is rejected', () => {
   test.each([
     ['nodes: 2\nnemesis: { faults: [kill, packet], budget: { down: minority } }', '7:21 no-effect'],
@@ -197,7 +208,7 @@ describe('what could never happen is rejected', () => {
     ['nemesis: { faults: [kill], storage: [keep, wipe] }', '6:44 no-effect'],
     ['faults: [{ at: 1s, damage: none, disk: { targets: one, corrupt: 5% } }]', '6:28 no-effect'],
     ['checks: [{ healthy-found: { within: 12s } }]', '6:37 out-of-range'],
-    ['checks: [{ log-bounded: { records: 5 } }, { in-doubt: { within: 14s } }]', '6:65 out-of-range'],
+    ['checks: [{ log-bounded: { records: 5 } }, { healthy-found: { within: 14s } }]', '6:70 out-of-range'],
     ['workload: { script: [{ client: c1, at: 1s, f: gte }] }', '6:47 unknown-name'],
   ])('%s', (lines, problem) => {
     expect(problemsOf('raft', lines)).toEqual([problem]);

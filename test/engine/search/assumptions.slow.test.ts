@@ -1,4 +1,5 @@
 /** Whatever the strategy, a run keeps to what its system assumes, unless the scenario itself asks for more. */
+import { writeTimedFault } from '../../../sim/engine/scenario/faults/timed-fault.ts';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from 'vitest';
 import type { Assumptions } from '../../../protocols/protocol.ts';
@@ -119,6 +120,16 @@ test('random clock faults only get what a stated skew leaves of the assumed one'
   expect(await breaking('maxSkew', recklessSeeds, { nodes: 3, clocks: { skew: '8ms' } })).toEqual([]);
 });
 
+test('the drift of a nemesis still spares wall clocks when a file lists its faults', async () => {
+  const nemesis = { faults: [{ kind: 'clock', variants: ['drift'] }], every: '200ms' };
+  const common = { nodes: 3, duration: '3s', recovery: '1s', assumes: { maxSkew: '20ms' } };
+  const { scenario, catalogue } = await load({ protocol: 'raft', nemesis, ...common });
+  const { record } = await runGuarded(scenario, '1', catalogue, { record: 'full' });
+  const faults = record!.faults.map(writeTimedFault);
+  expect(JSON.stringify(faults)).toContain('200000ppm');
+  expect(await breaking('maxSkew', [parseSeed('1')], { faults, ...common })).toEqual([]);
+});
+
 test('the core is back before the other servers are killed', async () => {
   const nemesis = { faults: ['kill'], every: '50ms', lasts: '5s' };
   expect(await breaking('majorityUp', [...'123456'].map(parseSeed), { duration: '2s', nemesis })).toEqual([]);
@@ -126,6 +137,7 @@ test('the core is back before the other servers are killed', async () => {
 
 test.each([
   ['maxSkew', { faults: [{ at: '1s', clock: { targets: ['n1'], offset: '1s' } }], nemesis: {} }],
+  ['maxSkew', { faults: [{ at: '1s', clock: { targets: ['n1'], drift: '100000ppm' } }] }],
   ['maxOutage', { nemesis: { lasts: '1s' } }],
   ['synchrony', { nemesis: { faults: ['pause'] } }],
   ['majorityUp', { readBack: 'restart' }],

@@ -1,24 +1,24 @@
 /** Gives each violation of a run its cause, so that a sweep can tell its bugs apart without repeating any run. */
 import { type Cause, type FaultClass, faultClasses, type Violation } from '../../../check/index.ts';
 import { isWarning } from '../../../check/verdict.ts';
-import { classOf } from '../../scenario/catalogue/obligation.ts';
+import { declaredSeverityOf } from '../../scenario/catalogue/obligation.ts';
 import type { Scenario } from '../../scenario/index.ts';
 import { progressCheck } from '../../scenario/progress-bound.ts';
 import type { Fault } from '../../world/spec.ts';
 import type { Run } from '../build.ts';
 import type { Outcome } from '../outcome.ts';
 
-/** Violations of these checks have the severity `error`, as do those of `progress` and of rates. */
-const errorChecks = ['no-uncaught-error', 'no-livelock', 'memory-bounded', 'in-doubt'];
+/** Violations of the engine's own checks have the severity `error`, as do those of `progress`. */
+const errorChecks = ['no-uncaught-error', 'no-livelock', 'memory-bounded'];
 
 export function withCause(violation: Violation, run: Run): Violation {
   const { check, cause } = violation;
   const faults = faultClassesIn(run);
   if (cause !== undefined) return { ...violation, cause: { ...cause, ...(cause.faults && { faults }) } };
   const severity =
-    check === progressCheck || classOf(check, run.catalogue) === 'rate'
+    check === progressCheck
       ? 'error'
-      : causeOf(violation).severity;
+      : (declaredSeverityOf(run.catalogue.checks.get(check)) ?? causeOf(violation).severity);
   const plain: Violation = { ...violation, cause: { name: check, severity, faults } };
   return run.analyses.reduce((explained, analysis) => analysis.explain(explained, run), plain);
 }

@@ -29,6 +29,8 @@ export interface Obligation {
   readonly due: readonly Stage[];
   /** How long each of those stages waits for it to hold, in virtual milliseconds. Default: 0. */
   readonly patienceMs?: number;
+  /** Whether a violation is reported as wrong data or as an error. Default: `error` for a rate, and otherwise `data`. */
+  readonly severity?: 'data' | 'error';
   /** Set if the system may keep its data in memory. The check then only judges a restart of all servers if the scenario asks for one. */
   readonly mayBeVolatile?: boolean;
   /** The name of an option that is a time limit. Without `patienceMs`, a scenario that is too short for it to expire is rejected. */
@@ -92,4 +94,10 @@ export function classOf(
 ): Obligation['class'] {
   const check = checks.get(name);
   return check === undefined ? 'safety' : obligationOf(check).class;
+}
+
+/** The severity that follows from a check's obligation, if any. */
+export function declaredSeverityOf(check: Declaration | undefined): Obligation['severity'] {
+  const obligation = check && obligationOf(check);
+  return obligation?.severity ?? (obligation?.class === 'rate' ? 'error' : undefined);
 }

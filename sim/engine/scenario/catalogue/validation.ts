@@ -130,9 +130,11 @@ const obligationHint =
 
 function validateObligation(called: string, check: Check): string | undefined {
   if (check.obligation === undefined) return undefined;
-  const { class: checkClass, due, patienceMs = 0 } = { ...obligationOf(check) };
+  const { class: checkClass, due, patienceMs = 0, severity = 'data' } = { ...obligationOf(check) };
   if (!checkClasses.includes(checkClass))
     return `${called} has an unknown class, "${checkClass}"; ${hintFor(String(checkClass), checkClasses)}`;
+  if (severity !== 'data' && severity !== 'error')
+    return `the severity of ${called} must be "data" or "error", not "${severity}"`;
   if (!Array.isArray(due) || due.every((stage) => stage === 'right-clocks'))
     return `${called} is never due; ${obligationHint}`;
   const unknown = due.find((stage) => !stages.includes(stage));

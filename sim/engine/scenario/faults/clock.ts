@@ -34,6 +34,7 @@ export const clock = notation({
     '{ at: 2s, for: 3s, clock: { targets: one, offset: -30s } }',
     '{ at: 2s, clock: { targets: one, offset: -3h, outlastsRecovery: true } }',
     '{ at: 2s, for: 3s, clock: { targets: leader, drift: 200000ppm } }',
+    '{ at: 2s, clock: { targets: one, drift: 500ppm, monotonicOnly: true } }',
     '{ at: 2s, for: 3s, clock: { targets: [n1], freeze: true } }',
     '{ at: 2s, clock: { targets: [n1], skip: 300ms } }',
     '{ at: 2s, for: 3s, clock: { targets: one, offset: 5s, bound: broken } }',
@@ -48,6 +49,7 @@ export const clock = notation({
         'For `offset`: unless `for` ends the fault earlier, the clock stays wrong in the recovery phase, so clients must be served in spite of it.',
       ),
     drift: ppm.optional().describe('How much faster or slower the clocks run.'),
+    monotonicOnly: z.literal(true).optional().describe('For `drift`: spares the wall clock, as a nemesis does under `assumes.maxSkew`.'),
     freeze: z.literal(true).optional().describe('Stops the wall clock.'),
     skip: duration.optional().describe('How much earlier the pending timers fire.'),
     bound: nameOf('value', ['kept', 'broken'])
@@ -59,7 +61,7 @@ export const clock = notation({
     .transform(
       whenValid((value, context): FaultOf<'clock'> => {
         const way = exactlyOne(value, ways, 'clock error', context);
-        const { targets, offset, drift, skip, bound, outlastsRecovery } = value;
+        const { targets, offset, drift, skip, bound, outlastsRecovery, monotonicOnly } = value;
         const common = { kind: 'clock', targets, ...(bound === 'broken' && { bound }) } as const;
         if (way === undefined) return z.NEVER;
         if (outlastsRecovery && way !== 'offset') {
@@ -67,6 +69,8 @@ export const clock = notation({
             'outlastsRecovery',
           ]);
         }
+        if (monotonicOnly && way !== 'drift')
+ return reject(context, { code: 'no-effect', message: 'this only applies to a drift' }, ['monotonicOnly']);
         if (way === 'freeze') return { ...common, freeze: true };
         if (value[way] === 0) {
           return reject(context, { code: 'no-effect', message: 'this clock fault has no effect' }, [way]);
@@ -74,7 +78,7 @@ export const clock = notation({
         if (way === 'skip') return { ...common, skipUs: skip! };
         return way === 'offset'
           ? { ...common, offsetUs: offset!, ...(outlastsRecovery && { outlastsRecovery }) }
-          : { ...common, driftPpm: drift! };
+          : { ...common, driftPpm: drift!, ...(monotonicOnly && { monotonicOnly }) };
       }),
     )
     .describe('Makes the clocks of the targets wrong until the fault ends.'),
@@ -91,7 +95,7 @@ export const clock = notation({
       };
     if ('skipUs' in fault) return { ...common, skip: formatDuration(fault.skipUs) };
     return 'driftPpm' in fault
-      ? { ...common, drift: formatPpm(fault.driftPpm) }
+      ? { ...common, drift: formatPpm(fault.driftPpm), ...(fault.monotonicOnly && { monotonicOnly: true as const }) }
       : { ...common, freeze: true as const };
   },
 });

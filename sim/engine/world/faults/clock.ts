@@ -77,8 +77,8 @@ function errorOf(fault: FaultOf<'clock'>, world: World): Record<'begin' | 'end',
   if ('skipUs' in fault) return { begin: (machine) => skip(machine, fault.skipUs, world), end() {} };
   if ('driftPpm' in fault) {
     return {
-      begin: ({ clock }) => clock.drift(world.nowUs, fault.driftPpm),
-      end: ({ clock }) => clock.drift(world.nowUs, -fault.driftPpm),
+      begin: ({ clock }) => clock.drift(world.nowUs, fault.driftPpm, fault.monotonicOnly),
+      end: ({ clock }) => clock.drift(world.nowUs, -fault.driftPpm, fault.monotonicOnly),
     };
   }
   return {

@@ -26,6 +26,24 @@ export function startUsOf(date: string | undefined): number {
 /** The whole microseconds that a clock gains in `us` at a rate of `ppm`. */
 const gainUs = (us: number, ppm: number): number => Math.floor((us * ppm) / million);
 
+/** How fast a clock gains on virtual time. The clock keeps moving forward, whatever its drifts add up to. */
+class Drift {
+  /** The rate that is in effect. */
+  ppm = 0;
+  /** What the clock had gained when a rate last changed. */
+  gainedUs = 0;
+  #summedPpm = 0;
+
+  add(ppm: number): void {
+    this.#summedPpm += ppm;
+    this.ppm = this.#summedPpm > -million ? this.#summedPpm : crawlPpm;
+  }
+
+  gainedUsAfter(us: number): number {
+    return this.gainedUs + gainUs(us, this.ppm);
+  }
+}
+
 export class MachineClock {
   /** Added to the wall clock. Skew, clock faults and the time service change it. */
   offsetUs = 0;
@@ -38,18 +56,14 @@ export class MachineClock {
   uncertaintyUs = 0;
   /** How many faults make the interval clock ignore the error of the wall clock. */
   brokenBounds = 0;
-  /** Whether the wall clock ignores the drift of the monotonic clock, as if it were corrected all the time. */
-  isWallSteady = false;
   /** The errors with which the clocks began, apart from any fault. */
   standing = { skewUs: 0, driftPpm: 0 };
 
-  /** The sum of all drifts, and the one that is in effect. */
-  #summedPpm = 0;
-  #driftPpm = 0;
+  readonly #monotonic = new Drift();
+  readonly #wall = new Drift();
   #slewPpm = 0;
-  /** When either rate last changed, and what the monotonic clock and the slew had gained by then. */
+  /** When a rate last changed, and what the slew had gained by then. */
   #sinceUs = 0;
-  #driftedUs = 0;
   #slewedUs = 0;
   #hasDrifted = false;
   /** What the wall clock shows while it is stopped. */
@@ -76,7 +90,7 @@ export class MachineClock {
 
   /** Monotonic time, without counting as a read of the program. */
   elapsedUs(nowUs: number): number {
-    return this.#hasDrifted ? nowUs + this.#driftUs(nowUs) : nowUs;
+    return this.#hasDrifted ? nowUs + this.#monotonic.gainedUsAfter(nowUs - this.#sinceUs) : nowUs;
   }
 
   /** Bounds on the true wall-clock time, in milliseconds. */
@@ -96,21 +110,21 @@ export class MachineClock {
   /** The virtual time in which the monotonic clock advances by `ms` at its current rate, rounded up. */
   virtualUs(ms: number): number {
     const us = Math.round(ms * 1000);
-    return this.#driftPpm === 0 ? us : Math.ceil((us * million) / (million + this.#driftPpm));
+    const { ppm } = this.#monotonic;
+    return ppm === 0 ? us : Math.ceil((us * million) / (million + ppm));
   }
 
-  /** Changes the rate of the monotonic clock by `byPpm`. The clock keeps moving forward, whatever the changes add up to. */
-  drift(nowUs: number, byPpm: number): void {
+  /** Changes the rate of both clocks by `byPpm`, or only that of the monotonic one. */
+  drift(nowUs: number, byPpm: number, isMonotonicOnly = false): void {
     this.#rebase(nowUs);
-    this.#summedPpm += byPpm;
-    this.#driftPpm = this.#summedPpm > -million ? this.#summedPpm : crawlPpm;
+    this.#monotonic.add(byPpm);
+    if (!isMonotonicOnly) this.#wall.add(byPpm);
     this.#hasDrifted = true;
   }
 
   /** Lets the monotonic clock skip ahead. The wall clock does not follow. */
   skip(byUs: number): void {
-    this.#driftedUs += byUs;
-    if (!this.isWallSteady) this.#slewedUs -= byUs;
+    this.#monotonic.gainedUs += byUs;
     this.#hasDrifted = true;
   }
 
@@ -136,18 +150,14 @@ export class MachineClock {
   #wallUs(nowUs: number): number {
     if (this.#frozenUs !== undefined) return this.#frozenUs;
     const slewedUs = this.#slewPpm === 0 ? 0 : gainUs(nowUs - this.#sinceUs, this.#slewPpm);
-    const elapsedUs = this.isWallSteady ? nowUs : this.elapsedUs(nowUs);
-    return this.#startUs + elapsedUs + this.offsetUs + this.#slewedUs + slewedUs;
+    const driftedUs = this.#hasDrifted ? this.#wall.gainedUsAfter(nowUs - this.#sinceUs) : 0;
+    return this.#startUs + nowUs + driftedUs + this.offsetUs + this.#slewedUs + slewedUs;
   }
 
-  #driftUs(nowUs: number): number {
-    return this.#driftedUs + gainUs(nowUs - this.#sinceUs, this.#driftPpm);
-  }
-
-  /** Must be called before either rate changes. */
+  /** Must be called before any rate changes. */
   #rebase(nowUs: number): void {
     this.#slewedUs += gainUs(nowUs - this.#sinceUs, this.#slewPpm);
-    this.#driftedUs = this.#driftUs(nowUs);
+    for (const drift of [this.#monotonic, this.#wall]) drift.gainedUs = drift.gainedUsAfter(nowUs - this.#sinceUs);
     this.#sinceUs = nowUs;
   }
 }
