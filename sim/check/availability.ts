@@ -270,7 +270,7 @@ function weigh(attempts: readonly ClientAttempt[]): void {
   }
 }
 
-const weightUsOf = (attempts: readonly ClientAttempt[]): number =>
+export const weightUsOf = (attempts: readonly ClientAttempt[]): number =>
   attempts.reduce((sumUs, { weightUs }) => sumUs + weightUs, 0);
 
 /** The share of the time in which clients were served, from 0 to 1. */

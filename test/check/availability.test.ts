@@ -175,6 +175,17 @@ describe('the check', () => {
     expect(isNinetyPercent([...steady(0), call(7000, 15_000)])).toBe(false);
   });
 
+  test.each([
+    ['a failover', 12_000, /did recover by 9s.*during: faults, share: 50%/],
+    ['an outage that lasts as long as its fault', 8900, /required; none succeeded from 7s to 9.005s$/],
+  ])('recognises %s', (_, endMs, message) => {
+    const history = [...steady(0), call(7000, 9000, 'fail'), ...steady(9000)];
+    const faults = [{ fromUs: 7000 * ms, toUs: endMs * ms }];
+    expect(available(history, { faults }, { withinUs: 1000 * ms, share: 0.999 })).toMatchObject({
+      violations: [{ message: expect.stringMatching(message) }],
+    });
+  });
+
   test('holds after a brief outage, however often a client has retried', () => {
     const retries = Array.from({ length: 200 }, (_, at) => call(at, at + 1, 'fail'));
     expect(isNinetyPercent([...retries, ...steady(200)])).toBe(true);

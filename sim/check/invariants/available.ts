@@ -4,9 +4,12 @@ import {
   type During,
   type FaultTimeline,
   Measurement,
+  meet,
   type ServiceLevel,
   servedShare,
+  weightUsOf,
 } from '../availability.ts';
+import { maxBy } from '../collections.ts';
 import type { History } from '../history.ts';
 import { showUs } from '../plain.ts';
 import { failed, inconclusive, passed, shownByOperations, type Verdict, type Violation } from '../verdict.ts';
@@ -46,7 +49,7 @@ export function available(
     isJudged = true;
     const attempts = measured.attempts(during, client);
     violations.push(
-      ...tooSeldom(service, attempts, options, client),
+      ...tooSeldom(service, attempts, options, client, faultTimeline),
       ...tooLong(service, attempts, options, client),
     );
   }
@@ -67,15 +70,14 @@ function tooSeldom(
   attempts: readonly ClientAttempt[],
   { withinUs, share, during = 'all' }: AvailableOptions,
   client: string | undefined,
+  faultTimeline: FaultTimeline,
 ): Violation[] {
   if (servedShare(service) >= share) return [];
   const whose = client === undefined ? '' : ` of ${client}`;
   const message =
     `operations${whose} succeeded within ${showUs(withinUs)} for ${percent(servedShare(service))} of the time${periods[during]}, ` +
     `but at least ${percent(share)} is required` +
-    (servedShare(service) > 0 && during !== 'fault-free'
-      ? '; to allow for failovers, lower the option share'
-      : '');
+    (servedShare(service) > 0 ? courseText(service, attempts, faultTimeline, withinUs) : '');
   return [
     buildViolation(
       message,
@@ -84,6 +86,31 @@ function tooSeldom(
         .sort((left, right) => right.weightUs - left.weightUs),
     ),
   ];
+}
+
+/** Tells a failover from an outage, since both miss a high share. Empty if it was neither. */
+function courseText(
+  { gapFromUs, gapUs }: ServiceLevel,
+  attempts: readonly ClientAttempt[],
+  { faults = [] }: FaultTimeline,
+  withinUs: number,
+): string {
+  const late = attempts.filter(({ result }) => result === 'late');
+  const lastUs = maxBy(late, ({ toUs }) => toUs)!.toUs;
+  const next = attempts.find(({ result, fromUs }) => result === 'in time' && fromUs >= lastUs);
+  const causes = faults.filter((fault) => late.some((attempt) => meet(fault, attempt)));
+  const hasRecovered =
+    next !== undefined &&
+    late.every(({ isDisturbed }) => isDisturbed) &&
+    causes.every(({ toUs }) => next.toUs < toUs);
+  if (!hasRecovered)
+    return gapUs > withinUs
+      ? `; none succeeded from ${showUs(gapFromUs)} to ${showUs(gapFromUs + gapUs)}`
+      : '';
+  const disturbed = attempts.filter(({ isDisturbed, result }) => isDisturbed && result !== 'open');
+  const hint =
+    2 * weightUsOf(late) <= weightUsOf(disturbed) ? '; to allow for a failover, write available: { during: faults, share: 50% }' : '';
+  return `; the system did recover by ${showUs(lastUs)}, while the fault lasted${hint}`;
 }
 
 function tooLong(

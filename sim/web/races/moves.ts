@@ -19,6 +19,11 @@ export const withValues = (move: ClientMove, values: Values): ClientMove => ({
   value: { ...valuesOf(move), ...values },
 });
 export const labelOf = (move: ClientMove): unknown => valuesOf(move).label;
+
+/** How the labels of the reads of a quorum store begin. */
+export const quorumLabel = 'quorum.';
+export const isQuorumRead = ({ value }: { readonly value?: unknown }): boolean =>
+  String(propertiesOf(value).label).startsWith(quorumLabel);
 /** The label of a move that follows a given number of others. */
 export const labelAfter = (count: number, client: string): string => `${client}.${count + 1}`;
 /** The label of the move from whose response a value comes. */

@@ -1,11 +1,12 @@
 /** Whatever the strategy, a run keeps to what its system assumes, unless the scenario itself asks for more. */
-import { writeTimedFault } from '../../../sim/engine/scenario/faults/timed-fault.ts';
+
 import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from 'vitest';
 import type { Assumptions } from '../../../protocols/protocol.ts';
 import type { Run } from '../../../sim/engine/run/build.ts';
 import { runScenario } from '../../../sim/engine/run/run.ts';
 import { plainSeed, type Seed, type Strategy } from '../../../sim/engine/run/strategy.ts';
+import { writeTimedFault } from '../../../sim/engine/scenario/faults/timed-fault.ts';
 import { parseSeed } from '../../../sim/engine/search/seed.ts';
 import { strategies } from '../../../sim/engine/search/strategies/index.ts';
 import type { Fault } from '../../../sim/engine/world/spec.ts';

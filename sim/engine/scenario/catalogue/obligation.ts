@@ -22,7 +22,7 @@ export interface Obligation {
   /**
    * - `safety`: something must never happen. Waiting cannot repair a violation.
    * - `liveness`: something must happen in the end. A stage goes on while the check fails, for up to `patienceMs`.
-   * - `rate`: it judges proportions, which are meaningless for a few operations. Shrinking then removes only faults.
+   * - `rate`: it judges proportions, which are meaningless for a few operations. Shrinking then removes only faults, and only under a nemesis.
    */
   readonly class: (typeof checkClasses)[number];
   /** The stages that it judges. In a run without final reads, a check that is due at `reads` is judged at `quiet`. */

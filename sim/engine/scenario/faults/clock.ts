@@ -49,7 +49,10 @@ export const clock = notation({
         'For `offset`: unless `for` ends the fault earlier, the clock stays wrong in the recovery phase, so clients must be served in spite of it.',
       ),
     drift: ppm.optional().describe('How much faster or slower the clocks run.'),
-    monotonicOnly: z.literal(true).optional().describe('For `drift`: spares the wall clock, as a nemesis does under `assumes.maxSkew`.'),
+    monotonicOnly: z
+      .literal(true)
+      .optional()
+      .describe('For `drift`: spares the wall clock, as a nemesis does under `assumes.maxSkew`.'),
     freeze: z.literal(true).optional().describe('Stops the wall clock.'),
     skip: duration.optional().describe('How much earlier the pending timers fire.'),
     bound: nameOf('value', ['kept', 'broken'])
@@ -70,7 +73,9 @@ export const clock = notation({
           ]);
         }
         if (monotonicOnly && way !== 'drift')
- return reject(context, { code: 'no-effect', message: 'this only applies to a drift' }, ['monotonicOnly']);
+          return reject(context, { code: 'no-effect', message: 'this only applies to a drift' }, [
+            'monotonicOnly',
+          ]);
         if (way === 'freeze') return { ...common, freeze: true };
         if (value[way] === 0) {
           return reject(context, { code: 'no-effect', message: 'this clock fault has no effect' }, [way]);
@@ -95,7 +100,11 @@ export const clock = notation({
       };
     if ('skipUs' in fault) return { ...common, skip: formatDuration(fault.skipUs) };
     return 'driftPpm' in fault
-      ? { ...common, drift: formatPpm(fault.driftPpm), ...(fault.monotonicOnly && { monotonicOnly: true as const }) }
+      ? {
+          ...common,
+          drift: formatPpm(fault.driftPpm),
+          ...(fault.monotonicOnly && { monotonicOnly: true as const }),
+        }
       : { ...common, freeze: true as const };
   },
 });

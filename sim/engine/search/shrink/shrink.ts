@@ -121,17 +121,20 @@ async function shrinkPlan(
     name: 'settings',
     run: () => minimal(settings, (some) => shrinker.try(planWith(some), { drawnSettings: some.length })),
   };
+  // A rate under listed faults is a question about those faults. Milder ones may miss it too, but for another reason.
+  const keepsPlan = traits.needsLoad && scenario.nemesis === undefined && scenario.faults.length > 0;
+  const reduce = async (passes: readonly Pass[]) => !keepsPlan && shrinker.run(passes);
   shrinker.part = originalSeedPart;
-  await shrinker.run([drawnSettings, ...removals]);
+  await reduce([drawnSettings, ...removals]);
   shrinker.part = 1;
   // A failure needs several coincidences. In a shorter run, another seed may provide them.
   const areRunsSlow = traits.isCostly || traits.isClusterOfPrograms;
   for (const otherSeeds of areRunsSlow ? [2] : [6, 12]) {
     shrinker.otherSeeds = otherSeeds;
-    while (!shrinker.isOver && (await shrinker.run(round)));
+    while (!shrinker.isOver && (await reduce(round)));
   }
   const isCutShort = spending.isSpent(1);
-  await shrinker.run(lastPasses);
+  await reduce(lastPasses);
 
   const necessity = await shrinker.counted('needed faults', () => neededFaults(shrinker));
   const needed = await shrinker.counted('needed settings', () => neededSettings(shrinker));

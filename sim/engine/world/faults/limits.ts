@@ -7,7 +7,11 @@ import type { World } from '../world.ts';
 import { allowsFault } from './permissions.ts';
 
 /** The fault, or a milder one that the limits allow. Undefined if there is none. */
-export function withinLimits(fault: Fault, spec: NemesisSpec, { clientMachines, isWallSteady }: World): Fault | undefined {
+export function withinLimits(
+  fault: Fault,
+  spec: NemesisSpec,
+  { clientMachines, isWallSteady }: World,
+): Fault | undefined {
   if (!allowsFault(spec, fault.kind)) return undefined;
   if (fault.kind === 'clock') return withinClockLimits(fault, spec, isWallSteady);
   if (spec.clients !== 'stay up' || (fault.kind !== 'kill' && fault.kind !== 'restart')) return fault;
@@ -22,7 +26,11 @@ export function withinLimits(fault: Fault, spec: NemesisSpec, { clientMachines, 
 export const clockLimitsOf = ({ faults }: NemesisSpec): Pick<NemesisKind, 'offsetUsMax' | 'driftPpmMax'> =>
   faults.find(({ kind }) => kind === 'clock') ?? {};
 
-function withinClockLimits(fault: FaultOf<'clock'>, spec: NemesisSpec, isWallSteady: boolean): Fault | undefined {
+function withinClockLimits(
+  fault: FaultOf<'clock'>,
+  spec: NemesisSpec,
+  isWallSteady: boolean,
+): Fault | undefined {
   const { offsetUsMax, driftPpmMax } = clockLimitsOf(spec);
   const allows = (variant: string, limit?: number) => limit !== 0 && allowsFault(spec, 'clock', variant);
   if ('offsetUs' in fault)
@@ -31,7 +39,11 @@ function withinClockLimits(fault: FaultOf<'clock'>, spec: NemesisSpec, isWallSte
       : undefined;
   if ('driftPpm' in fault)
     return allows('drift', driftPpmMax)
-      ? { ...fault, driftPpm: clamped(fault.driftPpm, driftPpmMax), ...(isWallSteady && { monotonicOnly: true }) }
+      ? {
+          ...fault,
+          driftPpm: clamped(fault.driftPpm, driftPpmMax),
+          ...(isWallSteady && { monotonicOnly: true }),
+        }
       : undefined;
   return 'freeze' in fault && allows('freeze') ? fault : undefined;
 }

@@ -157,7 +157,8 @@ export class MachineClock {
   /** Must be called before any rate changes. */
   #rebase(nowUs: number): void {
     this.#slewedUs += gainUs(nowUs - this.#sinceUs, this.#slewPpm);
-    for (const drift of [this.#monotonic, this.#wall]) drift.gainedUs = drift.gainedUsAfter(nowUs - this.#sinceUs);
+    for (const drift of [this.#monotonic, this.#wall])
+      drift.gainedUs = drift.gainedUsAfter(nowUs - this.#sinceUs);
     this.#sinceUs = nowUs;
   }
 }

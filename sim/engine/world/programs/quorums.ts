@@ -1,6 +1,6 @@
 /**
- * Recognises a quorum store by what its requests do: a write makes the same change on three or more machines, and reads ask several of
- * them. Running the same program is not enough, since shards do that too, and so may a coordinator and its participants.
+ * Recognises a quorum store by what its requests do: a write makes the same change on several machines, reads ask several of them, and
+ * the store can do without one. Running the same program is not enough, since shards do that too, and so do the participants of a commit.
  */
 import type { Change } from './changes.ts';
 import { type Footprint, kindOfData, readBy, writtenBy } from './footprints.ts';
@@ -15,12 +15,31 @@ interface Operation {
 /** What a write has done to a row, a key or a file. */
 type Copy = Pick<Change, 'place' | 'key' | 'after'>;
 
+/** How a store copes while one of the machines that usually get a write is down. */
+export interface Redundancy {
+  /** The machines without which it still accepts the write, or still shows it. The participants of a commit are not among them. */
+  readonly dispensable: readonly string[];
+  /** The machines without which reads give no answer, so that no read can miss their copies. */
+  readonly neededByReads: readonly string[];
+}
+
+/** What a client has seen of a write and its reads, in a control run in which one machine went down. */
+export interface OutageResult {
+  readonly isAcknowledged: boolean;
+  /** Whether the reads have shown all of the write. */
+  readonly isShown: boolean;
+  /** Whether all reads have reached the store, and have failed there. */
+  readonly isUnreadable: boolean;
+}
+
 /** A write that a fault has disturbed. */
 export interface DisturbedWrite {
+  /** `assumed`: another search measures it. `unknown`: three equal copies count as redundant. */
+  readonly redundancy: Redundancy | 'assumed' | 'unknown';
   /** What it has changed in one or more runs without a fault. */
   readonly usual: readonly (readonly Copy[])[];
-  /** Where it has changed something this time. */
-  readonly actual: readonly Pick<Copy, 'place'>[];
+  /** What it has changed this time. */
+  readonly actual: readonly Copy[];
   /** The reads that show it without a fault. */
   readonly reads: readonly Operation[];
   readonly isAcknowledged: boolean;
@@ -28,6 +47,8 @@ export interface DisturbedWrite {
 
 /** `db` for `db/account`. */
 const machineOf = (place: string): string => place.split('/')[0]!;
+
+const isOn = (machine: string) => (copy: Copy) => machineOf(copy.place) === machine;
 
 /** `/account` for `db/account`, which is the same on every replica. */
 const dataOf = (place: string): string => kindOfData(place).slice(machineOf(place).length);
@@ -44,40 +65,108 @@ export const mayUseQuorums = (
   reads: readonly Operation[],
   sets: readonly string[][],
 ): boolean =>
-  sets.some((set) => countUsed(set, write) >= replicasMin && reads.some((read) => countUsed(set, read) > 1));
+  writtenBy(write.footprint).length > 0 &&
+  sets.some(
+    (set) =>
+      set.length >= replicasMin &&
+      countUsed(set, write) > 1 &&
+      reads.some((read) => countUsed(set, read) > 1),
+  );
 
-const wordsIn = ({ key, after }: Copy): string[] => JSON.stringify([key, after]).split(/[\s",[\]{}]+/);
+const machinesOf = (copies: readonly Copy[]): string[] => [
+  ...new Set(copies.map(({ place }) => machineOf(place))),
+];
 
-/** What the copies of all runs have in common. That leaves out the ids and times that each replica may choose by itself. */
-function commonContentOf([first = [], ...others]: DisturbedWrite['usual']): string {
-  const otherWords = others.map((copies) => new Set(copies.flatMap(wordsIn)));
-  return first
-    .map((copy) => wordsIn(copy).filter((word) => otherWords.every((words) => words.has(word))))
-    .sort()
-    .join();
+/**
+ * Takes down each machine that has a copy, in up to two control runs each.
+ * @param reads those that show the write. Without any, nothing is run
+ * @param runWithout resolves with undefined if the run could not be finished
+ */
+export async function measureRedundancy(
+  copies: readonly Copy[],
+  reads: readonly Operation[],
+  runWithout: (machine: string, from: 'write' | 'reads') => Promise<OutageResult | undefined>,
+): Promise<Redundancy> {
+  const neededByReads: string[] = [];
+  const dispensable: string[] = [];
+  for (const machine of machinesOf(copies)) {
+    if (reads.every((read) => countUsed([machine], read) === 0)) continue;
+    const reading = await runWithout(machine, 'reads');
+    if (reading?.isUnreadable) neededByReads.push(machine);
+    if (reading?.isShown || (await runWithout(machine, 'write'))?.isAcknowledged) dispensable.push(machine);
+  }
+  return { dispensable, neededByReads };
+}
+
+type Word = readonly [position: number, text: string];
+
+const wordsIn = ({ key, after }: Copy): Word[] => [
+  ...JSON.stringify([key, after])
+    .split(/[\s",[\]{}]+/)
+    .entries(),
+];
+
+/** A word without the number of a machine, or without its name if it has no number. Replicas often put those in their copies. */
+const anonymous = (word: string, machine: string): string =>
+  word.replaceAll(/\d+$/.exec(machine)?.[0] ?? machine, '#');
+
+/** The machines that get the same copies as `holder`, usually or only this time. The write must be limited to one kind of data. */
+function replicasOf(holder: string, { usual, actual }: Pick<DisturbedWrite, 'usual' | 'actual'>): string[] {
+  const [expected = []] = usual;
+  const wordsOn = (machine: string, copies: readonly Copy[]) => copies.filter(isOn(machine)).flatMap(wordsIn);
+  // What varies between runs is left out, since each replica may choose ids and times by itself.
+  const contentOn = (machine: string) =>
+    usual
+      .map((copies) => wordsOn(machine, copies))
+      .reduce((common, words) => common.filter(([, text]) => words.some(([, other]) => other === text)));
+  const hasContentOf = (machine: string, other: string) => {
+    const words = wordsOn(machine, expected.some(isOn(machine)) ? expected : actual);
+    return contentOn(other).every(([position, text]) =>
+      words.some(
+        ([at, own]) =>
+          at === position && (own === text || anonymous(own, machine) === anonymous(text, other)),
+      ),
+    );
+  };
+  return machinesOf([...expected, ...actual]).filter(
+    (machine) => hasContentOf(machine, holder) && hasContentOf(holder, machine),
+  );
+}
+
+function isRedundant(replicas: readonly string[], redundancy: DisturbedWrite['redundancy']): boolean {
+  if (redundancy === 'unknown') return replicas.length >= replicasMin;
+  return redundancy === 'assumed' || replicas.some((replica) => redundancy.dispensable.includes(replica));
 }
 
 /**
- * Whether the replicas of a table, key or file may disagree about a write. No read may trust a single one of them. An acknowledged write
- * must be on a majority that every read meets, since a read that meets no fault could find even a single copy. The caller must still compare what the reads
- * return, and the contents of the copies that exist.
+ * Whether the replicas of a table, key or file may disagree about a write: `place` lacks its copy, or has one that it usually does not get.
+ * The store must be redundant, and no read may trust a single replica. An acknowledged write must be on a machine that reads cannot do
+ * without, or on a majority that every read meets. The caller must still compare what the reads return.
+ * @param isExtra whether `place` has a change that no run without a fault makes there
  */
-export function mayDisagree(
-  place: string,
-  { usual, actual, reads, isAcknowledged }: DisturbedWrite,
-): boolean {
-  const isOn = (machine: string) => (copy: Pick<Copy, 'place'>) =>
-    machineOf(copy.place) === machine && dataOf(copy.place) === dataOf(place);
-  const contentOn = (machine: string) => commonContentOf(usual.map((copies) => copies.filter(isOn(machine))));
+export function mayDisagree(place: string, write: DisturbedWrite, isExtra = false): boolean {
+  const alike = (copies: readonly Copy[]) => copies.filter((copy) => dataOf(copy.place) === dataOf(place));
+  const [usual, actual, machine] = [write.usual.map(alike), alike(write.actual), machineOf(place)];
   const [expected = []] = usual;
-  const replicas = [...new Set(expected.map((copy) => machineOf(copy.place)))].filter(
-    (machine) => expected.some(isOn(machine)) && contentOn(machine) === contentOn(machineOf(place)),
-  );
-  const asked = reads.map((read) => countUsed(replicas, read));
-  if (replicas.length < replicasMin || asked.includes(1) || !asked.some((count) => count > 1)) return false;
+  const holders = machinesOf(expected);
+  if (holders.length < 2 || (isExtra && holders.includes(machine))) return false;
+  const holder = holders.includes(machine) ? machine : holders[0]!;
+  const replicas = replicasOf(holder, { usual, actual });
+  const { reads, isAcknowledged, redundancy } = write;
+  const asked = reads.map((read) => countUsed(replicas, read)).filter((count) => count > 0);
+  if (
+    !isRedundant(replicas, redundancy) ||
+    !replicas.includes(machine) ||
+    asked.length === 0 ||
+    asked.includes(1)
+  )
+    return false;
   const written = replicas.filter(
-    (machine) => actual.filter(isOn(machine)).length === expected.filter(isOn(machine)).length,
-  ).length;
-  const unasked = replicas.length - Math.min(...asked.filter((count) => count > 0));
-  return written < replicas.length && written > (isAcknowledged ? Math.max(replicas.length / 2, unasked) : 0);
+    (replica) => actual.filter(isOn(replica)).length === expected.filter(isOn(holder)).length,
+  );
+  if (isExtra ? !written.includes(machine) : written.length === replicas.length) return false;
+  if (!isAcknowledged) return written.length > 0;
+  const missable = Math.max(replicas.length / 2, replicas.length - Math.min(...asked));
+  const neededByReads = typeof redundancy === 'string' ? [] : redundancy.neededByReads;
+  return written.length > missable || written.some((replica) => neededByReads.includes(replica));
 }

@@ -11,6 +11,7 @@ import { answerOf, isServerFailure, isThrottled } from '../../../check/index.ts'
 import { isMap } from '../../../check/plain.ts';
 import { changedBy, intersect, readBy, writtenBy } from '../../../engine/world/programs/footprints.ts';
 import { mayDisagree } from '../../../engine/world/programs/quorums.ts';
+import { isQuorumRead } from '../moves.ts';
 import type { Call } from '../observation.ts';
 import { behaviourOf, callsOf, hasFault, hasSucceeded } from '../observation.ts';
 import type { ExcuseName } from '../results.ts';
@@ -388,24 +389,22 @@ function followsFromError(difference: SerialDifference, { seen, serial }: Compar
   return !hasSucceeded(call) && (difference.part === 'answers' || lacksId);
 }
 
-/** Whether a copy in a quorum store is missing, or was left by a write that has failed. A copy with other contents is neither. */
+/** Whether a copy in a quorum store is missing, is on another replica than usual, or was left by a write that has failed. */
 function isBehindQuorumReads(
   difference: DataDifference,
   { seen, serial, orders }: ComparisonEvidence,
 ): boolean {
   const samples = orders.find(({ order }) => order.length > 0)?.samples ?? [];
   const [usual] = samples;
-  if (usual === undefined || !hasFault(seen) || (difference.observed && serial.order.length > 0))
-    return false;
+  if (usual === undefined || !hasFault(seen)) return false;
   const names = scalarsIn(callsOf(usual).map(({ sent, captured }) => [sent, captured]));
   const reads = usual.probes.filter(({ sent }) => scalarsIn(sent).some((name) => names.includes(name)));
   const isAcknowledged = callsOf(seen).some(hasSucceeded);
-  return mayDisagree(changeOf(difference).place, {
-    usual: samples.map(({ changes }) => changes),
-    actual: seen.changes,
-    reads,
-    isAcknowledged,
-  });
+  // If a write is read back, the search for its end states measures the redundancy, and reports a store that has none.
+  const redundancy = reads.some(({ operation }) => isQuorumRead(operation)) ? 'assumed' : 'unknown';
+  const write = { usual: samples.map(({ changes }) => changes), actual: seen.changes, reads, isAcknowledged };
+  const isExtra = difference.observed !== undefined && serial.order.length > 0;
+  return mayDisagree(changeOf(difference).place, { ...write, redundancy }, isExtra);
 }
 
 /** Unless the consistency is strict, a read with several statements may see a part of a write that it overlaps. */

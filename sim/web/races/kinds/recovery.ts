@@ -16,7 +16,7 @@ import type { ClientMove } from '../experiment.ts';
 import type { Lab } from '../lab/lab.ts';
 import { Abandoned, unlessAbandoned } from '../lab/lab.ts';
 import { clientMove, microseconds } from '../move-notation.ts';
-import { duplicateOf, Moves, withValues } from '../moves.ts';
+import { duplicateOf, Moves, quorumLabel, withValues } from '../moves.ts';
 import type { WorkEnding } from '../recovery/findings.ts';
 import { causeOf, violationOf } from '../recovery/findings.ts';
 import { awaitTime } from '../recovery/rest.ts';
@@ -99,12 +99,13 @@ export const recovery: ExperimentKind<RecoveryExperiment, FollowedWork> = {
   judge,
 };
 
-/** Selects the surveyed cases with a single request whose work continues after the response, or passes through other programs. */
-export const worksIn = ({ meetings, profiler }: Pick<SurveyResult, 'meetings' | 'profiler'>): Meeting[] =>
-  meetings.filter(
-    ({ round, situations }) =>
-      round.length === 1 && profiler.system.targeted === undefined && profiler.startsWork(situations[0]!),
-  );
+/** Selects the surveyed cases with a single request whose work continues after the response, passes through other programs, or is replicated. */
+export const worksIn = (survey: SurveyResult): Meeting[] =>
+  survey.meetings
+    .filter(({ round }) => round.length === 1 && survey.profiler.system.targeted === undefined)
+    .filter((each) =>
+      survey.profiler.startsWork(each.situations[0]!, quorumReadsOf(each, survey).length > 0),
+    );
 
 /** Whether a scenario has any fault for a step. Webhooks that come late or twice do not count. */
 export const mayBreakSteps = (allowed: SurveyResult['allowed'], { entries }: Lab): boolean =>
@@ -167,11 +168,11 @@ export function recoveryOf(
 
 /** The reads that follow a write to what may be a quorum store, also with the ids that it returns. Empty for any other request. */
 export function quorumReadsOf({ state, round, situations }: Meeting, { profiler, moves }: SurveyResult) {
-  const reads = moves.probes([...state, ...round], round, true);
-  const calls = reads.flatMap(({ f }) => profiler.profiles.get(f)?.situations ?? []).map(({ call }) => call);
   const sets = replicaSetsOf(profiler.system.scenario.machines);
+  const reads = sets.length > 0 ? moves.probes([...state, ...round], round, true) : [];
+  const calls = reads.flatMap(({ f }) => profiler.profiles.get(f)?.situations ?? []).map(({ call }) => call);
   if (!mayUseQuorums(situations[0]!.call, calls, sets)) return [];
-  return reads.map((read, at) => withValues(read, { label: `quorum.${at + 1}` }));
+  return reads.map((read, at) => withValues(read, { label: `${quorumLabel}${at + 1}` }));
 }
 
 export const findsEndStates = ({ subject }: AgendaItem): boolean => subject.kind === recovery.name;

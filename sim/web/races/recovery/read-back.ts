@@ -1,44 +1,78 @@
 /** Judges a write to a quorum store by what can be read back, since it need not change every replica. */
-import { mayDisagree } from '../../../engine/world/programs/quorums.ts';
-import { noSuccess, passes, success } from '../../end-states.ts';
-import { routeTextOf } from '../observation.ts';
+import { mayDisagree, measureRedundancy, type Redundancy } from '../../../engine/world/programs/quorums.ts';
+import { noSuccess, success } from '../../end-states.ts';
+import type { Bench } from '../lab/bench.ts';
+import { type Lab, unlessAbandoned } from '../lab/lab.ts';
+import { type Call, hasSucceeded, isUnserved, routeTextOf } from '../observation.ts';
 import { effectKeyOf, without } from './effects.ts';
 import type { WorkEnding } from './findings.ts';
-import type { Lens } from './lens.ts';
+import type { Lens, WorkState } from './lens.ts';
 import { effectsKeyOf } from './verdicts.ts';
-import type { WorkSoFar } from './work.ts';
+import { lullUs, type RecoveryExperiment, type WorkSoFar } from './work.ts';
+
+type Baseline = Readonly<{ plain: RecoveryExperiment; usual: WorkSoFar; lens: Lens; redundancy: Redundancy }>;
+
+/** Those reads of some work that show it in a run without a fault. */
+const readsIn = ({ readBack = [] }: WorkSoFar, { usual, lens }: Baseline) =>
+  readBack.filter((read) => lens.readBackIn(usual).some(({ place }) => place === routeTextOf(read)));
+
+const showsAll = (work: WorkSoFar, { usual, lens }: Baseline): boolean =>
+  effectsKeyOf(lens.readBackIn(work)) === effectsKeyOf(lens.readBackIn(usual));
+
+const copiesIn = ({ effects }: WorkState) =>
+  effects.map(({ place, fields }) => ({ place, after: fields.map(({ value }) => value) }));
+
+/** Performs the control runs of a quorum store. Their violations are dropped, since the scenario may not allow crashes. */
+export const redundancyOf = (study: Baseline, lab: Lab): Promise<Redundancy> =>
+  measureRedundancy(study.usual.changes, readsIn(study.usual, study), async (machine, from) => {
+    const { round, probes } = study.plain;
+    let readBack: Call[] = [];
+    const play = (bench: Bench) =>
+      bench.record({ probes: [] }, undefined, async () => {
+        const early = from === 'reads' ? await bench.send(round[0]!) : undefined;
+        await bench.sleep(lullUs);
+        bench.run.faults.start({ kind: 'kill', targets: [machine], storage: 'keep' }, { label: 'control' });
+        await bench.sleep(lullUs);
+        const write = early ?? (await bench.send(round[0]!));
+        if (early) readBack = await bench.probe(probes);
+        bench.run.faults.endAll();
+        return [write];
+      });
+    const known = lab.concerns.length;
+    const seen = await unlessAbandoned(lab.observeWith(play, study.plain, undefined, 'cold'));
+    lab.concerns.splice(known);
+    lab.noteLastingEffects();
+    const work = { ...study.usual, readBack };
+    const isUnreadable = readsIn(work, study).every((read) => read.servedBy && isUnserved(read));
+    return (
+      seen && { isAcknowledged: hasSucceeded(seen.calls[0]!), isShown: showsAll(work, study), isUnreadable }
+    );
+  });
 
 /**
- * Revises an ending that was judged by the stores alone. An acknowledged write that no read shows is lost. A write that only lacks some of
- * its copies is complete if the reads show all of it, or if it has failed and they show none of it.
+ * Overrules an ending that was judged by the stores alone, or returns undefined. An acknowledged write that no read shows is lost. A write
+ * that only differs in which replicas have it is complete if the reads show all of it, or if it has failed and they show none of it.
  */
-export function readBack(ending: WorkEnding, work: WorkSoFar, faultless: WorkSoFar, lens: Lens): WorkEnding {
-  const { state, usual, verdict } = ending;
-  const [expected, shown] = [lens.readBackIn(faultless), lens.readBackIn(work)];
-  if (expected.length === 0) return ending;
+export function readBack(ending: WorkEnding, work: WorkSoFar, study: Baseline): WorkEnding | undefined {
+  const [{ state, usual, verdict }, { lens, redundancy }] = [ending, study];
+  const [expected, shown] = [lens.readBackIn(study.usual), lens.readBackIn(work)];
+  // A reduced experiment may lack the reads, and then they prove nothing.
+  if (expected.length === 0 || work.readBack?.length !== study.usual.readBack?.length) return undefined;
   if (shown.length === 0 && state.told[0] === success) {
+    if (verdict === 'lost' || verdict === 'repeated') return ending;
     const effects = [...usual.effects, ...expected];
-    return passes(verdict)
-      ? { ...ending, usual: { ...usual, effects }, verdict: 'lost', telling: expected }
-      : ending;
+    return { ...ending, usual: { ...usual, effects }, verdict: 'lost', telling: expected };
   }
-  const copies = usual.effects.map(({ place, fields }) => ({
-    place,
-    after: fields.map(({ value }) => value),
-  }));
-  const write = {
-    usual: [copies],
-    actual: state.effects,
-    reads: faultless.readBack!.filter((read) => expected.some(({ place }) => place === routeTextOf(read))),
-    isAcknowledged: state.told.some((answer) => answer !== noSuccess),
-  };
-  const missing = without(usual.effects, state.effects, effectKeyOf);
+  const isAcknowledged = state.told.some((answer) => answer !== noSuccess);
+  const reads = readsIn(study.usual, study);
+  const write = { usual: [copiesIn(usual)], actual: copiesIn(state), reads, isAcknowledged, redundancy };
+  const extra = without(state.effects, usual.effects, effectKeyOf);
+  const differing = [...without(usual.effects, state.effects, effectKeyOf), ...extra];
   const onlyLags =
-    missing.length > 0 &&
-    missing.every(({ place }) => mayDisagree(place, write)) &&
-    without(state.effects, usual.effects, effectKeyOf).length === 0 &&
-    (shown.length === 0 ? !write.isAcknowledged : effectsKeyOf(shown) === effectsKeyOf(expected));
-  if (!onlyLags) return ending;
-  for (const { place } of missing) lens.omit('lagging', place);
+    differing.length > 0 &&
+    differing.every((effect) => mayDisagree(effect.place, write, extra.includes(effect))) &&
+    (shown.length === 0 ? !isAcknowledged : showsAll(work, study));
+  if (!onlyLags) return undefined;
+  for (const { place } of differing) lens.omit('lagging', place);
   return { ...ending, verdict: 'complete', telling: [] };
 }

@@ -6,6 +6,7 @@
 import { distinctBy, getOrCreate, groupBy } from '../../../check/collections.ts';
 import { answerOf } from '../../../check/index.ts';
 import type { Change } from '../../../engine/world/programs/changes.ts';
+import type { Redundancy } from '../../../engine/world/programs/quorums.ts';
 import { noSuccess, passes } from '../../end-states.ts';
 import type { ClientMove } from '../experiment.ts';
 import { unscheduled } from '../experiment.ts';
@@ -27,7 +28,7 @@ import { leaseUsOn, watchIdle } from './idle.ts';
 import type { WorkState } from './lens.ts';
 import { Lens, lastArrival, outlineOf } from './lens.ts';
 import { Masks } from './masks.ts';
-import { readBack } from './read-back.ts';
+import { readBack, redundancyOf } from './read-back.ts';
 import { awaitRest, ignoredRepetitionsMax } from './rest.ts';
 import type { WorkStep } from './steps.ts';
 import { changedIn, generalPlace, isActivity, isInBackground, isVisible, nameKeyOf } from './steps.ts';
@@ -99,9 +100,10 @@ export class Study {
   readonly plain: RecoveryExperiment;
   readonly idle: IdleSystem;
   readonly restUs: number;
-  /** These three are set by `prepare`. */
+  /** These four are set by `prepare`. */
   usual!: FollowedWork;
   lens!: Lens;
+  redundancy!: Redundancy;
   #references!: ReferenceStates;
   /** The tables, keys and files whose contents read requests may show to clients. */
   #shown: readonly string[] = [];
@@ -177,6 +179,7 @@ export class Study {
     for (const state of [complete, { ...complete, told: [noSuccess] }, { told: [noSuccess], effects }])
       this.#noteSingle(state);
     this.#noteEnd(usual);
+    this.redundancy = await redundancyOf(this, lab);
   }
 
   /** Learns what two pieces of work do. Resolves with undefined if the second one does not succeed. */
@@ -333,9 +336,10 @@ export class Study {
     const judged = judgeState(state, references, this.#hasReacted(work));
     if (pair === undefined) this.#noteSingle(state);
     else if (judged.verdict === 'complete' || this.#isExplained(state, pair)) return undefined;
-    const ending = readBack({ ...common, ...judged }, work, this.usual, this.lens);
+    const overruled = readBack({ ...common, ...judged }, work, this);
+    const ending = overruled ?? { ...common, ...judged };
     if (
-      ending.verdict === judged.verdict &&
+      !overruled &&
       ['partial', 'lost'].includes(judged.verdict) &&
       this.#onlyLeavesDrafts(work, references)
     )

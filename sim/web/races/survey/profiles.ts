@@ -146,7 +146,7 @@ export class Profiler {
   }
 
   /** Whether a request goes on after its response, has another program change something, or changes data that a worker watches. */
-  startsWork(situation: Situation): boolean {
+  startsWork(situation: Situation, isReplicated = false): boolean {
     const { background, changed } = situation;
     const { footprint, operation } = situation.call;
     const { machines } = this.system.scenario;
@@ -160,7 +160,9 @@ export class Profiler {
       this.#slow.has(situation) ||
       declaresBackground(this.system, operation) ||
       changedBy(background).some((place) => !this.ambient.includes(place));
-    return entriesOf(machines, 'protocol').length === 0 && (goesOn || callsProgram || isWatched);
+    return (
+      entriesOf(machines, 'protocol').length === 0 && (goesOn || callsProgram || isWatched || isReplicated)
+    );
   }
 
   /**

@@ -13,7 +13,13 @@ const write: DisturbedWrite = {
   actual: on('bc'),
   reads: [asking('ab')],
   isAcknowledged: true,
+  redundancy: 'unknown',
 };
+
+const measured = (dispensable: string, needed = '') => ({
+  dispensable: [...dispensable],
+  neededByReads: [...needed],
+});
 
 test.each<[string, Partial<DisturbedWrite>]>([
   ['an acknowledged write that a majority has', {}],
@@ -22,6 +28,9 @@ test.each<[string, Partial<DisturbedWrite>]>([
     'a write that each stamps with its own time',
     { usual: [100, 200].map((at) => [...on('a', { at }), ...on('bc', { at: at + 1 })]) },
   ],
+  ['a write that each signs with its name', { usual: [[...'abc'].flatMap((by) => on(by, { id: by }))] }],
+  ['a write that a third one takes in place of the first', { usual: [on('ab')] }],
+  ['a single copy that reads cannot do without', { actual: on('b'), redundancy: measured('abc', 'ab') }],
 ])('replicas may disagree about %s', (_, changed) => {
   expect(mayDisagree('a/note', { ...write, ...changed })).toBe(true);
 });
@@ -33,6 +42,18 @@ test.each<[string, Partial<DisturbedWrite>]>([
   [
     'they store different things, as shards do',
     { usual: [[...on('a', { amount: -5 }), ...on('bc', { amount: 5 })]] },
+  ],
+  [
+    'reads can do without the only copy',
+    { actual: on('c'), reads: [asking('abc')], redundancy: measured('abc', 'a') },
+  ],
+  [
+    'neither writes nor reads can do without any of them',
+    { isAcknowledged: false, redundancy: measured('d', 'abc') },
+  ],
+  [
+    'a substitute has stored something else',
+    { usual: [on('ab')], actual: [...on('b'), ...on('c', { text: 'bye' })], redundancy: measured('ab') },
   ],
   ['some read trusts a single one', { reads: [asking('ab'), asking('c')] }],
   ['no read asks them', { reads: [asking('de')] }],
