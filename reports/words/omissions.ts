@@ -43,7 +43,7 @@ const titles: Readonly<Record<Omission['reason'], string>> = {
   attempts: 'in end states, how many attempts a job has taken, and its last error',
   copies: 'in end states, a repeated PUT or DELETE, and second copies of a message in a queue',
   lagging:
-    'replicas that have missed a write after a fault, as long as a majority has every acknowledged write and reads give the right answer',
+    'replicas that have missed a write after a fault, as long as a quorum has every acknowledged write and reads give the right answer',
   histories: 'in end states, the versions of rows that a trigger records',
   texts: 'in end states, the contents of files that are not JSON',
   'loop-steps': 'faults at the later repetitions of a step',

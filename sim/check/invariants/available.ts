@@ -109,7 +109,9 @@ function courseText(
       : '';
   const disturbed = attempts.filter(({ isDisturbed, result }) => isDisturbed && result !== 'open');
   const hint =
-    2 * weightUsOf(late) <= weightUsOf(disturbed) ? '; to allow for a failover, write available: { during: faults, share: 50% }' : '';
+    2 * weightUsOf(late) <= weightUsOf(disturbed)
+      ? '; to allow for a failover, write available: { during: faults, share: 50% }'
+      : '';
   return `; the system did recover by ${showUs(lastUs)}, while the fault lasted${hint}`;
 }
 

@@ -3,7 +3,7 @@ import { asRegression } from '../../engine/scenario/regression.ts';
 import type { Scenario } from '../../engine/scenario/scenario.ts';
 import { serialEquivalenceCheck } from '../evidence.ts';
 import { type Experiment, replicaOf } from './experiment.ts';
-import { duplicateOf } from './moves.ts';
+import { duplicateOf, isQuorumRead } from './moves.ts';
 import { hasManyReads } from './replay.ts';
 import { scriptListing } from './script.ts';
 import type { ReplayChanges } from './search.ts';
@@ -35,6 +35,7 @@ export function failureScenarioOf(
   const needed = probes.filter(
     (probe) =>
       hasManyReads(system) ||
+      isQuorumRead(probe) ||
       replicaOf(probe) !== undefined ||
       requests.every(({ name }) => name !== probe.f) ||
       (check === 'no-uncaught-error' && rest.round.length < 2),

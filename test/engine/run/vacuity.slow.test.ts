@@ -188,11 +188,13 @@ function harmless(check: Check, errors: unknown[]): Check {
 }
 
 test.each([
-  ['zoo/two-phase-commit-blocks', ['in-doubt']],
-  ['transactions/two-phase-commit', []],
-])('a run of %s goes on for a check whose bound is longer than its phases', async (protocol, expected) => {
-  const lines = 'faults: [{ at: 1s, for: 500ms, kill: coordinator }]\nchecks: [in-doubt: { within: 20s }]';
-  const parsed = parseScenario(text(protocol, lines), { file: 'x.yaml', catalogue });
+  ['fails if the coordinator stays down', '[p1, p2, p3]', ['in-doubt']],
+  ['holds if the coordinator returns', 'all', []],
+])('in-doubt with a bound that is longer than the run %s', async (_, core, expected) => {
+  const lines = `core: ${core}
+faults: [{ at: 1s, when: { event: prepared }, kill: coordinator }]
+checks: [in-doubt: { within: 20s }]`;
+  const parsed = parseScenario(text('transactions/two-phase-commit', lines), { file: 'x.yaml', catalogue });
   if (!parsed.ok) throw new Error(JSON.stringify(parsed.problems));
   const { violations } = await simulate(parsed.scenario, '1', catalogue, await makePump());
   expect(violations.map(({ check }) => check)).toEqual(expected);

@@ -146,6 +146,12 @@ test('a plan makes a slow client wait for each sleep of no length', async () => 
   expect(await (await runnerOf(napping, undefined, slow)).difference()).toBeUndefined();
 });
 
+test('a check of a rate keeps the faults that its scenario lists', async () => {
+  const check = failingAt('open', { obligation: { class: 'rate', due: ['recovery'] } });
+  const { scenario } = await shrunkBy(visits, check, '{ at: 10ms, for: 20ms, pause: [n1] }');
+  expect(scenario.faults).toMatchObject([{ forUs: 20_000 }]);
+});
+
 test('a check that needs the load keeps the workload, and the report says so', async () => {
   const shrunk = await shrunkBy(
     visits,

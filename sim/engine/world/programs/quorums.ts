@@ -106,11 +106,10 @@ const wordsIn = ({ key, after }: Copy): Word[] => [
     .entries(),
 ];
 
-/** A word without the number of a machine, or without its name if it has no number. Replicas often put those in their copies. */
-const anonymous = (word: string, machine: string): string =>
-  word.replaceAll(/\d+$/.exec(machine)?.[0] ?? machine, '#');
-
-/** The machines that get the same copies as `holder`, usually or only this time. The write must be limited to one kind of data. */
+/**
+ * The machines that get the same copies as `holder`, usually or only this time. Each may put its own name in them. The write must be
+ * limited to one kind of data.
+ */
 function replicasOf(holder: string, { usual, actual }: Pick<DisturbedWrite, 'usual' | 'actual'>): string[] {
   const [expected = []] = usual;
   const wordsOn = (machine: string, copies: readonly Copy[]) => copies.filter(isOn(machine)).flatMap(wordsIn);
@@ -123,8 +122,7 @@ function replicasOf(holder: string, { usual, actual }: Pick<DisturbedWrite, 'usu
     const words = wordsOn(machine, expected.some(isOn(machine)) ? expected : actual);
     return contentOn(other).every(([position, text]) =>
       words.some(
-        ([at, own]) =>
-          at === position && (own === text || anonymous(own, machine) === anonymous(text, other)),
+        ([at, word]) => at === position && (word === text || word === text.replaceAll(other, machine)),
       ),
     );
   };

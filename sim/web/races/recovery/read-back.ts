@@ -56,8 +56,7 @@ export const redundancyOf = (study: Baseline, lab: Lab): Promise<Redundancy> =>
 export function readBack(ending: WorkEnding, work: WorkSoFar, study: Baseline): WorkEnding | undefined {
   const [{ state, usual, verdict }, { lens, redundancy }] = [ending, study];
   const [expected, shown] = [lens.readBackIn(study.usual), lens.readBackIn(work)];
-  // A reduced experiment may lack the reads, and then they prove nothing.
-  if (expected.length === 0 || work.readBack?.length !== study.usual.readBack?.length) return undefined;
+  if (expected.length === 0) return undefined;
   if (shown.length === 0 && state.told[0] === success) {
     if (verdict === 'lost' || verdict === 'repeated') return ending;
     const effects = [...usual.effects, ...expected];

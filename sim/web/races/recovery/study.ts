@@ -341,7 +341,7 @@ export class Study {
     if (
       !overruled &&
       ['partial', 'lost'].includes(judged.verdict) &&
-      this.#onlyLeavesDrafts(work, references)
+      this.#onlyLeavesDrafts(ending, work, references)
     )
       return { ...ending, verdict: 'open', hasDrafts: true };
     const unqueued = ending.verdict === 'complete' ? this.lens.unqueuedIn(work) : [];
@@ -354,10 +354,11 @@ export class Study {
    * Whether the end state would pass if its drafts (intermediate files; see `drafts.ts`) were left out. Only the service's owner can tell
    * whether such files are harmless or block something.
    */
-  #onlyLeavesDrafts(work: WorkSoFar, references: ReferenceStates): boolean {
+  #onlyLeavesDrafts(ending: WorkEnding, work: WorkSoFar, references: ReferenceStates): boolean {
     const changes = withoutDrafts(work.changes, this.usual.changes, this.#shown);
     const state = changes && this.lens.stateOf({ ...work, changes });
-    return state !== undefined && passes(judgeState(state, references, false).verdict);
+    const rest = state && { ...ending, state, ...judgeState(state, references, false) };
+    return rest !== undefined && passes((readBack(rest, work, this) ?? rest).verdict);
   }
 
   #isExplained(state: WorkState, { masks, complete }: Pair): boolean {

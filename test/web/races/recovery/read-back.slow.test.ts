@@ -73,8 +73,18 @@ test.each([
 });
 
 test('an acknowledged write that no read shows is lost, even if only a draft differs', async () => {
-  const crash = { by: 'caller-crash', when: 'after', caller: 'replica', callee: 'replica', step: 'write #', nth: 1 };
-  const { outcomes } = await runOnly({ ...losing(), faults: [crash] }, storeWith(2, 3, 'signed files', { COPIES: 3 }));
+  const crash = {
+    by: 'caller-crash',
+    when: 'after',
+    caller: 'replica',
+    callee: 'replica',
+    step: 'write #',
+    nth: 1,
+  };
+  const { outcomes } = await runOnly(
+    { ...losing(), faults: [crash] },
+    storeWith(2, 3, 'signed files', { COPIES: 3 }),
+  );
   expect(outcomes[0]!.violations.map(({ cause }) => cause!.kind)).toEqual(['lost work']);
 });
 
