@@ -136,7 +136,7 @@ async function shrinkPlan(
   const isCutShort = spending.isSpent(1);
   await reduce(lastPasses);
 
-  const necessity = await shrinker.counted('needed faults', () => neededFaults(shrinker));
+  const necessity = keepsPlan ? [] : await shrinker.counted('needed faults', () => neededFaults(shrinker));
   const needed = await shrinker.counted('needed settings', () => neededSettings(shrinker));
   const recorded = await shrinker.recorded();
   // The counterexample of a cluster of programs shows late and lost messages in any case, and a rate depends on all choices.
