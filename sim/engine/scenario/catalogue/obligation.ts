@@ -22,13 +22,15 @@ export interface Obligation {
   /**
    * - `safety`: something must never happen. Waiting cannot repair a violation.
    * - `liveness`: something must happen in the end. A stage goes on while the check fails, for up to `patienceMs`.
-   * - `rate`: it judges proportions, which are meaningless for a few operations. Shrinking then removes only faults.
+   * - `rate`: it judges proportions, which are meaningless for a few operations. Shrinking then removes only faults, and only under a nemesis.
    */
   readonly class: (typeof checkClasses)[number];
   /** The stages that it judges. In a run without final reads, a check that is due at `reads` is judged at `quiet`. */
   readonly due: readonly Stage[];
   /** How long each of those stages waits for it to hold, in virtual milliseconds. Default: 0. */
   readonly patienceMs?: number;
+  /** Whether a violation is reported as wrong data or as an error. Default: `error` for a rate, and otherwise `data`. */
+  readonly severity?: 'data' | 'error';
   /** Set if the system may keep its data in memory. The check then only judges a restart of all servers if the scenario asks for one. */
   readonly mayBeVolatile?: boolean;
   /** The name of an option that is a time limit. Without `patienceMs`, a scenario that is too short for it to expire is rejected. */
@@ -92,4 +94,10 @@ export function classOf(
 ): Obligation['class'] {
   const check = checks.get(name);
   return check === undefined ? 'safety' : obligationOf(check).class;
+}
+
+/** The severity that follows from a check's obligation, if any. */
+export function declaredSeverityOf(check: Declaration | undefined): Obligation['severity'] {
+  const obligation = check && obligationOf(check);
+  return obligation?.severity ?? (obligation?.class === 'rate' ? 'error' : undefined);
 }
