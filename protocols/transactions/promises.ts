@@ -40,7 +40,10 @@ const orderChecks = [
 ];
 
 export const shopPromises = {
-  sagas: { checks: ['saga-order', ...orderChecks], notPromised: limitations.lostDisks },
+  sagas: {
+    checks: ['saga-order', ...orderChecks],
+    notPromised: { isolation: 'checks: [order-isolation]', ...limitations.lostDisks },
+  },
   twoPhases: { checks: ['atomic-commitment', ...orderChecks], notPromised: blocking },
   reservations: { checks: ['cancelled-for-good', ...orderChecks], notPromised: expiry },
   storefront: {

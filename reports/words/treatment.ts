@@ -42,6 +42,8 @@ export function thinPassLines({ scenario, sweep, wallMs, origin }: Result): stri
   const isPart = origin?.asked.some(({ shard, seeds: { kind } }) => shard !== undefined || kind === 'one');
   if (!isClusterOfPrograms(scenario) || !gainsFromEffort(scenario) || seeds >= protocolSeeds || isPart)
     return [];
+  if (scenario.nemesis === undefined && scenario.faults.length === 0)
+    return ['thin pass: this scenario has no faults. To attack the system, add nemesis: {}'];
   const command = ['skerry run', sweep.file, origin?.overrides ?? [], `--seeds ${protocolSeeds}`].flat();
   const minutes = Math.ceil((wallMs * protocolSeeds) / seeds / 60_000);
   return [

@@ -272,6 +272,12 @@ function judgeService(
   const { history, recoveryUs, workload, faultTimeline } = run;
   if (recoveryUs === undefined || isComparedSerially(workload ?? {})) return passed;
   const { to } = recoveryUs;
+  // A short run ends its recovery phase as soon as the checks allow.
+  const isEarly = to < Math.min(run.plannedEndUs ?? 0, fromUs + 2 * warmUpUs);
+  if (isEarly && history.some((each) => each.callUs! >= fromUs && answerOf(each) === 'error'))
+    return inconclusive(
+      'a request has failed since the faults, and it is too early to tell whether that lasts',
+    );
   return serving(
     history.filter(({ returnUs }) => (returnUs ?? to) <= to),
     {

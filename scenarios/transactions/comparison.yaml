@@ -18,5 +18,5 @@ nemesis:
   lasts: { dist: exponential, mean: 400ms, max: 2s }
   targets: [one, minority]
   budget: { down: none }
-checks: [no-double-order, stock-and-money-conserved, orders-whole, order-isolation]
+checks: [no-double-order, stock-and-money-conserved, orders-whole, order-isolation: { onlyMeasure: true }]
 atLeast: { operations: 100, overlapping: 30%, faults: 3 }

@@ -1,8 +1,10 @@
 /** How much the orders of a shop get in each other's way. */
 
+import { flag } from '../../protocols/options.ts';
 import type { HoldingsView } from '../../protocols/transactions/order/holdings.ts';
 import { holdingsView } from '../../protocols/transactions/order/holdings.ts';
-import { type FinalInvariant, inconclusive, passed } from '../../sim/check/index.ts';
+import { failed, inconclusive, passed, shownByStates, type Violation } from '../../sim/check/index.ts';
+import type { Check } from '../../sim/engine/index.ts';
 
 /** Inventory, payments, orders and notifications. */
 const serviceCount = 4;
@@ -18,15 +20,26 @@ interface Sight {
   halfSinceUs: number | null;
 }
 
+function halfDone(order: string, { shownBy }: Sight, atUs: number): Violation {
+  const hosts = [...shownBy];
+  const message = `order ${JSON.stringify(order)} can be seen at ${hosts.join(', ')}, while another service neither has it nor makes readers wait for it`;
+  const states = hosts.map((host) => ({ host, sinceUs: atUs, shows: { order } }));
+  return { check: 'order-isolation', message, atUs, ...shownByStates(states, { ids: [order] }) };
+}
+
 /**
- * Measures for how long orders lock data that others need (`locked ms`), and for how long others see them half done (`half
+ * No order is half done for others. Also measures for how long orders lock data that others need (`locked ms`), and for how long others see them half done (`half
  * done ms`). Machines that are down count with what they showed last.
  */
-export const orderIsolation: FinalInvariant = {
+export const orderIsolation: Check = {
   name: 'order-isolation',
-  about: 'Measures how long orders lock data, and how long others see them half done.',
+  about: 'Nobody can see an order half done. Also measures for how long orders lock data.',
   kind: 'finally',
-  start() {
+  options: {
+    onlyMeasure: flag(false, 'Accepts orders that are half done, and measures for how long they are.'),
+  },
+  start({ onlyMeasure }) {
+    let violation: Violation | undefined;
     const sights = new Map<string, Sight>();
     const sizes = new Map<string, string>();
     let [lockedUs, halfUs, lastUs] = [0, 0, 0];
@@ -46,6 +59,7 @@ export const orderIsolation: FinalInvariant = {
         const { shownBy, lockedBy, halfSinceUs } = sight;
         locks += lockedBy.size;
         const isHalfDone = shownBy.size > 0 && shownBy.size + lockedBy.size < serviceCount;
+        if (isHalfDone && !onlyMeasure) violation ??= halfDone(id, sight, atUs);
         if (isHalfDone) sight.halfSinceUs ??= atUs;
         else if (halfSinceUs !== null) {
           halfUs += atUs - halfSinceUs;
@@ -65,7 +79,8 @@ export const orderIsolation: FinalInvariant = {
         sizes.set(host, size);
         update(host, holdings, atUs);
       },
-      judge: () => (sights.size > 0 ? passed : inconclusive('nothing was ordered')),
+      judge: () =>
+        violation ? failed(violation) : sights.size > 0 ? passed : inconclusive('nothing was ordered'),
       figures() {
         for (const sight of sights.values()) {
           if (sight.halfSinceUs !== null) halfUs += lastUs - sight.halfSinceUs;

@@ -186,6 +186,16 @@ describe('the check', () => {
     });
   });
 
+  test('recognises a slow start', () => {
+    const history = [call(0, 3000, 'fail'), ...steady(3000)];
+    const faults = [{ fromUs: 2000 * ms, toUs: 5000 * ms }];
+    expect(available(history, { faults }, { withinUs: 1000 * ms, share: 0.999 })).toMatchObject({
+      violations: [
+        { message: expect.stringContaining('none succeeded until 3.005s, not even before any fault') },
+      ],
+    });
+  });
+
   test('holds after a brief outage, however often a client has retried', () => {
     const retries = Array.from({ length: 200 }, (_, at) => call(at, at + 1, 'fail'));
     expect(isNinetyPercent([...retries, ...steady(200)])).toBe(true);

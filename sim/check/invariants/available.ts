@@ -88,7 +88,7 @@ function tooSeldom(
   ];
 }
 
-/** Tells a failover from an outage, since both miss a high share. Empty if it was neither. */
+/** Tells a slow start, a failover and an outage apart, since all miss a high share. Empty if it was none of them. */
 function courseText(
   { gapFromUs, gapUs }: ServiceLevel,
   attempts: readonly ClientAttempt[],
@@ -96,6 +96,10 @@ function courseText(
   withinUs: number,
 ): string {
   const late = attempts.filter(({ result }) => result === 'late');
+  const firstUs = gapFromUs + gapUs;
+  const isStart = attempts.every(({ result, toUs }) => result !== 'in time' || toUs >= firstUs);
+  if (isStart && faults.every(({ fromUs }) => gapFromUs + withinUs < fromUs) && gapUs > withinUs)
+    return `; none succeeded until ${showUs(firstUs)}, not even before any fault. If the system takes that long to start, begin the faults later, and write available: { during: faults }`;
   const lastUs = maxBy(late, ({ toUs }) => toUs)!.toUs;
   const next = attempts.find(({ result, fromUs }) => result === 'in time' && fromUs >= lastUs);
   const causes = faults.filter((fault) => late.some((attempt) => meet(fault, attempt)));
@@ -110,7 +114,7 @@ function courseText(
   const disturbed = attempts.filter(({ isDisturbed, result }) => isDisturbed && result !== 'open');
   const hint =
     2 * weightUsOf(late) <= weightUsOf(disturbed)
-      ? '; to allow for a failover, write available: { during: faults, share: 50% }'
+      ? '; to allow for a failover or for contention, write available: { during: faults, share: 50% }'
       : '';
   return `; the system did recover by ${showUs(lastUs)}, while the fault lasted${hint}`;
 }

@@ -10,7 +10,13 @@ import type { Catalogue } from '../scenario/catalogue/catalogue.ts';
 import { isBuiltIn } from '../scenario/catalogue/catalogue.ts';
 import type { FinishedRun } from '../scenario/catalogue/content.ts';
 import { missingMethodError } from '../scenario/catalogue/implemented.ts';
-import { callsFunctions, isCluster, isClusterOfPrograms, replicaGroupOf } from '../scenario/cluster.ts';
+import {
+  callsFunctions,
+  isCluster,
+  isClusterOfPrograms,
+  isJudgedAsService,
+  replicaGroupOf,
+} from '../scenario/cluster.ts';
 import { changesMembers, hostsOf, operatorId, testHostId } from '../scenario/hosts.ts';
 import type { Scenario } from '../scenario/index.ts';
 import type { Machines } from '../scenario/machines/spec.ts';
@@ -283,7 +289,7 @@ export function finishedRun(run: Run): FinishedRun {
     stall: ending.stall,
     probed: ending.probed,
     hasDiverged: unexpectedReplies > 0,
-    isService: run.driving.context?.isCluster === false,
+    isService: run.driving.context !== undefined && isJudgedAsService(run.scenario),
     wallClocks: run.recovery.wallClocks,
     doubt,
     retransmittedUs: run.recovery.settledUs,

@@ -45,6 +45,11 @@ export function whyService(subject: Subject): ServiceReason | undefined {
 
 export const isCluster = (subject: Subject): boolean => whyService(subject) === undefined;
 
+/** Whether a system is judged as a web service. A single HTTP server is, even if its model has it searched as a cluster. */
+export const isJudgedAsService = (scenario: Scenario): boolean =>
+  !isCluster(scenario) ||
+  (isClusterOfPrograms(scenario) && !callsFunctions(scenario) && serverCount(scenario) === 1);
+
 /** A module that Node loads before the program. */
 const preloaded = /\s(-r|--require|--import|--(experimental-)?loader)[ =]\S+/g;
 

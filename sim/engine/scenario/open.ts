@@ -65,7 +65,8 @@ export function variedSettings(
     spares:
       isGiven('spares') || scenario.spares !== undefined || isGiven('nemesis.faults') || swarm === false,
     // Attacks may stall a disk whose speed is open, which is a further kind of fault.
-    'disk.write': isGiven('disk.write') || isGiven('disk.sync') || isGiven('nemesis.faults'),
+    'disk.write':
+      isGiven('disk.write') || isGiven('disk.sync') || isGiven('nemesis.faults') || swarm === false,
     // A scenario may give a part of the study. If it fixes the length of faults, nothing would follow from the rest.
     study: isGiven('nemesis.lasts') || swarm === false,
     recovery: isGiven('recovery') || isBoundGiven,

@@ -5,7 +5,7 @@ import { whenValid } from './notation/issues.ts';
 import { formatDuration } from './notation/units.ts';
 import { map, positiveDuration, text } from './notation/values.ts';
 
-/** How a system behaves. It decides what the search tries, but never makes a check stricter. Times are in microseconds. */
+/** How a system behaves. It decides which faults the search tries, and whether a minority of programs may stay down. Times are in microseconds. */
 export interface ClusterStudy {
   /** When the first write succeeds. */
   readonly startUs?: number;

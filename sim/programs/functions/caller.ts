@@ -121,8 +121,13 @@ export class FunctionCaller {
    */
   async call(name: string, args: readonly unknown[], timeoutMs?: number): Promise<Returned> {
     const { id: client } = this.host;
-    const isSteered = this.exporters(serverSetter).includes(client);
-    const machines = isSteered ? this.#context.replicas! : this.exporters(name);
+    const { servers, replicas } = this.#context;
+    const isSteerable = this.exporters(serverSetter).includes(client);
+    // If the servers have different roles, only the client knows which of them take its calls.
+    const isSteered = isSteerable && replicas!.length === servers.length;
+    const wanted = isSteerable && !isSteered && this.#context.takeWantedServer!(client);
+    if (wanted) return this.#callVia(wanted, name, args, timeoutMs);
+    const machines = isSteered ? servers : this.exporters(name);
     for (let left = machines.length; left > 0; left -= 1) {
       const by = this.#choice.next(machines.map((id) => ({ id, machine: id })));
       try {

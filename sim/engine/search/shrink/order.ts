@@ -21,6 +21,7 @@ const measures: Readonly<Record<string, (scenario: Scenario, drawnSettings: numb
   servers: serverCount,
   clients: ({ workload }) => workload.clients,
   'harshness of the final reads': ({ readBack = 'none' }) => readBackKinds.indexOf(readBack),
+  'servers that do not recover': ({ core }) => Number(core !== 'all'),
   probes: ({ probes = 'none' }) => probeTimings.indexOf(probes),
   duration: ({ durationUs, recoveryUs }) => durationUs + recoveryUs,
   'other sources of chance': (scenario) => {

@@ -67,6 +67,8 @@ const faults: Pass = { name: 'faults', run: (shrinker) => removeFaults(shrinker)
 const finalReads: Pass = {
   name: 'final reads',
   async run(shrinker) {
+    if (shrinker.traits.isClusterOfPrograms && shrinker.best.core !== 'all')
+      await shrinker.tryOnce({ ...shrinker.best, core: 'all' });
     for (const scenario of fewerProbes(shrinker.best)) if (await shrinker.tryOnce(scenario)) break;
     for (const scenario of milderReadBack(shrinker.best)) if (await shrinker.tryOnce(scenario)) return;
   },

@@ -21,9 +21,11 @@ export interface Redundancy {
   readonly dispensable: readonly string[];
   /** The machines without which reads give no answer, so that no read can miss their copies. */
   readonly neededByReads: readonly string[];
+  /** Reads give no answer either if this many of the others are down. Absent if that takes more than half of all. */
+  readonly blockingCount?: number;
 }
 
-/** What a client has seen of a write and its reads, in a control run in which one machine went down. */
+/** What a client has seen of a write and its reads, in a control run in which some machines went down. */
 export interface OutageResult {
   readonly isAcknowledged: boolean;
   /** Whether the reads have shown all of the write. */
@@ -78,22 +80,34 @@ const machinesOf = (copies: readonly Copy[]): string[] => [
 ];
 
 /**
- * Takes down each machine that has a copy, in up to two control runs each.
+ * Takes down each machine that has a copy, in up to two control runs each, and then more and more of them at once.
  * @param reads those that show the write. Without any, nothing is run
  * @param runWithout resolves with undefined if the run could not be finished
  */
 export async function measureRedundancy(
   copies: readonly Copy[],
   reads: readonly Operation[],
-  runWithout: (machine: string, from: 'write' | 'reads') => Promise<OutageResult | undefined>,
+  runWithout: (machines: string[], from: 'write' | 'reads') => Promise<OutageResult | undefined>,
 ): Promise<Redundancy> {
   const neededByReads: string[] = [];
   const dispensable: string[] = [];
   for (const machine of machinesOf(copies)) {
     if (reads.every((read) => countUsed([machine], read) === 0)) continue;
-    const reading = await runWithout(machine, 'reads');
+    const reading = await runWithout([machine], 'reads');
     if (reading?.isUnreadable) neededByReads.push(machine);
-    if (reading?.isShown || (await runWithout(machine, 'write'))?.isAcknowledged) dispensable.push(machine);
+    if (reading?.isShown || (await runWithout([machine], 'write'))?.isAcknowledged) dispensable.push(machine);
+  }
+  // Reads may also ask replicas that only get a copy when others fail.
+  const read = reads.flatMap(({ footprint }) => [...readBy(footprint)]);
+  const asked = read
+    .filter((place) => copies.some((copy) => dataOf(copy.place) === dataOf(place)))
+    .map(machineOf);
+  const others = [...new Set(asked)].filter((machine) => !neededByReads.includes(machine));
+  for (let count = 2; dispensable.length > 0 && count <= others.length / 2; count += 1) {
+    // One set could be unreadable because it has a primary and its only standby.
+    const blocks = async (machines: string[]) => (await runWithout(machines, 'reads'))?.isUnreadable;
+    if ((await blocks(others.slice(0, count))) && (await blocks(others.slice(-count))))
+      return { dispensable, neededByReads, blockingCount: count };
   }
   return { dispensable, neededByReads };
 }
@@ -138,7 +152,7 @@ function isRedundant(replicas: readonly string[], redundancy: DisturbedWrite['re
 
 /**
  * Whether the replicas of a table, key or file may disagree about a write: `place` lacks its copy, or has one that it usually does not get.
- * The store must be redundant, and no read may trust a single replica. An acknowledged write must be on a machine that reads cannot do
+ * The store must be redundant, and no read may trust a single replica. An acknowledged write must be on machines that reads cannot do
  * without, or on a majority that every read meets. The caller must still compare what the reads return.
  * @param isExtra whether `place` has a change that no run without a fault makes there
  */
@@ -165,6 +179,8 @@ export function mayDisagree(place: string, write: DisturbedWrite, isExtra = fals
   if (isExtra ? !written.includes(machine) : written.length === replicas.length) return false;
   if (!isAcknowledged) return written.length > 0;
   const missable = Math.max(replicas.length / 2, replicas.length - Math.min(...asked));
-  const neededByReads = typeof redundancy === 'string' ? [] : redundancy.neededByReads;
-  return written.length > missable || written.some((replica) => neededByReads.includes(replica));
+  if (written.length > missable) return true;
+  if (typeof redundancy === 'string') return false;
+  const { neededByReads, blockingCount = Infinity } = redundancy;
+  return written.length >= blockingCount || written.some((replica) => neededByReads.includes(replica));
 }

@@ -24,14 +24,14 @@ const copiesIn = ({ effects }: WorkState) =>
 
 /** Performs the control runs of a quorum store. Their violations are dropped, since the scenario may not allow crashes. */
 export const redundancyOf = (study: Baseline, lab: Lab): Promise<Redundancy> =>
-  measureRedundancy(study.usual.changes, readsIn(study.usual, study), async (machine, from) => {
+  measureRedundancy(study.usual.changes, readsIn(study.usual, study), async (targets, from) => {
     const { round, probes } = study.plain;
     let readBack: Call[] = [];
     const play = (bench: Bench) =>
       bench.record({ probes: [] }, undefined, async () => {
         const early = from === 'reads' ? await bench.send(round[0]!) : undefined;
         await bench.sleep(lullUs);
-        bench.run.faults.start({ kind: 'kill', targets: [machine], storage: 'keep' }, { label: 'control' });
+        bench.run.faults.start({ kind: 'kill', targets, storage: 'keep' }, { label: 'control' });
         await bench.sleep(lullUs);
         const write = early ?? (await bench.send(round[0]!));
         if (early) readBack = await bench.probe(probes);

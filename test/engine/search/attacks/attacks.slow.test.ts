@@ -9,6 +9,7 @@ import { seedsBetween } from '../../../../sim/engine/search/seeds.ts';
 import type { ScenarioValue } from '../../../../sim/main.ts';
 import { runGuarded } from '../../../../sim/sandbox/harness/guarded.ts';
 import { loadInput } from '../../../../sim/testing/input.ts';
+import { check } from '../../../results.ts';
 
 const fixture = (name: string) => fileURLToPath(new URL(`fixtures/${name}.js`, import.meta.url));
 
@@ -49,6 +50,11 @@ describe('the study', () => {
 
   test('measures when a caller gives up', async () => {
     expect((await (await cache('none')).study()).timeoutsUs!.at(-1)! / 1_000_000).toBeCloseTo(7, 0);
+  });
+
+  test('does not mistake the timeout of a best-effort broadcast for a failover', async () => {
+    const { study } = await cluster('ticking-cache', { BUG: 'best-effort', WAIT: '250' }, withoutCrashes);
+    expect((await study()).leader).not.toBe('elected');
   });
 
   test('gives way to the scenario', async () => {
@@ -102,6 +108,37 @@ test('random seeds send a client file to all servers', async () => {
   expect(new Set(reads.map(({ output }) => Number(output)))).toEqual(new Set([1, 2, 3]));
 });
 
+test('a client file is left to itself if the servers have different roles', async () => {
+  const n = { run: fixture('ticking-store'), count: 3, env: { LEADER: 'none' } };
+  const machines = { n, api: { run: fixture('lone-server') } };
+  const { run } = await store({ machines, workload: { type: 'kv', run: fixture('client') } });
+  const reads = (await run('3')).record!.history.filter(({ f, type }) => f === 'get' && type === 'ok');
+  expect(new Set(reads.map(({ output }) => Number(output)))).toEqual(new Set([1]));
+});
+
+test.each([
+  ['none', 'keep', undefined],
+  ['none', 'lose-unsynced', 'linearizable'],
+  ['pool', 'keep', 'progress'],
+])(
+  'attacks on a single server with the bug %s and the storage %s violate %s',
+  async (BUG, storage, check) => {
+    const { run } = await store({
+      machines: { api: { run: fixture('lone-server'), env: { BUG } } },
+      workload: {
+        model: 'kv',
+        target: 'http://api',
+        requests: { get: 'GET /{key}', put: 'PUT /{key}/{value}' },
+      },
+      nemesis: { faults: ['kill'], storage: [storage] },
+      checks: ['linearizable', 'progress'],
+    });
+    const { violations, attacks } = await run('1+attacks');
+    expect(attacks!.effective['crash after an acknowledgment']).toBeGreaterThan(0);
+    expect(violations[0]?.check).toBe(check);
+  },
+);
+
 test('the final failovers of a script outlast a slow election, and no read goes to the server that is cut off', async () => {
   const script = [{ client: 'c1', at: '12s', f: 'put', key: 'a', value: 1 }];
   const { run } = await cluster(
@@ -142,6 +179,18 @@ describe('a minority stays down', () => {
     expect(cores.includes('majority')).toBe(expected);
   });
 
+  test('but not in a counterexample that can do without that', async () => {
+    const machines = { n: { run: fixture('ticking-store'), count: 3, env: { PEERS: '{peers}' } } };
+    const script = [
+      { client: 'c1', at: '7s', f: 'put', key: 'a', value: 1, server: 'n2' },
+      { client: 'c1', at: '8s', f: 'get', key: 'a', server: 'n3' },
+    ];
+    const faults = [{ at: '3s', partition: { isolate: ['n3'] } }];
+    const given = { machines, workload: { type: 'kv', script }, faults, core: ['n1', 'n2'] };
+    const { failure } = await check(given as ScenarioValue, { seed: '1' });
+    expect(failure!.shrunk!.scenario.core).toBe('all');
+  });
+
   test('unless the user rules that out, which a failure offers', () => {
     const { scenario } = elected;
     expect(exclusionsFor(scenario, { ...scenario, core: ['n1', 'n2'] })).toEqual({ allServers: true });
@@ -180,6 +229,7 @@ describe('attacks', () => {
       'quick failovers',
       'restarted replica leads',
       'stalled disk',
+      'voter restarts during an election',
     ]);
   });
 
@@ -193,11 +243,14 @@ describe('attacks', () => {
     expect([violations[0]?.check, Object.keys(faults)]).toEqual(['linearizable', ['partition']]);
   });
 
-  test('may still stall a disk after their scenario has been saved', () => {
-    const { scenario, catalogue } = elected;
-    const saved = parseScenario(formatScenario(scenario, catalogue), { file: 'a.yaml', catalogue });
-    expect(saved).toMatchObject({ scenario: { varied: scenario.varied } });
-  });
+  test.each([{}, { swarm: false }])(
+    'keep their freedom when a scenario with the nemesis %j is saved',
+    async (nemesis) => {
+      const { scenario, catalogue } = await store({ nemesis });
+      const saved = parseScenario(formatScenario(scenario, catalogue), { file: 'a.yaml', catalogue });
+      expect(saved).toMatchObject({ scenario: { varied: scenario.varied } });
+    },
+  );
 
   test('leave a seed to other faults if none of them suits', async () => {
     const { run } = await store({ nemesis: { faults: ['pause'] } }, 'none');

@@ -30,9 +30,9 @@ test.each([
   ['abd', 'ack-before-sync', 2],
   ['abd', 'tag-reused', 1],
   ['lease', 'wall-clock', 3],
-  ['queue', 'joins-behind', 11],
-  ['queue', 'resumes-old-epoch', 1],
-  ['viewstamped', 'checkpoint-without-clients', 5],
+  ['queue', 'joins-behind', 3],
+  ['queue', 'resumes-old-epoch', 2],
+  ['viewstamped', 'checkpoint-without-clients', 1],
   ['viewstamped', 'late-start-view', 2],
 ])(
   'attacks on %s find %s, a plan repeats that, and the correct version passes',

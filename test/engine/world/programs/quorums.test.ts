@@ -1,6 +1,10 @@
 /** When the machines a to e may disagree about a write. */
 import { expect, test } from 'vitest';
-import { type DisturbedWrite, mayDisagree } from '../../../../sim/engine/world/programs/quorums.ts';
+import {
+  type DisturbedWrite,
+  mayDisagree,
+  measureRedundancy,
+} from '../../../../sim/engine/world/programs/quorums.ts';
 
 const on = (machines: string, after: object = { text: 'hello' }) =>
   [...machines].map((machine) => ({ place: `${machine}/note`, after }));
@@ -59,4 +63,17 @@ test.each<[string, Partial<DisturbedWrite>]>([
   ['no read asks them', { reads: [asking('de')] }],
 ])('each machine needs its change if %s', (_, changed) => {
   expect(mayDisagree('a/note', { ...write, ...changed })).toBe(false);
+});
+
+test.each([
+  [3, true],
+  [2, false],
+])('if reads need %i of four replicas, two copies of a write are enough: %s', async (needed, expected) => {
+  const reads = [asking('abcd')];
+  const redundancy = await measureRedundancy(on('abcd'), reads, async ({ length: down }) => ({
+    isAcknowledged: true,
+    isShown: 4 - down >= needed,
+    isUnreadable: 4 - down < needed,
+  }));
+  expect(mayDisagree('a/note', { ...write, usual: [on('abcd')], reads, redundancy })).toBe(expected);
 });

@@ -165,7 +165,7 @@ export class Attacker {
 
   /** Makes the followers answer for their copies, before the leader can repair them. Returns whether they have. */
   depose(leader = this.leader()): Coroutine<boolean> {
-    return this.awaitFirstAnswer(leader, this.faults.disconnect([leader]) ?? this.faults.silence(leader));
+    return this.awaitFirstAnswer(leader, this.faults.disconnect(leader) ?? this.faults.silence(leader));
   }
 
   /** Kills a server, and boots it at once. Returns false if the scenario does not allow that. */

@@ -1,3 +1,4 @@
+/** Attacks on the copies of a store or a cache, whether or not one of them leads. */
 import type { ReadOrWrite } from '../../../run/drivers/pacing.ts';
 import type { Machine } from '../../../world/machines/machine.ts';
 import type { Attack, Attacker } from './attacker.ts';
@@ -81,7 +82,7 @@ export const partialWrite: Attack = {
       [others[1]!, 'read'],
     ];
     for (const [absent, access] of steps.slice(random.below(2))) {
-      const absence = faults.disconnect([absent]);
+      const absence = faults.disconnect(absent);
       const call = clients.ask(
         access,
         attacker.besides(absent)[0]!,
@@ -131,7 +132,7 @@ export const missedWrite: Attack = {
     yield* attacker.readEverywhere();
     const absence =
       (random.below(3) === 0 && faults.kill(absent, 'keep')) ||
-      (attacker.haveServersTalked ? faults.isolate(absent) : faults.disconnect([absent]));
+      (attacker.haveServersTalked ? faults.isolate(absent) : faults.disconnect(absent));
     const isWritten = yield* attacker.write(1, attacker.besides(absent));
     // The update may be sent in the background.
     if (absence?.tookEffect() === false) yield { us: 4 * attacker.unitUs, until: absence.tookEffect };

@@ -34,12 +34,10 @@ export class AttackFaults {
       : this.#start(server, { kind: 'partition', shape: 'groups', groups });
   }
 
-  /** Cuts some servers off from all other machines, including the clients. */
-  disconnect(servers: readonly Machine[]): AttemptedFault {
-    const ids = servers.map(({ id }) => id);
-    const groups = [ids, this.#run.world.names.filter((other) => !ids.includes(other))];
-    if (!servers.every((server) => this.#mayStrike(server))) return undefined;
-    return this.#start(servers[0]!, { kind: 'partition', shape: 'groups', groups });
+  /** Cuts a server off from all other machines, including the clients. */
+  disconnect(server: Machine): AttemptedFault {
+    const groups = [[server.id], this.#run.world.names.filter((other) => other !== server.id)];
+    return this.#start(server, { kind: 'partition', shape: 'groups', groups });
   }
 
   /** Drops what one machine sends to another. */

@@ -1,6 +1,8 @@
 /** Attacks on stores and logs whose replicas elect a leader. Most of them recur in Kingsbury's Jepsen analyses. */
 import type { Machine } from '../../../world/machines/machine.ts';
 import type { Attack, Attacker } from './attacker.ts';
+import { isInForce } from './faults.ts';
+import type { PeerMessage } from './peers.ts';
 import type { Coroutine } from './waits.ts';
 
 const electsLeader = (attacker: Attacker): boolean => attacker.electsLeader;
@@ -52,9 +54,56 @@ export const restartedVoters: Attack = {
     // Clients may have moved on, but the old leader also repeats the writes that it has been left with.
     yield* clients.askOne('write', leader, unitUs / 4);
     yield* attacker.serve('read', [leader, ...voters]);
-    return true;
+    return links.some((link) => link?.tookEffect());
   },
 };
+
+/** A server votes, restarts, and is then asked by a rival that knows nothing of that election. Both winners get a write. */
+export const secondVote: Attack = {
+  name: 'voter restarts during an election',
+  needs: ['partition', 'kill'],
+  suits: (attacker) => attacker.electsLeader && attacker.replicas.length > 2,
+  *play(attacker) {
+    const { clients, faults, random, unitUs } = attacker;
+    const rival = attacker.leader();
+    const others = attacker.besides(rival);
+    const crash = faults.kill(rival, 'keep');
+    if (crash === undefined) return false;
+    const vote = yield* awaitVote(attacker, others, random.pick([1, 1, 2]));
+    if (vote === undefined) return false;
+    const winner = vote.to;
+    const links = attacker.besides(winner).map((other) => faults.block(winner, other));
+    links.push(faults.block(rival, winner));
+    faults.end(crash);
+    yield { us: unitUs / 32 };
+    clients.ask('write', winner);
+    // The rival gets a head start, so that its timer expires before that of the voter.
+    yield { us: unitUs / 2 };
+    const isRestarted = yield* attacker.restart(vote.from, 'lose-all');
+    if (!(yield* attacker.write(1, attacker.besides(winner)))) return false;
+    faults.isolate(rival);
+    for (const link of links) faults.end(link);
+    yield* clients.askUntilServed('read', [winner], unitUs / 5, attacker.deadline(unitUs));
+    return isRestarted && links.some((link) => link?.tookEffect());
+  },
+};
+
+/**
+ * Followers have nothing to say to each other until there is an election, so the first answer among them is taken for a vote.
+ * @param round which of the answers on that link to return. The first may belong to a pre-vote
+ */
+function* awaitVote(
+  attacker: Attacker,
+  followers: readonly Machine[],
+  round: number,
+): Coroutine<PeerMessage | undefined> {
+  const isNextTurn = ({ from, to }: PeerMessage, earlier: readonly PeerMessage[]) => {
+    const last = earlier.at(-1);
+    return last ? last.from === to && last.to === from : followers.includes(from) && followers.includes(to);
+  };
+  const next = () => attacker.awaitMessage(2 * round, undefined, isNextTurn);
+  return (yield* next()) ?? (yield* next());
+}
 
 /** A leader loses a write that it has sent on but not yet stored, and is back before anybody misses it. It must not reuse that position. */
 export const forgetfulLeader: Attack = {
@@ -66,12 +115,15 @@ export const forgetfulLeader: Attack = {
     const leader = attacker.leader();
     const stall = faults.slowDisk(leader, unitUs / 8, unitUs / 8);
     const call = clients.ask('write', leader);
-    yield { us: unitUs / 16, until: () => call.isOver };
+    yield* attacker.awaitMessage(attacker.replicas.length - 1, call, ({ from }) => from === leader);
+    if (stall?.tookEffect() && isInForce(stall)) yield { us: unitUs / 16, until: () => call.isOver };
     faults.end(stall);
+    const isUnderWay = !call.isOver;
     // A retry would put the same write in the same position.
-    if (call.client !== undefined && !call.isOver) faults.pause(call.client);
+    if (isUnderWay) faults.pause(call.client!);
     if (!(yield* attacker.restart(leader, 'lose-all'))) return false;
-    return (yield* attacker.write(1)) && (yield* attacker.depose());
+    if (yield* attacker.write(1)) yield* attacker.depose();
+    return isUnderWay;
   },
 };
 
@@ -93,14 +145,14 @@ export const interruptedCatchUp: Attack = {
       ({ from, to }) => from === replica && to === leader,
     );
     if (report === undefined) return false;
-    faults.block(leader, replica);
+    const interruption = faults.block(leader, replica);
     // Either the leader learns late how far the replica has got, or it never learns what a coordinator has made of that.
     const delay = random.below(2) === 0 ? faults.hold(report) : undefined;
     for (const other of run.world.serverMachines) if (!replicas.includes(other)) faults.block(other, leader);
     yield* attacker.clients.askUntilServed('write', [leader], unitUs / 16, attacker.deadline(unitUs / 4));
     faults.end(delay);
     yield { us: unitUs / 16 };
-    return yield* attacker.depose(leader);
+    return (yield* attacker.depose(leader)) && [absence, interruption].every((fault) => fault?.tookEffect());
   },
 };
 

@@ -17,6 +17,9 @@ export const lostAnswer: Attack = {
     const write = clients.ask('write', leader);
     const { client } = write;
     if (client === undefined) return false;
+    // The request must get past a handshake, and must have set something in motion.
+    if ((yield* attacker.awaitMessage(1, write, () => write.contacted.length > 0)) === undefined)
+      return false;
     const losses = attacker.run.world.serverMachines.map((server) => faults.block(server, client));
     yield { us: unitUs / 16 };
     yield* attacker.serve('read', [leader]);

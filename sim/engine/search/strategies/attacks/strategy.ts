@@ -18,6 +18,8 @@ import { type Coroutine, follow } from './waits.ts';
 const clients = 10;
 /** No round begins once a run has had as many events as so many operations take, or at least so many. */
 const length = { operations: 400, eventsMin: 5000 };
+/** A slow election takes many heartbeats. Such a run may get so many times the events, until it has had this many rounds. */
+const [overrunMax, roundsMin] = [3, 8];
 /** The most rounds of each entry of the table, and the most units of time of a run. */
 const [passesMax, unitsMax] = [2, 100];
 
@@ -105,9 +107,12 @@ function* playRounds(attacker: Attacker, { permissions }: Nemesis): Coroutine {
     ({ needs, suits }) => needs.every((kind) => permissions.allows(kind)) && suits(attacker),
   );
   for (const { name } of suitable) tally.effective[name] = 0;
-  for (const { name, play } of Array.from({ length: passesMax }, () => random.shuffled(suitable)).flat()) {
+  const rounds = Array.from({ length: passesMax }, () => random.shuffled(suitable)).flat();
+  for (const [round, { name, play }] of rounds.entries()) {
+    const eventsMax =
+      scenario.shortRunEvents! * (round < roundsMin && attacker.electsLeader ? overrunMax : 1);
     // If the system no longer works, it is for the recovery phase to judge that.
-    if (world.loop.event >= scenario.shortRunEvents! || !(yield* attacker.awaitRecovery())) return;
+    if (world.loop.event >= eventsMax || !(yield* attacker.awaitRecovery())) return;
     if (yield* play(attacker)) tally.effective[name]! += 1;
     yield* attacker.heal(0.5);
     // The next write would hide a loss.

@@ -86,19 +86,20 @@ function seedFor(measure: (attacker: Attacker) => Coroutine, timescales: Timesca
 /** Silences a replica that seems to follow, and then the one that seems to lead. The result is empty if that has shown nothing. */
 function* findLeadership(attacker: Attacker): Coroutine<ClusterStudy> {
   const { run, replicas } = attacker;
-  // As long as the quickest of a few writes. The others may still suffer from the start.
-  let pauseUs = Infinity;
-  for (let left = 4; left > 0; left -= 1) {
-    const fromUs = run.world.nowUs;
-    if (!(yield* attacker.write(1))) return {};
-    pauseUs = Math.max(pauseUsMin, Math.min(pauseUs, run.world.nowUs - fromUs));
-  }
+  const pauseUs = Math.max(pauseUsMin, yield* quickestWrite(attacker, replicas));
+  if (pauseUs === Infinity) return {};
   if (run.faults.leader.among(replicas) === undefined) return { leader: 'none' };
-  const usualUs = (yield* stallWithout(attacker, attacker.besides(attacker.leader())[0]!, pauseUs)) ?? 0;
+  const follower = attacker.besides(attacker.leader())[0]!;
+  const usualUs = (yield* stallWithout(attacker, follower, pauseUs)) ?? 0;
   // A system that needs all of its servers has no failovers, whoever leads.
   if (usualUs === Infinity) return { leader: 'none' };
-  // A chain, or a set of in-sync replicas, takes a failover to do without a follower, too.
-  const quickUs = usualUs > stallFactor ** 2 * pauseUs ? pauseUs : Math.max(usualUs, pauseUs);
+  // A chain, or a set of in-sync replicas, also takes a failover to do without a follower. Unlike a timeout, that only holds up one write.
+  const hasCoordinator = replicas.length < run.world.servers.length;
+  const isReconfigured =
+    hasCoordinator &&
+    usualUs > stallFactor ** 2 * pauseUs &&
+    (yield* quickestWrite(attacker, attacker.besides(follower))) < usualUs / stallFactor;
+  const quickUs = isReconfigured ? pauseUs : Math.max(usualUs, pauseUs);
   const isFailover = (us: number) => us > stallFactor * quickUs;
   const stallsUs: number[] = [];
   for (let left = 2; left > 0; left -= 1) {
@@ -117,6 +118,18 @@ function* findLeadership(attacker: Attacker): Coroutine<ClusterStudy> {
   return failoversUs.length === 0
     ? { leader: 'none' }
     : { leader: 'elected', failoverUs: rounded(Math.max(...failoversUs)) };
+}
+
+/** The latency of the quickest of a few writes, since the others may suffer from what came before. Infinite if one of them fails. */
+function* quickestWrite(attacker: Attacker, servers: readonly Machine[]): Coroutine<number> {
+  const { world } = attacker.run;
+  let us = Infinity;
+  for (let left = 4; left > 0; left -= 1) {
+    const fromUs = world.nowUs;
+    if (!(yield* attacker.write(1, servers))) return Infinity;
+    us = Math.min(us, world.nowUs - fromUs);
+  }
+  return us;
 }
 
 /** How long the others take to accept a write while a server is silent. Undefined if the scenario or the limit on events keeps that unknown. */

@@ -19,6 +19,7 @@ import {
   promotedReplica,
   quickFailovers,
   restartedVoters,
+  secondVote,
 } from './leaders.ts';
 import { lateCopies, lostAnswer } from './repeats.ts';
 
@@ -29,6 +30,7 @@ const onLeaders = [
   pausedLeader,
   quickFailovers,
   restartedVoters,
+  secondVote,
   forgetfulLeader,
   interruptedCatchUp,
   promotedReplica,
