@@ -110,8 +110,8 @@ export function mayDoWithMajority(scenario: Scenario): boolean {
   if (!hasMajority(scenario) || assumes.allServers || assumes.outageUsMax !== undefined) return false;
   const [replicas = []] = replicaSetsOf(machines);
   const targets = [workload.settings?.target ?? []].flat().map(String);
-  const isSharedName = (url: string) =>
-    URL.canParse(url) && replicas.every((id) => sharedNameOf(id) === new URL(url).hostname);
+  const isSharedName = (target: string) =>
+    replicas.every((id) => target.match(/\/\/([\w-]+)/)?.[1] === sharedNameOf(id));
   const reachesAll =
     callsFunctions(scenario) || targets.length >= replicas.length || targets.some(isSharedName);
   return replicas.length === serverCount(scenario) && reachesAll && !runsClientCode(scenario);

@@ -3,8 +3,8 @@
  * responses whose meaning is known.
  */
 import { isMap } from '../../check/plain.ts';
-import { type Replica, replicaMeantBy } from '../../engine/scenario/catalogue/replica-urls.ts';
 import { endsAtEmptyData, formatJsonPath, select } from '../../engine/scenario/json-path.ts';
+import { type Replica, replicaMeantBy } from '../../web/http/client/replicas.ts';
 import type { Received, ResponseCondition } from '../../web/http/messages.ts';
 import { words } from './words.ts';
 

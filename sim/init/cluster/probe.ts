@@ -2,11 +2,11 @@
 import type { Host } from '../../../protocols/host.ts';
 import { distinctBy, groupBy } from '../../check/collections.ts';
 import type { Clients } from '../../engine/run/drivers/clients.ts';
-import type { Replica } from '../../engine/scenario/catalogue/replica-urls.ts';
 import type { Machine } from '../../engine/world/machines/machine.ts';
 import type { InspectedThread, ProgramInspector } from '../../engine/world/programs/inspector.ts';
 import { CookieJar } from '../../web/http/client/cookies.ts';
 import { deliver, type Sender } from '../../web/http/client/exchange.ts';
+import type { Replica } from '../../web/http/client/replicas.ts';
 import {
   excerptOf,
   type Received,

@@ -1,7 +1,7 @@
 /** What `skerry init` proposes to write about the responses of a cluster. */
 import { expect, test } from 'vitest';
-import { replicasAt } from '../../../sim/engine/scenario/catalogue/replica-urls.ts';
 import { absenceIn, leaderIn, refusalIn } from '../../../sim/init/cluster/meanings.ts';
+import { replicasAt } from '../../../sim/web/http/client/replicas.ts';
 import { meets } from '../../../sim/web/http/responses/conditions.ts';
 import { placeOf } from '../../../sim/web/http/responses/replies.ts';
 

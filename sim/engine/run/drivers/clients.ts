@@ -4,7 +4,7 @@ import type { SteerableClient } from '../../../../protocols/clients.ts';
 import type { AnyProgram, Host, HostId } from '../../../../protocols/host.ts';
 import { getOrCreate } from '../../../check/collections.ts';
 import { keyNames } from '../../scenario/catalogue/key-writes.ts';
-import type { FinalRoute, SetUpFailure, WorkloadContext } from '../../scenario/catalogue/workload.ts';
+import type { FinalServers, SetUpFailure, WorkloadContext } from '../../scenario/catalogue/workload.ts';
 import { isCluster } from '../../scenario/cluster.ts';
 import { clientIds, hostsOf, replicasAmong } from '../../scenario/hosts.ts';
 import { isNeededBy } from '../../scenario/standby-checks.ts';
@@ -31,7 +31,7 @@ export class Clients {
   setUpFailure: SetUpFailure | undefined;
   /** How long the system has made the set-up wait. */
   waitedUs = 0;
-  readonly finalRoute: FinalRoute = { cutOff: [] };
+  readonly finalServers: FinalServers = { cutOff: [] };
   /** By client: where its latest operation should go, until it has gone there. */
   readonly #wantedServers = new Map<HostId, HostId | undefined>();
   readonly #libraries = new Map<HostId, Partial<SteerableClient> | undefined>();
@@ -133,7 +133,7 @@ export class Clients {
       servers,
       clients,
       replicas: replicasAmong(world),
-      finalRoute: this.finalRoute,
+      finalServers: this.finalServers,
       takeWantedServer: (client) => {
         const server = this.#wantedServers.get(client);
         this.#wantedServers.delete(client);

@@ -143,7 +143,7 @@ export class WorkloadLastClient implements LastClient {
     const { workload, recorder, world } = this.#run;
     const machine = this.#machine!;
     const attempt = async (command: ClientCommand) => {
-      this.#clients.finalRoute.cutOff = world.nowUs < this.#hinderedUntilUs ? cutOff : [];
+      this.#clients.finalServers.cutOff = world.nowUs < this.#hinderedUntilUs ? cutOff : [];
       const reply = await this.#attempt(machine, command);
       if (reply !== undefined) this.#waitAnew();
       return reply;
@@ -164,10 +164,10 @@ export class WorkloadLastClient implements LastClient {
     await this.#retry(machine, async () => {
       const position = recorder.length;
       for (const server of this.#serversToRead()) {
-        this.#clients.finalRoute.position = server;
+        this.#clients.finalServers.position = server;
         await workload.readBack!(operations, this.#contextOf(machine));
       }
-      this.#clients.finalRoute.position = undefined;
+      this.#clients.finalServers.position = undefined;
       const performed = recorder.since(position);
       this.#hasRead ||= performed.some(({ type }) => type === 'ok');
       return (
@@ -176,7 +176,7 @@ export class WorkloadLastClient implements LastClient {
       );
     });
     this.#hinderedUntilUs = 0;
-    this.#clients.finalRoute.cutOff = [];
+    this.#clients.finalServers.cutOff = [];
   }
 
   /** The position of each server, if a check compares them. Otherwise there is one round, in which the client chooses. */

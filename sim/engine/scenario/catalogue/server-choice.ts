@@ -27,7 +27,7 @@ export class ServerChoice {
     const name = this.#context.takeWantedServer?.(this.#host.id);
     const chosen = name && candidates.find(({ machine }) => machine === name);
     if (chosen) return chosen.id;
-    const { position, cutOff } = this.#context.finalRoute ?? {};
+    const { position, cutOff } = this.#context.finalServers ?? {};
     const reachable = candidates.filter(({ machine = '' }) => !cutOff?.includes(machine));
     const servers = (reachable.length > 0 ? reachable : candidates).map(({ id }) => id);
     const wanted = position === undefined ? undefined : servers[position % servers.length];

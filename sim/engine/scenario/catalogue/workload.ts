@@ -334,7 +334,7 @@ export interface WorkloadContext<Client = unknown> {
   /** The largest group of servers that run the same program. Available only in simulations. */
   readonly replicas?: readonly HostId[];
   /** Available only in simulations. */
-  readonly finalRoute?: Readonly<FinalRoute>;
+  readonly finalServers?: Readonly<FinalServers>;
   /** The server that the search or a script has chosen for the operation which a client has just begun. Only the first call returns it. Available only in simulations. */
   takeWantedServer?(client: HostId): HostId | undefined;
   /** Whether a fault has changed a clock. Available only in simulations. */
@@ -357,7 +357,7 @@ export interface WorkloadContext<Client = unknown> {
 }
 
 /** Where the final reads should go. */
-export interface FinalRoute {
+export interface FinalServers {
   /** The position of the server whose turn it is, if they compare servers. */
   position?: number | undefined;
   /** The servers that a final failover has cut off. A client that waited for one of them would miss the failover. */

@@ -3,17 +3,13 @@
 import type { ProgramClient } from '../../../../protocols/clients.ts';
 import { type Host, isRefused, isTimedOut, Refused, TimedOut } from '../../../../protocols/host.ts';
 import { type Answer, isServerFailure } from '../../../check/index.ts';
-import {
-  isLocalhost,
-  type Replica,
-  replicaMeantBy,
-} from '../../../engine/scenario/catalogue/replica-urls.ts';
 import type { ServerChoice } from '../../../engine/scenario/catalogue/server-choice.ts';
 import { type Outgoing, parsed, type Received } from '../messages.ts';
 import { find } from '../responses/captures.ts';
 import { classify } from '../responses/classify.ts';
 import type { CookieJar } from './cookies.ts';
 import { redirectOf, redirectsMax } from './redirects.ts';
+import { isLocalhost, type Replica, replicaMeantBy } from './replicas.ts';
 
 export interface Sender {
   readonly host: Host<never>;

@@ -1,10 +1,10 @@
 /** Checks that a scenario describes a key-value store's responses correctly. This is part of the trial run, after a write has succeeded. */
 import { isMap } from '../../../check/plain.ts';
-import { isLocalhost, replicaMeantBy } from '../../../engine/scenario/catalogue/replica-urls.ts';
 import { misreadAbsence, unwrittenKey } from '../../../engine/scenario/catalogue/unwritten-key.ts';
 import type { SetUpFailure } from '../../../engine/scenario/catalogue/workload.ts';
 import { select } from '../../../engine/scenario/json-path.ts';
 import { deliver } from '../client/exchange.ts';
+import { isLocalhost, replicaMeantBy } from '../client/replicas.ts';
 import { exchangeText, type Received } from '../messages.ts';
 import { fill } from '../requests/fill.ts';
 import type { RequestTemplate } from '../requests/plan.ts';

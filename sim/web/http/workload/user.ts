@@ -4,11 +4,6 @@ import { hashText } from '../../../../protocols/building-blocks/hash.ts';
 import type { ProgramClient } from '../../../../protocols/clients.ts';
 import type { Host } from '../../../../protocols/host.ts';
 import { getOrCreate } from '../../../check/collections.ts';
-import {
-  type Replica,
-  replicasAt,
-  replicasNamedBy,
-} from '../../../engine/scenario/catalogue/replica-urls.ts';
 import { ServerChoice } from '../../../engine/scenario/catalogue/server-choice.ts';
 import type {
   ClientCommand,
@@ -22,6 +17,7 @@ import type { ProcessHost } from '../../../engine/world/programs/process-host.ts
 import type { Route } from '../../evidence.ts';
 import type { CookieJar } from '../client/cookies.ts';
 import { drawHangUpMs, type Sender, sendWithRetries } from '../client/exchange.ts';
+import { type Replica, replicasAt, replicasNamedBy } from '../client/replicas.ts';
 import { bodyText, exchangeText, type Outgoing, type Received } from '../messages.ts';
 import { fill, type Template } from '../requests/fill.ts';
 import { isGraphQl, isReadRequest } from '../requests/graphql.ts';

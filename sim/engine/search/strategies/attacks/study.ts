@@ -97,7 +97,7 @@ function* findLeadership(attacker: Attacker): Coroutine<ClusterStudy> {
   const hasCoordinator = replicas.length < run.world.servers.length;
   const isReconfigured =
     hasCoordinator &&
-    usualUs > stallFactor ** 2 * pauseUs &&
+    usualUs > stallFactor * stallFactor * pauseUs &&
     (yield* quickestWrite(attacker, attacker.besides(follower))) < usualUs / stallFactor;
   const quickUs = isReconfigured ? pauseUs : Math.max(usualUs, pauseUs);
   const isFailover = (us: number) => us > stallFactor * quickUs;

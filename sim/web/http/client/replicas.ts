@@ -1,5 +1,5 @@
 /** The servers of a cluster among which a client may choose for a request. */
-import { sharedNameOf } from '../hosts.ts';
+import { sharedNameOf } from '../../../engine/scenario/hosts.ts';
 
 /** One way to send a request. */
 export interface Replica {
