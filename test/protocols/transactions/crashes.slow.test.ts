@@ -31,6 +31,8 @@ const isLong = process.env.SKERRY_LONG === '1';
 const compacting = { outcomesKept: 1, compactionRecords: 1 };
 
 const allCommitChecks = [...commitChecks, ...commitmentChecks];
+/** Sagas promise no isolation. */
+const atomicityChecks = orderChecks.filter(({ name }) => name !== 'order-isolation');
 
 const optionsOf = <T extends OptionTable>(table: T, given: object) => ({ ...defaultsOf(table), ...given });
 
@@ -93,7 +95,7 @@ function placing(replaced: Transaction['servers'] = {}): Transaction {
   return {
     servers,
     execute: (host) => order.clients.shop(host as never, Object.keys(servers), orderOptions).place(placed),
-    checks: [...orderChecks, ...sagaChecks.filter(({ name }) => name === 'saga-order')],
+    checks: [...atomicityChecks, ...sagaChecks.filter(({ name }) => name === 'saga-order')],
   };
 }
 
@@ -186,7 +188,7 @@ test('an order in a complete shop is atomic if any host crashes after any event'
   const transaction: Transaction = {
     servers,
     execute: (host) => shop.clients.shop(host, Object.keys(servers), options).place(placed),
-    checks: [...orderChecks, ...shopChecks, ...sagaChecks.filter(({ name }) => name === 'saga-order')],
+    checks: [...atomicityChecks, ...shopChecks, ...sagaChecks.filter(({ name }) => name === 'saga-order')],
   };
   const { events } = await endingOf(transaction);
   const results = new Set<Ending['result']>();
