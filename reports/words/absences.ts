@@ -14,6 +14,8 @@ const headings: Readonly<Record<Absence['kind'], string>> = {
   process: 'processes that failed while their machine kept running',
   'system-call': 'calls that returned an error because they are not simulated',
   'pre-emption': 'no pre-emption (goroutines only switch where they synchronise, so data races go unnoticed)',
+  polling: 'loops that poll without waiting, and were slowed down',
+  assembly: 'built from portable Go instead of their assembly',
 };
 
 const namesMax = 8;

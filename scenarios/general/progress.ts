@@ -23,6 +23,7 @@ import {
   lateAnswer,
   longStreak,
   mostlyAnswered,
+  rarelyBroken,
   type ProgressTerms,
   type Streak,
   type StreakScope,
@@ -170,7 +171,7 @@ function judgeOperations(run: FinishedRun, withinUs: number): Verdict {
   const share = run.isService
     ? judgeService(run, first.terms)
     : isRecovering
-      ? mostlyAnswered(first.ended, first.terms)
+      ? judgeShares(run, first)
       : passed;
   if (missed.length > 0)
     return failedForGood(...(run.isService && share.verdict === 'failed' ? share.violations : missed));
@@ -261,6 +262,15 @@ function lackOfEvidence(run: FinishedRun, { ended, streaks, terms }: CalmPeriod)
   return inconclusive('no operation succeeded after the faults, so nothing shows whether there is progress');
 }
 
+const firstFaultUsOf = ({ faultTimeline }: FinishedRun): number =>
+  faultTimeline.faults?.[0]?.fromUs ?? Number.POSITIVE_INFINITY;
+
+/** Judges the failures of a cluster that form no streak, because successes come between them. */
+function judgeShares(run: FinishedRun, { ended, terms }: CalmPeriod): Verdict {
+  const answered = mostlyAnswered(ended, terms);
+  return answered.verdict === 'passed' ? rarelyBroken(run.history, firstFaultUsOf(run), terms) : answered;
+}
+
 /** The requests of a service are judged from this long after the faults, and only in this last part of the recovery phase. */
 const [warmUpUs, lastPartUs] = [3_000_000, 10_000_000];
 
@@ -269,7 +279,7 @@ function judgeService(
   run: FinishedRun,
   { fromUs, withinUs, areClocksWrong = false }: ProgressTerms,
 ): Verdict {
-  const { history, recoveryUs, workload, faultTimeline } = run;
+  const { history, recoveryUs, workload } = run;
   if (recoveryUs === undefined || isComparedSerially(workload ?? {})) return passed;
   const { to } = recoveryUs;
   // A short run ends its recovery phase as soon as the checks allow.
@@ -283,7 +293,7 @@ function judgeService(
     {
       recoveryUs,
       dueUs: Math.max(fromUs + (to > fromUs + withinUs ? withinUs : warmUpUs), to - lastPartUs),
-      firstFaultUs: faultTimeline.faults?.[0]?.fromUs ?? Number.POSITIVE_INFINITY,
+      firstFaultUs: firstFaultUsOf(run),
       isStore: workload?.model === 'kv',
       areClocksWrong,
     },

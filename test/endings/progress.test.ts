@@ -152,3 +152,24 @@ describe('a service that is compared with itself', () => {
     );
   });
 });
+
+describe('a cluster whose writes get a server error now and then', () => {
+  const flaky = (from: number, to: number, ofErrors: Partial<Operation> = {}, odds = 3) =>
+    series('put', 'ok', from, to).map((each, at) =>
+      at % odds === 1 ? { ...operation('put', 500, from + at / 5), ...ofErrors } : each,
+    );
+  const at40 = { faultTimeline: { faults: [{ fromUs: 5 * second }], endUs: 40 * second } };
+  const ofFollower = { answer: { kind: 'error', by: 'n2' } } as const;
+
+  test.each<[string, Operation[], number, string]>([
+    ['fails if that outlasts the bound', flaky(10, 40), 5, 'failed'],
+    ['is waited for until then', flaky(10, 40), 60, 'inconclusive'],
+    ['passes if that ends', [...flaky(10, 14), ...series('put', 'ok', 14, 40)], 5, 'passed'],
+    ['passes if that is rare', flaky(10, 40, {}, 50), 5, 'passed'],
+    ['passes if it did so before the faults', [...flaky(1, 4), ...flaky(10, 40)], 5, 'passed'],
+    ['passes if they all come from a follower', flaky(10, 40, ofFollower), 5, 'passed'],
+    ['passes if each had a rival', [...flaky(10, 40), ...series('cas', 'ok', 10.005, 40)], 5, 'passed'],
+  ])('%s', (_, history, within, verdict) => {
+    expect(judgeProgress(history, within, at40).verdict).toBe(verdict);
+  });
+});

@@ -63,6 +63,7 @@ describe.skipIf(!hasGo)(`a build (${withoutGo})`, () => {
         'package locks\nimport _ "embed"\n//go:embed name.txt\nvar Name string\nfunc Lock() { lock() }\n',
       'lock_linux.go': 'package locks\nimport "golang.org/x/sys/unix"\nfunc lock() { unix.Flock(0, 0) }\n',
       'name.txt': 'locks',
+      'empty.s': '',
     });
     project('module', { 'main.go': mainWith('example.com/locks', 'locks.Lock()') });
     go('module', 'mod', 'tidy');
@@ -122,6 +123,26 @@ describe.skipIf(!hasGo)(`a build (${withoutGo})`, () => {
     const { hash } = await build(project('embeds', { 'main.go': main, 'static/a': '' }));
     write('embeds/static/b', '');
     expect((await build('embeds')).hash).not.toBe(hash);
+  });
+
+  test('takes the files for Linux of a package that compiles, but lacks a name or a method', async () => {
+    const { ownFiles } = await build(
+      project('incomplete', {
+        'main.go': 'package main\nimport ("example.com/app/a"; renamed "example.com/app/b")\nfunc main() { a.T{}.Use(renamed.Max) }\n',
+        'a/a.go': 'package a\ntype T struct{}\n',
+        'a/a_linux.go': 'package a\nfunc (T) Use(int) {}\n',
+        'b/b.go': 'package b\n',
+        'b/b_linux.go': 'package b\nconst Max = 1\n',
+        'b/empty.s': '',
+      }),
+    );
+    expect(ownFiles).toContain(join(folder, 'incomplete/b/b.go'));
+  });
+
+  test('names the modules whose assembly it leaves out', async () => {
+    const files = { 'main.go': 'package main\nfunc main() {}\n', 'sum_amd64.s': '' };
+    expect((await build(project('assembly', files))).withoutAssembly).toEqual(['example.com/app']);
+    expect((await build('module')).withoutAssembly).toEqual([]);
   });
 
   const importing = {

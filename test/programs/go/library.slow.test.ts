@@ -11,14 +11,13 @@ import { loadGoProgram } from '../../../sim/programs/go/load.ts';
 import { runGuarded } from '../../../sim/sandbox/harness/guarded.ts';
 import { goFixture, hasGo, withoutGo } from './installed.ts';
 
-const folder = goFixture('library');
 const [argv, env, input] = [
   ['one', 'two words'],
   { GREETING: 'hello', TZ: 'Europe/Paris' },
   ['short', 'long'.repeat(5000), 'end'],
 ];
 
-async function simulatedOutputs(seeds: readonly string[]): Promise<string[]> {
+async function simulatedOutputs(folder: string, seeds: readonly string[]): Promise<string[]> {
   const { start } = await loadGoProgram(goLaunchAt('.', folder));
   let printed: string[] = [];
   const boot = (host: Host<never>) => {
@@ -42,17 +41,26 @@ async function simulatedOutputs(seeds: readonly string[]): Promise<string[]> {
   return outputs;
 }
 
+// On a fresh machine, compiling the standard library takes far longer than the test, so it is not optimised.
+const nativeOutput = (folder: string): string =>
+  execFileSync('go', ['run', '-gcflags=all=-N -l -dwarf=false', '.', ...argv], {
+    cwd: folder,
+    env: { ...process.env, ...env, CGO_ENABLED: '0' },
+    input: `${input.join('\n')}\n`,
+    encoding: 'utf8',
+  });
+
 test.skipIf(!hasGo)(
   `sockets, files, clocks, signals and streams work as in a native build (${withoutGo})`,
   async () => {
-    // On a fresh machine, compiling the standard library takes far longer than the test, so it is not optimised.
-    const native = execFileSync('go', ['run', '-gcflags=all=-N -l -dwarf=false', '.', ...argv], {
-      cwd: folder,
-      env: { ...process.env, ...env, CGO_ENABLED: '0' },
-      input: `${input.join('\n')}\n`,
-      encoding: 'utf8',
-    });
+    const folder = goFixture('library');
+    const native = nativeOutput(folder);
     expect(native).toMatch(/HTTP\/2\.0 hello true\ndone$/);
-    for (const output of await simulatedOutputs(['1', '2', '3', '4'])) expect(output).toBe(native);
+    for (const output of await simulatedOutputs(folder, ['1', '2', '3', '4'])) expect(output).toBe(native);
   },
 );
+
+test.skipIf(!hasGo || process.platform !== 'linux')(`space is reserved as on Linux (${withoutGo})`, async () => {
+  const folder = goFixture('space');
+  expect(await simulatedOutputs(folder, ['1'])).toEqual([nativeOutput(folder).trim()]);
+});

@@ -31,6 +31,19 @@ describe.skipIf(!hasGo)(`Go (${withoutGo})`, () => {
     expect([code, out]).toEqual([0, expect.stringContaining('no pre-emption')]);
   });
 
+  test('loops that poll for ever react at once, take few turns, and are named', async () => {
+    const file = habit('keeps-polling');
+    const { code, out } = await skerry('run', file, '--seeds', '2', '--no-shrink');
+    expect([code, out]).toEqual([0, expect.stringMatching(/loops that poll.*main.pollChannel, main.pollLock/s)]);
+    expect((await skerry('replay', file, '--seed', '1', '--log', 'a')).out).toContain('answered in time');
+  });
+
+  test("giving up because of a package's own stub for WebAssembly is no crash", async () => {
+    const { out, error } = await skerry('run', habit('stub'), '--seed', '1');
+    expect(out + error).toContain('needs a function that is not implemented on js');
+    expect(out).not.toContain('✗');
+  });
+
   test('a process finds the same memory after a restart as at its first start', async () => {
     const file = habit('litters', 'faults: [{ at: 100ms, kill: { targets: [a] }, restartAfter: 100ms }]');
     const { out } = await skerry('replay', file, '--seed', '1', '--log', 'a');

@@ -141,7 +141,7 @@ class HolderStops {
     this.#revocations ??= this.#revocationsFor(hold);
     for (const { name } of this.#revocations) this.#run.attacks.effective[name] ??= 0;
     if (this.#revocations.length > 0 && isLong(hold, this.#locks.terms) && this.#count > 0) {
-      this.#revoke(this.#revocations.shift()!);
+      this.#revoke(this.#revocations.shift()!, hold);
       return;
     }
     const isPair = scenario.workload.clients === 2;
@@ -208,13 +208,14 @@ class HolderStops {
     );
   }
 
-  #revoke({ name, fault, forUs }: Revocation): void {
+  #revoke({ name, fault, forUs }: Revocation, hold: LockHold): void {
     const { world, phases, attacks } = this.#run;
     const { holdUs } = this.#locks.terms;
     const label = `revocation ${this.#revocations!.length}`;
     if (world.nowUs + forUs < this.#nemesis.untilUs - 1)
       world.at(world.nowUs + 1, () => {
-        if (this.#nemesis.inject(fault, { label, forUs })) attacks.effective[name]! += 1;
+        const isHeld = hold.untilUs === undefined;
+        if (this.#nemesis.inject(fault, { label, forUs }) && isHeld) attacks.effective[name]! += 1;
       });
     world.at(world.nowUs + forUs + holdUs, () => {
       this.#isBusy = false;

@@ -20,6 +20,8 @@ export interface Absence {
    * - `process`: the child process or optional step `name` has failed, and its machine went on
    * - `system-call`: the system call `name` has returned an error, because it is not simulated
    * - `pre-emption`: the threads of the program `name` only switch where they synchronise
+   * - `polling`: the loop in the function `name` never waits, and has been slowed down
+   * - `assembly`: the module `name` was built from portable code instead of its assembly
    */
   readonly kind:
     | 'addon'
@@ -33,7 +35,7 @@ export interface Absence {
     | 'build'
     | 'process'
     | 'system-call'
-    | 'pre-emption';
+    | 'pre-emption' | 'polling' | 'assembly';
   readonly name: string;
 }
 

@@ -9,7 +9,7 @@ import { cacheFolder, digest, writeAtomically } from '../../../platform/user-cac
 import { foldersFrom } from '../../../sandbox/modules/resolver.ts';
 import { type GoTarget, goFilesIn, shownNameOf } from '../../commands/go.ts';
 import { CommandError } from '../../commands/shell.ts';
-import { errorsByPackage, explainFailure, unknownVersion } from './failures.ts';
+import { errorsByPackage, explainFailure, incompleteImports, unknownVersion } from './failures.ts';
 import { allOwnFiles, Overlay } from './overlay.ts';
 import { Shims } from './shims.ts';
 import { adaptStandardLibrary } from './standard-library.ts';
@@ -31,6 +31,8 @@ export interface GoBinary {
   readonly folders: Readonly<Record<string, string>>;
   /** The import paths of the packages of the standard library. */
   readonly standard: readonly string[];
+  /** The modules that have assembly for other processors, and were built from their portable code. */
+  readonly withoutAssembly: readonly string[];
   /** The source files of the user's own module. */
   readonly ownFiles: readonly string[];
   /** The files and folders on which it depends, and their `stampOf`. */
@@ -157,6 +159,8 @@ async function build(
     }
     const errors = errorsByPackage(stderr);
     if (await shims.apply(packages, ({ ImportPath }) => errors.has(ImportPath))) continue;
+    const incomplete = incompleteImports(errors, packages, (path) => overlay.read(path));
+    if (await shims.apply(packages, ({ ImportPath }) => incomplete.has(ImportPath))) continue;
     const failed = packages.find(({ ImportPath }) => errors.has(ImportPath));
     throw fail(
       failed ?? packages.at(-1)!,
@@ -164,6 +168,10 @@ async function build(
     );
   }
 }
+
+/** Go's own libraries are left out: they are in nearly every program, and their assembly is tested against their portable code. */
+const lacksAssembly = ({ Standard, ImportPath, IgnoredOtherFiles = [] }: GoPackage): boolean =>
+  !Standard && !ImportPath.startsWith('golang.org/x/') && IgnoredOtherFiles.some((name) => name.endsWith('.s'));
 
 function describe(
   packages: readonly GoPackage[],
@@ -203,6 +211,7 @@ function describe(
     canReuseMemory: go.minor >= 24,
     folders: Object.fromEntries(local.map(({ ImportPath, Dir }) => [ImportPath, Dir!])),
     standard: packages.flatMap(({ Standard, ImportPath }) => (Standard ? ImportPath : [])),
+    withoutAssembly: [...new Set(packages.filter(lacksAssembly).map(({ Module, ImportPath }) => Module?.Path ?? ImportPath))],
     ownFiles: ofUser.flatMap((found) => filesOf(found, found.GoFiles)).filter((path) => existsSync(path)),
     inputs,
     stamp: stampOf(inputs),

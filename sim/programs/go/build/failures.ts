@@ -1,4 +1,5 @@
 /** Explains why a build has failed. */
+import { join } from 'node:path';
 import { CommandError } from '../../commands/shell.ts';
 import { linuxSuffix } from './shims.ts';
 import { type GoPackage, newestMinor } from './toolchain.ts';
@@ -17,6 +18,28 @@ export function errorsByPackage(output: string): Map<string, string[]> {
     else if (/\s/.test(line)) lines.push(line.replace(`${linuxSuffix}.go`, '.go'));
   }
   return errors;
+}
+
+/**
+ * The packages that compile, but lack a name that another needs. They have a file for some other platform that mentions it.
+ * @param read returns the text of a file
+ */
+export function incompleteImports(
+  errors: ReadonlyMap<string, readonly string[]>,
+  packages: readonly GoPackage[],
+  read: (path: string) => string,
+): Set<string> {
+  const lackedName = /(?:undefined: (?:\w+\.)?|no field or method |missing method |unknown field )(\w+)/;
+  const incomplete = new Set<string>();
+  for (const { ImportPath, Imports = [] } of packages) {
+    const names = errors.get(ImportPath)?.flatMap((line) => lackedName.exec(line)?.[1] ?? []) ?? [];
+    if (names.length === 0) continue;
+    const mention = new RegExp(`(?<![.\\w])(${names.join('|')})\\b`);
+    for (const { ImportPath: path, Dir, Standard, IgnoredGoFiles = [] } of packages)
+      if (!Standard && Imports.includes(path) && IgnoredGoFiles.some((name) => mention.test(read(join(Dir!, name)))))
+        incomplete.add(path);
+  }
+  return incomplete;
 }
 
 /** The shortest chain of imports from the program to a package, without that package. */

@@ -19,6 +19,7 @@ const shims: readonly (readonly [RegExp, Shim])[] = [
     'as on Linux',
   ],
   [/(^|\/)github\.com\/hashicorp\/go-sockaddr$/, 'as on Linux'],
+  [/(^|\/)github\.com\/dgraph-io\/ristretto(\/v\d+)?\/z$/, 'as on Linux'],
 ];
 
 /** Is added to the name of a file for Linux, which would otherwise exclude it. */
@@ -75,7 +76,8 @@ export class Shims {
         GOARCH,
       });
       const [wanted = [], used = []] = [linux?.GoFiles, found.GoFiles];
-      if (linux?.SFiles !== undefined || wanted.length === 0 || wanted.join() === used.join()) continue;
+      const needsAssembly = linux?.SFiles?.some((name) => !found.SFiles?.includes(name));
+      if (needsAssembly || wanted.length === 0 || wanted.join() === used.join()) continue;
       const folder = await this.#folderOf(found);
       for (const name of used.filter((file) => !wanted.includes(file))) overlay.hide(join(folder, name));
       for (const name of wanted.filter((file) => !used.includes(file))) {
@@ -101,7 +103,9 @@ export class Shims {
       this.#moved.set(Module.Path, folder);
       for (const entry of readdirSync(Module.Dir, { recursive: true, withFileTypes: true })) {
         const file = join(entry.parentPath, entry.name);
-        if (entry.isFile()) overlay.link(join(folder, relativePath(Module.Dir, file)), file);
+        // The assembler cannot run in such a folder. Packages only have files without code for the sake of Go before 1.12.
+        const isPlaceholder = entry.isFile() && file.endsWith('.s') && !/\b(TEXT|DATA)\b/.test(overlay.read(file));
+        if (entry.isFile() && !isPlaceholder) overlay.link(join(folder, relativePath(Module.Dir, file)), file);
       }
       if (!existsSync(join(Module.Dir, 'go.mod')))
         overlay.write(join(folder, 'go.mod'), `module ${Module.Path}\n`);

@@ -9,10 +9,12 @@ const files: Readonly<Record<string, string>> = {
   'net/interface_stub.go': 'names.go',
   'os/executable_wasm.go': 'executable.go',
   'runtime/skerry.go': 'runtime.go',
+  'runtime/skerry_polling.go': 'polling.go',
   'sync/skerry.go': 'sync.go',
   'sync/atomic/skerry.go': 'atomic.go',
   'syscall/skerry_files.go': 'files.go',
   'syscall/skerry_system.go': 'system.go',
+  'time/skerry.go': 'clock.go',
   'time/zoneinfo_js.go': 'zone.go',
 };
 
@@ -45,11 +47,13 @@ const lineBreaksOf = (text: string): string => text.replace(/.+/g, '');
 const edits: readonly Edit[] = [
   // Goroutines.
   ['runtime/proc.go', /^const randomizeScheduler = raceenabled$/m, 'const randomizeScheduler = true'],
-  beginning('runtime/lock_js.go', 'handleEvent', 'switching.steps = 0'),
-  beginning('runtime/proc.go', 'Gosched', 'SwitchPoint()'),
+  beginning('runtime/lock_js.go', 'handleEvent', 'inputArrived()'),
+beginning('runtime/lock_js.go', 'beforeIdle', 'if wakePollers() { return nil, true }; now, pollUntil = withNextPoll(now, pollUntil)'),
+...['Now', 'Since', 'Until'].map((name) => beginning('time/time.go', name, 'clockPoint()')),
+  beginning('runtime/proc.go', 'Gosched', 'waitPoint(false)'),
   beginning('runtime/chan.go', 'chansend', 'SwitchPoint()'),
-  beginning('runtime/chan.go', 'chanrecv', 'SwitchPoint()'),
-  beginning('runtime/select.go', 'selectgo', 'SwitchPoint()'),
+  beginning('runtime/chan.go', 'chanrecv', 'waitPoint(block)'),
+  beginning('runtime/select.go', 'selectgo', 'waitPoint(block)'),
   beginning('sync/mutex.go', '(m *Mutex) Lock', 'lockPoint()'),
   beginning('sync/mutex.go', '(m *Mutex) TryLock', 'lockPoint()'),
   beginning('sync/rwmutex.go', '(rw *RWMutex) RLock', 'lockPoint()'),

@@ -27,6 +27,7 @@ export interface GoPackage {
   readonly GoFiles?: readonly string[];
   /** The files that build constraints exclude. */
   readonly IgnoredGoFiles?: readonly string[];
+  readonly IgnoredOtherFiles?: readonly string[];
   readonly SFiles?: readonly string[];
   readonly EmbedFiles?: readonly string[];
   readonly Imports?: readonly string[];
@@ -34,7 +35,7 @@ export interface GoPackage {
 }
 
 const packageFields =
-  'ImportPath,Name,Dir,Standard,DepOnly,Module,GoFiles,IgnoredGoFiles,SFiles,EmbedFiles,Imports,Error';
+  'ImportPath,Name,Dir,Standard,DepOnly,Module,GoFiles,IgnoredGoFiles,IgnoredOtherFiles,SFiles,EmbedFiles,Imports,Error';
 
 const settingNames = ['GOROOT', 'GOVERSION', 'GOMODCACHE', 'GOMOD', 'GOWORK', 'GOENV', 'GOFLAGS'] as const;
 type Settings = Readonly<Record<(typeof settingNames)[number], string>>;

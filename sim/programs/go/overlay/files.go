@@ -84,6 +84,33 @@ func afterWrite(fd int, written []byte, offset int64, err error) error {
 
 func Fdatasync(fd int) error { return Fsync(fd) }
 
+// Statfs_t describes a file system.
+type Statfs_t struct {
+	Type, Bsize, Frsize                 int64
+	Blocks, Bfree, Bavail, Files, Ffree uint64
+}
+
+// A disk always looks empty, with room for 64 GB. A fault that fills it only makes writes fail.
+var emptyDisk = Statfs_t{Bsize: 4096, Frsize: 4096, Blocks: 1 << 24, Bfree: 1 << 24, Bavail: 1 << 24, Files: 1 << 20, Ffree: 1 << 20}
+
+func Statfs(path string, disk *Statfs_t) error { *disk = emptyDisk; return Stat(path, &Stat_t{}) }
+func Fstatfs(fd int, disk *Statfs_t) error     { *disk = emptyDisk; return Fstat(fd, &Stat_t{}) }
+
+// Fallocate reserves nothing, but makes a file longer unless it is told to keep its size. Like some file systems, it has no other modes.
+func Fallocate(fd int, mode uint32, offset, length int64) error {
+	const keepSize = 1
+	var stat Stat_t
+	if mode&^keepSize != 0 {
+		return EOPNOTSUPP
+	} else if err := Fstat(fd, &stat); err != nil || mode == keepSize || stat.Size >= offset+length {
+		return err
+	}
+	return Ftruncate(fd, offset+length)
+}
+
+// SyncFileRange does nothing. On Linux, it does not make data durable either.
+func SyncFileRange(fd int, offset, length int64, flags int) error { return nil }
+
 type Flock_t struct {
 	Type, Whence int16
 	Start, Len   int64

@@ -7,8 +7,14 @@ const (
 	// A process that synchronises this often without becoming idle sleeps for a millisecond, so that time passes and inputs arrive. That is
 	// about how long the work would take natively.
 	stepsUsual, sleepNs = 20_000, 1e6
-	// After this many sleeps in a row, it is taken to spin. Its allowance then shrinks, which saves the time of simulating the loop.
+	// After this many sleeps in a row, a goroutine that allocates next to nothing is taken to poll.
+	sleepsOfPoller = 100
+	// One that allocates may be at work. After this many, its allowance shrinks until the row ends, which saves time if it does poll.
 	sleepsUsual, stepsMin = 150, 200
+	// Polls are slow to simulate, and real work seldom consists of them, so each counts as this many further steps.
+	stepsPerPoll = 15
+	// From this many steps on, switches become rare, because they cost far more than the steps of a tight loop.
+	stepsMany, rareOdds = 5_000, 256
 	// A row of sleeps ends after this long without one.
 	rowEndNs = 20e6
 	// Of the switches before a lock, one in this many lasts long enough for further inputs to arrive. Such stalls keep their distance.
@@ -23,6 +29,8 @@ var switching struct {
 	// How often in a row it had to sleep.
 	sleeps           int
 	sleptNs, stallNs int64
+	// The bytes that had ever been allocated at the last sleep.
+	allocated uint64
 }
 
 func init() {
@@ -35,21 +43,33 @@ func SwitchPoint() { switchPoint(false) }
 // LockPoint is the SwitchPoint before a lock.
 func LockPoint() { switchPoint(true) }
 
+// ClockPoint comes before a program reads the clock. It lets time pass for a loop that waits for it.
+func ClockPoint() {
+	switching.steps += stepsPerPoll
+	countStep()
+}
+
+// waitPoint is the SwitchPoint before a goroutine waits for something, or merely polls it.
+func waitPoint(mayBlock bool) {
+	if !mayBlock {
+		switching.steps += stepsPerPoll
+	}
+	switchPoint(false)
+}
+
 // Gosched calls this, and the runtime also uses Gosched in places where maySwitch is false.
 //
 //go:yeswritebarrierrec
 func switchPoint(mayStall bool) {
-	if switching.odds == 0 {
-		return
+	countStep()
+	odds := switching.odds
+	if switching.steps > stepsMany {
+		odds = rareOdds
 	}
-	switching.steps++
-	isBusy := switching.steps > stepsMin && switching.steps*max(1, switching.sleeps-sleepsUsual) > stepsUsual
-	if !isBusy && cheaprand()&(switching.odds-1) != 0 || !maySwitch() {
+	if switching.odds == 0 || cheaprand()&(odds-1) != 0 || !maySwitch() {
 		return
 	}
 	switch {
-	case isBusy:
-		rest()
 	case mayStall && cheaprandn(stallOdds) == 0 && nanotime() > switching.stallNs+stallGapNs:
 		switching.stallNs = nanotime()
 		timeSleep(int64(1+cheaprandn(stallMsMax)) * 1e6)
@@ -58,13 +78,33 @@ func switchPoint(mayStall bool) {
 	}
 }
 
-func rest() {
-	now := nanotime()
+// countStep holds back a goroutine that keeps its process busy.
+func countStep() {
+	switching.steps++
+	isBusy := switching.steps > stepsMin && switching.steps*max(1, switching.sleeps-sleepsUsual) > stepsUsual
+	if !isBusy && !mayBePolling() || !maySwitch() {
+		return
+	}
+	if here := currentSite(); polling.sites[here] {
+		awaitNews()
+	} else if isBusy {
+		rest(here)
+	}
+}
+
+func rest(here site) {
+	now, allocated := nanotime(), gcController.totalAlloc.Load()
 	if switching.sleeps > 0 && now-switching.sleptNs > rowEndNs {
 		switching.sleeps = 0
 		return
 	}
-	switching.steps, switching.sleeps, switching.sleptNs = 0, switching.sleeps+1, now
+	isIdling := switching.steps > stepsUsual && allocated-switching.allocated < stepsUsual
+	if isIdling && switching.sleeps > sleepsOfPoller {
+		notePolling(here)
+	} else if switching.sleeps == sleepsUsual {
+		reportBusyLoop()
+	}
+	switching.steps, switching.sleeps, switching.sleptNs, switching.allocated = 0, switching.sleeps+1, now, allocated
 	timeSleep(sleepNs)
 }
 

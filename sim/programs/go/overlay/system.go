@@ -57,11 +57,11 @@ func Kill(pid int, signal Signal) error {
 	return nil
 }
 
-const SYS_MADVISE, SYS_FLOCK, SYS_FSYNC, SYS_FDATASYNC = 28, 73, 74, 75
+const SYS_MADVISE, SYS_FLOCK, SYS_FSYNC, SYS_FDATASYNC, SYS_READAHEAD = 28, 73, 74, 75, 187
 
 func Syscall(trap, a1, a2, a3 uintptr) (r1, r2 uintptr, err Errno) {
 	switch trap {
-	case SYS_MADVISE, SYS_FLOCK:
+	case SYS_MADVISE, SYS_FLOCK, SYS_READAHEAD:
 	case SYS_FSYNC, SYS_FDATASYNC:
 		err, _ = Fsync(int(a1)).(Errno)
 	default:

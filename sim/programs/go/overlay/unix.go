@@ -4,12 +4,13 @@ package unix
 import "syscall"
 
 type (
-	Errno   = syscall.Errno
-	Signal  = syscall.Signal
-	Flock_t = syscall.Flock_t
-	Stat_t  = syscall.Stat_t
-	Rlimit  = syscall.Rlimit
-	Rusage  = syscall.Rusage
+	Errno    = syscall.Errno
+	Signal   = syscall.Signal
+	Flock_t  = syscall.Flock_t
+	Stat_t   = syscall.Stat_t
+	Rlimit   = syscall.Rlimit
+	Rusage   = syscall.Rusage
+	Statfs_t = syscall.Statfs_t
 )
 
 const (
@@ -35,6 +36,10 @@ const (
 	MADV_SEQUENTIAL, MADV_WILLNEED        = syscall.MADV_SEQUENTIAL, syscall.MADV_WILLNEED
 	MADV_DONTNEED                         = syscall.MADV_DONTNEED
 	MS_ASYNC, MS_INVALIDATE, MS_SYNC      = 1, 2, 4
+	SYS_MUNMAP, SYS_MREMAP                = 11, 25
+
+	FADV_RANDOM, FADV_SEQUENTIAL, FADV_WILLNEED, FADV_DONTNEED = 1, 2, 3, 4
+	FALLOC_FL_KEEP_SIZE, SYS_READAHEAD                         = 1, syscall.SYS_READAHEAD
 
 	SOL_SOCKET, SO_REUSEADDR, SO_REUSEPORT = syscall.SOL_SOCKET, syscall.SO_REUSEADDR, syscall.SO_REUSEPORT
 	SO_KEEPALIVE, SO_BROADCAST             = syscall.SO_KEEPALIVE, syscall.SO_BROADCAST
@@ -42,14 +47,19 @@ const (
 )
 
 var (
-	Open, Close, Fstat, Stat        = syscall.Open, syscall.Close, syscall.Fstat, syscall.Stat
-	Fsync, Fdatasync, Ftruncate     = syscall.Fsync, syscall.Fdatasync, syscall.Ftruncate
-	Flock, FcntlFlock, Umask        = syscall.Flock, syscall.FcntlFlock, syscall.Umask
-	Mmap, Munmap, Madvise           = syscall.Mmap, syscall.Munmap, syscall.Madvise
-	Mlock, Munlock, SetsockoptInt   = syscall.Mlock, syscall.Munlock, syscall.SetsockoptInt
-	Getrlimit, Setrlimit, Getrusage = syscall.Getrlimit, syscall.Setrlimit, syscall.Getrusage
-	Getpid, Getpagesize, Kill       = syscall.Getpid, syscall.Getpagesize, syscall.Kill
+	Open, Close, Fstat, Stat         = syscall.Open, syscall.Close, syscall.Fstat, syscall.Stat
+	Fsync, Fdatasync, Ftruncate      = syscall.Fsync, syscall.Fdatasync, syscall.Ftruncate
+	Flock, FcntlFlock, Umask         = syscall.Flock, syscall.FcntlFlock, syscall.Umask
+	Mmap, Munmap, Madvise            = syscall.Mmap, syscall.Munmap, syscall.Madvise
+	Mlock, Munlock, SetsockoptInt    = syscall.Mlock, syscall.Munlock, syscall.SetsockoptInt
+	Getrlimit, Setrlimit, Getrusage  = syscall.Getrlimit, syscall.Setrlimit, syscall.Getrusage
+	Getpid, Getpagesize, Kill        = syscall.Getpid, syscall.Getpagesize, syscall.Kill
+	Statfs, Fstatfs, Fallocate       = syscall.Statfs, syscall.Fstatfs, syscall.Fallocate
+	SyncFileRange, Syscall, Syscall6 = syscall.SyncFileRange, syscall.Syscall, syscall.Syscall6
 )
 
 // Msync has nothing to do, because no mapping of a file is writable.
 func Msync([]byte, int) error { return nil }
+
+// Fadvise only gives hints about caching.
+func Fadvise(fd int, offset, length int64, advice int) error { return nil }

@@ -15,7 +15,7 @@ import { type ProcessOptions, signalNames } from '../../process/system/supervisi
 import type { GoBinary } from '../build/build.ts';
 import type { Imports, Loan } from './instance-pool.ts';
 import { GoSockets } from './sockets.ts';
-import { errorOf, framesIn } from './stacks.ts';
+import { errorOf, framesIn, loopIn } from './stacks.ts';
 import { GoStreams } from './streams.ts';
 
 /** A program that is ready to start, in any number of processes. */
@@ -32,8 +32,10 @@ export interface GoProgram {
 
 /** The status with which Go exits after a panic or a fatal error. */
 const crashStatus = 2;
-/** How the errors of `syscall.Missing` and of `exec.LookPath` read. */
-const missingSigns = ['not implemented on js', 'executable file not found'];
+/** The text of `syscall.ENOSYS`, which `syscall.Missing` returns, and so do the stubs that some packages have for WebAssembly. */
+const notImplemented = 'not implemented on js';
+/** The second is the error of `exec.LookPath`. */
+const missingSigns = [notImplemented, 'executable file not found'];
 const withoutIt = 'put that code behind //go:build !js, and give js a substitute';
 /** The functions of `fs` that Go's port calls with a callback, besides `read`. */
 const fileCalls =
@@ -47,6 +49,8 @@ const diskErrorText = /input\/output error|no space left on device/i;
 const atOnceMs = 1;
 /** Go takes a monotonic time of zero for none. */
 const uptimeNs = 1e9;
+/** Go's scheduler reads the clock all the time, and `overlay/runtime.go` puts a busy goroutine to sleep long before this many reads. */
+const clockReadsFree = 1_000_000;
 
 /** Returns a function that writes a line to the standard input of the process. */
 export function startGoProcess(
@@ -61,6 +65,7 @@ export function startGoProcess(
     spawn: () => refuse({ capability: 'threads', instead: withoutIt }),
   });
   host.run.absences.note({ kind: 'pre-emption', name: program.name, host: host.id });
+  for (const name of program.binary.withoutAssembly) host.run.absences.note({ kind: 'assembly', name, host: host.id });
   runtime.start(() => void new GoProcess(program, host, runtime).run(options.argv));
   return runtime.writeLine;
 }
@@ -88,6 +93,7 @@ class GoProcess {
     this.#program = program;
     this.#host = host;
     this.#runtime = runtime;
+    loop.clock.readsFree = clockReadsFree;
     this.#streams = new GoStreams(runtime);
     addFiles(runtime, host, program.project);
     this.#sockets = new GoSockets(addSockets({ host, loop, library }), host.sockets.address);
@@ -200,6 +206,7 @@ class GoProcess {
         print: (fd: number, at: number, length: number) => this.#streams.print(fd, memory(at, length)),
         read: (id: number, at: number, length: number) => this.#sockets.read(id, memory(at, length)),
         write: (id: number, at: number, length: number) => this.#sockets.write(id, memory(at, length)),
+        polls: (at: number, length: number) => this.#notePolling(new TextDecoder().decode(memory(at, length))),
         handleSignal: (signal: number, isHandled: number) => this.#handleSignal(signal, isHandled !== 0),
       },
     };
@@ -227,10 +234,13 @@ class GoProcess {
     const nowMs = loop.clock.peek();
     if (givesUp && this.#missing !== undefined && nowMs < this.#missing.atMs + atOnceMs)
       refuse(this.#missing.refusal);
+    const lastWords = [report, this.#streams.lastMessage, this.#host.output.stderr.at(-1)].join();
+    if (givesUp && lastWords.includes(notImplemented))
+      refuse(this.#missing?.refusal ?? { capability: `a function that is ${notImplemented}`, instead: withoutIt });
     const { error, atMs = Number.NEGATIVE_INFINITY } = this.#diskError ?? {};
     // A panic may also be the damage that an ignored error has done.
     const isAboutDisk =
-      report === undefined || diskErrorText.test([report, ...this.#host.output.stderr.slice(-1)].join());
+      report === undefined || diskErrorText.test(lastWords);
     if (givesUp && isAboutDisk && nowMs < atMs + givingUpMs) loop.owner.uncaught(error);
     else if (report !== undefined) loop.owner.uncaught(errorOf(report, this.#program.binary));
     else process.exit(this.#exitStatus);
@@ -253,6 +263,11 @@ class GoProcess {
       process.on(name, listeners.set(signal, () => this.#system.deliverSignal(signal)).get(signal));
     else process.off(name, listeners.get(signal));
     if (!isHandled) listeners.delete(signal);
+  }
+
+  #notePolling(stack: string): void {
+    const { id, run } = this.#host;
+    run.absences.note({ kind: 'polling', name: loopIn(stack, this.#program.binary), host: id });
   }
 
   #noteMissing(name: string, stack: string): void {

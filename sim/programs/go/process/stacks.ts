@@ -30,6 +30,13 @@ export function framesIn(dump: string, { folders, standard }: Packages): Frame[]
   });
 }
 
+/** Names the loop of a goroutine, such as `main.run > main.isLeader`. It may be in the innermost function, or in the one that calls it. */
+export function loopIn(dump: string, packages: Packages): string {
+  const [calls = ''] = dump.split(/^created by /m);
+  const names = framesIn(calls, packages).map(({ name }) => name);
+  return names.slice(0, 2).reverse().join(' > ') || 'the standard library';
+}
+
 /** The line with which the runtime begins its last words. */
 export const lastWords = /^(panic|fatal error): /m;
 

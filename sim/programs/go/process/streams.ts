@@ -10,6 +10,7 @@ export class GoStreams {
   readonly #writers: readonly LineWriter[];
   /** What the runtime itself has printed in this turn: the output of `println`, or the report of a panic. */
   #printed: Uint8Array[] = [];
+  #lastWrite: Uint8Array = new Uint8Array();
 
   constructor(thread: Thread) {
     const { outputs, cleanUps, loop } = thread;
@@ -30,7 +31,13 @@ export class GoStreams {
   /** @param fd 1 or 2 */
   print(fd: number, bytes: Uint8Array): void {
     this.flushRuntime();
+    this.#lastWrite = bytes.slice();
     this.#writers[fd - 1]!.write(bytes);
+  }
+
+  /** What the program has printed last. A logger writes all the lines of a message at once. */
+  get lastMessage(): string {
+    return Buffer.from(this.#lastWrite).toString();
   }
 
   /** The runtime's output is held back, because a panic is reported as an error instead. */

@@ -5,8 +5,6 @@
  */
 import type { Clock } from '../../../../protocols/host.ts';
 
-/** How often a callback may read the clock before that takes time. */
-const readsFree = 1000;
 /**
  * A read of the clock takes a microsecond, and one more after every this many reads. So a busy wait of a minute takes
  * 1.5 million reads.
@@ -14,6 +12,8 @@ const readsFree = 1000;
 const readsPerStep = 20_000;
 
 export class ThreadClock {
+  /** How often a callback may read the clock before that takes time. */
+  readsFree = 1000;
   readonly #machine: Clock;
   /** Until when the thread is blocked, by the monotonic clock of the machine. */
   #busyUntilUs = 0;
@@ -77,6 +77,6 @@ export class ThreadClock {
 
   #read(): void {
     this.#reads += 1;
-    if (this.#reads > readsFree) this.block(Math.ceil(this.#reads / readsPerStep) / 1000);
+    if (this.#reads > this.readsFree) this.block(Math.ceil(this.#reads / readsPerStep) / 1000);
   }
 }

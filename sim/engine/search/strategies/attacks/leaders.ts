@@ -111,12 +111,13 @@ export const forgetfulLeader: Attack = {
   needs: ['kill'],
   suits: electsLeader,
   *play(attacker) {
-    const { clients, faults, unitUs } = attacker;
+    const { clients, faults, run, unitUs } = attacker;
     const leader = attacker.leader();
     const stall = faults.slowDisk(leader, unitUs / 8, unitUs / 8);
     const call = clients.ask('write', leader);
     yield* attacker.awaitMessage(attacker.replicas.length - 1, call, ({ from }) => from === leader);
-    if (stall?.tookEffect() && isInForce(stall)) yield { us: unitUs / 16, until: () => call.isOver };
+    // A leader may only turn to its disk once it has sent the write on. Without a disk, waiting would let the write complete.
+    if (isInForce(stall) && (stall?.tookEffect() || run.world.disks.syncs > 0)) yield { us: unitUs / 16, until: () => call.isOver };
     faults.end(stall);
     const isUnderWay = !call.isOver;
     // A retry would put the same write in the same position.
