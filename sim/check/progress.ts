@@ -261,5 +261,10 @@ export function rarelyBroken(history: History, firstFaultUs: number, terms: Prog
   const recent = history.filter(isRecent);
   const errors = recent.filter((each) => answerOf(each) === 'error');
   const message = `${errors.length} of ${counted(recent.length, 'operation')} since ${showUs(sinceUs)} failed (${wayOf(relapses[0]!)}), although ${endOfFaults(fromUs, areClocksWrong)}`;
-  return failed({ check, message, about: shownByOperations(relapses.slice(-failuresMin)).about, atUs: nowUs });
+  return failed({
+    check,
+    message,
+    about: shownByOperations(relapses.slice(-failuresMin)).about,
+    atUs: nowUs,
+  });
 }

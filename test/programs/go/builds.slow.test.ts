@@ -128,7 +128,8 @@ describe.skipIf(!hasGo)(`a build (${withoutGo})`, () => {
   test('takes the files for Linux of a package that compiles, but lacks a name or a method', async () => {
     const { ownFiles } = await build(
       project('incomplete', {
-        'main.go': 'package main\nimport ("example.com/app/a"; renamed "example.com/app/b")\nfunc main() { a.T{}.Use(renamed.Max) }\n',
+        'main.go':
+          'package main\nimport ("example.com/app/a"; renamed "example.com/app/b")\nfunc main() { a.T{}.Use(renamed.Max) }\n',
         'a/a.go': 'package a\ntype T struct{}\n',
         'a/a_linux.go': 'package a\nfunc (T) Use(int) {}\n',
         'b/b.go': 'package b\n',

@@ -60,7 +60,10 @@ test.skipIf(!hasGo)(
   },
 );
 
-test.skipIf(!hasGo || process.platform !== 'linux')(`space is reserved as on Linux (${withoutGo})`, async () => {
-  const folder = goFixture('space');
-  expect(await simulatedOutputs(folder, ['1'])).toEqual([nativeOutput(folder).trim()]);
-});
+test.skipIf(!hasGo || process.platform !== 'linux')(
+  `space is reserved as on Linux (${withoutGo})`,
+  async () => {
+    const folder = goFixture('space');
+    expect(await simulatedOutputs(folder, ['1'])).toEqual([nativeOutput(folder).trim()]);
+  },
+);

@@ -34,7 +34,10 @@ describe.skipIf(!hasGo)(`Go (${withoutGo})`, () => {
   test('loops that poll for ever react at once, take few turns, and are named', async () => {
     const file = habit('keeps-polling');
     const { code, out } = await skerry('run', file, '--seeds', '2', '--no-shrink');
-    expect([code, out]).toEqual([0, expect.stringMatching(/loops that poll.*main.pollChannel, main.pollLock/s)]);
+    expect([code, out]).toEqual([
+      0,
+      expect.stringMatching(/loops that poll.*main.pollChannel, main.pollLock/s),
+    ]);
     expect((await skerry('replay', file, '--seed', '1', '--log', 'a')).out).toContain('answered in time');
   });
 

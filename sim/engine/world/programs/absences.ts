@@ -35,7 +35,9 @@ export interface Absence {
     | 'build'
     | 'process'
     | 'system-call'
-    | 'pre-emption' | 'polling' | 'assembly';
+    | 'pre-emption'
+    | 'polling'
+    | 'assembly';
   readonly name: string;
 }
 

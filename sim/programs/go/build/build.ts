@@ -171,7 +171,9 @@ async function build(
 
 /** Go's own libraries are left out: they are in nearly every program, and their assembly is tested against their portable code. */
 const lacksAssembly = ({ Standard, ImportPath, IgnoredOtherFiles = [] }: GoPackage): boolean =>
-  !Standard && !ImportPath.startsWith('golang.org/x/') && IgnoredOtherFiles.some((name) => name.endsWith('.s'));
+  !Standard &&
+  !ImportPath.startsWith('golang.org/x/') &&
+  IgnoredOtherFiles.some((name) => name.endsWith('.s'));
 
 function describe(
   packages: readonly GoPackage[],
@@ -211,7 +213,9 @@ function describe(
     canReuseMemory: go.minor >= 24,
     folders: Object.fromEntries(local.map(({ ImportPath, Dir }) => [ImportPath, Dir!])),
     standard: packages.flatMap(({ Standard, ImportPath }) => (Standard ? ImportPath : [])),
-    withoutAssembly: [...new Set(packages.filter(lacksAssembly).map(({ Module, ImportPath }) => Module?.Path ?? ImportPath))],
+    withoutAssembly: [
+      ...new Set(packages.filter(lacksAssembly).map(({ Module, ImportPath }) => Module?.Path ?? ImportPath)),
+    ],
     ownFiles: ofUser.flatMap((found) => filesOf(found, found.GoFiles)).filter((path) => existsSync(path)),
     inputs,
     stamp: stampOf(inputs),

@@ -36,7 +36,11 @@ export function incompleteImports(
     if (names.length === 0) continue;
     const mention = new RegExp(`(?<![.\\w])(${names.join('|')})\\b`);
     for (const { ImportPath: path, Dir, Standard, IgnoredGoFiles = [] } of packages)
-      if (!Standard && Imports.includes(path) && IgnoredGoFiles.some((name) => mention.test(read(join(Dir!, name)))))
+      if (
+        !Standard &&
+        Imports.includes(path) &&
+        IgnoredGoFiles.some((name) => mention.test(read(join(Dir!, name))))
+      )
         incomplete.add(path);
   }
   return incomplete;

@@ -104,8 +104,10 @@ export class Shims {
       for (const entry of readdirSync(Module.Dir, { recursive: true, withFileTypes: true })) {
         const file = join(entry.parentPath, entry.name);
         // The assembler cannot run in such a folder. Packages only have files without code for the sake of Go before 1.12.
-        const isPlaceholder = entry.isFile() && file.endsWith('.s') && !/\b(TEXT|DATA)\b/.test(overlay.read(file));
-        if (entry.isFile() && !isPlaceholder) overlay.link(join(folder, relativePath(Module.Dir, file)), file);
+        const isPlaceholder =
+          entry.isFile() && file.endsWith('.s') && !/\b(TEXT|DATA)\b/.test(overlay.read(file));
+        if (entry.isFile() && !isPlaceholder)
+          overlay.link(join(folder, relativePath(Module.Dir, file)), file);
       }
       if (!existsSync(join(Module.Dir, 'go.mod')))
         overlay.write(join(folder, 'go.mod'), `module ${Module.Path}\n`);

@@ -48,8 +48,12 @@ const edits: readonly Edit[] = [
   // Goroutines.
   ['runtime/proc.go', /^const randomizeScheduler = raceenabled$/m, 'const randomizeScheduler = true'],
   beginning('runtime/lock_js.go', 'handleEvent', 'inputArrived()'),
-beginning('runtime/lock_js.go', 'beforeIdle', 'if wakePollers() { return nil, true }; now, pollUntil = withNextPoll(now, pollUntil)'),
-...['Now', 'Since', 'Until'].map((name) => beginning('time/time.go', name, 'clockPoint()')),
+  beginning(
+    'runtime/lock_js.go',
+    'beforeIdle',
+    'if wakePollers() { return nil, true }; now, pollUntil = withNextPoll(now, pollUntil)',
+  ),
+  ...['Now', 'Since', 'Until'].map((name) => beginning('time/time.go', name, 'clockPoint()')),
   beginning('runtime/proc.go', 'Gosched', 'waitPoint(false)'),
   beginning('runtime/chan.go', 'chansend', 'SwitchPoint()'),
   beginning('runtime/chan.go', 'chanrecv', 'waitPoint(block)'),

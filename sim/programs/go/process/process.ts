@@ -65,7 +65,8 @@ export function startGoProcess(
     spawn: () => refuse({ capability: 'threads', instead: withoutIt }),
   });
   host.run.absences.note({ kind: 'pre-emption', name: program.name, host: host.id });
-  for (const name of program.binary.withoutAssembly) host.run.absences.note({ kind: 'assembly', name, host: host.id });
+  for (const name of program.binary.withoutAssembly)
+    host.run.absences.note({ kind: 'assembly', name, host: host.id });
   runtime.start(() => void new GoProcess(program, host, runtime).run(options.argv));
   return runtime.writeLine;
 }
@@ -206,7 +207,8 @@ class GoProcess {
         print: (fd: number, at: number, length: number) => this.#streams.print(fd, memory(at, length)),
         read: (id: number, at: number, length: number) => this.#sockets.read(id, memory(at, length)),
         write: (id: number, at: number, length: number) => this.#sockets.write(id, memory(at, length)),
-        polls: (at: number, length: number) => this.#notePolling(new TextDecoder().decode(memory(at, length))),
+        polls: (at: number, length: number) =>
+          this.#notePolling(new TextDecoder().decode(memory(at, length))),
         handleSignal: (signal: number, isHandled: number) => this.#handleSignal(signal, isHandled !== 0),
       },
     };
@@ -236,11 +238,12 @@ class GoProcess {
       refuse(this.#missing.refusal);
     const lastWords = [report, this.#streams.lastMessage, this.#host.output.stderr.at(-1)].join();
     if (givesUp && lastWords.includes(notImplemented))
-      refuse(this.#missing?.refusal ?? { capability: `a function that is ${notImplemented}`, instead: withoutIt });
+      refuse(
+        this.#missing?.refusal ?? { capability: `a function that is ${notImplemented}`, instead: withoutIt },
+      );
     const { error, atMs = Number.NEGATIVE_INFINITY } = this.#diskError ?? {};
     // A panic may also be the damage that an ignored error has done.
-    const isAboutDisk =
-      report === undefined || diskErrorText.test(lastWords);
+    const isAboutDisk = report === undefined || diskErrorText.test(lastWords);
     if (givesUp && isAboutDisk && nowMs < atMs + givingUpMs) loop.owner.uncaught(error);
     else if (report !== undefined) loop.owner.uncaught(errorOf(report, this.#program.binary));
     else process.exit(this.#exitStatus);

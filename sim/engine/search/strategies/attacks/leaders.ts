@@ -117,7 +117,8 @@ export const forgetfulLeader: Attack = {
     const call = clients.ask('write', leader);
     yield* attacker.awaitMessage(attacker.replicas.length - 1, call, ({ from }) => from === leader);
     // A leader may only turn to its disk once it has sent the write on. Without a disk, waiting would let the write complete.
-    if (isInForce(stall) && (stall?.tookEffect() || run.world.disks.syncs > 0)) yield { us: unitUs / 16, until: () => call.isOver };
+    if (isInForce(stall) && (stall?.tookEffect() || run.world.disks.syncs > 0))
+      yield { us: unitUs / 16, until: () => call.isOver };
     faults.end(stall);
     const isUnderWay = !call.isOver;
     // A retry would put the same write in the same position.
