@@ -13,6 +13,8 @@ export function attackTexts(outcomes: readonly Attacked[]): Record<string, strin
   const names = [...new Set(outcomes.flatMap(({ attacks }) => Object.keys(attacks?.effective ?? {})))];
   const roundsOf = (name: string) => total(({ attacks }) => attacks?.effective[name]);
   const failovers = total(({ attacks }) => attacks?.failovers);
+  const tried = new Set(outcomes.flatMap(({ attacks }) => attacks?.tried ?? []));
+  const idle = names.filter((name) => roundsOf(name) === 0);
   return {
     study: study ? studyText(study) : '',
     'went through': joined([
@@ -27,7 +29,8 @@ export function attackTexts(outcomes: readonly Attacked[]): Record<string, strin
           'write',
         )} under faults`,
     ]),
-    'never took effect': names.filter((name) => roundsOf(name) === 0).join(', '),
+    'never took effect': idle.filter((name) => tried.has(name)).join(', '),
+    'never had a turn': idle.filter((name) => !tried.has(name)).join(', '),
   };
 }
 

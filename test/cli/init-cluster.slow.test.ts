@@ -46,6 +46,8 @@ test('the cluster of the guide gets its requests, fails linearizability, and pas
   expect(passed.out).toMatch(
     /^✓[\s\S]*cluster: 3 servers[\s\S]*node1 leads[\s\S]*thin pass: 2 seeds.*\s+.*--seeds 500[\s\S]*localhost: passed on/m,
   );
+  write('skerry.yaml', read().replace(/^nemesis:.*(\n .*)*/m, ''));
+  expect((await run('--seeds', '2')).out).toMatch(/thin pass: this scenario has no faults/);
 });
 
 test('followers that fail without a reason stay among the targets, since they may lead in another run', async () => {

@@ -1,17 +1,18 @@
 import { expect, test } from 'vitest';
 import { attackTexts } from '../../reports/words/attacks.ts';
 
-test('a pass adds up what its runs went through, and names the attacks that never took effect', () => {
+test('a pass adds up what its runs went through, and tells the attacks that missed from those that were never tried', () => {
   const study = { startUs: 2e6, leader: 'elected', failoverUs: 1_500_000, timeoutsUs: [1e6, 7e6] };
   const attacked = {
     study,
     writesUnderFaults: 3,
-    attacks: { effective: { cut: 2, stall: 0 }, failovers: 2 },
+    attacks: { effective: { cut: 2, stall: 0, pause: 0 }, tried: ['cut', 'stall'], failovers: 2 },
   };
   expect(attackTexts([attacked, attacked, { study, writesUnderFaults: 1 }])).toEqual({
     study: 'starts in 2s; elects a leader; a failover takes 1.5s; callers retry or give up after 1s or 7s',
     'went through': 'cut×4; 4 forced failovers; 7 writes under faults',
     'never took effect': 'stall',
+    'never had a turn': 'pause',
   });
 });
 
@@ -24,9 +25,10 @@ test.each([
 });
 
 test('a lock has no study, but lists its attacks', () => {
-  expect(attackTexts([{ attacks: { effective: { stop: 2, jump: 0 }, failovers: 0 } }])).toEqual({
+  expect(attackTexts([{ attacks: { effective: { stop: 2, jump: 0 }, tried: ['stop', 'jump'], failovers: 0 } }])).toEqual({
     study: '',
     'went through': 'stop×2',
     'never took effect': 'jump',
+    'never had a turn': '',
   });
 });

@@ -179,7 +179,7 @@ export function buildRun(given: Scenario, seed: Seed, catalogue: Catalogue, opti
     phases: new Phases(world, nemesis, scenario),
     timescales: needsTimescales(given) ? options.timescales : undefined,
     pacing: new Pacing(),
-    attacks: { effective: {}, failovers: 0 },
+    attacks: { effective: {}, tried: [], failovers: 0 },
     nearMisses: new NearMisses(world, checks.facts),
     recovery: new Recovery(world, faults, scenario, given.recoveryUs),
     ending: new RunEnding(),

@@ -384,6 +384,8 @@ export interface UnhealthyProgram {
 export interface AttackTally {
   /** By the name of each attack that suits the system: in how many rounds it took effect. */
   readonly effective: Record<string, number>;
+  /** The attacks that have had a round. A run may end before each has had its turn. */
+  readonly tried: string[];
   /** How often the other servers have replaced a leader that was struck. */
   failovers: number;
 }

@@ -15,11 +15,19 @@ export function hostsIn(scenario: Scenario, system: System): ReadonlySet<HostId>
 export function withExistingHosts(scenario: Scenario, system: System): Scenario {
   const ids = hostsIn(scenario, system);
   const exists = (id: HostId): boolean => ids.has(id);
-  const { network, faults } = scenario;
+  const { network, faults, workload, study } = scenario;
   const core = typeof scenario.core === 'string' ? scenario.core : scenario.core.filter(exists);
   const regions = Object.entries(network.regions ?? {}).map(([name, hosts]) => [name, hosts.filter(exists)]);
+  const script = workload.script?.map((operation) => {
+    const { server, ...unaimed } = operation;
+    return server === undefined || exists(server) ? operation : unaimed;
+  });
+  const { leader = 'none', ...measured } = study ?? {};
+  const hasLostLeader = !['none', 'elected'].includes(leader) && !exists(leader);
   return {
     ...scenario,
+    ...(script && { workload: { ...workload, script } }),
+    ...(hasLostLeader && { study: measured }),
     core: core.length === 0 ? 'majority' : core,
     network: {
       ...network,

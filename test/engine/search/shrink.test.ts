@@ -258,7 +258,8 @@ protocol: locks/redlock
 nodes: { node: 5 }
 core: [n3, r1]
 network: { links: [{ from: n5, to: r1, loss: 5% }], regions: { near: [n1, n5], far: [n2] } }
-workload: { type: lock, clients: 2 }
+workload: { type: lock, clients: 2, script: [{ client: c1, at: 1s, f: acquire, key: a, server: n5 }] }
+study: { leader: n5 }
 faults:
   - { at: 1s, for: 1s, partition: { groups: [[n1, n5], [n2, c1]] } }
   - { at: 1s, kill: { targets: [n5] } }

@@ -21,6 +21,12 @@ export const slowSetUp: SetUpFailure = {
   hint: 'increase the duration',
 };
 
+interface WantedServer {
+  readonly server: HostId | undefined;
+  /** Is told where the client has gone by itself, if `server` is undefined. */
+  readonly onChoice?: ((server: HostId) => void) | undefined;
+}
+
 export class Clients {
   readonly run: DriverContext;
   /** What the workload gets. */
@@ -33,7 +39,7 @@ export class Clients {
   waitedUs = 0;
   readonly finalServers: FinalServers = { cutOff: [] };
   /** By client: where its latest operation should go, until it has gone there. */
-  readonly #wantedServers = new Map<HostId, HostId | undefined>();
+  readonly #wantedServers = new Map<HostId, WantedServer>();
   readonly #libraries = new Map<HostId, Partial<SteerableClient> | undefined>();
   /** The clients whose handlers are ready. */
   readonly started = new Map<Incarnation, StartedClient>();
@@ -60,8 +66,8 @@ export class Clients {
   }
 
   /** To be called in the turn of a client, before each of its operations. Without a server, the choice is left to the client. */
-  sendTo(client: HostId, server: HostId | undefined): void {
-    this.#wantedServers.set(client, server);
+  sendTo(client: HostId, server: HostId | undefined, onChoice?: WantedServer['onChoice']): void {
+    this.#wantedServers.set(client, { server, onChoice });
     if (server !== undefined) this.#libraries.get(client)?.useServer?.(server);
   }
 
@@ -134,9 +140,10 @@ export class Clients {
       clients,
       replicas: replicasAmong(world),
       finalServers: this.finalServers,
-      takeWantedServer: (client) => {
-        const server = this.#wantedServers.get(client);
+      takeWantedServer: (client, otherwise) => {
+        const { server, onChoice } = this.#wantedServers.get(client) ?? {};
         this.#wantedServers.delete(client);
+        if (server === undefined && otherwise !== undefined) onChoice?.(otherwise);
         return server;
       },
       get thinkUs() {

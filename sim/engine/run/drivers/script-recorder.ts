@@ -15,7 +15,7 @@ import type { World } from '../../world/world.ts';
 import { IdFinder } from './returned-ids.ts';
 
 interface Entry {
-  readonly operation: ScriptedOperation;
+  operation: ScriptedOperation;
   readonly group?: number | undefined;
   /** What its generator has seen of the reply so far. */
   seen?: ExpectedReply;
@@ -80,7 +80,7 @@ export class ScriptRecorder {
         wakingEvent = isLateZeroTimer ? undefined : world.loop.event;
         busyUs = world.nowUs;
       },
-      /** Returns the function to call with the reply. That returns what the generator should get in its place. */
+      /** Returns the functions that record the rest of the operation. */
       asked(command: ClientCommand, group: number | undefined, server?: HostId) {
         const start =
           wakingEvent === world.loop.event
@@ -99,10 +99,16 @@ export class ScriptRecorder {
         entries.push(entry);
         wakingEvent = undefined;
         open += 1;
-        return (reply: Reply | undefined): Reply | undefined => {
-          open -= 1;
-          busyUs = world.nowUs;
-          return reply && watched(reply, entry, finder);
+        return {
+          wentTo(server: HostId): void {
+            entry.operation = { ...operation, server };
+          },
+          /** Returns what the generator should get in place of the reply. */
+          ended(reply: Reply | undefined): Reply | undefined {
+            open -= 1;
+            busyUs = world.nowUs;
+            return reply && watched(reply, entry, finder);
+          },
         };
       },
     };

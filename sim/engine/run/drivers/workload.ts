@@ -53,9 +53,9 @@ export const workloadDriver: Driver = {
             throw new Error(
               `the workload "${workload.name}" asks for "${command.f}" again and again while no time passes; await think() and ask() in its loop`,
             );
-          const ended = recording?.asked(command, group, server);
-          clients.sendTo(host.id, server);
-          return perform(command, onEnd, ended);
+          const entry = recording?.asked(command, group, server);
+          clients.sendTo(host.id, server, entry?.wentTo);
+          return perform(command, onEnd, entry?.ended);
         },
       });
     });

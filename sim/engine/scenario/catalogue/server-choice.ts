@@ -2,6 +2,11 @@
 import type { Host, HostId } from '../../../../protocols/host.ts';
 import type { WorkloadContext } from './workload.ts';
 
+interface Candidate {
+  readonly id: string;
+  readonly machine: HostId | undefined;
+}
+
 /**
  * Unless the search or a script has chosen, a client picks servers at random until one has failed it or sent it elsewhere. From then on it follows the one that served it last,
  * which is the leader if there is one. Until the recovery phase it still tries others now and then, since they may answer wrongly.
@@ -23,10 +28,17 @@ export class ServerChoice {
   }
 
   /** Returns the id of one of the candidates. That need not be the name of its machine. */
-  next(candidates: readonly { readonly id: string; readonly machine: HostId | undefined }[]): string {
-    const name = this.#context.takeWantedServer?.(this.#host.id);
-    const chosen = name && candidates.find(({ machine }) => machine === name);
-    if (chosen) return chosen.id;
+  next(candidates: readonly Candidate[]): string {
+    const firstOn = (name?: HostId) => candidates.find(({ machine }) => name && machine === name);
+    // The client draws even if it is overruled, so that a plan makes the same draws as its run.
+    const id = this.#ownChoice(candidates);
+    const { machine } = candidates.find((candidate) => candidate.id === id)!;
+    const canBeRecorded = candidates.length > 1 && firstOn(machine)?.id === id;
+    const wanted = this.#context.takeWantedServer?.(this.#host.id, canBeRecorded ? machine : undefined);
+    return firstOn(wanted)?.id ?? id;
+  }
+
+  #ownChoice(candidates: readonly Candidate[]): string {
     const { position, cutOff } = this.#context.finalServers ?? {};
     const reachable = candidates.filter(({ machine = '' }) => !cutOff?.includes(machine));
     const servers = (reachable.length > 0 ? reachable : candidates).map(({ id }) => id);

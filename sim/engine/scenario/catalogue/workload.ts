@@ -335,8 +335,12 @@ export interface WorkloadContext<Client = unknown> {
   readonly replicas?: readonly HostId[];
   /** Available only in simulations. */
   readonly finalServers?: Readonly<FinalServers>;
-  /** The server that the search or a script has chosen for the operation which a client has just begun. Only the first call returns it. Available only in simulations. */
-  takeWantedServer?(client: HostId): HostId | undefined;
+  /**
+   * The server that a strategy or a script has chosen for the operation which a client has just begun. Only the first call returns it.
+   * Available only in simulations.
+   * @param otherwise where the client goes if none was chosen, which the plan of the run then records
+   */
+  takeWantedServer?(client: HostId, otherwise?: HostId): HostId | undefined;
   /** Whether a fault has changed a clock. Available only in simulations. */
   readonly hadWrongClock?: boolean;
   /** Whether the servers are a cluster, which may have a leader. Available only in simulations. */

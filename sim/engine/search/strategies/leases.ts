@@ -215,6 +215,7 @@ class HolderStops {
     if (world.nowUs + forUs < this.#nemesis.untilUs - 1)
       world.at(world.nowUs + 1, () => {
         const isHeld = hold.untilUs === undefined;
+        attacks.tried.push(name);
         if (this.#nemesis.inject(fault, { label, forUs }) && isHeld) attacks.effective[name]! += 1;
       });
     world.at(world.nowUs + forUs + holdUs, () => {
@@ -239,6 +240,7 @@ class HolderStops {
     const started = world.nowUs < untilUs - 1 ? this.#nemesis.inject(fault, options) : undefined;
     this.#isBusy = started !== undefined;
     if (started === undefined) return;
+    if (this.#count === 0) this.#run.attacks.tried.push(stoppedHolder);
     this.#count += 1;
     // From now on, the stops decide when the run ends.
     phases.safetyEndUsMin = phases.safetyEndUs;

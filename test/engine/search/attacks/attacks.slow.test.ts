@@ -108,6 +108,15 @@ test('random seeds send a client file to all servers', async () => {
   expect(new Set(reads.map(({ output }) => Number(output)))).toEqual(new Set([1, 2, 3]));
 });
 
+test('the plan of a random seed records the server of each operation', async () => {
+  const { scenario, run } = await store({}, 'none');
+  const outcome = await run('3');
+  const plan = planOf(scenario, outcome);
+  const servers = plan.workload.script!.filter(({ key }) => key !== undefined).map(({ server }) => server);
+  expect(new Set(servers)).toEqual(new Set(['n1', 'n2', 'n3']));
+  expect(firstDifference(outcome, await run('3', plan))).toBeUndefined();
+});
+
 test('a client file is left to itself if the servers have different roles', async () => {
   const n = { run: fixture('ticking-store'), count: 3, env: { LEADER: 'none' } };
   const machines = { n, api: { run: fixture('lone-server') } };
@@ -267,6 +276,7 @@ describe('attacks', () => {
     expect(attacks).toMatchObject({
       failovers: 0,
       effective: { 'isolated leader': 0, 'restarted replica leads': 0 },
+      tried: expect.arrayContaining(['isolated leader', 'restarted replica leads']),
     });
     expect(faults.disk).toBeUndefined();
     expect(Math.max(...record!.faults.map(({ forUs }) => forUs!))).toBe(500_000);

@@ -1,8 +1,9 @@
 /** Attacks on stores and logs whose replicas elect a leader. Most of them recur in Kingsbury's Jepsen analyses. */
 import type { Machine } from '../../../world/machines/machine.ts';
+import { listens } from '../aim.ts';
 import type { Attack, Attacker } from './attacker.ts';
-import { isInForce } from './faults.ts';
-import type { PeerMessage } from './peers.ts';
+import { type AttemptedFault, isInForce } from './faults.ts';
+import { isStreamed, type PeerMessage } from './peers.ts';
 import type { Coroutine } from './waits.ts';
 
 const electsLeader = (attacker: Attacker): boolean => attacker.electsLeader;
@@ -58,7 +59,7 @@ export const restartedVoters: Attack = {
   },
 };
 
-/** A server votes, restarts, and is then asked by a rival that knows nothing of that election. Both winners get a write. */
+/** A server votes, restarts, and is then asked by a rival that knows nothing of that election. That makes two winners. */
 export const secondVote: Attack = {
   name: 'voter restarts during an election',
   needs: ['partition', 'kill'],
@@ -76,10 +77,9 @@ export const secondVote: Attack = {
     links.push(faults.block(rival, winner));
     faults.end(crash);
     yield { us: unitUs / 32 };
-    clients.ask('write', winner);
-    // The rival gets a head start, so that its timer expires before that of the voter.
-    yield { us: unitUs / 2 };
-    const isRestarted = yield* attacker.restart(vote.from, 'lose-all');
+    // A write makes the logs differ, but it would also excuse a read at the winner that misses the rival's write.
+    if (random.below(3) === 0) clients.ask('write', winner);
+    const isRestarted = yield* restartInTimeFor(attacker, rival, vote);
     if (!(yield* attacker.write(1, attacker.besides(winner)))) return false;
     faults.isolate(rival);
     for (const link of links) faults.end(link);
@@ -87,6 +87,26 @@ export const secondVote: Attack = {
     return isRestarted && links.some((link) => link?.tookEffect());
   },
 };
+
+/** Restarts the sender of a vote so that the rival asks it before its own timer begins another election. */
+function* restartInTimeFor(attacker: Attacker, rival: Machine, vote: PeerMessage): Coroutine<boolean> {
+  const { faults, random, run, unitUs } = attacker;
+  const voter = vote.from;
+  const crash = faults.kill(voter, 'lose-all');
+  let delay: AttemptedFault;
+  // A machine that is down refuses connections, so over TCP the rival only gets a head start.
+  if (isStreamed(vote.packet)) yield { us: unitUs / random.pick([2, 3, 4]) };
+  else {
+    const isRequest = ({ from, to }: PeerMessage) => from === rival && to === voter;
+    const request = yield* attacker.awaitMessage(1, undefined, isRequest);
+    delay = request && faults.hold(request);
+  }
+  faults.end(crash);
+  yield { us: unitUs / 32 };
+  yield { us: unitUs / 4, until: () => listens(voter, run.world) };
+  faults.end(delay);
+  return crash !== undefined;
+}
 
 /**
  * Followers have nothing to say to each other until there is an election, so the first answer among them is taken for a vote.

@@ -113,6 +113,7 @@ function* playRounds(attacker: Attacker, { permissions }: Nemesis): Coroutine {
       scenario.shortRunEvents! * (round < roundsMin && attacker.electsLeader ? overrunMax : 1);
     // If the system no longer works, it is for the recovery phase to judge that.
     if (world.loop.event >= eventsMax || !(yield* attacker.awaitRecovery())) return;
+    if (!tally.tried.includes(name)) tally.tried.push(name);
     if (yield* play(attacker)) tally.effective[name]! += 1;
     yield* attacker.heal(0.5);
     // The next write would hide a loss.
