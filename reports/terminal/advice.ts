@@ -32,6 +32,8 @@ const proofAdvice: Partial<Record<SweepReason['type'], string>> = {
   'missing-env-file': 'Add that file, or put its variables into env in the scenario and run that.',
   'kept-apart':
     "Confirm the fix on a real Postgres: use skerry's container, or run a regression test with SKERRY_ENGINE=installed on Linux.",
+  omitted:
+    'Add what is missing to machines, as a program or a mock, or decide that the test can do without it. Then delete it from omitted in the scenario.',
   'never-reached': 'Correct the port, or take that address away from the clients.',
   'lone-server':
     'Add the settings or the setup requests that tell the servers about each other, and list all of them in target.',
@@ -113,6 +115,10 @@ export function adviceFor(result: Result): string[] {
         : []),
     ];
   }
+  if (first?.reasons[0]?.type === 'client')
+    return [
+      'This says nothing about the servers. A client must keep running, whether or not it can reach them, and answer each call as docs/reference/clients.md describes.',
+    ];
   if (first?.reasons[0]?.type === 'storm')
     return ['Nodes probably pass on what they have already seen, or retry without a pause.'];
   if (first?.reasons[0]?.type === 'long-event')

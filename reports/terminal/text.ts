@@ -4,6 +4,7 @@ import type { Explored, Nondeterminism, Outcome } from '../../sim/engine/index.t
 import { isMaelstromNode, protocolsOf } from '../../sim/engine/scenario/machines/spec.ts';
 import { neverDelivered } from '../../sim/engine/search/undelivered.ts';
 import { locationText } from '../../sim/engine/source-location.ts';
+import { hasBrokenClient } from '../../sim/engine/verdict/reason.ts';
 import { previewSeed, raceCoveragesOf } from '../../sim/web/races/results.ts';
 import { compact, counted, duration, formatSeeds, grouped, moment, virtual } from '../numbers.ts';
 import { endStateParagraphs } from '../requests/end-states.ts';
@@ -232,7 +233,7 @@ function inconclusive(result: Result, style: Style): string {
     ...unhealthyLines(
       result.sweep.reasons.every(({ type }) => type === 'open-end-states')
         ? undefined
-        : result.sweep.outcomes.find(({ unhealthy }) => unhealthy),
+        : result.sweep.outcomes.find(({ unhealthy, reasons }) => unhealthy ?? hasBrokenClient(reasons)),
       style,
     ),
     cutShort(result, style),

@@ -14,6 +14,9 @@ export function unhealthyLines(outcome: Outcome | undefined, style: Style): stri
   const setUp = outcome?.reasons.find((reason) => reason.type === 'set-up');
   if (setUp !== undefined)
     return startUpLines(outcome!.unhealthy ?? [], setUp.failure).map((line) => `  ${line}`);
+  const client = outcome?.reasons.find((reason) => reason.type === 'client');
+  if (client !== undefined)
+    return client.output.map((line) => style.palette.faint(`    │ ${printable(line)}`));
   const told = new Map<string, string[]>();
   for (const program of outcome?.unhealthy ?? []) {
     const { host, entry, stdout, stderr } = program;
@@ -128,16 +131,26 @@ function neverWorkedLines(programs: Programs, connections: readonly RefusedConne
     connections.length === 0 ? 'No connection was refused.' : 'These connections have failed:',
     ...refusalLines(connections),
     ...startUpLines(programs.filter(hasEnded)),
-    ...running.flatMap((program, at) => {
-      const output =
-        at < programsMax
-          ? [program.stdout, program.stderr].flatMap((lines) => lines.slice(-lastLinesMax))
-          : [];
+    ...outputLines(running, (program) => {
       const isCalledByName = connections.some(({ to }) => to.startsWith(`${program.host}:`));
-      const head = `${program.host} ${fateOf(program, isCalledByName)}${output.length === 0 ? '.' : '. Its output ends with:'}`;
-      return [head, ...output.map((line) => `  │ ${printable(line)}`)];
+      return `${program.host} ${fateOf(program, isCalledByName)}`;
     }),
   ];
+}
+
+/** A heading for each program, and the end of its output. That is left out if another has printed the same, or a few copies are shown already. */
+export function outputLines(programs: Programs, headingOf: (program: UnhealthyProgram) => string): string[] {
+  const endOf = ({ stdout, stderr }: UnhealthyProgram) =>
+    [stdout, stderr].flatMap((lines) => lines.slice(-lastLinesMax));
+  return programs.flatMap((program, at) => {
+    const [heading, output, earlier] = [headingOf(program), endOf(program), programs.slice(0, at)];
+    if (output.length === 0) return `${heading}, and printed nothing.`;
+    const twin = earlier.find((other) => endOf(other).join() === output.join());
+    if (twin !== undefined) return `${heading}. Its output ends like that of ${twin.host}.`;
+    if (earlier.filter(({ entry }) => entry === program.entry).length >= programsMax)
+      return `${heading}. Its output is left out.`;
+    return [`${heading}. Its output ends with:`, ...output.map((line) => `  │ ${printable(line)}`)];
+  });
 }
 
 /**

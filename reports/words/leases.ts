@@ -77,7 +77,7 @@ export function leaseLines({ sweep: { outcomes }, scenario, replay }: Result): s
   const unchecked = [
     lost === 0 && 'what a holder does after it has lost its lock, since no fault has led to two holders',
     total('holds that can be told') === 0 &&
-      'whether a holder is told of a loss, since acquire declares no parameter lost and has never called it',
+      'whether a holder is told of a loss, since acquire has never reported one, and does not offer to (with a parameter lost, or reportsLoss)',
     waiting > 0 &&
       `whether ${counted(waiting, 'former holder')} would have been told, since the run ended first`,
     total('processes with several clients') === 0 &&

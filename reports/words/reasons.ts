@@ -17,6 +17,8 @@ export function reasonText(reason: RunReason | SweepReason): string {
       return `${reason.host} needs ${reason.capability}, which skerry does not simulate`;
     case 'service':
       return `${reason.host}: ${reason.text}`;
+    case 'client':
+      return `the client program on ${reason.host} ${reason.text}`;
     case 'storm':
       return `a storm of messages: ${reason.from} sent ${reason.to} ${grouped(reason.messages)} of them within a second, at ${moment(reason.atUs)}`;
     case 'limit': {
@@ -60,6 +62,8 @@ export function reasonText(reason: RunReason | SweepReason): string {
       return `no seed has decided ${reason.check}`;
     case 'early-faults':
       return 'in every run, the faults were over before any operation had succeeded';
+    case 'omitted':
+      return `${reason.name} is left out, because ${reason.why}`;
     case 'idle-roles':
       return `no machine of the ${reason.idle.length === 1 ? 'role' : 'roles'} ${listed(reason.idle)} took part in any run`;
     case 'idle-fault':
@@ -113,6 +117,7 @@ export function reasonText(reason: RunReason | SweepReason): string {
         )
       )
         return reasonsText(first.reasons);
+      if (first.reasons[0]?.type === 'client') return `in seed ${first.seed}, ${reasonsText(first.reasons)}`;
       const what = reason.type === 'aborted-seeds' ? 'were aborted' : 'are inconclusive';
       return `${inconclusive} of ${seeds} seeds ${what}; seed ${first.seed}: ${reasonsText(first.reasons)}`;
     }

@@ -5,6 +5,7 @@
 
 import { isMap, propertiesOf } from '../check/plain.ts';
 import { isFunctionPath } from '../engine/scenario/invariants.ts';
+import { withRunPath } from '../engine/scenario/machines/command.ts';
 import { withPaths } from '../engine/scenario/machines/section.ts';
 import { withModulePath } from '../engine/scenario/module-path.ts';
 import type { DataMap, Draft, SourceData } from '../engine/scenario/notation/source.ts';
@@ -82,7 +83,8 @@ export function mergePatch(inherited: SourceData | undefined, changes: SourceDat
 export function relocatePrograms(scenario: DataMap, relocate: (path: string) => string): void {
   const { protocol, machines, workload, invariants } = scenario;
   if (typeof protocol === 'string') scenario.protocol = withModulePath(protocol, relocate);
-  if (isMap(workload) && typeof workload.run === 'string') workload.run = relocate(workload.run);
+  for (const program of isMap(workload) ? [workload, workload.setup] : [])
+    if (isMap(program) && typeof program.run === 'string') program.run = withRunPath(program.run, relocate);
   for (const [name, written] of Object.entries(isMap(invariants) ? invariants : {})) {
     const short = typeof written === 'string' && isFunctionPath(written) ? 'run' : 'sql';
     const invariant = typeof written === 'string' ? { [short]: written } : written;

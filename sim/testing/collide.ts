@@ -13,6 +13,7 @@ import { readDraft } from '../sweep/load/drafts.ts';
 import type { Loaded } from '../sweep/load/load.ts';
 import { limitedTo } from '../sweep/runner/limit.ts';
 import type { FullStep, RequestSettings, SetUpStep } from '../web/http/requests/notation.ts';
+import { stepsIn } from '../web/http/requests/notation.ts';
 import { type Flow, planRequests, type RequestPlan } from '../web/http/requests/plan.ts';
 import { Moves } from '../web/races/moves.ts';
 import type { Call } from '../web/races/observation.ts';
@@ -214,7 +215,7 @@ async function workloadIn(file: string): Promise<RequestSettings> {
 const stagesOf = (written: RequestSettings, options: CollideOptions): Record<string, SetUpStep[]> =>
   Object.fromEntries(
     (['setup', 'login'] as const).flatMap((stage) =>
-      options[stage]?.length ? [[stage, [...(written[stage] ?? []), ...options[stage]]]] : [],
+      options[stage]?.length ? [[stage, [...stepsIn(written[stage]), ...options[stage]]]] : [],
     ),
   );
 

@@ -246,6 +246,90 @@ test('a single lock server gets a client file, and one that cannot be loaded is 
     'skerry.client.mjs',
     `import { readFileSync } from 'node:fs';\nreadFileSync('lock.proto');\n${read('skerry.client.mjs')}`,
   );
-  const { code, error } = await run();
-  expect([code, error]).toEqual([64, expect.stringContaining('lock.proto')]);
+  const { code, out } = await run();
+  expect([code, out]).toEqual([2, expect.stringContaining('lock.proto')]);
+});
+
+test.each([
+  [
+    'A Redlock for Node',
+    { ioredis: '5' },
+    ['redis1', 'redis2', 'redis3'],
+    { type: 'mutex', run: './skerry.client.mjs' },
+  ],
+  ['A cache in front of Redis', {}, ['redis'], { type: 'kv', run: './skerry.client.mjs' }],
+  ['Locks on files', {}, ['node'], { type: 'mutex' }],
+])('the library "%s" gets a client with gaps', async (description, dependencies, machines, workload) => {
+  const { skerry, read } = project(description.replaceAll(' ', '-'), {
+    'package.json': JSON.stringify({ description, dependencies, main: 'index.js' }),
+    'index.js': 'exports.create = () => {};',
+  });
+  expect((await skerry('init')).code).toBe(2);
+  expect([Object.keys(parse(read()).machines), parse(read()).workload]).toEqual([machines, workload]);
+  expect(read('skerry.client.mjs')).toMatch(/from '\.\/index\.js'.*TODO/s);
+});
+
+test('a commit gets the requests that have succeeded, and is compared with itself', async () => {
+  const { skerry, read } = project('commit', {
+    'package.json': twoScripts,
+    'README.md': `# Two-phase commit\ncurl localhost:4001/commit -d '{"amount":5}'\ncurl localhost:4001/nonsense -d '{}'`,
+    'server.js': `import { createServer } from 'node:http';
+      const port = process.argv[2];
+      createServer(async ({ method, url }, response) => {
+        if (method !== 'POST' || url !== (port === '4001' ? '/commit' : '/prepare')) return response.writeHead(404).end();
+        if (port === '4001') await fetch('http://localhost:4002/prepare', { method });
+        response.end('done');
+      }).listen(port);`,
+  });
+  expect((await skerry('init')).code).toBe(0);
+  expect(Object.values(parse(read()).workload.requests)).toEqual([
+    { request: expect.stringMatching(/^POST http:.*:4001\/commit$/), json: { amount: 5 } },
+  ]);
+});
+
+test('the search ends for busy nodes that never serve, and shows what each has printed and what has succeeded', async () => {
+  const { skerry, read } = project('busy', {
+    'package.json': twoScripts,
+    'README.md': '# Raft',
+    'server.js': `import { createServer } from 'node:http';
+      console.log('no leader on', process.argv[2]);
+      setInterval(() => {}, 1);
+      createServer(({ url }, response) => response.writeHead(url === '/note' ? 200 : 503).end(url)).listen(process.argv[2]);`,
+  });
+  const { code, out } = await skerry('init');
+  expect([code, out]).toEqual([2, expect.stringMatching(/so busy.*no leader on 4001.*no leader on 4002/s)]);
+  expect(read()).toMatch(/succeeded, too:\n.*PUT \/note/);
+});
+
+test('a Compose file that is not used is explained', async () => {
+  const { skerry } = project('stale', {
+    'package.json': twoScripts,
+    'README.md': '# Raft',
+    'compose.yml':
+      'services: { a: { image: "node:20", command: node gone.js }, b: { image: "node:20", command: node gone.js } }',
+    'server.js': `import { createServer } from 'node:net'; createServer().listen(process.argv[2]);`,
+  });
+  expect((await skerry('init')).out).toMatch(/compose\.yml is not used, because .*a, b: .*gone\.js/);
+});
+
+test('a scenario cannot pass while a program of the Compose file is omitted', async () => {
+  const node = (port: number) => ({
+    image: 'node:20',
+    command: 'node server.js',
+    environment: { PORT: port, NODES: 'a:3001,b:3002' },
+  });
+  const { skerry, run, read } = project('dropped', {
+    'README.md': '# Raft',
+    'compose.yml': JSON.stringify({
+      services: { a: node(3001), b: node(3002), judge: { build: './judge' } },
+    }),
+    'judge/Dockerfile': 'FROM python:3\nCMD ["python", "judge.py"]',
+    'server.js': server!,
+  });
+  await skerry('init');
+  expect(Object.keys(parse(read()).omitted)).toEqual(['judge']);
+  const calm = ['--seed', '1', '--set', 'nemesis=null', '--set', 'duration=2s', '--set', 'checks=[progress]'];
+  const { code, out } = await run(...calm);
+  expect([code, out]).toEqual([2, expect.stringContaining('judge is left out')]);
+  expect((await run(...calm, '--set', 'omitted=null')).code).toBe(0);
 });

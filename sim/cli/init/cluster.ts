@@ -1,11 +1,19 @@
 /** `skerry init` for a cluster: writes its scenario, and says what was found and what is left to fill in. */
-import { existsSync, writeFileSync } from 'node:fs';
+
+import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
+import { dirname } from 'node:path';
 import { parse } from 'yaml';
-import { deathLines, refusalLines, startUpLines } from '../../../reports/terminal/unhealthy.ts';
+import { virtual } from '../../../reports/numbers.ts';
+import { deathLines, outputLines, refusalLines, startUpLines } from '../../../reports/terminal/unhealthy.ts';
 import { listed } from '../../../reports/words/faults.ts';
 import { unsupportedText } from '../../../reports/words/unsupported.ts';
 import { distinctBy } from '../../check/collections.ts';
-import { clientText } from '../../init/cluster/client-text.ts';
+import {
+  addressesIn,
+  clientText,
+  libraryClientText,
+  type ServerAddress,
+} from '../../init/cluster/client-text.ts';
 import {
   absentPackageIn,
   ClusterSearch,
@@ -19,7 +27,9 @@ import {
   waitsFor,
 } from '../../init/cluster/cluster.ts';
 import type { ClusterTrial } from '../../init/cluster/cluster-job.ts';
+import { goClientTexts } from '../../init/cluster/go-client-text.ts';
 import { GoPrograms, goSource, hasRpcOnly } from '../../init/cluster/go-programs.ts';
+import { type Library, libraryOfProject } from '../../init/cluster/library.ts';
 import {
   type ClusterStart,
   describesCluster,
@@ -28,9 +38,10 @@ import {
   startsIn,
   usesDatabase,
 } from '../../init/cluster/nodes.ts';
-import { type ExampleRequest, readmeText } from '../../init/cluster/readme.ts';
+import { type ExampleRequest, headlineOfProject, readmeText } from '../../init/cluster/readme.ts';
 import * as text from '../../init/cluster/scenario-text.ts';
 import { words } from '../../init/cluster/words.ts';
+import { omittedLines } from '../../init/reading/omitted.ts';
 import { codeOf } from '../../init/reading/project.ts';
 import {
   asRelative,
@@ -42,7 +53,7 @@ import {
 import { joinPath } from '../../platform/paths.ts';
 import { shellWord } from '../../platform/shell.ts';
 import { badScenarios, UsageError, unwritable } from '../../platform/usage-error.ts';
-import { textIn } from '../../programs/commands/files.ts';
+import { isFile, textIn } from '../../programs/commands/files.ts';
 import { noteProject } from '../../programs/secrets/secrets.ts';
 import { loadScenario } from '../../sweep/load/load.ts';
 import { defaultScenario } from '../../sweep/load/scenario-files.ts';
@@ -92,6 +103,12 @@ export async function initCluster(
   }
 }
 
+interface WrittenClient {
+  /** Its path in the scenario. */
+  readonly run: string;
+  readonly fileWithGaps: string;
+}
+
 class ClusterInit {
   readonly #place: ClusterPlace;
   readonly #context: CommandContext;
@@ -117,6 +134,9 @@ class ClusterInit {
       }),
     );
     if (found === undefined) {
+      const library = this.#place.named === undefined ? libraryOfProject() : undefined;
+      if (library !== undefined) return this.#withLibrary(library);
+      if (describesCluster() || this.#place.named !== undefined) this.#explainComposeFiles();
       const server = this.#place.named === undefined ? lockServer() : undefined;
       return server === undefined ? this.#withoutNodes() : this.#withOneServer(server);
     }
@@ -131,6 +151,7 @@ class ClusterInit {
       );
       return undefined;
     }
+    this.#explainComposeFiles();
     // A scenario would keep these nodes, although no trial has shown that they belong together.
     if ('problems' in trial && trial.problems.every(({ file }) => file !== this.#place.file))
       throw badScenarios(trial.problems);
@@ -144,9 +165,48 @@ class ClusterInit {
       this.#doubt(`${start.source} takes variables from ${file}, which does not exist`);
     for (const { name, reason } of start.omitted) this.#doubt(`${name} is left out, because ${reason}`);
     return this.#finish(
-      [schemaLine('.'), ...text.machinesLines(start.source, machinesOf(start))],
+      [
+        schemaLine('.'),
+        ...text.machinesLines(start.source, machinesOf(start)),
+        ...omittedLines(start.omitted),
+      ],
       trial,
       setup,
+    );
+  }
+
+  #explainComposeFiles(): void {
+    for (const [file, reason] of this.#search.passedOver)
+      this.#doubt(`${file} is not used, because ${reason}`);
+  }
+
+  #withLibrary(library: Library): ExitCode {
+    const { subject, type, isGo, addresses } = library;
+    const client = isGo
+      ? this.#writeGoClient(type, addresses)
+      : this.#writeClientFile(libraryClientText(type, library.specifier, addresses));
+    this.#write(this.#place.file, [schemaLine('.'), ...text.libraryLines(library, client.run)]);
+    this.#doubt(`this is a library of ${subject}, so its clients need a few lines of code`);
+    return this.#askForCalls(client);
+  }
+
+  #writeClientFile(code: string): WrittenClient {
+    const file = this.#place.file.replace(/\.ya?ml$/, '.client.mjs');
+    if (!existsSync(file)) this.#write(file, [code]);
+    return { run: file, fileWithGaps: file };
+  }
+
+  #writeGoClient(type: text.ClientType, addresses: readonly ServerAddress[]): WrittenClient {
+    const folder = this.#place.file.replace(/\.ya?ml$/, '-client');
+    const files = Object.entries(goClientTexts(type, addresses));
+    if (!existsSync(folder)) for (const [name, code] of files) this.#write(`${folder}/${name}`, [code]);
+    return { run: folder, fileWithGaps: `${folder}/${files[0]![0]}` };
+  }
+
+  #askForCalls({ fileWithGaps }: WrittenClient): ExitCode {
+    return this.#ask(
+      `Fill in the calls in ${this.#shown(fileWithGaps)}, which are marked ${text.gapMark}`,
+      'run',
     );
   }
 
@@ -162,7 +222,7 @@ class ClusterInit {
     this.#write(this.#place.file, [
       schemaLine('.'),
       ...machines,
-      ...text.workloadGapLines({ origins: [], routes: [], peerRoutes: [] }),
+      ...text.workloadGapLines(),
       ...text.guaranteeLines('kv', 'kept'),
     ]);
   }
@@ -260,21 +320,26 @@ class ClusterInit {
     const writeWith = (workload: readonly string[], guarantees: readonly string[]) =>
       this.#write(file, [...head, ...workload, ...(this.#keptLines ?? guarantees)]);
     if ('problems' in trial) {
-      writeWith(
-        text.workloadGapLines({ origins: [], routes: [], peerRoutes: [] }),
-        text.guaranteeLines('kv', 'kept'),
-      );
+      writeWith(text.workloadGapLines(), text.guaranteeLines('kv', 'kept'));
       this.#context.terminal.print(this.#written().trim());
       // Loading the file gives the problems their lines.
       const loading = await loadScenario(file);
       throw badScenarios(loading.ok ? trial.problems : loading.problems);
     }
-    const { operations, origins, programs, unsupported } = trial;
+    const { operations, origins, programs, unsupported, peerRoutes } = trial;
+    const successes = trial.successes.filter(({ request }) => !peerRoutes.includes(titleOf(request)));
     this.#describe(trial);
     if (operations !== undefined) {
       writeWith(
-        text.workloadLines(operations, setup),
-        text.guaranteeLines('kv', operations.isDurable || keepsFiles(trial) ? 'kept' : 'forgotten'),
+        text.workloadLines(operations, setup, successes),
+        text.guaranteeLines(
+          'kv',
+          operations.isDurable || keepsFiles(trial)
+            ? 'kept'
+            : operations.isDurable === false
+              ? 'forgotten'
+              : 'untried',
+        ),
       );
       if (trial.connected.length > 0) return this.#confirm();
       return this.#ask(
@@ -285,38 +350,44 @@ class ClusterInit {
     const type = words.lock.test(readmeText()) ? 'mutex' : 'kv';
     const durability = keepsFiles(trial) ? 'kept' : 'untried';
     const isRunning = programs.every(hasStarted) && unsupported === undefined;
+    if (isRunning && words.commit.test(headlineOfProject()) && successes.some(text.isWriteRequest)) {
+      writeWith(text.commitWorkloadLines(successes), text.faultLines(durability));
+      this.#good(
+        `there are no keys to read, but ${listed(successes.map(({ request }) => titleOf(request)))} succeeded`,
+      );
+      return this.#confirm();
+    }
     if (!isRunning || (origins.length > 0 && type === 'kv' && !hasRpcOnly(trial.source))) {
-      writeWith(text.workloadGapLines(trial), text.guaranteeLines('kv', durability));
+      writeWith(text.workloadGapLines({ ...trial, successes }), text.guaranteeLines('kv', durability));
       if (!isRunning) return this.#ask('Correct the machines', 'init', unsupported && exitCodes.unsupported);
       this.#doubt('no request has written a value that another one could read back');
       for (const [route, answers] of Object.entries(trial.answers).slice(0, 4))
         for (const answer of answers) this.#context.terminal.print(`  ${route} answered ${answer}`);
+      for (const line of outputLines(programs, ({ host }) => `${host} was running`))
+        this.#context.terminal.print(`  ${line}`);
       return this.#ask(`Fill in the two requests, which are marked ${text.gapMark}`, 'run');
     }
     if (trial.connected.length === 0 && programs.length > 1)
       this.#doubt(
         'the nodes have not talked to each other; unless they only do so for a request, check their settings',
       );
-    if (trial.source.includes('"net/rpc"'))
-      this.#doubt('only Go speaks net/rpc; if clients use it, see "Clients" in docs/guides/go.md');
-    const clientFile = file.replace(/\.ya?ml$/, '.client.mjs');
-    if (!existsSync(clientFile)) this.#write(clientFile, [clientText(type, trial).trimEnd()]);
-    writeWith(text.clientWorkloadLines(type, clientFile), text.guaranteeLines(type, durability));
+    const client =
+      trial.isGo && isFile('go.mod')
+        ? this.#writeGoClient(type, addressesIn(trial))
+        : this.#writeClientFile(clientText(type, trial));
+    writeWith(text.clientWorkloadLines(type, client.run), text.guaranteeLines(type, durability));
     this.#doubt(
       type === 'kv'
         ? 'the nodes have no HTTP interface, so the clients need a few lines of code'
         : 'the clients of a lock need a few lines of code',
     );
-    return this.#ask(
-      `Fill in the two functions of ${this.#shown(clientFile)}, which are marked ${text.gapMark}`,
-      'run',
-    );
+    return this.#askForCalls(client);
   }
 
   #describe(trial: ClusterTrial): void {
     const { programs, operations, peerRoutes, unsupported } = trial;
     const { print, palette } = this.#context.terminal;
-    const good = (line: string) => print(`${palette.good('✓')} ${line}`);
+    const good = (line: string) => this.#good(line);
     for (const { host, listened } of programs.filter(hasStarted)) {
       const ports = distinctBy(listened.map(({ port }) => String(port)));
       good(
@@ -347,6 +418,10 @@ class ClusterInit {
     if (lasting.length > 0) this.#doubt('some connections never succeed:');
     for (const line of refusalLines(lasting)) print(line);
     if (operations === undefined) {
+      if (trial.gaveUpUs !== undefined)
+        this.#doubt(
+          `the nodes are so busy that the search has stopped after ${virtual(trial.gaveUpUs)} of virtual time`,
+        );
       const [first, ...more] = deathLines(programs.filter(hasStarted));
       if (first !== undefined) this.#doubt(first);
       for (const line of more) print(line);
@@ -372,6 +447,7 @@ class ClusterInit {
     }
     const others = peerRoutes.filter((route) => route !== titleOf(put) && route !== titleOf(get));
     if (others.length > 0) print(palette.faint(`- only for peers: ${others.slice(0, 8).join(', ')}`));
+    if (isDurable === undefined) return;
     if (isDurable) good('a value survives a restart of all nodes');
     else if (keepsFiles(trial)) {
       this.#doubt(
@@ -403,6 +479,7 @@ class ClusterInit {
 
   #write(file: string, lines: readonly string[]): void {
     try {
+      mkdirSync(dirname(file), { recursive: true });
       writeFileSync(file, `${lines.join('\n')}\n`);
     } catch (error) {
       unwritable(file)(error as Error);
@@ -412,6 +489,11 @@ class ClusterInit {
 
   #written(): string {
     return this.#files.length === 0 ? '' : `Wrote ${listed(this.#files)}. `;
+  }
+
+  #good(line: string): void {
+    const { print, palette } = this.#context.terminal;
+    print(`${palette.good('✓')} ${line}`);
   }
 
   #doubt(line: string): void {

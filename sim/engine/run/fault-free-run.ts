@@ -1,5 +1,6 @@
 /** Learns from a fault-free run how fast a protocol is, so that what the seeds draw suits it. */
 
+import { isCluster } from '../scenario/cluster.ts';
 import { faultFreeScenario } from '../scenario/fault-free.ts';
 import type { Scenario } from '../scenario/index.ts';
 import { hasArgument, startIn, withPatientClients } from '../scenario/slow-start.ts';
@@ -38,7 +39,9 @@ export function observeTimescales({ world, recorder, system, scenario, workload 
   });
   const start = () => startIn(recorder.history(), workload.isWrite);
   const look = () => {
-    isIdle = recorder.history().length === 0 && world.nowUs > stepUs;
+    const { setUp, exported } = world.programs;
+    const mayStillBegin = exported.areCalled || (setUp.isUnderWay && isCluster(scenario));
+    isIdle = recorder.history().length === 0 && world.nowUs > stepUs && !mayStillBegin;
     const isEnough = recorder.ok >= operationsMin && (2 * world.nowUs >= durationUsMax || start());
     if (isEnough || isIdle) world.loop.stop({ reason: 'interrupted' });
     else world.at(world.nowUs + stepUs, look);

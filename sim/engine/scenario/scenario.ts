@@ -55,6 +55,8 @@ export interface Scenario {
   readonly probes?: ProbeTiming;
   /** What the file says about how the system behaves. In a run and in its plan, also what experiments have shown. */
   readonly study?: ClusterStudy;
+  /** By name: why a program of the project has no machine. */
+  readonly omitted?: Readonly<Record<string, string>>;
   readonly network: NetworkSpec;
   readonly clocks: ClockSpec;
   readonly disk: DiskSpec;

@@ -2,7 +2,7 @@
 
 import type { Outcome } from '../run/outcome.ts';
 import type { Scenario } from '../scenario/index.ts';
-import { hasLostDatabase, lacksMethod } from '../verdict/reason.ts';
+import { hasBrokenClient, hasLostDatabase, lacksMethod } from '../verdict/reason.ts';
 import type { Branches } from './branches.ts';
 import { seedsForEffort } from './effort.ts';
 import type { AskedSeeds, Searchable, SeedBatch } from './method.ts';
@@ -51,7 +51,7 @@ const runsPerBatchSeed = 8;
 
 /** Whether a sweep with this plan stops at an outcome. */
 export function endsSweep(scenario: Scenario, plan: Omit<SeedPlan, 'seeds'>, outcome: Outcome): boolean {
-  if (hasLostDatabase(outcome.reasons) || lacksMethod(outcome.reasons)) return true;
+  if ([hasLostDatabase, hasBrokenClient, lacksMethod].some((has) => has(outcome.reasons))) return true;
   // Further timings of a regression test would each wait as long for a system that does not serve.
   if (scenario.regression && outcome.reasons.some(({ type }) => type === 'unanswered-probes')) return true;
   if (plan.bail && (outcome.nondeterminismSource ?? outcome.unsupported) !== undefined) return true;

@@ -195,6 +195,8 @@ type EngineReason =
   | { readonly type: 'never-decided'; readonly check: string }
   /** In every run, the faults were over before any operation had succeeded. */
   | { readonly type: 'early-faults' }
+  /** The user has yet to decide about a program that has no machine. */
+  | { readonly type: 'omitted'; readonly name: string; readonly why: string }
   /** Some roles have taken part in no run. */
   | { readonly type: 'idle-roles'; readonly idle: readonly string[]; readonly others: readonly string[] }
   /** A coverage point was true in no run. */

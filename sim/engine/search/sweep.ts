@@ -8,7 +8,7 @@ import type { Scenario } from '../scenario/index.ts';
 import { isMaelstromNode, protocolsOf } from '../scenario/machines/spec.ts';
 import { isOpen } from '../scenario/open.ts';
 import { knownBugsIn, promisesIn } from '../scenario/promises.ts';
-import { hasLostDatabase, mayHideViolation } from '../verdict/reason.ts';
+import { hasBrokenClient, hasLostDatabase, mayHideViolation } from '../verdict/reason.ts';
 import { checkTotalsOf } from './check-totals.ts';
 import type { Searchable } from './method.ts';
 import { methodOf } from './method.ts';
@@ -150,7 +150,7 @@ function withLikelyCause(
 function abortedReasons(outcomes: readonly Outcome[]): SweepReason[] {
   const aborted = outcomes.filter(
     ({ isAborted, verdict, reasons }) =>
-      (isAborted || hasLostDatabase(reasons)) && verdict === 'inconclusive',
+      (isAborted || hasLostDatabase(reasons) || hasBrokenClient(reasons)) && verdict === 'inconclusive',
   );
   if (aborted.length === 0) return [];
   const { seed, reasons } = aborted[0]!;

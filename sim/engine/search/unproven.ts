@@ -2,7 +2,7 @@
 
 import { groupBy } from '../../check/collections.ts';
 import type { KindCounts, Outcome } from '../run/outcome.ts';
-import type { ScriptedOperation } from '../scenario/scenario.ts';
+import type { Scenario, ScriptedOperation } from '../scenario/scenario.ts';
 import type { Searchable } from './method.ts';
 import { methodOf } from './method.ts';
 import { unobserved } from './offers.ts';
@@ -10,7 +10,7 @@ import type { SweepReason } from './sweep-result.ts';
 import { neverDelivered } from './undelivered.ts';
 
 /**
- * Why the runs do not show that the system works: a message went astray, nothing happened, a kind of operation never succeeded or not after the faults,
+ * Why the runs do not show that the system works: a machine is missing, a message went astray, nothing happened, a kind of operation never succeeded or not after the faults,
  * nothing that was written was read back, a role took no part, or no fault met a system that was working.
  * The search method may ask for more. Scripts and scenarios that require no operations need not show that.
  */
@@ -24,6 +24,7 @@ export function unproven(searched: Searchable, outcomes: readonly Outcome[]): Sw
   }
   if (workload.script !== undefined || atLeast.operations === 0) return [];
   const reasons =
+    omittedIn(scenario) ??
     unexercised(outcomes) ??
     unreached(outcomes) ??
     idleRoles(searched, outcomes) ??
@@ -36,6 +37,11 @@ export function unproven(searched: Searchable, outcomes: readonly Outcome[]): Sw
   return undelivered.length > 0
     ? undelivered.map((message) => ({ type: 'undelivered', ...message }))
     : reasons;
+}
+
+function omittedIn({ omitted = {} }: Scenario): SweepReason[] | undefined {
+  const reasons = Object.entries(omitted).map(([name, why]) => ({ type: 'omitted', name, why }) as const);
+  return reasons.length > 0 ? reasons : undefined;
 }
 
 function unexercised(outcomes: readonly Outcome[]): SweepReason[] | undefined {

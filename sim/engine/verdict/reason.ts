@@ -50,6 +50,13 @@ export type RunReason =
   | { readonly type: 'unsupported'; readonly host: string; readonly capability: string }
   /** A real server could not go on: it has died, a query does not end, or its temporary folder is full. */
   | { readonly type: 'service'; readonly host: string; readonly text: string }
+  /** The program of a client has not started, has ended, or has printed nonsense. `output` is the end of its log. */
+  | {
+      readonly type: 'client';
+      readonly host: string;
+      readonly text: string;
+      readonly output: readonly string[];
+    }
   | {
       readonly type: 'limit';
       readonly limit: 'events' | 'virtualUs' | 'wallMs';
@@ -96,6 +103,10 @@ export type RunReason =
 /** Whether a real server has ended the run. Further seeds would most likely end in the same way. */
 export const hasLostDatabase = (reasons: readonly RunReason[]): boolean =>
   reasons.some(({ type }) => type === 'service');
+
+/** Whether the program of a client has ended the run. No sweep can pass until that is mended. */
+export const hasBrokenClient = (reasons: readonly RunReason[]): boolean =>
+  reasons.some(({ type }) => type === 'client');
 
 /** Whether the protocol's client lacks a method, as it would with every further seed. */
 export const lacksMethod = (reasons: readonly RunReason[]): boolean =>

@@ -4,7 +4,7 @@ import { isMap } from '../../check/plain.ts';
 import type { RouteName } from '../../web/http/requests/routes.ts';
 import { routesFor } from '../../web/http/requests/routes.ts';
 import type { ExampleRequest } from './readme.ts';
-import { words } from './words.ts';
+import { isForClients, words } from './words.ts';
 
 /** A request with the placeholders of a scenario. */
 export interface RequestGuess extends RouteName {
@@ -57,19 +57,17 @@ function clientRoutes({ routes, source, examples }: Clues): RouteName[] {
     .flatMap((path) => (path.includes('{') ? path : [`${path}/{key}`, path || '/']))
     .flatMap((path) => ['PUT', 'POST', 'GET'].map((method) => ({ method, path })));
   // JSON-RPC is usually mounted as middleware, which no router lists.
-  const ofRpc = isJsonRpc(source)
+  const ofRpc = words.jsonRpc.test(source)
     ? guessed.filter(({ method, path }) => method === 'POST' && !path.includes('{'))
     : [];
   const all = [...documented, ...(routes.length > 0 ? [...routes, ...ofRpc] : guessed)]
-    .filter(({ method, path }) => !/^(DELETE|HEAD|OPTIONS)$/.test(method) && !words.notForClients.test(path))
+    .filter(({ method, path }) => !/^(DELETE|HEAD|OPTIONS)$/.test(method) && isForClients(path))
     .map(({ method, path }) => {
       const placeholders = [key, '{value}'];
       return { method, path: path.replace(/\{[^}]*\}|\*$/g, () => placeholders.shift() ?? 'x') };
     });
   return distinctBy(all);
 }
-
-const isJsonRpc = (source: string): boolean => /jsonrpc|jayson|json-rpc/i.test(source);
 
 const isNamed = (path: string, name: RegExp): boolean => path.split(/[/_-]/).some((part) => name.test(part));
 
@@ -108,7 +106,7 @@ function commandBodies(
       [verb, args],
       ...(source.includes('execute') ? bodies.map((body) => ['execute', body]) : []),
     ];
-    return isJsonRpc(source)
+    return words.jsonRpc.test(source)
       ? [...bodies, ...calls.map(([method, params]) => ({ jsonrpc: '2.0', id: 1, method, params }))]
       : bodies;
   });

@@ -1,8 +1,31 @@
 /** The text of the client file that `skerry init` writes for a cluster without a put and a get over HTTP. Its gaps are marked with `TODO`. */
+import { distinctBy } from '../../check/collections.ts';
 import { filesNamed, foldersBelow, textIn } from '../../programs/commands/files.ts';
 import type { ClusterTrial } from './cluster-job.ts';
-import { gapMark } from './scenario-text.ts';
-import { words } from './words.ts';
+import { type ClientType, gapMark } from './scenario-text.ts';
+import { isForClients, words } from './words.ts';
+
+/** Where a client reaches a server. */
+export interface ServerAddress {
+  readonly server: string;
+  /** As `host:port`. */
+  readonly address: string;
+  /** What the user should know about it. */
+  readonly note?: string;
+}
+
+/** The address of each node that listens. Of several ports, clients probably use one to which no peer has connected. */
+export const addressesIn = ({ programs, peerPorts }: ClusterTrial): ServerAddress[] =>
+  programs.flatMap(({ host, listened }) => {
+    const isOfPeers = ({ port }: { port: number }) => Number(peerPorts.includes(`${host}:${port}`));
+    const [first, ...others] = distinctBy(listened, ({ port }) => port).sort(
+      (left, right) => isOfPeers(left) - isOfPeers(right),
+    );
+    if (first === undefined) return [];
+    const address = `${/^(127\.|::1$)/.test(first.address ?? '') ? 'localhost' : host}:${first.port}`;
+    const note = `it also listens on ${others.map(({ port }) => port).join(', ')}`;
+    return { server: host, address, ...(others.length > 0 && { note }) };
+  });
 
 /** The lines with which a client sends one message to `node`, and an example of their use. */
 interface Transport {
@@ -20,8 +43,7 @@ function grpc(): Transport | undefined {
     })),
   );
   const service =
-    services.find(({ methods }) => methods.some((method) => /^(get|acquire|lock)/i.test(method))) ??
-    services[0];
+    services.find(({ methods }) => methods.some((method) => words.clientMethod.test(method))) ?? services[0];
   return (
     service && {
       lines: [
@@ -42,7 +64,7 @@ function grpc(): Transport | undefined {
         '  return promisify(stub[method]).call(stub, request).finally(() => stub.close());',
         '}',
       ],
-      example: `ask(node, '${service.methods.find((method) => !words.notForClients.test(method)) ?? service.methods[0]}', { key })`,
+      example: `ask(node, '${service.methods.find(isForClients) ?? service.methods[0]}', { key })`,
     }
   );
 }
@@ -99,50 +121,64 @@ const functions = {
   ],
 } as const;
 
-const choiceLines = [
-  '// Mostly keeps to the node that has served the last call, which is the leader if there is one.',
-  'let serving;',
-  'const onSomeNode = (call) => async (...args) => {',
-  '  const node = serving && Math.random() < 0.75 ? serving : nodes[Math.floor(Math.random() * nodes.length)];',
-  '  if (node === serving) serving = undefined;',
-  '  const result = await call(node, ...args);',
-  '  serving = node;',
-  '  return result;',
+const transportOf = ({ source, origins }: ClusterTrial): Transport =>
+  origins.length > 0
+    ? http
+    : (words.grpc.test(source) && grpc()) || (words.webSocket.test(source) ? webSocket : tcp);
+
+const headLines = (imports: readonly string[]): string[] => [
+  '// Each client of the scenario runs this file. After an error or a timeout, the outcome of a call is unknown.',
+  '// If a server has certainly done nothing, for example because it does not lead, write: throw new Refused();',
+  ...imports,
+  "import { Refused } from 'skerry/host';",
+  '',
+];
+
+const addressLines = (addresses: readonly ServerAddress[]): string[] => [
+  'const addresses = {',
+  ...addresses.map(({ server, address, note }) => `  '${server}': '${address}',${note ? ` // ${note}` : ''}`),
   '};',
 ];
 
-export function clientText(
-  type: keyof typeof functions,
-  { programs, source, origins }: ClusterTrial,
-): string {
-  const other =
-    (/@grpc\/|google\.golang\.org\/grpc/.test(source) && grpc()) ||
-    (/['"]ws['"]/.test(source) ? webSocket : tcp);
-  const { lines, example } = origins.length > 0 ? http : other;
-  const nodes = programs.flatMap(({ host, listened }) =>
-    listened.map(
-      ({ port, address }) => `'${/^(127\.|::1$)/.test(address ?? '') ? 'localhost' : host}:${port}'`,
-    ),
-  );
+const gapLines = (type: ClientType): string[] =>
+  functions[type].flatMap(([name, parameters, task]) => [
+    `export async function ${name}(${parameters}) {`,
+    `  throw new Error('${gapMark}: ${task}');`,
+    '}',
+  ]);
+
+export function clientText(type: ClientType, trial: ClusterTrial): string {
+  const { lines, example } = transportOf(trial);
   const body = lines.indexOf('');
   return [
-    '// Each client of the scenario runs this file. After an error or a timeout, the outcome of a call is unknown.',
-    '// If a node has certainly done nothing, for example because it does not lead, write: throw new Refused();',
-    ...lines.slice(0, body),
-    "import { Refused } from 'skerry/host';",
+    ...headLines(lines.slice(0, body)),
+    ...addressLines(addressesIn(trial)),
+    'let node = Object.values(addresses)[0];',
+    '// skerry chooses the server before each call.',
+    'export function useServer(name) {',
+    '  node = addresses[name] ?? node;',
+    '}',
     '',
-    '// These are all the ports of the nodes. Keep those that serve clients.',
-    `const nodes = [${[...new Set(nodes)].join(', ')}];`,
     ...lines.slice(body + 1),
     '',
-    ...choiceLines,
-    '',
     `// Use it like this: const reply = await ${example};`,
-    ...functions[type].flatMap(([name, parameters, task]) => [
-      `export const ${name} = onSomeNode(async (node, ${parameters}) => {`,
-      `  throw new Error('${gapMark}: ${task}');`,
-      '});',
-    ]),
-    '',
+    ...gapLines(type),
   ].join('\n');
 }
+
+/** @param addresses those of the databases that the library talks to */
+export const libraryClientText = (
+  type: ClientType,
+  name: string,
+  addresses: readonly ServerAddress[],
+): string =>
+  [
+    ...headLines([`import * as library from '${name}';`]),
+    ...(addresses.length > 0 ? [...addressLines(addresses), ''] : []),
+    ...(type === 'mutex'
+      ? [
+          '// If the lock can expire, give acquire a second parameter, lost, and call it once the lock can no longer be trusted.',
+        ]
+      : []),
+    ...gapLines(type),
+  ].join('\n');

@@ -34,7 +34,10 @@ export interface ClusterTrial extends Findings {
   readonly refusedConnections: readonly RefusedConnection[];
   /** The code of the programs, without their packages. */
   readonly source: string;
+  readonly isGo: boolean;
   readonly unsupported?: Outcome['unsupported'];
+  /** The virtual time at which the trial had used up its work. Absent if it has come to its end. */
+  readonly gaveUpUs?: number;
 }
 
 /** Loads machines with a workload that only serves to give them a client. */
@@ -45,6 +48,10 @@ export function loadNodes(machines: MachineEntries, file: string): Promise<Loadi
 
 /** How long to watch a launcher. This is generous because it may pause between starting one node and the next. */
 const launchMs = 20_000;
+
+/** A trial gets so many events to find a put and a get, and as many again for the rest. That is half a minute for a large program. */
+const searchEventsMax = 60_000;
+const lookUs = 100_000;
 
 export async function work(
   job: ClusterJob,
@@ -62,15 +69,30 @@ export async function work(
   const source = modules.map((path) => textIn(join(module, path))).join('\n');
 
   // A run may be restarted, so `start` recreates the watch and the probe, and only the last attempt's results are kept.
-  let [watch, probe] = [new LauncherWatch(), new ClusterProbe({ setup: [], examples: [], source })];
+  let [watch, probe] = [
+    new LauncherWatch(),
+    new ClusterProbe({ setup: [], examples: [], isCommit: false, source }),
+  ];
   let world: World | undefined;
+  let gaveUpUs: number | undefined;
   const driver: Driver = {
     controlsRun: true,
     isScripted: true,
     start(run) {
       world = run.world;
-      [watch, probe] = [new LauncherWatch(), new ClusterProbe({ setup: [], examples: [], ...job, source })];
+      [watch, probe] = [
+        new LauncherWatch(),
+        new ClusterProbe({ setup: [], examples: [], isCommit: false, ...job, source }),
+      ];
       run.world.programs.inspectors.push((job.kind === 'probe' ? probe : watch) satisfies ProgramInspector);
+      const look = () => {
+        const { loop, nowUs } = run.world;
+        if (loop.event < searchEventsMax * (probe.findings.operations ? 2 : 1))
+          return run.world.at(nowUs + lookUs, look);
+        gaveUpUs = nowUs;
+        run.end();
+      };
+      look();
       const clients = new Clients(run);
       const boot = async (host: Host<never>) => {
         await (job.kind === 'probe' ? probe.run(clients, host) : host.clock.sleep(launchMs));
@@ -98,6 +120,8 @@ export async function work(
     }),
     refusedConnections: network.refusals.list(),
     source,
+    isGo: modules.some((path) => path.endsWith('.go')),
     unsupported,
+    ...(gaveUpUs !== undefined && { gaveUpUs }),
   };
 }

@@ -12,8 +12,8 @@ import { asRelative, type NodeCommand } from '../reading/scripts.ts';
 import { fromFolder, packageOf } from '../stack/member.ts';
 import { type ClusterJob, type ClusterTrial, loadNodes, type MachineEntries } from './cluster-job.ts';
 import { type ClusterNode, type ClusterStart, clusterStarts, withoutRivals } from './nodes.ts';
-import { type ExampleRequest, exampleRequests, readmeText } from './readme.ts';
-import { words } from './words.ts';
+import { type ExampleRequest, exampleRequests, headlineOfProject, readmeText } from './readme.ts';
+import { isForClients, words } from './words.ts';
 
 export type Tried = ClusterTrial | { readonly problems: readonly Problem[] };
 
@@ -26,6 +26,8 @@ export interface TriedCluster {
 
 /** How many ways of starting the cluster are tried at most. Each trial takes a few seconds. */
 const startsMax = 3;
+/** The search ends once so many trials have used up their work. */
+const exhaustedMax = 2;
 const pauseSeconds = 0.5;
 
 type Started = NodeCommand & Pick<ClusterNode, 'folder' | 'sleepSeconds' | 'needsRestart'>;
@@ -97,6 +99,15 @@ function meritOf({ trial }: TriedCluster): number {
 }
 const meritMax = 5;
 
+/** Why another way to start the nodes has done better. */
+function shortcomingOf({ trial }: TriedCluster): string {
+  if ('problems' in trial) return trial.problems[0]!.message;
+  const unstarted = trial.programs.find((program) => !hasStarted(program));
+  if (unstarted !== undefined) return `${unstarted.host} did not start`;
+  if (trial.connected.length === 0) return 'its nodes never talked to each other';
+  return trial.operations ? 'some of its nodes could not reach others' : 'its nodes served no put and get';
+}
+
 /** The connections that nodes have tried without ever getting through. */
 export const lastingRefusals = ({ refusedConnections, programs }: ClusterTrial) =>
   refusedConnections.filter(
@@ -108,10 +119,13 @@ const rankOf = (tried: TriedCluster): number =>
   meritOf(tried) - ('problems' in tried.trial || lastingRefusals(tried.trial).length === 0 ? 0 : 0.5);
 
 export class ClusterSearch {
+  /** The Compose files that were not used, each with the reason. */
+  readonly passedOver = new Map<string, string>();
   readonly #worker = new WatchedWorker('cluster-job', import.meta.url);
   readonly #file: string;
   readonly #signal: AbortSignal;
   readonly #examples = exampleRequests(readmeText());
+  #exhausted = 0;
 
   /** @param file the scenario that is to be written */
   constructor(file: string, signal: AbortSignal) {
@@ -143,15 +157,20 @@ export class ClusterSearch {
       return launched.get(key)!;
     };
     let best: TriedCluster | undefined;
-    for await (const start of clusterStarts(watch, named)) {
+    const all: TriedCluster[] = [];
+    for await (const start of clusterStarts(watch, named, this.passedOver)) {
       const key = JSON.stringify(Object.values(machinesOf(start)));
       if (seen.has(key)) continue;
       seen.add(key);
       onTry(start);
       const tried = await this.#try(start);
       if (best === undefined || rankOf(tried) > rankOf(best)) best = tried;
-      if (rankOf(best) === meritMax || seen.size === startsMax) break;
+      all.push(tried);
+      if (rankOf(best) === meritMax || seen.size === startsMax || this.#exhausted >= exhaustedMax) break;
     }
+    for (const tried of all)
+      if (tried !== best && !tried.start.sharesComputer)
+        this.passedOver.set(tried.start.source, shortcomingOf(tried));
     return best;
   }
 
@@ -160,7 +179,10 @@ export class ClusterSearch {
     // Only this thread can show the progress of a build, whose result the worker then finds in the cache.
     const loading = await loadNodes(machines, this.#file);
     if (!loading.ok) return { problems: loading.problems };
-    return this.#perform({ kind: 'probe', file: this.#file, machines, setup, examples: this.#examples });
+    const plan = { setup, examples: this.#examples, isCommit: words.commit.test(headlineOfProject()) };
+    const trial = await this.#perform({ kind: 'probe', file: this.#file, machines, ...plan });
+    if ('gaveUpUs' in trial) this.#exhausted += 1;
+    return trial;
   }
 
   /** Tries a start, and then the changes that its trial suggests. */
@@ -172,7 +194,8 @@ export class ClusterSearch {
     });
     let tried: TriedCluster = await attempt(given);
     const tryChanged = async (change: (trial: ClusterTrial) => Partial<TriedCluster> | undefined) => {
-      const changed = 'problems' in tried.trial ? undefined : change(tried.trial);
+      const changed =
+        'problems' in tried.trial || this.#exhausted >= exhaustedMax ? undefined : change(tried.trial);
       const next = changed && (await attempt(changed.start ?? tried.start, changed.setup ?? tried.setup));
       if (next !== undefined && meritOf(next) >= meritOf(tried) + Number('setup' in changed!)) tried = next;
     };
@@ -208,9 +231,7 @@ export class ClusterSearch {
         url.endsWith(node ? `//${node.name}:${node.ports!.get(Number(port))}` : `:${port}`),
       );
       const isIntroduction =
-        /^(PUT|POST)$/.test(example.method) &&
-        words.membership.test(pathname) &&
-        !words.notForClients.test(pathname);
+        /^(PUT|POST)$/.test(example.method) && words.membership.test(pathname) && isForClients(pathname);
       return isIntroduction && origin !== undefined ? { ...example, url: origin + pathname + search } : [];
     });
   }

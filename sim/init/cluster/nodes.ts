@@ -18,7 +18,15 @@ import { containerPart } from '../stack/containers.ts';
 import { fromFolder, mentions, type StackPart, variablesWhere, within } from '../stack/member.ts';
 import { nodeCommand } from '../stack/signs.ts';
 import { asScript, GoPrograms } from './go-programs.ts';
-import { codeIn, documentIn, readmeIn, readmeText, templateOf, walkthroughsIn } from './readme.ts';
+import {
+  codeIn,
+  documentIn,
+  headlineOfProject,
+  readmeIn,
+  readmeText,
+  templateOf,
+  walkthroughsIn,
+} from './readme.ts';
 import { commandsOf, unquoted } from './shell-script.ts';
 import { words } from './words.ts';
 
@@ -57,8 +65,6 @@ export interface ClusterStart {
 export type WatchLauncher = (launcher: NodeCommand) => Promise<string[]>;
 
 const folderDepthMax = 3;
-/** How many characters at the start of a README are searched for a description of the project. */
-const headlineLength = 300;
 const composeFile = /^(docker-)?compose([.-](?!override)[\w.-]+)?\.ya?ml$|[.-]compose\.ya?ml$/;
 
 const filesLike = (name: RegExp): string[] => filesNamed(name, foldersBelow('.', folderDepthMax));
@@ -90,7 +96,7 @@ export function usesDatabase({ entry, env }: NodeCommand): boolean {
 
 /** The program of a project that calls itself a lock server, if that has neither peers nor a database. */
 export function lockServer(): NodeCommand | undefined {
-  if (!words.lockServer.test(readmeText().slice(0, headlineLength))) return undefined;
+  if (!words.lockServer.test(headlineOfProject())) return undefined;
   const { bin = {} } = manifestIn('.') as { readonly bin?: string | Readonly<Record<string, string>> };
   const commands = (typeof bin === 'string' ? [bin] : Object.values(bin)).filter(
     (path) => !words.notNode.test(path),
@@ -106,9 +112,14 @@ export function lockServer(): NodeCommand | undefined {
 /**
  * Yields each way to start a cluster, the likeliest first.
  * @param named a Compose file, a script or a command to which the search is limited
+ * @param passedOver gets each Compose file that starts no cluster, with the reason
  * @throws UsageError package.json is invalid
  */
-export async function* clusterStarts(watch: WatchLauncher, named?: string): AsyncGenerator<ClusterStart> {
+export async function* clusterStarts(
+  watch: WatchLauncher,
+  named?: string,
+  passedOver = new Map<string, string>(),
+): AsyncGenerator<ClusterStart> {
   const [isDescribed, go] = [describesCluster(), new GoPrograms()];
   const clusterOf = (
     source: string,
@@ -119,11 +130,12 @@ export async function* clusterStarts(watch: WatchLauncher, named?: string): Asyn
     const isCluster = nodes.length > 1 && (isDescribed || hasReplicas(nodes)) && !nodes.some(usesDatabase);
     return isCluster ? [{ source, nodes, omitted: [], sharesComputer: true, missingFiles: [], ...more }] : [];
   };
-  const composeFiles =
-    named === undefined ? filesLike(composeFile).filter(isReadable) : isComposeFile(named) ? [named] : [];
-  for (const file of composeFiles) {
-    const { starts, ...more } = containersIn(file, go);
-    yield* clusterOf(file, starts, { ...more, sharesComputer: false });
+  for (const file of named === undefined ? filesLike(composeFile) : [named].filter(isComposeFile)) {
+    const mistake = named === undefined ? mistakeIn(file) : undefined;
+    const { starts = [], ...more } = mistake === undefined ? containersIn(file, go) : {};
+    const clusters = clusterOf(file, starts, { ...more, sharesComputer: false });
+    if (clusters.length === 0) passedOver.set(file, mistake ?? whyNoCluster(starts, more));
+    yield* clusters;
   }
   for (const { source, script, folder } of named === undefined
     ? scriptsOfProject()
@@ -149,20 +161,32 @@ export async function* clusterStarts(watch: WatchLauncher, named?: string): Asyn
         ? clusterOf(source, nodes.filter(isInPart), { omitted: distinctBy(omitted, ({ name }) => name) })
         : [];
     });
-    yield* [...parts.slice(0, 1), ...clusterOf(source, nodes)];
+    yield* [
+      ...parts.sort((left, right) => right.nodes.length - left.nodes.length).slice(0, 1),
+      ...clusterOf(source, nodes),
+    ];
   }
 }
 
 export const isComposeFile = (path: string): boolean => composeFile.test(basename(path)) && isFile(path);
 
-/** Whether a file parses as a Compose file with services. Templates and leftovers may merely be named like one. */
-function isReadable(file: string): boolean {
+/** Undefined if a file parses as a Compose file with services. Templates and leftovers may merely be named like one. */
+function mistakeIn(file: string): string | undefined {
   try {
-    return readComposeServices(file).length > 0;
+    return readComposeServices(file).length > 0 ? undefined : 'it has no services';
   } catch (error) {
-    if (error instanceof UsageError) return false;
+    if (error instanceof UsageError) return `it cannot be read: ${error.message}`;
     throw error;
   }
+}
+
+function whyNoCluster(starts: readonly Start[], { omitted = [] }: Partial<ClusterStart>): string {
+  if (starts.some(usesDatabase)) return 'its programs use a database';
+  if (starts.length > 1) return 'its programs all differ, and the project does not call itself a cluster';
+  const reasons = [...groupBy(omitted, ({ reason }) => reason)].map(
+    ([reason, all]) => `${all.map(({ name }) => name).join(', ')}: ${reason}`,
+  );
+  return `it starts ${starts.length === 0 ? 'no' : 'only one'} node${reasons.length > 0 ? ` (${reasons.join('; ')})` : ''}`;
 }
 
 /** Whether a file can only be meant as the source of a cluster's nodes. */
@@ -213,7 +237,13 @@ function containersIn(
   const services = readComposeServices(file, (envFile) =>
     isFile(envFile) ? envFile : (templateOf(envFile, basename(file), readmeText()) ?? envFile),
   );
-  if (services.some(({ base }) => serviceOfImage(base))) return { starts: [], omitted: [], missingFiles: [] };
+  const database = services.find(({ base }) => serviceOfImage(base));
+  if (database !== undefined)
+    return {
+      starts: [],
+      omitted: [{ name: database.name, reason: 'a cluster has no database' }],
+      missingFiles: [],
+    };
   const parts = services.map(
     (service) => goPart(service, go) ?? containerPart({ ...service, hasProfile: false }),
   );
@@ -239,9 +269,12 @@ function containersIn(
         envFiles.filter((path) => !isFile(path) && !isFile(`${path}.example`)),
       ),
     ),
-    omitted: parts.flatMap((part) =>
-      part.role === 'omitted' ? { name: part.name, reason: part.reason } : [],
-    ),
+    omitted: parts.flatMap((part) => {
+      if (part.role === 'omitted') return part;
+      return part.role === 'service' && !members.includes(part)
+        ? { name: part.name, reason: 'its name is not that of a node' }
+        : [];
+    }),
   };
 }
 
@@ -341,7 +374,7 @@ function innerScripts(line: readonly string[], scriptName: string | undefined, f
 }
 
 const isLauncher = ({ entry }: Start): boolean =>
-  entry !== undefined && /\bchild_process\b/.test(textIn(entry));
+  entry !== undefined && words.startsPrograms.test(textIn(entry));
 
 const settingsOf = ({ run, args, env: { NODE_ENV: _, ...env } }: Start): string =>
   JSON.stringify([isCommand(run) ? run : '', args, Object.entries(env).sort()]);

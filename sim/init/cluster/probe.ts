@@ -1,4 +1,5 @@
 /** Starts the nodes of a cluster in a simulation, and finds a put and a get by writing values and reading them back. */
+
 import type { Host } from '../../../protocols/host.ts';
 import { distinctBy, groupBy } from '../../check/collections.ts';
 import type { Clients } from '../../engine/run/drivers/clients.ts';
@@ -22,10 +23,19 @@ import { RouteFinder } from '../../web/routes/finder.ts';
 import { type Clues, getCandidates, putCandidates, type RequestGuess } from './candidates.ts';
 import { absenceIn, leaderIn, refusalIn } from './meanings.ts';
 import type { ExampleRequest } from './readme.ts';
+import { words } from './words.ts';
 
 export interface ProbePlan extends Omit<Clues, 'routes'> {
   /** The requests that tell the nodes about each other. */
   readonly setup: readonly ExampleRequest[];
+  /** Whether the project calls itself a commit or a saga. The requests of its README are then also sent as they are. */
+  readonly isCommit: boolean;
+}
+
+/** A request that has succeeded, and the base URL at which it first did. */
+export interface Success {
+  readonly origin: string;
+  readonly request: RequestGuess;
 }
 
 /** A put and a get that work. */
@@ -38,8 +48,8 @@ export interface Operations {
   readonly gap?: { readonly writer: string; readonly reader: string };
   /** The targets that neither carry out the put nor refuse it in a way that is understood, as machines. */
   readonly failing: readonly string[];
-  /** Whether a value is still there after all nodes have been restarted. */
-  readonly isDurable: boolean;
+  /** Whether a value is still there after all nodes have been restarted. Absent if the trial has ended before that was known. */
+  readonly isDurable?: boolean;
 }
 
 /** What a probe has found so far. */
@@ -51,6 +61,10 @@ export interface Findings {
   peerRoutes: string[];
   /** For each route, the nodes' distinct responses to the first, simplest put that was tried. */
   answers: Record<string, string[]>;
+  /** The first request that has succeeded on each route. */
+  successes: Success[];
+  /** The ports to which nodes have connected, as `<machine>:<port>`. */
+  peerPorts: string[];
   /** The machines that have exchanged something with another one. */
   connected: string[];
   /** Pairs of machines of which the first has connected to the second as soon as it started. */
@@ -101,6 +115,8 @@ export class ClusterProbe implements ProgramInspector {
     routes: [],
     peerRoutes: [],
     answers: {},
+    successes: [],
+    peerPorts: [],
     connected: [],
     startUpCalls: [],
     restarted: [],
@@ -113,6 +129,8 @@ export class ClusterProbe implements ProgramInspector {
   /** `#inspected` holds the machines that run Node, and `#httpPorts` their HTTP servers, as `<machine> <port>`. */
   readonly #inspected = new Set<string>();
   readonly #httpPorts = new Set<string>();
+  /** By base URL: what a node answers to a route that cannot exist. Some take that for a success. */
+  readonly #answersToNonsense = new Map<string, string | undefined>();
   #calling = '';
   #values = 7000;
   #host!: Host<never>;
@@ -189,8 +207,14 @@ export class ClusterProbe implements ProgramInspector {
       clues.set(group, { ...this.#plan, routes: await this.#routesOf(members) });
     // Forget the peer routes seen so far: nodes may just have forwarded the requests that were sent to discover their routes.
     this.findings.peerRoutes = [];
+    for (const { url } of endpoints)
+      this.#answersToNonsense.set(
+        url,
+        (await this.#send(url, { method: 'GET', path: '/no-such-route' }))?.text,
+      );
     for (const pauseMs of electionMs) {
       await host.clock.sleep(pauseMs);
+      if (this.#plan.isCommit) await this.#sendExamples(endpoints);
       if ((await this.#pairsAmong(endpoints, clues)).length === 0) continue;
       // Search again: the leader may have been elected partway through the first search, after the best candidates had been tried.
       const pair = (await this.#pairsAmong(endpoints, clues)).find(
@@ -206,12 +230,30 @@ export class ClusterProbe implements ProgramInspector {
     }
   }
 
+  async #sendExamples(endpoints: readonly Endpoint[]): Promise<void> {
+    for (const { method, url, body } of this.#plan.examples) {
+      const { pathname, search, port } = new URL(url);
+      if (method === 'DELETE' || words.harmful.test(pathname)) continue;
+      const request = {
+        method,
+        path: pathname,
+        ...(search !== '' && { query: search.slice(1) }),
+        ...(body !== null && (typeof body === 'string' ? { body } : { json: body })),
+      };
+      const named = endpoints.filter((endpoint) => new URL(endpoint.url).port === port);
+      for (const at of named.length > 0 ? named : endpoints) await this.#send(at.url, request);
+    }
+  }
+
   #watchConnections({ run: { world } }: Clients): void {
     const servers = world.serverMachines.length;
-    const connected = new Set<string>();
+    const [connected, peerPorts] = [new Set<string>(), new Set<string>()];
     world.observers.subscribe({
-      arrival: ({ from, to, kind }) => {
+      arrival: (packet) => {
+        const { from, to, kind, carrier } = packet;
         if (from >= servers || to >= servers || from === to) return;
+        const port = kind.name === 'tcp/connect' && carrier?.describe(packet)?.ports[1];
+        if (port) this.findings.peerPorts = [...peerPorts.add(`${world.names[to]}:${port}`)];
         if (kind.name === 'tcp/connect' && world.nowUs < startUpUs)
           this.findings.startUpCalls.push([world.names[from]!, world.names[to]!]);
         // For a program that cannot be inspected, take the request's method and the start of its path from the network event.
@@ -270,12 +312,8 @@ export class ClusterProbe implements ProgramInspector {
     return distinctBy(routes);
   }
 
-  async #send(
-    base: string,
-    { method, path, query, body, json }: RequestGuess,
-    key = '',
-    value = 0,
-  ): Promise<Received | undefined> {
+  async #send(base: string, request: RequestGuess, key = '', value = 0): Promise<Received | undefined> {
+    const { method, path, query, body, json } = request;
     const url = base + path + (query === undefined ? '' : `?${query}`);
     const template = {
       method,
@@ -287,7 +325,17 @@ export class ClusterProbe implements ProgramInspector {
     this.#values += 1;
     const values = { key, value, uuid: `request-${this.#values}` };
     const model = { operation: value === 0 ? 'read' : 'write' } as const;
-    return (await deliver(this.#sender, { model, ...fill(template, values, '') })).response;
+    const { response } = await deliver(this.#sender, { model, ...fill(template, values, '') });
+    if (response?.answer.kind === 'success') this.#noteSuccess({ origin: base, request }, response);
+    return response;
+  }
+
+  #noteSuccess(success: Success, { text }: Received): void {
+    const answers = this.#answersToNonsense;
+    if (!answers.has(success.origin) || answers.get(success.origin) === text) return;
+    this.findings.successes = distinctBy([...this.findings.successes, success], ({ request }) =>
+      titleOf(request),
+    );
   }
 
   async #write(at: Endpoint, put: RequestGuess, key = `k${this.#values + 1}`) {
@@ -431,7 +479,6 @@ export class ClusterProbe implements ProgramInspector {
       ),
       put: { ...put, ...meaningsOf('put') },
       get: { ...get, place, ...meaningsOf('get'), ...(absence && { missing: [absence] }) },
-      isDurable: false,
     };
   }
 

@@ -1,10 +1,12 @@
 /** What the documents of a project say about starting and using it. */
+
 import { readdirSync, readFileSync } from 'node:fs';
 import { joinPath } from '../../platform/paths.ts';
-import { isFile } from '../../programs/commands/files.ts';
+import { isFile, manifestIn } from '../../programs/commands/files.ts';
 import { takeOption } from '../../programs/commands/shell.ts';
 import { parsed } from '../../web/http/messages.ts';
 import { commandsOf, unquoted } from './shell-script.ts';
+import { words } from './words.ts';
 
 export const readmeIn = (folder: string): string | undefined =>
   readdirSync(folder).find((name) => /^readme(\.\w+)?$/i.test(name));
@@ -29,13 +31,26 @@ export const codeIn = (markdown: string): string[] =>
   ].map(([, fenced, inline, indented, bare]) => fenced ?? inline ?? indented ?? bare!);
 
 /**
- * Splits a README's commands into groups at each client call, such as `curl`. A README often shows several ways to start the nodes, or adds
- * nodes later, so only the commands within one group are meant to run together.
+ * The groups of a README's commands that may be meant to run together. A README often shows several ways to start the nodes, or adds nodes
+ * later, so a group ends where an alternative begins, and at each call of a client.
  */
-export const walkthroughsIn = (markdown: string): string[] =>
-  codeIn(markdown)
-    .join('\n')
-    .split(/^[ \t$>]*(?:curl|\S+-cli|(?:node|npm run|go run) \S*client\S*)(?: .*)?$/m);
+export function walkthroughsIn(markdown: string): string[] {
+  const separator = 'curl';
+  // The call of a client is code wherever it stands, so it can take the place of a heading or a comment.
+  const marked = markdown.replace(new RegExp(words.alternative, 'gim'), (line) => `${separator} -\n${line}`);
+  return codeIn(marked).join('\n').split(words.clientCall);
+}
+
+/** How many characters at the start of a README are searched for a description of the project. */
+const headlineLength = 300;
+
+/** What the project in the working directory says that it is, without badges. */
+export function headlineOfProject(): string {
+  const { description = '' } = manifestIn('.') as { readonly description?: string };
+  return `${description} ${readmeText()
+    .replace(/\[?!\[.*\)|<[^>]*>/g, '')
+    .slice(0, headlineLength)}`;
+}
 
 /**
  * The template that a README says to copy to `file`. If there are several, picks the last one before the first command that mentions
@@ -44,10 +59,10 @@ export const walkthroughsIn = (markdown: string): string[] =>
  */
 export function templateOf(file: string, neededBy: string, markdown: string): string | undefined {
   const commands = commandsOf(codeIn(markdown).join('\n'), '.');
-  const use = commands.findIndex(({ words }) => words.some((word) => word.endsWith(neededBy)));
-  const templates = commands.slice(0, use < 0 ? undefined : use).flatMap(({ words, folder }) => {
-    const [from = '', to = ''] = words.slice(-2).map((word) => joinPath(folder, unquoted(word)));
-    const isCopy = /^(cp|copy|mv)$/.test(words[0] ?? '') && to === joinPath(file);
+  const use = commands.findIndex((command) => command.words.some((word) => word.endsWith(neededBy)));
+  const templates = commands.slice(0, use < 0 ? undefined : use).flatMap(({ words: line, folder }) => {
+    const [from = '', to = ''] = line.slice(-2).map((word) => joinPath(folder, unquoted(word)));
+    const isCopy = /^(cp|copy|mv)$/.test(line[0] ?? '') && to === joinPath(file);
     return isCopy && !/^(\.\.|\/)/.test(from) && isFile(from) ? from : [];
   });
   return templates.at(-1);
@@ -79,8 +94,8 @@ const plainRequests = (code: string): ExampleRequest[] =>
 const curlCalls = (markdown: string): ExampleRequest[] =>
   codeIn(markdown)
     .flatMap((code) => commandsOf(code, '.'))
-    .flatMap(({ words }) => {
-      const args = words.map(unquoted).map((word) => word.replace(/^-X(?=\w)/, '-X='));
+    .flatMap((command) => {
+      const args = command.words.map(unquoted).map((word) => word.replace(/^-X(?=\w)/, '-X='));
       if (!args.includes('curl')) return [];
       const bodies = takeOption(args, /^(-d|--(data(-\w+)?|json))$/);
       const {

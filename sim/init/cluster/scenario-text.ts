@@ -1,17 +1,32 @@
 /** The text of the scenario that `skerry init` writes for a cluster. Each gap in it is marked with `TODO`. */
+
 import { stringify } from 'yaml';
 import { distinctBy } from '../../check/collections.ts';
+import { titleOf } from '../../web/http/requests/routes.ts';
 import { escapeTemplate } from '../../web/http/template.ts';
 import type { NodeCommand } from '../reading/scripts.ts';
 import type { RequestGuess } from './candidates.ts';
 import { entryOf } from './cluster.ts';
 import type { ClusterTrial, MachineEntries } from './cluster-job.ts';
-import type { Operations } from './probe.ts';
+import type { Operations, Success } from './probe.ts';
 import { type ExampleRequest, readmeText } from './readme.ts';
+import { words } from './words.ts';
 
 /** The first line of a generated cluster scenario. A later `skerry init` uses it to tell this from the scenario of a web service. */
 export const clusterHeading = '# A cluster, as skerry init has found it';
 export const gapMark = 'TODO';
+
+/** The workloads for which `skerry init` writes a client. */
+export type ClientType = 'kv' | 'mutex';
+
+/** What the scenario of a library needs to know. */
+export interface LibrarySubject {
+  readonly subject: 'locks' | 'caches';
+  readonly type: ClientType;
+  readonly isGo: boolean;
+  /** The databases that it talks to. Empty if it names none. */
+  readonly machines: MachineEntries;
+}
 
 /** A value on one line. */
 const inline = (value: unknown): string =>
@@ -67,12 +82,11 @@ export function machineGapLines(program: NodeCommand | undefined, source: string
   const { run = './server.js', args = [], env = {} } = program === undefined ? {} : entryOf(program);
   const ports = variables.filter((name) => name.endsWith('PORT'));
   const portAt = (index: number) => `{n+${3000 + 100 * Math.max(0, index)}}`;
-  const peerPort = portAt(ports.findIndex((name) => /RAFT|PEER|CLUSTER|GOSSIP|INTERNAL/.test(name)));
+  const peerPort = portAt(ports.findIndex((name) => words.peerPort.test(name)));
   const guessFor = (name: string) => {
     if (ports.includes(name) && !/OTHER|SEED/.test(name)) return portAt(ports.indexOf(name));
-    if (!/PEER|NODES|OTHER|SEED|CLUSTER|MEMBERS/.test(name))
-      return /(^|_)(ID|NAME)$/.test(name) ? '{machine}' : undefined;
-    const list = /PEER|OTHER|SEED/.test(name) ? 'peers' : 'all';
+    if (!words.nodeList.test(name)) return words.ownName.test(name) ? '{machine}' : undefined;
+    const list = words.peerList.test(name) ? 'peers' : 'all';
     if (/(IDS|NAMES)$/.test(name)) return `{${list}}`;
     if (/PORT/.test(name)) return `{${list} ${peerPort}}`;
     const hasUrls = /URL/.test(name) || new RegExp(`\\b${name}\\b.*(\\bURL|=\\W?http://)`).test(readmeText());
@@ -123,6 +137,7 @@ const setupLines = (setup: readonly ExampleRequest[]): string[] =>
 export const workloadLines = (
   { targets, put, get }: Operations,
   setup: readonly ExampleRequest[],
+  successes: readonly Success[],
 ): string[] => [
   'workload:',
   ...indented([
@@ -131,17 +146,42 @@ export const workloadLines = (
     ...setupLines(setup),
     'requests:',
     ...indented([...entryLines('put', requestEntry(put)), ...entryLines('get', requestEntry(get))]),
+    ...successLines(successes, [put, get]),
   ]),
 ];
 
 const routesShownMax = 12;
 
+/** Comments with the requests that have succeeded, other than those in use. */
+function successLines(successes: readonly Success[], used: readonly RequestGuess[]): string[] {
+  const others = successes.filter(({ request }) => !used.map(titleOf).includes(titleOf(request)));
+  const lines = others.map(({ request }) => `#   ${inline(requestEntry(request))}`);
+  return lines.length === 0 ? [] : ['# These requests have succeeded, too:', ...lines];
+}
+
+export const isWriteRequest = ({ request }: Success): boolean =>
+  request.method !== 'GET' || JSON.stringify(request).includes('{value');
+
+/** The workload of a commit or a saga, which has no keys to read, and is compared with itself. */
+export function commitWorkloadLines(successes: readonly Success[]): string[] {
+  const requests = successes.flatMap(({ origin, request }, at) => {
+    const name = `${request.path.match(/(?<=\/)[a-z][\w-]*/gi)?.at(-1) ?? 'root'}-${at + 1}`;
+    return entryLines(name, requestEntry({ ...request, path: origin + request.path }));
+  });
+  return [
+    'workload:',
+    ...indented([
+      'model: self',
+      '# These requests have succeeded. Where each needs a new id, write {uuid} in place of a fixed one.',
+      'requests:',
+      ...indented(requests),
+    ]),
+  ];
+}
+
 /** Writes a placeholder `workload:` section with TODOs, for an HTTP cluster in which we found no put and get requests. */
-export function workloadGapLines({
-  origins,
-  routes,
-  peerRoutes,
-}: Pick<ClusterTrial, 'origins' | 'routes' | 'peerRoutes'>): string[] {
+export function workloadGapLines(trial: Partial<ClusterTrial> = {}): string[] {
+  const { origins = [], routes = [], peerRoutes = [], successes = [] } = trial;
   const open = routes.filter((route) => !peerRoutes.includes(route)).slice(0, routesShownMax);
   const put: RequestGuess = {
     method: 'PUT',
@@ -159,15 +199,34 @@ export function workloadGapLines({
       ...(open.length > 0 ? [`# The nodes have ${open.join(', ')}.`] : []),
       'requests:',
       ...indented([...entryLines('put', requestEntry(put)), `get: GET /${gapMark}/{key} -> value`]),
+      ...successLines(successes, []),
       '# If there are no keys to read, as in a two-phase commit, write model: self, with the requests and the target that clients use.',
       '# Do the same for a quorum store that chooses its own ids: capture the id, and add the request that reads it back.',
     ]),
   ];
 }
 
-export const clientWorkloadLines = (type: 'kv' | 'mutex', clientFile: string): string[] => [
-  `workload: { type: ${type}, run: ./${clientFile} }`,
+/** @param client the path of the program that each client runs */
+export const clientWorkloadLines = (type: ClientType, client: string): string[] => [
+  `workload: { type: ${type}, run: ./${client} }`,
 ];
+
+/** The scenario for a library, which `client` calls. Without a database, the copies of that program have to be the machines. */
+export function libraryLines({ subject, type, isGo, machines }: LibrarySubject, client: string): string[] {
+  const hasServers = Object.keys(machines).length > 0;
+  const entries = Object.entries(machines).flatMap(([name, entry]) => entryLines(name, entry));
+  const withoutServers = isGo
+    ? [`# ${gapMark}: the servers that the library talks to.`, `node: { run: ./${gapMark}, count: 3 }`]
+    : ['# If the copies share files, add disk: shared.', `node: { run: ./${client}, count: 3 }`];
+  return [
+    `${clusterHeading}: a library of ${subject}.`,
+    'machines:',
+    ...indented(hasServers ? entries : withoutServers),
+    ...(hasServers || isGo ? clientWorkloadLines(type, client) : [`workload: { type: ${type} }`]),
+    ...faultLines('kept'),
+    ...(type === 'mutex' ? [leaseComment] : [`# ${withinComment}`, cacheChecks]),
+  ];
+}
 
 /** Why a scenario has no crashes. */
 const withoutCrashes = {
@@ -178,31 +237,37 @@ const withoutCrashes = {
 /** What becomes of the data when the nodes restart. It is `untried` if no value could be written, and their code uses no files. */
 type Durability = 'kept' | keyof typeof withoutCrashes;
 
-/** The faults, and the guarantees to choose from. */
-export const guaranteeLines = (type: 'kv' | 'mutex', durability: Durability): string[] => [
-  ...(durability === 'kept'
+export const faultLines = (durability: Durability): string[] =>
+  durability === 'kept'
     ? ['nemesis: {} # all kinds of faults, including crashes and power failures']
     : [
         `# ${withoutCrashes[durability]}, so none of them crashes. If they should survive a crash, add kill.`,
         'nemesis: { faults: [partition, packet, pause] }',
-      ]),
+      ];
+
+const leaseComment =
+  '# If the lock expires, add its lease to the workload, as in lease: 10s. If that belongs to a session, also add session: true.';
+const withinComment = '"within" is how long a cache may still return a value that was overwritten:';
+const cacheChecks = 'checks: [bounded-staleness: { within: 0s, misses: true }, progress]';
+
+/** The faults, and the guarantees to choose from. */
+export const guaranteeLines = (type: ClientType, durability: Durability): string[] => [
+  ...faultLines(durability),
   ...(type === 'mutex'
-    ? [
-        '# If the lock expires, add its lease to the workload, as in lease: 10s. If that belongs to a session, also add session: true.',
-      ]
+    ? [leaseComment]
     : [
         '# Reads must return the latest write: skerry checks linearizability. If the nodes only promise to agree in the end, use this line:',
         '# checks: [convergence: { settle: 10s }, progress]',
         '# For a quorum store, whose reads may disagree until a write is acknowledged, use this one:',
         '# checks: [bounded-staleness, progress]',
-        '# For a cache, which may miss, use this one. "within" is how long it may still return a value that was overwritten:',
-        '# checks: [bounded-staleness: { within: 0s, misses: true }, progress]',
+        `# For a cache, which may miss, use this one. ${withinComment}`,
+        `# ${cacheChecks}`,
       ]),
 ];
 
 /** Whether the text of a workload names a client file, or has a request that is not a TODO placeholder. */
 export const hasOperations = (workload: string): boolean =>
-  /\b(requests|run):/.test(workload) && workload.split(`/${gapMark}/`).length < 3;
+  /\b(requests|run|type):/.test(workload) && workload.split(`/${gapMark}/`).length < 3;
 
 /** Whether lines are still as `guaranteeLines` has written them. */
 export const isAsWritten = (lines: readonly string[]): boolean =>

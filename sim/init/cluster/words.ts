@@ -7,7 +7,7 @@ export const words = {
   /** In the code of a node that is told about the others. */
   peers: /\benv(\.|\[["'])\w*(PEERS?|CLUSTER_NODES|OTHER_(NODES|PORTS))\b|--(peers?|replicaof|slaveof)\b/,
   /** In the code of anything that could be a node. */
-  otherNodes: /peer|replica|follower|leader|quorum|nodes\b|node_?id|gossiper|coordinator|participant/i,
+  otherNodes: /peer|replica|follower|leader|quorum|nodes\b|node_?id|coordinator|participant/i,
   writesFiles: /\b((write|append)File|writeSync|createWriteStream)|\bos\.(WriteFile|OpenFile|Create)\b/,
   readsFiles: /\b(readFile|readSync|createReadStream)|\bos\.(ReadFile|Open|OpenFile)\b/,
   /** The import of a library that keeps data in files. */
@@ -15,12 +15,46 @@ export const words = {
   lock: /\b(distributed[- ]lock|lock(ing)?[- ]?(server|service|manager))/i,
   /** In the first lines of a README whose project grants locks, as opposed to using them. */
   lockServer: /\block(ing)?[- ]?(server|service|manager)\b/i,
+  /** In the first lines of the README of a library. */
+  lockLibrary: /\b(lock(s|ing)?|mutex(es)?|redlock|semaphores?)\b/i,
+  cache: /\bcach(e|es|ing)\b/i,
+  /** In a library's description or code: where it keeps its data. */
+  redis: /\b(io|go-?)?redis\b/i,
+  postgres: /\b(postgres(ql)?|pg_(try_)?advisory\w*)\b/i,
+  lockOnQuorum: /redlock|quorum/i,
+  /** In the code of a server. */
+  listens: /\.listen\(/,
+  /** In the path of a program that only shows how to use a library. */
+  example: /(^|\/)_?(examples?|samples?|internal|tools|hack)(\/|$)/i,
+  /** In the description of a project whose work has several steps, and no keys to read. */
+  commit: /\b((two|three|2|3)[- ]phase commit|[23]pc|sagas?)\b/i,
+  /** At the start of a heading, a comment or a sentence of a README that begins another way to start the nodes. */
+  alternative:
+    /^[ \t]*(?:#+|\/\/)? *(?:or|alternatively|option \w+)\b.*$|^[ \t]*#+ .*\b(?:alone|single|stand-?alone|cluster|docker)\b.*$/im,
+  /** A line of a README that calls a client, and so comes after all nodes have started. */
+  clientCall: /^[ \t$>]*(?:curl|\S+-cli|(?:node|npm run|go run) \S*client\S*)(?: .*)?$/m,
+  /** In the code of a launcher. */
+  startsPrograms: /\bchild_process\b/,
+  /** In the code of a node: how clients call it. */
+  grpc: /@grpc\/|google\.golang\.org\/grpc/,
+  webSocket: /['"]ws['"]/,
+  jsonRpc: /jsonrpc|json-rpc|jayson/i,
+  /** The name of a method of gRPC that clients call. */
+  clientMethod: /^(get|acquire|lock)/i,
+  /** In the names of environment variables: a node's own name, a list of nodes, a list of the others, and what only peers use. */
+  ownName: /(^|_)(ID|NAME)$/,
+  nodeList: /PEER|NODES|OTHER|SEED|CLUSTER|MEMBERS/,
+  peerList: /PEER|OTHER|SEED/,
+  peerPort: /RAFT|PEER|CLUSTER|GOSSIP|INTERNAL/,
   /** In the name of a script or a file that starts no node. */
   notNode:
     /(^|[^a-z])(\w*ctl|tests?|spec|e2e|lint|build|bench\w*|perf|client|cli|demo|stop|kill|clean|format|seed|migrat\w*|(pre|post)install|prepare)([^a-z]|$)/i,
-  /** In a path that peers call, or that would harm the cluster. */
-  notForClients:
-    /internal|replica|vote|append|heartbeat|gossip|sync|snapshot|prepare|propose|accept|commit|abort|elect|kill|stop|crash|shutdown|restart|reset|clear|flush|partition|pause|fail|delete|remove|leave|docs?\b/i,
+  /** In a path that peers call. */
+  forPeers:
+    /internal|replica|vote|append|heartbeat|gossip|sync|snapshot|prepare|propose|accept|commit|abort|elect/i,
+  /** In a path that would harm the cluster, or is of no use. */
+  harmful:
+    /kill|stop|crash|shutdown|restart|reset|clear|flush|partition|pause|fail|delete|remove|leave|docs?\b/i,
   /** In a path that tells the nodes about each other. */
   membership: /view|join|peers?|members?|nodes?|cluster|register|bootstrap|init/i,
   /** In the answer of a node that leaves an operation to another one. */
@@ -38,3 +72,6 @@ export const words = {
   /** The names of fields that set an expiry. They are left out of requests, since an expired value would look like a lost one. */
   expiry: /ttl|expir/i,
 } as const;
+
+export const isForClients = (path: string): boolean =>
+  !words.forPeers.test(path) && !words.harmful.test(path);

@@ -39,6 +39,6 @@ export function withoutFailedCompanion({ project, trial }: TriedDraft): ServiceP
   return {
     ...project,
     companions: project.companions.filter((other) => other !== failed),
-    omitted: [...project.omitted, { name: failed.name, reason }],
+    omitted: [...project.omitted, { name: failed.name, reason, isNeeded: true }],
   };
 }

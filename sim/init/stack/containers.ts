@@ -16,7 +16,7 @@ import { surroundingVariables, withheldIn } from './variables.ts';
 
 export function containerPart(container: ComposeService): StackPart {
   const { name, hosts, ports, dependencies, base } = container;
-  const omitted = (reason: string): StackPart => ({ role: 'omitted', name, hosts, ports, reason });
+  const omitted = (reason: string) => ({ role: 'omitted', name, hosts, ports, reason }) as const;
   const folders = foldersOf(container);
   if (container.hasProfile) return omitted('Compose only starts it with a profile');
   if (guesses.notProgram.test(wordsOf(name))) return omitted('it is for tests');
@@ -33,7 +33,7 @@ export function containerPart(container: ComposeService): StackPart {
     hasFrontEnd(folders[0]!)
   )
     return omitted('it is a front end');
-  if (start instanceof UsageError) return omitted(start.message);
+  if (start instanceof UsageError) return { ...omitted(start.message), isNeeded: true };
   const folder = packageOf(start.program, start.folder);
   const code = within(folder, () => codeOf(start.program));
   const isTask = container.isAwaited || (isNamedAsTask && !(start.program.entry && servesHttp(code)));

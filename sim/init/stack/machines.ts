@@ -50,7 +50,7 @@ export function readStack(wanted?: string): ServiceProject | undefined {
   return {
     program: program!,
     companions,
-    omitted: outsiders.map(({ name, reason }) => ({ name, reason })),
+    omitted: outsiders.map(({ name, reason, isNeeded }) => ({ name, reason, ...(isNeeded && { isNeeded }) })),
     databases: [...databases.values()],
     unset: [...new Set(drafts.flatMap(({ unset }) => unset))],
     variables: services.flatMap((member) => variableNames(member.program.env, member.code)),

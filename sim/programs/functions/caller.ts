@@ -2,11 +2,14 @@
 
 import { type Host, type HostId, isRefused, Refused, TimedOut } from '../../../protocols/host.ts';
 import type { Answer } from '../../check/index.ts';
+import { unreadyText } from '../../engine/run/judging/client-programs.ts';
 import { programmingErrorIn } from '../../engine/run/judging/programming-errors.ts';
 import { ServerChoice } from '../../engine/scenario/catalogue/server-choice.ts';
 import type { SetUpFailure, WorkloadContext } from '../../engine/scenario/catalogue/workload.ts';
+import { signatures } from '../../engine/scenario/signatures.ts';
 import type { Exporter } from '../../engine/world/programs/exported.ts';
 import type { ProcessHost } from '../../engine/world/programs/process-host.ts';
+import { LineClient } from './line-client.ts';
 
 /** Starts the program that a scenario names as `workload.run` on the machine of a client. */
 export type StartClient = (host: ProcessHost) => void;
@@ -28,20 +31,6 @@ const loadMsMax = 60_000;
 const labelLengthMax = 60;
 /** The function through which a client file can be told which server to ask next. */
 const serverSetter = 'useServer';
-
-const parameters: Readonly<Record<string, string>> = {
-  put: 'key, value',
-  set: 'key, value',
-  transfer: 'from, to, amount',
-  balance: 'account',
-  book: 'steps',
-  booked: 'service',
-  begin: '',
-  execute: 'steps',
-  send: 'partition, event',
-  read: 'partition, offset',
-  consumer: '',
-};
 
 /** The name of an export, or several of which one is enough. */
 type Wanted = string | readonly string[];
@@ -108,11 +97,33 @@ export class FunctionCaller {
     await this.awaitExports(awaited, loadMsMax);
     const missing = needed.find((names) => names.every((name) => this.exporters(name).length === 0));
     if (missing === undefined) return undefined;
+    const { id, run } = this.host;
+    if (this.#machines.includes(id) && this.#processOn(id) === undefined) run.giveUpOnClient(id, unreadyText);
+    if (this.#speaksInLines)
+      return {
+        path: ['workload', 'run'],
+        message: `the client takes no call ${missing.join(' or ')}`,
+        hint: 'add it to "calls" in the line with which the client says that it is ready',
+      };
     return {
       path: ['workload', 'type'],
       message: `no program exports a function called ${missing.join(' or ')}`,
-      hint: `write export async function ${missing[0]}(${parameters[missing[0]!] ?? 'key'}) { … } in the file that the machines run, and let that file finish loading`,
+      hint: `write export async function ${missing[0]}(${signatures[missing[0]!]!.parameters.join(', ')}) { … } in the file that the machines run, and let that file finish loading`,
     };
+  }
+
+  lackOfConstant(name: string): SetUpFailure {
+    return {
+      path: ['workload', 'type'],
+      message: `no program exports a constant called ${name}`,
+      hint: this.#speaksInLines
+        ? `add "${name}" to the line with which the client says that it is ready`
+        : `write export const ${name} = … beside its functions`,
+    };
+  }
+
+  get #speaksInLines(): boolean {
+    return this.#processOn(this.host.id) instanceof LineClient;
   }
 
   /**
@@ -123,11 +134,11 @@ export class FunctionCaller {
     const { id: client } = this.host;
     const { servers, replicas } = this.#context;
     const isSteerable = this.exporters(serverSetter).includes(client);
-    // If the servers have different roles, only the client knows which of them take its calls.
-    const isSteered = isSteerable && replicas!.length === servers.length;
+    // If the servers have different roles, only the client knows which of them take its calls. A line always names one.
+    const isSteered = this.#speaksInLines || (isSteerable && replicas!.length === servers.length);
     const wanted = isSteerable && !isSteered && this.#context.takeWantedServer!(client);
     if (wanted) return this.#callVia(wanted, name, args, timeoutMs);
-    const machines = isSteered ? servers : this.exporters(name);
+    const machines = isSteered ? replicas! : this.exporters(name);
     for (let left = machines.length; left > 0; left -= 1) {
       const by = this.#choice.next(machines.map((id) => ({ id, machine: id })));
       try {

@@ -68,8 +68,7 @@ export class MutexClient {
       askedUs: begunUs,
       fromUs: host.run.nowUs,
       workUs,
-      // The length of a function leaves out default and rest parameters.
-      canBeTold: process.find(f)!.length > 1 || isLost || this.#locks.holds.at(-1)?.canBeTold === true,
+      canBeTold: process.reportsLoss || isLost || this.#locks.holds.at(-1)?.canBeTold === true,
       token: tokenOf(lock),
     };
     this.#locks.holds.push(hold);

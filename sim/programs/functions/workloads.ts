@@ -17,6 +17,7 @@ import {
   type WorkloadContext,
 } from '../../engine/scenario/catalogue/workload.ts';
 import { clientIds } from '../../engine/scenario/hosts.ts';
+import { setUpProgram } from '../../engine/scenario/machines/program.ts';
 import { variables } from '../../engine/scenario/machines/variables.ts';
 import { text } from '../../engine/scenario/notation/values.ts';
 import type { Issue } from '../../engine/scenario/problem.ts';
@@ -33,9 +34,10 @@ const keys = {
   run: text(1_000)
     .optional()
     .describe(
-      'A program that each client runs and calls, such as `./client.js`. By default, clients call the programs of the machines.',
+      'A program that each client runs, such as `./client.js` or `./cmd/client`. It exports functions, or takes calls as lines of JSON. By default, clients call the programs of the machines.',
     ),
   env: variables.optional().describe('The environment variables of the program in `run`.'),
+  setup: setUpProgram.optional().describe('The step that sets up the cluster.'),
 };
 
 /**
@@ -136,11 +138,7 @@ function createContractWorkload(workload: Workload, startClient?: StartClient): 
       );
       const missing = used.find((name) => !functions.includes(name) && caller.constant(name) === undefined);
       if (failure !== undefined || missing === undefined) return failure;
-      return {
-        path: ['workload', 'type'],
-        message: `no program exports a constant called ${missing}`,
-        hint: `write export const ${missing} = … beside its functions`,
-      };
+      return caller.lackOfConstant(missing);
     },
     async handlers(context) {
       const caller = callerOn(context.run, context.host);

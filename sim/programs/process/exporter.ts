@@ -1,6 +1,7 @@
 /** Lets a workload call the functions that the main module of a process exports. */
 import type { Host } from '../../../protocols/host.ts';
 import { calledFunctions } from '../../engine/scenario/called-functions.ts';
+import { signatures } from '../../engine/scenario/signatures.ts';
 import type { Exporter } from '../../engine/world/programs/exported.ts';
 import type { ProcessHost } from '../../engine/world/programs/process-host.ts';
 import type { EventLoop } from './loop/event-loop.ts';
@@ -8,23 +9,19 @@ import type { EventLoop } from './loop/event-loop.ts';
 type Exports = Readonly<Record<string, unknown>>;
 
 /** A result takes this long to reach its caller, so that no operation ends at the instant of its call. */
-const returnMs = 0.001;
+export const returnMs = 0.001;
 
-/** To be called when the main module has been loaded. A server without such functions is left to end by itself. */
+/** To be called when the main module has been loaded. A process without such functions is left to itself. */
 export function offerExports(host: ProcessHost, loop: EventLoop, exports: Exports): void {
   // The methods of an object need their `this`.
   const owners = [exports.default, exports].filter(
     (owner) => typeof owner === 'object' && owner !== null,
   ) as Exports[];
   const ownerOf = (name: string) => owners.find((owner) => typeof owner[name] === 'function');
-  const isServer = host.peers.includes(host.id);
-  if (
-    isServer &&
-    Object.values(calledFunctions)
-      .flat()
-      .every((name) => ownerOf(name) === undefined)
-  )
-    return;
+  const names = host.peers.includes(host.id)
+    ? Object.values(calledFunctions).flat()
+    : Object.keys(signatures);
+  if (names.every((name) => ownerOf(name) === undefined)) return;
   loop.keepAliveWhile(() => true);
   const waiting = new Set<(error: Error) => void>();
   const endedError = () => new Error('its process ended');
@@ -35,6 +32,8 @@ export function offerExports(host: ProcessHost, loop: EventLoop, exports: Export
     get isRunning() {
       return loop.isRunning;
     },
+    // The length of a function leaves out default and rest parameters.
+    reportsLoss: ((ownerOf('acquire')?.acquire as (() => unknown) | undefined)?.length ?? 0) > 1,
     exported: (name) => owners.find((owner) => owner[name] !== undefined)?.[name],
     find(name) {
       const owner = ownerOf(name);

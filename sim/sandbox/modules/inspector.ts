@@ -1,5 +1,7 @@
 /** What only a debugger can see: the live objects of a thread, and the variables around a function. */
+
 import { Session } from 'node:inspector';
+import { constants, createContext } from 'node:vm';
 import { unguarded } from '../guards/guards.ts';
 import { mainGlobal } from '../guards/main-realm.ts';
 import { expectSlowEvent } from '../guards/pump.ts';
@@ -19,6 +21,19 @@ interface Inspection {
 /** The global variable through which values pass to and from the inspector. */
 const slot = '__skerryInspected';
 
+/** The inspector knows a context by its name, and not by its global object. */
+const contextNames = new WeakMap<object, string>();
+let contextCount = 0;
+
+/** Creates a context whose objects `objectsOf` can find, and returns its global object. */
+export function createInspectableContext(): typeof globalThis {
+  contextCount += 1;
+  const name = `skerry process ${contextCount}`;
+  const global = createContext(constants.DONT_CONTEXTIFY, { name }) as typeof globalThis;
+  contextNames.set(global, name);
+  return global;
+}
+
 function inspect<T>(global: object, value: unknown, use: (inspection: Inspection) => T): T {
   expectSlowEvent();
   return unguarded(() => {
@@ -37,16 +52,17 @@ function inspect<T>(global: object, value: unknown, use: (inspection: Inspection
       });
       return passed.result;
     };
-    const contexts: (number | undefined)[] = [undefined];
-    session.on('Runtime.executionContextCreated', ({ params }) => contexts.push(params.context.id));
+    // Node crashes if it evaluates in a context that is being collected, so this must not try the others.
+    let contextId: number | undefined;
+    session.on('Runtime.executionContextCreated', ({ params: { context } }) => {
+      if (context.name === contextNames.get(global)) contextId = context.id;
+    });
     session.connect();
     Reflect.set(global, slot, passed);
     try {
       if (global !== mainGlobal) post('Runtime.enable');
       const expression = `this.${slot}?.value`;
-      const objectId = contexts
-        .map((contextId) => post('Runtime.evaluate', { expression, contextId })?.result.objectId)
-        .find(Boolean);
+      const objectId = post('Runtime.evaluate', { expression, contextId })?.result.objectId;
       return use({ session, objectId, post, resolve });
     } finally {
       Reflect.deleteProperty(global, slot);

@@ -1,6 +1,7 @@
 /** The built-in catalogue, with what a scenario adds. Each part is imported on first use, so that workers load only what they need. */
 
 import { resolve } from 'node:path';
+import { isMap } from '../../check/plain.ts';
 import { callsFunctions } from '../../engine/scenario/cluster.ts';
 import type { Programs } from '../../engine/scenario/index.ts';
 import { protocolsOf, runsProcesses, unnamed } from '../../engine/scenario/machines/spec.ts';
@@ -43,6 +44,11 @@ export async function loadCatalogue(
   } else if (typeof run === 'string') {
     const { withWorkloadModule } = await import('./workload-module.ts');
     loaded = { ...loaded, ...(await withWorkloadModule(loaded, run)) };
+  }
+  const setup = workload?.settings?.setup;
+  if (isMap(setup)) {
+    const { withSetUpProgram } = await import('./set-up-program.ts');
+    loaded = { ...loaded, ...(await withSetUpProgram(loaded, setup)) };
   }
   const isOurs = !runsProcesses(machines) && !protocolsOf(machines).some(isModulePath);
   return isOurs ? loaded : withContractChecks(loaded);

@@ -2,6 +2,7 @@
 
 import { programSchema } from '../../engine/scenario/machines/program.ts';
 import type { ProcessHost } from '../../engine/world/programs/process-host.ts';
+import { startClientProgram } from '../../programs/functions/client-program.ts';
 import { workloadsForPrograms } from '../../programs/functions/workloads.ts';
 import { joinModules, type WithMachines } from './machines.ts';
 import { loadCommand } from './programs.ts';
@@ -17,7 +18,7 @@ export async function withFunctionCalls(
   // Parsing the scenario reports what is wrong with these keys.
   const { data: spec } = programSchema.safeParse({ run, env });
   const client = spec && (await loadCommand(spec, { folder: module.file }, ['workload', 'run']));
-  const startClient = client && ((host: ProcessHost) => client.start(host, () => {}));
+  const startClient = client && ((host: ProcessHost) => startClientProgram(client.start, host));
   const workloads = new Map(catalogue.workloads);
   for (const workload of workloadsForPrograms(catalogue.workloads, startClient))
     workloads.set(workload.name, workload);

@@ -13,6 +13,7 @@ import { CommandError } from '../../programs/commands/shell.ts';
 import { nextPid } from '../../programs/process/children/launcher.ts';
 import type { ProgramMocks } from '../../programs/process/mocks.ts';
 import type { LoadedProgram, SharedProjects } from '../../programs/process/process.ts';
+import type { StartCommand } from '../../programs/process/system/supervision.ts';
 import { noteProject } from '../../programs/secrets/secrets.ts';
 import { EntryError } from '../../sandbox/modules/module-error.ts';
 import { loadOnTestedNode } from './self-test.ts';
@@ -65,8 +66,6 @@ async function loadVersions(name: string, spec: ProgramSpec, setting: CommandSet
   };
 }
 
-type StartCommand = (host: ProcessHost, onStop: () => void) => void;
-
 /**
  * Loads the programs of a file or a command. They run one after the other, and the last one gets the `args` of the entry.
  * @param path where the scenario names it
@@ -88,26 +87,32 @@ export async function loadCommand(
     throw asEntryError(error, spec.run, path);
   }
   const settings = JSON.stringify([spec.run, spec.args, spec.env]);
-  const start = (host: ProcessHost, onStop: () => void, index = 0): void => {
-    for (const absence of absences) host.run.absences.note({ ...absence, host: host.id });
-    host.sockets.ownPorts(settings);
-    if (spec.exposeLocalhost) host.exposeLocalhost = true;
-    const [next, nextAfterFailure] = [1, programs[index]!.stepsAfterFailure ?? programs.length].map(
-      (steps) => (index + steps < programs.length ? () => start(host, onStop, index + steps) : undefined),
-    );
-    const { sleepSeconds = 0 } = programs[index]!;
-    const launch = () =>
-      programs[index]!.start(host, {
-        argv: next === undefined ? spec.args : [],
-        env: spec.env,
-        next,
-        onStop,
-        ...(index > 0 && { pid: nextPid(host) }),
-        ...endingOf(spec),
-        ...(nextAfterFailure && { nextAfterFailure }),
-      });
-    if (sleeps && sleepSeconds > 0) host.clock.after(1000 * sleepSeconds, launch);
-    else launch();
+  const start: StartCommand = (host, hooks) => {
+    let writeLine: ((line: string) => void) | undefined;
+    const startStep = (index: number): void => {
+      for (const absence of absences) host.run.absences.note({ ...absence, host: host.id });
+      host.sockets.ownPorts(settings);
+      if (spec.exposeLocalhost) host.exposeLocalhost = true;
+      const [next, nextAfterFailure] = [1, programs[index]!.stepsAfterFailure ?? programs.length].map(
+        (steps) => (index + steps < programs.length ? () => startStep(index + steps) : undefined),
+      );
+      const { sleepSeconds = 0 } = programs[index]!;
+      const launch = () => {
+        writeLine = programs[index]!.start(host, {
+          argv: next === undefined ? spec.args : [],
+          env: spec.env,
+          next,
+          ...hooks,
+          ...(index > 0 && { pid: nextPid(host) }),
+          ...endingOf(spec),
+          ...(nextAfterFailure && { nextAfterFailure }),
+        });
+      };
+      if (sleeps && sleepSeconds > 0) host.clock.after(1000 * sleepSeconds, launch);
+      else launch();
+    };
+    startStep(0);
+    return (line) => writeLine?.(line);
   };
   return {
     start,
@@ -164,8 +169,10 @@ export const roleOf = (
       const { current, next } = versionsOn(host.id);
       const start = (hasStopped && next) || current;
       if (start === next) host.log('runs the new version');
-      start(host as ProcessHost, () => {
-        hasStopped = true;
+      start(host as ProcessHost, {
+        onStop() {
+          hasStopped = true;
+        },
       });
     };
   },

@@ -35,6 +35,14 @@ test.each<[string, Record<string, string>, string[]]>([
     ['node0 3000', 'node1 3001'],
   ],
   [
+    'the alternatives of a README',
+    {
+      'README.md':
+        '# Raft\n```sh\n# Alone\nnode server.js\n\n# Or as a cluster\nnode server.js 1\nnode server.js 2\n```',
+    },
+    ['node1 1', 'node2 2'],
+  ],
+  [
     'npm-run-all with a pattern',
     scripts({ start: 'npm-run-all -p n:*', 'n:a': 'node server.js 1', 'n:b': 'node server.js 2' }),
     ['a 1', 'b 2'],

@@ -185,27 +185,24 @@ describe.skipIf(!hasGo)(`Go (${withoutGo})`, () => {
     expect(out).toContain('2 servers');
   });
 
-  test("the guide's gateway to net/rpc may crash, and lets clients see a bug behind it", async () => {
+  test('init writes a client in Go, which is inconclusive with its gaps, and shows a bug once they are filled in', async () => {
     const { body } = fencesOf(readFileSync('docs/guides/go.md', 'utf8')).find((fence) =>
-      fence.body.includes('gateway:'),
+      fence.body.includes('skerry-client'),
     )!;
-    const scenario = write(
-      'gateway.yaml',
-      `${body}
-workload: { model: kv, clients: 3, rate: 20, target: 'http://gateway:8080', requests: { put: 'PUT /{key} {value}', get: 'GET /{key}' } }
-duration: 2s
-faults: [{ at: 500ms, for: 200ms, kill: { targets: [gateway] } }, { at: 1s, for: 200ms, partition: { isolate: [node1] } }]`,
-    );
-    const { code, out } = await skerry('run', scenario, '--seed', '1');
-    expect(code, out).toBe(0);
-    const { report } = await reported(
-      'run',
-      scenario,
-      '--bail',
-      '--no-shrink',
-      ...['--set', 'machines.gateway.args=[random]', '--set', 'faults=[]', '--set', 'recovery=0s'],
-      ...['--set', 'checks=[linearizable]'],
-    );
+    const scenario = write('rpc.yaml', body.replace(/workload.*/s, ''));
+    const { out } = await skerry('init', scenario);
+    expect(out).toContain('Fill in the calls in rpc-client/calls.go');
+    expect(parse(readFileSync(join(folder, scenario), 'utf8')).workload).toEqual({
+      type: 'kv',
+      run: './rpc-client',
+    });
+    const brief = ['--seed', '1', '--no-shrink', '--set', 'nemesis=null', '--set', 'duration=1s'];
+    const unfilled = await skerry('run', scenario, ...brief);
+    expect([unfilled.code, unfilled.out]).toEqual([2, expect.stringMatching(/panic: TODO.*calls\.go:\d+/s)]);
+
+    write('rpc-client/calls.go', readFileSync(goFixture('calls.go.txt'), 'utf8'));
+    expect((await skerry('run', scenario, ...brief)).code).toBe(0);
+    const { report } = await reported('run', scenario, ...brief, '--set', 'workload.env.BUG=any shard');
     expect(report.findings[0]?.violations[0]?.check).toBe('linearizable');
   });
 

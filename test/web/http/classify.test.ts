@@ -110,6 +110,16 @@ test.each([
   expect(classify(read, { status: 404, headers: new Headers(), body: null }, new URL(url)).kind).toBe(kind);
 });
 
+test.each([
+  [200, {}, {}, 'missing'],
+  [503, {}, {}, 'unavailable'],
+  [200, { error: 'no leader' }, {}, 'failed'],
+  [400, {}, { status: 400 }, 'missing'],
+])('with an absent field as the sign of a missing value, %d %j and %j is %s', (status, body, more, kind) => {
+  const read = ofModel({ operation: 'read', missing: [{ '$.entries': null, ...more }] });
+  expect(classify(read, { status, headers: new Headers(), body }).kind).toBe(kind);
+});
+
 test('a scenario can say that a 404 from another path means that there is no value', () => {
   const read = ofModel({ operation: 'read', missing: [{ status: 404 }] });
   const response = { status: 404, headers: new Headers(), body: null };

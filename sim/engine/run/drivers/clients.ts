@@ -21,6 +21,8 @@ export const slowSetUp: SetUpFailure = {
   hint: 'increase the duration',
 };
 
+const setUpStepUs = 100_000;
+
 interface WantedServer {
   readonly server: HostId | undefined;
   /** Is told where the client has gone by itself, if `server` is undefined. */
@@ -111,6 +113,9 @@ export class Clients {
 
   async #setUp(): Promise<SetUpFailure | undefined> {
     const { workload, world, scenario, phases } = this.run;
+    // Timed faults do not move, and the duration of a plan includes its set-up.
+    if (this.hasSetUp && isCluster(scenario) && scenario.faults.length === 0 && !scenario.planned)
+      this.#delayDuringSetUp();
     for (const client of this.hasSetUp ? clientIds(this.context.clients) : []) {
       const failure = await this.on(client, (host) => workload.setUp?.(this.context, host));
       if (failure !== undefined) return failure;
@@ -123,6 +128,14 @@ export class Clients {
     return world.nowUs >= Math.max(scenario.durationUs + phases.delayUs, phases.safetyEndUs)
       ? slowSetUp
       : undefined;
+  }
+
+  /** A cluster may take longer to form than a short run lasts, so that time is added to the safety phase. */
+  #delayDuringSetUp(): void {
+    const { world, phases } = this.run;
+    if (!world.programs.setUp.isUnderWay) return;
+    phases.delay(setUpStepUs);
+    world.at(world.nowUs + setUpStepUs, () => this.#delayDuringSetUp());
   }
 
   #createContext(): WorkloadContext {

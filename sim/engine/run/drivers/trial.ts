@@ -38,15 +38,14 @@ export const trialDriver = (scenario: Scenario, inspection?: TrialInspection): D
   isScripted: true,
   start(run) {
     const { workload, world } = run;
-    const { durationUs, regression, faults } = scenario;
+    const { durationUs, regression } = scenario;
     world.programs.accesses.isFollowing = inspection?.readsAccesses === true;
     world.programs.absences.trustsTasks = false;
     if (inspection !== undefined) world.programs.inspectors.push(inspection.inspector);
     const clients = new Clients(run);
     const tryOut = async () => {
-      const delayUs = faults.length === 0 ? clients.waitedUs : 0;
       clients.setUpFailure =
-        world.nowUs >= durationUs + delayUs && regression === undefined
+        world.nowUs >= durationUs + run.phases.delayUs && regression === undefined
           ? slowSetUp
           : await clients.on('c1', (host) => workload.tryOut?.(clients.context, host));
       if (clients.setUpFailure === undefined && needsWrite(scenario))

@@ -65,8 +65,6 @@ export async function tryStart(
   inspection?: TrialInspection,
 ): Promise<Outcome> {
   const { run, outcome } = await runWith(seed, untilCrashLoop(trialDriver(scenario, inspection)));
-  const unloaded = wantsCrash(scenario) ? undefined : unloadedClient(run);
-  if (unloaded !== undefined) return inconclusiveFor(unloaded, outcome);
   const crashed = crashedIn(run);
   if (crashed === undefined || outcome.verdict !== 'failed' || wantsCrash(scenario)) return outcome;
   if (hasStarted(healthOf(crashed, outcome.violations))) return outcome;
@@ -84,16 +82,6 @@ const inconclusiveFor = (reason: RunReason, outcome: Outcome): Outcome => ({
   violations: [],
   reasons: [reason],
 });
-
-/** Detects a client file that crashes before any client has loaded it, and before anything else has gone wrong. */
-function unloadedClient({ world, checks, scenario }: Run): RunReason | undefined {
-  const { areCalled, byMachine } = world.programs.exported;
-  if (!areCalled || scenario.workload.settings?.run === undefined) return undefined;
-  if (world.clientMachines.some(({ id }) => byMachine.has(id))) return undefined;
-  const [crash] = world.clientMachines.flatMap(({ id }) => crashOf(id, checks.violations.slice(0, 1)) ?? []);
-  const message = 'the client file cannot be loaded';
-  return crash && { type: 'set-up', failure: { path: ['workload', 'run'], message, notes: [crash.message] } };
-}
 
 const leftAlone = ({ id, group }: Machine, untilUs: number): Driver => ({
   controlsRun: true,

@@ -80,6 +80,8 @@ export function unhealthyIn(run: Run): Pick<Outcome, 'unhealthy'> {
     const isSuspect = isUnserved || crashOf(machine.id, checks.violations) !== undefined;
     return hasDied || (isSuspect && runsProgram(machine, run)) ? [healthOf(machine, checks.violations)] : [];
   });
+  const [client] = world.clientMachines.filter(({ id }) => world.programs.exported.byMachine.has(id));
+  if (isUnserved && client !== undefined) unhealthy.unshift(healthOf(client, checks.violations));
   return unhealthy.length === 0 ? {} : { unhealthy };
 }
 

@@ -11,6 +11,7 @@ import type { RunReason } from '../../verdict/reason.ts';
 import type { Run } from '../build.ts';
 import { testCheck } from '../driver.ts';
 import type { GuardReports, Judgement } from '../outcome.ts';
+import { brokenClientIn } from './client-programs.ts';
 import type { Referee } from './referee.ts';
 import { lacksVariable } from './start-up.ts';
 
@@ -57,7 +58,7 @@ function whyInvalid(
   if (source) return { type: 'nondeterminism', host: source.host, what: source.what };
   for (const { id, database } of run.world.machines)
     if (database?.failure !== undefined) return { type: 'service', host: id, text: database.failure };
-  return lacksVariable(run);
+  return lacksVariable(run) ?? brokenClientIn(run);
 }
 
 /** What has ended a run before its checks could be judged. */

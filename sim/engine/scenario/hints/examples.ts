@@ -21,6 +21,7 @@ export const generalExamples: readonly string[] = [
   'readBack: restart',
   'probes: twice',
   'study: { failover: 5s }',
+  'omitted: { ledger: it is not a Node program }',
   'ties: fifo',
   'warnings: fail',
   'temporary: [network.loss]',

@@ -112,3 +112,11 @@ export const programKind: MachineKind<ProgramSpec> = {
     ...(graceUs !== undefined && { grace: formatDuration(graceUs) }),
   }),
 };
+
+/** The value of `workload.setup` that names a program. */
+export const setUpProgram = map({
+  run: text(1_000).describe(
+    'A program that sets up a cluster before clients and faults begin, such as `./cmd/join`. It is repeated until it exits with status 0.',
+  ),
+  env: variables.optional().describe('Its environment variables.'),
+});

@@ -139,7 +139,7 @@ class Resolver {
     const { schema, name, about, machines, duration, recovery, network, clocks, disk } = this.#sections;
     const { faults, nemesis, seeds, expect, limits, ties, atLeast, core, buggify, without, spares } =
       this.#sections;
-    const { regression, invariants, readBack, probes, temporary, warnings, date, assumes, study } =
+    const { regression, invariants, readBack, probes, temporary, warnings, date, assumes, study, omitted } =
       this.#sections;
     if (schema === undefined || name === undefined || about === undefined || machines === undefined)
       return undefined;
@@ -168,6 +168,7 @@ class Resolver {
       ...(readBack && { readBack }),
       ...(probes && { probes }),
       ...(study && { study }),
+      ...(omitted && { omitted }),
       network,
       clocks,
       disk,

@@ -402,6 +402,12 @@ export const scenarioFile = map({
         'partition the servers, most seeds use `failovers` instead.',
     ),
   study: study.optional(),
+  omitted: z
+    .record(z.string(), z.string())
+    .optional()
+    .describe(
+      'The programs that `skerry init` could not start, each with the reason. A sweep cannot pass until you have added each to `machines`, or decided to do without it, and deleted it here.',
+    ),
   probes: nameOf('timing', probeTimings)
     .optional()
     .describe(

@@ -98,6 +98,7 @@ function writeSections(scenario: Scenario, catalogue: Catalogue): WrittenScenari
     core: typeof scenario.core === 'string' ? scenario.core : [...scenario.core],
     ...(scenario.readBack && { readBack: scenario.readBack }),
     ...(scenario.probes && { probes: scenario.probes }),
+    ...(scenario.omitted && { omitted: scenario.omitted }),
     ...(scenario.study && { study: writeStudy(scenario.study) }),
     network: writeNetwork(network),
     clocks: writeClocks(scenario.clocks),

@@ -1,10 +1,12 @@
 /** The functions that the main modules of programs export, for workloads that call them. */
 import type { Host, HostId } from '../../../../protocols/host.ts';
 
-/** A process whose main module has been loaded. */
+/** A process that takes calls: its main module has been loaded, or it has printed that it is ready. */
 export interface Exporter {
   /** False once the process has ended. */
   readonly isRunning: boolean;
+  /** Whether its function `acquire` promises to tell a holder that has lost its lock. */
+  readonly reportsLoss: boolean;
   /** Undefined unless the module, or the object that is its default export, has such a function. */
   find(name: string): ((...args: unknown[]) => unknown) | undefined;
   /** What the module, or the object that is its default export, has under a name. */
@@ -23,4 +25,6 @@ export class ExportedFunctions {
   areCalled = false;
   /** The latest process of each machine. */
   readonly byMachine = new Map<HostId, Exporter>();
+  /** Set once the program of a client has broken down. `text` completes a sentence whose subject is that program. */
+  breakdown: { readonly host: HostId; readonly text: string } | undefined;
 }

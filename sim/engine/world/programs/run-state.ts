@@ -19,6 +19,7 @@ import type { Store } from './store.ts';
 interface ProgramWorld {
   readonly nowUs: number;
   readonly observers: Observers;
+  readonly loop: { stop(): void };
   indexOf(host: string): number;
 }
 
@@ -73,6 +74,12 @@ export class SharedRunState {
   shared<T>(Class: new () => T): T {
     if (!this.#instances.has(Class)) this.#instances.set(Class, new Class());
     return this.#instances.get(Class) as T;
+  }
+
+  /** Ends the run as inconclusive. @param text what the program of the client has done, such as `exited with status 1` */
+  giveUpOnClient(host: HostId, text: string): void {
+    this.exported.breakdown ??= { host, text };
+    this.#world.loop.stop();
   }
 
   /** Adds what a machine has carried out to the trace. No fault can wait for it, so it changes no run. */

@@ -1,4 +1,5 @@
 /** The text of a service's scenario, and of the file with what was learnt. */
+
 import { stringify } from 'yaml';
 import { writeStep } from '../../../engine/scenario/machines/database.ts';
 import { literalVariables, withoutPlaceholders } from '../../../engine/scenario/machines/placeholders.ts';
@@ -6,6 +7,7 @@ import { asWritten } from '../../../web/http/requests/local-steps.ts';
 import { type FullStep, firstTargetOf, type RequestSettings } from '../../../web/http/requests/notation.ts';
 import { titleOf } from '../../../web/routes/route.ts';
 import type { Database } from '../../reading/environment.ts';
+import { omittedLines } from '../../reading/omitted.ts';
 import { type DraftProgram, programsOf, type ServiceProject } from '../../reading/project.ts';
 import { schemaLine } from '../../reading/scripts.ts';
 import type { RouteCoverage } from '../coverage.ts';
@@ -29,12 +31,13 @@ extends: ./${learntFile}
 `;
 
 export const machinesText = (project: ServiceProject): string =>
-  textOf(
-    section('machines:', [
+  textOf([
+    ...section('machines:', [
       ...programsOf(project).flatMap(programLines),
       ...project.databases.flatMap(databaseLines),
     ]),
-  );
+    ...omittedLines(project.omitted),
+  ]);
 
 /** Formats a suggested fix as YAML: a `machines:` section with only the keys to change. */
 export const cureLines = (machines: Readonly<Record<string, object>>): string[] =>

@@ -1,4 +1,5 @@
 /** Reads the hand-written part of a scenario, so that `skerry init` respects the owner's requests and sign-in steps while it learns. */
+
 import { z } from 'zod';
 import { isMap, propertiesOf } from '../../../check/plain.ts';
 import type { DataMap } from '../../../engine/scenario/notation/source.ts';
@@ -10,6 +11,7 @@ import {
   type RequestSettings,
   requestKeys,
   type SetUpStep,
+  stepsIn,
   type WrittenStep,
 } from '../../../web/http/requests/notation.ts';
 import { fillJson, variablesIn } from '../../../web/http/template.ts';
@@ -88,7 +90,7 @@ export function writtenSignIn(written: RequestSettings, earlier: RequestSettings
   const headers = Object.entries({ ...(isWritten && earlier.headers), ...written.headers });
   return {
     account: isWritten ? 'written' : 'missing',
-    setup: requestsOf('setup', setup),
+    setup: requestsOf('setup', stepsIn(setup)),
     login: requestsOf('login', login),
     headers: Object.fromEntries(headers.map(([name, value]) => [name, String(value)])),
     variables: firstValuesOf(written),

@@ -23,9 +23,10 @@ export class MonitorLines {
 
   /**
    * Passes a line on to the checks, and returns false if it is ordinary output.
+   * @param mayBeOther whether a line for skerry that is none of these counts as ordinary output
    * @throws Error it is meant for skerry, but malformed
    */
-  take(line: string): boolean {
+  take(line: string, mayBeOther: boolean): boolean {
     const { skerry: kind, state, event, detail, contract: name, fact } = parsed(line) ?? {};
     if (kind === undefined) return false;
     const expect = (shape: string): never => {
@@ -46,7 +47,8 @@ export class MonitorLines {
           expect(`"contract" must be one of ${contracts.map((contract) => contract.name).join(', ')}`),
         isMap(fact) ? (fact as unknown as Fact) : expect('"fact" must be an object'),
       );
-    else expect('"skerry" must be "expose", "log" or "report"');
+    else if (mayBeOther) return false;
+    else expect('"skerry" must be "expose", "log" or "report", except on the standard output of a client');
     return true;
   }
 

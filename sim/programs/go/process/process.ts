@@ -67,7 +67,7 @@ export function startGoProcess(
   host.run.absences.note({ kind: 'pre-emption', name: program.name, host: host.id });
   for (const name of program.binary.withoutAssembly)
     host.run.absences.note({ kind: 'assembly', name, host: host.id });
-  runtime.start(() => void new GoProcess(program, host, runtime).run(options.argv));
+  runtime.start(() => void new GoProcess(program, host, runtime, options).run(options.argv));
   return runtime.writeLine;
 }
 
@@ -89,13 +89,13 @@ class GoProcess {
   /** The last error that a fault of the disk has caused, and when. */
   #diskError: { readonly error: Error; readonly atMs: number } | undefined;
 
-  constructor(program: GoProgram, host: ProcessHost, runtime: Runtime) {
+  constructor(program: GoProgram, host: ProcessHost, runtime: Runtime, { onLine }: ProcessOptions) {
     const { loop, library, process } = runtime;
     this.#program = program;
     this.#host = host;
     this.#runtime = runtime;
     loop.clock.readsFree = clockReadsFree;
-    this.#streams = new GoStreams(runtime);
+    this.#streams = new GoStreams(runtime, onLine !== undefined);
     addFiles(runtime, host, program.project);
     this.#sockets = new GoSockets(addSockets({ host, loop, library }), host.sockets.address);
     this.#system = {

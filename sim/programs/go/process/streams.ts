@@ -12,13 +12,14 @@ export class GoStreams {
   #printed: Uint8Array[] = [];
   #lastWrite: Uint8Array = new Uint8Array();
 
-  constructor(thread: Thread) {
+  /** @param hasReader whether something reads the standard output, which may know further lines for skerry */
+  constructor(thread: Thread, hasReader: boolean) {
     const { outputs, cleanUps, loop } = thread;
     const monitor = new MonitorLines();
     const writerTo = (output: Thread['outputs'][1]) =>
       new LineWriter((line) => {
         try {
-          if (!monitor.take(line)) output.write(`${line}\n`);
+          if (!monitor.take(line, hasReader && output === outputs[1])) output.write(`${line}\n`);
         } catch (error) {
           loop.owner.uncaught(error);
         }

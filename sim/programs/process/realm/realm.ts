@@ -4,12 +4,12 @@ import { EventEmitter } from 'node:events';
 import { dirname } from 'node:path';
 import stream from 'node:stream';
 import { inspect } from 'node:util';
-import { constants, createContext } from 'node:vm';
 import { monitorKey } from '../../../../protocols/building-blocks/monitor.ts';
 import type { ProcessHost } from '../../../engine/world/programs/process-host.ts';
 import { simulatedPaths } from '../../../platform/paths.ts';
 import { unsupported } from '../../../sandbox/guards/unsupported.ts';
 import type { ModuleEnvironment } from '../../../sandbox/modules/environment.ts';
+import { createInspectableContext } from '../../../sandbox/modules/inspector.ts';
 import { Loader } from '../../../sandbox/modules/loader.ts';
 import type { Untyped } from '../../../sandbox/modules/node-internals.ts';
 import { wrappersKey } from '../../../sandbox/modules/patches.ts';
@@ -46,7 +46,7 @@ export interface Simulated {
 }
 
 export class Realm {
-  readonly global = withOwnTemporal(createContext(constants.DONT_CONTEXTIFY) as Global);
+  readonly global = withOwnTemporal(createInspectableContext() as Global);
   /** What the main module exports, once it has been loaded. */
   mainExports = (): Readonly<Record<string, unknown>> => ({});
   readonly #intrinsics = new Intrinsics(this.global);

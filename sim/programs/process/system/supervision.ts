@@ -8,13 +8,31 @@ import type { Ending } from './lifetime.ts';
 import { signals } from './linux.ts';
 import type { Outputs, Thread } from './thread.ts';
 
+/** How a process has ended by itself. */
+export interface ProcessEnd {
+  readonly status: number;
+  /** What it has not caught, if it has crashed. */
+  readonly error?: unknown;
+}
+
+/** What is told about the processes of a command. */
+export interface CommandHooks {
+  /** Receives the lines of the standard output, without the line break. Default: they are printed. */
+  onLine?(line: string): void;
+  /** Called when an orderly stop of the machine begins. */
+  onStop?(): void;
+  /** Called when the command ends by itself. If this returns true, the machine keeps running, and the run has not failed. */
+  takesEnd?(end: ProcessEnd): boolean;
+}
+
+/** Starts the first program of a command. Returns a function that writes a line to the standard input of the one that is running. */
+export type StartCommand = (host: ProcessHost, hooks: CommandHooks) => (line: string) => void;
+
 /** What a process gets from outside, and what happens when it ends. */
-export interface ProcessOptions {
+export interface ProcessOptions extends CommandHooks {
   /** The arguments after the path of the program. */
   readonly argv: readonly string[];
   readonly env: Readonly<Record<string, string>>;
-  /** Receives the lines of its standard output, without the line break. Default: they are printed. */
-  onLine?(line: string): void;
   /** A supervisor starts the process again this long after it has ended. */
   readonly restartMs?: number;
   /** Whether an uncaught error merely ends the process, instead of being an error of the run. */
@@ -37,8 +55,6 @@ export interface ProcessOptions {
   readonly next?: (() => void) | undefined;
   /** Like `next`, for any other status. Absent if that ends the command. */
   readonly nextAfterFailure?: (() => void) | undefined;
-  /** Called when an orderly stop of its machine begins. */
-  onStop?(): void;
 }
 
 interface ParentProcess {
@@ -138,6 +154,7 @@ export class Supervision implements Ending {
         id,
         streams.map((stream) => output[stream]),
       );
+    if (this.#handOver({ status, error: uncaught })) return;
     decision.message += ', and nothing restarts it';
     if (isFailure) {
       this.#noteEnding(uncaught, { exitStatus: status, decision });
@@ -150,6 +167,7 @@ export class Supervision implements Ending {
     const mayCrash = this.#mayCrash;
     this.#isCrash = true;
     this.#host.run.absences.crashed(this.#host.id, error);
+    if (this.#handOver({ status, error })) return;
     if (mayCrash) {
       const text = error instanceof Error ? `${error.name}: ${error.message}` : String(error);
       this.#host.print('stderr', `Uncaught ${text}`);
@@ -179,21 +197,37 @@ export class Supervision implements Ending {
     const names = signalNames(number);
     const handled = names.filter((name) => name !== 'SIGKILL' && this.#process.emit(name, name, number));
     if (handled.length > 0 || names.some((name) => harmless.has(name))) return;
+    if (this.#handOver({ status: 128 + number })) return;
     this.#isCrash = this.#options.graceMs === undefined;
     this.#exit(128 + number, undefined, names[0]);
   }
 
+  /** Ends the process if it is the last one of its command, and `takesEnd` wants that. Returns whether it has. */
+  #handOver(end: ProcessEnd): boolean {
+    const { next, nextAfterFailure, takesEnd } = this.#options;
+    const isLast = (end.status === 0 ? next : nextAfterFailure) === undefined;
+    if (this.#isStopping || !isLast || !takesEnd?.(end)) return false;
+    for (const task of this.#cleanUps) task();
+    this.#leaveMachine();
+    this.#host.onUncaught(() => false);
+    return true;
+  }
+
+  #leaveMachine(): void {
+    processTables.get(this.#host)!.delete(this.#options.pid ?? this.#host.pid);
+    this.#loop.closeSockets();
+    this.#loop.stop();
+  }
+
   #exit(status: number, error?: Error, signal?: string): void {
-    const { pid = this.#host.pid, parent, argv } = this.#options;
+    const { parent, argv } = this.#options;
     const afterFailure = this.#mayCrash ? this.#options.nextAfterFailure : undefined;
     const next = status === 0 ? this.#options.next : afterFailure;
     for (const task of this.#cleanUps) task();
     if (parent !== undefined || (next !== undefined && !this.#isStopping)) {
       if (status !== 0 && signal === undefined)
         this.#host.run.absences.note({ kind: 'process', name: argv[0] ?? 'node', host: this.#host.id });
-      processTables.get(this.#host)!.delete(pid);
-      this.#loop.closeSockets();
-      this.#loop.stop();
+      this.#leaveMachine();
       if (parent !== undefined) parent.exited(status, signal);
       else this.#host.clock.after(0, next!);
       return;

@@ -17,6 +17,8 @@ const lateLogin = { timeoutMs: 5_000, attempts: 1, outlastsRateLimits: false };
 export const patienceFor = {
   /** `setup` and `login`. A service that has just started may still wait for its database. */
   setUp: { timeoutMs: 60_000, attempts: 20, outlastsRateLimits: true },
+  /** The same in a cluster, which may take many seconds to elect a leader. */
+  clusterSetUp: { timeoutMs: 60_000, attempts: 200, outlastsRateLimits: true },
   /** A login while a run is under way, which faults may strike. */
   lateLogin,
   /** A request that `skerry init` tries. Its many attempts may use up a limit that a run never reaches. */

@@ -1,6 +1,7 @@
 /** The keys of `workload` that describe HTTP requests, as scenario files write them. */
 
 import { z } from 'zod';
+import { setUpProgram } from '../../../engine/scenario/machines/program.ts';
 import { reject, report, whenValid } from '../../../engine/scenario/notation/issues.ts';
 import { formatDuration } from '../../../engine/scenario/notation/units.ts';
 import { duration, map, nameOf, text, whole } from '../../../engine/scenario/notation/values.ts';
@@ -208,9 +209,10 @@ export const requestKeys = {
     .describe(
       'Values for requests to choose from: a list, or a range of whole numbers. Use only a few values, so that requests collide.',
     ),
-  setup: setUpSteps
+  setup: z
+    .union([setUpSteps, setUpProgram])
     .optional()
-    .describe('Steps that are taken once, before all other requests and before any fault.'),
+    .describe('Steps that are taken once, before all other requests and before any fault, or a program.'),
   login: setUpSteps
     .optional()
     .describe(
@@ -282,7 +284,7 @@ export interface RequestSettings {
   readonly target?: string | string[];
   readonly headers?: Fields;
   readonly variables?: Readonly<Record<string, unknown[] | { readonly min: number; readonly max: number }>>;
-  readonly setup?: readonly SetUpStep[];
+  readonly setup?: readonly SetUpStep[] | { readonly run: string };
   readonly login?: readonly SetUpStep[];
   readonly observe?: readonly WrittenStep[];
   readonly routes?: 'all' | 'some' | readonly string[];
@@ -292,3 +294,7 @@ export interface RequestSettings {
 
 /** The base URL of a service, or the first one of a cluster. */
 export const firstTargetOf = ({ target }: RequestSettings): string | undefined => [target].flat()[0];
+
+/** A program in place of the steps is run by the loader of scenarios. */
+export const stepsIn = (stage: RequestSettings['setup'] = []): readonly SetUpStep[] =>
+  'run' in stage ? [] : stage;

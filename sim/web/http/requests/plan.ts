@@ -8,6 +8,7 @@ import { variablesIn } from '../template.ts';
 import { isReadRequest, withEscapedSelections } from './graphql.ts';
 import { asRequest } from './local-steps.ts';
 import type { FullStep, RequestSettings, WrittenFlow, WrittenStep } from './notation.ts';
+import { stepsIn } from './notation.ts';
 
 /** An HTTP request whose texts may contain placeholders; see `template.ts`. */
 export interface RequestTemplate extends Pick<FullStep, 'local'> {
@@ -67,7 +68,7 @@ export function planRequests(settings: RequestSettings): RequestPlan {
   const [base = ''] = targets;
   // Plans the steps of `setup` or `login`. A shared header is left out until an earlier step has captured its variables, such as a token.
   const inOrder = (section: 'setup' | 'login') =>
-    (settings[section] ?? []).map((written, index) => {
+    stepsIn(settings[section]).map((written, index) => {
       const usable = headers.filter(([, value]) => variablesIn(value).every((name) => known.has(name)));
       const request = templateOf(
         asRequest(written),

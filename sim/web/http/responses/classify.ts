@@ -29,7 +29,7 @@ export function classify(request: Outgoing, response: Response, redirectedTo?: U
   const { status, headers } = response;
   const label = String(status);
   if (meets(response, request.model?.refused)) return { kind: 'rejected', label: labelOfFailure(response) };
-  if (meets(response, request.model?.missing)) return { kind: 'missing', label };
+  if (request.model && isMissing(request.model, response)) return { kind: 'missing', label };
   if (status === request.expectedStatus) return { kind: 'success', label };
   if (request.model !== undefined && isUnclear(request.model, response))
     return { kind: 'failed', label: labelOfFailure(response) };
@@ -93,6 +93,15 @@ function saysNo(body: unknown): boolean {
           ((Array.isArray(part.errors) || typeof part.errors === 'string') && part.errors.length > 0) ||
           /Error$/.test(String(part.__typename)),
       ))
+  );
+}
+
+/** An error lacks the usual fields as well, so it only fits a condition that names something which is there. */
+function isMissing(model: NonNullable<Outgoing['model']>, response: Response): boolean {
+  const isError = response.status >= 400 || isUnclear(model, response);
+  return meets(
+    response,
+    model.missing?.filter((parts) => !isError || Object.values(parts).some((part) => part !== null)),
   );
 }
 

@@ -7,6 +7,7 @@ import querystring from 'node:querystring';
 import type { SecureContext } from 'node:tls';
 import { propertiesOf } from '../../../check/plain.ts';
 import type { RecordedCall } from '../../../engine/scenario/catalogue/content.ts';
+import { select } from '../../../engine/scenario/json-path.ts';
 import type { ProcessHost } from '../../../engine/world/programs/process-host.ts';
 import type { AttachedProgram } from '../../../engine/world/world.ts';
 import { mailPorts } from '../../../programs/process/missing.ts';
@@ -63,6 +64,22 @@ export function mockProgram(spec: MockSpec) {
     return undefined;
   };
   return hasOutsideAddress(spec) ? Object.assign(program, { attach }) : program;
+}
+
+const queryOf = (path: string) => Object.fromEntries(new URLSearchParams(/\?.*/.exec(path)?.[0]));
+
+/** Undefined if the call lacks a part of the key. */
+function idempotencyKeyOf(
+  { method, path, body }: RecordedCall,
+  { idempotencyKey }: MockRoute,
+  header: unknown,
+) {
+  const parts = idempotencyKey?.map((part) => select({ query: queryOf(path), body }, part)[0]?.value) ?? [
+    header,
+  ];
+  return parts.includes(undefined)
+    ? undefined
+    : JSON.stringify([method, idempotencyKey ? path.split('?')[0] : path, parts]);
 }
 
 class Mock {
@@ -228,8 +245,8 @@ class Mock {
       disturbances.begin(0);
       return respond(503, { error: 'try again later' });
     }
-    const key = headers['idempotency-key'] && `${method} ${url} ${headers['idempotency-key']}`;
     const call = { method, path: url, body };
+    const key = idempotencyKeyOf(call, found.route, headers['idempotency-key']);
     const json =
       key && responses.has(key) ? responses.get(key) : this.#perform(call, found.route, found.parameters);
     if (key) responses.set(key, json);
@@ -261,8 +278,7 @@ class Mock {
     const { method, path, body } = call;
     const takesEffect = method !== 'GET' && status < 400;
     const id = takesEffect ? this.#records.add(call) : 0;
-    const query = Object.fromEntries(new URLSearchParams(/\?.*/.exec(path)?.[0]));
-    const values = { id, query, body, ...parameters };
+    const values = { id, query: queryOf(path), body, ...parameters };
     const result =
       json === undefined ? { id, ...(typeof body === 'object' && body) } : fillJson(json, values);
     if (webhook !== undefined && takesEffect) {

@@ -50,6 +50,7 @@ export type MockFault = 'error' | 'timeout' | 'late' | 'twice';
 export interface MockRoute {
   readonly status: number;
   readonly json?: Json;
+  readonly idempotencyKey?: readonly string[];
   readonly webhook?: { readonly url: string; readonly json?: Json };
 }
 
@@ -95,6 +96,11 @@ const route = map({
       'The body of the response. Strings may contain `{id}`, `{body.FIELD}`, `{query.NAME}` and path parameters. ' +
         'Default: the fields of the request, and an `id`.',
     ),
+  idempotencyKey: z
+    .array(z.string().regex(/^(query|body)(\.[\w-]+)+$/, 'write query.NAME or body.FIELD'))
+    .min(1)
+    .optional()
+    .describe('What tells a repeated call, such as `[query.gid]`. Default: the header `Idempotency-Key`.'),
   webhook: map({
     url: url('http://api:8080/webhooks').describe('The URL that the webhook is posted to.'),
     json: z.json().optional().describe('The body of the webhook. Default: the response body.'),

@@ -50,7 +50,8 @@ export async function sendUnrecorded(
   label: string,
   isLate = false,
 ): Promise<Received> {
-  const { response, error } = await sendPatiently(isLate ? patienceFor.lateLogin : patienceFor.setUp, {
+  const patience = patienceFor[isLate ? 'lateLogin' : user.isCluster ? 'clusterSetUp' : 'setUp'];
+  const { response, error } = await sendPatiently(patience, {
     send: (timeoutMs) => deliver(user.sender(jar, timeoutMs), request),
     sleep: (ms) => user.host.clock.sleep(ms),
     awaitLimit: (ms) => user.waitInSetUp(ms),

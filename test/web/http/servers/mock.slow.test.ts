@@ -13,6 +13,7 @@ const routes = {
   'POST /charges': { status: 201 },
   'POST /users/{user}/cards': { json: { id: 'card_{id}', user: '{user}', limit: '{body.limit}' } },
   'PUT /plan/{plan}': { webhook },
+  'POST /book': { idempotencyKey: ['query.gid', 'body.step'] },
   'GET /rates': { json: { from: '{query.from}' } },
 };
 
@@ -43,6 +44,14 @@ test('answers from its routes, and records each call that takes effect once', ()
       { method: 'POST', path: '/charges', body: { n: '5' } },
       { method: 'POST', path: '/users/ann/cards', body: { limit: 3 } },
     ]);
+  }));
+
+test('a route can name its idempotency key, and a call that lacks a part of it always takes effect', () =>
+  inWorld({}, async (world) => {
+    const calls = ['?gid=a&try=1 1', '?gid=a&try=2 1', '?gid=a 2', '?gid=b 1', ' 1', ' 1'];
+    for (const [query, step] of calls.map((call) => call.split(' ')))
+      await world.fetch(`http://payments/book${query}`, { method: 'POST', body: `{"step": ${step}}` });
+    expect(effectsIn(world)).toHaveLength(5);
   }));
 
 test.each([

@@ -1,0 +1,135 @@
+/** The client in Go that `skerry init` writes for a Go project. Only the calls are left to fill in, and they are marked with `TODO`. */
+import type { ServerAddress } from './client-text.ts';
+import { type ClientType, gapMark } from './scenario-text.ts';
+
+const calls: Readonly<Record<ClientType, string>> = {
+  kv: `func put(address, key, value string) error {
+	panic("${gapMark}: write the value")
+}
+
+func get(address, key string) (value string, isFound bool, err error) {
+	panic("${gapMark}: read the value")
+}`,
+  mutex: `// Set this if acquire calls lost. skerry then requires that every holder whose lease has run out is told in time.
+const reportsLoss = false
+
+// acquire returns nil, and no error, if the lock is taken. If the lock must be extended, start a goroutine for that,
+// which release stops, and which calls lost once the lock can no longer be trusted.
+func acquire(address, key string, lost func()) (release func() error, err error) {
+	panic("${gapMark}: acquire the lock")
+}`,
+};
+
+const dispatch: Readonly<Record<ClientType, string>> = {
+  kv: `var ready = line{"skerry": "ready", "calls": []string{"put", "get"}}
+
+func perform(c call) (interface{}, error) {
+	if c.Call == "put" {
+		return nil, put(addresses[c.Server], c.Key, c.Value.String())
+	}
+	value, isFound, err := get(addresses[c.Server], c.Key)
+	if !isFound {
+		return nil, err
+	}
+	return value, err
+}`,
+  mutex: `var ready = line{"skerry": "ready", "calls": []string{"acquire", "release"}, "reportsLoss": reportsLoss}
+
+// The function that releases each lock, by the id of the call that has acquired it.
+var releases sync.Map
+
+func perform(c call) (interface{}, error) {
+	if c.Call == "release" {
+		release, _ := releases.Load(c.Of)
+		return nil, release.(func() error)()
+	}
+	release, err := acquire(addresses[c.Server], c.Key, func() { say(line{"skerry": "lost", "id": c.ID}) })
+	releases.Store(c.ID, release)
+	return release != nil, err
+}`,
+};
+
+function addressLines(addresses: readonly ServerAddress[]): string {
+  const width = Math.max(...addresses.map(({ server }) => server.length)) + '"":'.length;
+  return addresses
+    .map(
+      ({ server, address, note }) =>
+        `\t${`"${server}":`.padEnd(width)} "${address}",${note ? ` // ${note}` : ''}\n`,
+    )
+    .join('');
+}
+
+const callsText = (type: ClientType, addresses: readonly ServerAddress[]): string =>
+  `// Each client of the scenario runs this program, and skerry chooses the server for each call. Calls may overlap.
+// After an error, the outcome of a call is unknown. If the server has certainly done nothing, for example because it
+// does not lead, return errRefused. Never exit, even if no server can be reached.
+package main
+
+var addresses = map[string]string{
+${addressLines(addresses)}}
+
+${calls[type]}`;
+
+const linesText = (type: ClientType): string =>
+  `// Reads calls from skerry, and prints their outcomes. docs/reference/clients.md in the package skerry describes these lines.
+package main
+
+import (
+	"encoding/json"
+	"errors"
+	"log"
+	"os"
+	"sync"
+)
+
+var errRefused = errors.New("refused")
+
+type line map[string]interface{}
+
+type call struct {
+	ID, Of            int
+	Call, Server, Key string
+	Value             json.Number
+}
+
+${dispatch[type]}
+
+var outputLock sync.Mutex
+
+func say(fields line) {
+	outputLock.Lock()
+	defer outputLock.Unlock()
+	json.NewEncoder(os.Stdout).Encode(fields)
+}
+
+func answer(c call) {
+	value, err := perform(c)
+	switch {
+	case err == nil:
+		say(line{"skerry": "ok", "id": c.ID, "value": value})
+	case errors.Is(err, errRefused):
+		say(line{"skerry": "refused", "id": c.ID, "error": err.Error()})
+	default:
+		say(line{"skerry": "unknown", "id": c.ID, "error": err.Error()})
+	}
+}
+
+func main() {
+	say(ready)
+	for input := json.NewDecoder(os.Stdin); ; {
+		var c call
+		if err := input.Decode(&c); err != nil {
+			log.Fatal(err)
+		}
+		go answer(c)
+	}
+}`;
+
+/** The texts of the package by their file names. The first has the gaps. */
+export const goClientTexts = (
+  type: ClientType,
+  addresses: readonly ServerAddress[],
+): Record<string, string> => ({
+  'calls.go': callsText(type, addresses),
+  'lines.go': linesText(type),
+});

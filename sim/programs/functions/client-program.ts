@@ -1,0 +1,87 @@
+/** The programs that run on the machines of clients. Their failures say nothing about the system, so they are never violations. */
+import { unreadyText } from '../../engine/run/judging/client-programs.ts';
+import type { SetUpFailure } from '../../engine/scenario/catalogue/workload.ts';
+import type { ProcessHost } from '../../engine/world/programs/process-host.ts';
+import type { CommandHooks, ProcessEnd, StartCommand } from '../process/system/supervision.ts';
+import { BadLine, LineClient } from './line-client.ts';
+
+const lineLengthMax = 200;
+
+/** Completes a sentence whose subject is the program. */
+function endText({ status, error }: ProcessEnd): string {
+  if (error === undefined) return `exited with status ${status}`;
+  const { name, message, stack = '' } = error as Partial<Error>;
+  const place = /[^\s(/]+\.(?:[cm]?[jt]s|go):\d+/.exec(stack.replace(/.*(node:|node_modules).*/g, ''))?.[0];
+  return `crashed with ${name === undefined ? String(error) : `${name}: ${message}`}${place ? ` (${place})` : ''}`;
+}
+
+/** Starts the program of `workload.run`, which either exports functions or speaks in lines of JSON. If it breaks down, the run ends. */
+export function startClientProgram(start: StartCommand, host: ProcessHost): void {
+  const { exported } = host.run;
+  const lines = new LineClient(host, (line) => writeLine(line));
+  // Calls must wait for this process, whatever the last one on the machine has offered.
+  exported.byMachine.delete(host.id);
+  const writeLine = start(host, {
+    onLine(line) {
+      try {
+        if (!lines.take(line)) host.print('stdout', line);
+        else exported.byMachine.set(host.id, lines);
+      } catch (error) {
+        if (!(error instanceof BadLine)) throw error;
+        const shown = line.length > lineLengthMax ? `${line.slice(0, lineLengthMax)}…` : line;
+        host.run.giveUpOnClient(host.id, `printed ${shown}, but ${error.message}`);
+      }
+    },
+    takesEnd(end) {
+      // A module calls its library directly, so an error that nothing catches is that library's bug.
+      const isFinding = end.error !== undefined && exported.byMachine.has(host.id) && !lines.isReady;
+      const isIdle = end.status === 0 && !exported.byMachine.has(host.id);
+      if (!isFinding)
+        host.run.giveUpOnClient(host.id, isIdle ? `${unreadyText}, and has exited` : endText(end));
+      return !isFinding;
+    },
+  });
+}
+
+/** The servers may still be starting, so the program of the set-up is repeated after these pauses, for at most this long. */
+const [pauseMsMin, pauseMsMax, setUpMsMax] = [250, 4000, 60_000];
+const outputLinesMax = 8;
+
+/** Runs the program of `workload.setup` until it exits with status 0. Resolves with a failure if it never does. */
+export async function runSetUpProgram(
+  start: StartCommand,
+  host: ProcessHost,
+): Promise<SetUpFailure | undefined> {
+  const { clock, output } = host;
+  const untilMs = clock.elapsed() + setUpMsMax;
+  for (let pauseMs = pauseMsMin; ; pauseMs = Math.min(2 * pauseMs, pauseMsMax)) {
+    const printed = { stdout: output.stdout.length, stderr: output.stderr.length };
+    const end = await runOnce(start, host);
+    if (end?.status === 0) return undefined;
+    if (end !== undefined && clock.elapsed() + pauseMs < untilMs) {
+      await clock.sleep(pauseMs);
+      continue;
+    }
+    const lines = [...output.stdout.slice(printed.stdout), ...output.stderr.slice(printed.stderr)];
+    return {
+      path: ['workload', 'setup', 'run'],
+      message: end
+        ? `the program of the set-up has not succeeded in ${setUpMsMax / 1000} s, and last ${endText(end)}`
+        : `the program of the set-up was still running after ${setUpMsMax / 1000} s`,
+      hint: 'it must exit with status 0 once the cluster is ready',
+      notes: lines.slice(-outputLinesMax).map((line) => `  │ ${line}`),
+    };
+  }
+}
+
+/** Resolves with undefined if the program does not end in time. */
+const runOnce = (start: StartCommand, host: ProcessHost): Promise<ProcessEnd | undefined> =>
+  new Promise((resolve) => {
+    const timer = host.clock.after(setUpMsMax, () => resolve(undefined));
+    const takesEnd: CommandHooks['takesEnd'] = (end) => {
+      timer.cancel();
+      host.clock.after(0, () => resolve(end));
+      return true;
+    };
+    start(host, { takesEnd });
+  });

@@ -1,0 +1,80 @@
+/** The lines that a client program reads and prints. */
+import { expect, test, vi } from 'vitest';
+import { type Host, isRefused } from '../../../protocols/host.ts';
+import { LineClient } from '../../../sim/programs/functions/line-client.ts';
+
+function readyClient(calls: string, more: object = {}) {
+  const sent: unknown[] = [];
+  const host = { clock: { after: (_: number, task: () => void) => task() } } as unknown as Host<never>;
+  const client = new LineClient(host, (line) => sent.push(JSON.parse(line)));
+  const print = (skerry: string, fields: object) => client.take(JSON.stringify({ skerry, ...fields }));
+  print('ready', { calls: calls.split(' '), ...more });
+  client.find('useServer')!('n2');
+  return { client, sent, print, call: (name: string, ...args: unknown[]) => client.find(name)!(...args) };
+}
+
+test('a call names its server and its arguments, and answers may come in any order', async () => {
+  const { call, print, sent } = readyClient('get cas');
+  const results = Promise.all([call('cas', 'a', null, 7), call('get', 'b')]);
+  expect(sent).toEqual([
+    { id: 1, call: 'cas', server: 'n2', key: 'a', from: null, to: 7 },
+    { id: 2, call: 'get', server: 'n2', key: 'b' },
+  ]);
+  print('ok', { id: 2, value: '5' });
+  print('ok', { id: 1, value: false });
+  expect(await results).toEqual([false, '5']);
+});
+
+test.each([
+  ['refused', true],
+  ['unknown', false],
+])('after %s, it is %s that the call had no effect', async (outcome, expected) => {
+  const { call, print } = readyClient('put');
+  const failure = (call('put', 'a', 1) as Promise<never>).catch((error: Error) => error);
+  print(outcome, { id: 1, error: 'no leader' });
+  expect([isRefused(await failure), (await failure).message]).toEqual([expected, 'no leader']);
+});
+
+test('a lock is lost and released by the id of its acquisition, at the same server', async () => {
+  const { call, print, sent, client } = readyClient('acquire release', { reportsLoss: true });
+  const lost = vi.fn();
+  const grants = Promise.all([call('acquire', 'a', lost), call('acquire', 'a', vi.fn())]);
+  print('ok', { id: 1, value: '17' });
+  print('ok', { id: 2, value: false });
+  const [lock, refusal] = await grants;
+  expect([lock, refusal, client.reportsLoss]).toMatchObject([{ fencingToken: '17' }, false, true]);
+  print('lost', { id: 1 });
+  expect(lost).toHaveBeenCalledOnce();
+  call('useServer', 'n3');
+  call('release', 'a', lock);
+  expect(sent.at(-1)).toEqual({ id: 3, call: 'release', server: 'n2', of: 1, key: 'a' });
+});
+
+test.each([
+  'starting',
+  '{"level":"info"}',
+  '{"app":"skerry"}',
+  '{"about":{"skerry":"ok"}}',
+  'got {"skerry":"ok"}',
+])('%s is ordinary output', (line) => expect(readyClient('get').client.take(line)).toBe(false));
+
+test.each([
+  ['{"skerry":"ok","id":1', 'not one object in JSON'],
+  ['{"skerry":"okay","id":1}', '"skerry" must be "ready", "ok"'],
+  ['{"skerry":"ok","id":2,"value":1}', 'a call which has no answer yet'],
+  ['{"skerry":"ok","id":1}', 'null if the key has no value'],
+  ['{"skerry":"ok","id":1,"value":{}}', 'the "value" of get'],
+  ['{"skerry":"lost","id":1}', 'a call of acquire'],
+  ['{"skerry":"ready","calls":[]}', 'ready already'],
+])('%s is nonsense', (line, message) => {
+  const { client, call } = readyClient('get');
+  call('get', 'a');
+  expect(() => client.take(line)).toThrow(message);
+});
+
+test.each([
+  ['get putt', 'no workload has a call "putt"'],
+  ['begin get', '"begin" also needs "put" and "commit"'],
+])('a client cannot be ready for %s', (calls, message) => {
+  expect(() => readyClient(calls)).toThrow(message);
+});
