@@ -86,7 +86,7 @@ test('a launcher is followed, and nodes that register at another one start after
     'worker.js': `import { connect, createServer } from 'node:net'; connect(4000); createServer().listen(process.argv[2]);`,
   });
   const { code, out } = await skerry('init');
-  expect([code, out]).toEqual([2, expect.stringContaining('Fill in the two functions of skerry.client.mjs')]);
+  expect([code, out]).toEqual([2, expect.stringContaining('Fill in the calls in skerry.client.mjs')]);
   expect(parse(read()).machines).toEqual({
     registry: { run: './registry.js' },
     node1: { run: 'sleep 0.5 && node worker.js', args: ['4001'] },
@@ -328,8 +328,8 @@ test('a scenario cannot pass while a program of the Compose file is omitted', as
   });
   await skerry('init');
   expect(Object.keys(parse(read()).omitted)).toEqual(['judge']);
-  const calm = ['--seed', '1', '--set', 'nemesis=null', '--set', 'duration=2s', '--set', 'checks=[progress]'];
+  const calm = ['--seed', '1', '--set', 'nemesis={ faults: [pause] }', '--set', 'duration=2s', '--set', 'checks=[progress]'];
   const { code, out } = await run(...calm);
   expect([code, out]).toEqual([2, expect.stringContaining('judge is left out')]);
-  expect((await run(...calm, '--set', 'omitted=null')).code).toBe(0);
+  expect((await run(...calm, '--set', 'omitted={}')).code).toBe(0);
 });

@@ -196,7 +196,7 @@ describe.skipIf(!hasGo)(`Go (${withoutGo})`, () => {
       type: 'kv',
       run: './rpc-client',
     });
-    const brief = ['--seed', '1', '--no-shrink', '--set', 'nemesis=null', '--set', 'duration=1s'];
+    const brief = ['--seed', '1', '--no-shrink', '--set', 'nemesis={ faults: [pause] }', '--set', 'duration=1s'];
     const unfilled = await skerry('run', scenario, ...brief);
     expect([unfilled.code, unfilled.out]).toEqual([2, expect.stringMatching(/panic: TODO.*calls\.go:\d+/s)]);
 
