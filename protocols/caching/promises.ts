@@ -2,6 +2,9 @@
 import { asDuration, type Promises, type RoleCounts, tooManyCopies } from '../promises.ts';
 import type { CachingOptions } from './options.ts';
 
+/** Clients do not read for much longer than this, so they would not see a longer ttl run out. */
+const runMsMax = 60_000;
+
 export function cachingPromises({ invalidation, ttl, copies }: CachingOptions): Promises {
   const hasFeed = invalidation === 'feed';
   return {
@@ -19,7 +22,10 @@ export function cachingPromises({ invalidation, ttl, copies }: CachingOptions): 
     notPromised: {
       'that a read returns the latest write': 'checks: [bounded-staleness]',
       ...(!hasFeed && {
-        'that a stale entry goes away before its ttl is over': `checks: [bounded-staleness: { within: ${asDuration(ttl / 10)} }]`,
+        'that a stale entry goes away before its ttl is over':
+          ttl > runMsMax
+            ? `checks: [cache-coherent: { settle: ${asDuration(ttl / 10)} }]`
+            : `checks: [bounded-staleness: { within: ${asDuration(ttl / 10)} }]`,
       }),
     },
   };

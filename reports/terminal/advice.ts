@@ -32,6 +32,8 @@ const proofAdvice: Partial<Record<SweepReason['type'], string>> = {
   'missing-env-file': 'Add that file, or put its variables into env in the scenario and run that.',
   'kept-apart':
     "Confirm the fix on a real Postgres: use skerry's container, or run a regression test with SKERRY_ENGINE=installed on Linux.",
+  'no-subject':
+    'Leave out checks to get those that suit this system. skerry list checks says what each is about.',
   omitted:
     'Add what is missing to machines, as a program or a mock, or decide that the test can do without it. Then delete it from omitted in the scenario.',
   'never-reached': 'Correct the port, or take that address away from the clients.',

@@ -1,6 +1,6 @@
 /** The line "checked:" of a pass: what each check has judged, and what was left out. */
 import type { CheckTotals, Scenario, Sweep } from '../../sim/engine/index.ts';
-import { progressCheck } from '../../sim/engine/scenario/progress-bound.ts';
+import { progressCheck, refusalsFigure } from '../../sim/engine/scenario/progress-bound.ts';
 import { counted, duration } from '../numbers.ts';
 import { listed } from './faults.ts';
 
@@ -36,14 +36,22 @@ function evidenceOf(
   if (judged === undefined || name in sweep.sometimes) return [];
   if (name === progressCheck) {
     const probes = sweep.outcomes.reduce((sum, { exercised }) => sum + (exercised?.probes ?? 0), 0);
+    const refusals = sweep.outcomes.reduce((sum, { figures }) => sum + (figures?.[refusalsFigure] ?? 0), 0);
     return [
       probes > 0 ? counted(probes, 'probe') : `${counted(judged.count, judged.unit)}, no probes`,
       ...(recoveredUs ? [`recovery took up to ${duration(recoveredUs / 1000)}`] : []),
+      ...(refusals > 0
+        ? [`not judged: ${counted(refusals, 'refusal')} between successes after the faults`]
+        : []),
     ];
   }
   const level =
     name === 'transactions-isolated' && scenario.checks.find((check) => check.name === name)?.options.level;
-  return [...(level ? [String(level)] : []), counted(judged.count, judged.unit)];
+  return [
+    ...(level ? [String(level)] : []),
+    counted(judged.count, judged.unit),
+    ...(recoveredUs ? [`only after up to ${duration(recoveredUs / 1000)}`] : []),
+  ];
 }
 
 /** In a sweep that has passed, a violation is a warning or an accepted finding. */

@@ -62,6 +62,8 @@ export function reasonText(reason: RunReason | SweepReason): string {
       return `no seed has decided ${reason.check}`;
     case 'early-faults':
       return 'in every run, the faults were over before any operation had succeeded';
+    case 'no-subject':
+      return `${listed(reason.checks)} had nothing to judge, and the scenario has no other check`;
     case 'omitted':
       return `${reason.name} is left out, because ${reason.why}`;
     case 'idle-roles':

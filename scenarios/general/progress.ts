@@ -1,4 +1,5 @@
 /** The check `progress`. It means the same for protocols, exported functions, HTTP and Go. */
+
 import { duration } from '../../protocols/options.ts';
 import { distinctBy } from '../../sim/check/collections.ts';
 import {
@@ -15,6 +16,7 @@ import {
   type Verdict,
   type Violation,
 } from '../../sim/check/index.ts';
+import { recentRefusals, staysRecovered } from '../../sim/check/lapses.ts';
 import {
   isLate,
   isNarrow,
@@ -24,7 +26,6 @@ import {
   longStreak,
   mostlyAnswered,
   type ProgressTerms,
-  rarelyBroken,
   type Streak,
   type StreakScope,
   streaksIn,
@@ -34,7 +35,12 @@ import { failedForGood, type Inconclusive, pending } from '../../sim/check/verdi
 import type { Check, FinishedRun } from '../../sim/engine/index.ts';
 import { startOf } from '../../sim/engine/scenario/catalogue/content.ts';
 import { type FinalStall, stallText, witnessesOf } from '../../sim/engine/scenario/catalogue/stall.ts';
-import { finalDownUs, progressCheck, progressMsDefault } from '../../sim/engine/scenario/progress-bound.ts';
+import {
+  finalDownUs,
+  progressCheck,
+  progressMsDefault,
+  refusalsFigure,
+} from '../../sim/engine/scenario/progress-bound.ts';
 import { isComparedSerially } from '../../sim/engine/scenario/self-model.ts';
 
 export const progress = {
@@ -60,6 +66,14 @@ export const progress = {
     return isComparedSerially(run.workload ?? {})
       ? verdict
       : withOperationHint(givenDoubt(verdict, run), run);
+  },
+  figures({ history, recoveryUs }): Record<string, number> {
+    if (recoveryUs === undefined) return {};
+    const { from: fromUs, to: nowUs } = recoveryUs;
+    // The clients of a protocol do not say how they were refused, or by whom.
+    const requests = history.filter(({ answer, callUs = 0 }) => answer !== undefined && callUs <= nowUs);
+    const refusals = recentRefusals(requests, { fromUs, nowUs, withinUs: 0 });
+    return refusals > 0 ? { [refusalsFigure]: refusals } : {};
   },
 } satisfies Check;
 
@@ -268,7 +282,7 @@ const firstFaultUsOf = ({ faultTimeline }: FinishedRun): number =>
 /** Judges the failures of a cluster that form no streak, because successes come between them. */
 function judgeShares(run: FinishedRun, { ended, terms }: CalmPeriod): Verdict {
   const answered = mostlyAnswered(ended, terms);
-  return answered.verdict === 'passed' ? rarelyBroken(run.history, firstFaultUsOf(run), terms) : answered;
+  return answered.verdict === 'passed' ? staysRecovered(run.history, firstFaultUsOf(run), terms) : answered;
 }
 
 /** The requests of a service are judged from this long after the faults, and only in this last part of the recovery phase. */

@@ -35,7 +35,7 @@ export interface Streak {
 }
 
 /** On a lossy network, fewer timeouts in a row may be chance. So may fewer failures of one of the many keys and clients. */
-const chanceFailuresMax = 9;
+export const chanceFailuresMax = 9;
 /** The same for a system in which many operations time out anyway. */
 export const flakyFailuresMax = 29;
 
@@ -214,57 +214,6 @@ export function mostlyAnswered(
     check,
     message,
     about: shownByOperations(unanswered.slice(0, failuresMin)).about,
-    atUs: nowUs,
-  });
-}
-
-/** The operations that broke down although the previous write at that server, or the previous read of that key there, had succeeded. */
-function relapsesIn(uncontended: History): Operation[] {
-  const groups = groupBy(uncontended, ({ f, key, answer }) => `${f} ${f === 'get' && key} ${answer?.by}`);
-  return [...groups.values()].flatMap((group) =>
-    group.filter((each, at) => answerOf(each) === 'error' && group[at - 1]?.type === 'ok'),
-  );
-}
-
-/** The reads and writes during which no other operation was open on their key. */
-function uncontendedIn(history: History): Operation[] {
-  return [...groupBy(history, ({ key }) => key).values()].flatMap((ofKey) => {
-    let busyUntil = -1;
-    return ofKey.filter(({ f, call, return: end }, at) => {
-      const isAlone = busyUntil < call && end !== null && end < (ofKey[at + 1]?.call ?? Infinity);
-      busyUntil = Math.max(busyUntil, end ?? Infinity);
-      return isAlone && (f === 'get' || f === 'put');
-    });
-  });
-}
-
-/** Relapses only count if they are more than one in so many operations. */
-const relapseOdds = 20;
-
-/**
- * A store may stay broken for a share of its requests, as when one connection of a pool is. Probes retry, so they never show that.
- * Errors that can be a store's way of refusing do not count: those of a follower, those under contention, and those that it also
- * returned before the faults.
- * @param history ordered by calls
- */
-export function rarelyBroken(history: History, firstFaultUs: number, terms: ProgressTerms): Verdict {
-  const { fromUs, nowUs, withinUs, areClocksWrong, isLossy } = terms;
-  const sinceUs = (fromUs + nowUs) / 2;
-  const isRecent = ({ callUs = 0 }: Operation) => callUs >= sinceUs;
-  if (isLossy || !history.some((each) => isRecent(each) && answerOf(each) === 'error')) return passed;
-  const uncontended = uncontendedIn(history);
-  if (relapsesIn(uncontended.filter(({ returnUs }) => returnUs! < firstFaultUs)).length > 0) return passed;
-  const relapses = relapsesIn(uncontended.filter(({ callUs = 0 }) => callUs >= fromUs)).filter(isRecent);
-  if (relapseOdds * relapses.length <= uncontended.filter(isRecent).length) return passed;
-  if (relapses.length <= chanceFailuresMax || relapses.every(({ callUs = 0 }) => callUs < fromUs + withinUs))
-    return pending('some operations still broke down when the run ended');
-  const recent = history.filter(isRecent);
-  const errors = recent.filter((each) => answerOf(each) === 'error');
-  const message = `${errors.length} of ${counted(recent.length, 'operation')} since ${showUs(sinceUs)} failed (${wayOf(relapses[0]!)}), although ${endOfFaults(fromUs, areClocksWrong)}`;
-  return failed({
-    check,
-    message,
-    about: shownByOperations(relapses.slice(-failuresMin)).about,
     atUs: nowUs,
   });
 }

@@ -1,6 +1,8 @@
 /** The check `progress` on plain histories. The faults are over at 10 s, and the bound is 3 s. */
+
 import { describe, expect, test } from 'vitest';
 import type { Operation } from '../../sim/check/index.ts';
+import { recentRefusals } from '../../sim/check/lapses.ts';
 import { judgeProgress, operation, second, series } from './histories.ts';
 
 function standingOf(history: Operation[], more?: object): string {
@@ -171,5 +173,35 @@ describe('a cluster whose writes get a server error now and then', () => {
     ['passes if each had a rival', [...flaky(10, 40), ...series('cas', 'ok', 10.005, 40)], 5, 'passed'],
   ])('%s', (_, history, within, verdict) => {
     expect(judgeProgress(history, within, at40).verdict).toBe(verdict);
+  });
+});
+
+describe('a cluster that breaks down every ten seconds', () => {
+  const after = (to: number) => ({ faultTimeline: { faults: [{ fromUs: 5 * second }], endUs: to * second } });
+  const flapping = (to: number, status: 500 | 'refused' | 'failed' = 500) =>
+    series('put', 'ok', 10, to).map((each, at) => {
+      if (each.callUs! % (10 * second) >= 4 * second) return each;
+      const failure = operation('put', status === 'failed' ? 500 : status, 10 + at / 5);
+      return status === 'failed' ? ({ ...failure, answer: { kind: status } } as const) : failure;
+    });
+
+  test.each<[string, Operation[], number, string]>([
+    ['is watched for a while after its first errors', flapping(16), 16, 'inconclusive'],
+    ['passes if those are the last', [...flapping(16), ...series('put', 'ok', 16, 31)], 31, 'passed'],
+    ['is waited for until the bound', flapping(36), 36, 'inconclusive'],
+    ['fails after that', flapping(76), 76, 'failed'],
+    ['fails if its errors have the status 200', flapping(76, 'failed'), 76, 'failed'],
+  ])('%s', (_, history, end, verdict) => {
+    expect(judgeProgress(history, 60, after(end)).verdict).toBe(verdict);
+  });
+
+  test('has its refusals counted, but not those that never end', () => {
+    const terms = { fromUs: 10 * second, nowUs: 76 * second, withinUs: 0 };
+    const inOrder = (history: Operation[]) =>
+      history.map((each, at) => ({ ...each, call: 2 * at, return: 2 * at + 1 }));
+    expect(recentRefusals(inOrder(flapping(76, 'refused')), terms)).toBe(60);
+    expect(
+      recentRefusals(inOrder([...series('put', 'ok', 10, 50), ...series('put', 'refused', 50, 76)]), terms),
+    ).toBe(0);
   });
 });

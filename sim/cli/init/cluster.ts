@@ -23,12 +23,13 @@ import {
   lastingRefusals,
   machinesOf,
   mayBeCluster,
+  servesClientsOverHttp,
   type Tried,
   waitsFor,
 } from '../../init/cluster/cluster.ts';
 import type { ClusterTrial } from '../../init/cluster/cluster-job.ts';
 import { goClientTexts } from '../../init/cluster/go-client-text.ts';
-import { GoPrograms, goSource, hasRpcOnly } from '../../init/cluster/go-programs.ts';
+import { GoPrograms, goSource } from '../../init/cluster/go-programs.ts';
 import { type Library, libraryOfProject } from '../../init/cluster/library.ts';
 import {
   type ClusterStart,
@@ -326,7 +327,7 @@ class ClusterInit {
       const loading = await loadScenario(file);
       throw badScenarios(loading.ok ? trial.problems : loading.problems);
     }
-    const { operations, origins, programs, unsupported, peerRoutes } = trial;
+    const { operations, programs, unsupported, peerRoutes } = trial;
     const successes = trial.successes.filter(({ request }) => !peerRoutes.includes(titleOf(request)));
     this.#describe(trial);
     if (operations !== undefined) {
@@ -357,7 +358,7 @@ class ClusterInit {
       );
       return this.#confirm();
     }
-    if (!isRunning || (origins.length > 0 && type === 'kv' && !hasRpcOnly(trial.source))) {
+    if (!isRunning || (type === 'kv' && servesClientsOverHttp(trial))) {
       writeWith(text.workloadGapLines({ ...trial, successes }), text.guaranteeLines('kv', durability));
       if (!isRunning) return this.#ask('Correct the machines', 'init', unsupported && exitCodes.unsupported);
       this.#doubt('no request has written a value that another one could read back');
@@ -378,7 +379,7 @@ class ClusterInit {
     writeWith(text.clientWorkloadLines(type, client.run), text.guaranteeLines(type, durability));
     this.#doubt(
       type === 'kv'
-        ? 'the nodes have no HTTP interface, so the clients need a few lines of code'
+        ? 'the nodes take no writes over HTTP, so the clients need a few lines of code'
         : 'the clients of a lock need a few lines of code',
     );
     return this.#askForCalls(client);

@@ -218,6 +218,8 @@ export const idle = '(idle)';
 export interface CheckSpec {
   readonly name: string;
   readonly options: OptionValues;
+  /** Set if the scenario has written the default of its `scaledOption`, which must then not be raised either. */
+  readonly keepsDefault?: true;
 }
 
 /** The expected verdict over all seeds. */

@@ -25,9 +25,10 @@ export function checkTotalsOf(outcomes: readonly Pick<Outcome, 'checks'>[]): Rec
       const total = totals[name];
       counted(total.seeds, result.is);
       if (result.is === 'excused') total.excuses = counted(total.excuses ?? {}, result.by);
+      if ('recoveredUs' in result && result.recoveredUs)
+        total.recoveredUs = Math.max(total.recoveredUs ?? 0, result.recoveredUs);
       if (result.is !== 'held') continue;
       total.judged = { count: (total.judged?.count ?? 0) + result.judged, unit: result.unit };
-      if (result.recoveredUs) total.recoveredUs = Math.max(total.recoveredUs ?? 0, result.recoveredUs);
     }
   }
   return totals;

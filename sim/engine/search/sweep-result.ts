@@ -195,6 +195,8 @@ type EngineReason =
   | { readonly type: 'never-decided'; readonly check: string }
   /** In every run, the faults were over before any operation had succeeded. */
   | { readonly type: 'early-faults' }
+  /** None of these checks, which are all that the scenario has, found what it is about in any run. */
+  | { readonly type: 'no-subject'; readonly checks: readonly string[] }
   /** The user has yet to decide about a program that has no machine. */
   | { readonly type: 'omitted'; readonly name: string; readonly why: string }
   /** Some roles have taken part in no run. */

@@ -30,7 +30,7 @@ export const hasOnlyWarnings = (scenario: Scenario, { violations }: Outcome): bo
  * - the baseline accepts a bug that it has shown to be gone;
  * - too few runs had anything to judge (`haveSeenTooLittle`), or the median run did less than the scenario requires (`busyRunsMin`);
  * - together they do not show that the system works (`unproven`);
- * - a check was never decided, or has got its facts and never had anything to judge;
+ * - a check was never decided, or has got its facts and never had anything to judge, or no check had a subject;
  * - it asks for random faults, and no fault had an effect;
  * - it has at least 20 seeds, and a coverage point was never true.
  *
@@ -197,7 +197,9 @@ function inconclusiveReasons(
   const neverTrue = Object.keys(sometimes).filter((check) => sometimes[check] === 0);
   return [
     ...notShown,
-    ...(notShown.length > 0 || seeds === 1 || scenario.regression !== undefined ? [] : neverDecided(checks)),
+    ...(notShown.length > 0 || seeds === 1 || scenario.regression !== undefined
+      ? []
+      : [...neverDecided(checks), ...withoutSubject(scenario, checks)]),
     ...(notShown.length > 0 || seeds === 1 ? [] : neverJudged(searched, outcomes)),
     ...(['operations', 'overlapping', 'faults'] as const)
       .filter(
@@ -253,6 +255,14 @@ const neverDecided = (totals: Sweep['checks']): SweepReason[] =>
       ? { type: 'never-decided', check }
       : [],
   );
+
+/** A pass would say nothing if all the checks that were chosen for a scenario lacked what they are about. */
+function withoutSubject({ standbyChecks }: Scenario, totals: Sweep['checks']): SweepReason[] {
+  const checks = Object.keys(totals);
+  const areIdle = Object.values(totals).every(({ seeds }) => Object.keys(seeds).join() === 'no-subject');
+  // Only a scenario with the default checks has others on standby.
+  return checks.length > 0 && areIdle && standbyChecks === undefined ? [{ type: 'no-subject', checks }] : [];
+}
 
 /** Whether a run is inconclusive only because a check had too little to judge. */
 const hasSeenTooLittle = (outcome: Outcome, reported: ReadonlySet<string>): boolean =>

@@ -22,7 +22,7 @@ export type CheckResult =
   | { readonly is: 'violated'; readonly isWarning?: true }
   /** `isWarning` is set unless the scenario has declared the excuse. */
   | { readonly is: 'excused'; readonly by: RunExcuse; readonly isWarning?: true }
-  | { readonly is: 'undecided'; readonly why: RunReason }
+  | { readonly is: 'undecided'; readonly why: RunReason; readonly recoveredUs?: number }
   /** The run lacks what the check is about, as a lock without tokens does for `fencing-tokens`. */
   | { readonly is: 'no-subject' };
 
@@ -64,8 +64,11 @@ function weightOf(result: CheckResult): number {
 }
 
 /** The result of a check that was judged twice. */
-const mergedResult = (earlier: CheckResult, later: CheckResult): CheckResult =>
-  weightOf(later) >= weightOf(earlier) ? later : earlier;
+function mergedResult(earlier: CheckResult, later: CheckResult): CheckResult {
+  const result = weightOf(later) >= weightOf(earlier) ? later : earlier;
+  const isTimed = 'recoveredUs' in earlier && (result.is === 'held' || result.is === 'undecided');
+  return isTimed ? { recoveredUs: earlier.recoveredUs!, ...result } : result;
+}
 
 /** The entries of one run, by the name of their check. A check is undecided until something is recorded for it. */
 export class Ledger {

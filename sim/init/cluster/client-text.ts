@@ -1,6 +1,8 @@
 /** The text of the client file that `skerry init` writes for a cluster without a put and a get over HTTP. Its gaps are marked with `TODO`. */
+
 import { distinctBy } from '../../check/collections.ts';
 import { filesNamed, foldersBelow, textIn } from '../../programs/commands/files.ts';
+import { servesClientsOverHttp } from './cluster.ts';
 import type { ClusterTrial } from './cluster-job.ts';
 import { type ClientType, gapMark } from './scenario-text.ts';
 import { isForClients, words } from './words.ts';
@@ -121,10 +123,11 @@ const functions = {
   ],
 } as const;
 
-const transportOf = ({ source, origins }: ClusterTrial): Transport =>
-  origins.length > 0
-    ? http
-    : (words.grpc.test(source) && grpc()) || (words.webSocket.test(source) ? webSocket : tcp);
+function transportOf(trial: ClusterTrial): Transport {
+  const { source } = trial;
+  if (servesClientsOverHttp(trial)) return http;
+  return (words.grpc.test(source) && grpc()) || (words.webSocket.test(source) ? webSocket : tcp);
+}
 
 const headLines = (imports: readonly string[]): string[] => [
   '// Each client of the scenario runs this file. After an error or a timeout, the outcome of a call is unknown.',

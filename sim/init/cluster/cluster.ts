@@ -1,4 +1,5 @@
 /** Tries the ways in which a project starts its cluster, until one of them serves a put and a get. */
+
 import { dirname } from 'node:path';
 import type { Problem, UnhealthyProgram } from '../../engine/index.ts';
 import { isCommand } from '../../engine/scenario/machines/command.ts';
@@ -11,6 +12,7 @@ import { WatchedWorker } from '../../sandbox/harness/watched.ts';
 import { asRelative, type NodeCommand } from '../reading/scripts.ts';
 import { fromFolder, packageOf } from '../stack/member.ts';
 import { type ClusterJob, type ClusterTrial, loadNodes, type MachineEntries } from './cluster-job.ts';
+import { hasRpcOnly } from './go-programs.ts';
 import { type ClusterNode, type ClusterStart, clusterStarts, withoutRivals } from './nodes.ts';
 import { type ExampleRequest, exampleRequests, headlineOfProject, readmeText } from './readme.ts';
 import { isForClients, words } from './words.ts';
@@ -68,6 +70,13 @@ export const hasStarted = ({ listened, needsNoPort }: UnhealthyProgram): boolean
 /** Whether the nodes seem to be meant to keep their data across a restart. */
 export const keepsFiles = ({ source }: ClusterTrial): boolean =>
   words.storage.test(source) || (words.writesFiles.test(source) && words.readsFiles.test(source));
+
+/** Whether clients seem to use HTTP. A node may also open such a port only for its metrics, or to carry Go's `net/rpc`. */
+export function servesClientsOverHttp({ origins, answers, programs, source }: ClusterTrial): boolean {
+  const hasOtherPorts = programs.flatMap(({ listened }) => listened).length > origins.length;
+  const hasRoutesToWrite = Object.keys(answers).length > 0;
+  return origins.length > 0 && !hasRpcOnly(source) && (hasRoutesToWrite || !hasOtherPorts);
+}
 
 /** The name of the missing package, if no node has started and their output says that one could not be found. */
 export function absentPackageIn({ programs }: ClusterTrial): string | undefined {

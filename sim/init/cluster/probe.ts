@@ -290,8 +290,8 @@ export class ClusterProbe implements ProgramInspector {
     for (const endpoint of distinctBy(all)) {
       const response = await this.#send(endpoint.url, { method: 'OPTIONS', path: '/' });
       // That status is how a server for WebSockets turns other requests down.
-      if (response === undefined ? this.#inspected.has(endpoint.machine) : response.status !== 426)
-        endpoints.push(endpoint);
+      const isOther = response?.status === 426 || words.https.test(response?.text ?? '');
+      if (response === undefined ? this.#inspected.has(endpoint.machine) : !isOther) endpoints.push(endpoint);
     }
     this.findings.origins = endpoints.map(({ url }) => url);
     return endpoints;

@@ -54,9 +54,11 @@ export const words = {
     /internal|replica|vote|append|heartbeat|gossip|sync|snapshot|prepare|propose|accept|commit|abort|elect/i,
   /** In a path that would harm the cluster, or is of no use. */
   harmful:
-    /kill|stop|crash|shutdown|restart|reset|clear|flush|partition|pause|fail|delete|remove|leave|docs?\b/i,
+    /kill|stop|crash|shutdown|restart|reset|clear|flush|partition|pause|fail|delete|remove|leave|docs?\b|metrics|health|debug/i,
   /** In a path that tells the nodes about each other. */
   membership: /view|join|peers?|members?|nodes?|cluster|register|bootstrap|init/i,
+  /** In the answer of a port that only speaks TLS. */
+  https: /HTTP request to an HTTPS server/,
   /** In the answer of a node that leaves an operation to another one. */
   leader: /leader|primary|master|follower|backup|redirect|read[- ]?only/i,
   /** The names of the fields in which a response says why it has failed. */

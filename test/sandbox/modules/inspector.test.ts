@@ -8,7 +8,7 @@ test('the objects of a context are found without evaluating in any other, which 
   const post = vi.spyOn(Session.prototype, 'post');
   try {
     expect(objectsOf(global!).includes(object)).toBe(true);
-    expect(post.mock.calls.filter(([method]) => method === 'Runtime.evaluate')).toHaveLength(1);
+    expect(post.mock.calls.filter(([method]) => String(method) === 'Runtime.evaluate')).toHaveLength(1);
   } finally {
     post.mockRestore();
   }

@@ -34,6 +34,17 @@ const caveats = {
   unfinished: 'the final reads did not finish',
 };
 
+/** A check whose bound may have been raised must say so if it has needed more than this. */
+const notableWaitUs = 600_000_000;
+
+function withLongWait(entry: LedgerEntry, { obligation }: Judged, waitedUs: number): LedgerEntry {
+  const { result } = entry;
+  const isNotable = obligation.scaledOption !== undefined && waitedUs > notableWaitUs;
+  return isNotable && (result.is === 'held' || result.is === 'undecided')
+    ? { ...entry, result: { ...result, recoveredUs: waitedUs } }
+    : entry;
+}
+
 export class Referee {
   readonly #run: Run;
   readonly #ledger = new Ledger();
@@ -89,13 +100,14 @@ export class Referee {
 
   /** The checks for which the present stage waits. */
   due(): DueCheck[] {
-    const { ending, invariants } = this.#run;
+    const { ending, invariants, world } = this.#run;
     invariants.reopen();
     const msMin = ending.stage === 'right-clocks' ? expiryMsMin : 0;
+    const fromUs = world.nowUs;
     return this.#awaited().map((check) => ({
       patienceUs: Math.round(1000 * Math.max(check.obligation.patienceMs ?? 0, msMin)),
       look: () => this.#look(check),
-      conclude: (entry) => this.#conclude(check, entry),
+      conclude: (entry) => this.#conclude(check, withLongWait(entry, check, world.nowUs - fromUs)),
     }));
   }
 

@@ -11,6 +11,11 @@ import { lastPartFactor } from '../settings/patience.ts';
 /** Clients slow down after so many successes in a row, to no fewer than one operation in this time. */
 const [successesMin, slowThinkUsMax] = [12, 1_000_000];
 
+/** Programs that keep failing for longer than the first time only get one operation in the second, which is evidence enough. */
+const [busyUsMax, waitingGapUs] = [5_000_000, 50_000];
+/** One short run of programs in so many has its whole recovery phase, since a system may only break down a while after its faults. */
+const wholePhaseOdds = 5;
+
 export class Recovery {
   /** Undefined until it is chosen, at the end of the safety phase. */
   core: readonly Machine[] | undefined;
@@ -52,9 +57,20 @@ export class Recovery {
     const { phaseUs, usualUs } = this;
     const { nowUs } = this.#world;
     if (phaseUs && this.#isSlowedDown) return Math.min(slowThinkUsMax, nowUs - phaseUs.from);
+    if (phaseUs && this.#savesRequests && nowUs > phaseUs.from + busyUsMax)
+      return waitingGapUs * this.settings.workload.clients;
     if (phaseUs === undefined || !this.isPatient || nowUs < phaseUs.from + usualUs) return 0;
     const untilLastPartUs = phaseUs.to - lastPartFactor * usualUs - nowUs;
     return Math.floor(Math.min((nowUs - phaseUs.from) / 8, untilLastPartUs / 2));
+  }
+
+  /** Whether the phase may end as soon as clients are served and the checks are satisfied. To be called once. */
+  drawsEarlyEnd(): boolean {
+    return !this.#savesRequests || this.#world.choices.stream('whole recovery').below(wholePhaseOdds) > 0;
+  }
+
+  get #savesRequests(): boolean {
+    return this.#world.hasReplicas && this.#scenario.shortRunEvents !== undefined;
   }
 
   /** Ends the temporary settings, and all faults of the core. */
@@ -65,7 +81,7 @@ export class Recovery {
       world.reconfigure(this.settings);
     }
     if (lastsUs > 0) this.phaseUs = { from: world.nowUs, to: world.nowUs + lastsUs };
-    if (world.hasReplicas && this.#scenario.shortRunEvents !== undefined) this.#slowDownOnceServed();
+    if (this.#savesRequests) this.#slowDownOnceServed();
     const core = this.chooseCore();
     world.membership?.end(this.#scenario.core === 'all');
     if (this.#scenario.core === 'all') this.#faults.endAll();

@@ -132,6 +132,7 @@ function whileClientsWork(run: Run, hasChecks: boolean): Wait<Step> {
   const isShort = scenario.shortRunEvents !== undefined;
   let pauseUs = isShort ? recoveringUsMin : recovery.isPatient ? recovery.usualUs : Number.POSITIVE_INFINITY;
   let hasReachedEnd = false;
+  const mayEndEarly = recovery.drawsEarlyEnd();
   return {
     // The phase counts from when TCP has retransmitted what the faults made it lose.
     overdueUs: () =>
@@ -141,7 +142,8 @@ function whileClientsWork(run: Run, hasChecks: boolean): Wait<Step> {
         endUs > fromUs ? recovery.settledUs + endUs - fromUs : 0,
         driving.report().doubt?.untilUs ?? 0,
       ),
-    isBusy: () => hasChecks && world.nowUs < endUs && !isServedSince(fromUs, recorder.history()),
+    isBusy: () =>
+      hasChecks && world.nowUs < endUs && !(mayEndEarly && isServedSince(fromUs, recorder.history())),
     advance: (usMax) => () => {
       if (hasReachedEnd)
         pauseAfter(run, Math.min(usMax, Math.max(recoveringUsMax, (world.nowUs - endUs) / 2)));

@@ -38,7 +38,8 @@ export function withTimeToRecover(
   if (!isOpen(given, 'recovery')) return drawn;
   const ms = Math.round(patienceUs(drawn, given, timescales, isBuiltIn(given, catalogue)) / 1000);
   const settleMs = Math.max(ms, (2 * longestUs(timescales, expiryUsMax)) / 1000);
-  const patient = ({ name, options }: CheckSpec): CheckSpec => {
+  const patient = (spec: CheckSpec): CheckSpec => {
+    const { name, options, keepsDefault } = spec;
     const check = catalogue.checks.get(name)!;
     const raised = (option: string, toMs: number) => ({
       name,
@@ -46,9 +47,8 @@ export function withTimeToRecover(
     });
     if (name === progressCheck) return raised('within', ms);
     const { scaledOption: option } = obligationOf(check, options);
-    return option && options[option] === check.options?.[option]?.default
-      ? raised(option, settleMs)
-      : { name, options };
+    const isDefault = option !== undefined && options[option] === check.options?.[option]?.default;
+    return isDefault && !keepsDefault ? raised(option, settleMs) : spec;
   };
   const checks = drawn.checks.map(patient);
   const standbyChecks = drawn.standbyChecks?.map(patient);

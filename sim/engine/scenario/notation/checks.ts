@@ -208,7 +208,16 @@ class CheckResolver {
     const fits = workload === undefined || this.#checkFit(found, workload, path);
     if (workload !== undefined) this.#checkBound(found, options, path);
     const isValid = fits && issues.length === 0;
-    return [{ name: check.name, options: isValid ? this.#completed(found, options, path) : options }];
+    if (!isValid) return [{ name: check.name, options }];
+    const { scaledOption = '' } = obligationOf(found, options);
+    const keepsDefault = scaledOption in given && options[scaledOption] === table[scaledOption]?.default;
+    return [
+      {
+        name: check.name,
+        options: this.#completed(found, options, path),
+        ...(keepsDefault && { keepsDefault }),
+      },
+    ];
   }
 
   #completed(check: Check, options: OptionValues, path: Path): OptionValues {

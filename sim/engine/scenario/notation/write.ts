@@ -2,11 +2,13 @@
 
 import { stringify } from 'yaml';
 import type { z } from 'zod';
-import type { OptionTable, OptionValues } from '../../../../protocols/options.ts';
+import type { OptionValues } from '../../../../protocols/options.ts';
 import type { Promises } from '../../../../protocols/promises.ts';
 import type { ClockSpec, LinkSpec, NetworkSpec } from '../../world/spec.ts';
 import { writeAssumptions } from '../assumptions.ts';
 import type { Catalogue } from '../catalogue/catalogue.ts';
+import type { Check } from '../catalogue/content.ts';
+import { obligationOf } from '../catalogue/obligation.ts';
 import { pluginKeys, scriptFromPlugin, valuesFor } from '../catalogue/plugin.ts';
 import { writeNemesis } from '../faults/nemesis.ts';
 import { writeTimedFault } from '../faults/timed-fault.ts';
@@ -122,7 +124,7 @@ function writeSections(scenario: Scenario, catalogue: Catalogue): WrittenScenari
         writeProgress(check, scenario, catalogue) ??
         writeCheck(
           check,
-          catalogue.checks.get(check.name)?.options ?? {},
+          catalogue.checks.get(check.name),
           catalogue.workloads.get(scenario.workload.type)?.checkOptions?.[check.name],
         ),
     ),
@@ -246,12 +248,14 @@ function writeLink({
 
 /** @param implied the workload's default options for this check, which apply if it is written without any */
 function writeCheck(
-  { name, options }: CheckSpec,
-  table: OptionTable,
+  { name, options, keepsDefault }: CheckSpec,
+  check: Check | undefined,
   implied: OptionValues = {},
 ): Written<'checks'>[number] {
+  const table = check?.options ?? {};
   const written = writeOptions(options, table);
-  for (const key of Object.keys(implied))
+  const kept = keepsDefault ? [obligationOf(check!, options).scaledOption!] : [];
+  for (const key of [...Object.keys(implied), ...kept])
     written[key] = writeOption(table[key], options[key] ?? table[key]!.default);
   return Object.keys(written).length === 0 ? name : { [name]: written };
 }

@@ -1,0 +1,46 @@
+/** Passes that would say less than they seem to. */
+import { fileURLToPath } from 'node:url';
+import { expect, test } from 'vitest';
+import type { ScenarioValue } from '../../sim/main.ts';
+import { firstViolation } from '../first-violation.ts';
+import { check } from '../results.ts';
+
+test('a sweep is inconclusive if none of its checks has a subject', async () => {
+  const sweepWith = (...checks: string[]) =>
+    check({ protocol: 'locks/single-node', options: { persistence: 'none' }, checks } as ScenarioValue, {
+      seeds: 2,
+      shrink: false,
+    });
+  expect((await sweepWith('fencing-tokens')).reasons).toEqual([
+    { type: 'no-subject', checks: ['fencing-tokens'] },
+  ]);
+  expect((await sweepWith('fencing-tokens', 'progress')).verdict).toBe('passed');
+});
+
+test('a time to settle is kept even if it equals the default, and a pass that has needed more says so', async () => {
+  const sweepWith = (written: unknown) => {
+    const options = { invalidation: 'writers', ttl: '1h' };
+    const scenario = { protocol: 'caching', options, nemesis: { faults: ['packet'] }, checks: [written] };
+    return check(scenario as ScenarioValue, { seed: '70+events', shrink: false });
+  };
+  expect((await sweepWith({ 'cache-coherent': { settle: '10m' } })).verdict).toBe('failed');
+  expect((await sweepWith('cache-coherent')).checks['cache-coherent']!.recoveredUs).toBeGreaterThan(3e9);
+});
+
+test('some seeds keep watching a cluster that has recovered, and see it break down again', async () => {
+  const run = fileURLToPath(new URL('../engine/search/attacks/fixtures/lone-server.js', import.meta.url));
+  const violation = await firstViolation(
+    {
+      machines: { api: { run, env: { BUG: 'flaps' } } },
+      workload: {
+        model: 'kv',
+        target: 'http://api',
+        requests: { get: 'GET /{key}', put: 'PUT /{key}/{value}' },
+      },
+      nemesis: { faults: ['kill'], storage: ['keep'] },
+      checks: ['linearizable', 'progress'],
+    },
+    12,
+  );
+  expect(violation?.message).toMatch(/operations since .* failed \(answer 500\)/);
+});
