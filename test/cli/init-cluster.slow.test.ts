@@ -210,6 +210,16 @@ test('a part of the README is not enough if its nodes call one that it leaves ou
   expect(Object.keys(parse(read()).machines)).toEqual(['node1', 'node2', 'node3']);
 });
 
+test('copies that name each other are a cluster, and the single node of the README is not added to them', async () => {
+  const { skerry, read } = project('single', {
+    'README.md':
+      '```sh\n# Alone\nnode server.js\n# Or\nnode server.js 1 localhost:2\nnode server.js 2 localhost:1\n```',
+    'server.js': `import { createServer } from 'node:net'; createServer().listen(process.argv[2] ?? 3);`,
+  });
+  expect((await skerry('init')).error).not.toContain('node3');
+  expect(Object.keys(parse(read()).machines)).toEqual(['node1', 'node2']);
+});
+
 test('a store of bytes gets its keys and values in Base64, and may answer with a list', async () => {
   const { skerry, run, read } = project('bytes', {
     'package.json': twoScripts,
@@ -328,7 +338,16 @@ test('a scenario cannot pass while a program of the Compose file is omitted', as
   });
   await skerry('init');
   expect(Object.keys(parse(read()).omitted)).toEqual(['judge']);
-  const calm = ['--seed', '1', '--set', 'nemesis={ faults: [pause] }', '--set', 'duration=2s', '--set', 'checks=[progress]'];
+  const calm = [
+    '--seed',
+    '1',
+    '--set',
+    'nemesis={ faults: [pause] }',
+    '--set',
+    'duration=2s',
+    '--set',
+    'checks=[progress]',
+  ];
   const { code, out } = await run(...calm);
   expect([code, out]).toEqual([2, expect.stringContaining('judge is left out')]);
   expect((await run(...calm, '--set', 'omitted={}')).code).toBe(0);

@@ -17,6 +17,7 @@ import {
 import {
   absentPackageIn,
   ClusterSearch,
+  copiesNameEachOther,
   entryOf,
   hasStarted,
   keepsFiles,
@@ -145,7 +146,8 @@ class ClusterInit {
     if (
       !describesCluster() &&
       !start.nodes.some(({ entry }) => entry?.endsWith('.go')) &&
-      !mayBeCluster(trial)
+      !mayBeCluster(trial) &&
+      !copiesNameEachOther(found)
     ) {
       this.#doubt(
         `the programs of ${start.source} never talk to each other, so they are taken for a service, not a cluster`,

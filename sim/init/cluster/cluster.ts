@@ -108,6 +108,23 @@ function meritOf({ trial }: TriedCluster): number {
 }
 const meritMax = 5;
 
+/** Whether a start merely has further copies of the nodes of a part of its README, although those miss nobody. */
+function onlyAddsCopiesTo({ start: part, trial }: TriedCluster, { source, nodes }: ClusterStart): boolean {
+  if (source !== part.source || 'problems' in trial) return false;
+  const isComplete = trial.programs.every(hasStarted) && lastingRefusals(trial).length === 0;
+  return isComplete && nodes.every(({ entry }) => part.nodes.some((node) => node.entry === entry));
+}
+
+/** Whether one copy of a program is given the port on which another listens. */
+export const copiesNameEachOther = ({ start: { nodes }, trial }: TriedCluster): boolean =>
+  'programs' in trial &&
+  trial.programs.some(({ host, listened }) => {
+    const { entry } = nodes.find(({ name }) => name === host)!;
+    const copies = nodes.filter((node) => node.name !== host && node.entry === entry);
+    const addresses = copies.flatMap(({ args, env }) => [...args, ...Object.values(env)]).join(' ');
+    return listened.some(({ port }) => addresses.includes(`localhost:${port}`));
+  });
+
 /** Why another way to start the nodes has done better. */
 function shortcomingOf({ trial }: TriedCluster): string {
   if ('problems' in trial) return trial.problems[0]!.message;
@@ -169,7 +186,7 @@ export class ClusterSearch {
     const all: TriedCluster[] = [];
     for await (const start of clusterStarts(watch, named, this.passedOver)) {
       const key = JSON.stringify(Object.values(machinesOf(start)));
-      if (seen.has(key)) continue;
+      if (seen.has(key) || (best !== undefined && onlyAddsCopiesTo(best, start))) continue;
       seen.add(key);
       onTry(start);
       const tried = await this.#try(start);

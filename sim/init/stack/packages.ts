@@ -54,13 +54,15 @@ function partIn(folder: string, isImported: boolean): StackPart | undefined {
     hosts: [name],
     ports: new Map(port ? [[port, port]] : []),
   });
-  const omitted = (reason: string): StackPart | undefined =>
-    isImported ? undefined : { role: 'omitted', reason, ...at(Number(variablesInFolder(folder).PORT)) };
+  const omitted = (reason: string, more?: { isNeeded: true }): StackPart | undefined =>
+    isImported
+      ? undefined
+      : { role: 'omitted', reason, ...more, ...at(Number(variablesInFolder(folder).PORT)) };
   const start = within(folder, startProgram) ?? new UsageError('no script starts it');
   if ((start instanceof UsageError || start.entry === undefined) && hasFrontEnd(folder))
     return omitted('it is a front end');
   if (start instanceof UsageError)
-    return serviceFolders().includes(folder) ? omitted(start.message) : undefined;
+    return serviceFolders().includes(folder) ? omitted(start.message, { isNeeded: true }) : undefined;
   const code = within(folder, () => codeOf(start));
   const env = { ...surroundingVariables(folder, code), ...start.env };
   const isWorker = () =>

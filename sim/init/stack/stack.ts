@@ -49,6 +49,7 @@ function withoutUnsupported(stack: ServiceStack): ServiceStack {
   const outsiders = refused.map(({ member, store }) => ({
     ...member,
     reason: `skerry cannot run ${store.name}. ${store.wayOut}`,
+    isNeeded: true as const,
   }));
   return { ...stack, services, outsiders: [...outsiders, ...stack.outsiders] };
 }

@@ -29,6 +29,7 @@ async function drafted(files: Files, wanted?: string) {
     inits: Object.fromEntries(project.databases.map(({ name, init }) => [name, init])),
     advice: shellScriptAdvice(project.databases),
     omitted: project.omitted.map(({ name }) => name),
+    needed: project.omitted.flatMap(({ name, isNeeded }) => (isNeeded ? name : [])),
   };
 }
 const composed = (services: object, files?: Files) => drafted(withCompose(services, files));
@@ -117,7 +118,7 @@ test.each([
 
 test('a service whose database cannot be simulated is left out, unless no other remains', async () => {
   const code = server(`require('mongoose')`);
-  expect((await composed({}, { 'shop.js': code })).omitted).toEqual(['shop']);
+  expect(await composed({}, { 'shop.js': code })).toMatchObject({ omitted: ['shop'], needed: ['shop'] });
   await expect(composed({}, { 'shop.js': code, 'stock.js': code })).rejects.toThrow('MongoDB');
 });
 
@@ -287,7 +288,7 @@ describe('a workspace', () => {
   const listed = { 'pnpm-workspace.yaml': `packages: ['parts/*', '!parts/old']` };
 
   test('has services and workers with their own migrations, but no tools or front ends', async () => {
-    const { programs, inits, omitted } = await drafted({
+    const { programs, inits, omitted, needed } = await drafted({
       ...listed,
       ...member('shop', withPostgres, 'DATABASE_URL=postgres://localhost/shop'),
       ...member('mailer', `require('pg')`, 'DATABASE_URL=postgres://localhost/mail'),
@@ -295,7 +296,7 @@ describe('a workspace', () => {
       ...member('old', server()),
       'parts/web/package.json': scripts({ dev: 'next dev' }, { dependencies: { next: '*' } }),
     });
-    expect([Object.keys(programs), omitted]).toEqual([['shop', 'mailer'], ['web']]);
+    expect([Object.keys(programs), omitted, needed]).toEqual([['shop', 'mailer'], ['web'], []]);
     expect(inits['mailer-db']).toEqual(['cd ./parts/mailer && npm run migrate']);
   });
 
