@@ -57,6 +57,11 @@ describe('the study', () => {
     expect((await study()).leader).not.toBe('elected');
   });
 
+  test('does not mistake a write to another shard for a failover', async () => {
+    const machines = { n: { run: fixture('sharded-store'), count: 2 } };
+    expect((await (await store({ machines })).study()).leader).not.toBe('elected');
+  });
+
   test('gives way to the scenario', async () => {
     const { study } = await store({ study: { start: '4s', failover: '9s', timeouts: ['1m'] } });
     expect(await study()).toEqual({ startUs: 4e6, leader: 'elected', failoverUs: 9e6, timeoutsUs: [60e6] });

@@ -66,6 +66,8 @@ function laboratoryFor(scenario: Scenario, patienceUs: number): Scenario {
     {
       workload: {
         ...(isOpen(scenario, 'workload.clients') && { clients: 6 }),
+        // In a sharded store, a write to another key would look like a failover.
+        ...(isOpen(scenario, 'workload.keys') && { keys: 1 }),
         ...('timeout' in scenario.workload.options && { options: { timeout: patienceUs / 1000 } }),
       },
     },
