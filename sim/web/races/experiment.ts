@@ -53,7 +53,8 @@ export const isDisturbed = (round: Round): boolean =>
 export const replicaOf = ({ value }: Pick<ClientMove, 'value'>): string | undefined =>
   asString(propertiesOf(value).replica);
 
-export const hangsUp = ({ value }: ClientMove): boolean => propertiesOf(value).hangUpMs !== undefined;
+export const hangsUp = ({ value }: Pick<ClientMove, 'value'>): boolean =>
+  propertiesOf(value).hangUpMs !== undefined;
 export const isFaulty = (move: ClientMove): boolean =>
   hangsUp(move) || (move.interrupt?.by ?? 'others') !== 'others';
 

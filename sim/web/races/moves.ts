@@ -134,9 +134,7 @@ export class Moves {
     const repeated = new Set<unknown>();
     for (const move of second) {
       const references = Object.entries(valuesOf(move)).filter(([, value]) => labels.has(sourceOf(value)));
-      const twin = [...unclaimed].find(
-        (other) => this.requestOf(other).signature === this.requestOf(move).signature,
-      );
+      const twin = [...unclaimed].find((other) => this.signatureOf(other) === this.signatureOf(move));
       if (repeats(move) || references.some(([, value]) => repeated.has(sourceOf(value))))
         repeated.add(labelOf(move));
       const isLast = move === second.at(-1);

@@ -55,6 +55,9 @@ export interface Observed {
 
 export const callsOf = ({ calls }: Observed): Call[] => calls.flatMap((call) => call ?? []);
 
+export const requestAccessesIn = (seen: Observed): Footprint =>
+  callsOf(seen).flatMap(({ footprint }) => footprint);
+
 /** Counts the attempts to write to a table, key or file, by the requests under test and the reads that follow them. */
 export const writesTo = (place: string, seen: Observed): number =>
   [...callsOf(seen), ...seen.probes]

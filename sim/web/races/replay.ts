@@ -21,8 +21,7 @@ import { WorldEnded } from './lab/bench.ts';
 import { Lab, unlessAbandoned } from './lab/lab.ts';
 import { Moves } from './moves.ts';
 import { Notes } from './notes.ts';
-import type { Call, Observed } from './observation.ts';
-import { callsOf, isUnserved } from './observation.ts';
+import { type Call, isUnserved, type Observed, requestAccessesIn } from './observation.ts';
 import { notComparedIn, undecided } from './outcomes.ts';
 import { withResults } from './results.ts';
 import { experimentsInScript, isOutdatedTest } from './script.ts';
@@ -63,12 +62,10 @@ export async function replayExperiments(
 ): Promise<Outcome> {
   const experiments = experimentsOf(system);
   const problem = problemWith(experiments, system);
-  if (problem !== undefined)
-    return undecided(
-      (await playAfresh({ ...system, launch: launchMain }, seed, sequenceOf([]), true)).outcome,
-      problem,
-    );
-  const main = await playAfresh({ ...system, launch: launchMain }, seed, experiments.at(-1)!, true);
+  const playMain = (experiment: Experiment) =>
+    playAfresh({ ...system, launch: launchMain }, seed, experiment, true);
+  if (problem !== undefined) return undecided((await playMain(sequenceOf([]))).outcome, problem);
+  const main = await playMain(experiments.at(-1)!);
   const { outcome } = main;
   // A leak or a hang must not hide a race.
   if (
@@ -168,10 +165,7 @@ function withoutRemoteProbes(
     changedBy(seen.background.filter(isSql)).length > 0
   )
     return [experiment, seen];
-  const written = [
-    ...seen.changes.map(({ place }) => place),
-    ...callsOf(seen).flatMap(({ footprint }) => writtenBy(footprint)),
-  ];
+  const written = [...seen.changes.map(({ place }) => place), ...writtenBy(requestAccessesIn(seen))];
   const isRemote = (probe: Call) =>
     !isUnserved(probe) &&
     probe.footprint.length > 0 &&

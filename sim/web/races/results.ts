@@ -74,31 +74,16 @@ export interface OneAtATime {
 }
 
 /** What one part of the agenda (the full list of planned experiments) has tried, plus some facts about the whole agenda. */
-export interface RaceCoverage {
+export interface RaceCoverage extends CoverageShare {
   /** The number of this part, starting at 1. */
   readonly part: number;
   readonly parts: number;
   /** The number of pairs of requests that conflict, in all parts. */
   readonly pairs: number;
-  /** The pairs that this part has collided, such as `['book', 'cancel']`. */
-  readonly collided: readonly (readonly string[])[];
-  /** The number of its experiments without a fault. No two have the same state, requests and schedule. */
-  readonly collisions: number;
-  /** The number of its experiments with a fault. */
-  readonly faults: number;
-  /** Where those faults have struck, by the name of the request. */
-  readonly struck: Readonly<Record<string, readonly Interruption[]>>;
   /** For each write that has succeeded: whether it has changed a store, called a mock or changed a later response. */
   readonly writes: Readonly<Record<string, boolean>>;
   /** For each write that only stores what is there already: the fields of its body that would have to vary. */
   readonly idleFields: Readonly<Record<string, readonly string[]>>;
-  /** The entries of the programs whose replicas this part has compared after a write. */
-  readonly compared: readonly string[];
-  /**
-   * The reads that this part has found to use a cache, and has tried for stampedes. If it has not seen the entry expire, `lastedUs` says
-   * for how long it has waited.
-   */
-  readonly caches: Readonly<Record<string, { readonly lastedUs?: number }>>;
   /** The writes for which no state was found in which they succeed. */
   readonly unreached: readonly string[];
   /** What this part has not tried, or not to the end, because of one of its findings. */
@@ -107,6 +92,25 @@ export interface RaceCoverage {
   readonly unusedIgnores?: readonly string[];
   /** The requests that this part could not undo, so that each experiment with them began with a fresh start. */
   readonly restarted: readonly string[];
+}
+
+/** The coverage fields to which each item on the agenda contributes. The contributions are merged for the report. */
+export interface CoverageShare {
+  /** The pairs that this part has collided, such as `['book', 'cancel']`. */
+  readonly collided: readonly (readonly string[])[];
+  /** The number of its experiments without a fault. No two have the same state, requests and schedule. */
+  readonly collisions: number;
+  /** The number of its experiments with a fault. */
+  readonly faults: number;
+  /** Where those faults have struck, by the name of the request. */
+  readonly struck: Readonly<Record<string, readonly Interruption[]>>;
+  /** The entries of the programs whose replicas this part has compared after a write. */
+  readonly compared: readonly string[];
+  /**
+   * The reads that this part has found to use a cache, and has tried for stampedes. If it has not seen the entry expire, `lastedUs` says
+   * for how long it has waited.
+   */
+  readonly caches: Readonly<Record<string, { readonly lastedUs?: number }>>;
   /** For each request that this part has sent many times at once: how many. */
   readonly bursts: Readonly<Record<string, number>>;
   /** The requests that this part has sent while a worker was in the middle of a job. */
@@ -118,22 +122,6 @@ export interface RaceCoverage {
   /** For each program whose replicas this part has started together: in how many ways. 0 if its start writes nothing. */
   readonly startUps: Readonly<Record<string, number>>;
 }
-
-/** The coverage fields to which each item on the agenda contributes. The contributions are merged for the report. */
-export type CoverageShare = Pick<
-  RaceCoverage,
-  | 'collided'
-  | 'collisions'
-  | 'faults'
-  | 'struck'
-  | 'compared'
-  | 'caches'
-  | 'bursts'
-  | 'metWorkers'
-  | 'limited'
-  | 'unlimited'
-  | 'startUps'
->;
 
 export interface HiddenExperiments {
   /** `book × cancel`, or the name of a single request. */

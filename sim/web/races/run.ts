@@ -170,7 +170,6 @@ class RaceRun {
   readonly #system: TestedSystem;
   readonly #established = new Notes();
   readonly #lacksModel: boolean;
-  readonly #isShare: boolean;
   /** The totals of each world that has ended. */
   readonly #worlds: Outcome[] = [];
   /** By the name of each request that was sent: false if it has only failed. */
@@ -183,7 +182,6 @@ class RaceRun {
   constructor(scenario: Scenario, seed: Seed, { catalogue, pump, options }: Runner) {
     this.#lacksModel = isRecoverySeed(scenario, seed.text);
     this.#scenario = this.#lacksModel ? withSelfModel(scenario) : scenario;
-    this.#isShare = hasAgenda(this.#scenario);
     this.#seed = seed.base;
     this.#catalogue = catalogue;
     this.#pump = pump;
@@ -222,7 +220,7 @@ class RaceRun {
         for (const { operation } of callsOf(seen).filter(hasSucceeded)) this.#sent.set(operation.f, true);
       },
       onPlayed: (round) => {
-        this.#pump.heartbeat.hasPartialResult = this.#isShare;
+        this.#pump.heartbeat.hasPartialResult = hasAgenda(this.#scenario);
         // Mark requests without a success as failed, unless a stop was requested, which may have interrupted them.
         for (const { f } of round)
           if (!this.#sent.has(f)) this.#sent.set(f, this.#pump.heartbeat.isAskedToStop);

@@ -93,13 +93,7 @@ export function experimentsInScript({ scenario, support }: TestedSystem): Experi
     if (at !== last && (!isDisturbed(round) || round.every(support.isRead))) return [];
     const probes = at === last ? rounds.slice(last + 1).flat() : [];
     return [
-      {
-        kind: kindOfSchedule(round),
-        state: rounds.slice(0, at),
-        round,
-        probes,
-        settleUs: scenario.recoveryUs,
-      },
+      { ...sequenceOf(rounds.slice(0, at + 1), scenario.recoveryUs, probes), kind: kindOfSchedule(round) },
     ];
   });
 }

@@ -104,10 +104,6 @@ export class AgendaSearch {
     );
   }
 
-  get #hasFailed(): boolean {
-    return this.findings.some(isFailure);
-  }
-
   /** The suspects that a fresh start has neither confirmed nor refuted. */
   get undecidedSuspects(): UndecidedSuspect[] {
     return this.#unconfirmed.flatMap(({ name }) => this.#undecided.get(name) ?? []);
@@ -236,7 +232,7 @@ export class AgendaSearch {
     for (const { experiment, name } of this.#unconfirmed) {
       // Skip this once the sweep has failed anyway. An exhaustive sweep goes on, since its findings so far may be bugs the user has
       // accepted.
-      if (this.#confirmed.has(name) || (this.#hasFailed && !isExhaustive)) continue;
+      if (this.#confirmed.has(name) || (this.findings.some(isFailure) && !isExhaustive)) continue;
       const context = {
         ...this.#context,
         notes: new Notes(),

@@ -70,14 +70,10 @@ export class AgendaPlan implements SweepPlan {
     { seeds, shard: { index, count } = { index: 1, count: 1 } }: AskedSeeds,
     outcomes: readonly Outcome[],
   ): string[] {
-    const { nemesis, faults, machines, varied = [], invariants = {}, seeds: pinned } = this.#scenario;
+    const { varied = [], invariants = {}, seeds: pinned } = this.#scenario;
     const length = raceCoveragesOf(outcomes)[0]?.parts ?? count;
     const hasInvariants = Object.keys(invariants).length > 0;
-    const isVaried =
-      hasInvariants ||
-      nemesis !== undefined ||
-      faults.length + varied.length > 0 ||
-      withoutMachineFaults(machines) !== machines;
+    const isVaried = hasInvariants || varied.length > 0 || hasFaults(this.#scenario);
     const parts = Array.from({ length }, (_, at) => String(at + 1));
     const first = seeds.find((seed) => !pinned.includes(seed));
     const chosen = seeds.filter((seed) => isVaried || seed === first || pinned.includes(seed));
@@ -128,3 +124,6 @@ export class AgendaPlan implements SweepPlan {
     }
   }
 }
+
+export const hasFaults = ({ nemesis, faults, machines }: Scenario): boolean =>
+  nemesis !== undefined || faults.length > 0 || withoutMachineFaults(machines) !== machines;

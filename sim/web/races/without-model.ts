@@ -4,18 +4,17 @@
  */
 
 import { isCluster } from '../../engine/scenario/cluster.ts';
-import { withoutMachineFaults } from '../../engine/scenario/machines/spec.ts';
 import type { Scenario } from '../../engine/scenario/scenario.ts';
 import { selfModel } from '../../engine/scenario/self-model.ts';
 import { serialEquivalenceCheck } from '../evidence.ts';
+import { hasFaults } from './sweep.ts';
 
 export const recoverySeed = 'recovery';
 
 export function hasRecoverySeed(scenario: Scenario): boolean {
-  const { workload, invariants = {}, nemesis, faults, machines } = scenario;
-  const hasFaults = nemesis !== undefined || faults.length > 0 || withoutMachineFaults(machines) !== machines;
+  const { workload, invariants = {} } = scenario;
   const isRandom = workload.type === 'http' && workload.model === undefined && workload.script === undefined;
-  return isRandom && hasFaults && Object.keys(invariants).length > 0 && !isCluster(scenario);
+  return isRandom && hasFaults(scenario) && Object.keys(invariants).length > 0 && !isCluster(scenario);
 }
 
 export const isRecoverySeed = (scenario: Scenario, seed: string): boolean =>

@@ -1,4 +1,5 @@
 /** Sends the `setup` and `login` requests before a run, and tries out the other requests. Failures here are mistakes in the scenario. */
+import { distinctBy } from '../../../check/collections.ts';
 import { isServerFailure } from '../../../check/index.ts';
 import type { SetUpFailure } from '../../../engine/scenario/catalogue/workload.ts';
 import { deliver, listens, startMs } from '../client/exchange.ts';
@@ -19,17 +20,11 @@ const bootMs = 10;
 export async function awaitPrograms(user: User): Promise<SetUpFailure | undefined> {
   const { targets, setup, login } = user.plan;
   const requests = [...setup, ...login, ...stepsOf(user.plan)];
-  const places = new Map<string, SetUpFailure['path']>();
-  for (const { url, path } of [
-    ...targets.map((url) => ({ url, path: ['workload', 'target'] })),
-    ...requests,
-  ]) {
-    const origin = originOf(url);
-    if (origin !== '' && !places.has(origin)) places.set(origin, path);
-  }
+  const places = [...targets.map((url) => ({ url, path: ['workload', 'target'] })), ...requests];
   await user.host.clock.sleep(bootMs);
-  for (const [origin, path] of places) {
-    if (await listens(user.sender(), origin)) continue;
+  for (const { url, path } of distinctBy(places, ({ url }) => originOf(url))) {
+    const origin = originOf(url);
+    if (origin === '' || (await listens(user.sender(), origin))) continue;
     return {
       path,
       message: `after ${startMs / 1000} s, no program is listening at ${origin}`,

@@ -4,6 +4,7 @@ import { hashText } from '../../../../protocols/building-blocks/hash.ts';
 import type { ProgramClient } from '../../../../protocols/clients.ts';
 import type { Host } from '../../../../protocols/host.ts';
 import { getOrCreate } from '../../../check/collections.ts';
+import { isMap } from '../../../check/plain.ts';
 import { ServerChoice } from '../../../engine/scenario/catalogue/server-choice.ts';
 import type {
   ClientCommand,
@@ -383,8 +384,7 @@ export class User {
   }
 }
 
-const isDescribed = (value: unknown): value is Described =>
-  typeof value === 'object' && value !== null && !Array.isArray(value);
+const isDescribed = (value: unknown): value is Described => isMap(value);
 
 const hasVariables = (value: unknown): value is WithVariables =>
   isDescribed(value) && value.label !== undefined && isDescribed(value.variables);

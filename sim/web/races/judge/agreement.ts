@@ -173,22 +173,21 @@ export function judgeAgreement(
 
   const reasonFor = (disagreement: Disagreement): Omission['reason'] | undefined => {
     const { calls, mismatch } = disagreement;
+    const key = keyOf(disagreement);
     const places = calls.map((call) => seen.probes.indexOf(call));
     const isDueToOrder =
       onOneReplica !== undefined &&
-      among(places.map((at) => onOneReplica.probes[at]!)).some(
-        (other) => keyOf(other) === keyOf(disagreement),
-      );
-    if (usual.has(keyOf(disagreement)) && !showsData(disagreement)) return 'replica';
+      among(places.map((at) => onOneReplica.probes[at]!)).some((other) => keyOf(other) === key);
+    if (usual.has(key) && !showsData(disagreement)) return 'replica';
     // Only blame the order of reads if the field matches in the controls. A text with a nonce differs whatever the order.
-    if (isDueToOrder && !usual.has(keyOf(disagreement))) return 'varying';
+    if (isDueToOrder && !usual.has(key)) return 'varying';
     const before = controls[0]?.probes[places[0]!];
-    if (before === undefined || usual.has(keyOf(disagreement))) return undefined;
+    if (before === undefined || usual.has(key)) return undefined;
     // If the read needs something that the write creates, the control could not send it. Different statuses are then tolerated, unless one
     // replica found the resource and another did not.
     if (mismatch === undefined) return before.isUnsent && !isMissingOnOne(calls) ? 'replica' : undefined;
     if (differingWords(disagreement).some((word) => written.has(word))) return undefined;
-    if (drifting.includes(keyOf(disagreement))) return 'varying';
+    if (drifting.includes(key)) return 'varying';
     const wasThere =
       hasSucceeded(before) === hasSucceeded(calls[0]) &&
       fieldsIn(answerIn(before, declarations)).some((field) => `${field}` === `${mismatch.field}`);

@@ -206,15 +206,12 @@ export class Comparison {
 
   /** Repeats an order, up to `repetitions` times in all, for as long as more noise could explain what differs. */
   async #explains(seen: Observed, candidate: Sampled, repetitions: number): Promise<boolean> {
-    for (
-      let now = this.fitTo(seen, candidate.runs);
-      now.deviations.length > 0;
-      now = this.fitTo(seen, candidate.runs)
-    ) {
-      if (candidate.repetitions >= repetitions || isRefuted(now)) return false;
+    for (;;) {
+      const fit = this.fitTo(seen, candidate.runs);
+      if (fit.deviations.length === 0) return true;
+      if (candidate.repetitions >= repetitions || isRefuted(fit)) return false;
       await this.#addRun(candidate);
     }
-    return true;
   }
 
   protected async runsOf(order: Order, awaitsBackground = this.awaitsBackground): Promise<Sampled> {

@@ -4,7 +4,7 @@
  * it.
  */
 
-import { addTo } from '../../../check/collections.ts';
+import { groupBy } from '../../../check/collections.ts';
 import type { BugIdentity, Cause } from '../../../check/index.ts';
 import type { Access } from '../../../engine/world/programs/accesses.ts';
 import type { Change } from '../../../engine/world/programs/changes.ts';
@@ -101,9 +101,7 @@ export function diagnose(seen: Observed, { broken, places, entries }: Symptoms):
  * Turns the background activity into a `Call` for each webhook and each worker's job. Jobs have no route, and each read starts a new job.
  */
 function tasksIn(seen: Observed): Call[] {
-  const byTask = new Map<unknown, Access[]>();
-  for (const access of seen.background)
-    addTo(byTask, access.task.name === 'background' ? access.host : access.task, access);
+  const byTask = groupBy(seen.background, ({ task, host }) => (task.name === 'background' ? host : task));
   const operation = { ...callsOf(seen)[0]!.operation, id: undefined };
   return [...byTask].flatMap(([key, all]) => {
     if (typeof key !== 'string')

@@ -1,6 +1,5 @@
 /** Finds the data that a request leaves behind when it fails on its own, without a fault or a concurrent request. */
 
-import { propertiesOf } from '../../../check/plain.ts';
 import { epochUs } from '../../../engine/world/machines/clock.ts';
 import type { Change } from '../../../engine/world/programs/changes.ts';
 import { changedBy, type Footprint, intersect } from '../../../engine/world/programs/footprints.ts';
@@ -8,7 +7,7 @@ import type { Observed } from '../observation.ts';
 import { statusOf } from '../observation.ts';
 import { expiresSoon } from './bookkeeping.ts';
 import { withJoinedUpdates } from './joined-updates.ts';
-import { leavesOf } from './noise.ts';
+import { leavesOf, valueAt } from './noise.ts';
 import { changedPart, isChangeIgnored, isPlainText, sidesOf } from './result.ts';
 import { timeOf } from './times.ts';
 
@@ -25,11 +24,7 @@ export function leftoversOfError(
   const isOnlyTouched = (change: Change) => {
     const [before, after] = sidesOf(change, ignore);
     const hasMovedOn = ({ field, value }: ReturnType<typeof leavesOf>[number]) =>
-      followsClock(
-        timeOf(field.reduce((part, name) => propertiesOf(part)[name], before)),
-        timeOf(value),
-        periodUs[1],
-      );
+      followsClock(timeOf(valueAt(before, field)), timeOf(value), periodUs[1]);
     return (
       before !== undefined &&
       after !== undefined &&

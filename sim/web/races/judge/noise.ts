@@ -2,7 +2,9 @@
  * The one rule for noise: a value may differ if two runs of the same serial order differ in it. A *template* is what such runs have in
  * common (Plotkin, *A Note on Inductive Generalization*, 1970): JSON data in which some parts are `Varying`. Lists have no order.
  */
+
 import { addTo, groupBy } from '../../../check/collections.ts';
+import { isMap, propertiesOf } from '../../../check/plain.ts';
 
 /** The fields that lead to a part of some data. `*` is any element of a list, or any field with a varying name. */
 export type FieldPath = readonly string[];
@@ -50,8 +52,7 @@ const isLacking = (value: unknown): boolean => value === undefined || value === 
 export const wordsOf = (value: unknown): string[] | undefined =>
   typeof value === 'string' ? value.split(/[\s"'<>,;&]+/) : undefined;
 
-export const isFields = (value: unknown): value is Fields =>
-  typeof value === 'object' && value !== null && !Array.isArray(value) && !(value instanceof Varying);
+export const isFields = (value: unknown): value is Fields => isMap(value) && !(value instanceof Varying);
 
 /** The field under which a template lists the values whose names vary, as in a map from ids to things. */
 const unnamed = '\0';
@@ -248,3 +249,6 @@ export const scalarsIn = (data: unknown): string[] =>
   leavesOf(data).flatMap(({ value }) =>
     typeof value === 'string' || typeof value === 'number' ? String(value) : [],
   );
+
+export const valueAt = (data: unknown, field: FieldPath): unknown =>
+  field.reduce((part, name) => propertiesOf(part)[name], data);

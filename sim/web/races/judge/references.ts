@@ -1,6 +1,6 @@
 /** Supplies the serial runs with which an experiment is compared: cheap shared runs for the search, and fresh starts to confirm a bug. */
 
-import { distinctBy } from '../../../check/collections.ts';
+import { distinctBy, getOrCreate } from '../../../check/collections.ts';
 import { readBy, writtenBy } from '../../../engine/world/programs/footprints.ts';
 import type { Experiment, Round } from '../experiment.ts';
 import { sequenceOf, unscheduled } from '../experiment.ts';
@@ -61,8 +61,7 @@ export class SharedReferences implements SerialReferences {
   }
 
   comparisonFor(experiment: Experiment, Method = Comparison): Comparison {
-    const key = keyOf(experiment);
-    if (!this.#known.has(key)) {
+    return getOrCreate(this.#known, keyOf(experiment), () => {
       const { system, lab, others, controls } = this.#context;
       const comparison = new Method(system, experiment, {
         sample: (inTurn) => lab.observe(experiment, inTurn),
@@ -70,9 +69,8 @@ export class SharedReferences implements SerialReferences {
         controls,
         weigh: libraryWeigher(system, lab),
       });
-      this.#known.set(key, { round: textsOf(experiment.round), comparison });
-    }
-    return this.#known.get(key)!.comparison;
+      return { round: textsOf(experiment.round), comparison };
+    }).comparison;
   }
 
   /** False once any serial order has behaved differently when repeated. */

@@ -1,6 +1,6 @@
 /** The part of an observation that is compared, as JSON data. */
 
-import { addTo } from '../../../check/collections.ts';
+import { groupBy } from '../../../check/collections.ts';
 import { propertiesOf, unlessFailed } from '../../../check/plain.ts';
 import { withoutSelected } from '../../../engine/scenario/json-path.ts';
 import type { Access } from '../../../engine/world/programs/accesses.ts';
@@ -91,10 +91,8 @@ export function resultLike(
  * files another.
  */
 export function groupedChanges(seen: Observed, { ignore }: Declarations): Map<string, Change[]> {
-  const groups = new Map<string, Change[]>();
-  for (const change of seen.changes.filter((each) => entryOf(each, ignore) !== undefined))
-    addTo(groups, groupOf(change), change);
-  return groups;
+  const compared = seen.changes.filter((change) => entryOf(change, ignore) !== undefined);
+  return groupBy(compared, groupOf);
 }
 
 export const groupOf = (change: Change): string => (isNamed(change) ? change.store : change.place);
@@ -204,6 +202,9 @@ export function changedPart(before: unknown, after: unknown): unknown {
     .filter(([, part]) => part !== undefined);
   return parts.length === 0 ? undefined : Object.fromEntries(parts);
 }
+
+export const changedColumnsOf = ({ before, after }: Change): string[] =>
+  before && after ? Object.keys(propertiesOf(changedPart(before, after))) : [];
 
 /** Splits a multi-line text file, such as a log, into lines so that they are compared individually. */
 function inLines(file: unknown): unknown {

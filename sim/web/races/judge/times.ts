@@ -4,10 +4,11 @@
  * value from comparison.
  */
 
-import { addTo } from '../../../check/collections.ts';
+import { groupBy } from '../../../check/collections.ts';
 import type { Observed } from '../observation.ts';
 import { type FieldPath, leavesOf, type Mismatch, Varying } from './noise.ts';
 import type { ComparedResult } from './result.ts';
+import type { SerialRuns } from './serial-runs.ts';
 
 /** Tolerances for comparing clock offsets, on top of the runs' durations: between serial runs, and between a serial run and a race. */
 const slackMs = { serial: 2_000, collision: 60_000 };
@@ -45,11 +46,9 @@ interface Distance {
 
 /** The times in each field, the earliest first. */
 function distancesIn(result: ComparedResult, { periodUs: [fromUs] }: Observed): Map<string, Distance[]> {
-  const columns = new Map<string, Distance[]>();
   const all = leavesOf(result).map((leaf) => ({ ...leaf, ms: timeOf(leaf.value) - fromUs / 1000 }));
-  for (const distance of all.filter(({ ms }) => !Number.isNaN(ms)).sort((left, right) => left.ms - right.ms))
-    addTo(columns, distance.field.join(), distance);
-  return columns;
+  const sorted = all.filter(({ ms }) => !Number.isNaN(ms)).sort((left, right) => left.ms - right.ms);
+  return groupBy(sorted, ({ field }) => field.join());
 }
 
 const durationMsOf = ({ periodUs: [fromUs, toUs] }: Observed): number => (toUs - fromUs) / 1000;
@@ -61,11 +60,7 @@ const durationMsOf = ({ periodUs: [fromUs, toUs] }: Observed): number => (toUs -
 export function wrongTimes(
   seen: Observed,
   result: ComparedResult,
-  {
-    samples,
-    results,
-    template,
-  }: { samples: readonly Observed[]; results: readonly ComparedResult[]; template: ComparedResult },
+  { samples, results, template }: Pick<SerialRuns, 'samples' | 'results' | 'template'>,
 ): Mismatch[] {
   if (samples.length < samplesMin) return [];
   const [first, ...others] = results.map((each, at) => distancesIn(each, samples[at]!));

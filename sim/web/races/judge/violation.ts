@@ -1,12 +1,21 @@
 /** Builds the violation for a run that matches no serial order of its requests, and describes it in terms of the scenario's requests. */
 
 import { type Cause, shownByOperations, type Violation } from '../../../check/index.ts';
-import { propertiesOf } from '../../../check/plain.ts';
 import { isSql, readBy, writtenBy } from '../../../engine/world/programs/footprints.ts';
 import type { AdditionCounts, ChangedData, SerialEvidence, SerialRow } from '../../evidence.ts';
 import { serialEquivalenceCheck } from '../../evidence.ts';
-import type { Call, Observed } from '../observation.ts';
-import { callsOf, hasSucceeded, isTurnedAway, routeOf, routeTextOf, statusOf } from '../observation.ts';
+import { hangsUp } from '../experiment.ts';
+import {
+  type Call,
+  callsOf,
+  hasSucceeded,
+  isTurnedAway,
+  type Observed,
+  requestAccessesIn,
+  routeOf,
+  routeTextOf,
+  statusOf,
+} from '../observation.ts';
 import { patternOf } from '../survey/routine.ts';
 import { conflictCountersIn } from './conflict-counters.ts';
 import type { Diagnosis } from './diagnosis.ts';
@@ -15,7 +24,7 @@ import type { AnswerDifference, DataDifference } from './difference.ts';
 import { changeOf, differingValues } from './difference.ts';
 import { replacedRowIn } from './joined-updates.ts';
 import type { Deviation, Fit } from './judge.ts';
-import { growthOf, isFields, type Mismatch } from './noise.ts';
+import { growthOf, isFields, type Mismatch, valueAt } from './noise.ts';
 import { ignoreEntriesFor, parsed, qualifiedPlaceOf } from './result.ts';
 
 type WrongData = Deviation & DataDifference;
@@ -141,11 +150,8 @@ export function violationOf(
     // If only conflict counters differ, mark no accesses, since that would suggest that a request acted on stale data.
     conflicts: counters ? [] : conflicts,
     spansMachines:
-      new Set(
-        [...machines, ...writtenBy(callsOf(sample).flatMap(({ footprint }) => footprint))].map(
-          (place) => place.split('/')[0],
-        ),
-      ).size > 1,
+      new Set([...machines, ...writtenBy(requestAccessesIn(sample))].map((place) => place.split('/')[0]))
+        .size > 1,
     differences: mismatches.slice(0, shownMax),
     ...(!leavesDamage && { leavesNoDamage: true }),
     changes: data
@@ -360,8 +366,7 @@ function answerText(
       routeTextOf(other) === routeTextOf(call) &&
       statusOf(other) === statusOf(call) &&
       !mismatch?.field.includes('*') &&
-      mismatch?.field.reduce((value, name) => propertiesOf(value)[name], other.operation.output) ===
-        mismatch?.observed,
+      (mismatch === undefined || valueAt(other.operation.output, mismatch.field) === mismatch.observed),
   );
   if (twin !== undefined)
     return `${namesOf(calls.filter((subject) => subject === call || subject === twin))} both got ${got}; one at a time, the second ${serially}`;
@@ -374,9 +379,7 @@ function answerText(
 
 /** What has happened to some calls: `two POST /bookings ran at the same time`. */
 export function occasionOf(calls: readonly Call[], areWorkersToBlame = false): string {
-  const left = calls.find(
-    ({ operation, wasRepeated }) => propertiesOf(operation.value).hangUpMs !== undefined && !wasRepeated,
-  );
+  const left = calls.find(({ operation, wasRepeated }) => hangsUp(operation) && !wasRepeated);
   if (left?.operation.type === 'info') return `a client hung up during ${shortTitleOf(left)}`;
   const struck = calls.find(({ fault }) => fault);
   const repeated = calls.filter(({ wasRepeated }) => wasRepeated);

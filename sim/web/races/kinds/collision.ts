@@ -7,8 +7,7 @@ import type { Experiment, Round } from '../experiment.ts';
 import { isFaulty } from '../experiment.ts';
 import type { Order } from '../judge/serial-runs.ts';
 import type { Lab } from '../lab/lab.ts';
-import type { Observed } from '../observation.ts';
-import { callsOf } from '../observation.ts';
+import { callsOf, type Observed, requestAccessesIn } from '../observation.ts';
 import type { Meeting } from '../survey/pairs.ts';
 import { accessCountOf, ranks, titleOfRound } from '../survey/pairs.ts';
 import type {
@@ -134,7 +133,7 @@ export class CollisionSearch extends ScheduleSearch<CollisionSubject> {
       .flatMap((each) => callsOf(each).filter((_, index) => all.length === 1 || index !== order[0]))
       .flatMap(({ footprint }) => footprint);
     // Triggers and cascades write to tables that no statement names.
-    const named = changedBy(all.flatMap(callsOf).flatMap(({ footprint }) => footprint));
+    const named = changedBy(all.flatMap(requestAccessesIn));
     const writes = all
       .flatMap(({ changes }) => changes.map(({ place }) => place))
       .filter((place) => !named.includes(place));
@@ -146,12 +145,7 @@ export class CollisionSearch extends ScheduleSearch<CollisionSubject> {
     });
     if (share === 'rest') return held;
     const others = [
-      ...(seen === all[0]
-        ? simultaneous(
-            round,
-            callsOf(seen).flatMap(({ footprint }) => footprint),
-          )
-        : []),
+      ...(seen === all[0] ? simultaneous(round, requestAccessesIn(seen)) : []),
       ...lateMessages(round, usual, allowed),
       ...(round.length === 2 ? this.#withMoreSwitches(order, round, implied) : []),
     ];
@@ -180,10 +174,7 @@ export class CollisionSearch extends ScheduleSearch<CollisionSubject> {
       : this.context.isThorough && interleavingsMax.ofSuspect;
     const locked = lockCheckSchedules(round, calls);
     if (!most) return locked;
-    const rivals = [
-      ...[...this.serial.values()].flatMap(callsOf).flatMap(({ footprint }) => footprint),
-      ...implied,
-    ];
+    const rivals = [...[...this.serial.values()].flatMap(requestAccessesIn), ...implied];
     const points = calls.map(({ footprint, operation }) =>
       numbersOf(
         (this.usesMemory ? footprint : switchPoints(footprint, rivals)).filter(

@@ -8,9 +8,10 @@ import type { Change } from '../../../engine/world/programs/changes.ts';
 import { intersect } from '../../../engine/world/programs/footprints.ts';
 import { serialEquivalenceCheck } from '../../evidence.ts';
 import type { Experiment } from '../experiment.ts';
+import { marked } from '../judge/diagnosis.ts';
 import { leftoversOfError, suspectMockIn } from '../judge/leftovers.ts';
 import { leavesOf } from '../judge/noise.ts';
-import { changedPart, ignoreEntriesFor, sidesOf } from '../judge/result.ts';
+import { changedColumnsOf, changedPart, ignoreEntriesFor, sidesOf } from '../judge/result.ts';
 import { isTime } from '../judge/times.ts';
 import { evidenceOf, excerpt, quotedList, shortTitleOf } from '../judge/violation.ts';
 import { type Bench, programsIn } from '../lab/bench.ts';
@@ -101,9 +102,6 @@ function recordsError({ before, after }: Change, exception: string | undefined):
   );
 }
 
-const changedColumnsOf = ({ before, after }: Change): string[] =>
-  before && after ? Object.keys(propertiesOf(changedPart(before, after))) : [];
-
 /** Whether a row was written several times, and is as it was except for times and a number that has grown by one each time, as a version does. */
 function onlyCountsWrites(change: Change, seen: Observed): boolean {
   const [before, after, writes] = [
@@ -147,13 +145,7 @@ function violationIn(seen: ObservedWithOutput, { ignore, scenario }: TestedSyste
     evidence: evidenceOf(
       [...seen.earlier, call].map((each) => ({ operation: each.operation })),
       [call],
-      committed.map(({ atUs, reads, writes }) => ({
-        operation: operation.id,
-        atUs,
-        reads,
-        writes,
-        role: 'committed',
-      })),
+      marked(call, committed, 'committed'),
     ),
     cause: {
       name: `${isDoubtful ? 'leftovers of an error' : kind} in ${routeTextOf(call)}`,

@@ -48,22 +48,15 @@ function repeatedLoads(calls: readonly Call[], hit: Call): Access[][] {
   return [...groups.values()].filter((loads) => new Set(loads.map(({ task }) => task.operation)).size > 1);
 }
 
-const stampedeCause = (read: Call, loads: readonly Access[], entries: Lab['entries']): Cause => ({
-  name: `cache stampede in ${routeTextOf(read)} on ${dataNames(
-    loads.flatMap(({ reads }) => reads),
-    entries,
-  )}`,
-  identity: {
+function stampedeCause(read: Call, loads: readonly Access[], entries: Lab['entries']): Cause {
+  const places = loads.flatMap(({ reads }) => reads);
+  return {
+    name: `cache stampede in ${routeTextOf(read)} on ${dataNames(places, entries)}`,
+    identity: { kind: 'cache stampede', routes: [routeOf(read)], data: dataIn(places, entries) },
+    severity: 'warning',
     kind: 'cache stampede',
-    routes: [routeOf(read)],
-    data: dataIn(
-      loads.flatMap(({ reads }) => reads),
-      entries,
-    ),
-  },
-  severity: 'warning',
-  kind: 'cache stampede',
-});
+  };
+}
 
 /** A read that may come from a cache. */
 interface CachedRead {

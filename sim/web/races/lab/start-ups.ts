@@ -1,5 +1,6 @@
 /** The start of a replica as an operation: what it does until it has listened for a while, and has stopped writing. */
 
+import { distinctBy } from '../../../check/collections.ts';
 import type { Operation } from '../../../check/index.ts';
 import type { Run } from '../../../engine/run/build.ts';
 import type { Machine } from '../../../engine/world/machines/machine.ts';
@@ -50,11 +51,8 @@ export class StartUps {
     const { interruptions } = this.#bench;
     const machine = world.machine(client);
     const [id, route, callUs] = [`${client}.start`, `start-up of ${machine.entry}`, world.nowUs];
-    const others = this.#waiting.filter(
-      (other) =>
-        world.serverMachines.includes(other) &&
-        other.entry !== machine.entry &&
-        this.#copiesOf(other)[0] === other,
+    const others = distinctBy(this.#waiting, ({ entry }) => entry).filter(
+      (other) => world.serverMachines.includes(other) && other.entry !== machine.entry,
     );
     world.programs.accesses.starting.set(client, { name: route, operation: id, isStart: true });
     const isReady = await interruptions.during(id, interrupt, () => {
@@ -83,10 +81,6 @@ export class StartUps {
       if (world.clientMachines.includes(machine)) this.#boot(machine);
       else await this.start({ client: machine.id, f: 'start-up' });
     }
-  }
-
-  #copiesOf({ entry }: Machine): Machine[] {
-    return this.#waiting.filter((other) => other.entry === entry);
   }
 
   #boot(machine: Machine): void {

@@ -93,7 +93,7 @@ function differencesOf(
 ): { differences: StateDifference[]; values: Record<string, string> } {
   const fieldTextOf = (field: Field, counterpart?: Field) =>
     `${field.name} ${field.value === hiddenValue ? 'set' : textOf(field, counterpart)}`;
-  const missing = without(usual.effects, state.effects, effectKeyOf);
+  let missing = without(usual.effects, state.effects, effectKeyOf);
   const values: Record<string, string> = {};
   const surplus = without(state.effects, usual.effects, effectKeyOf).sort((left, right) =>
     effectKeyOf(left) < effectKeyOf(right) ? -1 : 1,
@@ -118,15 +118,7 @@ function differencesOf(
     );
     const twin = maxBy(sameRows.length > 0 ? sameRows : candidates, (other) => -differing(other).length);
     if (twin !== undefined) {
-      missing.splice(
-        0,
-        missing.length,
-        ...without(
-          missing,
-          alike.map(() => twin),
-          effectKeyOf,
-        ),
-      );
+      missing = without(missing, Array<WorkEffect>(alike.length).fill(twin), effectKeyOf);
       return `${place} has ${differing(twin).sort().join(', ')}${times}`;
     }
     for (const field of fields) {

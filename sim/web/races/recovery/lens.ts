@@ -12,7 +12,7 @@ import { expiresSoon } from '../judge/bookkeeping.ts';
 import type { OtherRequests } from '../judge/difference.ts';
 import { withJoinedUpdates } from '../judge/joined-updates.ts';
 import {
-  changedPart,
+  changedColumnsOf,
   ignoreEntriesFor,
   isChangeIgnored,
   isPlainText,
@@ -251,11 +251,7 @@ export class Lens {
     const isStatistics =
       routine.mayBeStatistics(change, read) && routine.onlyCounts(change, Number.POSITIVE_INFINITY);
     if (change.store === 'call' || !(routine.includes(change) || isStatistics)) return false;
-    const columns =
-      change.before && change.after
-        ? Object.keys(propertiesOf(changedPart(change.before, change.after)))
-        : [];
-    for (const entry of ignoreEntriesFor(change, columns)) this.omit('routine', entry);
+    for (const entry of ignoreEntriesFor(change, changedColumnsOf(change))) this.omit('routine', entry);
     return true;
   }
 

@@ -1,6 +1,6 @@
 /** Hides the values that say nothing about an end state: times, UUIDs, names of replicas, and whatever differs between two equal runs. */
 
-import { groupBy } from '../../../check/collections.ts';
+import { addTo } from '../../../check/collections.ts';
 import { hiddenValue } from '../../end-states.ts';
 import { isTime } from '../judge/times.ts';
 import type { Field, Scalar, WorkEffect } from './effects.ts';
@@ -61,16 +61,13 @@ export class Masks {
   }
 
   #columnsIn(effects: readonly WorkEffect[]): Map<string, string[]> {
-    const cells = effects
-      .flatMap((effect) =>
-        effect.fields.map((field) => ({
-          column: columnOf(effect, field),
-          value: this.#general(field.value),
-        })),
-      )
-      .filter(({ value }) => value !== null && value !== hiddenValue);
-    const columns = [...groupBy(cells, ({ column }) => column)];
-    return new Map(columns.map(([column, all]) => [column, all.map(({ value }) => String(value))]));
+    const columns = new Map<string, string[]>();
+    for (const effect of effects)
+      for (const field of effect.fields) {
+        const value = this.#general(field.value);
+        if (value !== null && value !== hiddenValue) addTo(columns, columnOf(effect, field), String(value));
+      }
+    return columns;
   }
 
   #general(value: Scalar): Scalar {

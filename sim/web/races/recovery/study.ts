@@ -395,7 +395,7 @@ export class Study {
   }
 
   #hasReacted(work: WorkSoFar): boolean {
-    const usual = new Set(this.usual.steps.filter(({ changes }) => changes).map(nameKeyOf));
+    const usual = changingNamesIn(this.usual.steps);
     const places = this.#stages.map(accessedPlaceOf);
     return this.workIn(work).some(
       (step) =>
@@ -432,7 +432,7 @@ export class Study {
    * that are still missing, since an acknowledgement does not show in a stream's data.
    */
   #keyOf(progress: WorkSoFar): string {
-    const taken = new Set(progress.steps.filter(({ changes }) => changes).map(nameKeyOf));
+    const taken = changingNamesIn(progress.steps);
     const missing = this.workIn(this.usual).filter(
       (step) => step.changes && step.access!.store === 'redis' && !taken.has(nameKeyOf(step)),
     );
@@ -460,15 +460,7 @@ export class Study {
   /** Plays an experiment once more in another world, to see which of its values vary. */
   async #learnValues(experiment: RecoveryExperiment, work: FollowedWork, lab: Lab): Promise<void> {
     const again = await this.#playLike(experiment, work, lab, elsewhere);
-    const [first, second] = [work, again].map((run) =>
-      distinctBy(
-        this.workIn(run)
-          .filter(({ changes }) => changes)
-          .map(nameKeyOf),
-      )
-        .sort()
-        .join(),
-    );
+    const [first, second] = [work, again].map((run) => [...changingNamesIn(this.workIn(run))].sort().join());
     this.lens.masks.learn(this.lens.valuesIn(work), this.lens.valuesIn(again), first === second);
   }
 
@@ -541,3 +533,7 @@ function callsInDoubt({ strikes, steps }: WorkSoFar): string[] {
     return isInDoubt ? `${nameKeyOf(fault)} ${fault.by === 'delay'}` : [];
   });
 }
+
+/** The names of the steps that change something. */
+const changingNamesIn = (steps: readonly WorkStep[]): Set<string> =>
+  new Set(steps.filter(({ changes }) => changes).map(nameKeyOf));

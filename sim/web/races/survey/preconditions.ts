@@ -49,12 +49,10 @@ export const prerequisitesOf = (
 export class PreconditionSearch {
   readonly #known: KnownRequests;
   readonly #moves: Moves;
-  readonly #requests: readonly ListedRequest[];
 
   constructor(known: KnownRequests, moves: Moves) {
     this.#known = known;
     this.#moves = moves;
-    this.#requests = known.requests;
   }
 
   /** The first *walk* with which a request has worked: the requests that prepare its state, followed by the request itself. */
@@ -79,7 +77,7 @@ export class PreconditionSearch {
         base?.some((move) => gives(moves.requestOf(move)))
       )
         continue;
-      const producers = this.#requests
+      const producers = this.#known.requests
         .filter(gives)
         .sort((left, right) => Number(left.isRead) - Number(right.isRead));
       const walk = producers.map(({ name }) => this.walkOf(name)).find(Boolean);
@@ -120,11 +118,11 @@ export class PreconditionSearch {
    * ordered by how likely it is that their changes matter to the request's last refusal.
    */
   #writesNear(request: ListedRequest): MoveSequence[] {
-    const { profiles, refusalOf } = this.#known;
+    const { requests, profiles, refusalOf } = this.#known;
     const refused = refusalOf(request.name);
-    const at = this.#requests.indexOf(request);
-    const writes = [...this.#requests.slice(0, at).reverse(), ...this.#requests.slice(at + 1)].flatMap(
-      ({ name }) => (profiles.get(name)?.hasEffect ? profiles.get(name)!.situations[0]! : []),
+    const at = requests.indexOf(request);
+    const writes = [...requests.slice(0, at).reverse(), ...requests.slice(at + 1)].flatMap(({ name }) =>
+      profiles.get(name)?.hasEffect ? profiles.get(name)!.situations[0]! : [],
     );
     const others = writes
       .slice(1)

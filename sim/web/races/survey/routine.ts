@@ -8,11 +8,10 @@ import { distinctBy } from '../../../check/collections.ts';
 import { propertiesOf } from '../../../check/plain.ts';
 import type { Change } from '../../../engine/world/programs/changes.ts';
 import { changedBy, isSql, readBy } from '../../../engine/world/programs/footprints.ts';
-import { fieldsIn, leavesOf } from '../judge/noise.ts';
+import { fieldsIn, leavesOf, valueAt } from '../judge/noise.ts';
 import { changedPart, parsed } from '../judge/result.ts';
 import { isTime } from '../judge/times.ts';
-import type { Observed } from '../observation.ts';
-import { callsOf } from '../observation.ts';
+import { type Observed, requestAccessesIn } from '../observation.ts';
 
 /** A change without its values. */
 interface ChangeShape extends Pick<Change, 'store' | 'place'> {
@@ -46,7 +45,7 @@ function shapeOf(change: Change): ChangeShape {
   const growth = leavesOf(changedPart(before, after))
     .filter(({ value }) => !isTime(value))
     .map(({ field, value }) => {
-      const old = field.reduce((part, name) => propertiesOf(part)[name], before);
+      const old = valueAt(before, field);
       return [field.join(':'), Number(value) - Number(old ?? 0)] as const;
     });
   return {
@@ -58,7 +57,7 @@ function shapeOf(change: Change): ChangeShape {
 }
 
 function shapesOf(seen: Observed): ChangeShape[] {
-  const accesses = callsOf(seen).flatMap(({ footprint }) => footprint);
+  const accesses = requestAccessesIn(seen);
   const touched = changedBy(accesses.filter(({ store }) => store === 'redis')).filter((key) =>
     seen.changes.every(({ place }) => place !== key),
   );
@@ -79,13 +78,11 @@ function shapesOf(seen: Observed): ChangeShape[] {
 /** For each upsert that inserted a row, the update it would have made if the row had already existed. */
 function upsertsIn(seen: Observed): ChangeShape[] {
   const added = seen.changes.flatMap(({ place, before }) => (before === undefined ? place : []));
-  return callsOf(seen)
-    .flatMap(({ footprint }) => footprint)
-    .flatMap(({ store, syntax, writes: [place = ''] }): ChangeShape[] =>
-      syntax?.command === 'insert' && syntax.assigned && added.includes(place)
-        ? [{ store, place, pattern: place, effect: 'set', fields: Object.keys(syntax.assigned) }]
-        : [],
-    );
+  return requestAccessesIn(seen).flatMap(({ store, syntax, writes: [place = ''] }): ChangeShape[] =>
+    syntax?.command === 'insert' && syntax.assigned && added.includes(place)
+      ? [{ store, place, pattern: place, effect: 'set', fields: Object.keys(syntax.assigned) }]
+      : [],
+  );
 }
 
 export class Routine {
@@ -115,7 +112,7 @@ export class Routine {
     const ofReads = new Routine(reads);
     const shared = writes.flatMap(shapesOf).filter((shape) => ofReads.#covers(shape));
     const lookedAt = reads.flatMap((seen) => {
-      const places = readBy(callsOf(seen).flatMap(({ footprint }) => footprint));
+      const places = readBy(requestAccessesIn(seen));
       const changed = shapesOf(seen).map(({ pattern }) => pattern);
       return places.filter((place) => !changed.includes(place) && !changed.includes(patternOf(place)));
     });

@@ -1,5 +1,6 @@
 /** Summarises what the survey, which tries each request by itself, has learnt about a system. Judging an experiment needs this context. */
 
+import { distinctBy } from '../../../check/collections.ts';
 import { kindOfData, readBy, writtenBy } from '../../../engine/world/programs/footprints.ts';
 import type { OtherRequests } from '../judge/difference.ts';
 import { steadyScenario, type TestedSystem } from '../system.ts';
@@ -35,11 +36,8 @@ export function ambientIn(profiler: Profiler): string[] {
     place.startsWith(`${kindOfData(place)}:`) && !written.map(kindOfData).includes(kindOfData(place))
       ? `${kindOfData(place)}:*`
       : place;
-  return [
-    ...new Set(
-      profiler.ambient.filter((place) => place.includes('/') && !written.includes(place)).map(widened),
-    ),
-  ];
+  const places = profiler.ambient.filter((place) => place.includes('/') && !written.includes(place));
+  return distinctBy(places.map(widened));
 }
 
 export function othersIn(profiler: Profiler): OtherRequests {

@@ -5,7 +5,6 @@
  */
 
 import { distinctBy } from '../../../check/collections.ts';
-import { propertiesOf } from '../../../check/plain.ts';
 import { entriesOf } from '../../../engine/scenario/machines/spec.ts';
 import { intersect, isSql, readBy } from '../../../engine/world/programs/footprints.ts';
 import type { ListedRequest } from '../../serial-support.ts';
@@ -13,7 +12,7 @@ import type { ClientMove } from '../experiment.ts';
 import { burstOf } from '../judge/copies.ts';
 import type { InTurn } from '../lab/bench.ts';
 import { unlessAbandoned } from '../lab/lab.ts';
-import { duplicateOf, type MoveSequence, type Moves, valuesOf } from '../moves.ts';
+import { duplicateOf, labelOf, type MoveSequence, type Moves, sourceOf, valuesOf } from '../moves.ts';
 import { behaviourOf, callsOf, isTurnedAway } from '../observation.ts';
 import { PreconditionSearch, prerequisitesOf, refusalIn } from './preconditions.ts';
 import { affects, courseOf, dataOf, type Profiler, type RequestProfile, type Situation } from './profiles.ts';
@@ -205,11 +204,10 @@ export class RequestSurvey {
     const { profiles } = this.#profiler;
     profiles.set(name, profile);
     const { walk } = profile.situations[0]!;
-    const used = Object.values(valuesOf(walk.at(-1)!)).map((value) => propertiesOf(value).from);
-    for (const move of walk.filter(
-      (earlier) => used.includes(valuesOf(earlier).label) && !this.#moves.requestOf(earlier).isRead,
-    ))
-      profiles.get(move.f)!.hasEffect = true;
+    const used = Object.values(valuesOf(walk.at(-1)!)).map(sourceOf);
+    for (const move of walk)
+      if (used.includes(labelOf(move)) && !this.#moves.requestOf(move).isRead)
+        profiles.get(move.f)!.hasEffect = true;
   }
 
   /** Looks for more situations for the write named `only`, or by default for every write that has a full profile. */

@@ -1,6 +1,8 @@
 /** Reads the syntax tree of a program's file, and finds the traced functions in it. */
+
 import { dirname } from 'node:path';
 import type { AnyNode, CallExpression, Program } from 'acorn';
+import { unlessFailed } from '../../../check/plain.ts';
 import type { Resolver } from '../../../sandbox/modules/resolver.ts';
 import { parsed } from '../../../sandbox/modules/syntax.ts';
 import { needsCompiler, withoutTypes } from '../../../sandbox/modules/typescript.ts';
@@ -26,14 +28,12 @@ export interface TracedFile extends ParsedFile {
 /** Undefined if the text cannot be parsed. */
 export function parseFile(file: string, text: string, project: ProjectSettings): ParsedFile | undefined {
   const plain = text.startsWith('\uFEFF') ? text.slice(1) : text;
-  try {
+  return unlessFailed(() => {
     const code = needsCompiler(file)
       ? withoutTypes(plain, file, project.tsconfigAround(dirname(file))?.options ?? {})
       : plain;
     return { file, code, tree: parsed(code, file, 'either') };
-  } catch {
-    return undefined;
-  }
+  });
 }
 
 /**
