@@ -132,7 +132,7 @@ const layers: readonly Layer[] = [
     'sim/programs/functions',
     [
       'sim/check',
-      'sim/engine/run/judging/programming-errors.ts',
+      'sim/engine/verdict/programming-errors.ts',
       'sim/engine/scenario',
       'sim/engine/world/machines/copy.ts',
       'protocols/contracts/lock.ts',
@@ -290,7 +290,7 @@ const layers: readonly Layer[] = [
       'sim/web/plugin.ts',
       'sim/web/evidence.ts',
       'sim/programs/functions',
-      'sim/engine/run/judging/programming-errors.ts',
+      'sim/engine/verdict/programming-errors.ts',
       'sim/engine/world/machines/clock.ts',
       'sim/engine/world/machines/operator-view.ts',
       'sim/engine/scenario/progress-bound.ts',
@@ -343,7 +343,7 @@ const layers: readonly Layer[] = [
       'sim/check/plain.ts',
       'sim/check/with-texts.ts',
       'sim/engine/explain/notes.ts',
-      'sim/engine/run/judging/fatal-errors.ts',
+      'sim/engine/verdict/fatal-errors.ts',
       'sim/engine/search/undelivered.ts',
       'sim/web/end-states.ts',
       'sim/web/races/progress.ts',
@@ -498,7 +498,7 @@ const interpreters = [
 const readsForeignErrors = [
   'sim/check/formats/json-lines.ts',
   'sim/cli/rejection.ts',
-  'sim/engine/run/judging/programming-errors.ts',
+  'sim/engine/verdict/programming-errors.ts',
   'sim/programs/go/process/process.ts',
   'sim/web/races/kinds/error-after-write.ts',
 ];

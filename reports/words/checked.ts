@@ -1,6 +1,6 @@
 /** The line "checked:" of a pass: what each check has judged, and what was left out. */
 import type { CheckTotals, Scenario, Sweep } from '../../sim/engine/index.ts';
-import { progressCheck, refusalsFigure } from '../../sim/engine/scenario/progress-bound.ts';
+import { lapsesFigure, progressCheck } from '../../sim/engine/scenario/progress-bound.ts';
 import { counted, duration } from '../numbers.ts';
 import { listed } from './faults.ts';
 
@@ -36,12 +36,12 @@ function evidenceOf(
   if (judged === undefined || name in sweep.sometimes) return [];
   if (name === progressCheck) {
     const probes = sweep.outcomes.reduce((sum, { exercised }) => sum + (exercised?.probes ?? 0), 0);
-    const refusals = sweep.outcomes.reduce((sum, { figures }) => sum + (figures?.[refusalsFigure] ?? 0), 0);
+    const failures = sweep.outcomes.reduce((sum, { figures }) => sum + (figures?.[lapsesFigure] ?? 0), 0);
     return [
       probes > 0 ? counted(probes, 'probe') : `${counted(judged.count, judged.unit)}, no probes`,
       ...(recoveredUs ? [`recovery took up to ${duration(recoveredUs / 1000)}`] : []),
-      ...(refusals > 0
-        ? [`not judged: ${counted(refusals, 'refusal')} between successes after the faults`]
+      ...(failures > 0
+        ? [`not judged: ${counted(failures, 'failure')} between successes after the faults`]
         : []),
     ];
   }

@@ -1,7 +1,7 @@
 /** Crashes, hangs and deadlocks in words. Each has a headline that says what happens to which requests, and a detail. */
 
 import type { Operation, Violation } from '../../sim/engine/index.ts';
-import { endingText } from '../../sim/engine/run/judging/fatal-errors.ts';
+import { endingText } from '../../sim/engine/verdict/fatal-errors.ts';
 import type { Crash, HangEvidence, InvolvedRequest, SerialEvidence } from '../../sim/web/index.ts';
 import { counted } from '../numbers.ts';
 import { listed } from './faults.ts';

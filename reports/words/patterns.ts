@@ -1,7 +1,7 @@
 /** The usual mistakes behind races and hangs, and their usual fixes. `docs/services/patterns.md` has examples of the main ones. */
 
 import type { DataStore } from '../../sim/engine/index.ts';
-import { isFatal } from '../../sim/engine/run/judging/fatal-errors.ts';
+import { isFatal } from '../../sim/engine/verdict/fatal-errors.ts';
 import type { Crash, Pattern } from '../../sim/web/index.ts';
 
 interface Remedy {

@@ -10,10 +10,10 @@ import {
 import { Refused } from '../../protocols/host.ts';
 import { integer, type OptionValues } from '../../protocols/options.ts';
 import type { History } from '../../sim/check/index.ts';
-import { programmingErrorIn } from '../../sim/engine/run/judging/programming-errors.ts';
 import { isImplemented } from '../../sim/engine/scenario/catalogue/implemented.ts';
 import { writtenValue } from '../../sim/engine/scenario/catalogue/key-writes.ts';
 import { defineWorkload } from '../../sim/engine/scenario/catalogue/workload.ts';
+import { programmingErrorIn } from '../../sim/engine/verdict/programming-errors.ts';
 import { changingKeys, writesMax } from './changing-keys.ts';
 import { allowsLostUpdates, isolationOption } from './transactions.ts';
 

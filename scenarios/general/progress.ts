@@ -16,7 +16,7 @@ import {
   type Verdict,
   type Violation,
 } from '../../sim/check/index.ts';
-import { recentRefusals, staysRecovered } from '../../sim/check/lapses.ts';
+import { recentFailures, staysRecovered } from '../../sim/check/lapses.ts';
 import {
   isLate,
   isNarrow,
@@ -37,9 +37,9 @@ import { startOf } from '../../sim/engine/scenario/catalogue/content.ts';
 import { type FinalStall, stallText, witnessesOf } from '../../sim/engine/scenario/catalogue/stall.ts';
 import {
   finalDownUs,
+  lapsesFigure,
   progressCheck,
   progressMsDefault,
-  refusalsFigure,
 } from '../../sim/engine/scenario/progress-bound.ts';
 import { isComparedSerially } from '../../sim/engine/scenario/self-model.ts';
 
@@ -72,8 +72,8 @@ export const progress = {
     const { from: fromUs, to: nowUs } = recoveryUs;
     // The clients of a protocol do not say how they were refused, or by whom.
     const requests = history.filter(({ answer, callUs = 0 }) => answer !== undefined && callUs <= nowUs);
-    const refusals = recentRefusals(requests, { fromUs, nowUs, withinUs: 0 });
-    return refusals > 0 ? { [refusalsFigure]: refusals } : {};
+    const failures = recentFailures(requests, { fromUs, nowUs, withinUs: 0 });
+    return failures > 0 ? { [lapsesFigure]: failures } : {};
   },
 } satisfies Check;
 
@@ -282,7 +282,9 @@ const firstFaultUsOf = ({ faultTimeline }: FinishedRun): number =>
 /** Judges the failures of a cluster that form no streak, because successes come between them. */
 function judgeShares(run: FinishedRun, { ended, terms }: CalmPeriod): Verdict {
   const answered = mostlyAnswered(ended, terms);
-  return answered.verdict === 'passed' ? staysRecovered(run.history, firstFaultUsOf(run), terms) : answered;
+  return answered.verdict === 'passed'
+    ? staysRecovered(run.history, firstFaultUsOf(run), terms, run.workload?.hidesServers)
+    : answered;
 }
 
 /** The requests of a service are judged from this long after the faults, and only in this last part of the recovery phase. */

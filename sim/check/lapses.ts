@@ -18,6 +18,8 @@ const isError = (operation: Operation): boolean => errors.includes(answerOf(oper
 
 /** Lapses only count if they are more than one in so many operations. */
 const lapseOdds = 20;
+/** If it is unknown which server has answered, it takes this many writes before the faults to show that none of them always fails. */
+const earlyWritesMin = 10;
 /** After errors that have lasted this long, a store must keep working for so many times as long. */
 const [brokenUsMin, watchFactor] = [1_000_000, 4];
 
@@ -67,13 +69,21 @@ function recentLapses(history: History, kinds: readonly AnswerKind[], { fromUs, 
  * Fails if errors keep coming between successes for longer than the bound. They do not count if the store also returned them before the
  * faults, since they may then be its way of refusing.
  * @param history ordered by calls
+ * @param hidesServers whether the clients may have asked any server for an operation, and do not say which
  */
-export function staysRecovered(history: History, firstFaultUs: number, terms: ProgressTerms): Verdict {
+export function staysRecovered(
+  history: History,
+  firstFaultUs: number,
+  terms: ProgressTerms,
+  hidesServers = false,
+): Verdict {
   const { fromUs, nowUs, withinUs, areClocksWrong, isLossy } = terms;
   const late = history.filter((each) => isError(each) && each.callUs! >= fromUs);
   if (isLossy || late.length === 0) return passed;
   const early = uncontendedIn(history).filter(({ returnUs }) => returnUs! < firstFaultUs);
   if (lapsesIn(early, errors).flat().length > 0) return passed;
+  const earlyWrites = early.filter(({ f, type }) => f === 'put' && type === 'ok');
+  if (hidesServers && earlyWrites.length < earlyWritesMin) return passed;
   const lapses = recentLapses(history, errors, terms);
   if (lapses.length === 0)
     return nowUs < watchedUntilUs(history, terms)
@@ -82,7 +92,7 @@ export function staysRecovered(history: History, firstFaultUs: number, terms: Pr
   const isLasting =
     lapses.flat(2).length > chanceFailuresMax &&
     lapses.some(({ length }) => length > 1) &&
-    late.at(-1)!.callUs! >= fromUs + withinUs;
+    lapses.flat(2).some(({ callUs }) => callUs! >= fromUs + withinUs);
   if (!isLasting) return pending('some operations still broke down when the run ended');
   const sinceUs = (fromUs + nowUs) / 2;
   const recent = history.filter(({ callUs = 0 }) => callUs >= sinceUs);
@@ -102,8 +112,11 @@ function watchedUntilUs(history: History, { fromUs, withinUs }: ProgressTerms): 
   return brokenUs < brokenUsMin ? 0 : fromUs + Math.min((1 + watchFactor) * brokenUs, withinUs / 2);
 }
 
-/** How many recent operations were refused between successes, unless that is rare. No check judges those: a store may shed load. */
-export function recentRefusals(history: History, terms: ProgressTerms): number {
-  const { length } = recentLapses(history, refusals, terms).flat(2);
+/**
+ * How many recent operations failed between successes, unless that is rare. In a run that passes, these are the ones that `staysRecovered`
+ * leaves out, such as the refusals of a store that may be shedding load.
+ */
+export function recentFailures(history: History, terms: ProgressTerms): number {
+  const { length } = recentLapses(history, [...refusals, ...errors], terms).flat(2);
   return length > chanceFailuresMax ? length : 0;
 }

@@ -1,5 +1,5 @@
 /** `skerry init` in projects that are clusters. */
-import { readFileSync } from 'node:fs';
+import { readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { parse } from 'yaml';
@@ -279,6 +279,28 @@ test.each([
   expect(read('skerry.client.mjs')).toMatch(/from '\.\/index\.js'.*TODO/s);
 });
 
+test.each([
+  [{ description: 'Checks a package-lock file' }],
+  [{ description: 'An API with a cache', private: true }],
+])('the package %j is no library of locks or caches', async (manifest) => {
+  const { skerry } = project(`other-${Object.keys(manifest).length}`, {
+    'package.json': JSON.stringify({ ...manifest, main: 'index.js' }),
+    'index.js': 'exports.create = () => {};',
+  });
+  expect((await skerry('init')).out).not.toContain('library of');
+});
+
+test('a script that cannot be followed in a Go project is not run as a service', async () => {
+  const { skerry, read } = project('opaque', {
+    'go.mod': 'module store',
+    'main.go': 'package main\nfunc main() {}',
+    'start.sh': 'touch started; "$(find-binary)" --all',
+  });
+  rmSync(join(folder, 'opaque/package.json'));
+  expect((await skerry('init', 'start.sh')).out).toContain('start.sh does not seem to start several nodes');
+  expect(read()).toContain('TODO');
+});
+
 test('a commit gets the requests that have succeeded, and is compared with itself', async () => {
   const { skerry, read } = project('commit', {
     'package.json': twoScripts,
@@ -350,5 +372,6 @@ test('a scenario cannot pass while a program of the Compose file is omitted', as
   ];
   const { code, out } = await run(...calm);
   expect([code, out]).toEqual([2, expect.stringContaining('judge is left out')]);
+  expect((await run(...calm, '--set', 'atLeast.operations=0')).code).toBe(2);
   expect((await run(...calm, '--set', 'omitted={}')).code).toBe(0);
 });

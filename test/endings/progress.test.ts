@@ -2,7 +2,7 @@
 
 import { describe, expect, test } from 'vitest';
 import type { Operation } from '../../sim/check/index.ts';
-import { recentRefusals } from '../../sim/check/lapses.ts';
+import { recentFailures } from '../../sim/check/lapses.ts';
 import { judgeProgress, operation, second, series } from './histories.ts';
 
 function standingOf(history: Operation[], more?: object): string {
@@ -177,7 +177,9 @@ describe('a cluster whose writes get a server error now and then', () => {
 });
 
 describe('a cluster that breaks down every ten seconds', () => {
-  const after = (to: number) => ({ faultTimeline: { faults: [{ fromUs: 5 * second }], endUs: to * second } });
+  const endingAt = (to: number) => ({
+    faultTimeline: { faults: [{ fromUs: 5 * second }], endUs: to * second },
+  });
   const flapping = (to: number, status: 500 | 'refused' | 'failed' = 500) =>
     series('put', 'ok', 10, to).map((each, at) => {
       if (each.callUs! % (10 * second) >= 4 * second) return each;
@@ -192,16 +194,27 @@ describe('a cluster that breaks down every ten seconds', () => {
     ['fails after that', flapping(76), 76, 'failed'],
     ['fails if its errors have the status 200', flapping(76, 'failed'), 76, 'failed'],
   ])('%s', (_, history, end, verdict) => {
-    expect(judgeProgress(history, 60, after(end)).verdict).toBe(verdict);
+    expect(judgeProgress(history, 60, endingAt(end)).verdict).toBe(verdict);
+  });
+
+  test('passes if only an error that is no lapse comes after the bound', () => {
+    const history = [...flapping(66), ...series('put', 'ok', 66, 76), operation('cas', 500, 75.1)];
+    expect(judgeProgress(history, 60, endingAt(76)).verdict).not.toBe('failed');
+  });
+
+  test('is only blamed through a client of its own if that has worked before the faults', () => {
+    const hidden = { ...endingAt(76), workload: { probe() {}, hidesServers: true } };
+    expect(judgeProgress(flapping(76), 60, hidden).verdict).toBe('passed');
+    expect(judgeProgress([...series('put', 'ok', 1, 4), ...flapping(76)], 60, hidden).verdict).toBe('failed');
   });
 
   test('has its refusals counted, but not those that never end', () => {
     const terms = { fromUs: 10 * second, nowUs: 76 * second, withinUs: 0 };
     const inOrder = (history: Operation[]) =>
       history.map((each, at) => ({ ...each, call: 2 * at, return: 2 * at + 1 }));
-    expect(recentRefusals(inOrder(flapping(76, 'refused')), terms)).toBe(60);
+    expect(recentFailures(inOrder(flapping(76, 'refused')), terms)).toBe(60);
     expect(
-      recentRefusals(inOrder([...series('put', 'ok', 10, 50), ...series('put', 'refused', 50, 76)]), terms),
+      recentFailures(inOrder([...series('put', 'ok', 10, 50), ...series('put', 'refused', 50, 76)]), terms),
     ).toBe(0);
   });
 });

@@ -105,6 +105,12 @@ export async function initCluster(
   }
 }
 
+/** The machines of a start, and the programs that it leaves out. */
+const linesOf = (start: ClusterStart): string[] => [
+  ...text.machinesLines(start.source, machinesOf(start)),
+  ...omittedLines(start.omitted),
+];
+
 interface WrittenClient {
   /** Its path in the scenario. */
   readonly run: string;
@@ -167,15 +173,7 @@ class ClusterInit {
     for (const file of start.missingFiles)
       this.#doubt(`${start.source} takes variables from ${file}, which does not exist`);
     for (const { name, reason } of start.omitted) this.#doubt(`${name} is left out, because ${reason}`);
-    return this.#finish(
-      [
-        schemaLine('.'),
-        ...text.machinesLines(start.source, machinesOf(start)),
-        ...omittedLines(start.omitted),
-      ],
-      trial,
-      setup,
-    );
+    return this.#finish([schemaLine('.'), ...linesOf(start)], trial, setup);
   }
 
   #explainComposeFiles(): void {
@@ -217,7 +215,7 @@ class ClusterInit {
   stopped(code: ExitCode): ExitCode {
     const start = this.#firstStart;
     if (start === undefined || this.#files.length > 0 || !describesCluster()) return code;
-    this.#writeWithoutWorkload(text.machinesLines(start.source, machinesOf(start)));
+    this.#writeWithoutWorkload(linesOf(start));
     return this.#ask(`Fill in the workload, which is marked ${text.gapMark}`, 'run', code);
   }
 
@@ -278,10 +276,12 @@ class ClusterInit {
     const go = new GoPrograms();
     const started = named === undefined ? startProgram() : undefined;
     const scripts = Object.keys(readManifest().scripts ?? {}).map((name) => `npm run ${name}`);
+    const goCommands = go.servers.map((folder) => `go run ${asRelative(folder)}`);
+    // In a project that only has Go, whatever was named cannot be a service, and must not be run as one.
     const commands =
       named === undefined
-        ? [...scripts, ...go.servers.map((folder) => `go run ${asRelative(folder)}`)]
-        : [named];
+        ? [...scripts, ...goCommands]
+        : [named, ...(isFile('package.json') ? [] : goCommands)];
     const [program]: readonly NodeCommand[] =
       started === undefined || started instanceof UsageError
         ? startsIn(commands.join('\n'), '.', go)
@@ -308,7 +308,9 @@ class ClusterInit {
     }
     this.#writeWithoutWorkload(text.machineGapLines(program, source));
     this.#doubt(
-      'this looks like a cluster, but no Compose file, script or command in the README starts several nodes',
+      named === undefined
+        ? 'this looks like a cluster, but no Compose file, script or command in the README starts several nodes'
+        : `${named} does not seem to start several nodes; in a script, it follows variables and simple loops, but runs no command`,
     );
     if (!isGo)
       this.#context.terminal.print(
@@ -420,6 +422,7 @@ class ClusterInit {
     const lasting = lastingRefusals(trial);
     if (lasting.length > 0) this.#doubt('some connections never succeed:');
     for (const line of refusalLines(lasting)) print(line);
+    if (lasting.length > 0) print('  If a node is missing, add it to "machines".');
     if (operations === undefined) {
       if (trial.gaveUpUs !== undefined)
         this.#doubt(

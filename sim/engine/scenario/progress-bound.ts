@@ -22,5 +22,5 @@ export function progressBoundUs(checks: readonly CheckSpec[]): number | undefine
 /** For how long the final restart keeps the servers down. The bound counts from then. */
 export const finalDownUs = 10_000;
 
-/** The figure in which `progress` counts the refusals that it has not judged. */
-export const refusalsFigure = 'refusals between successes';
+/** The figure in which `progress` counts the failures that it has not judged. */
+export const lapsesFigure = 'failures between successes';

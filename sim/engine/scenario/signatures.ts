@@ -24,8 +24,10 @@ const stored: ResultShape = {
 };
 const flag: ResultShape = { text: 'true or false', fits: (value) => typeof value === 'boolean' };
 const grant: ResultShape = {
-  text: 'true, a fencing token, or false if the lock is taken',
-  fits: (value) => flag.fits(value) || (isNumberOrText(value) && /^\d+$/.test(String(value))),
+  text: 'true, a fencing token (as a string of digits if it is above 2^53), or false if the lock is taken',
+  fits: (value) =>
+    flag.fits(value) ||
+    ((typeof value === 'string' || Number.isSafeInteger(value)) && /^\d+$/.test(String(value))),
 };
 
 export const signatures: Readonly<Record<string, Signature>> = {

@@ -22,9 +22,10 @@ export function unproven(searched: Searchable, outcomes: readonly Outcome[]): Sw
     const gone = [...unobserved(searched, regression, outcomes), ...outdated(searched, outcomes)];
     return gone.length > 0 ? gone : method.unproven(outcomes);
   }
+  const omitted = omittedIn(scenario);
+  if (omitted.length > 0) return omitted;
   if (workload.script !== undefined || atLeast.operations === 0) return [];
   const reasons =
-    omittedIn(scenario) ??
     unexercised(outcomes) ??
     unreached(outcomes) ??
     idleRoles(searched, outcomes) ??
@@ -39,10 +40,8 @@ export function unproven(searched: Searchable, outcomes: readonly Outcome[]): Sw
     : reasons;
 }
 
-function omittedIn({ omitted = {} }: Scenario): SweepReason[] | undefined {
-  const reasons = Object.entries(omitted).map(([name, why]) => ({ type: 'omitted', name, why }) as const);
-  return reasons.length > 0 ? reasons : undefined;
-}
+const omittedIn = ({ omitted = {} }: Scenario): SweepReason[] =>
+  Object.entries(omitted).map(([name, why]) => ({ type: 'omitted', name, why }));
 
 function unexercised(outcomes: readonly Outcome[]): SweepReason[] | undefined {
   const kinds = new Map<string, KindCounts>();

@@ -65,6 +65,7 @@ const callsText = (type: ClientType, addresses: readonly ServerAddress[]): strin
 // does not lead, return errRefused. Never exit, even if no server can be reached.
 package main
 
+// The servers that skerry may choose. Delete any that take no calls from clients.
 var addresses = map[string]string{
 ${addressLines(addresses)}}
 
@@ -79,6 +80,7 @@ import (
 	"errors"
 	"log"
 	"os"
+	"sort"
 	"sync"
 )
 
@@ -115,6 +117,14 @@ func answer(c call) {
 }
 
 func main() {
+	var servers []string
+	for server := range addresses {
+		servers = append(servers, server)
+	}
+	if len(servers) > 0 {
+		sort.Strings(servers)
+		ready["servers"] = servers
+	}
 	say(ready)
 	for input := json.NewDecoder(os.Stdin); ; {
 		var c call

@@ -1,8 +1,9 @@
 /** Recognises a project that is a library of locks or caches. It has no nodes to start, so each client gets a copy of it. */
 
+import { UsageError } from '../../platform/usage-error.ts';
 import { isFile, manifestIn, textIn } from '../../programs/commands/files.ts';
 import { Code } from '../reading/code.ts';
-import { asRelative } from '../reading/scripts.ts';
+import { asRelative, startProgram } from '../reading/scripts.ts';
 import type { ServerAddress } from './client-text.ts';
 import { GoPrograms, goSource } from './go-programs.ts';
 import { headlineOfProject } from './readme.ts';
@@ -43,10 +44,19 @@ const sourceOfGoLibrary = (): string | undefined =>
 
 /** The manifest and the code of a package that others import, and that starts no server. */
 function sourceOfPackage(): string | undefined {
-  const { main, exports, bin, scripts } = manifestIn('.') as Readonly<Record<string, unknown>>;
+  const {
+    main,
+    exports,
+    bin,
+    scripts,
+    private: isPrivate,
+  } = manifestIn('.') as Readonly<Record<string, unknown>>;
   // `npm init` names a main file whether or not there is one.
   const isImported = exports !== undefined || isFile(String(main)) || String(main).includes('/');
-  if (!isImported || bin !== undefined || Object.hasOwn(scripts ?? {}, 'start')) return undefined;
+  if (!isImported || isPrivate || bin !== undefined || Object.hasOwn(scripts ?? {}, 'start'))
+    return undefined;
+  const program = startProgram();
+  if (program !== undefined && !(program instanceof UsageError)) return undefined;
   const { source } = new Code(...(typeof main === 'string' && isFile(main) ? [main] : []));
   return words.listens.test(source) ? undefined : textIn('package.json') + source;
 }

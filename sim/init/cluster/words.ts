@@ -16,7 +16,7 @@ export const words = {
   /** In the first lines of a README whose project grants locks, as opposed to using them. */
   lockServer: /\block(ing)?[- ]?(server|service|manager)\b/i,
   /** In the first lines of the README of a library. */
-  lockLibrary: /\b(lock(s|ing)?|mutex(es)?|redlock|semaphores?)\b/i,
+  lockLibrary: /\b((?<!package-|pnpm-|yarn\.)lock(s|ing)?(?! ?files?)|mutex(es)?|redlock|semaphores?)\b/i,
   cache: /\bcach(e|es|ing)\b/i,
   /** In a library's description or code: where it keeps its data. */
   redis: /\b(io|go-?)?redis\b/i,

@@ -2,12 +2,11 @@
 
 import { type Host, type HostId, isRefused, Refused, TimedOut } from '../../../protocols/host.ts';
 import type { Answer } from '../../check/index.ts';
-import { unreadyText } from '../../engine/run/judging/client-programs.ts';
-import { programmingErrorIn } from '../../engine/run/judging/programming-errors.ts';
 import { ServerChoice } from '../../engine/scenario/catalogue/server-choice.ts';
 import type { SetUpFailure, WorkloadContext } from '../../engine/scenario/catalogue/workload.ts';
 import { signatures } from '../../engine/scenario/signatures.ts';
-import type { Exporter } from '../../engine/world/programs/exported.ts';
+import { programmingErrorIn } from '../../engine/verdict/programming-errors.ts';
+import { type Exporter, loadMsMax, unreadyText } from '../../engine/world/programs/exported.ts';
 import type { ProcessHost } from '../../engine/world/programs/process-host.ts';
 import { LineClient } from './line-client.ts';
 
@@ -26,8 +25,6 @@ export interface Returned {
 /** Calls a function that a program exports. */
 export type FunctionCall = (name: string, ...args: unknown[]) => Promise<Returned>;
 
-/** Programs may take this long to load their main module. */
-const loadMsMax = 60_000;
 const labelLengthMax = 60;
 /** The function through which a client file can be told which server to ask next. */
 const serverSetter = 'useServer';
@@ -99,7 +96,7 @@ export class FunctionCaller {
     if (missing === undefined) return undefined;
     const { id, run } = this.host;
     if (this.#machines.includes(id) && this.#processOn(id) === undefined) run.giveUpOnClient(id, unreadyText);
-    if (this.#speaksInLines)
+    if (this.#lineClient)
       return {
         path: ['workload', 'run'],
         message: `the client takes no call ${missing.join(' or ')}`,
@@ -116,14 +113,16 @@ export class FunctionCaller {
     return {
       path: ['workload', 'type'],
       message: `no program exports a constant called ${name}`,
-      hint: this.#speaksInLines
+      hint: this.#lineClient
         ? `add "${name}" to the line with which the client says that it is ready`
         : `write export const ${name} = … beside its functions`,
     };
   }
 
-  get #speaksInLines(): boolean {
-    return this.#processOn(this.host.id) instanceof LineClient;
+  /** Undefined unless the program of this client takes its calls as lines. */
+  get #lineClient(): LineClient | undefined {
+    const process = this.#processOn(this.host.id);
+    return process instanceof LineClient ? process : undefined;
   }
 
   /**
@@ -135,10 +134,10 @@ export class FunctionCaller {
     const { servers, replicas } = this.#context;
     const isSteerable = this.exporters(serverSetter).includes(client);
     // If the servers have different roles, only the client knows which of them take its calls. A line always names one.
-    const isSteered = this.#speaksInLines || (isSteerable && replicas!.length === servers.length);
+    const isSteered = this.#lineClient !== undefined || (isSteerable && replicas!.length === servers.length);
     const wanted = isSteerable && !isSteered && this.#context.takeWantedServer!(client);
     if (wanted) return this.#callVia(wanted, name, args, timeoutMs);
-    const machines = isSteered ? replicas! : this.exporters(name);
+    const machines = isSteered ? (this.#lineClient?.servers ?? replicas!) : this.exporters(name);
     for (let left = machines.length; left > 0; left -= 1) {
       const by = this.#choice.next(machines.map((id) => ({ id, machine: id })));
       try {

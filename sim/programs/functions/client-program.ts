@@ -1,6 +1,7 @@
 /** The programs that run on the machines of clients. Their failures say nothing about the system, so they are never violations. */
-import { unreadyText } from '../../engine/run/judging/client-programs.ts';
+
 import type { SetUpFailure } from '../../engine/scenario/catalogue/workload.ts';
+import { unreadyText } from '../../engine/world/programs/exported.ts';
 import type { ProcessHost } from '../../engine/world/programs/process-host.ts';
 import type { CommandHooks, ProcessEnd, StartCommand } from '../process/system/supervision.ts';
 import { BadLine, LineClient } from './line-client.ts';
@@ -21,6 +22,7 @@ export function startClientProgram(start: StartCommand, host: ProcessHost): void
   const lines = new LineClient(host, (line) => writeLine(line));
   // Calls must wait for this process, whatever the last one on the machine has offered.
   exported.byMachine.delete(host.id);
+  exported.clients.add(host.id);
   const writeLine = start(host, {
     onLine(line) {
       try {

@@ -51,6 +51,11 @@ export class LineClient implements Exporter {
     return this.#offer !== undefined;
   }
 
+  /** The servers that take its calls. Undefined if it has not named any. */
+  get servers(): readonly HostId[] | undefined {
+    return this.#offer?.servers as HostId[] | undefined;
+  }
+
   get reportsLoss(): boolean {
     return this.#offer?.reportsLoss === true;
   }
@@ -73,7 +78,7 @@ export class LineClient implements Exporter {
   }
 
   #takeOffer(fields: Fields): void {
-    const { calls } = fields;
+    const { calls, servers } = fields;
     if (this.isReady) throw new BadLine('it was ready already');
     if (!Array.isArray(calls))
       throw new BadLine('"calls" must list the calls that it takes, as in "calls": ["get", "put"]');
@@ -84,6 +89,11 @@ export class LineClient implements Exporter {
       const lacking = methods.filter((method) => ![...calls, ...optionalMethods].includes(method));
       if (lacking.length > 0) throw new BadLine(`${quoted(name)} also needs ${listed(lacking.map(quoted))}`);
     }
+    const { peers } = this.#host;
+    const areServers =
+      Array.isArray(servers) && servers.length > 0 && servers.every((id) => peers.includes(id));
+    if (servers !== undefined && !areServers)
+      throw new BadLine(`"servers" must list some of ${listed(peers.map(quoted))}`);
     this.#offer = { ...fields, calls };
   }
 

@@ -3,10 +3,10 @@
 import { lockContract } from '../../../protocols/contracts/lock.ts';
 import { type LockHold, type LockLog, shouldGoOn } from '../../check/index.ts';
 import { propertiesOf } from '../../check/plain.ts';
-import { programmingErrorIn } from '../../engine/run/judging/programming-errors.ts';
 import type { Invocation, Reply, Session } from '../../engine/scenario/catalogue/session.ts';
 import type { HandlerContext } from '../../engine/scenario/catalogue/workload.ts';
 import { formatDuration } from '../../engine/scenario/notation/units.ts';
+import { programmingErrorIn } from '../../engine/verdict/programming-errors.ts';
 import type { Exporter } from '../../engine/world/programs/exported.ts';
 import type { FunctionCaller, Returned } from './caller.ts';
 

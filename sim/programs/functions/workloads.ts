@@ -69,9 +69,10 @@ function forPrograms(workload: Omit<ConfiguredWorkload, 'needs'>): Workload {
     options: { ...workload.options, timeout: timeoutOption },
   });
   // A lock may be held for that long after the faults.
-  const configure = ({ options: { hold = 0, lease = 0, notice = 0 } }: WorkloadSpec) => ({
+  const configure = ({ options: { hold = 0, lease = 0, notice = 0 }, settings = {} }: WorkloadSpec) => ({
     ...listed,
     isWrite,
+    hidesServers: 'run' in settings,
     checkOptions: { progress: { within: patientProgressMs + Number(hold) + Number(lease) + Number(notice) } },
   });
   const check = ({ settings = {} }: WorkloadSpec): Issue[] =>

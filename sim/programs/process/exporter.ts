@@ -18,9 +18,10 @@ export function offerExports(host: ProcessHost, loop: EventLoop, exports: Export
     (owner) => typeof owner === 'object' && owner !== null,
   ) as Exports[];
   const ownerOf = (name: string) => owners.find((owner) => typeof owner[name] === 'function');
-  const names = host.peers.includes(host.id)
-    ? Object.values(calledFunctions).flat()
-    : Object.keys(signatures);
+  const isServer = host.peers.includes(host.id);
+  // A client's machine may also run the program of the set-up, or one that has chosen to take its calls as lines.
+  if (!isServer && !host.run.exported.unreadyClients.includes(host.id)) return;
+  const names = isServer ? Object.values(calledFunctions).flat() : Object.keys(signatures);
   if (names.every((name) => ownerOf(name) === undefined)) return;
   loop.keepAliveWhile(() => true);
   const waiting = new Set<(error: Error) => void>();

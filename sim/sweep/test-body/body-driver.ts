@@ -22,10 +22,10 @@ import {
   testCheck,
 } from '../../engine/run/driver.ts';
 import { formatThrown } from '../../engine/run/judging/assertions.ts';
-import { programmingErrorIn } from '../../engine/run/judging/programming-errors.ts';
 import type { Invocation, Reply, Session } from '../../engine/scenario/catalogue/session.ts';
 import { testHostId } from '../../engine/scenario/hosts.ts';
 import { formatDuration, parseDuration } from '../../engine/scenario/index.ts';
+import { programmingErrorIn } from '../../engine/verdict/programming-errors.ts';
 import type { Incarnation } from '../../engine/world/machines/incarnation.ts';
 import type { Machine } from '../../engine/world/machines/machine.ts';
 import { alarm } from '../../engine/world/machines/timers.ts';

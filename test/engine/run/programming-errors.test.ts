@@ -1,7 +1,7 @@
 import { runInNewContext } from 'node:vm';
 import { expect, test } from 'vitest';
 import { Refused, TimedOut } from '../../../protocols/host.ts';
-import { programmingErrorIn } from '../../../sim/engine/run/judging/programming-errors.ts';
+import { programmingErrorIn } from '../../../sim/engine/verdict/programming-errors.ts';
 
 const thrownBy = (code: string): Error => runInNewContext(`try { ${code} } catch (error) { error }`);
 

@@ -64,6 +64,7 @@ describe('a client', () => {
     ['crashes', /crashed with TypeError: .*store-client\.js:9/, 'asking'],
     ['babbles', 'printed {"skerry":"okay","id":3}, but', 'asking'],
     ['never ready', 'nor printed {"skerry": "ready"', 'still connecting'],
+    ['never ready on c2', 'nor printed {"skerry": "ready"', 'still connecting'],
   ])('that %s makes the sweep inconclusive at once', async (flaw, text, printed) => {
     const { verdict, outcomes } = await flawed(flaw);
     expect([verdict, outcomes.length]).toEqual(['inconclusive', 1]);
@@ -78,6 +79,15 @@ describe('a client', () => {
 
   test('that leaves its calls unanswered fails progress', async () => {
     expect((await flawed('falls silent')).outcomes[0]!.violations[0]?.check).toBe('progress');
+  });
+
+  test('is only sent to the servers that it names', async () => {
+    const sweepWith = (SERVERS: string) =>
+      sweep({ machines, faults: [], workload: { ...client(), env: { SERVERS } }, checks: ['linearizable'] });
+    expect((await sweepWith('n2')).outcomes[0]!.exercised?.contacts?.reached).toEqual(['n2:80']);
+    expect((await sweepWith('n9')).outcomes[0]!.reasons).toMatchObject([
+      { text: expect.stringContaining('"servers" must list some of "n1"') },
+    ]);
   });
 
   test('that lacks a call is told where to list it', async () => {

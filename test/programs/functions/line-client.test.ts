@@ -5,7 +5,10 @@ import { LineClient } from '../../../sim/programs/functions/line-client.ts';
 
 function readyClient(calls: string, more: object = {}) {
   const sent: unknown[] = [];
-  const host = { clock: { after: (_: number, task: () => void) => task() } } as unknown as Host<never>;
+  const host = {
+    peers: ['n1', 'n2'],
+    clock: { after: (_: number, task: () => void) => task() },
+  } as unknown as Host<never>;
   const client = new LineClient(host, (line) => sent.push(JSON.parse(line)));
   const print = (skerry: string, fields: object) => client.take(JSON.stringify({ skerry, ...fields }));
   print('ready', { calls: calls.split(' '), ...more });
@@ -48,6 +51,12 @@ test('a lock is lost and released by the id of its acquisition, at the same serv
   call('useServer', 'n3');
   call('release', 'a', lock);
   expect(sent.at(-1)).toEqual({ id: 3, call: 'release', server: 'n2', of: 1, key: 'a' });
+});
+
+test('a fencing token that JSON would round is rejected', () => {
+  const { call, print } = readyClient('acquire release');
+  call('acquire', 'a', vi.fn());
+  expect(() => print('ok', { id: 1, value: 2 ** 60 })).toThrow('as a string of digits');
 });
 
 test.each([

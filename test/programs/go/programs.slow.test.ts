@@ -47,6 +47,11 @@ describe.skipIf(!hasGo)(`Go (${withoutGo})`, () => {
     expect(out).not.toContain('✗');
   });
 
+  test('an earlier message about such a stub does not excuse a later panic', async () => {
+    const { out } = await skerry('run', habit('old-stub'), '--seed', '1', '--no-shrink');
+    expect(out).toContain('a crashed with panic: a real bug');
+  });
+
   test('a process finds the same memory after a restart as at its first start', async () => {
     const file = habit('litters', 'faults: [{ at: 100ms, kill: { targets: [a] }, restartAfter: 100ms }]');
     const { out } = await skerry('replay', file, '--seed', '1', '--log', 'a');
@@ -196,7 +201,15 @@ describe.skipIf(!hasGo)(`Go (${withoutGo})`, () => {
       type: 'kv',
       run: './rpc-client',
     });
-    const brief = ['--seed', '1', '--no-shrink', '--set', 'nemesis={ faults: [pause] }', '--set', 'duration=1s'];
+    const brief = [
+      '--seed',
+      '1',
+      '--no-shrink',
+      '--set',
+      'nemesis={ faults: [pause] }',
+      '--set',
+      'duration=1s',
+    ];
     const unfilled = await skerry('run', scenario, ...brief);
     expect([unfilled.code, unfilled.out]).toEqual([2, expect.stringMatching(/panic: TODO.*calls\.go:\d+/s)]);
 

@@ -3,8 +3,8 @@ import { type MonitorCall, monitorKey } from '../../../../protocols/building-blo
 import type { Cause, Violation } from '../../../check/index.ts';
 import type { Pump } from '../../kernel/loop.ts';
 import { parseStack } from '../../source-location.ts';
+import { endingText } from '../../verdict/fatal-errors.ts';
 import type { World } from '../../world/world.ts';
-import { endingText } from './fatal-errors.ts';
 
 export class Assertions {
   /** Whether each `sometimes` was true, by name. */

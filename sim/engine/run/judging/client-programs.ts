@@ -1,23 +1,23 @@
-/** Notices that the program which a scenario names as `workload.run` has broken down. That says nothing about the system. */
+/** Notices that the program which a scenario names as `workload.run` does not work. That says nothing about the system. */
 import type { RunReason } from '../../verdict/reason.ts';
+import { unreadyText } from '../../world/programs/exported.ts';
 import type { Run } from '../build.ts';
 import { healthOf } from './unhealthy.ts';
 
-export const unreadyText =
-  'has neither exported a function that the workload calls nor printed {"skerry": "ready", "calls": […]}';
-
-export function brokenClientIn(run: Run): RunReason | undefined {
-  const { world } = run;
-  const breakdown = world.programs.exported.breakdown ?? unreadyClientIn(run);
-  if (breakdown === undefined) return undefined;
-  const { stdout, stderr } = healthOf(world.machine(breakdown.host), []);
-  return { type: 'client', ...breakdown, output: [...stdout, ...stderr] };
+function reasonAbout({ world }: Run, host: string, text: string): RunReason {
+  const { stdout, stderr } = healthOf(world.machine(host), []);
+  return { type: 'client', host, text, output: [...stdout, ...stderr] };
 }
 
 /** The system is not to blame for a stall if no client could have sent it anything. */
-function unreadyClientIn({ world, scenario, ending }: Run) {
-  const { areCalled, byMachine } = world.programs.exported;
-  const hasPrograms = areCalled && scenario.workload.settings?.run !== undefined;
-  const isNoneReady = world.clientMachines.every(({ id }) => !byMachine.has(id));
-  return hasPrograms && isNoneReady && ending.stall ? { host: 'c1', text: unreadyText } : undefined;
+export function brokenClientIn(run: Run): RunReason | undefined {
+  const { breakdown, clients, unreadyClients } = run.world.programs.exported;
+  if (breakdown !== undefined) return reasonAbout(run, breakdown.host, breakdown.text);
+  return run.ending.stall && unreadyClients.length === clients.size ? unreadyClientIn(run) : undefined;
+}
+
+/** Without one of its clients, a run has tested less than its scenario says. What the others have found still counts. */
+export function unreadyClientIn(run: Run): RunReason | undefined {
+  const host = run.world.programs.exported.unreadyClients.find((id) => run.world.machine(id).up);
+  return host === undefined ? undefined : reasonAbout(run, host, unreadyText);
 }

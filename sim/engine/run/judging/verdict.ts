@@ -11,7 +11,7 @@ import type { RunReason } from '../../verdict/reason.ts';
 import type { Run } from '../build.ts';
 import { testCheck } from '../driver.ts';
 import type { GuardReports, Judgement } from '../outcome.ts';
-import { brokenClientIn } from './client-programs.ts';
+import { brokenClientIn, unreadyClientIn } from './client-programs.ts';
 import type { Referee } from './referee.ts';
 import { lacksVariable } from './start-up.ts';
 
@@ -41,7 +41,8 @@ export function judge(
   const entries = referee.close(cut === undefined && violations.length === 0);
   const checks = Object.fromEntries([...entries].map(([name, { result }]) => [name, result]));
   const doubts = cut !== undefined && 'type' in cut ? [cut] : unanswered(run, checks[progressCheck]);
-  const verdict = verdictOf(entries, doubts, run.scenario);
+  const unready = cut === undefined && !run.driver.controlsRun && unreadyClientIn(run);
+  const verdict = verdictOf(entries, unready ? [unready, ...doubts] : doubts, run.scenario);
   const empty = verdict.verdict === 'inconclusive' ? undefined : whyEmpty(run);
   if (empty === undefined) return { checks, ...verdict };
   if (empty.type === 'idle-fault' && isRecording(run))

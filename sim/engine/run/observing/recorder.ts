@@ -6,8 +6,8 @@ import { type History, type HistoryEvent, historyOf } from '../../../check/index
 import type { MachineCrash } from '../../../check/leases/stuck.ts';
 import { isJson, isMap, show } from '../../../check/plain.ts';
 import type { Invocation, Reply, Session } from '../../scenario/catalogue/session.ts';
+import { programmingErrorIn } from '../../verdict/programming-errors.ts';
 import { neverSettles } from '../../world/machines/incarnation.ts';
-import { programmingErrorIn } from '../judging/programming-errors.ts';
 
 type Writable<T> = { -readonly [Field in keyof T]: T[Field] };
 

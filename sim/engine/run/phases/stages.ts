@@ -1,11 +1,14 @@
 /** Takes a run through the stages that follow its safety phase. The run is paused whenever this code executes, and goes on at each `yield`. */
+
 import type { History } from '../../../check/index.ts';
 import type { Pump, Stop } from '../../kernel/loop.ts';
 import type { Stage } from '../../scenario/catalogue/obligation.ts';
 import { runsProcesses } from '../../scenario/machines/spec.ts';
 import { untilNothingIsPending, type Wait } from '../../verdict/waiting.ts';
+import { loadMsMax } from '../../world/programs/exported.ts';
 import type { Run } from '../build.ts';
 import type { LastClient, Step } from '../driver.ts';
+import { unreadyClientIn } from '../judging/client-programs.ts';
 import type { Referee } from '../judging/referee.ts';
 import {
   chooseProbes,
@@ -179,7 +182,11 @@ function whileClientsRest(run: Run): Wait<Step> {
   const holdsUntilUs = locks === undefined ? 0 : fromUs + locks.terms.holdUs + 3 * locks.terms.noticeUs;
   return {
     overdueUs: () => world.nowUs - Math.max(fromUs, recovery.settledUs),
-    isBusy: () => world.nowUs < holdsUntilUs && locks!.holds.some(({ untilUs }) => untilUs === undefined),
+    isBusy: () =>
+      (world.nowUs < holdsUntilUs && locks!.holds.some(({ untilUs }) => untilUs === undefined)) ||
+      (world.nowUs < fromUs + 1000 * loadMsMax &&
+        !run.driver.controlsRun &&
+        unreadyClientIn(run) !== undefined),
     advance: (usMax) => () => {
       recorder.close();
       driving.lastClient?.windDown();

@@ -17,7 +17,7 @@ import type { ReadBackKind } from '../scenario.ts';
 import type { FactUse } from './facts.ts';
 import type { Obligation, Stage } from './obligation.ts';
 import type { FinalStall } from './stall.ts';
-import type { Doubt, Workload } from './workload.ts';
+import type { ConfiguredWorkload, Doubt, Workload } from './workload.ts';
 
 interface CheckInfo {
   readonly name: string;
@@ -98,7 +98,7 @@ export interface FinishedRun {
   /** The keys of the locks whose holders have crashed, if the scenario says that those stay taken. */
   readonly orphanedLocks?: ReadonlySet<string | undefined>;
   /** The workload that the clients ran. */
-  readonly workload?: Workload;
+  readonly workload?: ConfiguredWorkload;
   /** The model of the workload, if it has one. */
   readonly model: Model | undefined;
   /** The machines for which all faults ended with the recovery phase. Default: all. */

@@ -262,6 +262,8 @@ export interface ConfiguredWorkload<Client = unknown> extends Workload<Client> {
   readonly requiredOperations?: readonly string[];
   /** Whether a sweep must show that written data is read back, for a workload that has no model to check this. */
   readonly mustReadBack?: boolean;
+  /** Whether the user's own client chooses the server for each operation, so that the history does not say who has answered. */
+  readonly hidesServers?: boolean;
   /** Prepares a client. It is called for one client at a time, and no fault begins until all are done. */
   setUp?(context: WorkloadContext<Client>, host: Host<never>): Promise<SetUpFailure | undefined>;
   /** Renews what may have expired while the set-up has waited. It is called for each client once all are prepared, if there was a wait. */

@@ -501,10 +501,13 @@ type JsonSchema = z.core.JSONSchema.JSONSchema;
 
 /** The JSON Schema of a complete scenario, from which the reference is written. */
 export function scenarioJsonSchema(catalogue: Catalogue): Record<string, unknown> {
-  const keys = [...catalogue.workloads.values()].map(({ notation }) => notation?.keys);
-  const withKeys = workloadSection(catalogue)
-    .extend(Object.assign({}, ...keys))
-    .catchall(optionValue);
+  const keys: Record<string, z.core.$ZodType> = {};
+  const sizeOf = (schema: z.core.$ZodType) => JSON.stringify(z.toJSONSchema(schema, { io: 'input' })).length;
+  // A key that several notations share is described by the one that says most about it.
+  for (const { notation } of catalogue.workloads.values())
+    for (const [key, schema] of Object.entries(notation?.keys ?? {}))
+      if (keys[key] === undefined || sizeOf(schema) > sizeOf(keys[key])) keys[key] = schema;
+  const withKeys = workloadSection(catalogue).extend(keys).catchall(optionValue);
   const file = map({
     ...sectionsOf(catalogue),
     workload: withKeys.describe(workload.description!).prefault({}),

@@ -20,11 +20,25 @@ export interface Exporter {
   sleep(ms: number): Promise<void>;
 }
 
+/** Completes a sentence whose subject is the program of a client. */
+export const unreadyText =
+  'has neither exported a function that the workload calls nor printed {"skerry": "ready", "calls": […]}';
+
+/** Programs may take this long to get ready. */
+export const loadMsMax = 60_000;
+
 export class ExportedFunctions {
   /** Whether the workload calls functions. Only then are processes listed here, and kept alive for their callers. */
   areCalled = false;
   /** The latest process of each machine. */
   readonly byMachine = new Map<HostId, Exporter>();
+  /** The machines of clients that have started the program of `workload.run`. */
+  readonly clients = new Set<HostId>();
   /** Set once the program of a client has broken down. `text` completes a sentence whose subject is that program. */
   breakdown: { readonly host: HostId; readonly text: string } | undefined;
+
+  /** The clients whose latest program takes no calls yet. */
+  get unreadyClients(): HostId[] {
+    return [...this.clients].filter((id) => !this.byMachine.has(id));
+  }
 }

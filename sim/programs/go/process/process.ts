@@ -236,7 +236,7 @@ class GoProcess {
     const nowMs = loop.clock.peek();
     if (givesUp && this.#missing !== undefined && nowMs < this.#missing.atMs + atOnceMs)
       refuse(this.#missing.refusal);
-    const lastWords = [report, this.#streams.lastMessage, this.#host.output.stderr.at(-1)].join();
+    const lastWords = [report, ...this.#recentMessages()].join();
     if (givesUp && lastWords.includes(notImplemented))
       refuse(
         this.#missing?.refusal ?? { capability: `a function that is ${notImplemented}`, instead: withoutIt },
@@ -247,6 +247,16 @@ class GoProcess {
     if (givesUp && isAboutDisk && nowMs < atMs + givingUpMs) loop.owner.uncaught(error);
     else if (report !== undefined) loop.owner.uncaught(errorOf(report, this.#program.binary));
     else process.exit(this.#exitStatus);
+  }
+
+  /** What the program has printed just now. An older message does not explain why it ends. */
+  #recentMessages(): (string | undefined)[] {
+    const { printedUs, output, run } = this.#host;
+    const isRecent = (us = Number.NEGATIVE_INFINITY) => run.nowUs < us + 1000 * givingUpMs;
+    return [
+      ...(Object.values(printedUs).some(isRecent) ? [this.#streams.lastMessage] : []),
+      ...(isRecent(printedUs.stderr) ? [output.stderr.at(-1)] : []),
+    ];
   }
 
   /** Go's own errors are panics. So an exception of JavaScript or WebAssembly is a limit of this way to run it. */

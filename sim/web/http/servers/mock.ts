@@ -77,7 +77,7 @@ function idempotencyKeyOf(
   const parts = idempotencyKey?.map((part) => select({ query: queryOf(path), body }, part)[0]?.value) ?? [
     header,
   ];
-  return parts.includes(undefined)
+  return parts.some((part) => (part ?? '') === '')
     ? undefined
     : JSON.stringify([method, idempotencyKey ? path.split('?')[0] : path, parts]);
 }

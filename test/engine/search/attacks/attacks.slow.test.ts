@@ -59,7 +59,9 @@ describe('the study', () => {
 
   test('does not mistake a write to another shard for a failover', async () => {
     const machines = { n: { run: fixture('sharded-store'), count: 2 } };
-    expect((await (await store({ machines })).study()).leader).not.toBe('elected');
+    const requests = { get: 'GET /{key}', put: 'PUT /{key}/{value}' };
+    const workload = { model: 'kv', target: ['http://n1', 'http://n2'], requests };
+    expect((await (await store({ machines, workload })).study()).leader).not.toBe('elected');
   });
 
   test('gives way to the scenario', async () => {

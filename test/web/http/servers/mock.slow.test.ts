@@ -48,10 +48,19 @@ test('answers from its routes, and records each call that takes effect once', ()
 
 test('a route can name its idempotency key, and a call that lacks a part of it always takes effect', () =>
   inWorld({}, async (world) => {
-    const calls = ['?gid=a&try=1 1', '?gid=a&try=2 1', '?gid=a 2', '?gid=b 1', ' 1', ' 1'];
+    const calls = [
+      '?gid=a&try=1 1',
+      '?gid=a&try=2 1',
+      '?gid=a 2',
+      '?gid=b 1',
+      ' 1',
+      ' 1',
+      '?gid= 1',
+      '?gid= 1',
+    ];
     for (const [query, step] of calls.map((call) => call.split(' ')))
       await world.fetch(`http://payments/book${query}`, { method: 'POST', body: `{"step": ${step}}` });
-    expect(effectsIn(world)).toHaveLength(5);
+    expect(effectsIn(world)).toHaveLength(7);
   }));
 
 test.each([

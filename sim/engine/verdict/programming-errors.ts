@@ -1,5 +1,5 @@
 /** Tells a bug in client code from an error with which a client says that an operation has failed. */
-import { propertiesOf } from '../../../check/plain.ts';
+import { propertiesOf } from '../../check/plain.ts';
 
 /** What JavaScript and Node throw at code that is wrong. Names are compared, because programs have classes of their own realm. */
 const names = ['TypeError', 'ReferenceError', 'RangeError', 'SyntaxError', 'URIError', 'AssertionError'];
