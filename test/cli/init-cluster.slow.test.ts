@@ -368,7 +368,7 @@ test('a scenario cannot pass while a program of the Compose file is omitted', as
     '--set',
     'duration=2s',
     '--set',
-    'checks=[progress]',
+    'checks=[convergence]',
   ];
   const { code, out } = await run(...calm);
   expect([code, out]).toEqual([2, expect.stringContaining('judge is left out')]);

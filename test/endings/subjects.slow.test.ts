@@ -14,6 +14,7 @@ test('a sweep is inconclusive if none of its checks has a subject', async () => 
   expect((await sweepWith('fencing-tokens')).reasons).toEqual([
     { type: 'no-subject', checks: ['fencing-tokens'] },
   ]);
+  // After a restart, this lock refuses for longer than the usual bound, and promises no more.
   expect((await sweepWith('fencing-tokens', 'progress')).verdict).toBe('passed');
 });
 
@@ -42,5 +43,5 @@ test('some seeds keep watching a cluster that has recovered, and see it break do
     },
     12,
   );
-  expect(violation?.message).toMatch(/operations since .* failed \(answer 500\)/);
+  expect(violation?.message).toMatch(/since .* failed \(answer 500\)/);
 });

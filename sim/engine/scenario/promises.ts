@@ -12,6 +12,7 @@ import { zeroWeights } from './catalogue/implemented.ts';
 import type { Workload } from './catalogue/workload.ts';
 import { unnamed } from './machines/spec.ts';
 import { partsOf } from './machines/system.ts';
+import { progressCheck } from './progress-bound.ts';
 import type { Scenario } from './scenario.ts';
 
 type Entries = Pick<Catalogue, 'protocols' | 'workloads'>;
@@ -32,6 +33,12 @@ export const promisesOf = (part: Part): Promises => declared(part.protocol.promi
 
 export const checkNamesIn = ({ checks = [] }: Promises): string[] =>
   checks.flatMap((check) => (typeof check === 'string' ? check : Object.keys(check)));
+
+/** The options of `progress` that a protocol promises, as a scenario writes them. They also apply if a scenario lists the check without any. */
+export const promisedProgressOf = (part: Part): OptionValues | undefined =>
+  promisesOf(part)
+    .checks?.map((check) => (typeof check === 'string' ? undefined : check[progressCheck]))
+    .find((options) => typeof options === 'object');
 
 export const assumptionsOf = (part: Part): Assumptions | undefined => declared(part.protocol.assumes, part);
 

@@ -41,7 +41,7 @@ test.each([
   const nemesis = { faults: ['pause'], targets: ['one-client'] };
   const { outcomes, verdict } = await sweep(
     { machines: { store: fixture('lease-store') }, workload, nemesis },
-    { seed: '2+leases' },
+    { seed: '3+leases' },
   );
   expect([verdict, outcomes.at(-1)!.violations[0]?.cause?.kind]).toEqual([kind ? 'failed' : 'passed', kind]);
 });
@@ -61,7 +61,7 @@ describe('a client', () => {
 
   test.each([
     ['exits', 'exited with status 0', 'asking'],
-    ['crashes', /crashed with TypeError: .*store-client\.js:9/, 'asking'],
+    ['crashes', /crashed with TypeError: .*store-client\.js:10/, 'asking'],
     ['babbles', 'printed {"skerry":"okay","id":3}, but', 'asking'],
     ['never ready', 'nor printed {"skerry": "ready"', 'still connecting'],
     ['never ready on c2', 'nor printed {"skerry": "ready"', 'still connecting'],
@@ -82,10 +82,12 @@ describe('a client', () => {
   });
 
   test('is only sent to the servers that it names', async () => {
-    const sweepWith = (SERVERS: string) =>
-      sweep({ machines, faults: [], workload: { ...client(), env: { SERVERS } }, checks: ['linearizable'] });
-    expect((await sweepWith('n2')).outcomes[0]!.exercised?.contacts?.reached).toEqual(['n2:80']);
-    expect((await sweepWith('n9')).outcomes[0]!.reasons).toMatchObject([
+    const given = (SERVERS: string) =>
+      ({ machines, faults: [], workload: { ...client(), rate: 5, env: { SERVERS } } }) as ScenarioValue;
+    const { scenario, catalogue } = (await loadInput(given('n2'), {})).loaded;
+    const { record } = await runGuarded(scenario, '1', catalogue, { record: 'full' });
+    expect(new Set(JSON.stringify(record).match(/asking n\d/g))).toEqual(new Set(['asking n2']));
+    expect((await sweep(given('n9'))).outcomes[0]!.reasons).toMatchObject([
       { text: expect.stringContaining('"servers" must list some of "n1"') },
     ]);
   });

@@ -9,7 +9,7 @@ import { obligationOf } from '../catalogue/obligation.ts';
 import type { Workload } from '../catalogue/workload.ts';
 import type { Issue, Path, ProblemDetails } from '../problem.ts';
 import { patientProgressMs, progressCheck } from '../progress-bound.ts';
-import { promisesOf } from '../promises.ts';
+import { promisedProgressOf, promisesOf } from '../promises.ts';
 import { removalHint } from '../removed.ts';
 import type { CheckSpec } from '../scenario.ts';
 import { isComparedSerially } from '../self-model.ts';
@@ -60,7 +60,7 @@ class CheckResolver {
 
   resolve(written: DataMap, workload: Workload | undefined, promiser: Part | undefined): ResolvedChecks {
     const promised = workload && promiser && this.#promisedChecks(workload, promiser);
-    const checks = promised ?? this.#checks(workload);
+    const checks = promised ?? this.#checks(workload, promiser && promisedProgressOf(promiser));
     this.#checkModel(checks, workload);
     const standbyChecks = promised ? [] : this.#standbyChecks(workload);
     this.#checkExpectation(checks, standbyChecks, 'checks' in written);
@@ -68,7 +68,7 @@ class CheckResolver {
     return { checks, standbyChecks, issues: this.#issues };
   }
 
-  #checks(workload: Workload | undefined): CheckSpec[] | undefined {
+  #checks(workload: Workload | undefined, promisedProgress: OptionValues = {}): CheckSpec[] | undefined {
     const written = this.#sections.checks;
     if (written === undefined) return workload && this.#defaultChecks(workload.checks, workload);
     for (const [index, { name }] of written.entries()) {
@@ -78,7 +78,11 @@ class CheckResolver {
       const hint = isList ? `write one list: ${name}: [one, another]` : undefined;
       this.#reject(['checks', index], { code: 'duplicate', name, message, ...(hint && { hint }) });
     }
-    return written.flatMap((check, index) => this.#check(check, index, workload?.checkOptions, workload));
+    return written.flatMap((check, index) => {
+      const isBareProgress = check.name === progressCheck && Object.keys(check.options).length === 0;
+      const completed = isBareProgress ? { ...check, options: promisedProgress } : check;
+      return this.#check(completed, index, workload?.checkOptions, workload);
+    });
   }
 
   /** Undefined if the protocol promises none, or the scenario has chosen how it is judged. */

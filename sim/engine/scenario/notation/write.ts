@@ -17,7 +17,7 @@ import { systemName, unnamed } from '../machines/spec.ts';
 import { systemOf } from '../machines/system.ts';
 import { drawableSettings, isOpen } from '../open.ts';
 import { patientProgressMs, progressCheck } from '../progress-bound.ts';
-import { promisesIn, workloadDefaults } from '../promises.ts';
+import { configuredParts, promisedProgressOf, promisesIn, workloadDefaults } from '../promises.ts';
 import {
   type CheckSpec,
   type Scenario,
@@ -266,8 +266,10 @@ function writeProgress(
   scenario: Scenario,
   catalogue: Catalogue,
 ): Written<'checks'>[number] | undefined {
-  if (name !== progressCheck || !hasPatientBound(scenario, catalogue)) return undefined;
+  if (name !== progressCheck) return undefined;
+  const isPromised = configuredParts(scenario, catalogue).some(promisedProgressOf);
+  if (!isPromised && !hasPatientBound(scenario, catalogue)) return undefined;
   // Writing the bound would keep seeds from drawing the recovery phase.
-  if (options.within === patientProgressMs && isOpen(scenario, 'recovery')) return name;
+  if (!isPromised && options.within === patientProgressMs && isOpen(scenario, 'recovery')) return name;
   return { [name]: { within: writeOption(catalogue.checks.get(name)!.options!.within, options.within!) } };
 }

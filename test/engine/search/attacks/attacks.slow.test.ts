@@ -61,7 +61,9 @@ describe('the study', () => {
     const machines = { n: { run: fixture('sharded-store'), count: 2 } };
     const requests = { get: 'GET /{key}', put: 'PUT /{key}/{value}' };
     const workload = { model: 'kv', target: ['http://n1', 'http://n2'], requests };
-    expect((await (await store({ machines, workload })).study()).leader).not.toBe('elected');
+    expect(
+      (await (await store({ machines, workload, nemesis: {}, checks: ['linearizable'] })).study()).leader,
+    ).not.toBe('elected');
   });
 
   test('gives way to the scenario', async () => {
