@@ -14,8 +14,8 @@ func get(address, key string) (value string, isFound bool, err error) {
 const reportsLoss = false
 
 // acquire returns nil, and no error, if the lock is taken. If the lock must be extended, start a goroutine for that,
-// which release stops, and which calls lost once the lock can no longer be trusted.
-func acquire(address, key string, lost func()) (release func() error, err error) {
+// which release stops, and which calls lost once the lock can no longer be trusted. Leave fencingToken at 0 if there is none.
+func acquire(address, key string, lost func()) (release func() error, fencingToken uint64, err error) {
 	panic("${gapMark}: acquire the lock")
 }`,
 };
@@ -43,8 +43,11 @@ func perform(c call) (interface{}, error) {
 		release, _ := releases.Load(c.Of)
 		return nil, release.(func() error)()
 	}
-	release, err := acquire(addresses[c.Server], c.Key, func() { say(line{"skerry": "lost", "id": c.ID}) })
+	release, token, err := acquire(addresses[c.Server], c.Key, func() { say(line{"skerry": "lost", "id": c.ID}) })
 	releases.Store(c.ID, release)
+	if release != nil && token > 0 {
+		return fmt.Sprint(token), err
+	}
 	return release != nil, err
 }`,
 };
@@ -78,6 +81,7 @@ package main
 import (
 	"encoding/json"
 	"errors"
+	"fmt"
 	"log"
 	"os"
 	"sort"
@@ -101,7 +105,8 @@ var outputLock sync.Mutex
 func say(fields line) {
 	outputLock.Lock()
 	defer outputLock.Unlock()
-	json.NewEncoder(os.Stdout).Encode(fields)
+	text, _ := json.Marshal(fields)
+	fmt.Println(string(text))
 }
 
 func answer(c call) {

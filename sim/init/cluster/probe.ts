@@ -475,7 +475,9 @@ export class ClusterProbe implements ProgramInspector {
       ...(gap && { gap }),
       targets: targets.map(({ url }) => url),
       failing: usable.flatMap((answer) =>
-        answer.put === 'served' || refusalOf(answer.put) ? [] : answer.at.machine,
+        answer.put === 'served' || refusalOf(answer.put) || answer.put?.answer.kind === 'rejected'
+          ? []
+          : answer.at.machine,
       ),
       put: { ...put, ...meaningsOf('put') },
       get: { ...get, place, ...meaningsOf('get'), ...(absence && { missing: [absence] }) },

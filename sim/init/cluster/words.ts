@@ -48,7 +48,7 @@ export const words = {
   peerPort: /RAFT|PEER|CLUSTER|GOSSIP|INTERNAL/,
   /** In the name of a script or a file that starts no node. */
   notNode:
-    /(^|[^a-z])(\w*ctl|tests?|spec|e2e|lint|build|bench\w*|perf|client|cli|demo|stop|kill|clean|format|seed|migrat\w*|(pre|post)install|prepare)([^a-z]|$)/i,
+    /(^|[^a-z])(\w*ctl|tests?|spec|e2e|lint|build|bench\w*|perf|stress|client|cli|demo|stop|kill|clean|format|seed|migrat\w*|(pre|post)install|prepare)([^a-z]|$)/i,
   /** In a path that peers call. */
   forPeers:
     /internal|replica|vote|append|heartbeat|gossip|sync|snapshot|prepare|propose|accept|commit|abort|elect/i,

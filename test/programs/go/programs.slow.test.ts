@@ -1,9 +1,12 @@
 /** Go programs on the command line: their goroutines, their limits, their reports, and clusters of them. */
+
+import { spawnSync } from 'node:child_process';
 import { cpSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { parse } from 'yaml';
 import { exitCodes } from '../../../sim/cli/exit.ts';
+import { goClientTexts } from '../../../sim/init/cluster/go-client-text.ts';
 import { failureIn, workplace } from '../../cli/skerry.ts';
 import { fencesOf } from '../../reports/fences.ts';
 import { goFixture, hasGo, running, withoutGo } from './installed.ts';
@@ -188,6 +191,12 @@ describe.skipIf(!hasGo)(`Go (${withoutGo})`, () => {
     expect([code, out]).toEqual([0, expect.stringContaining('no pre-emption')]);
     // The machine of Maelstrom's services is none of them.
     expect(out).toContain('2 servers');
+  });
+
+  test('the client that init writes for a lock compiles', () => {
+    for (const [name, code] of Object.entries(goClientTexts('mutex', []))) write(`lock-client/${name}`, code);
+    const built = spawnSync('go', ['vet', './lock-client'], { cwd: folder, encoding: 'utf8' });
+    expect([built.status, built.stderr]).toEqual([0, '']);
   });
 
   test('init writes a client in Go, which is inconclusive with its gaps, and shows a bug once they are filled in', async () => {

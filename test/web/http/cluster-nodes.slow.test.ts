@@ -153,6 +153,13 @@ describe('before any seed', () => {
     const explained = { put, get: { ...get, missing: { '$.error': 'no such key' } } };
     expect((await outcomeOf(onLocalhost({ STYLE: 'unfound' }, explained))).verdict).toBe('passed');
   });
+
+  test('an error with which followers turn down reads cannot also mean that a key has no value', async () => {
+    const requests = { put, get: { ...get, missing: { status: 500 } } };
+    await expect(outcomeOf(onLocalhost({ STYLE: 'curt' }, requests))).rejects.toThrow(
+      'this also fits an error',
+    );
+  });
 });
 
 describe('the place of the value in a response', () => {

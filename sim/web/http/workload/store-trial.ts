@@ -14,13 +14,11 @@ import { placeOf } from '../responses/replies.ts';
 import { fillText } from '../template.ts';
 import { isSuccess, type User } from './user.ts';
 
-/**
- * A recognisable value to write. No term, version or count in a new cluster is this large, so a field that has it got it from the write.
- */
+/** A recognisable value to write. No term, version or count in a new cluster is this large, so only the write explains it. */
 const tellingValue = 7351;
 const readsMax = 6;
-/** Followers need a moment to apply a write, and to learn who leads. */
-const pauseMs = 200;
+/** Followers need a moment to apply a write, and to learn who leads. Those that replicate in the background may need seconds. */
+const [pauseMs, replicationMs] = [200, 5_000];
 
 type Mistake = Promise<SetUpFailure | undefined>;
 
@@ -37,7 +35,7 @@ export async function tryStore(user: User, key: string): Mistake {
     (get && put && (await tryResultPath(user, put, get, key))) ??
     (put && (await tryRefusals(user, put, key))) ??
     (get && (await tryRefusals(user, get, key))) ??
-    (get && (await tryMissing(user, get)))
+    (get && ((await tryErrorsAsMissing(user, get, key)) ?? (await tryMissing(user, get))))
   );
 }
 
@@ -95,23 +93,40 @@ async function tryResultPath(user: User, put: RequestTemplate, get: RequestTempl
   return failure;
 }
 
-/** Asks every server once. If some do not serve the request, `refused` and `leader` should fit at least one of their responses. */
-async function tryRefusals(user: User, request: RequestTemplate, key: string): Mistake {
-  const { meanings, name, path, variables } = request;
-  const { refused, leader } = meanings ?? {};
-  if ((refused ?? leader) === undefined) return undefined;
-  if (variables.some((variable) => !['key', 'value'].includes(variable))) return undefined;
+/** Asks every server once. There are no responses if the request needs further variables. */
+async function askAll(user: User, request: RequestTemplate, key: string, afterMs: number) {
+  const isPlain = request.variables.every((variable) => ['key', 'value'].includes(variable));
+  if (!isPlain) return { replicas: [], responses: [] };
   const outgoing = fill(request, { key, value: tellingValue }, user.plan.target);
-  const model = { operation: name === 'get' ? 'read' : 'write', ...meanings } as const;
-  const replicas = user.replicasFor(request, outgoing);
-  await user.host.clock.sleep(pauseMs);
-  const unserved: Received[] = [];
+  const model = { operation: request.name === 'get' ? 'read' : 'write', ...request.meanings } as const;
+  const [replicas, responses] = [user.replicasFor(request, outgoing), [] as Received[]];
+  await user.host.clock.sleep(afterMs);
   for (const { url, machine } of replicas) {
     const machineFor = ({ host, hostname }: URL) =>
       host === new URL(url).host && !isLocalhost(hostname) ? machine : undefined;
     const { response } = await deliver({ ...user.sender(), machineFor }, { ...outgoing, url, model });
-    if (response && !['success', 'missing'].includes(response.answer.kind)) unserved.push(response);
+    if (response) responses.push(response);
   }
+  return { replicas, responses };
+}
+
+/** A server error that counts as `missing` must not also be how some servers turn down reads. */
+async function tryErrorsAsMissing(user: User, get: RequestTemplate, key: string): Mistake {
+  if (!get.meanings?.missing?.some(({ status }) => Number(status) >= 500)) return undefined;
+  const { responses } = await askAll(user, get, key, replicationMs);
+  const error = responses.find(({ status, answer }) => status >= 500 && answer.kind === 'missing');
+  if (error === undefined || !responses.some(({ answer }) => answer.kind === 'success')) return undefined;
+  const message = 'this also fits an error that one server returns for a key whose value another one returns';
+  const hint = 'narrow the condition, or let the servers answer 404 for a key without a value';
+  return { path: [...get.path, 'missing'], message, hint, notes: [exampleOf(get, key, error)] };
+}
+
+/** If some servers do not serve a request, `refused` and `leader` should fit at least one of their responses. */
+async function tryRefusals(user: User, request: RequestTemplate, key: string): Mistake {
+  const { meanings: { refused, leader } = {}, name, path } = request;
+  if ((refused ?? leader) === undefined) return undefined;
+  const { replicas, responses } = await askAll(user, request, key, pauseMs);
+  const unserved = responses.filter(({ answer }) => !['success', 'missing'].includes(answer.kind));
   if (unserved.length === 0) return undefined;
   const refusals = unserved.filter(({ answer }) => answer.kind === 'rejected');
   const doubt = (about: string, message: string, hint: string): SetUpFailure => ({
