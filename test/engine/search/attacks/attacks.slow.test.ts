@@ -59,11 +59,15 @@ describe('the study', () => {
 
   test('does not mistake a write to another shard for a failover', async () => {
     const machines = { n: { run: fixture('sharded-store'), count: 2 } };
-    const requests = { get: 'GET /{key}', put: 'PUT /{key}/{value}' };
+    const requests = { get: 'GET /{key}', put: 'PUT /{key} {value}' };
     const workload = { model: 'kv', target: ['http://n1', 'http://n2'], requests };
-    expect(
-      (await (await store({ machines, workload, nemesis: {}, checks: ['linearizable'] })).study()).leader,
-    ).not.toBe('elected');
+    const more = {
+      network: { latency: '2ms' },
+      nemesis: { faults: ['partition'] },
+      checks: ['linearizable'],
+    };
+    const { study } = await store({ machines, workload, ...more });
+    expect((await study()).leader).not.toBe('elected');
   });
 
   test('gives way to the scenario', async () => {
