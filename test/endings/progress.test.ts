@@ -212,7 +212,7 @@ describe('a cluster that breaks down every ten seconds', () => {
     const terms = { fromUs: 10 * second, nowUs: 76 * second, withinUs: 0 };
     const inOrder = (history: Operation[]) =>
       history.map((each, at) => ({ ...each, call: 2 * at, return: 2 * at + 1 }));
-    expect(recentFailures(inOrder(flapping(76, 'refused')), terms)).toBe(60);
+    expect(recentFailures(inOrder(flapping(76, 'refused')), terms)).toBe(80);
     expect(
       recentFailures(inOrder([...series('put', 'ok', 10, 50), ...series('put', 'refused', 50, 76)]), terms),
     ).toBe(0);

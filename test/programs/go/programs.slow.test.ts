@@ -218,6 +218,8 @@ describe.skipIf(!hasGo)(`Go (${withoutGo})`, () => {
       'nemesis={ faults: [pause] }',
       '--set',
       'duration=1s',
+      '--set',
+      'workload.keys=3',
     ];
     const unfilled = await skerry('run', scenario, ...brief);
     expect([unfilled.code, unfilled.out]).toEqual([2, expect.stringMatching(/panic: TODO.*calls\.go:\d+/s)]);
