@@ -231,7 +231,7 @@ export function libraryLines({ subject, type, isGo, machines }: LibrarySubject, 
 /** Why a scenario has no crashes. */
 const withoutCrashes = {
   forgotten: 'The nodes forget their data when they restart',
-  untried: 'The nodes seem to keep no files',
+  untried: 'The code of the nodes seems to use no files',
 };
 
 /** What becomes of the data when the nodes restart. It is `untried` if no value could be written, and their code uses no files. */

@@ -10,6 +10,7 @@ export interface Patience {
   /** How often the request is sent while the service refuses connections or answers with a server error. */
   readonly attempts: number;
   readonly outlastsRateLimits: boolean;
+  readonly repeatsRejections?: boolean;
 }
 
 const lateLogin = { timeoutMs: 5_000, attempts: 1, outlastsRateLimits: false };
@@ -17,8 +18,8 @@ const lateLogin = { timeoutMs: 5_000, attempts: 1, outlastsRateLimits: false };
 export const patienceFor = {
   /** `setup` and `login`. A service that has just started may still wait for its database. */
   setUp: { timeoutMs: 60_000, attempts: 20, outlastsRateLimits: true },
-  /** The same in a cluster, which may take many seconds to elect a leader. */
-  clusterSetUp: { timeoutMs: 60_000, attempts: 200, outlastsRateLimits: true },
+  /** The same in a cluster, which may take many seconds to elect a leader, and rejects requests with any status until then. */
+  clusterSetUp: { timeoutMs: 60_000, attempts: 200, outlastsRateLimits: true, repeatsRejections: true },
   /** A login while a run is under way, which faults may strike. */
   lateLogin,
   /** A request that `skerry init` tries. Its many attempts may use up a limit that a run never reaches. */
@@ -38,7 +39,7 @@ interface Transport<Result> {
 
 /** Sends a request, and again while the service is not ready or a rate limit lasts. */
 export async function sendPatiently<Result extends Delivery>(
-  { timeoutMs, attempts, outlastsRateLimits }: Patience,
+  { timeoutMs, attempts, outlastsRateLimits, repeatsRejections }: Patience,
   { send, sleep, awaitLimit = sleep }: Transport<Result>,
 ): Promise<Result> {
   const sendOnce = () => send(timeoutMs);
@@ -46,9 +47,9 @@ export async function sendPatiently<Result extends Delivery>(
   for (let attempt = 1; ; attempt += 1) {
     const result = await (outlastsRateLimits ? outlastingRateLimit(sendOnce, awaitLimit) : sendOnce());
     const kind = result.response?.answer.kind;
-    const isReady = kind === undefined ? !isRefused(result.error) : !isServerFailure(kind);
+    const isEarly = kind && (repeatsRejections ? kind !== 'success' : isServerFailure(kind));
     // If the last attempt is refused, report an earlier server error instead: an attempt that failed halfway may have caused the refusal.
-    if (isReady || attempt === attempts)
+    if (!(isEarly ?? isRefused(result.error)) || attempt === attempts)
       return kind === undefined || kind === 'success' ? result : (serverError ?? result);
     if (kind === 'error') serverError ??= result;
     await sleep(warmUpPauseMs);
