@@ -25,7 +25,9 @@ test.each([
 });
 
 test('a lock has no study, but lists its attacks', () => {
-  expect(attackTexts([{ attacks: { effective: { stop: 2, jump: 0 }, tried: ['stop', 'jump'], failovers: 0 } }])).toEqual({
+  expect(
+    attackTexts([{ attacks: { effective: { stop: 2, jump: 0 }, tried: ['stop', 'jump'], failovers: 0 } }]),
+  ).toEqual({
     study: '',
     'went through': 'stop×2',
     'never took effect': 'jump',

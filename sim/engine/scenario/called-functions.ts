@@ -10,3 +10,13 @@ export const calledFunctions = {
   txn: ['begin', 'execute'],
   events: ['send', 'consumer'],
 } as const;
+
+/** Programs may take this long to get ready for calls. */
+export const loadMsMax = 60_000;
+
+/** A result takes this long to reach its caller, so that no operation ends at the instant of its call. */
+export const returnMs = 0.001;
+
+/** Completes a sentence whose subject is the program of a client. */
+export const unreadyText =
+  'has neither exported a function that the workload calls nor printed {"skerry": "ready", "calls": […]}';

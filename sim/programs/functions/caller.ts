@@ -2,11 +2,12 @@
 
 import { type Host, type HostId, isRefused, Refused, TimedOut } from '../../../protocols/host.ts';
 import type { Answer } from '../../check/index.ts';
+import { loadMsMax, unreadyText } from '../../engine/scenario/called-functions.ts';
 import { ServerChoice } from '../../engine/scenario/catalogue/server-choice.ts';
 import type { SetUpFailure, WorkloadContext } from '../../engine/scenario/catalogue/workload.ts';
 import { signatures } from '../../engine/scenario/signatures.ts';
 import { programmingErrorIn } from '../../engine/verdict/programming-errors.ts';
-import { type Exporter, loadMsMax, unreadyText } from '../../engine/world/programs/exported.ts';
+import type { Exporter } from '../../engine/world/programs/exported.ts';
 import type { ProcessHost } from '../../engine/world/programs/process-host.ts';
 import { LineClient } from './line-client.ts';
 

@@ -1,7 +1,7 @@
 /** The programs that run on the machines of clients. Their failures say nothing about the system, so they are never violations. */
 
+import { unreadyText } from '../../engine/scenario/called-functions.ts';
 import type { SetUpFailure } from '../../engine/scenario/catalogue/workload.ts';
-import { unreadyText } from '../../engine/world/programs/exported.ts';
 import type { ProcessHost } from '../../engine/world/programs/process-host.ts';
 import type { CommandHooks, ProcessEnd, StartCommand } from '../process/system/supervision.ts';
 import { BadLine, LineClient } from './line-client.ts';

@@ -5,9 +5,9 @@
 import { type Host, type HostId, Refused } from '../../../protocols/host.ts';
 import { listed } from '../../check/names/nearest.ts';
 import { isMap, unlessFailed } from '../../check/plain.ts';
+import { returnMs } from '../../engine/scenario/called-functions.ts';
 import { signatures } from '../../engine/scenario/signatures.ts';
 import type { Exporter } from '../../engine/world/programs/exported.ts';
-import { returnMs } from '../process/exporter.ts';
 
 type Fields = Readonly<Record<string, unknown>>;
 

@@ -1,15 +1,12 @@
 /** Lets a workload call the functions that the main module of a process exports. */
 import type { Host } from '../../../protocols/host.ts';
-import { calledFunctions } from '../../engine/scenario/called-functions.ts';
+import { calledFunctions, returnMs } from '../../engine/scenario/called-functions.ts';
 import { signatures } from '../../engine/scenario/signatures.ts';
 import type { Exporter } from '../../engine/world/programs/exported.ts';
 import type { ProcessHost } from '../../engine/world/programs/process-host.ts';
 import type { EventLoop } from './loop/event-loop.ts';
 
 type Exports = Readonly<Record<string, unknown>>;
-
-/** A result takes this long to reach its caller, so that no operation ends at the instant of its call. */
-export const returnMs = 0.001;
 
 /** To be called when the main module has been loaded. A process without such functions is left to itself. */
 export function offerExports(host: ProcessHost, loop: EventLoop, exports: Exports): void {

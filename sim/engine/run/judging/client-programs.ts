@@ -1,6 +1,7 @@
 /** Notices that the program which a scenario names as `workload.run` does not work. That says nothing about the system. */
+
+import { unreadyText } from '../../scenario/called-functions.ts';
 import type { RunReason } from '../../verdict/reason.ts';
-import { unreadyText } from '../../world/programs/exported.ts';
 import type { Run } from '../build.ts';
 import { healthOf } from './unhealthy.ts';
 

@@ -2,10 +2,10 @@
 
 import type { History } from '../../../check/index.ts';
 import type { Pump, Stop } from '../../kernel/loop.ts';
+import { loadMsMax } from '../../scenario/called-functions.ts';
 import type { Stage } from '../../scenario/catalogue/obligation.ts';
 import { runsProcesses } from '../../scenario/machines/spec.ts';
 import { untilNothingIsPending, type Wait } from '../../verdict/waiting.ts';
-import { loadMsMax } from '../../world/programs/exported.ts';
 import type { Run } from '../build.ts';
 import type { LastClient, Step } from '../driver.ts';
 import { unreadyClientIn } from '../judging/client-programs.ts';

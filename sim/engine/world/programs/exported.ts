@@ -20,13 +20,6 @@ export interface Exporter {
   sleep(ms: number): Promise<void>;
 }
 
-/** Completes a sentence whose subject is the program of a client. */
-export const unreadyText =
-  'has neither exported a function that the workload calls nor printed {"skerry": "ready", "calls": […]}';
-
-/** Programs may take this long to get ready. */
-export const loadMsMax = 60_000;
-
 export class ExportedFunctions {
   /** Whether the workload calls functions. Only then are processes listed here, and kept alive for their callers. */
   areCalled = false;

@@ -8,7 +8,6 @@ import { groupBy } from '../../../check/collections.ts';
 import type { Observed } from '../observation.ts';
 import { type FieldPath, leavesOf, type Mismatch, Varying } from './noise.ts';
 import type { ComparedResult } from './result.ts';
-import type { SerialRuns } from './serial-runs.ts';
 
 /** Tolerances for comparing clock offsets, on top of the runs' durations: between serial runs, and between a serial run and a race. */
 const slackMs = { serial: 2_000, collision: 60_000 };
@@ -60,8 +59,9 @@ const durationMsOf = ({ periodUs: [fromUs, toUs] }: Observed): number => (toUs -
 export function wrongTimes(
   seen: Observed,
   result: ComparedResult,
-  { samples, results, template }: Pick<SerialRuns, 'samples' | 'results' | 'template'>,
+  serial: { samples: readonly Observed[]; results: readonly ComparedResult[]; template: ComparedResult },
 ): Mismatch[] {
+  const { samples, results, template } = serial;
   if (samples.length < samplesMin) return [];
   const [first, ...others] = results.map((each, at) => distancesIn(each, samples[at]!));
   const observed = distancesIn(result, seen);
