@@ -139,8 +139,11 @@ function updated(printed: string, shown: string): string {
     : shown;
 }
 
-/** `test/cli/keep.slow.test.ts` follows the recipe for git bisect, and `tools/smoke.mjs` the one for Docker. */
-const testedElsewhere = /^(git bisect|docker build)/m;
+/**
+ * `test/cli/keep.slow.test.ts` follows the recipe for git bisect, `tools/smoke.mjs` the one for Docker, and
+ * `test/programs/functions/line-client.test.ts` the dialogue with a client.
+ */
+const testedElsewhere = /^(git bisect|docker build|client: \{)/m;
 const folders = new Map(pages.map((page) => [page, workshop()]));
 const examples = new Set(docstringExamples().map((code) => code.trim()));
 

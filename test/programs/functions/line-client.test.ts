@@ -1,7 +1,10 @@
 /** The lines that a client program reads and prints. */
+
+import { readFileSync } from 'node:fs';
 import { expect, test, vi } from 'vitest';
 import { type Host, isRefused } from '../../../protocols/host.ts';
 import { LineClient } from '../../../sim/programs/functions/line-client.ts';
+import { fencesOf } from '../../reports/fences.ts';
 
 function readyClient(calls: string, more: object = {}) {
   const sent: unknown[] = [];
@@ -15,6 +18,20 @@ function readyClient(calls: string, more: object = {}) {
   client.find('useServer')!('n2');
   return { client, sent, print, call: (name: string, ...args: unknown[]) => client.find(name)!(...args) };
 }
+
+test('the dialogue in the reference can take place', () => {
+  const { body } = fencesOf(readFileSync('docs/reference/clients.md', 'utf8'))[0]!;
+  const linesOf = (speaker: string) =>
+    [...body.matchAll(new RegExp(`^${speaker}: (.*)`, 'gm'))].map(([, line]) => line!);
+  const [ready, ...answers] = linesOf('client');
+  const { client, call, sent } = readyClient(JSON.parse(ready!).calls.join(' '));
+  call('useServer', 'node2');
+  call('put', 'a', 7);
+  call('useServer', 'node3');
+  (call('get', 'a') as Promise<never>).catch(() => {});
+  expect(sent).toEqual(linesOf('skerry').map((line) => JSON.parse(line)));
+  expect(answers.map((line) => client.take(line))).toEqual([true, true]);
+});
 
 test('a call names its server and its arguments, and answers may come in any order', async () => {
   const { call, print, sent } = readyClient('get cas');
