@@ -310,7 +310,7 @@ class ClusterInit {
     this.#doubt(
       named === undefined
         ? 'this looks like a cluster, but no Compose file, script or command in the README starts several nodes'
-        : `${named} does not seem to start several nodes; in a script, it follows variables and simple loops, but runs no command`,
+        : `${named} does not seem to start several nodes; in a script, skerry follows variables and simple loops, but runs no command`,
     );
     if (!isGo)
       this.#context.terminal.print(
