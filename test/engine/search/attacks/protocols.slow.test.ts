@@ -30,7 +30,7 @@ test.each([
   ['abd', 'ack-before-sync', 2],
   ['abd', 'tag-reused', 1],
   ['lease', 'wall-clock', 3],
-  ['queue', 'joins-behind', 3],
+  ['queue', 'joins-behind', 16],
   ['queue', 'resumes-old-epoch', 2],
   ['viewstamped', 'checkpoint-without-clients', 1],
   ['viewstamped', 'late-start-view', 2],
