@@ -13,6 +13,10 @@ const headings: Readonly<Record<Absence['kind'], string>> = {
   build: 'built files that are older than their sources',
   process: 'processes that failed while their machine kept running',
   'system-call': 'calls that returned an error because they are not simulated',
+  option: 'options of system calls that were accepted, but have no effect',
+  processor:
+    'this processor cannot hide its random numbers, so a program that uses them is not deterministic',
+  'thread-switches': 'no pre-emption (threads only switch at system calls, so data races go unnoticed)',
   'pre-emption': 'no pre-emption (goroutines only switch where they synchronise, so data races go unnoticed)',
   polling: 'loops that poll without waiting, and were slowed down',
   assembly: 'built from portable Go instead of their assembly',

@@ -108,6 +108,8 @@ export async function warnOfChanges(
     const now = loaded.builds?.[name] ?? then;
     if (now.compiler !== then.compiler)
       return `${name} was built with ${then.compiler}, and is now built with ${now.compiler}`;
+    if (now.processor !== then.processor)
+      return `${name} saw a processor with ${then.processor}, and now sees one with ${now.processor}`;
     return now.hash === then.hash
       ? []
       : `the binary of ${name} had the hash ${then.hash.slice(0, 12)}, and now has ${now.hash.slice(0, 12)}`;

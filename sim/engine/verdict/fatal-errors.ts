@@ -1,8 +1,13 @@
 /** The words for an error that has ended a program. */
 
+/** The name of the error for an executable that has exited with an error status, or was ended by a signal. */
+export const processEndName = 'process failure';
+
 /** Whether an error is one that nobody is meant to catch. The names of such errors are plain words, as in `panic: …`. */
-export const isFatal = (text: string): boolean => /^(panic|fatal error): /.test(text);
+export const isFatal = (text: string): boolean => /^(panic|fatal error|process failure): /.test(text);
 
 /** What a machine has done with an error, such as `did not catch TypeError: …`. */
 export const endingText = (text: string): string =>
-  `${isFatal(text) ? 'crashed with' : 'did not catch'} ${text}`;
+  text.startsWith(processEndName)
+    ? text.replace(processEndName, 'went down')
+    : `${isFatal(text) ? 'crashed with' : 'did not catch'} ${text}`;

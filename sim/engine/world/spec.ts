@@ -137,7 +137,8 @@ export interface DiskSpec {
 }
 
 /**
- * What a kill does to the disk. With `keep` only the process dies. The others are power losses:
+ * What a kill does to the disk. With `keep` only the process dies. The others are power losses, before which changes that
+ * are 30 to 35 s old count as synced:
  * - `lose-unsynced`: of the unsynced writes to each file a random prefix survives; unsynced names survive together or
  *   not at all
  * - `lose-all`: nothing unsynced survives

@@ -1,10 +1,13 @@
 /** Finds the packages, tools and programs that commands name. */
 import {
   accessSync,
+  closeSync,
   constants,
   existsSync,
+  openSync,
   readdirSync,
   readFileSync,
+  readSync,
   realpathSync,
   statSync,
 } from 'node:fs';
@@ -19,6 +22,26 @@ import { CommandError } from './shell.ts';
 export const isFile = (path: string): boolean => existsSync(path) && statSync(path).isFile();
 export const isFolder = (path: string): boolean => existsSync(path) && statSync(path).isDirectory();
 export const textIn = (path: string): string => (isFile(path) ? readFileSync(path, 'utf8') : '');
+
+/** The first bytes of a file, as Latin-1. */
+export function headOf(file: string): string {
+  const [fd, bytes] = [openSync(file, 'r'), Buffer.alloc(256)];
+  try {
+    return bytes.toString('latin1', 0, readSync(fd, bytes));
+  } finally {
+    closeSync(fd);
+  }
+}
+
+export const isElf = (file: string): boolean => isFile(file) && headOf(file).startsWith('\x7fELF');
+
+/** Whether a file is a binary, or a script for another interpreter than Node or a shell. Those only run on a simulated Linux. */
+export const isLinuxFile = (file: string): boolean =>
+  isFile(file) &&
+  !/\.[cm]?[jt]sx?$/.test(file) &&
+  (isElf(file) ||
+    /\.(py|jar)$/.test(file) ||
+    /^#!(?!.*(\b(node|nodejs|tsx|ts-node|bun|deno)|sh)\b)/.test(headOf(file)));
 
 /** The content of a JSON file, or an empty object if it does not exist. */
 export function jsonIn(path: string): Untyped {
@@ -58,9 +81,9 @@ export const filesNamed = (name: RegExp, folders: readonly string[]): string[] =
   );
 
 /** A container's volume inside the project often belongs to another user, and cannot be read. */
-function isReadable(folder: string): boolean {
+export function isReadable(path: string): boolean {
   try {
-    accessSync(folder, constants.R_OK);
+    accessSync(path, constants.R_OK);
     return true;
   } catch {
     return false;

@@ -71,15 +71,6 @@ export const isGoBinary = (file: string): boolean =>
   !/\.(\w?[jt]sx?|sh)$/.test(file) &&
   readFileSync(file).includes('\xff Go buildinf:', 0, 'latin1');
 
-/** @throws CommandError the file is a binary that Go has built */
-export function refuseGoBinary(name: string, file: string): void {
-  if (isGoBinary(file))
-    throw new CommandError(
-      `${name} is a compiled Go program, and skerry needs its source`,
-      'name its package, such as ./cmd/server',
-    );
-}
-
 const flagWithValue = /^--?(o|C|p|tags|mod|modfile|ldflags|gcflags|asmflags|installsuffix|buildmode|exec)$/;
 
 /**

@@ -13,9 +13,11 @@ import { parseNodeArguments } from '../process/node-arguments.ts';
 import type { NodeLaunch } from '../process/process.ts';
 import { noteEnvFile } from '../secrets/secrets.ts';
 import {
+  headOf,
   installedTool,
   isFile,
   isFolder,
+  isLinuxFile,
   manifestIn,
   missingFile,
   moduleAt,
@@ -32,7 +34,6 @@ import {
   isGoPath,
   parseGoCommand,
   placeAt,
-  refuseGoBinary,
   withoutPattern,
 } from './go.ts';
 import {
@@ -97,8 +98,9 @@ export function launchesOf(
 ): ProgramLaunch[] {
   const file = resolve(folder, run);
   if (isGoPath(file)) return [goLaunchAt(run, folder)];
-  refuseGoBinary(run, file);
-  if (isFile(file) && !file.endsWith('.sh')) return [{ file }];
+  if (isLinuxFile(file))
+    throw new CommandError(`${run} is no program in JavaScript, nor the source of one in Go`);
+  if (isFile(file) && !file.endsWith('.sh') && !/^#!.*sh\b/.test(headOf(file))) return [{ file }];
   if (!isCommand(run) && /\.([cm]?[jt]s|go)$/.test(run) && !isFile(resolve(folder, run.split(' ')[0]!)))
     throw missingFile(run, folder);
   const shell = { folder: realpathSync(folder), env: {}, defaults: {}, depth: 0 };
@@ -373,9 +375,8 @@ class Interpreter {
       throw new CommandError(`there is no such file: ${name}`, `for a Go package, write go run ${name}`);
     const built = this.#built.get(file ?? '');
     if (built !== undefined) return [this.#goProgram(built, args, shell)];
-    if (isPath) refuseGoBinary(name, file!);
     if (isPath && !isFile(file!)) throw missingFile(name, shell.folder);
-    const text = file === undefined ? '' : textIn(file);
+    const text = file === undefined || isLinuxFile(file) ? '' : textIn(file);
     if (/\.[cm]?[jt]s$/.test(file ?? '') || /^#!.*\b(node|tsx)\b/.test(text))
       return this.#node('node', [file!, ...args], shell);
     if (name.endsWith('.sh') || /^#!.*sh\b/.test(text))

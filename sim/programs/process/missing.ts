@@ -31,7 +31,7 @@ export function noteMissingCommand({ host, loop }: Asker, name: string): void {
 }
 
 /** A name without a domain was meant for a machine, so it is a mistake in the scenario or the program. */
-export function noteUnknownName({ host, loop }: Asker, given: string): void {
+export function noteUnknownName({ host, loop }: Pick<Asker, 'host'> & Partial<Asker>, given: string): void {
   const name = given.toLowerCase().replace(/\.$/, '');
   for (const inspector of host.run.inspectors) inspector.unreached?.(host.id, { host: name });
   if (!/^([\w-]+\.)+[a-z][\w-]*$/.test(name)) return;
@@ -39,7 +39,7 @@ export function noteUnknownName({ host, loop }: Asker, given: string): void {
     capability: `the outside host ${name}`,
     instead: `point the program at a machine, or add the mock "outside: { host: ${name} }" to the machines, with a "port" if it is not a standard HTTP or mail port`,
   };
-  const { task } = loop.tasks.current;
+  const task = loop?.tasks.current.task;
   host.run.absences.note({ kind: 'host', name, host: host.id, refusal, signs: [name], task });
 }
 

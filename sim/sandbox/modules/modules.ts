@@ -19,8 +19,18 @@ import { survey } from './survey.ts';
 
 type Exports = Readonly<Record<string, unknown>>;
 
-/** By the name of a program: the version of its compiler, and the SHA-256 of its binary. */
-export type Builds = Readonly<Record<string, { readonly compiler: string; readonly hash: string }>>;
+/** What a run depends on besides the sources. */
+interface Build {
+  /** The SHA-256 of the binary. */
+  readonly hash: string;
+  /** The version of the compiler, if skerry has chosen how to build it. */
+  readonly compiler?: string | undefined;
+  /** For an executable: the features of the processor that it sees. */
+  readonly processor?: string | undefined;
+}
+
+/** By the name of a program or a library. */
+export type Builds = Readonly<Record<string, Build>>;
 
 export interface LoadedModule {
   /** What the module exports. */
@@ -39,7 +49,7 @@ export interface LoadedModule {
   readonly hash: string;
   /** The source files, relative to the folder of `file`, sorted. */
   readonly modules: readonly string[];
-  /** Absent unless programs were compiled. */
+  /** Absent unless some programs are binaries. */
   readonly builds?: Builds;
   /** The bugs that were planted in the module. */
   readonly mutants: readonly Mutant[];

@@ -169,7 +169,9 @@ const Stored = z.object({
   program: z.object({
     hash: word,
     modules: z.array(word),
-    builds: z.record(word, z.object({ compiler: word, hash: word })).optional(),
+    builds: z
+      .record(word, z.object({ compiler: word.optional(), hash: word, processor: word.optional() }))
+      .optional(),
   }),
   envFiles: z.record(word, word).optional(),
   seed: word,

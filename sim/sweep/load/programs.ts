@@ -1,4 +1,5 @@
 /** The entries of `machines` that run ordinary programs, as roles. */
+
 import { dirname } from 'node:path';
 import type { Host } from '../../../protocols/host.ts';
 import type { Role } from '../../../protocols/protocol.ts';
@@ -10,6 +11,7 @@ import type { ProcessHost } from '../../engine/world/programs/process-host.ts';
 import { packageAround } from '../../programs/commands/files.ts';
 import { isGoLaunch, launchesOf, type ProgramLaunch } from '../../programs/commands/launches.ts';
 import { CommandError } from '../../programs/commands/shell.ts';
+import { linuxLaunchOf, requireLinux } from '../../programs/linux/command/launch.ts';
 import { nextPid } from '../../programs/process/children/launcher.ts';
 import type { ProgramMocks } from '../../programs/process/mocks.ts';
 import type { LoadedProgram, SharedProjects } from '../../programs/process/process.ts';
@@ -25,6 +27,8 @@ export interface CommandSetting {
   readonly projects?: SharedProjects;
   /** Whether `sleep` takes time. Beside a database, it only waits for that, which is ready at once. */
   readonly sleeps?: boolean;
+  /** Whether the command prepares a database, which executables cannot do. */
+  readonly isMigration?: boolean;
 }
 
 /**
@@ -70,22 +74,11 @@ async function loadVersions(name: string, spec: ProgramSpec, setting: CommandSet
  * Loads the programs of a file or a command. They run one after the other, and the last one gets the `args` of the entry.
  * @param path where the scenario names it
  */
-export async function loadCommand(
-  spec: ProgramSpec,
-  { folder, projects, sleeps }: CommandSetting,
-  path: Path,
-) {
-  const programs: (LoadedProgram & ProgramLaunch)[] = [];
-  const absences: Absence[] = [];
-  try {
-    for (const launch of launchesOf(spec.run, folder, spec.env, absences)) {
-      if (launch.sleepSeconds && !sleeps)
-        absences.push({ kind: 'step', name: `sleep ${launch.sleepSeconds}` });
-      programs.push({ ...launch, ...(await loadLaunch(launch, folder, spec, projects)) });
-    }
-  } catch (error) {
-    throw asEntryError(error, spec.run, path);
-  }
+export async function loadCommand(spec: ProgramSpec, setting: CommandSetting, path: Path) {
+  const { sleeps } = setting;
+  const { programs, absences } = await loadSteps(spec, setting).catch((error) =>
+    Promise.reject(asEntryError(error, spec.run, path)),
+  );
   const settings = JSON.stringify([spec.run, spec.args, spec.env]);
   const start: StartCommand = (host, hooks) => {
     let writeLine: ((line: string) => void) | undefined;
@@ -119,6 +112,36 @@ export async function loadCommand(
     filesUsed: () => programs.flatMap(({ filesUsed }) => filesUsed?.() ?? []),
     modules: programs.map(({ module }) => module),
   };
+}
+
+interface LoadedSteps {
+  readonly programs: readonly (LoadedProgram & Pick<ProgramLaunch, 'stepsAfterFailure' | 'sleepSeconds'>)[];
+  /** What the report must mention. */
+  readonly absences: readonly Absence[];
+}
+
+/** A command runs on a simulated Linux, as one step, unless skerry can follow it to programs in JavaScript or Go. */
+async function loadSteps(spec: ProgramSpec, setting: CommandSetting): Promise<LoadedSteps> {
+  const { folder, projects, sleeps, isMigration } = setting;
+  const absences: Absence[] = [];
+  let launches: ProgramLaunch[];
+  try {
+    launches = launchesOf(spec.run, folder, spec.env, absences);
+  } catch (error) {
+    const launch =
+      error instanceof CommandError && !isMigration ? linuxLaunchOf(spec.run, folder) : undefined;
+    if (launch === undefined) throw error;
+    requireLinux(spec.run);
+    noteProject(launch.folder);
+    const { loadLinuxProgram } = await import('../../programs/linux/load.ts');
+    return { programs: [await loadLinuxProgram(launch, spec)], absences: [] };
+  }
+  const programs = [];
+  for (const launch of launches) {
+    if (launch.sleepSeconds && !sleeps) absences.push({ kind: 'step', name: `sleep ${launch.sleepSeconds}` });
+    programs.push({ ...launch, ...(await loadLaunch(launch, folder, spec, projects)) });
+  }
+  return { programs, absences };
 }
 
 /** @throws CommandError a Go program cannot be built */

@@ -117,21 +117,26 @@ export class Directory {
     return this.list().map((name) => [name, this.#current.get(name)!]);
   }
 
+  /** The files with changes that are not durable. */
+  unsyncedFiles(): StoredFile[] {
+    return [...this.#current.values()].filter(({ unsynced }) => unsynced.length > 0);
+  }
+
   /** Starts a sync of the current names. The returned function ends it. A sync that fails changes nothing. */
   beginSync(): (outcome: SyncOutcome) => void {
-    const names = copyOf(this.#current);
     const last = this.#unsynced.at(-1);
     this.#syncsStarted += 1;
     const sync = this.#syncsStarted;
     return (outcome) => {
-      if (outcome === 'lies') this.#claimed = names;
-      if (outcome !== 'honest') return;
       // A sync that started later may have overtaken this one.
-      if (sync < this.#syncDone) return;
+      if (outcome === 'fails' || sync < this.#syncDone) return;
+      const count = last === undefined ? 0 : this.#unsynced.indexOf(last) + 1;
+      const names = outcome === 'lies' ? copyOf(this.#durable) : this.#durable;
+      for (const change of this.#unsynced.slice(0, count)) redo(change, 'done', names);
+      this.#claimed = outcome === 'lies' ? names : noNames;
+      if (outcome === 'lies') return;
       this.#syncDone = sync;
-      this.#durable = names;
-      this.#claimed = noNames;
-      if (last !== undefined) this.#unsynced.splice(0, this.#unsynced.indexOf(last) + 1);
+      this.#unsynced.splice(0, count);
     };
   }
 

@@ -1,12 +1,13 @@
 /**
  * The files of one machine. Content is durable only after `beginSync` and the end of that sync, names after
- * `beginSyncNames`. The disk outlives the programs on its machine.
+ * `beginSyncNames`, or when they are old enough for `WriteBack`. The disk outlives the programs on its machine.
  */
 import type { Storage } from '../spec.ts';
 import { Directory, type Draw, type LostName } from './directory.ts';
 import { type ContentChange, FileContent } from './file-content.ts';
 import { type FileLoss, losePower } from './power-loss.ts';
 import type { StoredFile, SyncOutcome } from './stored-file.ts';
+import { WriteBack } from './write-back.ts';
 
 /** The properties of a disk. `DiskSpec` explains them. */
 export interface DiskTraits {
@@ -20,6 +21,7 @@ export class StoredFiles {
   readonly traits: DiskTraits;
   /** Called for each file that `install` adds. */
   onInstall: ((name: string, file: StoredFile) => void) | undefined;
+  readonly writeBack = new WriteBack(() => this.#beginSyncOfAll());
   readonly #directory = new Directory();
 
   constructor(traits = traitsDefault) {
@@ -155,6 +157,13 @@ export class StoredFiles {
   ): number {
     const { atomicRenames } = this.traits;
     return losePower(this.#directory, { storage, draw, atomicRenames, lost });
+  }
+
+  #beginSyncOfAll(): () => void {
+    const ends = [this.#directory, ...this.#directory.unsyncedFiles()].map((part) => part.beginSync());
+    return () => {
+      for (const end of ends) end('honest');
+    };
   }
 
   #change(name: string, change: ContentChange): void {

@@ -1,4 +1,7 @@
-/** The bytes of a file. Most are never read before they are replaced, so changes are only applied when someone looks. */
+/**
+ * The bytes of a file. Most are never read before they are replaced, so changes are only applied when someone looks. What was never
+ * written takes no memory.
+ */
 
 /** A change to the content of a file. The bytes of a change are never modified. */
 export type ContentChange =
@@ -8,84 +11,116 @@ export type ContentChange =
 
 /** Pending changes are applied once there are this many, which limits the memory of a file that is overwritten repeatedly. */
 const pendingMax = 64;
+const blockBytes = 1 << 20;
 const noBytes = new Uint8Array(0);
 
 export class FileContent {
   length = 0;
-  /** The content before the pending changes. It is zero from `#bufferLength` on. */
-  #buffer: Uint8Array = noBytes;
-  /** Whether others use the buffer too, so that it must be copied before it is changed. */
-  #isShared = false;
-  #bufferLength = 0;
+  /** The content before the pending changes. Where a block is missing or short, the file has zeros. */
+  #blocks: Uint8Array[] = [];
+  /** Which blocks no other file uses. The others must be copied before they are changed. */
+  #isExclusive: boolean[] = [];
   #pending: ContentChange[] = [];
 
   /** @param bytes are neither copied nor changed, so the files of a project are in memory only once for all machines and runs */
   static sharing(bytes: Uint8Array): FileContent {
     const content = new FileContent();
-    content.length = content.#bufferLength = bytes.length;
+    content.length = bytes.length;
     // The method `slice` of a subclass may not copy.
-    content.#buffer = new Uint8Array(bytes.buffer, bytes.byteOffset, bytes.length);
-    content.#isShared = true;
+    const plain = new Uint8Array(bytes.buffer, bytes.byteOffset, bytes.length);
+    for (let at = 0; at < bytes.length; at += blockBytes)
+      content.#blocks.push(plain.subarray(at, at + blockBytes));
     return content;
   }
 
   read(offset: number, length: number): Uint8Array {
-    return this.#bytes().slice(Math.min(offset, this.length), Math.min(offset + length, this.length));
+    return this.view(offset, length).slice();
   }
 
-  /** Like `read`, without a copy. The result must not be changed, and is valid until the file changes. */
+  /** Like `read`, usually without a copy. The result must not be changed, and is valid until the file changes. */
   view(offset: number, length: number): Uint8Array {
-    return this.#bytes().subarray(Math.min(offset, this.length), Math.min(offset + length, this.length));
+    this.#applyPending();
+    const count = Math.max(0, Math.min(length, this.length - offset));
+    const first = this.#storedAt(offset, count);
+    if (first.length === count) return first;
+    const bytes = new Uint8Array(count);
+    for (let done = 0; done < count; done += blockBytes - ((offset + done) % blockBytes))
+      bytes.set(this.#storedAt(offset + done, count - done), done);
+    return bytes;
+  }
+
+  /** Views of the parts that take memory, in their order. All other bytes are zero. */
+  storedParts(): { readonly offset: number; readonly bytes: Uint8Array }[] {
+    this.#applyPending();
+    const offsets = Object.keys(this.#blocks).map((index) => Number(index) * blockBytes);
+    return offsets.map((offset) => ({ offset, bytes: this.#storedAt(offset, this.length - offset) }));
   }
 
   apply(change: ContentChange): void {
     this.length =
       'bytes' in change ? Math.max(this.length, change.offset + change.bytes.length) : change.length;
-    if (this.#pending.push(change) === pendingMax) this.#bytes();
+    if (this.#pending.push(change) === pendingMax) this.#applyPending();
   }
 
   /** Like a write that cannot extend the file: what would be beyond its end is ignored. */
   overwrite(offset: number, bytes: Uint8Array): void {
-    this.#unshare();
-    if (offset < this.length) this.#bytes().set(bytes.subarray(0, this.length - offset), offset);
+    this.#applyPending();
+    if (offset < this.length) this.#write(offset, bytes.subarray(0, this.length - offset));
   }
 
   copy(): FileContent {
     const copy = new FileContent();
     copy.length = this.length;
-    copy.#buffer = this.#buffer;
-    copy.#isShared = this.#isShared = true;
-    copy.#bufferLength = this.#bufferLength;
+    copy.#blocks = this.#blocks.slice();
     copy.#pending = [...this.#pending];
+    this.#isExclusive = [];
     return copy;
   }
 
-  /** The buffer with all changes. */
-  #bytes(): Uint8Array {
-    if (this.#pending.length === 0) return this.#buffer;
-    this.#unshare();
+  /** As much of a range as its first block holds. */
+  #storedAt(offset: number, length: number): Uint8Array {
+    const start = offset % blockBytes;
+    return this.#blocks[(offset - start) / blockBytes]?.subarray(start, start + length) ?? noBytes;
+  }
+
+  #applyPending(): void {
+    if (this.#pending.length === 0) return;
     for (const change of this.#pending) {
-      if ('bytes' in change) {
-        this.#resize(Math.max(this.#bufferLength, change.offset + change.bytes.length));
-        this.#buffer.set(change.bytes, change.offset);
-      } else this.#resize(change.length);
+      if ('bytes' in change) this.#write(change.offset, change.bytes);
+      else this.#truncate(change.length);
     }
     this.#pending = [];
-    return this.#buffer;
   }
 
-  #unshare(): void {
-    if (this.#isShared) this.#buffer = this.#buffer.slice(0, this.#bufferLength);
-    this.#isShared = false;
-  }
-
-  #resize(length: number): void {
-    if (length < this.#bufferLength) this.#buffer.fill(0, length, this.#bufferLength);
-    if (length > this.#buffer.length) {
-      const grown = new Uint8Array(Math.max(length, this.length, this.#buffer.length * 2));
-      grown.set(this.#buffer);
-      this.#buffer = grown;
+  #write(offset: number, bytes: Uint8Array): void {
+    for (let done = 0; done < bytes.length; ) {
+      const start = (offset + done) % blockBytes;
+      const count = Math.min(bytes.length - done, blockBytes - start);
+      const block = this.#writableBlock((offset + done - start) / blockBytes, start + count);
+      block.set(count === bytes.length ? bytes : bytes.subarray(done, done + count), start);
+      done += count;
     }
-    this.#bufferLength = length;
+  }
+
+  #truncate(length: number): void {
+    const count = Math.ceil(length / blockBytes);
+    if (count > this.#blocks.length) return;
+    this.#blocks.length = count;
+    const [last, keptBytes] = [this.#blocks[count - 1], length - (count - 1) * blockBytes];
+    if (last !== undefined) this.#blocks[count - 1] = last.subarray(0, keptBytes);
+  }
+
+  #writableBlock(index: number, lengthMin: number): Uint8Array {
+    const old = this.#blocks[index] ?? noBytes;
+    if (this.#isExclusive[index] && old.length >= lengthMin) return old;
+    const wanted =
+      old.length >= lengthMin
+        ? old.length
+        : Math.max(lengthMin, 2 * old.length, this.length - index * blockBytes);
+    const block = new Uint8Array(Math.min(wanted, blockBytes));
+    block.set(old);
+    this.#isExclusive[index] = true;
+    this.#blocks[index] = block;
+    return block;
   }
 }

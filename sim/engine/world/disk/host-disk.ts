@@ -141,6 +141,7 @@ export class SimulatedDisk implements Disk {
   /** Performs a write. Readers see the change at once, but success is only reported when the operation ends. */
   #write(method: keyof Disk, file: string, change: () => void): Promise<void> {
     if (!this.#incarnation.effect(method)) return neverSettles();
+    this.immediate.beforeChange();
     const pending = this.#begin<void>('write', method, file);
     try {
       if (pending.error === undefined) change();

@@ -30,9 +30,15 @@ export class ImmediateDisk {
    */
   attempt(operation: DiskOperation, method: string, name: string): void {
     if (operation !== 'read' && !this.#incarnation.effect(method)) throw new Error('this process was killed');
+    if (operation === 'write') this.beforeChange();
     // A failed sync also affects the stored data, so `sync` decides by itself whether it fails.
     const error = operation === 'sync' ? undefined : this.failure(operation, method, name);
     if (error !== undefined) throw error;
+  }
+
+  /** Must precede a change to the files, so that it is written back in due time. `attempt` includes this. */
+  beforeChange(): void {
+    this.files.writeBack.beforeChange(this.#incarnation.machine.world.loop.nowUs);
   }
 
   read(name: string, offset: number, length: number): Uint8Array {
@@ -71,15 +77,22 @@ export class ImmediateDisk {
    * @throws DiskError `io`
    */
   sync(name: string): void {
+    this.beginSync(name)();
+  }
+
+  /** Like `sync`, which the returned function ends. What is written in between does not become durable. */
+  beginSync(name: string): () => void {
     this.#incarnation.machine.world.disks.syncs += 1;
     const { files } = this;
     const isDirty = files.isDirty(name) || !files.namesAreDurable;
     const ends = [files.beginSync(name), files.beginSyncNames()];
-    const error = this.failure('sync', 'sync', name);
-    const lies = error === undefined && this.#faults.some((fault) => fault.lies?.(isDirty));
-    for (const end of ends) end(error !== undefined ? 'fails' : lies ? 'lies' : 'honest');
-    if (error !== undefined) throw error;
-    for (const fault of this.#faults) fault.afterSync?.();
+    return () => {
+      const error = this.failure('sync', 'sync', name);
+      const lies = error === undefined && this.#faults.some((fault) => fault.lies?.(isDirty));
+      for (const end of ends) end(error !== undefined ? 'fails' : lies ? 'lies' : 'honest');
+      if (error !== undefined) throw error;
+      for (const fault of this.#faults) fault.afterSync?.();
+    };
   }
 
   /** The error of an operation that a fault makes fail. */

@@ -223,6 +223,14 @@ class SimulatedHost<W extends Wire> implements Host<W>, Omit<ProcessHost, keyof 
     };
   }
 
+  onEnd(task: () => void): void {
+    this.#incarnation.endTasks.push(task);
+  }
+
+  addToFingerprint(bytes: Uint8Array): void {
+    this.#incarnation.machine.world.fingerprint.addBytes(bytes);
+  }
+
   noteTimer(ms: number, isCleared: boolean): void {
     const { world, index } = this.#incarnation.machine;
     if (world.hasReplicas) world.observers.waits(index, ms, isCleared);
@@ -463,7 +471,11 @@ const nothing = () => {};
 /** Lets go of the code of a process that has ended. Its sockets and timers outlast it, and would keep all its memory. */
 export function forgetProcess(incarnation: Incarnation): void {
   incarnation.onTurn = incarnation.onUncaught = incarnation.shutdownPolicy = undefined;
-  incarnation.views.length = incarnation.stopTasks.length = incarnation.handlers.length = 0;
+  incarnation.endTasks.length =
+    incarnation.views.length =
+    incarnation.stopTasks.length =
+    incarnation.handlers.length =
+      0;
   for (const payload of incarnation.machine.world.loop.queue.payloads)
     if (payload instanceof SimulatedTimer && payload.incarnation === incarnation) payload.task = nothing;
 }

@@ -57,6 +57,8 @@ export class Incarnation {
   readonly views: { readonly prefix: string; readonly view: () => object }[] = [];
   readonly reports: Reports = new Reports(this);
   readonly stopTasks: (() => void | Promise<void>)[] = [];
+  /** The tasks that `ProcessHost.onEnd` has added. */
+  readonly endTasks: (() => void)[] = [];
   /** Resolves when `end` is called. */
   readonly ended: Promise<void>;
   end: () => void = () => {};

@@ -398,6 +398,7 @@ export class Machine implements MachineContext {
     if (this.database !== undefined) return this.database.losePower(storage);
     const { choices, disks } = this.world;
     const draw = (limit: number, label: string) => choices.below(limit, `${this.id} ${label}`);
+    this.files.writeBack.beforePowerLoss(this.world.loop.nowUs);
     return this.files.losePower(draw, storage, (loss, file) => {
       disks.ledger.lost(this.id, loss);
       if (loss.unsyncedChanges > 0) writesLost.push({ file, count: loss.unsyncedChanges });
@@ -411,6 +412,7 @@ export class Machine implements MachineContext {
     // cannot cause this method to be called again.
     incarnation.alive = false;
     this.world.observers.aboutToEnd(this.index);
+    for (const task of incarnation.endTasks) task();
     incarnation.end();
     for (const task of incarnation.stopping?.afterwards ?? []) this.world.at(this.world.loop.nowUs, task);
     this.database?.ended();
@@ -423,7 +425,7 @@ export class Machine implements MachineContext {
     }
     this.#held = [];
     network.stackOf(this.index).endProgram();
-    if (incarnation.onTurn !== undefined) forgetProcess(incarnation);
+    if (incarnation.onTurn !== undefined || incarnation.endTasks.length > 0) forgetProcess(incarnation);
   }
 
   /** Frees the processor, and returns the events that have waited for it. */

@@ -19,6 +19,9 @@ export interface Absence {
    * - `build`: the program `name` is older than its source
    * - `process`: the child process or optional step `name` has failed, and its machine went on
    * - `system-call`: the system call `name` has returned an error, because it is not simulated
+   * - `option`: the flag or option `name` of a system call was accepted, but has no effect
+   * - `processor`: the instruction `name` of the real processor could not be hidden from executables
+   * - `thread-switches`: the threads of the executable `name` only switch at system calls
    * - `pre-emption`: the threads of the program `name` only switch where they synchronise
    * - `polling`: the loop in the function `name` never waits, and has been slowed down
    * - `assembly`: the module `name` was built from portable code instead of its assembly
@@ -35,6 +38,9 @@ export interface Absence {
     | 'build'
     | 'process'
     | 'system-call'
+    | 'option'
+    | 'processor'
+    | 'thread-switches'
     | 'pre-emption'
     | 'polling'
     | 'assembly';

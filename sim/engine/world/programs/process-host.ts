@@ -40,6 +40,10 @@ export interface ProcessHost extends Host<never> {
   uncaught(error: unknown): void;
   /** Adds a function that is called after each event, when all that the event made runnable has run. */
   onTurn(handler: () => void): void;
+  /** Adds a function that is called at the moment when the program ends, before a power loss affects the disk. */
+  onEnd(task: () => void): void;
+  /** Makes two runs differ if these bytes do. What is sent or stored counts anyway. */
+  addToFingerprint(bytes: Uint8Array): void;
   /** Says that the program has set or cleared a timer, so that faults can aim at its length. One that is cleared was a timeout. */
   noteTimer(ms: number, isCleared: boolean): void;
   /** Like `clock.after`, for the end of work in the thread pool. After a stall, it need not keep its place among the timers. */

@@ -1,5 +1,6 @@
 /** The pair of FIFOs to one process of a server. `preload.c` and `preload.h` have the same layouts and numbers. */
-import { closeSync, constants, openSync, readSync, writeSync } from 'node:fs';
+import { closeSync, constants, readSync, writeSync } from 'node:fs';
+import { openAtOnce, retrying } from '../../../platform/fifo.ts';
 
 export const reportKind = {
   parked: 0,
@@ -130,25 +131,5 @@ export class ControlChannel {
     const all = parts.length === 1 ? this.#unread : Buffer.concat(parts);
     this.#unread = all.subarray(size);
     return all.subarray(0, size);
-  }
-}
-
-/** Opening one end of a FIFO blocks until the other is open, unless this process holds both for that moment. */
-export function openAtOnce(path: string, flags: number): number {
-  const both = openSync(path, constants.O_RDWR);
-  try {
-    return openSync(path, flags);
-  } finally {
-    closeSync(both);
-  }
-}
-
-function retrying(call: () => number): number {
-  for (;;) {
-    try {
-      return call();
-    } catch (error) {
-      if ((error as NodeJS.ErrnoException).code !== 'EINTR') throw error;
-    }
   }
 }

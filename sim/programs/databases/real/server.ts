@@ -7,10 +7,12 @@
  * 3. A process that executes a client's statement or syncs a file is parked for as long as the environment says.
  * 4. Peers are called only when all processes are parked, so they may call the server again or kill it.
  */
+
 import { spawn } from 'node:child_process';
 import { closeSync, constants, openSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Endpoint } from '../../../engine/world/sockets/api.ts';
+import { openAtOnce } from '../../../platform/fifo.ts';
 import { unguarded } from '../../../sandbox/guards/guards.ts';
 import { expectSlowEvent } from '../../../sandbox/guards/pump.ts';
 import {
@@ -26,7 +28,6 @@ import {
   ControlChannel,
   chunkBytes,
   noteKinds,
-  openAtOnce,
   type ProcessReport,
   type ProcessTurn,
   reportKind,

@@ -11,7 +11,7 @@ import { addFiles } from '../../process/files/fs.ts';
 import { addSockets } from '../../process/net/sockets.ts';
 import type { Project } from '../../process/project.ts';
 import { createRuntime, type Runtime } from '../../process/runtime.ts';
-import { type ProcessOptions, signalNames } from '../../process/system/supervision.ts';
+import { givingUpMs, type ProcessOptions, signalNames } from '../../process/system/supervision.ts';
 import type { GoBinary } from '../build/build.ts';
 import type { Imports, Loan } from './instance-pool.ts';
 import { GoSockets } from './sockets.ts';
@@ -42,8 +42,6 @@ const fileCalls =
   'open close write fsync stat lstat fstat readdir mkdir rmdir unlink rename link symlink readlink truncate ftruncate chmod fchmod chown fchown lchown utimes'.split(
     ' ',
   );
-/** A program that gives up this soon after an error of its disk does so because of that error. */
-const givingUpMs = 1_000;
 const diskErrorText = /input\/output error|no space left on device/i;
 /** Programs often try a missing call and go on. One that gives up within this time is taken to have needed it, whatever it says. */
 const atOnceMs = 1;

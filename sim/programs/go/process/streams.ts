@@ -1,8 +1,8 @@
 /** The standard streams of a Go program. */
 import type { Readable } from 'node:stream';
+import { MonitorLines } from '../../process/system/monitor-lines.ts';
 import { LineWriter } from '../../process/system/stdio.ts';
 import type { Thread } from '../../process/system/thread.ts';
-import { MonitorLines } from './monitor-lines.ts';
 import { lastWords } from './stacks.ts';
 
 export class GoStreams {

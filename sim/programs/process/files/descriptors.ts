@@ -13,8 +13,8 @@ const { S_IFCHR, S_IFIFO, S_IFREG } = fileConstants;
 /** The bits that say whether a file is read or written. */
 const accessMode = 3;
 
-/** Files are kept in memory. */
-const fileBytesMax = 2 ** 30;
+/** Files are kept in memory, except for the parts that were never written. */
+const fileBytesMax = 2 ** 40;
 
 /** A file without content of its own, such as the standard output. */
 interface Device {
@@ -69,6 +69,11 @@ export class Descriptors {
     const opened = this.isDevice(path)
       ? { inode: deviceAt(path), path: '', device: this.#devices[path]! }
       : this.#find(path, flags, permissions);
+    return this.add(opened, flags);
+  }
+
+  /** Like `open`, for a file that has been found already, or has no name. */
+  add(opened: Pick<OpenFile, 'inode' | 'path' | 'device'>, flags: number): number {
     let fd = 0;
     while (this.#open.has(fd)) fd += 1;
     this.#open.set(fd, { ...opened, flags, position: 0 });
@@ -150,10 +155,18 @@ export class Descriptors {
   }
 
   sync(fd: number): void {
+    this.beginSync(fd)();
+  }
+
+  /** Starts a sync, which the returned function ends. */
+  beginSync(fd: number): () => void {
     const open = this.entry(fd);
     if (open.device !== undefined) throw errno('EINVAL');
-    this.#disk.sync(open.path === '' ? '' : storedName(open));
-    if (open.path !== '') this.#caller.log({ syscall: 'fsync', path: open.path });
+    const end = this.#disk.beginSync(open.path === '' ? '' : storedName(open));
+    return () => {
+      end();
+      if (open.path !== '') this.#caller.log({ syscall: 'fsync', path: open.path });
+    };
   }
 
   #find(path: string, flags: number, permissions: number): ExistingPath {

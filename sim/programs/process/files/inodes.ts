@@ -86,6 +86,12 @@ export class InodeTable {
     return table;
   }
 
+  /** Lets the files of the project be copied again. */
+  forgetConsulted(): void {
+    this.consulted.clear();
+    this.consulted.add('/');
+  }
+
   /** @param isFolder whether a file that has no inode yet gets the inode of a folder */
   get(file: StoredFile, isFolder: boolean): Inode {
     let inode = this.#inodes.get(file);

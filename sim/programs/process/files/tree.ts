@@ -69,19 +69,19 @@ export class FileTree {
     if (given.length > pathBytesMax) throw errno('ENAMETOOLONG');
     const wantsFolder = given.endsWith('/');
     const parts = namesIn(given.startsWith('/') ? given : `${this.#caller.cwd()}/${given}`);
-    let place = this.#at('/');
+    let place = this.at('/');
     let followed = 0;
     for (let name = parts.shift(); name !== undefined; name = parts.shift()) {
       if (place.inode === undefined) throw errno('ENOENT');
       if (!place.inode.isFolder) throw errno('ENOTDIR');
       if (Buffer.byteLength(name) > nameBytesMax) throw errno('ENAMETOOLONG');
       if (name === '.') continue;
-      const next = this.#at(name === '..' ? parentOf(place.path) : folderNamed(place.path) + name);
+      const next = this.at(name === '..' ? parentOf(place.path) : folderNamed(place.path) + name);
       if (next.inode?.isSymbolicLink && (follows || wantsFolder || parts.length > 0)) {
         followed += 1;
         if (followed > linksFollowedMax) throw errno('ELOOP');
         parts.unshift(...namesIn(next.inode.target));
-        if (next.inode.target.startsWith('/')) place = this.#at('/');
+        if (next.inode.target.startsWith('/')) place = this.at('/');
       } else place = next;
     }
     if (wantsFolder && place.inode?.isFolder === false) throw errno('ENOTDIR');
@@ -167,7 +167,7 @@ export class FileTree {
     return names
       .map((name) => name.replace('/', ''))
       .sort()
-      .map((name) => this.#at(folder + name) as ExistingPath);
+      .map((name) => this.at(folder + name) as ExistingPath);
   }
 
   rename(oldPath: string, newPath: string): void {
@@ -196,10 +196,11 @@ export class FileTree {
   update({ path, inode }: ExistingPath, attributes: Partial<Inode>): void {
     Object.assign(inode, attributes).changedMs = this.#caller.nowMs();
     inode.notify('change', undefined);
-    if (path !== '') this.#at(parentOf(path)).inode?.notify('change', posix.basename(path));
+    if (path !== '') this.at(parentOf(path)).inode?.notify('change', posix.basename(path));
   }
 
-  #at(path: string): ResolvedPath {
+  /** What is at an absolute path without symbolic links, whose folder exists. */
+  at(path: string): ResolvedPath {
     this.#adopt(path);
     const file = this.#files.file(path);
     const found = file ?? this.#files.file(folderNamed(path));
@@ -232,7 +233,7 @@ export class FileTree {
 
   /** A folder changes when its entries do. */
   #entryChanged(path: string): void {
-    const folder = this.#at(parentOf(path)).inode!;
+    const folder = this.at(parentOf(path)).inode!;
     folder.modifiedMs = folder.changedMs = this.#caller.nowMs();
     folder.notify('rename', posix.basename(path));
   }
@@ -252,7 +253,7 @@ export class FileTree {
     const found = this.#project.find(folder);
     if (!Array.isArray(found)) return;
     for (const name of found) {
-      const { path, inode } = this.#at(folderNamed(folder) + name);
+      const { path, inode } = this.at(folderNamed(folder) + name);
       if (isDeep && inode?.isFolder) this.#adoptBelow(path, true);
     }
   }

@@ -72,7 +72,10 @@ export const signalProcess = (host: ProcessHost, pid: number, number: number): v
   processTables.get(host)?.get(pid)?.deliver(number);
 
 /** The same grace period as in Kubernetes. */
-const graceMsDefault = 30_000;
+export const graceMsDefault = 30_000;
+
+/** A program that gives up this soon after an error of its disk does so because of that error. */
+export const givingUpMs = 1_000;
 
 /** What a program has printed this long before its last line does not say why it gave up. */
 const lastWordsUs = 10_000;

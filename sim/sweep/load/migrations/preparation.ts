@@ -181,7 +181,7 @@ export async function loadSteps(name: string, spec: DatabaseSpec, { machines, fo
     }
     const program = programOf(step, name, machines);
     const index = spec.init.findIndex((written) => written === step || written === step.run);
-    const { start, modules, filesUsed } = await loadCommand(program, { folder }, [
+    const { start, modules, filesUsed } = await loadCommand(program, { folder, isMigration: true }, [
       'machines',
       name,
       'init',

@@ -1,4 +1,4 @@
-/** The lines of JSON with which a Go program does what others do with `skerry/assert` and `skerry/contracts`. */
+/** The lines of JSON with which a program in another language does what JavaScript does with `skerry/assert` and `skerry/contracts`. */
 import type { Fact, FactTable } from '../../../../protocols/building-blocks/fact.ts';
 import { tellMonitor } from '../../../../protocols/building-blocks/monitor.ts';
 import * as exported from '../../../../protocols/contracts/index.ts';

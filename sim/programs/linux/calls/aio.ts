@@ -1,0 +1,96 @@
+/** The kernel's asynchronous reads and writes. See io_submit(2). Each request takes as long as a sync. */
+import { fail } from '../abi/errors.ts';
+import { longAt, longs, pageBytes } from '../abi/structs.ts';
+import { DiskFile } from '../files/disk-file.ts';
+import type { CallTable, LinuxKernel } from '../kernel.ts';
+import type { LinuxThread } from '../processes/process.ts';
+import { WaitQueue } from '../scheduling/wait.ts';
+import { durationAt, give, UserBuffers } from './arguments.ts';
+
+const [PREAD, PWRITE, FSYNC, FDSYNC, PREADV, PWRITEV] = [0, 1, 2, 3, 7, 8];
+const [IOCB_FLAG_RESFD, RWF_DSYNC, RWF_SYNC] = [1, 2, 4];
+
+interface AioContext {
+  /** Each is a `struct io_event`. */
+  readonly completions: Buffer[];
+  readonly changes: WaitQueue;
+}
+
+export function aioCalls(kernel: LinuxKernel): CallTable {
+  const { gaps, files, scheduler } = kernel;
+  /** By the process and the address of each context. */
+  const contexts = new Map<string, AioContext>();
+  const contextOf = ({ process }: LinuxThread, id: number) =>
+    contexts.get(`${process.pid} ${id}`) ?? fail('EINVAL');
+
+  /** Moves the bytes at once, and returns the function that completes the request. */
+  function start(thread: LinuxThread, request: Buffer, file: DiskFile): () => number {
+    const [kind, at, length, offset] = [
+      request.readUInt16LE(16),
+      longAt(request, 24),
+      longAt(request, 32),
+      longAt(request, 40),
+    ];
+    if (![PREAD, PWRITE, FSYNC, FDSYNC, PREADV, PWRITEV].includes(kind))
+      gaps.reject(`the operation ${kind} of io_submit`, 'EINVAL');
+    const buffers =
+      kind >= PREADV ? UserBuffers.listed(thread, at, length) : UserBuffers.single(thread, at, length);
+    const isRead = kind === PREAD || kind === PREADV;
+    const count = isRead ? buffers.scatter(file.readAt(offset, buffers.length)) : buffers.length;
+    if (!isRead) file.writeAt(offset, buffers.gather());
+    const syncs =
+      kind === FSYNC ||
+      kind === FDSYNC ||
+      (!isRead && (file.syncsWrites || request.readInt32LE(12) & (RWF_DSYNC | RWF_SYNC)));
+    const endSync = syncs ? file.beginSync() : undefined;
+    return () => {
+      endSync?.();
+      return count;
+    };
+  }
+
+  function submit(thread: LinuxThread, context: AioContext, at: number): void {
+    const request = thread.memory.read(at, 64);
+    const file = thread.file(request.readInt32LE(20));
+    const counter =
+      request.readInt32LE(56) & IOCB_FLAG_RESFD ? thread.file(request.readInt32LE(60)) : undefined;
+    const finish = kernel.resultOf(() =>
+      start(thread, request, file instanceof DiskFile ? file : fail('EINVAL')),
+    );
+    files.volume.afterSync(() => {
+      const result = typeof finish === 'number' ? finish : kernel.resultOf(finish);
+      context.completions.push(Buffer.concat([request.subarray(0, 8), longs(at, result, 0)]));
+      context.changes.notify();
+      counter?.write(longs(1));
+    });
+  }
+
+  return {
+    io_setup(thread, _, at) {
+      // Libraries look for a ring of events at the address of a context, and make the system call if they find zeros.
+      const id = thread.space.mapZeros(0, pageBytes);
+      contexts.set(`${thread.process.pid} ${id}`, { completions: [], changes: new WaitQueue() });
+      return give(thread, at, longs(id));
+    },
+    io_destroy: ({ process }, id) => (contexts.delete(`${process.pid} ${id}`) ? 0 : fail('EINVAL')),
+    io_submit(thread, id, count, at) {
+      for (let index = 0; index < count; index += 1)
+        submit(thread, contextOf(thread, id), thread.memory.long(at + 8 * index));
+      return count;
+    },
+    io_getevents(thread, id, countMin, countMax, at, timeAt) {
+      const { completions, changes } = contextOf(thread, id);
+      const take = () => {
+        const taken = completions.splice(0, countMax);
+        return give(thread, at, Buffer.concat(taken)) + taken.length;
+      };
+      const attempt = () => (completions.length >= Math.max(1, countMin) ? take() : undefined);
+      return {
+        attempt,
+        on: [changes],
+        untilNs: countMin === 0 ? 0 : scheduler.clock.nowNs + durationAt(thread, timeAt),
+        onTimeout: take,
+      };
+    },
+  };
+}

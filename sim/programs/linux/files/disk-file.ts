@@ -1,0 +1,167 @@
+/** The files and folders on the simulated disk. */
+import { getOrCreate } from '../../../check/collections.ts';
+import type { Inode } from '../../process/files/inodes.ts';
+import type { ExistingPath } from '../../process/files/tree.ts';
+import { fail } from '../abi/errors.ts';
+import { O_DSYNC, O_PATH, O_RDWR, O_TRUNC, S_IFIFO, S_IFSOCK, userId } from '../abi/flags.ts';
+import type { FileStatus, OpenFile } from '../descriptors/open-file.ts';
+import { PipeBuffer, PipeEnd } from '../descriptors/pipe.ts';
+import type { Wait } from '../scheduling/wait.ts';
+import { type FileNode, isOfType, SeekableFile } from './node.ts';
+import type { Volume } from './volume.ts';
+
+/** The buffers of the named pipes of each kernel. */
+const namedPipes = new WeakMap<Volume, Map<Inode, PipeBuffer>>();
+
+function statusOf(volume: Volume, entry: ExistingPath): FileStatus {
+  const { number, mode, size, accessedMs, modifiedMs, changedMs } = entry.inode;
+  const links = entry.path === '' ? 0 : volume.tree.stat(entry)[2]!;
+  return { device: 2049, inode: number, mode, links, owner: userId, size, accessedMs, modifiedMs, changedMs };
+}
+
+export class DiskNode implements FileNode {
+  readonly path: string;
+  readonly inode: Inode;
+  readonly #volume: Volume;
+
+  constructor(volume: Volume, { path, inode }: ExistingPath) {
+    this.#volume = volume;
+    this.path = path;
+    this.inode = inode;
+  }
+
+  get mode(): number {
+    return this.inode.mode;
+  }
+
+  status(): FileStatus {
+    return statusOf(this.#volume, this);
+  }
+
+  target(): string {
+    return this.inode.target;
+  }
+
+  names(): string[] {
+    return this.#volume.namesIn(this);
+  }
+
+  open(flags: number): OpenFile {
+    const [volume, inode] = [this.#volume, this.inode];
+    if (flags & O_PATH) return new DiskFile(volume, this, flags);
+    if (isOfType(this, S_IFSOCK)) fail('ENXIO');
+    if (isOfType(this, S_IFIFO)) {
+      const pipes = namedPipes.get(volume) ?? new Map<Inode, PipeBuffer>();
+      namedPipes.set(volume, pipes);
+      return new PipeEnd(
+        getOrCreate(pipes, inode, () => new PipeBuffer(inode.number)),
+        flags,
+      );
+    }
+    const file = new DiskFile(volume, this, flags);
+    if (flags & O_TRUNC && inode.size > 0) file.truncate(0);
+    return file;
+  }
+}
+
+export class DiskFile extends SeekableFile {
+  readonly inode: Inode;
+  readonly #volume: Volume;
+  /** Its number among the descriptors of the volume, where it is open for reading and writing. */
+  readonly #fd: number;
+
+  /** @param entry its path is empty if it has no name */
+  constructor(volume: Volume, { path, inode }: ExistingPath, flags: number) {
+    super();
+    this.flags = flags;
+    this.inode = inode;
+    this.#volume = volume;
+    this.#fd = volume.descriptors.add({ path, inode }, O_RDWR);
+  }
+
+  /** Empty if it has no name. */
+  get path(): string {
+    return this.#volume.descriptors.entry(this.#fd).path;
+  }
+
+  override get name(): string {
+    return this.path || '/(deleted)';
+  }
+
+  get size(): number {
+    return this.inode.size;
+  }
+
+  get syncsWrites(): boolean {
+    return (this.flags & O_DSYNC) !== 0;
+  }
+
+  status(): FileStatus {
+    return statusOf(this.#volume, this);
+  }
+
+  readAt(offset: number, length: number): Uint8Array {
+    const volume = this.#volume;
+    volume.attempt('read', 'read', this.path);
+    volume.collect(this.inode, offset, offset + length);
+    return volume.descriptors.read(this.#fd, length, offset);
+  }
+
+  override writeAt(offset: number, bytes: Buffer): void {
+    const [volume, inode] = [this.#volume, this.inode];
+    if (bytes.length === 0) return;
+    volume.attempt('write', 'write', this.path);
+    try {
+      volume.descriptors.write(this.#fd, bytes, offset);
+    } finally {
+      // A full disk may have taken a part.
+      if (inode.size > offset)
+        volume.cacheOf(inode)?.apply({ offset, bytes: bytes.subarray(0, inode.size - offset) });
+    }
+  }
+
+  truncate(length: number): void {
+    this.#volume.attempt('write', 'ftruncate', this.path);
+    this.#volume.descriptors.truncate(this.#fd, length);
+    this.#volume.cacheOf(this.inode)?.apply({ length });
+  }
+
+  /** Overwrites a range with zeros, as far as it is not a hole already. */
+  clear(from: number, to: number): void {
+    this.#volume.collect(this.inode, from, to);
+    const ranges = this.inode.file.current
+      .storedParts()
+      .map(({ offset, bytes }) => [Math.max(from, offset), Math.min(to, offset + bytes.length)] as const);
+    for (const [start, end] of ranges) if (start < end) this.writeAt(start, Buffer.alloc(end - start));
+  }
+
+  /** Starts a sync, which the returned function ends. */
+  beginSync(): () => void {
+    this.#volume.collect(this.inode);
+    return this.#volume.descriptors.beginSync(this.#fd);
+  }
+
+  /** @param result that of the system call, if the sync succeeds */
+  sync(result = 0): Wait {
+    return this.#volume.sync(this.path, () => {
+      const end = this.beginSync();
+      return () => {
+        end();
+        return result;
+      };
+    });
+  }
+
+  override mappable(isShared: boolean) {
+    const [volume, inode] = [this.#volume, this.inode];
+    if (inode.isFolder) fail('ENODEV');
+    const isWritable = isShared && this.isWritable;
+    const original = isShared || volume.cacheOf(inode) ? undefined : volume.originalOf(inode);
+    const realPath = original ?? volume.cache(inode, isWritable).memoryFile.realPath;
+    return { path: this.name, realPath, isWritable, inode };
+  }
+
+  protected override close(): void {
+    this.#volume.descriptors.close(this.#fd);
+  }
+}

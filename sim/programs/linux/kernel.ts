@@ -1,0 +1,257 @@
+/** The Linux of one machine, from one boot to its end: its processes, files and sockets, and what happens when a thread traps. */
+import { readFileSync, writeSync } from 'node:fs';
+import { posix } from 'node:path';
+import { debuglog } from 'node:util';
+import { isDiskError } from '../../../protocols/host.ts';
+import { unlessFailed } from '../../check/plain.ts';
+import type { ProcessHost } from '../../engine/world/programs/process-host.ts';
+import { SocketError } from '../../engine/world/sockets/api.ts';
+import { unguarded } from '../../sandbox/guards/guards.ts';
+import { refuse } from '../../sandbox/guards/unsupported.ts';
+import { Errno } from '../process/files/errors.ts';
+import { CallFailure, type ErrorName, failureResult, unlessItFails } from './abi/errors.ts';
+import { callNames } from './abi/numbers.ts';
+import type { OpenFile } from './descriptors/open-file.ts';
+import { FileSystem } from './files/file-system.ts';
+import type { InstalledSoftware } from './files/installed.ts';
+import { LockTable } from './files/locks.ts';
+import type { MadeUpFiles } from './files/made-up.ts';
+import { machineFiles } from './files/system-files.ts';
+import { type InitialFiles, Volume } from './files/volume.ts';
+import { Gaps } from './gaps.ts';
+import type { IpStack } from './network/tcp.ts';
+import type { UnixDomain } from './network/unix.ts';
+import { ElfFile } from './processes/elf.ts';
+import { LinuxProcess, type LinuxThread, type ProcessServices } from './processes/process.ts';
+import { SA_NOCLDWAIT, SIG_IGN, SIGCHLD, SIGPROF, SIGSEGV, SIGVTALRM } from './processes/signals.ts';
+import { pollsClock, spinSeconds } from './puppet/layout.ts';
+import type { Trap } from './puppet/puppet.ts';
+import { Zygote } from './puppet/zygote.ts';
+import { Futexes } from './scheduling/futexes.ts';
+import { Scheduler } from './scheduling/scheduler.ts';
+import type { CallResult } from './scheduling/wait.ts';
+
+/** Carries out a system call. It gets the six arguments as signed integers of 64 bits, and fails by throwing a `CallFailure`. */
+export type CallHandler = (
+  thread: LinuxThread,
+  a: number,
+  b: number,
+  c: number,
+  d: number,
+  e: number,
+  f: number,
+) => CallResult;
+
+/** By the name of each system call. */
+export type CallTable = Readonly<Record<string, CallHandler>>;
+
+/** The files that a machine starts with. */
+export interface MachineImage {
+  readonly software: InstalledSoftware;
+  readonly initialFiles: InitialFiles;
+  /** Further symbolic links. */
+  readonly links: MadeUpFiles;
+}
+
+export const [CLD_EXITED, CLD_KILLED, CLD_STOPPED] = [1, 2, 5];
+const SI_KERNEL = 0x80;
+const cpuidInstruction = Buffer.from([0x0f, 0xa2]);
+/** Waits of other lengths say nothing about the timeouts of a protocol. */
+const [timeoutNsMin, timeoutNsMax] = [1e7, 1e11];
+const traceCalls = debuglog('skerry-calls').enabled;
+
+export class LinuxKernel implements ProcessServices {
+  readonly host: ProcessHost;
+  readonly zygote = Zygote.ofThread();
+  readonly scheduler: Scheduler;
+  readonly gaps: Gaps;
+  /** By id. A process stays here until its parent has waited for it. */
+  readonly processes = new Map<number, LinuxProcess>();
+  readonly files: FileSystem;
+  readonly futexes = new Futexes();
+  readonly locks = { whole: new LockTable(), ranges: new LockTable() };
+  readonly ip: IpStack;
+  readonly unix: UnixDomain;
+  /** The last error that a fault of the disk has caused, and when. */
+  diskError: { readonly error: unknown; readonly atUs: number } | undefined;
+  /** Is called when a process has ended. */
+  onTermination: (process: LinuxProcess) => void = () => {};
+  readonly #handlers: readonly (CallHandler | undefined)[];
+  #lastId: number;
+  #lastInode = 100;
+  #isRunOver = false;
+
+  constructor(host: ProcessHost, image: MachineImage, callsOf: (kernel: LinuxKernel) => CallTable) {
+    const { zygote, processes, nextInode } = this;
+    const [scheduler, gaps] = [new Scheduler(host), new Gaps(host)];
+    const volume = new Volume(host, image.initialFiles, scheduler, zygote);
+    const madeUp = { ...machineFiles(host, scheduler, zygote.processor), ...image.links };
+    this.host = host;
+    this.scheduler = scheduler;
+    this.gaps = gaps;
+    this.files = new FileSystem({ volume, software: image.software, madeUp, processes, gaps });
+    this.ip = { host, scheduler, bound: new Map(), nextInode };
+    this.unix = { files: this.files, named: new Map(), nextInode };
+    // The id 1 is that of init, whose children orphans become.
+    this.#lastId = host.pid;
+    const calls = callsOf(this);
+    this.#handlers = callNames.map((name) => calls[name ?? '']);
+  }
+
+  /** A new id for a process or a thread. */
+  nextId(): number {
+    this.#lastId += 1;
+    return this.#lastId;
+  }
+
+  /** A new number for a pipe or a socket. */
+  readonly nextInode = (): number => {
+    this.#lastInode += 1;
+    return this.#lastInode;
+  };
+
+  /** A process without threads. */
+  createProcess(parent?: LinuxProcess): LinuxProcess {
+    const process = new LinuxProcess(this, this.nextId(), parent);
+    this.processes.set(process.pid, process);
+    return process;
+  }
+
+  /** Ends all processes at once, without telling anybody. Their sockets close, and their mapped pages reach the disk as unsynced writes. */
+  shutDown(): void {
+    unguarded(() => this.files.volume.collectAll());
+    this.gaps.noteTolerated();
+    this.onTermination = () => {};
+    this.scheduler.shutDown(() => {
+      for (const { threads, descriptors } of this.processes.values()) {
+        for (const thread of threads) thread.end();
+        // The world closes the sockets of a machine that has gone down, and knows whether it still had power.
+        if (this.host.isRunning && !this.#isRunOver)
+          for (const fd of descriptors.files.keys()) descriptors.close(fd);
+      }
+      this.files.volume.close();
+    });
+  }
+
+  /** Frees the real processes when the run is over. */
+  dispose(): void {
+    this.#isRunOver = true;
+    this.shutDown();
+  }
+
+  handle(thread: LinuxThread, trap: Trap): CallResult {
+    const { kind, args } = trap;
+    if (kind === pollsClock || kind === -SIGVTALRM) return this.#sleepForClock(thread);
+    if (kind < 0) return this.#handleSignal(thread, trap);
+    const handler = this.#handlers[kind];
+    const result = this.resultOf(() =>
+      handler ? handler(thread, ...args) : this.gaps.reject(`the system call ${callNames[kind] ?? kind}`),
+    );
+    if (traceCalls)
+      writeSync(
+        2,
+        `${this.host.run.nowUs} ${this.host.id} ${thread.id} ${callNames[kind]}(${args.map((arg) => arg.toString(16))}) = ${typeof result === 'object' ? '…' : result}\n`,
+      );
+    return result;
+  }
+
+  resultOf<T>(part: () => T): T | number {
+    try {
+      return part();
+    } catch (error) {
+      if (error instanceof CallFailure || error instanceof Errno || error instanceof SocketError)
+        return failureResult(error.code as ErrorName);
+      // A kill has struck in the middle of the call, so nobody gets its result.
+      if (!this.host.isRunning) return 0;
+      if (!isDiskError(error)) throw error;
+      this.diskError = { error, atUs: this.host.run.nowUs };
+      return failureResult(error.code === 'full' ? 'ENOSPC' : 'EIO');
+    }
+  }
+
+  locate(thread: LinuxThread): string {
+    const address = thread.registers().get('rip');
+    const { file, at = 0, offset = 0 } = thread.space.regionAt(address) ?? {};
+    if (file === undefined) return `generated code of ${posix.basename(thread.process.command.path)}`;
+    const name = unlessFailed(() => {
+      const bytes = readFileSync(file.realPath);
+      return new ElfFile(file, (from, length) => bytes.subarray(from, from + length)).functionAt(
+        address - at + offset,
+      );
+    });
+    return name === undefined ? posix.basename(file.path) : `${name} of ${posix.basename(file.path)}`;
+  }
+
+  closed(process: LinuxProcess, file: OpenFile): void {
+    this.locks.ranges.release(process, () => lockKeyOf(file));
+  }
+
+  polls({ name }: LinuxThread): void {
+    this.host.run.absences.note({ kind: 'polling', name: `the thread ${name}`, host: this.host.id });
+  }
+
+  waited(ns: number, isCleared: boolean): void {
+    if (ns >= timeoutNsMin && ns <= timeoutNsMax) this.host.noteTimer(Math.round(ns / 1e6), isCleared);
+  }
+
+  changed(process: LinuxProcess): void {
+    const { pid, parent, termination } = process;
+    const { handler, flags = 0 } = parent?.actionOf(SIGCHLD) ?? {};
+    if (termination !== undefined) {
+      for (const child of this.processes.values()) {
+        if (child.parent === process) {
+          child.parent = undefined;
+          if (child.parentDeathSignal !== 0) child.signal({ signal: child.parentDeathSignal, pid });
+        }
+        if (child.parent === undefined && child.termination !== undefined) this.processes.delete(child.pid);
+      }
+      if (handler === SIG_IGN || flags & SA_NOCLDWAIT) this.processes.delete(pid);
+    }
+    parent?.signal({ signal: SIGCHLD, pid, ...childStateOf(process) });
+    parent?.childChanges.notify();
+    if (termination !== undefined) this.onTermination(process);
+  }
+
+  /** A thread that reads the clock again and again is waiting for it. */
+  #sleepForClock(thread: LinuxThread): CallResult {
+    thread.countAsPolling();
+    return { untilNs: 0, onSignal: 'later' };
+  }
+
+  /** Deals with a real signal, which is a fault or the end of a thread's processor time. */
+  #handleSignal(thread: LinuxThread, { kind, address, code }: Trap): undefined {
+    if (kind === -SIGPROF)
+      refuse({
+        capability: `a thread that runs for ${spinSeconds} s without a system call (${thread.name}, in ${this.locate(thread)})`,
+        instead:
+          'threads only switch at system calls, so let a loop that waits for another thread sleep in each round',
+      });
+    const registers = kind === -SIGSEGV && code === SI_KERNEL ? thread.registers() : undefined;
+    const rip = registers?.get('rip') ?? 0;
+    if (
+      registers !== undefined &&
+      unlessItFails(() => thread.memory.read(rip, 2))?.equals(cpuidInstruction)
+    ) {
+      const [rax, rbx, rcx, rdx] = this.zygote.processor.cpuid(
+        registers.get('rax') >>> 0,
+        registers.get('rcx') >>> 0,
+      );
+      registers.set({ rax, rbx, rcx, rdx, rip: rip + 2 }).store(thread.memory, thread.slot);
+    } else thread.fault({ signal: -kind, code, address });
+    return undefined;
+  }
+}
+
+/** Is the same for all open files of one inode. */
+export function lockKeyOf(file: OpenFile): string {
+  const { device, inode } = file.status();
+  return `${device} ${inode}`;
+}
+
+/** What `siginfo_t` says about a child that has ended or stopped. */
+export function childStateOf({ termination, stop }: LinuxProcess): { code: number; value: number } {
+  if (termination === undefined) return { code: CLD_STOPPED, value: stop!.signal };
+  return 'status' in termination
+    ? { code: CLD_EXITED, value: termination.status }
+    : { code: CLD_KILLED, value: termination.signal };
+}

@@ -1,0 +1,112 @@
+/** Prepares a command of Linux executables to run on simulated machines. */
+import { spawnSync } from 'node:child_process';
+import { readFileSync, realpathSync } from 'node:fs';
+import { basename, join } from 'node:path';
+import { getOrCreate } from '../../check/collections.ts';
+import { relativePath } from '../../platform/paths.ts';
+import { sha256 } from '../../platform/program-hash.ts';
+import type { Builds } from '../../sandbox/modules/modules.ts';
+import { isElf } from '../commands/files.ts';
+import { CommandError } from '../commands/shell.ts';
+import { commandsIn, splitLine } from '../process/children/shell.ts';
+import type { LoadedProgram } from '../process/process.ts';
+import { buildWithCargo } from './command/cargo.ts';
+import { imageFor } from './command/image.ts';
+import type { LinuxLaunch } from './command/launch.ts';
+import { isInside, Mentions } from './command/search.ts';
+import { machineFacts } from './files/system-files.ts';
+import { startLinuxProgram } from './program.ts';
+import { Zygote } from './puppet/zygote.ts';
+
+/** Nothing of the user's environment reaches a program. Python must not write caches that a power failure could tear, or hold back its output. */
+const fixedEnvironment = {
+  HOME: machineFacts.home,
+  USER: 'user',
+  LANG: 'C.UTF-8',
+  TZ: 'UTC',
+  PYTHONDONTWRITEBYTECODE: '1',
+  PYTHONUNBUFFERED: '1',
+};
+const systemLinker = '/lib64/ld-linux-x86-64.so.2';
+
+/**
+ * Builds and prepares a command, without running it.
+ * @param given the variables and arguments that the scenario adds
+ * @throws CommandError this computer cannot run executables, or the program does not compile
+ */
+export async function loadLinuxProgram(
+  launch: LinuxLaunch,
+  given: { readonly env: Readonly<Record<string, string>>; readonly args: readonly string[] },
+): Promise<LoadedProgram> {
+  const { folder } = launch;
+  const { processor } = Zygote.ofThread();
+  const { command, binaries } = await buildWithCargo(launch);
+  const mentions = new Mentions(command, folder, [...given.args, ...Object.values(given.env)]);
+  if (mentions.texts.some((text) => /(^|[\s;&|(])cargo (\+\S+ )?(run|build)\b/m.test(text)))
+    throw new CommandError(
+      `a script of "${launch.command}" calls Cargo, which would compile on the simulated machine`,
+      'write "cargo build && ./start.sh", and let the script start the binary in target/',
+    );
+  const { project, searchPath, ...image } = imageFor({ folder, mentions, env: given.env, binaries });
+  const program = {
+    ...image,
+    name: nameOf(command),
+    script: scriptOf(command),
+    env: { PATH: searchPath, PWD: image.cwd, ...fixedEnvironment },
+  };
+  const executables = [...mentions.programs, ...binaries.map(({ realPath }) => realPath)].filter(isElf);
+  const builds = hashesOf(
+    executables,
+    processor.isSimulated ? processor.features.join(' ') : 'its real features',
+  );
+  const ownFiles = [...mentions.programs, ...mentions.files]
+    .filter((file) => isInside(file, folder) && !isElf(file))
+    .sort();
+  return {
+    start: (host, options) => startLinuxProgram(program, host, options),
+    filesUsed: () => project.filesUsed(),
+    module: {
+      file: join(folder, 'main'),
+      sources: () => [],
+      hash: sha256(JSON.stringify([command, builds, ownFiles.map(hashOf)])),
+      modules: ownFiles.map((file) => relativePath(folder, file)),
+      mutants: [],
+      builds,
+    },
+  };
+}
+
+/** The last program of a command, or the script that it runs. */
+function nameOf(command: string): string {
+  const [name = command, script = ''] =
+    commandsIn(command)
+      .at(-1)
+      ?.words.filter((word) => word !== 'exec') ?? [];
+  return basename(/\.(sh|py)$/.test(script) ? script : name);
+}
+
+/** A single program takes the place of the shell, so that it gets signals itself. The arguments of the scenario go to the last program. */
+function scriptOf(command: string): string {
+  const commands = splitLine(command.trim());
+  const [first = ''] = commands[0]!.words;
+  const isSingle = commands.length === 1 && /^[\w./'"-]+$/.test(first) && first !== 'exec';
+  const takesArguments =
+    !/^(done|fi|esac|wait|[})]|)$/.test(commands.at(-1)!.words[0] ?? '') && !/[)#]/.test(command);
+  return `${isSingle ? 'exec ' : ''}${command.trim()}${takesArguments ? ' "$@"' : ''}`;
+}
+
+const hashOf = (file: string): string => sha256(readFileSync(file));
+
+/** Hashes the executables, and the libraries that they are linked with. */
+function hashesOf(executables: readonly string[], processor: string): Builds {
+  const hashes = new Map<string, Builds[string]>();
+  for (const file of executables) {
+    // This only lists the libraries, and runs none of the program's code.
+    const listing =
+      spawnSync(systemLinker, ['--list', realpathSync(file)], { encoding: 'utf8', env: {} }).stdout ?? '';
+    for (const [, library] of listing.matchAll(/=> (\/.*) \(0x/g))
+      getOrCreate(hashes, basename(library!), () => ({ hash: hashOf(library!) }));
+    hashes.set(basename(file), { hash: hashOf(file), processor });
+  }
+  return Object.fromEntries([...hashes].sort(([left], [right]) => (left < right ? -1 : 1)));
+}
