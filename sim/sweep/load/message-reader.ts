@@ -25,6 +25,9 @@ export const messageReader: MessageReader = {
 /** A header before MessagePack may have a length, a checksum or the type of the message. */
 const headerBytesMax = 8;
 
+/** The decoder's cache evicts keys with `Math.random`, which a run must not call. Encrypted bytes soon fill that cache. */
+const withoutKeyCache = { keyDecoder: null };
+
 /** The first version of MessagePack, which Go's libraries use, writes bytes as strings. */
 const withoutBinary = (_: string, value: unknown): unknown =>
   typeof value === 'string' && /[^\P{C}\t\n\r]/u.test(value) ? '(binary)' : value;
@@ -40,7 +43,7 @@ function unpacked(data: Uint8Array): Uint8Array | undefined {
     const isRecord = first >= 0x81 && first <= 0x8f && data[start + 1]! > 0xa0 && data[start + 1]! <= 0xbf;
     if (!(start === 0 || hasLength ? isCollection : isRecord)) continue;
     try {
-      const values = [...decodeMulti(data.subarray(start))];
+      const values = [...decodeMulti(data.subarray(start), withoutKeyCache)];
       // Further messages in the same segment bring their own headers.
       const messages = values.filter((value) => typeof value === 'object');
       if (messages.length === values.length || isRecord)

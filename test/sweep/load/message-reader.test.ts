@@ -1,6 +1,6 @@
 /** What reports make of the bytes that programs exchange. */
 import { encode } from '@msgpack/msgpack';
-import { expect, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { messageReader } from '../../../sim/sweep/load/message-reader.ts';
 
 const readable = (...parts: Iterable<number>[]) =>
@@ -17,4 +17,11 @@ test('bytes that are written as a string do not make a message unreadable', () =
 
 test('other bytes stay as they are', () => {
   expect(readable([1, 0x81, 0xa5, 0x61])).toBe('\x01\x81\xa5a');
+});
+
+test('reading many different keys draws no random number, which would make a recorded run differ', () => {
+  const random = vi.spyOn(Math, 'random');
+  onTestFinished(() => random.mockRestore());
+  for (let key = 100; key < 200; key += 1) expect(readable(encode({ [`k${key}`]: 1 }))).toContain(`k${key}`);
+  expect(random).not.toHaveBeenCalled();
 });
