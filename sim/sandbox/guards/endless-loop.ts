@@ -8,9 +8,12 @@ import { framesOf, whereIn } from './nondeterminism.ts';
 /** How often a stack is read to find a line of the loop. A loop of promises spends most of its time outside of any function. */
 export const looksMax = 400;
 
+/** Whether a stack, or a part of one, has frames of WebAssembly. Those have names, but no lines. */
+export const isInWebAssembly = (stack = ''): boolean => stack.includes('wasm://');
+
 /** The innermost line of the project in the stack of a loop, or else that of a package. */
 export function whereItLoops(stack = ''): SourceLocation | undefined {
-  const frames = framesOf(stack);
+  const frames = framesOf(stack).filter(({ file }) => !isInWebAssembly(file));
   return whereIn(frames.filter(({ file }) => !isInPackage(file))) ?? whereIn(frames);
 }
 

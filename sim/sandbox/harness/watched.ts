@@ -6,7 +6,9 @@ import { whereItLoops } from '../guards/endless-loop.ts';
 import { type AbortedJob, WorkerError, Workers } from '../threads/workers.ts';
 
 /** `reason` says in words why there is no result. */
-export type Watched<Result> = { readonly result: Result } | { readonly reason: string };
+export type Watched<Result> =
+  | { readonly result: Result }
+  | { readonly reason: string; readonly abort: AbortedJob };
 
 /** A worker that keeps what it has loaded for further jobs. */
 export class WatchedWorker {
@@ -31,7 +33,7 @@ export class WatchedWorker {
         watched ??= { result: result! };
       },
       onAborted(_, abort) {
-        watched = { reason: reasonOf(abort) };
+        watched = { reason: reasonOf(abort), abort };
         return undefined;
       },
     });

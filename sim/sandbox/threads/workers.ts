@@ -17,7 +17,7 @@ import { fileURLToPath } from 'node:url';
 import { Worker } from 'node:worker_threads';
 import { Heartbeat } from '../../engine/kernel/heartbeat.ts';
 import { runsFromSource } from '../../platform/installation.ts';
-import { looksMax, type Overrun, whereItLoops } from '../guards/endless-loop.ts';
+import { isInWebAssembly, looksMax, type Overrun, whereItLoops } from '../guards/endless-loop.ts';
 import { limitMsOf, mightEnd, sight, type ThreadSighting, watchdogMsDefault, workedMs } from './hang.ts';
 import { type ErrorData, errorAsData, type ToPool, type ToWorker, type WorkerSetup } from './job.ts';
 import { stackOf } from './thread-stack.ts';
@@ -449,10 +449,20 @@ class Run<Job, Result> {
   }
 }
 
-/** The stack of a thread that is about to be terminated. It is read up to `looks` times, until it has a line of the user's code. */
+/** A stack only has its ten innermost frames, so it takes several to tell which function of WebAssembly has the loop. */
+const samplesMax = 24;
+
+/**
+ * The stack of a thread that is about to be terminated. It is read up to `looks` times, until it has a line of the user's code. For
+ * WebAssembly, the result has several stacks, with empty lines between them.
+ */
 function whereIs({ worker }: Member, looks = 1): Pick<ErrorData, 'stack'> {
   let stack = stackOf(worker);
-  for (let look = 1; look < looks && whereItLoops(stack) === undefined; look += 1) stack = stackOf(worker);
+  const samples: string[] = [];
+  for (let look = 1; look < looks && whereItLoops(stack) === undefined; look += 1) {
+    if (isInWebAssembly(stack) && samples.push(stack!) === samplesMax) return { stack: samples.join('\n\n') };
+    stack = stackOf(worker);
+  }
   return stack === undefined ? {} : { stack };
 }
 
