@@ -26,6 +26,21 @@ export interface RunSettings extends RunControls {
 /** All options of a run. */
 export interface RunOptions extends RunSettings, Omit<RunHooks, 'observer'> {}
 
+/** Names some work in the line of progress. */
+async function whileDoing<Result>(
+  activity: string,
+  { heartbeat }: Pump,
+  work: () => Promise<Result>,
+): Promise<Result> {
+  const before = heartbeat.activity;
+  heartbeat.activity = activity;
+  try {
+    return await work();
+  } finally {
+    heartbeat.activity = before;
+  }
+}
+
 /**
  * Runs a scenario with one seed in this thread. The same arguments always lead to the same outcome, apart from `wallMs`.
  *
@@ -49,7 +64,8 @@ export async function simulate(
       catalogue,
       pump,
       Object.assign(watch ? { watch, ...options } : options, observer),
-      studySystem,
+      (...given) =>
+        whileDoing('studying the cluster before the first seed', pump, () => studySystem(...given)),
     );
   };
   return methodOf({ scenario, catalogue }).run({ seed: parsed, catalogue, pump, options, runWorld });

@@ -3,6 +3,7 @@ import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from 'vitest';
 import { exclusionsFor } from '../../../../sim/engine/explain/exclusions.ts';
 import { parseScenario } from '../../../../sim/engine/index.ts';
+import { Heartbeat } from '../../../../sim/engine/kernel/heartbeat.ts';
 import { firstDifference, planOf } from '../../../../sim/engine/run/plan.ts';
 import { formatScenario } from '../../../../sim/engine/scenario/notation/write.ts';
 import { seedsBetween } from '../../../../sim/engine/search/seeds.ts';
@@ -41,6 +42,13 @@ describe('the study', () => {
     expect(study.failoverUs).toBeGreaterThan(2_000_000);
     expect(study.failoverUs).toBeLessThan(3_600_000);
     expect(await elected.study('7+events')).toEqual(study);
+  });
+
+  test('is named in the line of progress while it lasts', async () => {
+    const [heartbeat, activities] = [new Heartbeat(), new Set<string>()];
+    heartbeat.beat = (event) => void (event === 1 && activities.add(heartbeat.activity));
+    await runGuarded(elected.scenario, '1', elected.catalogue, { untilUs: 1 }, heartbeat);
+    expect([[...activities].join(), heartbeat.activity]).toEqual([expect.stringContaining('studying'), '']);
   });
 
   test.each(['none', 'n2'])('finds the leader %s, and no failover', async (leader) => {
