@@ -20,6 +20,7 @@ import {
 } from '../result.ts';
 import { indented, type Reporter, type Style, spoken, wrapped } from '../style.ts';
 import { absenceLines } from '../words/absences.ts';
+import { noFailoverLines } from '../words/attacks.ts';
 import { coveredLines, idleLines } from '../words/covered.ts';
 import { causeLines, differenceText } from '../words/difference.ts';
 import { areAlikeEndStates } from '../words/end-states.ts';
@@ -101,9 +102,10 @@ function passed(result: Result, style: Style): string {
     `${style.palette.good('✓')} ${summary(result, style, shown.length === 0)}`,
     ...shown.map((line) => indented(line, style, style.palette.faint)),
     ...(shown.length === 0 ? [] : notPromisedLines(sweep)).map((line) => indented(line, style)),
-    ...(shown.length === 0 ? [] : thinPassLines(result)).map((line) =>
-      indented(line, style, style.palette.doubt),
-    ),
+    ...(shown.length === 0
+      ? []
+      : [...noFailoverLines(sweep.outcomes, scenario.study), ...thinPassLines(result)]
+    ).map((line) => indented(line, style, style.palette.doubt)),
     ...undelivered(result, style),
     protocolsOf(result.scenario.machines).some(isMaelstromNode)
       ? indented(gradingText(result.sweep.outcomes), style)

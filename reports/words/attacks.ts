@@ -34,6 +34,22 @@ export function attackTexts(outcomes: readonly Attacked[]): Record<string, strin
   };
 }
 
+/**
+ * Warns that a pass says little about failovers, although the cluster has a leader.
+ * @param stated what the scenario itself says about its cluster. A leader that it names is meant to stay.
+ */
+export function noFailoverLines(outcomes: readonly Attacked[], stated?: Scenario['study']): string[] {
+  const { leader = 'none' } = outcomes.find(({ study }) => study)?.study ?? {};
+  if (leader === 'none' || outcomes.some(({ attacks }) => attacks?.failovers)) return [];
+  if (leader === 'elected')
+    return ['no failover was forced: no attack got the leader replaced, so bugs in a failover may be missed'];
+  return leader === stated?.leader
+    ? []
+    : [
+        `no failover was seen: nobody took over from ${leader}. If that is intended, add study: { leader: ${leader} }`,
+      ];
+}
+
 const joined = (parts: readonly (string | false)[]): string => parts.filter(Boolean).join('; ');
 
 const time = (us: number): string => duration(us / 1000);

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { attackTexts } from '../../reports/words/attacks.ts';
+import { attackTexts, noFailoverLines } from '../../reports/words/attacks.ts';
 
 test('a pass adds up what its runs went through, and tells the attacks that missed from those that were never tried', () => {
   const study = { startUs: 2e6, leader: 'elected', failoverUs: 1_500_000, timeoutsUs: [1e6, 7e6] };
@@ -34,3 +34,17 @@ test('a lock has no study, but lists its attacks', () => {
     'never had a turn': '',
   });
 });
+
+test.each([
+  ['n1', 0, undefined, [expect.stringContaining('nobody took over from n1')]],
+  ['n1', 0, { leader: 'n1' }, []],
+  ['elected', 0, undefined, [expect.stringContaining('no failover was forced')]],
+  ['elected', 1, undefined, []],
+  ['none', 0, undefined, []],
+])(
+  'the warning for the leader "%s" after %i failovers, if the scenario states %j',
+  (leader, failovers, stated, lines) => {
+    const attacks = { effective: {}, tried: [], failovers };
+    expect(noFailoverLines([{ study: { leader } }, { study: { leader }, attacks }], stated)).toEqual(lines);
+  },
+);
