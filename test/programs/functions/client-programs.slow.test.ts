@@ -124,6 +124,11 @@ describe('the set-up of a cluster', () => {
     }
   });
 
+  test("ends even if its program exports functions, which are not taken for a client's", async () => {
+    const workload = { ...client(), rate: 5, setup: { ...join(), run: fixture('exporting-join') } };
+    expect((await sweep({ machines, faults: [], workload })).verdict).toBe('passed');
+  });
+
   test('is a mistake in the scenario if its program never succeeds', async () => {
     await expect(sweep({ machines, workload: http(join('n1 n9')) })).rejects.toThrow(
       'the program of the set-up has not succeeded in 60 s, and last crashed with',
