@@ -3,6 +3,7 @@ import { readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { parse } from 'yaml';
+import { clusterHeading } from '../../sim/init/cluster/scenario-text.ts';
 import { fencesOf } from '../reports/fences.ts';
 import { skerryIn, workplace } from './skerry.ts';
 
@@ -44,7 +45,7 @@ test('the cluster of the guide gets its requests, fails linearizability, and pas
   write('skerry.yaml', read().replace('# checks:', 'checks:'));
   const passed = await run('--seeds', '2');
   expect(passed.out).toMatch(
-    /^✓[\s\S]*cluster: 3 servers[\s\S]*node1 leads[\s\S]*thin pass: 2 seeds.*\s+.*--seeds 500[\s\S]*localhost: passed on/m,
+    /^✓[\s\S]*cluster: 3 servers[\s\S]*node1 leads[\s\S]*no failover was seen[\s\S]*thin pass: 2 seeds.*\s+.*--seeds 500[\s\S]*localhost: passed on/m,
   );
   write('skerry.yaml', read().replace(/^nemesis:.*(\n .*)*/m, ''));
   expect((await run('--seeds', '2')).out).toMatch(/thin pass: this scenario has no faults/);
@@ -57,13 +58,81 @@ test('followers that fail without a reason stay among the targets, since they ma
   expect(parse(read()).workload.target).toHaveLength(3);
 });
 
-test('an interruption keeps the nodes that were found', async () => {
-  const files = { 'README.md': '# Raft', 'server.js': 'for (;;);', 'start.sh': script! };
+test('a follower that rejects a write with a 400 has refused it', async () => {
+  const strict = server!.replace('const key =', 'if (!isLeader) return answer(400, {});\nconst key =');
+  const { out } = await project('strict', { 'server.js': strict, 'start.sh': script! }).skerry('init');
+  expect(out).toContain('reads it back');
+  expect(out).not.toMatch(/^\? .*node2 or node3/m);
+});
+
+test('a cluster in a subfolder is found from the root, with the commands of the README there', async () => {
+  const { skerry, read } = project('nested', {
+    '.git/HEAD': '',
+    'README.md': `# Raft\n\`\`\`\n${script}\n\`\`\``,
+    'backend/package.json': '{ "type": "module", "dependencies": { "express": "5" } }',
+    'backend/server.js': server!,
+  });
+  const { code, out } = await skerry('init');
+  expect([code, out]).toEqual([0, expect.stringContaining('skerry run backend/skerry.yaml')]);
+  expect(parse(read('backend/skerry.yaml')).workload.target).toHaveLength(3);
+});
+
+test("the README's requests that join the nodes become the set-up, even if they only work after an election", async () => {
+  const { skerry, read } = project('joined', {
+    'package.json': twoScripts,
+    'README.md': `# Raft\ncurl 'localhost:4001/join?port=4002'`,
+    'server.js': `import { createServer } from 'node:http';
+      import { text } from 'node:stream/consumers';
+      const [store, readyAt] = [{}, Date.now() + 12_000];
+      let follower;
+      createServer(async (request, response) => {
+        const { pathname, searchParams } = new URL(request.url, 'http://a');
+        if (pathname === '/join' && Date.now() < readyAt) return response.writeHead(400).end();
+        if (pathname === '/join') follower = searchParams.get('port');
+        else if (!pathname.startsWith('/kv/')) response.writeHead(404);
+        else if (request.method === 'PUT') {
+          const body = (store[pathname] = await text(request));
+          if (follower) await fetch(\`http://localhost:\${follower}\${pathname}\`, { method: 'PUT', body });
+        }
+        response.end(store[pathname] ?? '{}');
+      }).listen(process.argv[2]);`,
+  });
+  expect((await skerry('init')).code).toBe(0);
+  expect(parse(read()).workload.setup).toEqual(['GET http://a:4001/join?port=4002']);
+});
+
+const container = (port: number) => ({
+  image: 'node:20',
+  command: 'node server.js',
+  environment: { PORT: port, NODES: 'a:3001,b:3002' },
+});
+/** A Compose file with two nodes, and a program that skerry cannot run. */
+const withJudge = {
+  'compose.yml': JSON.stringify({
+    services: { a: container(3001), b: container(3002), judge: { build: './judge' } },
+  }),
+  'judge/Dockerfile': 'FROM python:3\nCMD ["python", "judge.py"]',
+};
+
+test('an interruption keeps the nodes that were found, and the programs that were left out', async () => {
+  const files = { 'README.md': '# Raft', 'server.js': 'for (;;);', ...withJudge };
   const { read } = project('interrupted', files);
   const { child, ended } = start(['init'], {}, 'interrupted');
   child.stderr!.once('data', () => child.kill('SIGINT'));
   expect((await ended).code).toBe(130);
-  expect(Object.keys(parse(read()).machines)).toEqual(['node1', 'node2', 'node3']);
+  const { machines, omitted } = parse(read());
+  expect([machines, omitted].map(Object.keys)).toEqual([['a', 'b'], ['judge']]);
+});
+
+test('a node that is stuck in a loop is named, and the machines are still written', async () => {
+  const { skerry, read } = project('stuck', {
+    'package.json': twoScripts,
+    'README.md': '# Raft',
+    'server.js': `setInterval(() => { while (process.argv[2] === '4002'); }, 10);`,
+  });
+  const { code, out } = await skerry('init');
+  expect([code, out]).toEqual([2, expect.stringMatching(/^\? b .*loop.*server\.js:1/m)]);
+  expect(Object.keys(parse(read()).machines)).toEqual(['a', 'b']);
 });
 
 test('the search ends with its budget', async () => {
@@ -301,6 +370,16 @@ test('a script that cannot be followed in a Go project is not run as a service',
   expect(read()).toContain('TODO');
 });
 
+test('a script that needs a shell for the settings of its nodes is explained, and leaves a gap', async () => {
+  const { skerry, read } = project('substituted', {
+    'README.md': '# Raft',
+    'server.js': server!,
+    'start.sh': 'for i in 1 2; do PORT=300$i NODES="$(cat nodes)" node server.js & done',
+  });
+  expect((await skerry('init', 'start.sh')).out).toMatch(/start\.sh is not used.*\$\(cat nodes\)/);
+  expect(parse(read()).machines.node).toMatchObject({ run: './server.js', count: 3 });
+});
+
 test('a commit gets the requests that have succeeded, and is compared with itself', async () => {
   const { skerry, read } = project('commit', {
     'package.json': twoScripts,
@@ -330,7 +409,34 @@ test('the search ends for busy nodes that never serve, and shows what each has p
   });
   const { code, out } = await skerry('init');
   expect([code, out]).toEqual([2, expect.stringMatching(/so busy.*no leader on 4001.*no leader on 4002/s)]);
-  expect(read()).toMatch(/succeeded, too:\n.*PUT \/note/);
+  expect(read()).toMatch(/may have written nothing.*\n.*PUT \/note/);
+});
+
+test('the search ends in a flood of messages, during which hardly any virtual time passes', async () => {
+  const { skerry } = project('flooded', {
+    'package.json': twoScripts,
+    'README.md': '# Raft',
+    'server.js': `import { createSocket } from 'node:dgram';
+      const [socket, port] = [createSocket('udp4'), Number(process.argv[2])];
+      const send = () => socket.send('again', 8003 - port, port === 4001 ? 'b' : 'a');
+      socket.on('message', () => [send(), send()]).bind(port, () => setTimeout(send, 500));`,
+  });
+  expect((await skerry('init')).out).toContain('so busy');
+});
+
+test('the trial of a scenario ends if its clients flood the nodes', async () => {
+  const { skerry } = project('flooding', {
+    'server.js': `import { createServer } from 'node:net'; createServer((socket) => socket.pipe(socket)).listen(80);`,
+    'client.js': `import { connect } from 'node:net';
+      export const put = () => new Promise(() => {
+        const socket = connect(80, 'n1').on('error', () => {}).on('data', () => socket.write('again'));
+        socket.write('hello');
+      });
+      export const get = put;`,
+    'skerry.yaml': `${clusterHeading}\nmachines:\n  n: { run: ./server.js, count: 2 }\nworkload: { type: kv, run: ./client.js }`,
+  });
+  const { code, out } = await skerry('init');
+  expect([code, out]).toEqual([2, expect.stringContaining('so busy')]);
 });
 
 test('a Compose file that is not used is explained', async () => {
@@ -345,17 +451,9 @@ test('a Compose file that is not used is explained', async () => {
 });
 
 test('a scenario cannot pass while a program of the Compose file is omitted', async () => {
-  const node = (port: number) => ({
-    image: 'node:20',
-    command: 'node server.js',
-    environment: { PORT: port, NODES: 'a:3001,b:3002' },
-  });
   const { skerry, run, read } = project('dropped', {
     'README.md': '# Raft',
-    'compose.yml': JSON.stringify({
-      services: { a: node(3001), b: node(3002), judge: { build: './judge' } },
-    }),
-    'judge/Dockerfile': 'FROM python:3\nCMD ["python", "judge.py"]',
+    ...withJudge,
     'server.js': server!,
   });
   await skerry('init');

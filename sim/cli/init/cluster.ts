@@ -34,7 +34,9 @@ import { GoPrograms, goSource } from '../../init/cluster/go-programs.ts';
 import { type Library, libraryOfProject } from '../../init/cluster/library.ts';
 import {
   type ClusterStart,
+  clusterFolders,
   describesCluster,
+  isPackage,
   lockServer,
   onlyHasNodes,
   startsIn,
@@ -71,6 +73,8 @@ export interface ClusterPlace {
   readonly file: string;
   /** A Compose file, a script or a command that the user has named. */
   readonly named?: string | undefined;
+  /** Set for one of several packages of a project. It only counts as the cluster if something in it starts several nodes. */
+  readonly needsNodes?: boolean;
 }
 
 /**
@@ -83,15 +87,45 @@ export async function initCluster(
   context: CommandContext,
   budgetMs?: number,
 ): Promise<ExitCode | undefined> {
+  return initWithin(
+    place,
+    context,
+    budgetMs === undefined ? undefined : AbortSignal.timeout(Math.ceil(budgetMs)),
+  );
+}
+
+/** Tries the packages inside the working directory. The one that has the cluster becomes the working directory. */
+async function initInPackages(
+  file: string,
+  context: CommandContext,
+  deadline: AbortSignal | undefined,
+): Promise<ExitCode | undefined> {
+  const [home, folders] = [process.cwd(), clusterFolders()];
+  const needsNodes = folders.length > 1 || isPackage('.') || !describesCluster();
+  for (const folder of folders) {
+    process.chdir(folder);
+    const code = await initWithin({ folder, file, needsNodes }, context, deadline);
+    if (code !== undefined) return code;
+    process.chdir(home);
+  }
+  return undefined;
+}
+
+async function initWithin(
+  place: ClusterPlace,
+  context: CommandContext,
+  deadline: AbortSignal | undefined,
+): Promise<ExitCode | undefined> {
   noteProject('.');
-  const deadline = budgetMs === undefined ? undefined : AbortSignal.timeout(Math.ceil(budgetMs));
   const search = new ClusterSearch(
     place.file,
     deadline ? AbortSignal.any([context.signal, deadline]) : context.signal,
   );
   const command = new ClusterInit(place, context, search);
   try {
-    return await (existsSync(place.file) ? command.resume() : command.begin());
+    const lookInside = async () =>
+      place.folder === '.' ? initInPackages(place.file, context, deadline) : undefined;
+    return await (existsSync(place.file) ? command.resume() : command.begin(lookInside));
   } catch (error) {
     if (context.signal.aborted) return command.stopped(exitCodes.interrupted);
     if (!deadline?.aborted) throw error;
@@ -110,6 +144,11 @@ const linesOf = (start: ClusterStart): string[] => [
   ...text.machinesLines(start.source, machinesOf(start)),
   ...omittedLines(start.omitted),
 ];
+
+/** The trial of a finished scenario gets as much work as the whole search for its requests. */
+const trialEventsMax = 120_000;
+
+const stuckIn = (trial: Tried): string | undefined => ('problems' in trial ? trial.stuck : undefined);
 
 interface WrittenClient {
   /** Its path in the scenario. */
@@ -133,7 +172,8 @@ class ClusterInit {
     this.#search = search;
   }
 
-  async begin(): Promise<ExitCode | undefined> {
+  /** @param lookInside is called if nothing in this folder starts a cluster */
+  async begin(lookInside: () => Promise<ExitCode | undefined>): Promise<ExitCode | undefined> {
     const { say } = this.#context.terminal;
     const found = await this.#searching(
       this.#search.find(this.#place.named, (start) => {
@@ -142,9 +182,12 @@ class ClusterInit {
       }),
     );
     if (found === undefined) {
+      if (this.#place.needsNodes) return undefined;
       const library = this.#place.named === undefined ? libraryOfProject() : undefined;
       if (library !== undefined) return this.#withLibrary(library);
-      if (describesCluster() || this.#place.named !== undefined) this.#explainComposeFiles();
+      const ofPackage = this.#place.named === undefined ? await lookInside() : undefined;
+      if (ofPackage !== undefined) return ofPackage;
+      if (describesCluster() || this.#place.named !== undefined) this.#explainPassedOver();
       const server = this.#place.named === undefined ? lockServer() : undefined;
       return server === undefined ? this.#withoutNodes() : this.#withOneServer(server);
     }
@@ -156,13 +199,14 @@ class ClusterInit {
       !copiesNameEachOther(found)
     ) {
       this.#doubt(
-        `the programs of ${start.source} never talk to each other, so they are taken for a service, not a cluster`,
+        stuckIn(trial) ??
+          `the programs of ${start.source} never talk to each other, so they are taken for a service, not a cluster`,
       );
       return undefined;
     }
-    this.#explainComposeFiles();
+    this.#explainPassedOver();
     // A scenario would keep these nodes, although no trial has shown that they belong together.
-    if ('problems' in trial && trial.problems.every(({ file }) => file !== this.#place.file))
+    if ('problems' in trial && !trial.stuck && trial.problems.every(({ file }) => file !== this.#place.file))
       throw badScenarios(trial.problems);
     const absent = 'problems' in trial ? undefined : absentPackageIn(trial);
     if (absent !== undefined)
@@ -176,7 +220,7 @@ class ClusterInit {
     return this.#finish([schemaLine('.'), ...linesOf(start)], trial, setup);
   }
 
-  #explainComposeFiles(): void {
+  #explainPassedOver(): void {
     for (const [file, reason] of this.#search.passedOver)
       this.#doubt(`${file} is not used, because ${reason}`);
   }
@@ -272,7 +316,10 @@ class ClusterInit {
 
   /** A project that looks like a cluster must not be tested as a single node in silence. */
   #withoutNodes(): ExitCode | undefined {
-    const { named } = this.#place;
+    const given = this.#place.named;
+    // A cluster's script that could not be followed must not be run as a service.
+    const isUnfollowed = given?.endsWith('.sh') && this.#search.passedOver.has(given) && describesCluster();
+    const named = isUnfollowed ? undefined : given;
     const go = new GoPrograms();
     const started = named === undefined ? startProgram() : undefined;
     const scripts = Object.keys(readManifest().scripts ?? {}).map((name) => `npm run ${name}`);
@@ -310,7 +357,7 @@ class ClusterInit {
     this.#doubt(
       named === undefined
         ? 'this looks like a cluster, but no Compose file, script or command in the README starts several nodes'
-        : `${named} does not seem to start several nodes; in a script, skerry follows variables and simple loops, but runs no command`,
+        : `${named} does not seem to start several nodes; in a script, skerry follows variables, loops and functions, but runs no command`,
     );
     if (!isGo)
       this.#context.terminal.print(
@@ -326,6 +373,10 @@ class ClusterInit {
       this.#write(file, [...head, ...workload, ...(this.#keptLines ?? guarantees)]);
     if ('problems' in trial) {
       writeWith(text.workloadGapLines(), text.guaranteeLines('kv', 'kept'));
+      if (trial.stuck !== undefined) {
+        this.#doubt(trial.stuck);
+        return this.#ask('Correct the program or its settings', 'init');
+      }
       this.#context.terminal.print(this.#written().trim());
       // Loading the file gives the problems their lines.
       const loading = await loadScenario(file);
@@ -376,6 +427,9 @@ class ClusterInit {
       this.#doubt(
         'the nodes have not talked to each other; unless they only do so for a request, check their settings',
       );
+    const guessed = addressesIn(trial).flatMap(({ address, isGuess }) => (isGuess ? address : []));
+    if (guessed.length > 0)
+      this.#doubt(`nothing shows which ports are for clients, so check ${listed(guessed)} in the client`);
     const client =
       trial.isGo && isFile('go.mod')
         ? this.#writeGoClient(type, addressesIn(trial))
@@ -470,7 +524,19 @@ class ClusterInit {
     const { print, palette } = this.#context.terminal;
     const loading = await loadScenario(this.#place.file);
     if (!loading.ok) throw badScenarios(loading.problems);
-    await tryWorkload(loading.loaded, {}, this.#context.signal);
+    const { scenario } = loading.loaded;
+    const bounded = { ...scenario, limits: { ...scenario.limits, events: trialEventsMax } };
+    let gaveUpUs: number | undefined;
+    const onExhausted = (us: number) => {
+      gaveUpUs = us;
+    };
+    await tryWorkload({ ...loading.loaded, scenario: bounded }, { onExhausted }, this.#context.signal);
+    if (gaveUpUs !== undefined) {
+      this.#doubt(
+        `the clients or the nodes are so busy that the trial has stopped after ${virtual(gaveUpUs)} of virtual time`,
+      );
+      return this.#ask('Check that they pause before they try again', 'run');
+    }
     print('');
     print(`${this.#written()}Next: ${palette.command(`skerry run${this.#argument} --bail`)}`);
     return exitCodes.ok;

@@ -14,20 +14,40 @@ export interface ServerAddress {
   readonly address: string;
   /** What the user should know about it. */
   readonly note?: string;
+  /** Set if nothing has shown that this port is for clients, rather than another one. */
+  readonly isGuess?: true;
 }
 
-/** The address of each node that listens. Of several ports, clients probably use one to which no peer has connected. */
-export const addressesIn = ({ programs, peerPorts }: ClusterTrial): ServerAddress[] =>
-  programs.flatMap(({ host, listened }) => {
-    const isOfPeers = ({ port }: { port: number }) => Number(peerPorts.includes(`${host}:${port}`));
-    const [first, ...others] = distinctBy(listened, ({ port }) => port).sort(
-      (left, right) => isOfPeers(left) - isOfPeers(right),
-    );
+/**
+ * The address of each node that listens. Of several ports, clients probably use the one that peers use least. Nobody may ever have connected
+ * to the leader, so the matching ports of the other nodes count, too: those with the same number, or else those opened in the same order.
+ */
+export function addressesIn({
+  programs,
+  peerPorts,
+}: Pick<ClusterTrial, 'programs' | 'peerPorts'>): ServerAddress[] {
+  const nodes = programs.map(({ host, listened }) => ({
+    host,
+    ports: distinctBy(listened, ({ port }) => port),
+  }));
+  return nodes.flatMap(({ host, ports }) => {
+    const ranked = ports.map((candidate, at) => {
+      const used = nodes.filter((node) => {
+        const inOrder = node.ports.length === ports.length ? node.ports[at] : undefined;
+        const match = node.ports.find(({ port }) => port === candidate.port) ?? inOrder;
+        return peerPorts.includes(`${node.host}:${match?.port}`);
+      });
+      // The node's own port decides a tie.
+      return { ...candidate, use: 2 * used.length + Number(used.some((node) => node.host === host)) };
+    });
+    const [first, ...others] = ranked.sort((left, right) => left.use - right.use);
     if (first === undefined) return [];
     const address = `${/^(127\.|::1$)/.test(first.address ?? '') ? 'localhost' : host}:${first.port}`;
-    const note = `it also listens on ${others.map(({ port }) => port).join(', ')}`;
-    return { server: host, address, ...(others.length > 0 && { note }) };
+    const isGuess = others[0]?.use === first.use;
+    const note = `${isGuess ? `${gapMark}: check the port; ` : ''}it also listens on ${others.map(({ port }) => port).join(', ')}`;
+    return { server: host, address, ...(others.length > 0 && { note }), ...(isGuess && { isGuess }) };
   });
+}
 
 /** The lines with which a client sends one message to `node`, and an example of their use. */
 interface Transport {

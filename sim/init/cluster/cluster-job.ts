@@ -85,14 +85,19 @@ export async function work(
         new ClusterProbe({ setup: [], examples: [], isCommit: false, ...job, source }),
       ];
       run.world.programs.inspectors.push((job.kind === 'probe' ? probe : watch) satisfies ProgramInspector);
-      const look = () => {
+      const stopIfExhausted = () => {
         const { loop, nowUs } = run.world;
-        if (loop.event < searchEventsMax * (probe.findings.operations ? 2 : 1))
-          return run.world.at(nowUs + lookUs, look);
+        if (loop.event < searchEventsMax * (probe.findings.operations ? 2 : 1)) return;
         gaveUpUs = nowUs;
-        run.end();
+        loop.stop();
+      };
+      const look = () => {
+        stopIfExhausted();
+        run.world.at(run.world.nowUs + lookUs, look);
       };
       look();
+      // In a flood of messages, the time for the next look may never come.
+      run.world.observers.subscribe({ arrival: stopIfExhausted });
       const clients = new Clients(run);
       const boot = async (host: Host<never>) => {
         await (job.kind === 'probe' ? probe.run(clients, host) : host.clock.sleep(launchMs));

@@ -6,18 +6,32 @@ import { isCommand } from '../../engine/scenario/machines/command.ts';
 import { literalVariables, withoutPlaceholders } from '../../engine/scenario/machines/placeholders.ts';
 import { relativePath } from '../../platform/paths.ts';
 import { shellWord } from '../../platform/shell.ts';
-import { UsageError } from '../../platform/usage-error.ts';
 import { moduleAround } from '../../programs/commands/go.ts';
+import { loopingFunctionIn } from '../../programs/go/spin.ts';
 import { WatchedWorker } from '../../sandbox/harness/watched.ts';
+import { hostIn } from '../../sweep/runner/aborted.ts';
 import { asRelative, type NodeCommand } from '../reading/scripts.ts';
 import { fromFolder, packageOf } from '../stack/member.ts';
 import { type ClusterJob, type ClusterTrial, loadNodes, type MachineEntries } from './cluster-job.ts';
 import { hasRpcOnly } from './go-programs.ts';
 import { type ClusterNode, type ClusterStart, clusterStarts, withoutRivals } from './nodes.ts';
-import { type ExampleRequest, exampleRequests, headlineOfProject, readmeText } from './readme.ts';
-import { isForClients, words } from './words.ts';
+import {
+  type ExampleRequest,
+  exampleRequests,
+  headlineOfProject,
+  isIntroduction,
+  readmeText,
+} from './readme.ts';
+import { words } from './words.ts';
 
-export type Tried = ClusterTrial | { readonly problems: readonly Problem[] };
+/** Machines that did not load, or whose trial had to be broken off. */
+interface Untried {
+  readonly problems: readonly Problem[];
+  /** Says which machine never finished an event, and where it was. */
+  readonly stuck?: string;
+}
+
+export type Tried = ClusterTrial | Untried;
 
 export interface TriedCluster {
   readonly start: ClusterStart;
@@ -108,6 +122,9 @@ function meritOf({ trial }: TriedCluster): number {
 }
 const meritMax = 5;
 
+/** How many nodes have talked to another one. */
+const reachOf = ({ trial }: TriedCluster): number => ('problems' in trial ? 0 : trial.connected.length);
+
 /** Whether a start merely has further copies of the nodes of a part of its README, although those miss nobody. */
 function onlyAddsCopiesTo({ start: part, trial }: TriedCluster, { source, nodes }: ClusterStart): boolean {
   if (source !== part.source || 'problems' in trial) return false;
@@ -127,7 +144,7 @@ export const copiesNameEachOther = ({ start: { nodes }, trial }: TriedCluster): 
 
 /** Why another way to start the nodes has done better. */
 function shortcomingOf({ trial }: TriedCluster): string {
-  if ('problems' in trial) return trial.problems[0]!.message;
+  if ('problems' in trial) return trial.stuck ?? trial.problems[0]!.message;
   const unstarted = trial.programs.find((program) => !hasStarted(program));
   if (unstarted !== undefined) return `${unstarted.host} did not start`;
   if (trial.connected.length === 0) return 'its nodes never talked to each other';
@@ -145,7 +162,7 @@ const rankOf = (tried: TriedCluster): number =>
   meritOf(tried) - ('problems' in tried.trial || lastingRefusals(tried.trial).length === 0 ? 0 : 0.5);
 
 export class ClusterSearch {
-  /** The Compose files that were not used, each with the reason. */
+  /** The Compose files and launchers that were not used, each with the reason. */
   readonly passedOver = new Map<string, string>();
   readonly #worker = new WatchedWorker('cluster-job', import.meta.url);
   readonly #file: string;
@@ -180,6 +197,7 @@ export class ClusterSearch {
         ? undefined
         : await this.#perform({ kind: 'launcher', file: this.#file, machines });
       if (trial !== undefined) launched.set(key, 'commands' in trial ? [...trial.commands] : []);
+      if (trial !== undefined && 'stuck' in trial) this.passedOver.set(launcher.run, trial.stuck!);
       return launched.get(key)!;
     };
     let best: TriedCluster | undefined;
@@ -207,7 +225,7 @@ export class ClusterSearch {
     if (!loading.ok) return { problems: loading.problems };
     const plan = { setup, examples: this.#examples, isCommit: words.commit.test(headlineOfProject()) };
     const trial = await this.#perform({ kind: 'probe', file: this.#file, machines, ...plan });
-    if ('gaveUpUs' in trial) this.#exhausted += 1;
+    if ('gaveUpUs' in trial || 'stuck' in trial) this.#exhausted += 1;
     return trial;
   }
 
@@ -223,7 +241,9 @@ export class ClusterSearch {
       const changed =
         'problems' in tried.trial || this.#exhausted >= exhaustedMax ? undefined : change(tried.trial);
       const next = changed && (await attempt(changed.start ?? tried.start, changed.setup ?? tried.setup));
-      if (next !== undefined && meritOf(next) >= meritOf(tried) + Number('setup' in changed!)) tried = next;
+      if (next === undefined) return;
+      const isBetter = meritOf(next) > meritOf(tried) || reachOf(next) > reachOf(tried);
+      if (meritOf(next) >= meritOf(tried) && (isBetter || !('setup' in changed!))) tried = next;
     };
     await tryChanged((trial) => inOrder(tried.start, trial));
     await tryChanged(({ programs }) => {
@@ -233,7 +253,8 @@ export class ClusterSearch {
       return start && { start };
     });
     await tryChanged((trial) => {
-      const setup = meritOf(tried) < meritMax ? this.#introductions(tried.start, trial) : [];
+      const isComplete = meritOf(tried) === meritMax && reachOf(tried) === trial.programs.length;
+      const setup = isComplete ? [] : this.#introductions(tried.start, trial);
       return setup.length > 0 ? { setup } : undefined;
     });
     await tryChanged((trial) => {
@@ -251,21 +272,25 @@ export class ClusterSearch {
   /** The README's requests that seem to tell the nodes about each other, addressed to the machines. */
   #introductions({ nodes }: ClusterStart, { origins }: ClusterTrial): ExampleRequest[] {
     return this.#examples.flatMap((example) => {
-      const { pathname, port, search } = new URL(example.url);
+      const { hostname, pathname, port, search } = new URL(example.url);
+      const named = nodes.find(({ name }) => name === hostname);
       const node = nodes.find(({ ports }) => ports?.has(Number(port)));
-      const origin = origins.find((url) =>
-        url.endsWith(node ? `//${node.name}:${node.ports!.get(Number(port))}` : `:${port}`),
-      );
-      const isIntroduction =
-        /^(PUT|POST)$/.test(example.method) && words.membership.test(pathname) && isForClients(pathname);
-      return isIntroduction && origin !== undefined ? { ...example, url: origin + pathname + search } : [];
+      const published = node ? `//${node.name}:${node.ports!.get(Number(port))}` : `:${port}`;
+      const origin = origins.find((url) => url.endsWith(named ? `//${hostname}:${port}` : published));
+      return isIntroduction(example) && origin !== undefined
+        ? { ...example, url: origin + pathname + search }
+        : [];
     });
   }
 
   async #perform(job: ClusterJob): Promise<Tried> {
     const watched = await this.#worker.perform<Tried>(job, this.#signal);
     if ('result' in watched) return watched.result;
-    throw new UsageError(`a node could not be tried, because ${watched.reason}`);
+    const { reason, abort } = watched;
+    const loading = await loadNodes(job.machines, job.file);
+    const host = (loading.ok && hostIn(loading.loaded, '1', abort.machine)) || 'a node';
+    const name = loopingFunctionIn(abort.error.stack);
+    return { problems: [], stuck: `${host} could not be tried: ${reason}${name ? ` in ${name}` : ''}` };
   }
 }
 

@@ -13,6 +13,7 @@ import { findDatabases, serviceOfImage } from '../reading/databases.ts';
 import type { OmittedService } from '../reading/omitted.ts';
 import { type NodeCommand, programOf, readManifest, startProgram } from '../reading/scripts.ts';
 import { unsupportedStoreOf } from '../reading/unsupported-stores.ts';
+import { nearbyFolders } from '../reading/workspaces.ts';
 import { type ComposeService, readComposeServices } from '../stack/compose-services.ts';
 import { containerPart } from '../stack/containers.ts';
 import { fromFolder, mentions, type StackPart, variablesWhere, within } from '../stack/member.ts';
@@ -22,7 +23,7 @@ import {
   codeIn,
   documentIn,
   headlineOfProject,
-  readmeIn,
+  readmeFile,
   readmeText,
   templateOf,
   walkthroughsIn,
@@ -79,6 +80,19 @@ export function describesCluster(): boolean {
   );
 }
 
+export const isPackage = (folder: string): boolean =>
+  ['package.json', 'go.mod'].some((manifest) => isFile(joinPath(folder, manifest)));
+
+/** The packages inside the working directory that may hold its cluster, because they or the whole project speak of one. */
+export const clusterFolders = (): string[] =>
+  nearbyFolders().filter(
+    (folder) =>
+      isPackage(folder) &&
+      !words.notNode.test(folder) &&
+      !words.example.test(folder) &&
+      (describesCluster() || within(folder, describesCluster)),
+  );
+
 /** Whether a scenario that the user has begun by hand has the nodes of a cluster, and no operations yet. */
 export function onlyHasNodes(written: string): boolean {
   if (/^(extends|protocol):|\b(requests|service|type):/m.test(written) || !/^machines:/m.test(written))
@@ -112,7 +126,7 @@ export function lockServer(): NodeCommand | undefined {
 /**
  * Yields each way to start a cluster, the likeliest first.
  * @param named a Compose file, a script or a command to which the search is limited
- * @param passedOver gets each Compose file that starts no cluster, with the reason
+ * @param passedOver gets each Compose file that starts no cluster and each script that cannot be followed, with the reason
  * @throws UsageError package.json is invalid
  */
 export async function* clusterStarts(
@@ -140,6 +154,11 @@ export async function* clusterStarts(
   for (const { source, script, folder } of named === undefined
     ? scriptsOfProject()
     : [{ source: named, script: scriptNamedBy(named), folder: '.' }]) {
+    const unknown = source.endsWith('.sh') ? unknownInStartOf(script, go) : undefined;
+    if (unknown !== undefined) {
+      passedOver.set(source, `only a shell could work out ${unknown}`);
+      continue;
+    }
     const starts = distinctStarts(startsIn(script, folder, go));
     const launchers = starts.filter(isLauncher);
     for (const launcher of launchers) {
@@ -297,8 +316,24 @@ function scriptsOfProject(): { source: string; script: string; folder: string }[
       folder: '.',
     },
     ...files.map((file) => ({ source: file, script: asScript(file, textIn(file)), folder: '.' })),
-    { source: readmeIn('.') ?? '', script: codeIn(readmeText()).join('\n'), folder: '.' },
+    { source: readmeFile() ?? '', script: codeIn(readmeText()).join('\n'), folder: '.' },
   ];
+}
+
+/**
+ * The first word in the command of a node that needs a real shell, such as the output of another command. Without it, the node would start with
+ * the wrong settings, or not at all.
+ */
+function unknownInStartOf(script: string, go: GoPrograms): string | undefined {
+  const isUnknown = (word: string) => /\$\(|`/.test(word.replace(/'[^']*'/g, ''));
+  const text = /^(ba)?sh \S+$|^\S+$/.test(script) ? textIn(script.split(' ').at(-1)!) : script;
+  const commands = commandsOf(text, '.');
+  return commands.flatMap(({ words: line, folder }) => {
+    const known = line.map((word) => (isUnknown(word) ? word.replace(/^(\w+=)?.*/s, '$1unknown') : word));
+    const startsNode = () => startsIn(known.join(' '), folder, go).length > 0;
+    const unknown = line.find(isUnknown);
+    return unknown !== undefined && startsNode() ? unknown : [];
+  })[0];
 }
 
 const nestingMax = 4;

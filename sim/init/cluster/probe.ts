@@ -7,6 +7,7 @@ import type { Machine } from '../../engine/world/machines/machine.ts';
 import type { InspectedThread, ProgramInspector } from '../../engine/world/programs/inspector.ts';
 import { CookieJar } from '../../web/http/client/cookies.ts';
 import { deliver, type Sender } from '../../web/http/client/exchange.ts';
+import { patienceFor, sendPatiently } from '../../web/http/client/patience.ts';
 import type { Replica } from '../../web/http/client/replicas.ts';
 import {
   excerptOf,
@@ -36,6 +37,8 @@ export interface ProbePlan extends Omit<Clues, 'routes'> {
 export interface Success {
   readonly origin: string;
   readonly request: RequestGuess;
+  /** Set if it has written a value that another request has returned. */
+  readonly wasReadBack?: true;
 }
 
 /** A put and a get that work. */
@@ -104,6 +107,9 @@ const spreadWrites = 12;
 /** How much of a response is kept. It is generous because a validator may echo the whole request before it says what is wrong. */
 const answerLengthMax = 600;
 const ownAgent = 'skerry';
+const setUpAttemptsMax = 60;
+
+const bodyOf = (body: unknown) => body !== null && (typeof body === 'string' ? { body } : { json: body });
 
 /** Reading back takes seconds, so it is not tried after a response that reports an error in its body. */
 const mayBeStored = (response: Received | undefined): boolean =>
@@ -200,8 +206,7 @@ export class ClusterProbe implements ProgramInspector {
       if (owner !== undefined) this.findings.startUpCalls.push([from, owner.id]);
     }
     if (endpoints.length === 0) return host.clock.sleep(electionMs[1]!);
-    for (const { method, url, body } of this.#plan.setup)
-      await this.#send(url, { method, path: '', ...(body !== null && { json: body }) });
+    for (const request of this.#plan.setup) await this.#setUp(request);
     const clues = new Map<string, Clues>();
     for (const [group, members] of groupBy(endpoints, (endpoint) => endpoint.group))
       clues.set(group, { ...this.#plan, routes: await this.#routesOf(members) });
@@ -230,6 +235,17 @@ export class ClusterProbe implements ProgramInspector {
     }
   }
 
+  /** As in a run, the request is repeated until it succeeds, since a node may turn it down until it has become the leader. */
+  async #setUp({ method, url, body }: ExampleRequest): Promise<void> {
+    await sendPatiently(
+      { ...patienceFor.clusterSetUp, attempts: setUpAttemptsMax },
+      {
+        send: () => this.#deliver(url, { method, path: '', ...bodyOf(body) }),
+        sleep: (ms) => this.#host.clock.sleep(ms),
+      },
+    );
+  }
+
   async #sendExamples(endpoints: readonly Endpoint[]): Promise<void> {
     for (const { method, url, body } of this.#plan.examples) {
       const { pathname, search, port } = new URL(url);
@@ -238,7 +254,7 @@ export class ClusterProbe implements ProgramInspector {
         method,
         path: pathname,
         ...(search !== '' && { query: search.slice(1) }),
-        ...(body !== null && (typeof body === 'string' ? { body } : { json: body })),
+        ...bodyOf(body),
       };
       const named = endpoints.filter((endpoint) => new URL(endpoint.url).port === port);
       for (const at of named.length > 0 ? named : endpoints) await this.#send(at.url, request);
@@ -313,6 +329,12 @@ export class ClusterProbe implements ProgramInspector {
   }
 
   async #send(base: string, request: RequestGuess, key = '', value = 0): Promise<Received | undefined> {
+    const { response } = await this.#deliver(base, request, key, value);
+    if (response?.answer.kind === 'success') this.#noteSuccess({ origin: base, request }, response);
+    return response;
+  }
+
+  #deliver(base: string, request: RequestGuess, key = '', value = 0) {
     const { method, path, query, body, json } = request;
     const url = base + path + (query === undefined ? '' : `?${query}`);
     const template = {
@@ -325,9 +347,7 @@ export class ClusterProbe implements ProgramInspector {
     this.#values += 1;
     const values = { key, value, uuid: `request-${this.#values}` };
     const model = { operation: value === 0 ? 'read' : 'write' } as const;
-    const { response } = await deliver(this.#sender, { model, ...fill(template, values, '') });
-    if (response?.answer.kind === 'success') this.#noteSuccess({ origin: base, request }, response);
-    return response;
+    return deliver(this.#sender, { model, ...fill(template, values, '') });
   }
 
   #noteSuccess(success: Success, { text }: Received): void {
@@ -385,6 +405,8 @@ export class ClusterProbe implements ProgramInspector {
           const found = places.findIndex((place) => place !== undefined);
           if (found < 0) continue;
           const pair = { put, get, place: places[found]!, at: accepted[found]!.at };
+          const others = this.findings.successes.filter(({ request }) => titleOf(request) !== titleOf(put));
+          this.findings.successes = [...others, { origin: pair.at.url, request: put, wasReadBack: true }];
           if (await this.#overwrites(pair, accepted[found]!.key)) return pair;
         }
       }

@@ -1,18 +1,22 @@
 /** What the documents of a project say about starting and using it. */
 
-import { readdirSync, readFileSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { joinPath } from '../../platform/paths.ts';
 import { isFile, manifestIn } from '../../programs/commands/files.ts';
 import { takeOption } from '../../programs/commands/shell.ts';
 import { parsed } from '../../web/http/messages.ts';
 import { commandsOf, unquoted } from './shell-script.ts';
-import { words } from './words.ts';
+import { isForClients, words } from './words.ts';
 
-export const readmeIn = (folder: string): string | undefined =>
-  readdirSync(folder).find((name) => /^readme(\.\w+)?$/i.test(name));
+const readmesIn = (folder: string): string[] =>
+  readdirSync(folder).flatMap((name) => (/^readme(\.\w+)?$/i.test(name) ? joinPath(folder, name) : []));
 
-/** The text of the README in the working directory. Empty if there is none. */
-export const readmeText = (): string => documentIn(readmeIn('.') ?? 'README.md');
+/** The README in the working directory. A package directly below the root of a repository may rely on the one there. */
+export const readmeFile = (): string | undefined =>
+  readmesIn('.')[0] ?? (existsSync('../.git') && !existsSync('.git') ? readmesIn('..')[0] : undefined);
+
+/** Empty if there is no README. */
+export const readmeText = (): string => documentIn(readmeFile() ?? 'README.md');
 
 /** Like `textIn`, for a file that may have been saved on Windows. */
 export function documentIn(file: string): string {
@@ -74,6 +78,15 @@ export interface ExampleRequest {
   readonly url: string;
   /** The body, parsed if it is JSON. Null if there is none. */
   readonly body: unknown;
+}
+
+/** Whether a request seems to tell a node about another one. */
+export function isIntroduction({ method, url }: ExampleRequest): boolean {
+  const { pathname, search } = new URL(url);
+  const isWrite = /^(PUT|POST)$/.test(method);
+  return words.join.test(pathname)
+    ? (isWrite || (method === 'GET' && search !== '')) && !words.harmful.test(pathname)
+    : isWrite && words.membership.test(pathname) && isForClients(pathname);
 }
 
 /** The requests that a README shows, as `curl` commands or as raw HTTP. */

@@ -152,11 +152,25 @@ export const workloadLines = (
 
 const routesShownMax = 12;
 
-/** Comments with the requests that have succeeded, other than those in use. */
+/** Comments with the requests that have succeeded, other than those in use. A status alone does not show that a write has done anything. */
 function successLines(successes: readonly Success[], used: readonly RequestGuess[]): string[] {
   const others = successes.filter(({ request }) => !used.map(titleOf).includes(titleOf(request)));
-  const lines = others.map(({ request }) => `#   ${inline(requestEntry(request))}`);
-  return lines.length === 0 ? [] : ['# These requests have succeeded, too:', ...lines];
+  const isDoubtful = (success: Success) =>
+    JSON.stringify(success.request).includes('{value') && !success.wasReadBack;
+  const section = (heading: string, listed: readonly Success[]) =>
+    listed.length === 0
+      ? []
+      : [heading, ...listed.map(({ request }) => `#   ${inline(requestEntry(request))}`)];
+  return [
+    ...section(
+      '# These requests have succeeded, too:',
+      others.filter((success) => !isDoubtful(success)),
+    ),
+    ...section(
+      '# These got no error, but may have written nothing, since no request returned their values:',
+      others.filter(isDoubtful),
+    ),
+  ];
 }
 
 export const isWriteRequest = ({ request }: Success): boolean =>

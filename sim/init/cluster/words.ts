@@ -57,6 +57,8 @@ export const words = {
     /kill|stop|crash|shutdown|restart|reset|clear|flush|partition|pause|fail|delete|remove|leave|docs?\b|metrics|health|debug/i,
   /** In a path that tells the nodes about each other. */
   membership: /view|join|peers?|members?|nodes?|cluster|register|bootstrap|init/i,
+  /** In such a path, if it is certain enough for a GET, or for a path that otherwise seems to be for peers. */
+  join: /join|add[-_/]?(peer|node|member|voter|replica|server|follower)/i,
   /** In the answer of a port that only speaks TLS. */
   https: /HTTP request to an HTTPS server/,
   /** In the answer of a node that leaves an operation to another one. */

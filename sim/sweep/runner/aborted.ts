@@ -63,7 +63,11 @@ export function abortedOutcome(seed: string, abort: AbortedJob, loaded: Loaded):
 }
 
 /** The name of a server or client in the run of a seed. How many servers and clients there are may depend on the seed. */
-function hostIn({ scenario: given, catalogue }: Loaded, seed: string, index: number): HostId | undefined {
+export function hostIn(
+  { scenario: given, catalogue }: Loaded,
+  seed: string,
+  index: number,
+): HostId | undefined {
   const scenario = withSettings(given, settingsOf(given, parseSeed(seed), catalogue, {}));
   const { servers, clients } = hostsOf(systemOf(given, catalogue), {
     ...scenario,

@@ -16,6 +16,11 @@ import { learntFileOf } from '../load/scenario-files.ts';
 import type { Job } from './job-data.ts';
 import { type OneRunOptions, runOne, runUntil } from './one-run.ts';
 
+interface TrialOptions extends OneRunOptions {
+  /** Is called if the trial has used up the events that the scenario allows, and so has shown nothing. */
+  onExhausted?(virtualUs: number): void;
+}
+
 /**
  * Whatever else goes wrong in the trial, such as an error that a request causes, is left for the sweep to report.
  * @param warn is told what is probably a mistake
@@ -24,7 +29,7 @@ import { type OneRunOptions, runOne, runUntil } from './one-run.ts';
  */
 export async function tryWorkload(
   loaded: Loaded,
-  options: OneRunOptions,
+  { onExhausted, ...options }: TrialOptions,
   signal?: AbortSignal,
   warn?: (problem: Problem) => void,
 ): Promise<ListedRoutes | undefined> {
@@ -49,6 +54,7 @@ export async function tryWorkload(
     withReads?.routes === undefined ? ((await runUntil(signal, loaded, job, options)) ?? {}) : withReads;
   if (outcome === undefined) return undefined;
   for (const reason of outcome.reasons) {
+    if (reason.type === 'limit' && reason.limit === 'events') onExhausted?.(outcome.virtualUs);
     if (reason.type !== 'set-up') continue;
     const { path, message, hint, isWarning } = reason.failure;
     const notes = startUpLines(outcome.unhealthy ?? [], reason.failure);

@@ -6,7 +6,7 @@ import {
   describesCluster,
   withoutRivals,
 } from '../../../sim/init/cluster/nodes.ts';
-import { exampleRequests } from '../../../sim/init/cluster/readme.ts';
+import { exampleRequests, isIntroduction } from '../../../sim/init/cluster/readme.ts';
 import { inProject } from '../projects.ts';
 
 const scripts = (all: object, more: object = {}) => ({
@@ -59,6 +59,37 @@ test.each<[string, Record<string, string>, string[]]>([
         'export MODE=fast\nfor i in $(seq 1 2); do\n  nohup node server.js $((5000 + i)) > $i.log &\ndone\n',
     },
     ['node1 5001 fast', 'node2 5002 fast'],
+  ],
+  [
+    'a function in a shell script',
+    {
+      'up.sh': `start() {
+  local id=$1 port="\${2:-80}"
+  node server.js "$id" $port &
+}
+function both { start a1; start a2 81; }
+both`,
+    },
+    ['a1 a1 80', 'a2 a2 81'],
+  ],
+  [
+    'a counting loop over an array, in a function that a branch of case calls',
+    {
+      'up.sh': `PORTS=(71 "72")
+up() {
+  for ((i = 0; i < 2; i++)); do node server.js \${PORTS[$i]} & done
+}
+case $1 in start) up ;; esac`,
+    },
+    ['node1 71', 'node2 72'],
+  ],
+  [
+    'a loop inside a loop',
+    {
+      'up.sh':
+        'for i in 1 2; do\n  all=\n  for j in 1 2; do all="$all:$j"; done\n  node server.js $i $all &\ndone',
+    },
+    ['node1 1 :1:2', 'node2 2 :1:2'],
   ],
   [
     'commands on the bare lines of a README',
@@ -217,4 +248,31 @@ test('a README may show a request as it is sent', () => {
     { method: 'POST', url: 'http://localhost/set', body: { key: 'k' } },
     { method: 'PUT', url: 'http://a:1/k', body: { v: 1 } },
   ]);
+});
+
+test('a script is passed over, with the reason, if the settings of its nodes are the output of a command', async () => {
+  const files = { 'server.js': '', 'up.sh': 'for i in 1 2; do node server.js $i "$(peers_of $i)" & done' };
+  const passedOver = new Map<string, string>();
+  await inProject(files, () => clusterStarts(async () => [], undefined, passedOver).next());
+  expect(passedOver.get('up.sh')).toContain('$(peers_of 1)');
+});
+
+test('a stress test is no node', async () => {
+  const files = {
+    'README.md': '# Raft\n`node server.js 1`, `node server.js 2`, `node stress.js`',
+    'stress.js': '',
+  };
+  expect(await nodesIn(files)).toEqual(['node1 1', 'node2 2']);
+});
+
+test.each([
+  ['POST /raft/join', true],
+  ['GET /join?id=2', true],
+  ['POST /internal/add-voter', true],
+  ['PUT /view', true],
+  ['GET /members?all=1', false],
+  ['POST /cluster/leave', false],
+])('whether %s introduces a node: %s', (request, expected) => {
+  const [method = '', path] = request.split(' ');
+  expect(isIntroduction({ method, url: `http://a${path}`, body: null })).toBe(expected);
 });
