@@ -1,4 +1,5 @@
 /** Prepares a command of Linux executables to run on simulated machines. */
+
 import { spawnSync } from 'node:child_process';
 import { readFileSync, realpathSync } from 'node:fs';
 import { basename, join } from 'node:path';
@@ -13,6 +14,7 @@ import type { LoadedProgram } from '../process/process.ts';
 import { buildWithCargo } from './command/cargo.ts';
 import { imageFor } from './command/image.ts';
 import type { LinuxLaunch } from './command/launch.ts';
+import { programNameIn } from './command/names.ts';
 import { isInside, Mentions } from './command/search.ts';
 import { machineFacts } from './files/system-files.ts';
 import { startLinuxProgram } from './program.ts';
@@ -76,14 +78,13 @@ export async function loadLinuxProgram(
   };
 }
 
-/** The last program of a command, or the script that it runs. */
-function nameOf(command: string): string {
-  const [name = command, script = ''] =
+/** The last program of a command. */
+const nameOf = (command: string): string =>
+  programNameIn(
     commandsIn(command)
       .at(-1)
-      ?.words.filter((word) => word !== 'exec') ?? [];
-  return basename(/\.(sh|py)$/.test(script) ? script : name);
-}
+      ?.words.filter((word) => word !== 'exec') ?? [command],
+  );
 
 /** A single program takes the place of the shell, so that it gets signals itself. The arguments of the scenario go to the last program. */
 function scriptOf(command: string): string {

@@ -1,6 +1,6 @@
 /** Starts a command on a simulated Linux, and decides what the end of its processes means for the machine. */
+
 import { existsSync } from 'node:fs';
-import { posix } from 'node:path';
 import { processEndName } from '../../engine/verdict/fatal-errors.ts';
 import type { ProcessHost } from '../../engine/world/programs/process-host.ts';
 import { unguarded } from '../../sandbox/guards/guards.ts';
@@ -10,6 +10,7 @@ import { LineWriter } from '../process/system/stdio.ts';
 import { givingUpMs, graceMsDefault, type ProcessOptions } from '../process/system/supervision.ts';
 import { failureResult } from './abi/errors.ts';
 import { systemCalls } from './calls/table.ts';
+import { programNameIn } from './command/names.ts';
 import { StandardInput, StandardOutput } from './descriptors/streams.ts';
 import { execute } from './exec.ts';
 import { LinuxKernel, type MachineImage } from './kernel.ts';
@@ -211,7 +212,7 @@ class RunningCommand {
 const isFault = (termination: Termination): boolean =>
   'signal' in termination && isCrashSignal(termination.signal);
 
-const nameOf = ({ command }: LinuxProcess): string => posix.basename(command.path);
+const nameOf = ({ command }: LinuxProcess): string => programNameIn(command.argv);
 
 /** The error with which a process fails the run. No code of skerry has caused it, so it has no stack. */
 function endingOf(process: LinuxProcess): Error {

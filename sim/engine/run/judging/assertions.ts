@@ -3,7 +3,7 @@ import { type MonitorCall, monitorKey } from '../../../../protocols/building-blo
 import type { Cause, Violation } from '../../../check/index.ts';
 import type { Pump } from '../../kernel/loop.ts';
 import { parseStack } from '../../source-location.ts';
-import { endingText } from '../../verdict/fatal-errors.ts';
+import { endingText, processEndName } from '../../verdict/fatal-errors.ts';
 import type { World } from '../../world/world.ts';
 
 export class Assertions {
@@ -126,7 +126,10 @@ function nameOfUncaught(error: unknown): Pick<Cause, 'name' | 'identity'> {
     return { name: 'uncaught error of a connection', identity: { kind, details: ['connection'] } };
   const words = withoutValues(String(message).split('\n')[0]!);
   return {
-    name: `uncaught ${name}${file === undefined ? '' : ` in ${file}`}${words && `: ${words}`}`,
+    name:
+      name === processEndName
+        ? words
+        : `uncaught ${name}${file === undefined ? '' : ` in ${file}`}${words && `: ${words}`}`,
     identity: {
       kind,
       details: [String(name), ...(words ? [words] : [])],

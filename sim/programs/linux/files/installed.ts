@@ -84,7 +84,7 @@ export class InstalledSoftware {
     if (path.startsWith('/etc/') && (stats.mode & 0o004) === 0) return undefined;
     const mode = (stats.mode & ~0o7777) | (stats.mode & 0o100 ? 0o755 : 0o644);
     // Python and Java compare this time with the one in their caches.
-    const ms = 1000 * Math.floor(stats.mtimeMs / 1000);
+    const ms = stats.isFile() ? 1000 * Math.floor(stats.mtimeMs / 1000) : 0;
     const size = mode & S_IFDIR ? 4096 : stats.size;
     const node: FileNode = {
       path,

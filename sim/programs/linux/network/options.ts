@@ -35,6 +35,8 @@ export const socketOptions = {
   SO_ACCEPTCONN: socket(30),
   SO_PROTOCOL: socket(38),
   SO_DOMAIN: socket(39),
+  SO_INCOMING_CPU: socket(49),
+  SO_INCOMING_NAPI_ID: socket(56),
   IP_TOS: ip(1),
   IP_TTL: ip(2, 64),
   IP_OPTIONS: ip(4, Buffer.alloc(0)),
