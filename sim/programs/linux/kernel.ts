@@ -23,7 +23,17 @@ import type { IpStack } from './network/tcp.ts';
 import type { UnixDomain } from './network/unix.ts';
 import { ElfFile } from './processes/elf.ts';
 import { LinuxProcess, type LinuxThread, type ProcessServices } from './processes/process.ts';
-import { SA_NOCLDWAIT, SIG_IGN, SIGCHLD, SIGPROF, SIGSEGV, SIGVTALRM } from './processes/signals.ts';
+import {
+  SA_NOCLDSTOP,
+  SA_NOCLDWAIT,
+  SI_KERNEL,
+  SIG_IGN,
+  SIGCHLD,
+  SIGCONT,
+  SIGPROF,
+  SIGSEGV,
+  SIGVTALRM,
+} from './processes/signals.ts';
 import { pollsClock, spinSeconds } from './puppet/layout.ts';
 import type { Trap } from './puppet/puppet.ts';
 import { Zygote } from './puppet/zygote.ts';
@@ -53,8 +63,7 @@ export interface MachineImage {
   readonly links: MadeUpFiles;
 }
 
-export const [CLD_EXITED, CLD_KILLED, CLD_STOPPED] = [1, 2, 5];
-const SI_KERNEL = 0x80;
+export const [CLD_EXITED, CLD_KILLED, CLD_STOPPED, CLD_CONTINUED] = [1, 2, 5, 6];
 const cpuidInstruction = Buffer.from([0x0f, 0xa2]);
 /** Waits of other lengths say nothing about the timeouts of a protocol. */
 const [timeoutNsMin, timeoutNsMax] = [1e7, 1e11];
@@ -207,7 +216,8 @@ export class LinuxKernel implements ProcessServices {
       }
       if (handler === SIG_IGN || flags & SA_NOCLDWAIT) this.processes.delete(pid);
     }
-    parent?.signal({ signal: SIGCHLD, pid, ...childStateOf(process) });
+    if (termination !== undefined || (flags & SA_NOCLDSTOP) === 0)
+      parent?.signal({ signal: SIGCHLD, pid, ...childStateOf(process) });
     parent?.childChanges.notify();
     if (termination !== undefined) this.onTermination(process);
   }
@@ -248,9 +258,10 @@ export function lockKeyOf(file: OpenFile): string {
   return `${device} ${inode}`;
 }
 
-/** What `siginfo_t` says about a child that has ended or stopped. */
+/** What `siginfo_t` says about a child that has ended, stopped or continued. */
 export function childStateOf({ termination, stop }: LinuxProcess): { code: number; value: number } {
-  if (termination === undefined) return { code: CLD_STOPPED, value: stop!.signal };
+  if (termination === undefined)
+    return stop ? { code: CLD_STOPPED, value: stop.signal } : { code: CLD_CONTINUED, value: SIGCONT };
   return 'status' in termination
     ? { code: CLD_EXITED, value: termination.status }
     : { code: CLD_KILLED, value: termination.signal };

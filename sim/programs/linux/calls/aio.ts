@@ -1,6 +1,9 @@
 /** The kernel's asynchronous reads and writes. See io_submit(2). Each request takes as long as a sync. */
+
 import { fail } from '../abi/errors.ts';
+import { O_APPEND } from '../abi/flags.ts';
 import { longAt, longs, pageBytes } from '../abi/structs.ts';
+import { EventCounter } from '../descriptors/counters.ts';
 import { DiskFile } from '../files/disk-file.ts';
 import type { CallTable, LinuxKernel } from '../kernel.ts';
 import type { LinuxThread } from '../processes/process.ts';
@@ -8,7 +11,7 @@ import { WaitQueue } from '../scheduling/wait.ts';
 import { durationAt, give, UserBuffers } from './arguments.ts';
 
 const [PREAD, PWRITE, FSYNC, FDSYNC, PREADV, PWRITEV] = [0, 1, 2, 3, 7, 8];
-const [IOCB_FLAG_RESFD, RWF_DSYNC, RWF_SYNC] = [1, 2, 4];
+const [IOCB_FLAG_RESFD, RWF_HIPRI, RWF_DSYNC, RWF_SYNC, RWF_NOWAIT] = [1, 1, 2, 4, 8];
 
 interface AioContext {
   /** Each is a `struct io_event`. */
@@ -33,11 +36,12 @@ export function aioCalls(kernel: LinuxKernel): CallTable {
     ];
     if (![PREAD, PWRITE, FSYNC, FDSYNC, PREADV, PWRITEV].includes(kind))
       gaps.reject(`the operation ${kind} of io_submit`, 'EINVAL');
+    gaps.checkFlags('io_submit', request.readInt32LE(12), RWF_HIPRI | RWF_DSYNC | RWF_SYNC | RWF_NOWAIT);
     const buffers =
       kind >= PREADV ? UserBuffers.listed(thread, at, length) : UserBuffers.single(thread, at, length);
     const isRead = kind === PREAD || kind === PREADV;
     const count = isRead ? buffers.scatter(file.readAt(offset, buffers.length)) : buffers.length;
-    if (!isRead) file.writeAt(offset, buffers.gather());
+    if (!isRead) file.writeAt(file.flags & O_APPEND ? file.size : offset, buffers.gather());
     const syncs =
       kind === FSYNC ||
       kind === FDSYNC ||
@@ -54,6 +58,10 @@ export function aioCalls(kernel: LinuxKernel): CallTable {
     const file = thread.file(request.readInt32LE(20));
     const counter =
       request.readInt32LE(56) & IOCB_FLAG_RESFD ? thread.file(request.readInt32LE(60)) : undefined;
+    const kind = request.readUInt16LE(16);
+    if ([PREAD, PREADV].includes(kind) && !file.isReadable) fail('EBADF');
+    if ([PWRITE, PWRITEV].includes(kind) && !file.isWritable) fail('EBADF');
+    if (longAt(request, 40) < 0 || (counter && !(counter instanceof EventCounter))) fail('EINVAL');
     const finish = kernel.resultOf(() =>
       start(thread, request, file instanceof DiskFile ? file : fail('EINVAL')),
     );
@@ -66,7 +74,8 @@ export function aioCalls(kernel: LinuxKernel): CallTable {
   }
 
   return {
-    io_setup(thread, _, at) {
+    io_setup(thread, count, at) {
+      if ((count | 0) <= 0) fail('EINVAL');
       // Libraries look for a ring of events at the address of a context, and make the system call if they find zeros.
       const id = thread.space.mapZeros(0, pageBytes);
       contexts.set(`${thread.process.pid} ${id}`, { completions: [], changes: new WaitQueue() });
@@ -74,8 +83,11 @@ export function aioCalls(kernel: LinuxKernel): CallTable {
     },
     io_destroy: ({ process }, id) => (contexts.delete(`${process.pid} ${id}`) ? 0 : fail('EINVAL')),
     io_submit(thread, id, count, at) {
-      for (let index = 0; index < count; index += 1)
-        submit(thread, contextOf(thread, id), thread.memory.long(at + 8 * index));
+      const context = count < 0 ? fail('EINVAL') : contextOf(thread, id);
+      for (let index = 0; index < count; index += 1) {
+        const failure = kernel.resultOf(() => submit(thread, context, thread.memory.long(at + 8 * index)));
+        if (typeof failure === 'number') return index || failure;
+      }
       return count;
     },
     io_getevents(thread, id, countMin, countMax, at, timeAt) {

@@ -65,9 +65,12 @@ export class UserBuffers {
   }
 
   gather(): Buffer {
-    const parts = this.#parts.map(([at, length]) =>
-      this.#thread.memory.read(at, Math.min(length, transferBytesMax)),
-    );
+    let rest = this.length;
+    const parts = this.#parts.map(([at, length]) => {
+      const part = this.#thread.memory.read(at, Math.min(length, rest));
+      rest -= part.length;
+      return part;
+    });
     return parts.length === 1 ? parts[0]! : Buffer.concat(parts, this.length);
   }
 

@@ -1,6 +1,14 @@
 /** The system calls that create, copy, control and lock descriptors. */
 import { fail } from '../abi/errors.ts';
-import { O_APPEND, O_CLOEXEC, O_NONBLOCK, O_RDONLY, O_WRONLY } from '../abi/flags.ts';
+import {
+  descriptorFlags,
+  O_APPEND,
+  O_CLOEXEC,
+  O_NONBLOCK,
+  O_RDONLY,
+  O_WRONLY,
+  POLLOUT,
+} from '../abi/flags.ts';
 import { ints, longAt, longs, shorts, struct } from '../abi/structs.ts';
 import { EventCounter } from '../descriptors/counters.ts';
 import type { OpenFile } from '../descriptors/open-file.ts';
@@ -24,13 +32,16 @@ const [FIONREAD, FIONBIO, FIONCLEX, FIOCLEX, FICLONE, FICLONERANGE] = [
 const [O_ASYNC, O_DIRECT, O_LARGEFILE, O_NOATIME] = [0o20000, 0o40000, 0o100000, 0o1000000];
 /** The flags of `open` that only matter at that moment. */
 const creationFlags = 0o1700 | O_CLOEXEC;
-const [EFD_SEMAPHORE, LOCK_NB, CLOSE_RANGE_CLOEXEC] = [1, 4, 4];
+const [EFD_SEMAPHORE, LOCK_NB, CLOSE_RANGE_UNSHARE, CLOSE_RANGE_CLOEXEC] = [1, 4, 2, 4];
+const pipeBytesMax = 1 << 20;
 /** By the `l_type` of `fcntl`, and by the operation of `flock`. */
 const rangeLockKinds: readonly FileLock['kind'][] = ['shared', 'exclusive', 'none'];
 const wholeLockKinds: Readonly<Record<number, FileLock['kind']>> = { 1: 'shared', 2: 'exclusive', 8: 'none' };
 
 export function descriptorCalls(kernel: LinuxKernel): CallTable {
   const { gaps, locks } = kernel;
+  /** The open files that have owned a lock. */
+  const owners = new WeakSet<OpenFile>();
 
   function duplicate(
     { process: { descriptors } }: LinuxThread,
@@ -38,6 +49,7 @@ export function descriptorCalls(kernel: LinuxKernel): CallTable {
     to: number,
     flags: number,
   ): number {
+    gaps.checkFlags('dup3', flags, O_CLOEXEC);
     const file = descriptors.get(fd);
     if (to < 0 || to >= descriptors.limit) fail('EBADF');
     if (descriptors.files.has(to)) descriptors.close(to);
@@ -45,7 +57,9 @@ export function descriptorCalls(kernel: LinuxKernel): CallTable {
   }
 
   function createPipe(thread: LinuxThread, at: number, flags: number): number {
-    gaps.checkFlags('pipe2', flags, O_CLOEXEC | O_NONBLOCK);
+    gaps.checkFlags('pipe2', flags, descriptorFlags);
+    if (at === 0) fail('EFAULT');
+    thread.process.descriptors.requireRoom(2);
     const pipe = new PipeBuffer(kernel.nextInode());
     return give(
       thread,
@@ -64,10 +78,16 @@ export function descriptorCalls(kernel: LinuxKernel): CallTable {
   /** @param file if it is the owner, the lock ends when it is closed */
   function lock(table: LockTable, wanted: FileLock, file: OpenFile, waits: boolean): CallResult {
     if (kernel.files.volume.isShared) gaps.ignore('locks between the machines of a shared disk');
-    if (wanted.owner === file) file.closing.listeners.add(() => table.release(file));
-    const attempt = () => (table.set(wanted) ? 0 : undefined);
+    if (wanted.owner === file && !owners.has(file)) {
+      owners.add(file);
+      for (const each of [locks.whole, locks.ranges]) file.closing.listeners.add(() => each.release(file));
+    }
+    // Linux only looks for deadlocks between the locks of processes.
+    if (waits && wanted.owner !== file) table.awaited.add(wanted);
+    const attempt = () => (table.set(wanted) ? 0 : table.isDeadlocked(wanted) ? fail('EDEADLK') : undefined);
     return {
       attempt,
+      finish: () => void table.awaited.delete(wanted),
       on: [table.releases],
       untilNs: waits ? undefined : 0,
       onTimeout: () => fail('EAGAIN'),
@@ -85,7 +105,8 @@ export function descriptorCalls(kernel: LinuxKernel): CallTable {
     ];
     const [start, end] =
       length < 0 ? [from + length, from] : [from, length === 0 ? Number.POSITIVE_INFINITY : from + length];
-    if (start < 0) fail('EINVAL');
+    if (start < 0 || (command === F_GETLK && kind === 'none')) fail('EINVAL');
+    if (command >= F_OFD_GETLK && request.readInt32LE(24) !== 0) fail('EINVAL');
     const holder =
       command >= F_OFD_GETLK ? { owner: file, pid: -1 } : { owner: thread.process, pid: thread.process.pid };
     const wanted = { file: lockKeyOf(file), kind, start, end, ...holder };
@@ -101,6 +122,8 @@ export function descriptorCalls(kernel: LinuxKernel): CallTable {
       return 0;
     },
     close_range(thread, first, last, flags) {
+      gaps.checkFlags('close_range', flags, CLOSE_RANGE_UNSHARE | CLOSE_RANGE_CLOEXEC);
+      if (first >>> 0 > last >>> 0) fail('EINVAL');
       const { descriptors } = thread.process;
       for (const fd of [...descriptors.files.keys()].filter(
         (open) => open >= first >>> 0 && open <= last >>> 0,
@@ -117,8 +140,13 @@ export function descriptorCalls(kernel: LinuxKernel): CallTable {
     pipe: (thread, at) => createPipe(thread, at, 0),
     pipe2: createPipe,
     eventfd: (thread, count) => thread.process.descriptors.add(new EventCounter(count >>> 0, false)),
-    eventfd2: (thread, count, flags) =>
-      thread.process.descriptors.add(new EventCounter(count >>> 0, (flags & EFD_SEMAPHORE) !== 0), flags),
+    eventfd2(thread, count, flags) {
+      gaps.checkFlags('eventfd2', flags, descriptorFlags | EFD_SEMAPHORE);
+      return thread.process.descriptors.add(
+        new EventCounter(count >>> 0, (flags & EFD_SEMAPHORE) !== 0),
+        flags,
+      );
+    },
 
     flock(thread, fd, operation) {
       const file = thread.file(fd);
@@ -165,9 +193,12 @@ export function descriptorCalls(kernel: LinuxKernel): CallTable {
         case F_SETPIPE_SZ:
         case F_GETPIPE_SZ: {
           const { pipe } = file instanceof PipeEnd ? file : fail('EBADF');
-          if (command === F_SETPIPE_SZ)
-            pipe.capacityBytes =
-              2 ** Math.max(12, 32 - Math.clz32(Math.max(argument, pipe.inbox.length, 1) - 1));
+          if (command === F_SETPIPE_SZ) {
+            if (argument >>> 0 > pipeBytesMax) fail('EPERM');
+            const bytes = 2 ** Math.max(12, 32 - Math.clz32(Math.max(argument | 0, 1) - 1));
+            pipe.capacityBytes = bytes < pipe.inbox.length ? fail('EBUSY') : bytes;
+            pipe.notify(POLLOUT);
+          }
           return pipe.capacityBytes;
         }
         default:

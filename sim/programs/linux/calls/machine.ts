@@ -1,10 +1,12 @@
 /** The system calls with which a program learns about its machine and its user, or tunes how it is run. */
+
 import { fail } from '../abi/errors.ts';
 import { userId } from '../abi/flags.ts';
 import { cString, ints, longAt, longs, struct, timespec } from '../abi/structs.ts';
 import { machineFacts } from '../files/system-files.ts';
 import type { CallTable, LinuxKernel } from '../kernel.ts';
 import type { LinuxThread } from '../processes/process.ts';
+import { signalMax } from '../processes/signals.ts';
 import { stackBytes } from '../puppet/layout.ts';
 import { tickNs } from '../scheduling/clock.ts';
 import { each, give } from './arguments.ts';
@@ -17,12 +19,14 @@ const [PR_SET_PDEATHSIG, PR_GET_DUMPABLE, PR_SET_NAME, PR_GET_NAME, PR_SET_CHILD
 const idleOptions = [4, 7, 8, 21, 23, 29, 30, 38, 39, 41, 42, 0x59616d61];
 const [ARCH_GET_FS, SCHED_FIFO, SCHED_RR] = [0x1003, 1, 2];
 const randomBytesMax = 1 << 20;
+/** GRND_NONBLOCK, GRND_RANDOM and GRND_INSECURE, none of which matters once a machine has booted. */
+const randomFlags = 7;
 
-export function machineCalls({ host, scheduler, gaps }: LinuxKernel): CallTable {
+export function machineCalls({ host, scheduler, gaps, processes }: LinuxKernel): CallTable {
   const { release, memoryBytes } = machineFacts;
 
-  function limit(thread: LinuxThread, resource: number, at: number, oldAt: number): number {
-    const { limits, descriptors } = thread.process;
+  function limit(thread: LinuxThread, resource: number, at: number, oldAt: number, pid = 0): number {
+    const { limits, descriptors } = pid === 0 ? thread.process : (processes.get(pid) ?? fail('ESRCH'));
     if (resource >>> 0 >= resourcesMax) fail('EINVAL');
     const initial = {
       [RLIMIT_STACK]: [stackBytes, -1],
@@ -78,8 +82,9 @@ export function machineCalls({ host, scheduler, gaps }: LinuxKernel): CallTable 
           ),
         ),
       ),
-    getrandom(thread, at, length) {
-      const bytes = scheduler.randomBytes(Math.min(length, randomBytesMax));
+    getrandom(thread, at, length, flags) {
+      gaps.checkFlags('getrandom', flags, randomFlags);
+      const bytes = scheduler.randomBytes(length < 0 ? randomBytesMax : Math.min(length, randomBytesMax));
       thread.memory.write(at, bytes);
       return bytes.length;
     },
@@ -96,7 +101,7 @@ export function machineCalls({ host, scheduler, gaps }: LinuxKernel): CallTable 
     // A user other than root is refused these.
     ...each('setgroups capset chroot mount umount2 sethostname reboot', () => fail('EPERM')),
 
-    prlimit64: (thread, _, resource, at, oldAt) => limit(thread, resource | 0, at, oldAt),
+    prlimit64: (thread, pid, resource, at, oldAt) => limit(thread, resource | 0, at, oldAt, pid | 0),
     getrlimit: (thread, resource, at) => limit(thread, resource | 0, 0, at),
     setrlimit: (thread, resource, at) => limit(thread, resource | 0, at, 0),
 
@@ -116,8 +121,6 @@ export function machineCalls({ host, scheduler, gaps }: LinuxKernel): CallTable 
     getpriority: () => 20,
     // All commands are offered, since one thread at a time needs no barrier.
     membarrier: (_, command) => (command === 0 ? 0x7f : 0),
-    // The C library registers this list for each thread. Only a robust mutex whose owner dies would need it.
-    set_robust_list: () => 0,
     // Linux can be built without this call, which the C library tries for each thread.
     rseq: () => fail('ENOSYS'),
 
@@ -136,7 +139,8 @@ export function machineCalls({ host, scheduler, gaps }: LinuxKernel): CallTable 
       // Most kernels are built without names for mappings.
       if (option === PR_SET_VMA) fail('EINVAL');
       if (option === PR_SET_NAME) thread.name = thread.memory.text(argument).slice(0, 15);
-      else if (option === PR_SET_PDEATHSIG) thread.process.parentDeathSignal = argument;
+      else if (option === PR_SET_PDEATHSIG)
+        thread.process.parentDeathSignal = argument < 0 || argument > signalMax ? fail('EINVAL') : argument;
       else if (option === PR_SET_CHILD_SUBREAPER) gaps.ignore('PR_SET_CHILD_SUBREAPER');
       else if (!idleOptions.includes(option)) gaps.reject(`the option ${option} of prctl`, 'EINVAL');
       return 0;

@@ -3,7 +3,9 @@ import { posix } from 'node:path';
 import type { Inode } from '../../process/files/inodes.ts';
 import { fail } from '../abi/errors.ts';
 import {
+  O_ACCMODE,
   O_CREAT,
+  O_EXCL,
   O_TRUNC,
   O_WRONLY,
   S_IFDIR,
@@ -26,11 +28,15 @@ import { each, give } from './arguments.ts';
 const [AT_FDCWD, AT_SYMLINK_NOFOLLOW, AT_REMOVEDIR, AT_SYMLINK_FOLLOW, AT_EMPTY_PATH] = [
   -100, 0x100, 0x200, 0x400, 0x1000,
 ];
-const [O_TMPFILE, RENAME_NOREPLACE, X_OK, W_OK] = [0o20000000, 1, 1, 2];
+const [O_TMPFILE, RENAME_NOREPLACE, X_OK, W_OK, R_OK] = [0o20000000, 1, 1, 2, 4];
 const [UTIME_NOW, UTIME_OMIT, STATX_BASIC_STATS, EXT4_SUPER_MAGIC] = [0x3fffffff, 0x3ffffffe, 0x7ff, 0xef53];
-const direntHeaderBytes = 19;
+const [direntHeaderBytes, targetBytesMax] = [19, 4095];
 
-const timeOf = (ms: number): number[] => [Math.floor(ms / 1000), Math.round((ms % 1000) * 1000) * 1000];
+const timeOf = (ms: number): number[] => {
+  const us = Math.round(ms * 1000);
+  const seconds = Math.floor(us / 1e6);
+  return [seconds, (us - seconds * 1e6) * 1000];
+};
 const blocksOf = (size: number): number => 8 * Math.ceil(size / pageBytes);
 
 const encodeStat = ({
@@ -114,6 +120,21 @@ export function pathCalls(kernel: LinuxKernel): CallTable {
   const placeAt = (thread: LinuxThread, fd: number, at: number) =>
     files.resolve(thread, pathAt(thread, fd, at).replace(/(?<=[^/])\/+$/, ''), false);
 
+  const endsInSlash = (thread: LinuxThread, at: number) => thread.memory.text(at).endsWith('/');
+  /** Like `placeAt`, for something other than a folder. */
+  function filePlaceAt(thread: LinuxThread, fd: number, at: number) {
+    const place = placeAt(thread, fd, at);
+    return place.node === undefined && endsInSlash(thread, at) ? fail('ENOENT') : place;
+  }
+
+  /** Programs do without O_TMPFILE, but not without a way to give such a file a name. So it is only offered where O_EXCL rules that out. */
+  function openUnnamed(thread: LinuxThread, folder: string, flags: number, mode: number): DiskFile {
+    if ((flags & O_ACCMODE) === 0) fail('EINVAL');
+    if (!isOfType(files.existing(thread, folder), S_IFDIR)) fail('ENOTDIR');
+    if ((flags & O_EXCL) === 0) gaps.reject('O_TMPFILE without O_EXCL', 'ENOTSUP');
+    return DiskFile.unnamed(files.volume, kernel.nextInode(), mode & 0o7777 & ~thread.process.umask, flags);
+  }
+
   /** Changes the attributes of a file. Those of pipes and sockets mean nothing. */
   function update(
     thread: LinuxThread,
@@ -150,6 +171,8 @@ export function pathCalls(kernel: LinuxKernel): CallTable {
       if (unitNs === 0) return 1000 * thread.memory.long(timesAt + 8 * index);
       const time = thread.memory.read(timesAt + 16 * index, 16);
       const fraction = longAt(time, 8);
+      const isSpecial = unitNs === 1 && [UTIME_NOW, UTIME_OMIT].includes(fraction);
+      if (!isSpecial && (fraction < 0 || fraction * unitNs >= 1e9)) fail('EINVAL');
       return fraction === UTIME_OMIT
         ? old
         : fraction === UTIME_NOW
@@ -170,20 +193,27 @@ export function pathCalls(kernel: LinuxKernel): CallTable {
 
   const calls = {
     openat(thread, fd, at, flags, mode) {
-      if (flags & O_TMPFILE) gaps.reject('O_TMPFILE', 'ENOTSUP');
-      const file = files.open(thread, pathAt(thread, fd, at), flags | 0, mode);
+      const path = pathAt(thread, fd, at);
+      thread.process.descriptors.requireRoom();
+      const file =
+        flags & O_TMPFILE
+          ? openUnnamed(thread, path, flags | 0, mode)
+          : files.open(thread, path, flags | 0, mode);
       const add = () => thread.process.descriptors.add(file, flags);
-      return file instanceof PipeEnd ? file.waitForPartner(add) : add();
+      return file instanceof PipeEnd && file.node !== undefined ? file.waitForPartner(add) : add();
     },
     newfstatat: (thread, fd, at, statusTo, flags) =>
-      give(thread, statusTo, encodeStat(statusAt(thread, fd, at, flags))),
+      give(thread, statusTo || fail('EFAULT'), encodeStat(statusAt(thread, fd, at, flags))),
     faccessat2(thread, fd, at, wanted, flags) {
+      if (wanted & ~(R_OK | W_OK | X_OK)) fail('EINVAL');
       const node = nodeAt(thread, fd, at, flags);
       if (wanted & X_OK && (node.mode & 0o111) === 0) fail('EACCES');
       return wanted & W_OK && !(node instanceof DiskNode) && (node.mode & 0o002) === 0 ? fail('EACCES') : 0;
     },
     readlinkat(thread, fd, at, to, length) {
-      const node = nodeAt(thread, fd, at, AT_SYMLINK_NOFOLLOW);
+      const node = isDescriptor(thread, fd, at, AT_EMPTY_PATH)
+        ? files.existing(thread, thread.file(fd).name, false)
+        : nodeAt(thread, fd, at, AT_SYMLINK_NOFOLLOW);
       const bytes = Buffer.from(
         isOfType(node, S_IFLNK) && (length | 0) > 0 ? node.target() : fail('EINVAL'),
       ).subarray(0, length | 0);
@@ -197,7 +227,7 @@ export function pathCalls(kernel: LinuxKernel): CallTable {
       const type = mode & S_IFMT || S_IFREG;
       files.create(
         thread,
-        placeAt(thread, fd, at),
+        filePlaceAt(thread, fd, at),
         [S_IFREG, S_IFIFO, S_IFSOCK].includes(type) ? type | (mode & 0o7777) : fail('EPERM'),
         'mknod',
       );
@@ -205,39 +235,46 @@ export function pathCalls(kernel: LinuxKernel): CallTable {
     },
     symlinkat(thread, targetAt, fd, at) {
       const target = thread.memory.text(targetAt) || fail('ENOENT');
-      Object.assign(files.create(thread, placeAt(thread, fd, at), S_IFLNK, 'symlink').inode, {
+      if (Buffer.byteLength(target) > targetBytesMax) fail('ENAMETOOLONG');
+      Object.assign(files.create(thread, filePlaceAt(thread, fd, at), S_IFLNK, 'symlink').inode, {
         target,
         mode: S_IFLNK | 0o777,
       });
       return 0;
     },
     linkat(thread, fromFd, fromAt, toFd, toAt, flags) {
+      gaps.checkFlags('linkat', flags, AT_SYMLINK_FOLLOW);
       const [from, to] = [
         nodeAt(thread, fromFd, fromAt, flags & AT_SYMLINK_FOLLOW ? 0 : AT_SYMLINK_NOFOLLOW),
-        placeAt(thread, toFd, toAt),
+        filePlaceAt(thread, toFd, toAt),
       ];
       if (to.node !== undefined) fail('EEXIST');
       tree.link(from instanceof DiskNode ? from.path : fail('EXDEV'), files.changing(to, 'link').path);
       return 0;
     },
     unlinkat(thread, fd, at, flags) {
+      gaps.checkFlags('unlinkat', flags, AT_REMOVEDIR);
       const isFolder = (flags & AT_REMOVEDIR) !== 0;
       if (isFolder && posix.basename(thread.memory.text(at)) === '.') fail('EINVAL');
-      const { path } = files.changingNode(
-        nodeAt(thread, fd, at, AT_SYMLINK_NOFOLLOW),
-        isFolder ? 'rmdir' : 'unlink',
-      );
+      const node = placeAt(thread, fd, at).node ?? fail('ENOENT');
+      if (!isOfType(node, S_IFDIR) && endsInSlash(thread, at)) fail('ENOTDIR');
+      const { path } = files.changingNode(node, isFolder ? 'rmdir' : 'unlink');
       tree[isFolder ? 'rmdir' : 'unlink'](path);
       return 0;
     },
     renameat2(thread, fromFd, fromAt, toFd, toAt, flags) {
       gaps.checkFlags('renameat2', flags, RENAME_NOREPLACE);
       const [from, to] = [placeAt(thread, fromFd, fromAt), placeAt(thread, toFd, toAt)];
-      if (flags & RENAME_NOREPLACE && from.node !== undefined && to.node !== undefined) fail('EEXIST');
-      tree.rename(
-        files.changingNode(from.node ?? fail('ENOENT'), 'rename').path,
-        files.changing(to, 'rename').path,
-      );
+      if ([fromAt, toAt].some((at) => ['.', '..'].includes(posix.basename(thread.memory.text(at)))))
+        fail('EBUSY');
+      const node = from.node ?? fail('ENOENT');
+      if (flags & RENAME_NOREPLACE && to.node !== undefined) fail('EEXIST');
+      if (!isOfType(node, S_IFDIR) && (endsInSlash(thread, fromAt) || endsInSlash(thread, toAt)))
+        fail('ENOTDIR');
+      tree.rename(files.changingNode(node, 'rename').path, files.changing(to, 'rename').path);
+      for (const process of kernel.processes.values())
+        if (`${process.cwd}/`.startsWith(`${from.path}/`))
+          process.cwd = to.path + process.cwd.slice(from.path.length);
       return 0;
     },
   } satisfies Record<string, CallHandler>;
@@ -248,7 +285,7 @@ export function pathCalls(kernel: LinuxKernel): CallTable {
     creat: (thread, at, mode) => calls.openat(thread, AT_FDCWD, at, O_CREAT | O_WRONLY | O_TRUNC, mode),
     stat: (thread, at, to) => calls.newfstatat(thread, AT_FDCWD, at, to, 0),
     lstat: (thread, at, to) => calls.newfstatat(thread, AT_FDCWD, at, to, AT_SYMLINK_NOFOLLOW),
-    fstat: (thread, fd, to) => give(thread, to, encodeStat(thread.file(fd).status())),
+    fstat: (thread, fd, to) => give(thread, to || fail('EFAULT'), encodeStat(thread.file(fd).status())),
     statx: (thread, fd, at, flags, _, to) => give(thread, to, encodeStatx(statusAt(thread, fd, at, flags))),
     statfs: (thread, at, to) => nodeAt(thread, AT_FDCWD, at) && give(thread, to, fileSystemStatus),
     fstatfs: (thread, fd, to) => thread.file(fd) && give(thread, to, fileSystemStatus),
@@ -283,7 +320,7 @@ export function pathCalls(kernel: LinuxKernel): CallTable {
     fchdir: (thread, fd) =>
       changeFolder(thread, thread.file(fd) instanceof SeekableFile ? thread.file(fd).name : fail('ENOTDIR')),
     getcwd(thread, at, length) {
-      const bytes = cString(thread.process.cwd);
+      const bytes = cString(files.existing(thread, '.').path);
       return bytes.length > length ? fail('ERANGE') : give(thread, at, bytes) + bytes.length;
     },
     umask({ process }, mask) {

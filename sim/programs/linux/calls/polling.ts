@@ -1,6 +1,6 @@
 /** The system calls that wait for one of several descriptors. */
 import { fail } from '../abi/errors.ts';
-import { O_CLOEXEC, POLLERR, POLLHUP, POLLIN, POLLOUT } from '../abi/flags.ts';
+import { O_CLOEXEC, POLLERR, POLLHUP, POLLIN, POLLOUT, withSynonyms } from '../abi/flags.ts';
 import { timespec, timeval } from '../abi/structs.ts';
 import { Epoll } from '../descriptors/epoll.ts';
 import { DeviceFile } from '../files/made-up.ts';
@@ -11,7 +11,7 @@ import type { Wait } from '../scheduling/wait.ts';
 import { durationAt, signalSetAt } from './arguments.ts';
 
 const [EPOLL_CTL_ADD, EPOLL_CTL_DEL, EPOLL_CTL_MOD] = [1, 2, 3];
-const [POLLNVAL, POLLRDNORM, POLLWRNORM] = [0x20, 0x40, 0x100];
+const POLLNVAL = 0x20;
 const [pollEntryBytes, epollEventBytes] = [8, 12];
 /** What counts as ready for each of the three sets of `select`. Nothing has urgent data. */
 const selectedEvents = [POLLIN | POLLHUP | POLLERR, POLLOUT | POLLERR, 0];
@@ -58,9 +58,8 @@ export function pollingCalls({ scheduler: { clock }, gaps }: LinuxKernel): CallT
     const fillIn = () =>
       fds.filter((fd, index) => {
         const ready = fd < 0 ? 0 : (files.get(fd)?.readiness() ?? POLLNVAL);
-        const synonyms = (ready & POLLIN ? POLLRDNORM : 0) | (ready & POLLOUT ? POLLWRNORM : 0);
         const events =
-          (ready | synonyms) &
+          withSynonyms(ready) &
           (table.readUInt16LE(pollEntryBytes * index + 4) | POLLERR | POLLHUP | POLLNVAL);
         table.writeUInt16LE(events, pollEntryBytes * index + 6);
         return events !== 0;

@@ -1,12 +1,22 @@
 /** The system calls that create, synchronise and end processes and threads. */
+
 import { fail, unlessItFails } from '../abi/errors.ts';
 import { ints, longAt } from '../abi/structs.ts';
 import { execute } from '../exec.ts';
-import { type CallTable, CLD_EXITED, CLD_KILLED, childStateOf, type LinuxKernel } from '../kernel.ts';
+import {
+  type CallTable,
+  CLD_CONTINUED,
+  CLD_EXITED,
+  CLD_KILLED,
+  childStateOf,
+  type LinuxKernel,
+} from '../kernel.ts';
 import { type LinuxProcess, LinuxThread } from '../processes/process.ts';
+import { releaseRobustMutexes } from '../processes/robust-mutexes.ts';
 import { encodeSignalInfo, SIG_IGN, SIGCHLD } from '../processes/signals.ts';
 import type { CallResult, Wait } from '../scheduling/wait.ts';
 import { give } from './arguments.ts';
+import { pathAt } from './paths.ts';
 import { deadlineAt } from './time.ts';
 
 const [CLONE_VM, CLONE_FS, CLONE_FILES, CLONE_SIGHAND, CLONE_VFORK, CLONE_THREAD] = [
@@ -25,6 +35,11 @@ const commonCloneFlags =
   CLONE_VM | CLONE_SETTLS | CLONE_PARENT_SETTID | CLONE_CHILD_CLEARTID | CLONE_CHILD_SETTID | CLONE_DETACHED;
 const threadFlags = CLONE_THREAD | CLONE_FS | CLONE_FILES | CLONE_SIGHAND | CLONE_SYSVSEM;
 const [WNOHANG, WSTOPPED, WEXITED, WNOWAIT, P_ALL, P_PID, P_PGID] = [1, 2, 4, 0x1000000, 0, 1, 2];
+/** The second is __WNOTHREAD, __WALL and __WCLONE. */
+const [WCONTINUED, childKindFlags, AT_EMPTY_PATH] = [8, 0xe0000000, 0x1000];
+/** Each is a real process, so a program that forks without end must not get far. */
+const processesMax = 500;
+const argumentBytesMax = 131_072;
 const [FUTEX_WAIT, FUTEX_WAKE, FUTEX_REQUEUE, FUTEX_CMP_REQUEUE, FUTEX_WAIT_BITSET, FUTEX_WAKE_BITSET] = [
   0, 1, 3, 4, 9, 10,
 ];
@@ -51,6 +66,8 @@ export function processCalls(kernel: LinuxKernel): CallTable {
       flags,
       commonCloneFlags | (isThread ? threadFlags : CLONE_VFORK | exitSignalBits),
     );
+    if (!isThread && processes.size >= processesMax)
+      gaps.reject(`more than ${processesMax} processes`, 'EAGAIN');
     const registers = parent
       .registers()
       .set({ rax: 0, rsp: stack || undefined, fs: flags & CLONE_SETTLS ? threadPointer : undefined });
@@ -85,16 +102,18 @@ export function processCalls(kernel: LinuxKernel): CallTable {
     options: number,
     report: (child: LinuxProcess) => number,
   ): Wait {
+    gaps.checkFlags('wait', options, WNOHANG | WSTOPPED | WEXITED | WCONTINUED | WNOWAIT | childKindFlags);
+    if ((options & (WSTOPPED | WEXITED | WCONTINUED)) === 0) fail('EINVAL');
     const isMeant = (child: LinuxProcess) =>
       child.parent === process &&
       (pid > 0 ? child.pid === pid : pid === -1 || child.group === (-pid || process.group));
-    const hasNews = ({ termination, stop }: LinuxProcess) =>
-      termination ? options & WEXITED : stop?.isReported === false && options & WSTOPPED;
+    const hasNews = (child: LinuxProcess) =>
+      child.termination ? options & WEXITED : child.hasNews && options & (child.stop ? WSTOPPED : WCONTINUED);
     const attempt = () => {
       const children = [...processes.values()].filter(isMeant);
       const child = children.length === 0 ? fail('ECHILD') : children.find(hasNews);
       if (child !== undefined && (options & WNOWAIT) === 0) {
-        if (child.termination === undefined) child.stop!.isReported = true;
+        if (child.termination === undefined) child.hasNews = false;
         else processes.delete(child.pid);
       }
       return child && report(child);
@@ -111,7 +130,12 @@ export function processCalls(kernel: LinuxKernel): CallTable {
     const texts: string[] = [];
     for (let next = at && memory.long(at); next !== 0; next = memory.long(at + 8 * texts.length))
       texts.push(memory.text(next));
-    return texts;
+    return texts.some((text) => Buffer.byteLength(text) >= argumentBytesMax) ? fail('E2BIG') : texts;
+  }
+
+  function replaceProgram(thread: LinuxThread, path: string, argvAt: number, envAt: number): undefined {
+    const request = { path, argv: textsAt(thread, argvAt), env: textsAt(thread, envAt) };
+    execute(kernel, thread, request).mask = thread.mask;
   }
 
   const processWith = ({ process }: LinuxThread, pid: number) =>
@@ -131,19 +155,17 @@ export function processCalls(kernel: LinuxKernel): CallTable {
     },
     fork: (thread) => clone(thread, { flags: 0 }),
     vfork: (thread) => clone(thread, { flags: CLONE_VM | CLONE_VFORK }),
-    execve(thread, pathAt, argvAt, envAt) {
-      const request = {
-        path: thread.memory.text(pathAt),
-        argv: textsAt(thread, argvAt),
-        env: textsAt(thread, envAt),
-      };
-      execute(kernel, thread, request).mask = thread.mask;
-      return undefined;
+    execve: (thread, at, argvAt, envAt) => replaceProgram(thread, thread.memory.text(at), argvAt, envAt),
+    execveat(thread, fd, at, argvAt, envAt, flags) {
+      gaps.checkFlags('execveat', flags, AT_EMPTY_PATH);
+      const path = pathAt(thread, fd, at) || (flags & AT_EMPTY_PATH ? `/dev/fd/${fd | 0}` : '');
+      return replaceProgram(thread, path, argvAt, envAt);
     },
     exit_group: ({ process }, status) => void process.terminate({ status: status & 255 }),
     exit(thread, status) {
       const { process, memory, space, clearAt } = thread;
       if (process.threads.size === 1) return void process.terminate({ status: status & 255 });
+      releaseRobustMutexes(thread, futexes);
       unlessItFails(() => memory.offer(clearAt, ints(0)));
       futexes.wake(space.futexKey(clearAt, false), 1);
       return void thread.end();
@@ -151,7 +173,9 @@ export function processCalls(kernel: LinuxKernel): CallTable {
     wait4: (thread, pid, statusAt, options, usageAt) =>
       waitForChild(thread, pid | 0, options | WEXITED, (child) => {
         const { code, value } = childStateOf(child);
-        const status = code === CLD_EXITED ? value << 8 : code === CLD_KILLED ? value : (value << 8) | 0x7f;
+        const status =
+          { [CLD_EXITED]: value << 8, [CLD_KILLED]: value, [CLD_CONTINUED]: 0xffff }[code] ??
+          (value << 8) | 0x7f;
         return give(thread, statusAt, ints(status)) + give(thread, usageAt, Buffer.alloc(144)) + child.pid;
       }),
     waitid(thread, kind, id, infoAt, options, usageAt) {
@@ -169,8 +193,14 @@ export function processCalls(kernel: LinuxKernel): CallTable {
     getpgid: (thread, pid) => processWith(thread, pid).group,
     getsid: (thread, pid) => processWith(thread, pid).session,
     setpgid(thread, pid, group) {
-      const process = processWith(thread, pid);
-      process.group = group | 0 || process.pid;
+      const [caller, process] = [thread.process, processWith(thread, pid)];
+      const wanted = (group | 0) < 0 ? fail('EINVAL') : group | 0 || process.pid;
+      if (process !== caller && process.parent !== caller) fail('ESRCH');
+      const exists = [...processes.values()].some(
+        (other) => other.group === wanted && other.session === caller.session,
+      );
+      if (process.session === process.pid || process.session !== caller.session) fail('EPERM');
+      process.group = exists || wanted === process.pid ? wanted : fail('EPERM');
       return 0;
     },
     setsid({ process }) {
@@ -182,13 +212,18 @@ export function processCalls(kernel: LinuxKernel): CallTable {
       thread.clearAt = at;
       return thread.id;
     },
+    set_robust_list(thread, at) {
+      thread.robustListAt = at;
+      return 0;
+    },
     sched_yield: () => ({ untilNs: 0, onSignal: 'later' }),
     futex(thread, at, operation, value, timeAt, otherAt, third) {
       const keyOf = (address: number) =>
         thread.space.futexKey(address, (operation & FUTEX_PRIVATE_FLAG) !== 0);
       const expect = (word: number) => thread.memory.int(at) === (word | 0) || fail('EAGAIN');
       const kind = operation & ~FUTEX_PRIVATE_FLAG & ~FUTEX_CLOCK_REALTIME;
-      if (at % 4 !== 0) fail('EINVAL');
+      if (at % 4 !== 0 || ([FUTEX_WAIT_BITSET, FUTEX_WAKE_BITSET].includes(kind) && (third | 0) === 0))
+        fail('EINVAL');
       if (kind === FUTEX_WAKE || kind === FUTEX_WAKE_BITSET)
         return futexes.wake(keyOf(at), Math.max(1, value >>> 0), kind === FUTEX_WAKE ? -1 : third);
       if (kind === FUTEX_REQUEUE || kind === FUTEX_CMP_REQUEUE) {

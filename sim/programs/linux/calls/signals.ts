@@ -1,11 +1,11 @@
 /** The system calls that send, block, await and handle signals. */
 import { fail } from '../abi/errors.ts';
-import { POLLIN, userId } from '../abi/flags.ts';
+import { descriptorFlags, POLLIN, userId } from '../abi/flags.ts';
 import { ints, longAt, longs, struct } from '../abi/structs.ts';
 import { OpenFile } from '../descriptors/open-file.ts';
 import type { CallTable, LinuxKernel } from '../kernel.ts';
 import type { LinuxProcess, LinuxThread } from '../processes/process.ts';
-import { encodeSignalStack, popSignalFrame } from '../processes/signal-frame.ts';
+import { encodeSignalStack, isOn, popSignalFrame } from '../processes/signal-frame.ts';
 import {
   blockable,
   encodeSignalInfo,
@@ -17,7 +17,9 @@ import {
 } from '../processes/signals.ts';
 import { durationAt, give, signalSetAt } from './arguments.ts';
 
-const [SI_USER, SI_TKILL, SS_DISABLE, signalStackBytesMin, signalRecordBytes] = [0, -6, 2, 2048, 128];
+const [SI_USER, SI_TKILL, SS_ONSTACK, SS_DISABLE, signalStackBytesMin, signalRecordBytes] = [
+  0, -6, 1, 2, 2048, 128,
+];
 
 /** A descriptor from which a process reads the signals that it blocks. See signalfd(2). */
 class SignalFile extends OpenFile {
@@ -47,14 +49,26 @@ class SignalFile extends OpenFile {
 
   override read(length: number): Uint8Array | undefined {
     if (length < signalRecordBytes) fail('EINVAL');
-    const { signal, code = 0, pid = 0, value = 0 } = this.#queues[0]?.take(this.set) ?? {};
-    return signal === undefined
-      ? undefined
-      : struct(
-          signalRecordBytes,
-          ints(signal, 0, code, pid, userId, 0, 0, 0, 0, 0, value, value),
-          longs(value),
-        );
+    const records: Buffer[] = [];
+    while (this.#queues.length > 0 && (records.length + 1) * signalRecordBytes <= length) {
+      const { signal, code = 0, pid = 0, value = 0, timer } = this.#queues[0]!.take(this.set)!;
+      const fields = ints(
+        signal,
+        0,
+        code,
+        pid,
+        userId,
+        0,
+        timer?.id ?? 0,
+        0,
+        timer?.overruns ?? 0,
+        0,
+        value,
+        value,
+      );
+      records.push(struct(signalRecordBytes, fields, longs(value)));
+    }
+    return records.length === 0 ? undefined : Buffer.concat(records);
   }
 
   protected override close(): void {
@@ -62,7 +76,7 @@ class SignalFile extends OpenFile {
   }
 }
 
-export function signalCalls({ processes, scheduler: { clock } }: LinuxKernel): CallTable {
+export function signalCalls({ processes, gaps, scheduler: { clock } }: LinuxKernel): CallTable {
   /** The signal 0 only tests whether there is a receiver. */
   function send(receivers: readonly (LinuxProcess | LinuxThread)[], info: SignalInfo): number {
     if (info.signal < 0 || info.signal > signalMax) fail('EINVAL');
@@ -88,6 +102,7 @@ export function signalCalls({ processes, scheduler: { clock } }: LinuxKernel): C
   });
 
   function openSignalFile(thread: LinuxThread, fd: number, setAt: number, flags: number): number {
+    gaps.checkFlags('signalfd4', flags, descriptorFlags);
     const file = (fd | 0) === -1 ? new SignalFile(thread.process) : thread.file(fd);
     if (!(file instanceof SignalFile)) fail('EINVAL');
     file.set = blockable(signalSetAt(thread, setAt) ?? fail('EFAULT'));
@@ -133,6 +148,8 @@ export function signalCalls({ processes, scheduler: { clock } }: LinuxKernel): C
       give(thread, at, encodeSignalSet((thread.pending.set | thread.process.pending.set) & thread.mask)),
     sigaltstack(thread, at, oldAt) {
       const [old, stack] = [thread.signalStack, at === 0 ? undefined : thread.memory.read(at, 24)];
+      if (stack !== undefined && isOn(old, thread.registers().get('rsp'))) fail('EPERM');
+      gaps.checkFlags('sigaltstack', stack?.readInt32LE(8) ?? 0, SS_ONSTACK | SS_DISABLE);
       if (stack !== undefined && stack.readInt32LE(8) & SS_DISABLE) thread.signalStack = { base: 0, size: 0 };
       else if (stack !== undefined)
         thread.signalStack =

@@ -1,6 +1,6 @@
 /** The system calls for sockets. */
 import { fail } from '../abi/errors.ts';
-import { O_CLOEXEC } from '../abi/flags.ts';
+import { descriptorFlags, O_CLOEXEC, POLLERR, POLLRDHUP } from '../abi/flags.ts';
 import { ints, longAt, longs, noBytes, struct } from '../abi/structs.ts';
 import type { Parcel } from '../descriptors/inbox.ts';
 import type { OpenFile } from '../descriptors/open-file.ts';
@@ -32,9 +32,10 @@ const [MSG_PEEK, MSG_CTRUNC, MSG_TRUNC, MSG_DONTWAIT, MSG_EOR, MSG_WAITALL, MSG_
 const [MSG_ERRQUEUE, MSG_NOSIGNAL, MSG_MORE, MSG_WAITFORONE, MSG_CMSG_CLOEXEC] = [
   0x2000, 0x4000, 0x8000, 0x10000, 0x40000000,
 ];
-const [SOL_SOCKET, SCM_RIGHTS, IPPROTO_TCP, IPPROTO_UDP, IPPROTO_MPTCP, NETLINK_ROUTE] = [
-  1, 1, 6, 17, 262, 0,
+const [SOL_SOCKET, SCM_RIGHTS, IPPROTO_TCP, IPPROTO_UDP, IPPROTO_IPV6, IPPROTO_MPTCP, NETLINK_ROUTE] = [
+  1, 1, 6, 17, 41, 262, 0,
 ];
+const controlBytesMax = 20_480;
 const [addressBytesMax, controlHeaderBytes, headerBytes, batchEntryBytes] = [128, 16, 56, 64];
 /** The offsets in a `struct msghdr`. */
 const header = {
@@ -58,14 +59,17 @@ const addressAt = ({ memory }: LinuxThread, at: number, length: number): Buffer 
 /** Gives the program as much of an address as it has room for, and the whole length. */
 function giveAddress(thread: LinuxThread, at: number, lengthAt: number, address: Buffer = noBytes): number {
   if (at === 0) return 0;
-  thread.memory.write(at, address.subarray(0, Math.max(0, thread.memory.int(lengthAt))));
+  const room = thread.memory.int(lengthAt);
+  thread.memory.write(at, address.subarray(0, room < 0 ? fail('EINVAL') : room));
   return give(thread, lengthAt, ints(address.length));
 }
 
 export function socketCalls(kernel: LinuxKernel): CallTable {
   const { gaps } = kernel;
 
-  function create({ process }: LinuxThread, family: number, type: number, protocol: number): LinuxSocket {
+  function create({ process }: LinuxThread, family: number, flags: number, protocol: number): LinuxSocket {
+    const type = flags & 15;
+    gaps.checkFlags('socket', flags, type | descriptorFlags);
     const kind = { family, type, inode: kernel.nextInode() };
     const isIp = family === AF_INET || family === AF_INET6;
     if (isIp && type === SOCK_STREAM && [0, IPPROTO_TCP].includes(protocol))
@@ -87,7 +91,9 @@ export function socketCalls(kernel: LinuxKernel): CallTable {
 
   function accept(thread: LinuxThread, fd: number, at: number, lengthAt: number, flags: number): Wait {
     const listener = socketOf(thread, fd);
+    gaps.checkFlags('accept4', flags, descriptorFlags);
     return waitFor(thread, listener, 'read', () => {
+      thread.process.descriptors.requireRoom();
       const socket = listener.accept();
       if (socket !== undefined) giveAddress(thread, at, lengthAt, socket.acceptedFrom());
       return socket && thread.process.descriptors.add(socket, flags);
@@ -103,6 +109,7 @@ export function socketCalls(kernel: LinuxKernel): CallTable {
     const socket = socketOf(thread, fd);
     const { bytes, address, files } = parcel;
     gaps.checkFlags('send', flags, MSG_DONTWAIT | MSG_NOSIGNAL | MSG_MORE | MSG_EOR | MSG_CONFIRM);
+    if (flags & MSG_MORE && socket instanceof LinuxUdpSocket) gaps.ignore('MSG_MORE for datagrams');
     return writeAll(thread, {
       file: socket,
       bytes,
@@ -136,17 +143,21 @@ export function socketCalls(kernel: LinuxKernel): CallTable {
     );
     if (flags & MSG_ERRQUEUE) fail('EAGAIN');
     const blocks = socket.blocks && (flags & MSG_DONTWAIT) === 0;
-    const wantsAll =
-      blocks && socket.type === SOCK_STREAM && (flags & (MSG_WAITALL | MSG_PEEK)) === MSG_WAITALL;
+    const peeks = (flags & MSG_PEEK) !== 0;
+    const wantsAll = blocks && socket.type === SOCK_STREAM && (flags & MSG_WAITALL) !== 0;
     let done = 0;
     const attempt = (): number | undefined => {
-      const parcel = socket.receive(buffers.length - done, (flags & MSG_PEEK) !== 0);
-      if (parcel === undefined) return undefined;
+      const isOver = wantsAll && (socket.readiness() & (POLLERR | POLLRDHUP)) !== 0;
+      // An error must not take the place of what has been received.
+      if (isOver && done > 0 && socket.unreadBytes === 0) return done;
+      const parcel = socket.receive(buffers.length - done, peeks);
+      if (parcel === undefined || (wantsAll && peeks && !isOver && parcel.bytes.length < buffers.length))
+        return undefined;
       const count = buffers.scatter(parcel.bytes, done);
       if (done === 0 || parcel.files !== undefined) describe(parcel, count < parcel.bytes.length);
       for (const file of parcel.files ?? []) file.release();
       done += flags & MSG_TRUNC ? parcel.bytes.length : count;
-      return wantsAll && count > 0 && done < buffers.length ? attempt() : done;
+      return wantsAll && !peeks && count > 0 && done < buffers.length ? attempt() : done;
     };
     return Object.assign(waitFor(thread, socket, 'read', attempt, blocks), {
       onTimeout: () => done || fail('EAGAIN'),
@@ -163,7 +174,8 @@ export function socketCalls(kernel: LinuxKernel): CallTable {
       at += Math.max(controlHeaderBytes, (longAt(control, at) + 7) & ~7)
     ) {
       const [level, type] = [control.readInt32LE(at + 8), control.readInt32LE(at + 12)];
-      const end = Math.min(control.length, at + longAt(control, at));
+      const end = at + longAt(control, at);
+      if (end < at + controlHeaderBytes || end > control.length) fail('EINVAL');
       if (level !== SOL_SOCKET || type !== SCM_RIGHTS)
         gaps.ignore(`the control message ${type} of the level ${level}`);
       else
@@ -177,6 +189,7 @@ export function socketCalls(kernel: LinuxKernel): CallTable {
     const fields = thread.memory.read(at, headerBytes);
     const field = (name: keyof typeof header) => longAt(fields, header[name]);
     const bytes = UserBuffers.listed(thread, field('vectors'), field('vectorCount')).gather();
+    if (field('controlLength') > controlBytesMax) fail('ENOBUFS');
     const addressLength = field('address') && fields.readInt32LE(header.addressLength);
     const address = addressLength === 0 ? undefined : addressAt(thread, field('address'), addressLength);
     return send(
@@ -224,31 +237,39 @@ export function socketCalls(kernel: LinuxKernel): CallTable {
     );
   }
 
-  /** Waits for the first message of a batch, and then handles as many more as it can without waiting. */
+  /** Waits for the first message of a batch. Unless it `waitsForAll`, it then handles as many more as it can without waiting. */
   function batch(
     thread: LinuxThread,
     at: number,
     count: number,
+    waitsForAll: boolean,
     handle: (messageAt: number, extraFlags: number) => Wait,
   ): Wait | number {
     if (count === 0) return 0;
     const first = handle(at, 0);
+    let done = 0;
+    const next = () => handle(at + batchEntryBytes * done, MSG_DONTWAIT).attempt!();
     const attempt = () => {
-      let done = 0;
-      for (let length = first.attempt!(); length !== undefined && length >= 0; ) {
+      for (; done < count; done += 1) {
+        const length = done === 0 ? first.attempt!() : kernel.resultOf(next);
+        if (length === undefined && (done === 0 || (waitsForAll && first.untilNs !== 0))) return undefined;
+        if (length === undefined || length < 0) break;
         thread.memory.write(at + batchEntryBytes * done + headerBytes, ints(length));
-        done += 1;
-        length =
-          done < count
-            ? kernel.resultOf(() => handle(at + batchEntryBytes * done, MSG_DONTWAIT).attempt!())
-            : undefined;
       }
-      return done || undefined;
+      return done;
     };
-    return { ...first, attempt };
+    return {
+      ...first,
+      attempt,
+      onTimeout: () => done || fail('EAGAIN'),
+      onInterruption: () => done || undefined,
+    };
   }
 
-  function optionOf(level: number, number: number): SocketOptionName {
+  function optionOf(socket: LinuxSocket, level: number, number: number): SocketOptionName {
+    if (socket.family === AF_UNIX && level !== SOL_SOCKET) fail('ENOTSUP');
+    if (level === IPPROTO_TCP && !(socket instanceof LinuxTcpSocket)) fail('ENOPROTOOPT');
+    if (level === IPPROTO_IPV6 && socket.family !== AF_INET6) fail('ENOPROTOOPT');
     return (
       optionNamed(level | 0, number | 0) ??
       gaps.reject(`the socket option ${number | 0} of the level ${level | 0}`, 'ENOPROTOOPT')
@@ -257,9 +278,10 @@ export function socketCalls(kernel: LinuxKernel): CallTable {
 
   return {
     socket: (thread, family, type, protocol) =>
-      thread.process.descriptors.add(create(thread, family | 0, type & 15, protocol | 0), type),
+      thread.process.descriptors.add(create(thread, family | 0, type, protocol | 0), type),
     socketpair(thread, family, type, protocol, at) {
-      const socket = create(thread, family | 0, type & 15, protocol | 0);
+      thread.process.descriptors.requireRoom(2);
+      const socket = create(thread, family | 0, type, protocol | 0);
       const ends = socket instanceof UnixSocket ? [socket, socket.createPeer()] : fail('ENOTSUP');
       return give(thread, at, ints(...ends.map((end) => thread.process.descriptors.add(end, type))));
     },
@@ -283,13 +305,15 @@ export function socketCalls(kernel: LinuxKernel): CallTable {
     getpeername: (thread, fd, at, lengthAt) =>
       giveAddress(thread, at, lengthAt, socketOf(thread, fd).peerAddress()),
     getsockopt(thread, fd, level, number, at, lengthAt) {
-      const value = socketOf(thread, fd)
-        .getOption(optionOf(level, number))
-        .subarray(0, thread.memory.int(lengthAt));
+      const [socket, room] = [socketOf(thread, fd), thread.memory.int(lengthAt)];
+      const value = socket
+        .getOption(optionOf(socket, level | 0, number))
+        .subarray(0, room < 0 ? fail('EINVAL') : room);
       return give(thread, at, value) + give(thread, lengthAt, ints(value.length));
     },
     setsockopt(thread, fd, level, number, at, length) {
-      const [socket, name] = [socketOf(thread, fd), optionOf(level, number)];
+      const socket = socketOf(thread, fd);
+      const name = optionOf(socket, level | 0, number);
       const value = addressAt(thread, at, length);
       if ('isIgnored' in socketOptions[name] && value.some((byte) => byte !== 0)) gaps.ignore(name);
       socket.setOption(name, value);
@@ -312,10 +336,18 @@ export function socketCalls(kernel: LinuxKernel): CallTable {
     sendmsg: sendMessage,
     recvmsg: receiveMessage,
     sendmmsg: (thread, fd, at, count, flags) =>
-      batch(thread, at, count >>> 0, (messageAt, extra) => sendMessage(thread, fd, messageAt, flags | extra)),
-    recvmmsg: (thread, fd, at, count, flags) =>
-      batch(thread, at, count >>> 0, (messageAt, extra) =>
-        receiveMessage(thread, fd, messageAt, flags | extra),
+      batch(thread, at, count >>> 0, true, (messageAt, extra) =>
+        sendMessage(thread, fd, messageAt, flags | extra),
       ),
+    recvmmsg(thread, fd, at, count, flags, timeAt) {
+      if (timeAt !== 0) gaps.ignore('the timeout of recvmmsg');
+      return batch(
+        thread,
+        at,
+        count >>> 0,
+        timeAt === 0 && (flags & MSG_WAITFORONE) === 0,
+        (messageAt, extra) => receiveMessage(thread, fd, messageAt, flags | extra),
+      );
+    },
   };
 }

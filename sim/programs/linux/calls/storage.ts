@@ -1,5 +1,5 @@
 /** The system calls that size, sync and map files, and those for memory that the puppet does not answer by itself. */
-import { StoredFile } from '../../../engine/world/disk/stored-file.ts';
+
 import { Inode } from '../../process/files/inodes.ts';
 import { fail } from '../abi/errors.ts';
 import {
@@ -7,10 +7,10 @@ import {
   MAP_PRIVATE,
   MAP_SHARED,
   O_CLOEXEC,
+  O_PATH,
   O_RDWR,
   O_WRONLY,
   PROT_WRITE,
-  S_IFREG,
 } from '../abi/flags.ts';
 import { pageBytes } from '../abi/structs.ts';
 import type { OpenFile } from '../descriptors/open-file.ts';
@@ -20,10 +20,12 @@ import type { CallTable, LinuxKernel } from '../kernel.ts';
 import { each, give } from './arguments.ts';
 
 const [FALLOC_FL_KEEP_SIZE, FALLOC_FL_PUNCH_HOLE, FALLOC_FL_ZERO_RANGE] = [1, 2, 0x10];
-const [MAP_SYNC, MS_SYNC, MFD_CLOEXEC, MADV_DONTNEED, MADV_FREE] = [0x80000, 4, 1, 4, 8];
+const [MAP_SYNC, MS_ASYNC, MS_SYNC, MFD_CLOEXEC, MADV_DONTNEED, MADV_FREE] = [0x80000, 1, 4, 1, 4, 8];
 /** The advice that changes what a program finds in its memory: MADV_REMOVE, MADV_DONTFORK, MADV_DOFORK, MADV_WIPEONFORK and MADV_KEEPONFORK. */
 const effectiveAdvice = [9, 10, 11, 18, 19];
 const adviceMax = 25;
+/** MFD_ALLOW_SEALING, MFD_NOEXEC_SEAL and MFD_EXEC. It is `fcntl` that refuses seals. */
+const sealingFlags = 0x1a;
 
 const sizable = (file: OpenFile): DiskFile =>
   file instanceof DiskFile && file.isWritable ? file : fail('EINVAL');
@@ -34,6 +36,7 @@ export function storageCalls(kernel: LinuxKernel): CallTable {
   return {
     ...each('fsync fdatasync', (thread, fd) => {
       const file = thread.file(fd);
+      if (file.flags & O_PATH) fail('EBADF');
       return file instanceof DiskFile ? file.sync() : file instanceof SeekableFile ? 0 : fail('EINVAL');
     }),
     ...each('sync syncfs', () => volume.syncAll()),
@@ -60,14 +63,15 @@ export function storageCalls(kernel: LinuxKernel): CallTable {
       const file = thread.file(fd).isWritable ? sizable(thread.file(fd)) : fail('EBADF');
       if (mode & ~(FALLOC_FL_KEEP_SIZE | FALLOC_FL_PUNCH_HOLE | FALLOC_FL_ZERO_RANGE))
         gaps.reject(`the mode ${mode} of fallocate`, 'ENOTSUP');
+      if (mode & FALLOC_FL_PUNCH_HOLE && (mode & FALLOC_FL_KEEP_SIZE) === 0) fail('ENOTSUP');
       if (mode & (FALLOC_FL_PUNCH_HOLE | FALLOC_FL_ZERO_RANGE)) file.clear(offset, offset + length);
       if ((mode & FALLOC_FL_KEEP_SIZE) === 0 && offset + length > file.size) file.truncate(offset + length);
       return 0;
     },
     memfd_create(thread, _, flags) {
-      const inode = new Inode(2 ** 32 + kernel.nextInode(), new StoredFile(), S_IFREG | 0o777);
+      gaps.checkFlags('memfd_create', flags, MFD_CLOEXEC | sealingFlags);
       return thread.process.descriptors.add(
-        new DiskFile(volume, { path: '', inode }, O_RDWR),
+        DiskFile.unnamed(volume, kernel.nextInode(), 0o777, O_RDWR),
         flags & MFD_CLOEXEC ? O_CLOEXEC : 0,
       );
     },
@@ -88,8 +92,11 @@ export function storageCalls(kernel: LinuxKernel): CallTable {
       return thread.space.map({ ...request, flags: flags & ~MAP_SYNC }, file.mappable(isShared));
     },
     mremap: ({ space }, at, size, newSize, flags, to) => space.remap(at, size, newSize, flags, to),
-    msync({ space }, at, size, flags) {
-      if (at % pageBytes !== 0) fail('EINVAL');
+    msync({ space, memory }, at, size, flags) {
+      if (flags & MS_SYNC && flags & MS_ASYNC) fail('EINVAL');
+      // Without MS_SYNC, the real call only checks its arguments.
+      const failure = memory.call('msync', at, size, flags & ~MS_SYNC);
+      if (failure < 0) return failure;
       const { owner, flags: sharing = 0, file } = space.regionAt(at) ?? {};
       if (!(owner instanceof Inode) || (sharing & MAP_SHARED) === 0 || (flags & MS_SYNC) === 0 || size === 0)
         return 0;
@@ -111,6 +118,6 @@ export function storageCalls(kernel: LinuxKernel): CallTable {
     get_mempolicy: (thread, modeAt) => give(thread, modeAt, Buffer.alloc(4)),
     mincore: (thread, at, size, to) =>
       thread.memory.call('msync', at, size, 0) ||
-      give(thread, to, Buffer.alloc(Math.ceil(size / pageBytes), 1)),
+      give(thread, to, Buffer.alloc(size < 0 ? fail('ENOMEM') : Math.ceil(size / pageBytes), 1)),
   };
 }

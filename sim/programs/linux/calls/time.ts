@@ -1,10 +1,12 @@
 /** The system calls for clocks, sleeps and timers. */
+
 import { fail } from '../abi/errors.ts';
+import { descriptorFlags } from '../abi/flags.ts';
 import { ints, longAt, longs, struct, timespec, timeval } from '../abi/structs.ts';
 import { TimerFile } from '../descriptors/counters.ts';
 import type { CallTable, LinuxKernel } from '../kernel.ts';
 import type { LinuxThread } from '../processes/process.ts';
-import { SIGALRM } from '../processes/signals.ts';
+import { SI_KERNEL, SIGALRM, type SignalInfo, signalMax } from '../processes/signals.ts';
 import type { KernelClock } from '../scheduling/clock.ts';
 import { IntervalTimer } from '../scheduling/interval-timer.ts';
 import type { Wait } from '../scheduling/wait.ts';
@@ -51,6 +53,7 @@ export function timeCalls({ scheduler: { clock }, gaps }: LinuxKernel): CallTabl
     (flags & TIMER_ABSTIME) === 0 ? 'duration' : kindOf(id) === 'wall' ? 'wall' : 'monotonic';
   /** The timers of `timer_create` that go by the wall clock. */
   const wallTimers = new WeakSet<IntervalTimer>();
+  const timerSignals = new WeakMap<IntervalTimer, SignalInfo>();
 
   function read(thread: LinuxThread, id: number): [seconds: number, ns: number] {
     const kind = kindOf(id);
@@ -97,7 +100,8 @@ export function timeCalls({ scheduler: { clock }, gaps }: LinuxKernel): CallTabl
   function alarmOf({ process }: LinuxThread, which = ITIMER_REAL): IntervalTimer {
     if (which !== ITIMER_REAL) gaps.reject('timers for processor time', 'EINVAL');
     const timer =
-      process.timers.get('real') ?? new IntervalTimer(clock, () => process.signal({ signal: SIGALRM }));
+      process.timers.get('real') ??
+      new IntervalTimer(clock, () => process.signal({ signal: SIGALRM, code: SI_KERNEL }));
     process.timers.set('real', timer);
     return timer;
   }
@@ -167,10 +171,15 @@ export function timeCalls({ scheduler: { clock }, gaps }: LinuxKernel): CallTabl
         how === SIGEV_THREAD_ID
           ? ([...process.threads].find((other) => other.id === event.readInt32LE(16)) ?? fail('EINVAL'))
           : undefined;
-      const timer = new IntervalTimer(
-        clock,
-        () => how === SIGEV_NONE || process.signal({ signal, code: SI_TIMER, value }, target),
-      );
+      if (how !== SIGEV_NONE && (signal < 1 || signal > signalMax)) fail('EINVAL');
+      // Expirations that find the signal still pending are only counted.
+      const info = { signal, code: SI_TIMER, value, timer: { id, overruns: 0 } };
+      const timer = new IntervalTimer(clock, (count) => {
+        const isPending = (target ?? process).pending.has(info);
+        info.timer.overruns = isPending ? info.timer.overruns + count : count - 1;
+        if (how !== SIGEV_NONE && !isPending) process.signal(info, target);
+      });
+      timerSignals.set(timer, info);
       if (kindOf(clockId) === 'wall') wallTimers.add(timer);
       process.timers.set(id, timer);
       return give(thread, idAt, ints(id));
@@ -186,15 +195,18 @@ export function timeCalls({ scheduler: { clock }, gaps }: LinuxKernel): CallTabl
       );
     },
     timer_gettime: (thread, id, at) => give(thread, at, settingOf(timerOf(thread, id))),
-    timer_getoverrun: (thread, id) => timerOf(thread, id) && 0,
+    timer_getoverrun: (thread, id) => timerSignals.get(timerOf(thread, id))!.timer!.overruns,
     timer_delete(thread, id) {
       timerOf(thread, id).stop();
       thread.process.timers.delete(id | 0);
       return 0;
     },
 
-    timerfd_create: (thread, id, flags) =>
-      thread.process.descriptors.add(new TimerFile(clock, kindOf(id) === 'wall'), flags),
+    timerfd_create(thread, id, flags) {
+      gaps.checkFlags('timerfd_create', flags, descriptorFlags);
+      if (!['wall', 'monotonic'].includes(kindOf(id))) fail('EINVAL');
+      return thread.process.descriptors.add(new TimerFile(clock, kindOf(id) === 'wall'), flags);
+    },
     timerfd_settime(thread, fd, flags, at, oldAt) {
       const file = timerFileOf(thread, fd);
       if (flags & ~TIMER_ABSTIME) gaps.ignore('TFD_TIMER_CANCEL_ON_SET');

@@ -1,9 +1,11 @@
 /** The system calls that read and write, whatever a descriptor refers to. */
+
 import { CallFailure, fail } from '../abi/errors.ts';
 import { O_APPEND, O_PATH } from '../abi/flags.ts';
 import { asBuffer, longs } from '../abi/structs.ts';
 import type { OpenFile } from '../descriptors/open-file.ts';
 import { DiskFile } from '../files/disk-file.ts';
+import { DeviceFile } from '../files/made-up.ts';
 import { SeekableFile } from '../files/node.ts';
 import type { CallTable, LinuxKernel } from '../kernel.ts';
 import type { LinuxThread } from '../processes/process.ts';
@@ -78,16 +80,26 @@ function openFor(thread: LinuxThread, fd: number, direction: 'read' | 'write'): 
     : fail('EBADF');
 }
 
-function seekable(file: OpenFile, offset = 0): SeekableFile {
-  if (!(file instanceof SeekableFile)) fail('ESPIPE');
-  return offset < 0 ? fail('EINVAL') : file;
+function seekable(file: OpenFile): SeekableFile {
+  if (file.flags & O_PATH) fail('EBADF');
+  return file instanceof SeekableFile ? file : fail('ESPIPE');
 }
 
-/** @param offset undefined: at the position of the file */
-function read(thread: LinuxThread, fd: number, buffers: UserBuffers, offset?: number): CallResult {
-  const file = openFor(thread, fd, 'read');
-  if (offset !== undefined) return buffers.scatter(seekable(file, offset).readAt(offset, buffers.length));
-  if (file instanceof SeekableFile) return buffers.scatter(file.read(buffers.length));
+/** Undefined if the call has no offset, or the file is a device, which ignores it. */
+function offsetIn(thread: LinuxThread, fd: number, offset: number | undefined): number | undefined {
+  if (offset === undefined) return undefined;
+  if (offset < 0) fail('EINVAL');
+  return thread.file(fd) instanceof DeviceFile ? undefined : seekable(thread.file(fd)) && offset;
+}
+
+/** @param given undefined: at the position of the file */
+function read(thread: LinuxThread, fd: number, buffers: UserBuffers, given?: number): CallResult {
+  const [offset, file] = [offsetIn(thread, fd, given), openFor(thread, fd, 'read')];
+  if (file instanceof SeekableFile) {
+    const count = buffers.scatter(file.readAt(offset ?? file.position, buffers.length));
+    if (offset === undefined) file.position += count;
+    return count;
+  }
   return waitFor(thread, file, 'read', () => {
     const bytes = file.read(buffers.length);
     return bytes && buffers.scatter(bytes);
@@ -98,14 +110,14 @@ function write(
   thread: LinuxThread,
   fd: number,
   buffers: UserBuffers,
-  offset?: number,
+  given?: number,
   syncs = false,
 ): CallResult {
-  const file = openFor(thread, fd, 'write');
+  const [offset, file] = [offsetIn(thread, fd, given), openFor(thread, fd, 'write')];
   const bytes = buffers.gather();
   if (offset === undefined && !(file instanceof SeekableFile))
     return writeAll(thread, { file, bytes, send: (rest) => file.write(rest) });
-  const target = seekable(file, offset);
+  const target = seekable(file);
   if (offset === undefined) target.write(bytes);
   // On Linux, O_APPEND also overrides an explicit offset.
   else target.writeAt(target.flags & O_APPEND ? target.size : offset, bytes);
@@ -118,6 +130,7 @@ const afterWrite = (file: OpenFile, count: number, syncs = false): CallResult =>
 /** The offset of a call that either has a pointer to one, or uses the position of the file. */
 function cursorOf({ memory }: LinuxThread, file: SeekableFile, at: number) {
   const offset = at === 0 ? file.position : memory.long(at);
+  if (offset < 0) fail('EINVAL');
   const advance = (count: number) => {
     if (at === 0) file.position = offset + count;
     else memory.write(at, longs(offset + count));
@@ -175,7 +188,9 @@ export function transferCalls({ gaps }: LinuxKernel): CallTable {
       const [to, from] = [openFor(thread, toFd, 'write'), openFor(thread, fromFd, 'read')];
       if (!(from instanceof SeekableFile) || to.flags & O_APPEND) fail('EINVAL');
       const { offset, advance } = cursorOf(thread, from, offsetAt);
-      const bytes = Buffer.from(from.readAt(offset, Math.min(length >>> 0, transferBytesMax)));
+      const bytes = Buffer.from(
+        from.readAt(offset, length < 0 ? fail('EINVAL') : Math.min(length, transferBytesMax)),
+      );
       if (to instanceof SeekableFile) return afterWrite(to, advance(to.write(bytes)));
       const send = (rest: Buffer) => {
         const count = to.write(rest);
@@ -185,7 +200,8 @@ export function transferCalls({ gaps }: LinuxKernel): CallTable {
       return writeAll(thread, { file: to, bytes, send });
     },
 
-    copy_file_range(thread, fromFd, fromAt, toFd, toAt, length) {
+    copy_file_range(thread, fromFd, fromAt, toFd, toAt, length, flags) {
+      gaps.checkFlags('copy_file_range', flags, 0);
       const [from, to] = [openFor(thread, fromFd, 'read'), openFor(thread, toFd, 'write')];
       if (!(from instanceof SeekableFile && to instanceof SeekableFile)) fail('EINVAL');
       if (to.flags & O_APPEND) fail('EBADF');
@@ -195,6 +211,8 @@ export function transferCalls({ gaps }: LinuxKernel): CallTable {
           from.readAt(source.offset, length < 0 ? transferBytesMax : Math.min(length, transferBytesMax)),
         ),
       );
+      const isOneFile = from instanceof DiskFile && to instanceof DiskFile && from.inode === to.inode;
+      if (isOneFile && Math.abs(source.offset - target.offset) < bytes.length) fail('EINVAL');
       to.writeAt(target.offset, bytes);
       return afterWrite(to, target.advance(source.advance(bytes.length)));
     },

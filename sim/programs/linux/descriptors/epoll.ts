@@ -1,6 +1,6 @@
 /** An instance of epoll(7). */
 import { fail } from '../abi/errors.ts';
-import { POLLERR, POLLHUP, POLLIN } from '../abi/flags.ts';
+import { POLLERR, POLLHUP, POLLIN, withSynonyms } from '../abi/flags.ts';
 import { OpenFile } from './open-file.ts';
 
 const [EPOLLONESHOT, EPOLLET] = [1 << 30, 1 << 31];
@@ -27,10 +27,11 @@ export class Epoll extends OpenFile {
 
   add(fd: number, file: OpenFile, event: Buffer): void {
     if (this.#find(fd, file) !== undefined) fail('EEXIST');
+    if (file instanceof Epoll && file.#watches(this)) fail('ELOOP');
     const interest: Interest = {
       ...{ fd, file, event, wanted: 0 },
       onChange: (events) => {
-        if ((events & interest.wanted) === 0) return;
+        if ((withSynonyms(events) & interest.wanted) === 0) return;
         this.#candidates.add(interest);
         this.changes.notify(POLLIN);
       },
@@ -63,7 +64,10 @@ export class Epoll extends OpenFile {
     const events: Buffer[] = [];
     for (const interest of [...this.#candidates]) {
       if (events.length === limit) break;
-      const [ready, options] = [interest.file.readiness() & interest.wanted, interest.event.readInt32LE(0)];
+      const [ready, options] = [
+        withSynonyms(interest.file.readiness()) & interest.wanted,
+        interest.event.readInt32LE(0),
+      ];
       this.#candidates.delete(interest);
       if (ready === 0) continue;
       events.push(Buffer.from(interest.event));
@@ -75,11 +79,19 @@ export class Epoll extends OpenFile {
   }
 
   override readiness(): number {
-    return [...this.#candidates].some(({ file, wanted }) => file.readiness() & wanted) ? POLLIN : 0;
+    return [...this.#candidates].some(({ file, wanted }) => withSynonyms(file.readiness()) & wanted)
+      ? POLLIN
+      : 0;
   }
 
   protected override close(): void {
     for (const interest of this.#interests) interest.remove();
+  }
+
+  #watches(other: Epoll): boolean {
+    return [...this.#interests].some(
+      ({ file }) => file === other || (file instanceof Epoll && file.#watches(other)),
+    );
   }
 
   #find(fd: number, file: OpenFile): Interest | undefined {

@@ -84,6 +84,11 @@ export abstract class OpenFile {
     return fail('EINVAL');
   }
 
+  /** What opening its link in /proc/self/fd gives, if it has no path. */
+  reopen(_flags: number): OpenFile {
+    return this;
+  }
+
   hold(): this {
     this.#holders += 1;
     return this;

@@ -33,8 +33,15 @@ export class PipeBuffer {
 export class PipeEnd extends OpenFile {
   readonly pipe: PipeBuffer;
 
-  constructor(pipe: PipeBuffer, flags: number) {
+  /** Undefined unless it has been opened by its name. */
+  readonly node: { status(): FileStatus } | undefined;
+  /** The writers that had come and gone before it was opened, which do not count as a hang-up. */
+  readonly #writersMissed: number;
+
+  constructor(pipe: PipeBuffer, flags: number, node?: PipeEnd['node']) {
     super();
+    this.node = node;
+    this.#writersMissed = pipe.opened.writers - pipe.writers.size;
     this.pipe = pipe;
     this.flags = flags;
     for (const side of [this.isReadable && 'readers', this.isWritable && 'writers'] as const) {
@@ -70,13 +77,14 @@ export class PipeEnd extends OpenFile {
   }
 
   override status(): FileStatus {
-    return statusWith({ mode: S_IFIFO | 0o600, inode: this.pipe.inode });
+    return this.node?.status() ?? statusWith({ mode: S_IFIFO | 0o600, inode: this.pipe.inode });
   }
 
   override readiness(): number {
     const { inbox, readers, writers, opened, roomBytes } = this.pipe;
     const asReader =
-      (inbox.length > 0 ? POLLIN : 0) | (writers.size === 0 && opened.writers > 0 ? POLLHUP : 0);
+      (inbox.length > 0 ? POLLIN : 0) |
+      (writers.size === 0 && opened.writers > this.#writersMissed ? POLLHUP : 0);
     const asWriter = (roomBytes >= pageBytes ? POLLOUT : 0) | (readers.size === 0 ? POLLERR : 0);
     return (this.isReadable ? asReader : 0) | (this.isWritable ? asWriter : 0);
   }

@@ -19,6 +19,13 @@ export class DescriptorTable {
     return this.files.get(fd | 0) ?? fail('EBADF');
   }
 
+  /** Fails unless so many descriptors are free. Linux checks this before a call has any other effect. */
+  requireRoom(count = 1): void {
+    const { files, limit } = this;
+    if (files.size + count > limit && [...files.keys()].filter((fd) => fd < limit).length + count > limit)
+      fail('EMFILE');
+  }
+
   /**
    * Returns the lowest free descriptor from `fdMin` on, which then refers to the file.
    * @param flags O_NONBLOCK and O_CLOEXEC count, which have the same bits in all calls that create descriptors

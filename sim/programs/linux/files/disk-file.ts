@@ -1,9 +1,10 @@
 /** The files and folders on the simulated disk. */
 import { getOrCreate } from '../../../check/collections.ts';
-import type { Inode } from '../../process/files/inodes.ts';
+import { StoredFile } from '../../../engine/world/disk/stored-file.ts';
+import { Inode } from '../../process/files/inodes.ts';
 import type { ExistingPath } from '../../process/files/tree.ts';
 import { fail } from '../abi/errors.ts';
-import { O_DSYNC, O_PATH, O_RDWR, O_TRUNC, S_IFIFO, S_IFSOCK, userId } from '../abi/flags.ts';
+import { O_DSYNC, O_PATH, O_RDWR, O_TRUNC, S_IFIFO, S_IFREG, S_IFSOCK, userId } from '../abi/flags.ts';
 import type { FileStatus, OpenFile } from '../descriptors/open-file.ts';
 import { PipeBuffer, PipeEnd } from '../descriptors/pipe.ts';
 import type { Wait } from '../scheduling/wait.ts';
@@ -56,6 +57,7 @@ export class DiskNode implements FileNode {
       return new PipeEnd(
         getOrCreate(pipes, inode, () => new PipeBuffer(inode.number)),
         flags,
+        this,
       );
     }
     const file = new DiskFile(volume, this, flags);
@@ -79,6 +81,12 @@ export class DiskFile extends SeekableFile {
     this.#fd = volume.descriptors.add({ path, inode }, O_RDWR);
   }
 
+  /** A new file without a name. @param number is different for each of them */
+  static unnamed(volume: Volume, number: number, permissions: number, flags: number): DiskFile {
+    const inode = new Inode(2 ** 32 + number, new StoredFile(), S_IFREG | permissions);
+    return new DiskFile(volume, { path: '', inode }, flags);
+  }
+
   /** Empty if it has no name. */
   get path(): string {
     return this.#volume.descriptors.entry(this.#fd).path;
@@ -98,6 +106,10 @@ export class DiskFile extends SeekableFile {
 
   status(): FileStatus {
     return statusOf(this.#volume, this);
+  }
+
+  override reopen(flags: number): OpenFile {
+    return new DiskNode(this.#volume, this).open(flags);
   }
 
   readAt(offset: number, length: number): Uint8Array {

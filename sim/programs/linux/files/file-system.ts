@@ -53,6 +53,9 @@ export type PathUser = Pick<LinuxThread, 'process' | 'id'>;
 const namesOf = (path: string): string[] => path.split('/').filter((name) => name !== '');
 const isKernelPath = (path: string): boolean => /^\/(proc|sys)(\/|$)/.test(path);
 
+const takesWrites = (node: FileNode): boolean =>
+  isOfType(node, S_IFCHR) || (node instanceof MadeUpNode && (node.mode & 0o200) !== 0);
+
 export class FileSystem {
   readonly volume: Volume;
   /** The latest paths that led nowhere. */
@@ -68,17 +71,20 @@ export class FileSystem {
   /**
    * @param given relative to the working directory of the process
    * @param follows whether a symbolic link at the end is followed
+   * @param creates whether a regular file is to be created there
    */
-  resolve(user: PathUser, given: string, follows = true): FilePlace {
+  resolve(user: PathUser, given: string, follows = true, creates = false): FilePlace {
     if (given === '') fail('ENOENT');
     if (given.length > pathBytesMax) fail('ENAMETOOLONG');
     const absolute = given.startsWith('/') ? given : `${user.process.cwd}/${given}`;
-    const [names, wantsFolder] = [namesOf(absolute), given.endsWith('/')];
+    const names = namesOf(absolute);
+    let wantsFolder = given.endsWith('/');
     const at = (path: string): FilePlace => ({ path, node: this.nodeAt(user, path) });
     let [place, followed] = [at('/'), 0];
     for (let name = names.shift(); name !== undefined; name = names.shift()) {
       if (!isOfType(place.node ?? this.#miss(absolute), S_IFDIR)) fail('ENOTDIR');
       if (Buffer.byteLength(name) > nameBytesMax) fail('ENAMETOOLONG');
+      if (creates && wantsFolder && names.length === 0) fail('EISDIR');
       const next = at(posix.join(place.path, name));
       const { node } = next;
       if (node === undefined || !isOfType(node, S_IFLNK) || !(follows || wantsFolder || names.length > 0))
@@ -89,6 +95,7 @@ export class FileSystem {
         followed += 1;
         if (followed > linksFollowedMax) fail('ELOOP');
         const target = node.target();
+        wantsFolder ||= names.length === 0 && target.endsWith('/');
         names.unshift(...namesOf(target));
         if (target.startsWith('/')) place = at('/');
       }
@@ -135,8 +142,7 @@ export class FileSystem {
   open(user: PathUser, given: string, flags: number, permissions = 0): OpenFile {
     const has = (flag: number) => (flags & flag) !== 0;
     const mustBeNew = has(O_CREAT) && has(O_EXCL);
-    if (has(O_CREAT) && given.endsWith('/')) fail('EISDIR');
-    const place = this.resolve(user, given, !mustBeNew && !has(O_NOFOLLOW));
+    const place = this.resolve(user, given, !mustBeNew && !has(O_NOFOLLOW), has(O_CREAT));
     if (mustBeNew || (has(O_CREAT) && place.node === undefined))
       return this.create(user, place, S_IFREG | (permissions & 0o7777), 'open').open(flags);
     const node = place.node ?? this.#miss(place.path);
@@ -145,7 +151,7 @@ export class FileSystem {
     if (isOfType(node, S_IFLNK)) fail('ELOOP');
     if (isOfType(node, S_IFDIR) && has(O_ACCMODE | O_CREAT | O_TRUNC)) fail('EISDIR');
     if (node instanceof DiskNode) this.volume.attempt('read', 'open', node.path);
-    else if (has(O_ACCMODE | O_TRUNC) && !isOfType(node, S_IFCHR) && !/^\/proc\/\d+\/fd\//.test(node.path))
+    else if (has(O_ACCMODE | O_TRUNC) && !takesWrites(node) && !/^\/proc\/\d+\/fd\//.test(node.path))
       this.changing(node, 'open');
     return node.open(flags);
   }

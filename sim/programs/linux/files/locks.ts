@@ -16,6 +16,9 @@ export interface FileLock {
 
 export class LockTable {
   readonly releases = new WaitQueue();
+  /** The locks for which processes are waiting. */
+  readonly awaited = new Set<FileLock>();
+  /** In the order of their starts. */
   #locks: readonly FileLock[] = [];
 
   /** A lock of another owner that stands in the way. */
@@ -25,19 +28,36 @@ export class LockTable {
     return this.#locks.find((lock) => lock.owner !== wanted.owner && overlap(lock, wanted) && excludes(lock));
   }
 
-  /** Replaces what the owner has in that range. Returns false if there is a conflict. */
+  /** Whether the holder of an awaited lock is itself waiting, directly or through others, for the one who wants it. */
+  isDeadlocked(wanted: FileLock): boolean {
+    let next = this.awaited.has(wanted) ? wanted : undefined;
+    for (let steps = 0; next !== undefined && steps < this.awaited.size; steps += 1) {
+      const holder: object | undefined = this.conflictWith(next)?.owner;
+      if (holder === wanted.owner) return true;
+      next = [...this.awaited].find(({ owner }) => owner === holder);
+    }
+    return false;
+  }
+
+  /** Replaces what the owner has in that range, and joins it with neighbours of its kind. Returns false if there is a conflict. */
   set(wanted: FileLock): boolean {
     if (this.conflictWith(wanted) !== undefined) return false;
-    const remainsOf = (lock: FileLock) =>
-      lock.owner === wanted.owner && overlap(lock, wanted)
-        ? [
-            { ...lock, end: wanted.start },
-            { ...lock, start: wanted.end },
-          ]
-        : lock;
-    this.#locks = [...this.#locks.flatMap(remainsOf), wanted].filter(
-      ({ kind, start, end }) => kind !== 'none' && start < end,
-    );
+    const joined = { ...wanted };
+    const remainsOf = (lock: FileLock) => {
+      const reach = lock.kind === wanted.kind ? 1 : 0;
+      if (lock.owner !== wanted.owner || !overlap(lock, wanted, reach)) return lock;
+      if (lock.kind !== wanted.kind)
+        return [
+          { ...lock, end: wanted.start },
+          { ...lock, start: wanted.end },
+        ];
+      joined.start = Math.min(joined.start, lock.start);
+      joined.end = Math.max(joined.end, lock.end);
+      return [];
+    };
+    this.#locks = [...this.#locks.flatMap(remainsOf), joined]
+      .filter(({ kind, start, end }) => kind !== 'none' && start < end)
+      .sort((left, right) => left.start - right.start);
     this.releases.notify();
     return true;
   }
@@ -53,5 +73,6 @@ export class LockTable {
   }
 }
 
-const overlap = (left: FileLock, right: FileLock): boolean =>
-  left.file === right.file && left.start < right.end && right.start < left.end;
+/** @param reach 1 if it is enough that they touch */
+const overlap = (left: FileLock, right: FileLock, reach = 0): boolean =>
+  left.file === right.file && left.start < right.end + reach && right.start < left.end + reach;

@@ -1,11 +1,13 @@
 /** Files that the kernel makes up when they are read, as those in /proc and /dev are. */
+
 import { fail } from '../abi/errors.ts';
-import { S_IFCHR, S_IFDIR, S_IFLNK, S_IFREG } from '../abi/flags.ts';
+import { O_ACCMODE, S_IFCHR, S_IFDIR, S_IFLNK, S_IFREG } from '../abi/flags.ts';
+import { noBytes } from '../abi/structs.ts';
 import { type FileStatus, OpenFile, statusWith } from '../descriptors/open-file.ts';
 import { type FileNode, ReadOnlyFile } from './node.ts';
 
 export type MadeUpEntry =
-  | { readonly text: () => string }
+  | { readonly text: () => string; readonly write?: (bytes: Buffer) => void }
   /** @property file what opening the link gives, instead of its target */
   | { readonly link: string; readonly file?: OpenFile }
   /** @property device its major number times 256, plus its minor number */
@@ -14,13 +16,20 @@ export type MadeUpEntry =
 /** By path. The folders follow from the paths. */
 export type MadeUpFiles = Readonly<Record<string, MadeUpEntry>>;
 
-/** A device that discards what is written to it. */
+/** A file without a position. Unless it is told otherwise, it discards what is written to it. */
 export class DeviceFile extends OpenFile {
   readonly #node: FileNode;
+  readonly #write: ((bytes: Buffer) => void) | undefined;
   override readonly read: (length: number) => Uint8Array;
 
-  constructor(node: FileNode, flags: number, read: (length: number) => Uint8Array) {
+  constructor(
+    node: FileNode,
+    flags: number,
+    read: (length: number) => Uint8Array,
+    write?: (bytes: Buffer) => void,
+  ) {
     super();
+    this.#write = write;
     this.flags = flags;
     this.#node = node;
     this.read = read;
@@ -35,6 +44,7 @@ export class DeviceFile extends OpenFile {
   }
 
   override write(bytes: Buffer): number {
+    this.#write?.(bytes);
     return bytes.length;
   }
 }
@@ -66,7 +76,13 @@ export class MadeUpNode implements FileNode {
     this.#entry = entry;
     this.#inode = inode;
     if (entry === undefined) this.mode = S_IFDIR | 0o555;
-    else this.mode = 'text' in entry ? S_IFREG | 0o444 : 'link' in entry ? S_IFLNK | 0o777 : S_IFCHR | 0o666;
+    else
+      this.mode =
+        'text' in entry
+          ? S_IFREG | (entry.write ? 0o644 : 0o444)
+          : 'link' in entry
+            ? S_IFLNK | 0o777
+            : S_IFCHR | 0o666;
   }
 
   /** For a link in /proc/self/fd to something that has no path: what following it leads to. */
@@ -79,7 +95,7 @@ export class MadeUpNode implements FileNode {
       status: () => file.status(),
       target: () => '',
       names: () => [],
-      open: () => file,
+      open: (flags) => file.reopen(flags),
     };
   }
 
@@ -108,6 +124,8 @@ export class MadeUpNode implements FileNode {
   open(flags: number): OpenFile {
     const entry = this.#entry;
     if (entry && 'device' in entry) return new DeviceFile(this, flags, entry.read);
+    if (entry && 'write' in entry && flags & O_ACCMODE)
+      return new DeviceFile(this, flags, () => noBytes, entry.write);
     const bytes = Buffer.from(entry && 'text' in entry ? entry.text() : '');
     return new ReadOnlyFile(this, flags, (offset, length) => bytes.subarray(offset, offset + length));
   }

@@ -149,6 +149,15 @@ export function processFiles(process: LinuxProcess): MadeUpFiles {
     `fd/${fd}`,
     /^\/(?!\(deleted)/.test(file.name) ? { link: file.name } : { link: file.name, file },
   ]);
+  const threadNames = threads.map((thread): [string, MadeUpEntry] => [
+    `task/${thread.id}/comm`,
+    {
+      text: () => lines(thread.name),
+      write(bytes) {
+        thread.name = bytes.toString().slice(0, 15);
+      },
+    },
+  ]);
   const files: MadeUpFiles = {
     exe: { link: command.path },
     cwd: { link: process.cwd },
@@ -178,6 +187,7 @@ export function processFiles(process: LinuxProcess): MadeUpFiles {
           ].map((row) => row.map((cell, at) => String(cell).padEnd(at === 0 ? 26 : 21)).join('')),
         ),
     }),
+    ...Object.fromEntries(threadNames),
   };
   return Object.fromEntries(Object.entries(files).map(([path, entry]) => [`/proc/${pid}/${path}`, entry]));
 }

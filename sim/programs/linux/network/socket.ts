@@ -1,12 +1,12 @@
 /** What all kinds of sockets have in common. Addresses are the bytes of a `struct sockaddr`. */
 import { type ErrorName, fail, failureResult } from '../abi/errors.ts';
 import { S_IFSOCK } from '../abi/flags.ts';
-import { ints, longAt, struct } from '../abi/structs.ts';
+import { ints, longAt, noBytes, struct } from '../abi/structs.ts';
 import { Inbox, type Parcel } from '../descriptors/inbox.ts';
 import { type FileStatus, OpenFile, statusWith } from '../descriptors/open-file.ts';
 import type { LinuxThread } from '../processes/process.ts';
 import type { Wait } from '../scheduling/wait.ts';
-import { AF_INET, AF_INET6, SOCK_STREAM } from './addresses.ts';
+import { AF_INET, AF_INET6, SOCK_SEQPACKET, SOCK_STREAM } from './addresses.ts';
 import { type SocketOptionName, socketOptions } from './options.ts';
 
 export const [SHUT_RD, SHUT_WR, SHUT_RDWR] = [0, 1, 2];
@@ -52,7 +52,9 @@ export abstract class LinuxSocket extends OpenFile {
   }
 
   override get unreadBytes(): number {
-    return this.type === SOCK_STREAM ? this.inbox.length : (this.inbox.first?.bytes.length ?? 0);
+    return this.type === SOCK_STREAM || this.type === SOCK_SEQPACKET
+      ? this.inbox.length
+      : (this.inbox.first?.bytes.length ?? 0);
   }
 
   listen(_backlog: number, _caller: LinuxThread): void {
@@ -73,6 +75,7 @@ export abstract class LinuxSocket extends OpenFile {
   }
 
   override read(length: number): Uint8Array | undefined {
+    if (length === 0) return noBytes;
     const parcel = this.receive(length, false);
     for (const file of parcel?.files ?? []) file.release();
     return parcel?.bytes.subarray(0, length);
@@ -97,6 +100,9 @@ export abstract class LinuxSocket extends OpenFile {
   setOption(name: SocketOptionName, value: Buffer): void {
     if (/^SO_(TYPE|ERROR|ACCEPTCONN|PROTOCOL|DOMAIN|PEERCRED)$/.test(name)) fail('ENOPROTOOPT');
     if (name.startsWith('SO_') && value.length < this.getOption(name).length) fail('EINVAL');
+    if (name.endsWith('MEMBERSHIP') && value.length < (name.startsWith('IPV6') ? 20 : 8)) fail('EINVAL');
+    if (name.startsWith('TCP_KEEP') && (value.length < 4 || value.readInt32LE(0) < 1)) fail('EINVAL');
+    if (name.endsWith('TIMEO') && (longAt(value, 8) < 0 || longAt(value, 8) >= 1e6)) fail('EDOM');
     if (name === 'SO_RCVTIMEO' || name === 'SO_SNDTIMEO')
       this.timeoutsNs[name === 'SO_RCVTIMEO' ? 'read' : 'write'] =
         longAt(value, 0) * 1e9 + longAt(value, 8) * 1000 || Number.POSITIVE_INFINITY;

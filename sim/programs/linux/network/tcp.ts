@@ -35,6 +35,7 @@ export class LinuxTcpSocket extends LinuxSocket {
   #listener: ListeningSocket | undefined;
   readonly #accepted: LinuxTcpSocket[] = [];
   #isFull = false;
+  #hasPeerEnded = false;
   /** Whether it has stopped receiving, and sending. */
   readonly #isShut = { read: false, write: false };
 
@@ -174,7 +175,7 @@ export class LinuxTcpSocket extends LinuxSocket {
     else if (this.#state === 'connecting') {
       this.#stream!.reset();
       this.#broke('ECONNRESET');
-    } else if (this.#isOpen) {
+    } else if (this.#isOpen && !(this.#hasPeerEnded && this.#isShut.write)) {
       if (how !== SHUT_RD && !this.#isShut.write) this.#stream!.end();
       this.#isShut.read ||= how !== SHUT_WR;
       this.#isShut.write ||= how !== SHUT_RD;
@@ -219,7 +220,7 @@ export class LinuxTcpSocket extends LinuxSocket {
         if (this.inbox.length > unreadBytesMax) stream.pause();
       }),
       ended: on(-1, () => {
-        this.#isShut.read = true;
+        this.#isShut.read = this.#hasPeerEnded = true;
       }),
       drained: on(POLLOUT, () => {
         this.#isFull = false;
@@ -250,7 +251,7 @@ export class LinuxTcpSocket extends LinuxSocket {
   #forgetConnection(): void {
     this.#state = 'new';
     this.#stream = this.error = undefined;
-    this.#isFull = this.#isShut.read = this.#isShut.write = false;
+    this.#isFull = this.#hasPeerEnded = this.#isShut.read = this.#isShut.write = false;
     this.inbox.clear();
   }
 

@@ -8,7 +8,7 @@ import type { Parcel } from '../descriptors/inbox.ts';
 import { AF_UNSPEC, decodeEndpoint, encodeEndpoint, familyOf, ipText, wildcardOf } from './addresses.ts';
 import { answerQuery, nameServer } from './name-server.ts';
 import type { SocketOptionName } from './options.ts';
-import { LinuxSocket, SHUT_WR, type SocketKind } from './socket.ts';
+import { LinuxSocket, SHUT_RD, SHUT_WR, type SocketKind } from './socket.ts';
 import type { IpStack } from './tcp.ts';
 
 const isNameServer = ({ address, port }: Endpoint) =>
@@ -20,6 +20,7 @@ export class LinuxUdpSocket extends LinuxSocket {
   #peer: Endpoint | undefined;
   readonly #groups = new Set<string>();
   #hasStoppedReading = false;
+  #hasStoppedWriting = false;
 
   constructor(stack: IpStack, kind: SocketKind) {
     super(kind);
@@ -64,6 +65,7 @@ export class LinuxUdpSocket extends LinuxSocket {
       address === undefined ? (this.#peer ?? fail('EDESTADDRREQ')) : decodeEndpoint(address, this.family);
     const socket = this.#bound();
     this.reportError();
+    if (this.#hasStoppedWriting) fail('EPIPE');
     const answer = isNameServer(to) ? answerQuery(this.#stack.host, asBuffer(bytes)) : undefined;
     if (answer !== undefined) this.#arrive(answer, to);
     if (!this.#isOutside(to)) socket.send(bytes, to);
@@ -78,6 +80,7 @@ export class LinuxUdpSocket extends LinuxSocket {
   /** As on Linux, it wakes the readers of a socket that is not connected, although it fails. */
   shutdown(how: number): void {
     this.#hasStoppedReading ||= how !== SHUT_WR;
+    this.#hasStoppedWriting ||= how !== SHUT_RD;
     this.changes.notify();
     if (this.#peer === undefined) fail('ENOTCONN');
   }

@@ -14,7 +14,7 @@ import { LinuxSocket, SHUT_RD, SHUT_RDWR, SHUT_WR, type SocketKind } from './soc
 /** What the Unix sockets of one kernel share. */
 export interface UnixDomain {
   readonly files: FileSystem;
-  /** By the inode of a file, or by a name in the abstract namespace. */
+  /** By the inode of a file, or by a type of socket and a name in the abstract namespace. */
   readonly named: Map<object | string, UnixSocket>;
   nextInode(): number;
 }
@@ -32,6 +32,8 @@ export class UnixSocket extends LinuxSocket {
   /** Undefined unless it listens. */
   #accepted: UnixSocket[] | undefined;
   #isClosed = false;
+  /** Those that have found it full. */
+  readonly #senders = new Set<UnixSocket>();
   readonly #isShut = { read: false, write: false };
 
   constructor(domain: UnixDomain, kind: SocketKind, pid: number) {
@@ -61,8 +63,9 @@ export class UnixSocket extends LinuxSocket {
     if (this.#key !== undefined) fail('EINVAL');
     const name = address.length === 2 ? `\0${this.inode.toString(16).padStart(5, '0')}` : nameIn(address);
     const place = name.startsWith('\0') ? undefined : files.resolve(caller, name, false);
-    if (place === undefined ? named.has(name) : place.node !== undefined) fail('EADDRINUSE');
-    this.#key = place === undefined ? name : files.create(caller, place, S_IFSOCK | 0o777, 'bind').inode;
+    if (place === undefined ? named.has(this.type + name) : place.node !== undefined) fail('EADDRINUSE');
+    this.#key =
+      place === undefined ? this.type + name : files.create(caller, place, S_IFSOCK | 0o777, 'bind').inode;
     this.#address = Buffer.concat([
       unnamed,
       Buffer.from(place === undefined ? name : `${name}\0`, place === undefined ? 'latin1' : 'utf8'),
@@ -86,6 +89,7 @@ export class UnixSocket extends LinuxSocket {
     else {
       const accepted = other.#accepted ?? fail('ECONNREFUSED');
       if (this.#peer !== undefined) fail('EISCONN');
+      if (this.isListening) fail('EINVAL');
       const peer = this.createPeer(other.#pid);
       peer.#address = other.#address;
       accepted.push(peer);
@@ -116,10 +120,18 @@ export class UnixSocket extends LinuxSocket {
     const isDatagram = this.type === SOCK_DGRAM;
     const peer =
       isDatagram && address !== undefined ? this.#find(address, caller!) : (this.#peer ?? fail('ENOTCONN'));
-    if (isDatagram && peer.#isClosed) fail('ECONNREFUSED');
+    if (isDatagram && peer.#isClosed) {
+      this.#peer = undefined;
+      fail('ECONNREFUSED');
+    }
+    if (isDatagram && (peer.#peer ?? this) !== this) fail('EPERM');
+    if (this.type !== SOCK_STREAM) this.reportError();
     if (this.#isShut.write) fail('EPIPE');
     if (this.type !== SOCK_STREAM && bytes.length > bufferBytes) fail('EMSGSIZE');
-    if (peer.inbox.length >= bufferBytes) return undefined;
+    if (peer.inbox.length >= bufferBytes) {
+      peer.#senders.add(this);
+      return undefined;
+    }
     const part = this.type === SOCK_STREAM ? bytes.subarray(0, bufferBytes - peer.inbox.length) : bytes;
     if (part.length === 0 && this.type === SOCK_STREAM) return 0;
     peer.inbox.add({
@@ -134,12 +146,11 @@ export class UnixSocket extends LinuxSocket {
   receive(length: number, peeks: boolean): Parcel | undefined {
     if (this.type !== SOCK_DGRAM && this.#peer === undefined)
       fail(this.type === SOCK_STREAM ? 'EINVAL' : 'ENOTCONN');
+    if (this.type !== SOCK_STREAM) this.reportError();
     const wasFull = this.inbox.length >= bufferBytes;
     const parcel =
       this.type === SOCK_STREAM ? this.inbox.takeBytes(length, peeks) : this.inbox.takeParcel(peeks);
-    // Any socket with a name may be waiting to send a datagram here.
-    if (wasFull)
-      for (const sender of [this.#peer, ...this.#domain.named.values()]) sender?.changes.notify(POLLOUT);
+    if (wasFull) this.#wakeSenders();
     if (parcel !== undefined) return parcel;
     this.reportError();
     return this.#isShut.read || (length === 0 && this.type === SOCK_STREAM) ? { bytes: noBytes } : undefined;
@@ -158,11 +169,17 @@ export class UnixSocket extends LinuxSocket {
   protected override close(): void {
     this.#isClosed = true;
     if (this.#key !== undefined) this.#domain.named.delete(this.#key);
-    if (this.#peer !== undefined && this.type !== SOCK_DGRAM && this.inbox.length > 0)
+    if (this.#peer !== undefined && this.type !== SOCK_DGRAM && this.inbox.first)
       this.#peer.error = 'ECONNRESET';
     this.inbox.clear();
     this.shutdown(SHUT_RDWR);
+    this.#wakeSenders();
     for (const socket of this.#accepted ?? []) socket.close();
+  }
+
+  #wakeSenders(): void {
+    for (const sender of [this.#peer, ...this.#senders]) sender?.changes.notify(POLLOUT);
+    this.#senders.clear();
   }
 
   #stop(reading: boolean, writing: boolean): void {
@@ -175,7 +192,8 @@ export class UnixSocket extends LinuxSocket {
     const name = nameIn(address);
     const node = name.startsWith('\0') ? undefined : this.#domain.files.existing(caller, name);
     const other =
-      this.#domain.named.get(node instanceof DiskNode ? node.inode : name) ?? fail('ECONNREFUSED');
+      this.#domain.named.get(node instanceof DiskNode ? node.inode : this.type + name) ??
+      fail('ECONNREFUSED');
     return other.type === this.type ? other : fail('EPROTOTYPE');
   }
 }

@@ -1,14 +1,17 @@
 /** Processes and their threads, which refer to each other throughout. */
+
 import { failureResult, unlessItFails } from '../abi/errors.ts';
 import type { OpenFile } from '../descriptors/open-file.ts';
 import { DescriptorTable } from '../descriptors/table.ts';
 import type { Puppet, Trap } from '../puppet/puppet.ts';
 import { SavedRegisters } from '../puppet/registers.ts';
 import type { KernelTimer } from '../scheduling/clock.ts';
+import type { Futexes } from '../scheduling/futexes.ts';
 import type { IntervalTimer } from '../scheduling/interval-timer.ts';
 import type { Runnable, Scheduler } from '../scheduling/scheduler.ts';
 import { type CallResult, type Wait, WaitQueue } from '../scheduling/wait.ts';
 import type { AddressSpace } from './address-space.ts';
+import { releaseRobustMutexes } from './robust-mutexes.ts';
 import { pushSignalFrame, type SignalStack } from './signal-frame.ts';
 import {
   blockable,
@@ -42,6 +45,7 @@ export type Termination =
 /** What processes need from their kernel. */
 export interface ProcessServices {
   readonly scheduler: Scheduler;
+  readonly futexes: Futexes;
   /** Carries out a system call, or deals with a fault. */
   handle(thread: LinuxThread, trap: Trap): CallResult;
   /** Runs a part of a system call, and turns its failure into a result. */
@@ -52,7 +56,7 @@ export interface ProcessServices {
   polls(thread: LinuxThread): void;
   /** @param isCleared whether something else has ended the wait */
   waited(ns: number, isCleared: boolean): void;
-  /** Is called when a process has ended, or has been stopped. */
+  /** Is called when a process has ended, stopped or continued. */
   changed(process: LinuxProcess): void;
 }
 
@@ -70,8 +74,10 @@ export class LinuxProcess {
   /** What it gets when its parent ends. Zero for nothing. */
   parentDeathSignal = 0;
   termination: Termination | undefined;
-  /** The signal that has stopped it, and whether `wait4` has reported that. */
-  stop: { readonly signal: number; isReported: boolean } | undefined;
+  /** The signal that has stopped it. */
+  stop: { readonly signal: number } | undefined;
+  /** Whether it has stopped or continued since `wait4` last reported that. */
+  hasNews = false;
   /** The first is the main thread, while that lives. */
   readonly threads = new Set<LinuxThread>();
   readonly descriptors: DescriptorTable = new DescriptorTable((file) => this.kernel.closed(this, file));
@@ -117,9 +123,15 @@ export class LinuxProcess {
       this.terminate({ signal });
       return;
     }
+    for (const { pending } of [this, ...this.threads]) {
+      if (signal === SIGCONT) pending.discard((other) => defaultActionOf(other) === 'stop');
+      else if (defaultActionOf(signal) === 'stop') pending.discard((other) => other === SIGCONT);
+    }
     if (signal === SIGCONT && this.stop !== undefined) {
       this.stop = undefined;
+      this.hasNews = true;
       for (const thread of this.threads) thread.wake();
+      this.kernel.changed(this);
     }
     const takers = (target ? [target] : [...this.threads]).filter(
       ({ mask }) => (mask & signalSet(signal)) === 0n,
@@ -132,6 +144,7 @@ export class LinuxProcess {
 
   /** Gives up all that `execve` does not keep. */
   dropProgram(): void {
+    for (const thread of this.threads) releaseRobustMutexes(thread, this.kernel.futexes);
     for (const thread of this.threads) thread.end();
     for (const fd of this.descriptors.closedOnExec) this.descriptors.close(fd);
     for (const [signal, { handler }] of this.actions) if (handler !== SIG_IGN) this.actions.delete(signal);
@@ -162,6 +175,8 @@ export class LinuxThread implements Runnable {
   signalStack: SignalStack = { base: 0, size: 0 };
   /** The word that is cleared when it ends. See set_tid_address(2). */
   clearAt = 0;
+  /** Where it lists the robust mutexes that it holds. See set_robust_list(2). */
+  robustListAt = 0;
   /** What its last system call returns when it goes on. */
   result: number | undefined;
   /** The system calls that it has made, which stand for its processor time. */
@@ -208,7 +223,7 @@ export class LinuxThread implements Runnable {
   step(): void {
     const { process } = this;
     const { kernel } = process;
-    if (this.#wait !== undefined && !this.#tryToFinish()) return;
+    if (process.stop === undefined && this.#wait !== undefined && !this.#tryToFinish()) return;
     if (process.stop === undefined) this.#deliverSignals();
     if (process.stop !== undefined || !process.threads.has(this)) {
       kernel.scheduler.remove(this);
@@ -346,7 +361,8 @@ export class LinuxThread implements Runnable {
       if (process.actionOf(info.signal).handler !== SIG_DFL) this.#enterHandler(info);
       else if (defaultActionOf(info.signal) === 'terminate') this.#die(info.signal);
       else {
-        process.stop = { signal: info.signal, isReported: false };
+        process.stop = { signal: info.signal };
+        process.hasNews = true;
         process.kernel.changed(process);
       }
     }

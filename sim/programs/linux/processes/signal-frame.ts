@@ -13,6 +13,8 @@ import {
 /** The offsets in a `ucontext_t`, and its size. */
 const context = { general: 40, vectorsPointer: 224, mask: 296, bytes: 304 };
 const infoBytes = 128;
+/** Where MXCSR is among the vector registers, and the value with which a handler starts. */
+const vectorControl = { at: 24, initial: 0x1f80 };
 /** A function may use this much below the stack pointer. */
 const redZoneBytes = 128;
 const [SS_ONSTACK, SS_DISABLE] = [1, 2];
@@ -24,7 +26,8 @@ export interface SignalStack {
   readonly size: number;
 }
 
-const isOn = ({ base, size }: SignalStack, pointer: number) => pointer > base && pointer <= base + size;
+export const isOn = ({ base, size }: SignalStack, pointer: number) =>
+  pointer > base && pointer <= base + size;
 
 /** A `stack_t`. */
 export const encodeSignalStack = (stack: SignalStack, pointer: number): Buffer =>
@@ -59,6 +62,7 @@ export function pushSignalFrame(
   saved.set(longs(vectorsAt), context.vectorsPointer);
   saved.set(encodeSignalSet(mask), context.mask);
   memory.write(vectorsAt, registers.vectors);
+  registers.vectors.writeUInt32LE(vectorControl.initial, vectorControl.at);
   memory.write(contextAt - 8, Buffer.concat([longs(action.restorer), saved, encodeSignalInfo(info)]));
   const flags = registers.get('flags') & ~directionFlag & ~trapFlag;
   registers.set({

@@ -26,7 +26,9 @@ export const signalMax = 64;
 const firstRealTime = 32;
 
 export const [SIG_DFL, SIG_IGN] = [0, 1];
-export const [SA_NOCLDWAIT, SA_ONSTACK, SA_RESTART, SA_NODEFER, SA_RESETHAND] = [
+export const SI_KERNEL = 0x80;
+export const [SA_NOCLDSTOP, SA_NOCLDWAIT, SA_ONSTACK, SA_RESTART, SA_NODEFER, SA_RESETHAND] = [
+  1,
   2,
   0x8000000,
   0x10000000,
@@ -74,13 +76,22 @@ export interface SignalInfo {
   readonly value?: number;
   /** Where a fault has happened. */
   readonly address?: number;
+  /** The timer that has sent it, and how often that has expired again since. */
+  readonly timer?: { readonly id: number; readonly overruns: number };
 }
 
-export const encodeSignalInfo = ({ signal, code = 0, pid = 0, value = 0, address }: SignalInfo): Buffer =>
+export const encodeSignalInfo = ({
+  signal,
+  code = 0,
+  pid = 0,
+  value = 0,
+  address,
+  timer,
+}: SignalInfo): Buffer =>
   struct(
     128,
     ints(signal, 0, code, 0),
-    address === undefined ? ints(pid, pid && userId) : longs(address),
+    address === undefined ? ints(timer?.id ?? pid, timer?.overruns ?? (pid && userId)) : longs(address),
     longs(value),
   );
 
@@ -101,6 +112,10 @@ export class PendingSignals {
   add(info: SignalInfo): void {
     if (info.signal < firstRealTime && this.set & signalSet(info.signal)) return;
     this.#queue = [...this.#queue, info].sort((left, right) => left.signal - right.signal);
+  }
+
+  has(info: SignalInfo): boolean {
+    return this.#queue.includes(info);
   }
 
   /** The first that is in a set. */

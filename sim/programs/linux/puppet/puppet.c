@@ -55,11 +55,11 @@ static long map(long at, long size, long protection, long flags, long fd, long o
 }
 
 static long remap(long at, long size, long new_size, long flags, long to) {
-  if (flags != MREMAP_MAYMOVE) return SYS(mremap, at, size, new_size, flags, to);
-  long result = SYS(mremap, at, size, new_size);
+  if ((flags & (MREMAP_MAYMOVE | MREMAP_FIXED)) != MREMAP_MAYMOVE) return SYS(mremap, at, size, new_size, flags, to);
+  long result = flags == MREMAP_MAYMOVE ? SYS(mremap, at, size, new_size) : -ENOMEM;
   if (result != -ENOMEM) return result;
   to = map(0, new_size, PROT_NONE, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0);
-  return to < 0 ? to : SYS(mremap, at, size, new_size, MREMAP_MAYMOVE | MREMAP_FIXED, to);
+  return to < 0 ? to : SYS(mremap, at, size, new_size, flags | MREMAP_FIXED, to);
 }
 
 // Makes a real system call. `words` holds its number and its arguments.

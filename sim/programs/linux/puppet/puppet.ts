@@ -12,6 +12,7 @@ const [readSync, writeSync] = [originalOf(fs.readSync), originalOf(fs.writeSync)
 
 const commands = { call: 0, fork: 1, cpuid: 2, run: 3 };
 const addressMax = 2 ** 47;
+const readBytesMax = 2 ** 30;
 const [request, reply] = [Buffer.alloc(64), Buffer.alloc(80)];
 
 /** Why a thread has stopped. */
@@ -107,7 +108,7 @@ export class Puppet {
 
   /** @throws CallFailure EFAULT */
   read(at: number, length: number): Buffer {
-    const bytes = Buffer.allocUnsafe(length);
+    const bytes = Buffer.allocUnsafe(length < 0 || length > readBytesMax ? fail('EFAULT') : length);
     this.#transfer(readSync, at, bytes);
     return bytes;
   }

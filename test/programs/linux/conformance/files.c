@@ -66,6 +66,8 @@ static void without_names(void) {
   sprintf(buffer, "/proc/self/fd/%d", fd);
   BYTES(read(open(buffer, O_RDONLY), buffer, 100));
   SHOW(lseek(fd, 0, SEEK_CUR));
+  fd = open(".", O_TMPFILE | O_RDWR | O_EXCL, 0600);
+  SHOW(write(fd, "abc", 3) + fstat(fd, &status) + status.st_nlink);
   fd = memfd_create("memory", MFD_CLOEXEC);
   SHOW(write(fd, "abc", 3) + size_of(fd) + fcntl(fd, F_GETFD));
 }

@@ -86,6 +86,7 @@ static void long_listing(void) {
 }
 
 int main(void) {
+  mkdir("empty", 0777), chdir("empty");
   links();
   renames();
   attributes();

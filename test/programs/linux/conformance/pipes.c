@@ -26,6 +26,8 @@ static void unnamed(void) {
   close(ends[1]);
   SHOW(drain(ends[0]));
   SHOW(ending_of(writer));
+  sprintf(buffer, "/dev/fd/%d", ends[0]);
+  SHOW(read(open(buffer, O_RDONLY), buffer, 1));
 
   pipe(ends);
   close(ends[0]);

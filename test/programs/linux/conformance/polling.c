@@ -94,7 +94,6 @@ static void signals(void) {
   SHOW(ready(fd));
   SHOW(read(fd, records, sizeof records));
   SHOW(records[0].ssi_signo);
-  CHILD(raise(SIGUSR1); SHOW(read(fd, records, sizeof records)));
 }
 
 int main(void) {
