@@ -1,4 +1,5 @@
 /** The system calls that take a path: opening, looking at and changing the names and attributes of files. */
+
 import { posix } from 'node:path';
 import type { Inode } from '../../process/files/inodes.ts';
 import { fail } from '../abi/errors.ts';
@@ -17,6 +18,7 @@ import {
   userId,
 } from '../abi/flags.ts';
 import { cString, ints, longAt, longs, pageBytes, shorts, struct } from '../abi/structs.ts';
+import { IN_ATTRIB } from '../descriptors/inotify.ts';
 import type { FileStatus } from '../descriptors/open-file.ts';
 import { PipeEnd } from '../descriptors/pipe.ts';
 import { DiskFile, DiskNode } from '../files/disk-file.ts';
@@ -105,7 +107,7 @@ export function pathAt(thread: LinuxThread, folderFd: number, at: number): strin
 
 export function pathCalls(kernel: LinuxKernel): CallTable {
   const { files, gaps, host } = kernel;
-  const { tree } = files.volume;
+  const { tree, watchers } = files.volume;
   const isDescriptor = (thread: LinuxThread, fd: number, at: number, flags: number) =>
     (fd | 0) !== AT_FDCWD && (at === 0 || ((flags & AT_EMPTY_PATH) !== 0 && thread.memory.text(at) === ''));
   const nodeAt = (thread: LinuxThread, fd: number, at: number, flags = 0): FileNode =>
@@ -148,6 +150,7 @@ export function pathCalls(kernel: LinuxKernel): CallTable {
       return file instanceof SeekableFile ? fail('EPERM') : 0;
     const entry = file ?? files.changingNode(nodeAt(thread, fd, at, flags), 'setattr');
     tree.update(entry, attributesOf(entry.inode));
+    watchers.changed(entry, IN_ATTRIB);
     return 0;
   }
   const setMode = (thread: LinuxThread, fd: number, at: number, mode: number, flags = 0) =>
@@ -249,7 +252,9 @@ export function pathCalls(kernel: LinuxKernel): CallTable {
         filePlaceAt(thread, toFd, toAt),
       ];
       if (to.node !== undefined) fail('EEXIST');
-      tree.link(from instanceof DiskNode ? from.path : fail('EXDEV'), files.changing(to, 'link').path);
+      const { path, inode } = from instanceof DiskNode ? from : fail('EXDEV');
+      tree.link(path, files.changing(to, 'link').path);
+      watchers.created({ path: to.path, inode });
       return 0;
     },
     unlinkat(thread, fd, at, flags) {
@@ -258,8 +263,9 @@ export function pathCalls(kernel: LinuxKernel): CallTable {
       if (isFolder && posix.basename(thread.memory.text(at)) === '.') fail('EINVAL');
       const node = placeAt(thread, fd, at).node ?? fail('ENOENT');
       if (!isOfType(node, S_IFDIR) && endsInSlash(thread, at)) fail('ENOTDIR');
-      const { path } = files.changingNode(node, isFolder ? 'rmdir' : 'unlink');
-      tree[isFolder ? 'rmdir' : 'unlink'](path);
+      const entry = files.changingNode(node, isFolder ? 'rmdir' : 'unlink');
+      tree[isFolder ? 'rmdir' : 'unlink'](entry.path);
+      watchers.removed(entry);
       return 0;
     },
     renameat2(thread, fromFd, fromAt, toFd, toAt, flags) {
@@ -271,7 +277,9 @@ export function pathCalls(kernel: LinuxKernel): CallTable {
       if (flags & RENAME_NOREPLACE && to.node !== undefined) fail('EEXIST');
       if (!isOfType(node, S_IFDIR) && (endsInSlash(thread, fromAt) || endsInSlash(thread, toAt)))
         fail('ENOTDIR');
-      tree.rename(files.changingNode(node, 'rename').path, files.changing(to, 'rename').path);
+      const entry = files.changingNode(node, 'rename');
+      tree.rename(entry.path, files.changing(to, 'rename').path);
+      watchers.moved(entry, to.path, to.node instanceof DiskNode ? to.node : undefined);
       for (const process of kernel.processes.values())
         if (`${process.cwd}/`.startsWith(`${from.path}/`))
           process.cwd = to.path + process.cwd.slice(from.path.length);

@@ -8,6 +8,7 @@ import {
   MAP_SHARED,
   O_CLOEXEC,
   O_PATH,
+  O_RDONLY,
   O_RDWR,
   O_WRONLY,
   PROT_WRITE,
@@ -103,7 +104,7 @@ export function storageCalls(kernel: LinuxKernel): CallTable {
       const open = new DiskFile(
         volume,
         { path: volume.tree.locate(owner, file!.path)?.path ?? '', inode: owner },
-        O_RDWR,
+        O_RDONLY,
       ).hold();
       return Object.assign(open.sync(), { finish: () => open.release() });
     },

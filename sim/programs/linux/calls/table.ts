@@ -1,4 +1,5 @@
 /** All system calls that are simulated. Any other fails with ENOSYS, and is listed in the report. */
+
 import type { CallTable, LinuxKernel } from '../kernel.ts';
 import { aioCalls } from './aio.ts';
 import { descriptorCalls } from './descriptors.ts';
@@ -11,6 +12,7 @@ import { socketCalls } from './sockets.ts';
 import { storageCalls } from './storage.ts';
 import { timeCalls } from './time.ts';
 import { transferCalls } from './transfers.ts';
+import { watchingCalls } from './watching.ts';
 
 const families = [
   transferCalls,
@@ -18,6 +20,7 @@ const families = [
   pollingCalls,
   pathCalls,
   storageCalls,
+  watchingCalls,
   aioCalls,
   socketCalls,
   timeCalls,

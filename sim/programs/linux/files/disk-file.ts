@@ -1,10 +1,12 @@
 /** The files and folders on the simulated disk. */
+
 import { getOrCreate } from '../../../check/collections.ts';
 import { StoredFile } from '../../../engine/world/disk/stored-file.ts';
 import { Inode } from '../../process/files/inodes.ts';
 import type { ExistingPath } from '../../process/files/tree.ts';
 import { fail } from '../abi/errors.ts';
 import { O_DSYNC, O_PATH, O_RDWR, O_TRUNC, S_IFIFO, S_IFREG, S_IFSOCK, userId } from '../abi/flags.ts';
+import { IN_CLOSE_WRITE, IN_MODIFY } from '../descriptors/inotify.ts';
 import type { FileStatus, OpenFile } from '../descriptors/open-file.ts';
 import { PipeBuffer, PipeEnd } from '../descriptors/pipe.ts';
 import type { Wait } from '../scheduling/wait.ts';
@@ -62,6 +64,7 @@ export class DiskNode implements FileNode {
     }
     const file = new DiskFile(volume, this, flags);
     if (flags & O_TRUNC && inode.size > 0) file.truncate(0);
+    else if (flags & O_TRUNC) volume.touch(this);
     return file;
   }
 }
@@ -125,6 +128,7 @@ export class DiskFile extends SeekableFile {
     volume.attempt('write', 'write', this.path);
     try {
       volume.descriptors.write(this.#fd, bytes, offset);
+      volume.watchers.changed(this, IN_MODIFY);
     } finally {
       // A full disk may have taken a part.
       if (inode.size > offset)
@@ -136,6 +140,7 @@ export class DiskFile extends SeekableFile {
     this.#volume.attempt('write', 'ftruncate', this.path);
     this.#volume.descriptors.truncate(this.#fd, length);
     this.#volume.cacheOf(this.inode)?.apply({ length });
+    this.#volume.watchers.changed(this, IN_MODIFY);
   }
 
   /** Overwrites a range with zeros, as far as it is not a hole already. */
@@ -174,6 +179,7 @@ export class DiskFile extends SeekableFile {
   }
 
   protected override close(): void {
+    if (this.isWritable) this.#volume.watchers.changed(this, IN_CLOSE_WRITE);
     this.#volume.descriptors.close(this.#fd);
   }
 }

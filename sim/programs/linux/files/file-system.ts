@@ -133,10 +133,9 @@ export class FileSystem {
   create({ process }: PathUser, place: FilePlace, mode: number, call: string): DiskNode {
     if (place.node !== undefined) fail('EEXIST');
     const { path } = this.changing(place, call);
-    return new DiskNode(
-      this.volume,
-      this.volume.tree.create({ path, inode: undefined }, mode & ~process.umask, call),
-    );
+    const entry = this.volume.tree.create({ path, inode: undefined }, mode & ~process.umask, call);
+    this.volume.watchers.created(entry);
+    return new DiskNode(this.volume, entry);
   }
 
   open(user: PathUser, given: string, flags: number, permissions = 0): OpenFile {
@@ -144,7 +143,7 @@ export class FileSystem {
     const mustBeNew = has(O_CREAT) && has(O_EXCL);
     const place = this.resolve(user, given, !mustBeNew && !has(O_NOFOLLOW), has(O_CREAT));
     if (mustBeNew || (has(O_CREAT) && place.node === undefined))
-      return this.create(user, place, S_IFREG | (permissions & 0o7777), 'open').open(flags);
+      return this.create(user, place, S_IFREG | (permissions & 0o7777), 'open').open(flags & ~O_TRUNC);
     const node = place.node ?? this.#miss(place.path);
     if (has(O_DIRECTORY) && !isOfType(node, S_IFDIR)) fail('ENOTDIR');
     if (has(O_PATH)) return node.open(O_PATH);

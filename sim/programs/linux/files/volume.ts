@@ -1,4 +1,5 @@
 /** The simulated disk of a machine, with the same names, inodes and faults that Node and Go programs see. */
+
 import { statSync } from 'node:fs';
 import { posix } from 'node:path';
 import { getOrCreate } from '../../../check/collections.ts';
@@ -10,11 +11,13 @@ import { type Inode, InodeTable } from '../../process/files/inodes.ts';
 import { type ExistingPath, FileTree } from '../../process/files/tree.ts';
 import type { ProjectContent } from '../../process/project.ts';
 import { userId } from '../abi/flags.ts';
+import { IN_MODIFY } from '../descriptors/inotify.ts';
 import type { Zygote } from '../puppet/zygote.ts';
 import type { KernelTimer } from '../scheduling/clock.ts';
 import type { Scheduler } from '../scheduling/scheduler.ts';
 import { type Wait, WaitQueue } from '../scheduling/wait.ts';
 import { PageCache } from './page-cache.ts';
+import { Watchers } from './watchers.ts';
 
 /** What is on a disk before a program has changed it. */
 export interface InitialFiles {
@@ -29,6 +32,7 @@ const collectionNs = 5e9;
 export class Volume {
   readonly tree: FileTree;
   readonly descriptors: Descriptors;
+  readonly watchers: Watchers;
   /** Whether other machines use it too. */
   readonly isShared: boolean;
   readonly #host: ProcessHost;
@@ -60,6 +64,7 @@ export class Volume {
     // A disk that has been replaced gets the project's files again, because the program is among them.
     if (files.file('/') === undefined) InodeTable.of(files, caller.startMs).forgetConsulted();
     this.tree = new FileTree(files, initial, caller);
+    this.watchers = new Watchers(this.tree);
     this.descriptors = new Descriptors(
       this.tree,
       this.#disk.immediate,
@@ -77,6 +82,12 @@ export class Volume {
     if (realPath !== undefined && (statSync(realPath, { throwIfNoEntry: false })?.mode ?? 0) & 0o100)
       inode.mode |= 0o111;
     return { path, inode };
+  }
+
+  /** Counts a file as modified, although its content stays the same. */
+  touch(entry: ExistingPath): void {
+    this.tree.update(entry, { modifiedMs: this.#host.clock.now() });
+    this.watchers.changed(entry, IN_MODIFY);
   }
 
   namesIn(folder: ExistingPath): string[] {

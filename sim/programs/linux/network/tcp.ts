@@ -167,7 +167,7 @@ export class LinuxTcpSocket extends LinuxSocket {
     if (parcel !== undefined) return parcel;
     if (this.error !== 'EPIPE') this.reportError();
     if (this.#state === 'new') fail('ENOTCONN');
-    return this.#isShut.read || this.#state === 'closed' || length === 0 ? { bytes: noBytes } : undefined;
+    return this.#isShut.read || this.#state === 'closed' ? { bytes: noBytes } : undefined;
   }
 
   shutdown(how: number): void {

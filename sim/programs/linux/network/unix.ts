@@ -153,7 +153,7 @@ export class UnixSocket extends LinuxSocket {
     if (wasFull) this.#wakeSenders();
     if (parcel !== undefined) return parcel;
     this.reportError();
-    return this.#isShut.read || (length === 0 && this.type === SOCK_STREAM) ? { bytes: noBytes } : undefined;
+    return this.#isShut.read ? { bytes: noBytes } : undefined;
   }
 
   shutdown(how: number): void {
