@@ -37,7 +37,8 @@ static void change_names(void) {
     case 0: SHOW(mkdir(path, 0777)); break;
     case 1: SHOW(rmdir(path)); break;
     case 2: case 3: SHOW(unlink(path)); break;
-    case 4: SHOW(rename(path, other)); break;
+    // Kernels differ in which error they report first for a file that is moved onto its own folder.
+    case 4: SHOW(strcmp(other, "d/") == 0 ? 0 : rename(path, other)); break;
     case 5: SHOW(link(path, other)); break;
     case 6: SHOW(symlink(other, path)); break;
     case 7: SHOW(describe(stat(path, &status), &status)); break;
@@ -74,6 +75,8 @@ static void use_descriptor(void) {
   struct stat status;
   // Kernels differ in what they allow on descriptors that are no files.
   int has_position = type != 0 && type != S_IFDIR;
+  // They also differ in whether an empty message that is never read resets a connection.
+  if (type == S_IFSOCK && length == 0) length = 2;
   memset(buffer, 'a' + below(26), length);
   printf("%d (%o) %d, length %d, offset %d, choice %d: ", fd, type, other, length, offset, choice);
   switch (below(24)) {
