@@ -26,6 +26,8 @@ const onRequest = [
   'test/site',
   // It needs the sources of other projects.
   'test/programs/go/products',
+  // It needs ZooKeeper and etcd, and takes minutes.
+  'test/programs/linux/products',
   // It needs thousands of seeds, which `npm run test:long` has.
   ...(isLong ? [] : ['test/zoo/correct.slow']),
 ].filter((path) => !named.some((word) => word.startsWith(path)));

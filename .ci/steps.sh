@@ -59,7 +59,7 @@ readme_on_node() {
 # In CI, a skipped test is a failure, so these install all that any test needs.
 install_from_debian() {
   local package missing=''
-  for package in chromium-headless-shell redis-server postgresql gcc libc6-dev iproute2; do
+  for package in chromium-headless-shell redis-server postgresql gcc g++ libc6-dev iproute2 python3; do
     # dpkg also knows packages that have been removed.
     [ "$(dpkg-query -Wf '${db:Status-Status}' $package 2>/dev/null)" = installed ] || missing+=" $package"
   done

@@ -10,6 +10,7 @@
  * `npm run bench -- histories` writes histories of up to `OPERATIONS_MAX` operations to `.skerry/histories`, for other checkers.
  * `npm run bench -- processors` runs sweeps of short, dense runs and of `SEEDS` long ones in 1, 2, 4 … workers.
  * `npm run bench -- processes` measures ordinary Node programs on simulated machines.
+ * `npm run bench -- executables` measures `SEEDS` seeds of etcd as an executable, side by side with its WebAssembly build.
  * `npm run bench -- services` measures what a fresh Postgres or Redis costs a seed.
  * `npm run bench -- races` measures `model: self` on two services, side by side with the build in the checkout `OTHER`, if given.
  * `npm run bench -- first-request` measures the start of a service with Postgres, side by side with plain Node and with `OTHER`.
@@ -23,6 +24,7 @@ import { causes } from './causes/command.ts';
 import { judging } from './check.ts';
 import { compare } from './compare.ts';
 import { depth } from './depth.ts';
+import { executables } from './executables.ts';
 import { firstFinding } from './first-finding.ts';
 import { firstRequest } from './first-request.ts';
 import { spreading } from './gossip.ts';
@@ -47,6 +49,7 @@ const measuring = { rounds: Number(process.env.ROUNDS ?? 7), roundMs: Number(pro
 if (words[0] === 'compare') await compare(words[1] ?? 'HEAD', words.slice(2));
 else if (words[0] === 'causes') await causes(words.slice(1));
 else if (words[0] === 'depth') await depth(words.slice(1));
+else if (words[0] === 'executables') await executables(Number(process.env.SEEDS ?? 4));
 else if (words[0] === 'published') published(words.slice(1));
 else if (words.includes('check')) {
   judging(Number(process.env.OPERATIONS_MIN ?? 0), Number(process.env.OPERATIONS_MAX ?? 1_000_000));

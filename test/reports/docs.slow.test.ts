@@ -38,8 +38,8 @@ import { commandsOf, fencesOf, fits, shape, writeFences } from './fences.ts';
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
 const update = process.env.UPDATE_DOCS === '1';
-/** The tests in test/packages run what the page of patterns quotes; see `patterns-page.ts`. test/programs/go/products.test.ts runs the guide for Go. */
-const leftOut = ['docs/services/patterns.md', 'docs/guides/go.md'];
+/** The tests in test/packages run what the page of patterns quotes; see `patterns-page.ts`. The files `products.test.ts` in test/programs run the other two. */
+const leftOut = ['docs/services/patterns.md', 'docs/guides/go.md', 'docs/guides/executables.md'];
 const pages = [
   'README.md',
   ...readdirSync(join(root, 'docs'), { recursive: true, encoding: 'utf8' })

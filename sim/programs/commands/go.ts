@@ -139,3 +139,7 @@ export function binaryNameOf({ folder, packages: [first] }: Pick<GoTarget, 'fold
 /** What messages call a program. A path such as `.` would name nothing. */
 export const shownNameOf = (target: GoTarget): string =>
   /\w/.test(target.name) ? target.name : binaryNameOf(target);
+
+/** The way round a limit of WebAssembly. @param name the package, as a command would name it */
+export const nativeBuildAdvice = (name: string): string =>
+  `on Linux, run it as an executable: build it with "go build -o server ${name}", and write "run: ./server"`;

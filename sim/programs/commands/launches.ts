@@ -383,7 +383,7 @@ class Interpreter {
       return this.lines(withArguments(text, args), shell, args);
     throw new NeedsShell(
       `"${name}" is not a Node program that the project has installed`,
-      "install the project's packages, or write the command without it; for migrations, name the folder of SQL files",
+      "if it is an executable, install it, and do not combine it with Node in one command; otherwise install the project's packages, or write the command without it; for migrations, name the folder of SQL files",
     );
   }
 }

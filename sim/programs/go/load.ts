@@ -5,7 +5,7 @@ import { compileFunction } from 'node:vm';
 import { relativePath } from '../../platform/paths.ts';
 import { sha256 } from '../../platform/program-hash.ts';
 import type { Untyped } from '../../sandbox/modules/node-internals.ts';
-import { type GoLaunch, shownNameOf } from '../commands/go.ts';
+import { type GoLaunch, nativeBuildAdvice, shownNameOf } from '../commands/go.ts';
 import type { LoadedProgram } from '../process/process.ts';
 import { Project } from '../process/project.ts';
 import { buildGo, type GoBinary } from './build/build.ts';
@@ -51,7 +51,13 @@ export async function loadGoProgram({ target, place, ...launch }: GoLaunch): Pro
   // A worker may load the program again by this path.
   const file = join(target.folder, target.packages.find((name) => name.endsWith('.go')) ?? '');
   const project = new Project(file, place.folder, place.root);
-  const program = { name: shownNameOf(target), binary, project, ...codeOf(binary) };
+  const program = {
+    name: shownNameOf(target),
+    advice: `put that code behind //go:build !js, or, ${nativeBuildAdvice(target.name)}`,
+    binary,
+    project,
+    ...codeOf(binary),
+  };
   const directory = project.pathOf(place.folder);
   // The name of the real folder must not affect a run.
   const executable = `/usr/local/bin/${basename(target.name, '.go').replace(/^\.*$/, 'main')}`;

@@ -129,6 +129,7 @@ async function build(
         /^import "C"/m.test(overlay.read(join(failed.Dir!, name))),
       );
       return explainFailure({
+        name: target.name,
         failed,
         errors: errors.map((error) => go.relocated(error)),
         packages,

@@ -1,5 +1,7 @@
 /** Explains why a build has failed. */
+
 import { join } from 'node:path';
+import { nativeBuildAdvice } from '../../commands/go.ts';
 import { CommandError } from '../../commands/shell.ts';
 import { linuxSuffix } from './shims.ts';
 import { type GoPackage, newestMinor } from './toolchain.ts';
@@ -69,6 +71,8 @@ export const unknownVersion = (version: string, detail: string): CommandError =>
   );
 
 export interface BuildFailure {
+  /** The program, as the user has named it. */
+  readonly name: string;
   /** The first package that fails, and what Go says about it. */
   readonly failed: GoPackage;
   readonly errors: readonly string[];
@@ -78,7 +82,14 @@ export interface BuildFailure {
   readonly version: string;
 }
 
-export function explainFailure({ failed, errors, packages, usesCgo, version }: BuildFailure): CommandError {
+export function explainFailure({
+  name,
+  failed,
+  errors,
+  packages,
+  usesCgo,
+  version,
+}: BuildFailure): CommandError {
   const { ImportPath: path, Standard, DepOnly } = failed;
   const shown = errors
     .slice(0, errorsShownMax)
@@ -91,7 +102,7 @@ export function explainFailure({ failed, errors, packages, usesCgo, version }: B
     importers.length === 0
       ? ''
       : `\nIt is imported by ${importers.reverse().join(', which is imported by ')}.`;
-  const exclude = `put the code that ${DepOnly ? 'imports' : 'uses'} it behind //go:build !js, and give js a substitute`;
+  const exclude = `put the code that ${DepOnly ? 'imports' : 'uses'} it behind //go:build !js, or, ${nativeBuildAdvice(name)}`;
   if (usesCgo)
     return new CommandError(`${subject} needs cgo, which skerry does not simulate${origin}`, exclude);
   const missing = [

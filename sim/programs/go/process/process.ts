@@ -22,6 +22,8 @@ import { GoStreams } from './streams.ts';
 export interface GoProgram {
   /** How reports call it. */
   readonly name: string;
+  /** What to do if it needs something that WebAssembly lacks. */
+  readonly advice: string;
   readonly binary: GoBinary;
   readonly project: Project;
   /** Lends an instance of its module that is ready to start. */
@@ -36,7 +38,6 @@ const crashStatus = 2;
 const notImplemented = 'not implemented on js';
 /** The second is the error of `exec.LookPath`. */
 const missingSigns = [notImplemented, 'executable file not found'];
-const withoutIt = 'put that code behind //go:build !js, and give js a substitute';
 /** The functions of `fs` that Go's port calls with a callback, besides `read`. */
 const fileCalls =
   'open close write fsync stat lstat fstat readdir mkdir rmdir unlink rename link symlink readlink truncate ftruncate chmod fchmod chown fchown lchown utimes'.split(
@@ -60,7 +61,7 @@ export function startGoProcess(
     worker: undefined,
     builtin: (name) => runtime.library.require(name),
     globals: () => ({}),
-    spawn: () => refuse({ capability: 'threads', instead: withoutIt }),
+    spawn: () => refuse({ capability: 'threads', instead: program.advice }),
   });
   host.run.absences.note({ kind: 'pre-emption', name: program.name, host: host.id });
   for (const name of program.binary.withoutAssembly)
@@ -237,7 +238,10 @@ class GoProcess {
     const lastWords = [report, ...this.#recentMessages()].join();
     if (givesUp && lastWords.includes(notImplemented))
       refuse(
-        this.#missing?.refusal ?? { capability: `a function that is ${notImplemented}`, instead: withoutIt },
+        this.#missing?.refusal ?? {
+          capability: `a function that is ${notImplemented}`,
+          instead: this.#program.advice,
+        },
       );
     const { error, atMs = Number.NEGATIVE_INFINITY } = this.#diskError ?? {};
     // A panic may also be the damage that an ignored error has done.
@@ -262,7 +266,7 @@ class GoProcess {
     const capability = /call stack/.test(message)
       ? 'calls that are nested more deeply than WebAssembly allows'
       : `something that fails in WebAssembly (${message})`;
-    return refuse({ capability, instead: withoutIt });
+    return refuse({ capability, instead: this.#program.advice });
   }
 
   #handleSignal(signal: number, isHandled: boolean): void {
@@ -284,7 +288,7 @@ class GoProcess {
   #noteMissing(name: string, stack: string): void {
     const { id, run } = this.#host;
     const where = whereIn(framesIn(stack, this.#program.binary).map(({ file, line }) => ({ file, line })));
-    const refusal = { capability: name, instead: withoutIt, ...(where && { where }) };
+    const refusal = { capability: name, instead: this.#program.advice, ...(where && { where }) };
     this.#missing = { refusal, atMs: this.#runtime.loop.clock.peek() };
     run.absences.note({ kind: 'system-call', name, host: id, refusal, signs: missingSigns });
   }

@@ -15,4 +15,4 @@ export const heapAt = 0x530000000000;
 export const pollsClock = 184;
 
 /** The processor time after which a thread that makes no system call is stopped. */
-export const spinSeconds = 4;
+export const spinSeconds = 3;

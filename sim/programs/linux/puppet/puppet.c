@@ -16,7 +16,7 @@
 #include "puppet.h"
 
 enum { CALL, FORK, CPUID, RUN };
-enum { SET_FS = 0x1002, HAS_RESTORER = 0x4000000, SPIN_SECONDS = 4, THREADS_MAX = 4096 };
+enum { SET_FS = 0x1002, HAS_RESTORER = 0x4000000, SPIN_SECONDS = 3, THREADS_MAX = 4096 };
 
 struct thread { gregset_t registers; long fs; char vectors[3904]; };
 #define THREADS ((struct thread *)0x510000002000)

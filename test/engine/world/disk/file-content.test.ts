@@ -39,3 +39,15 @@ test('a program may reuse a buffer that it has written', () => {
   buffer.fill(9);
   expect([...files.read('file', 0, 2)]).toEqual([1, 2]);
 });
+
+test('a sparse file only takes memory where it was written, also across the ends of its blocks', () => {
+  const content = new FileContent();
+  const offset = 2 ** 33 - 2;
+  content.apply({ offset, bytes: Uint8Array.of(1, 2, 3, 4) });
+  const copy = content.copy();
+  expect([...content.read(offset - 1, 9)]).toEqual([0, 1, 2, 3, 4]);
+  expect(content.storedParts().reduce((sum, { bytes }) => sum + bytes.length, 0)).toBeLessThan(2 ** 21);
+  content.apply({ length: offset + 1 });
+  content.apply({ length: offset + 4 });
+  expect([...content.read(offset, 9), ...copy.read(offset, 9)]).toEqual([1, 0, 0, 0, 1, 2, 3, 4]);
+});

@@ -1,0 +1,264 @@
+/** What a user sees of executables on the command line: how they end, what repeats, and what they cannot reach. */
+
+import { execFileSync, spawnSync } from 'node:child_process';
+import { cpSync, existsSync, readFileSync, symlinkSync } from 'node:fs';
+import { type AddressInfo, createServer } from 'node:net';
+import { join, resolve } from 'node:path';
+import { describe, expect, test } from 'vitest';
+import { unlessFailed } from '../../../sim/check/plain.ts';
+import { exitCodes } from '../../../sim/cli/exit.ts';
+import { descendantsOf } from '../../bench/process-tree.ts';
+import { failureIn, workplace } from '../../cli/skerry.ts';
+import { hasPackages } from '../../packages/installed.ts';
+import { hasServers } from '../databases/servers.ts';
+import { canRunExecutables, withoutExecutables } from './executables.ts';
+
+const { folder, write, skerry, reported, start } = workplace();
+
+/** Writes a scenario whose one machine runs a command. */
+const running = (name: string, run: string, more = 'faults: []') =>
+  write(
+    `${name}/skerry.yaml`,
+    `machines:\n  n: { run: '${run}' }\nduration: 2s\nrecovery: 1s\natLeast: { operations: 0 }\n${more}\n`,
+  );
+
+/** Compiles the body of a `main` in C++, and writes a scenario for it. */
+function program(
+  name: string,
+  body: string,
+  { before = '', run = `./${name}`, more = undefined as string | undefined } = {},
+): string {
+  const headers = 'arpa/inet.h stdio.h stdlib.h sys/syscall.h sys/time.h time.h unistd.h'
+    .split(' ')
+    .map((header) => `#include <${header}>\n`);
+  write(`${name}/main.cc`, `${headers.join('')}${before}\nint main() { setlinebuf(stdout); ${body} }\n`);
+  execFileSync('c++', ['main.cc', '-o', name], { cwd: join(folder, name) });
+  return running(name, run, more);
+}
+
+const once = (file: string, ...words: string[]) =>
+  skerry('run', file, '--seed', '1', '--no-shrink', ...words);
+const listen = 'listen(socket(AF_INET, SOCK_STREAM, 0), 1);';
+const ioUring = 'syscall(SYS_io_uring_setup, 1, 0)';
+
+describe.skipIf(!canRunExecutables)(`executables (${withoutExecutables})`, () => {
+  describe('the end of a process', () => {
+    test('an exit is reported as that, with the last output', async () => {
+      const { code, out } = await once(
+        program('quitter', `${listen} sleep(1); puts("no quorum"); return 3;`),
+      );
+      expect(code).toBe(exitCodes.violation);
+      expect(out).toMatch(/quitter exited with status 3.*no quorum/s);
+    });
+
+    test('a crash names its signal and its function, even in the background of a script that ignores it', async () => {
+      const before = 'namespace store { void apply(int *entry) { *entry = 1; } }';
+      const { code, out } = await once(
+        program('crasher', `${listen} sleep(1); store::apply(0);`, {
+          before,
+          run: 'true; ./crasher & sleep 100',
+        }),
+      );
+      expect(code).toBe(exitCodes.violation);
+      expect(out).toMatch(/crasher was ended by SIGSEGV in store::apply/);
+    });
+
+    test('a server that becomes a daemon keeps its machine up', async () => {
+      const file = program('daemon', 'if (fork() > 0) return 0; sleep(1); puts("still here"); pause();');
+      expect((await skerry('replay', file, '--seed', '1', '--log', 'n')).out).toContain('still here');
+    });
+
+    test('a program that gives up after a call that is not simulated is unsupported', async () => {
+      const { code, out, error } = await once(program('ring', `if (${ioUring} < 0) return 1;`));
+      expect([code, out + error]).toEqual([exitCodes.unsupported, expect.stringContaining('io_uring_setup')]);
+    });
+
+    test('a call that it has done without is listed, and does not excuse a crash after a restart', async () => {
+      const body = `${ioUring}; ${listen} if (access("started", F_OK) == 0) abort(); fopen("started", "w"); pause();`;
+      const more = 'faults: [{ at: 1500ms, kill: { targets: [n], storage: keep }, restartAfter: 100ms }]';
+      const { code, out } = await once(program('tolerant', body, { more }));
+      expect(code).toBe(exitCodes.violation);
+      expect(out).toMatch(/SIGABRT.*not simulated: the system call io_uring_setup/s);
+    });
+
+    test('a file of the real computer that it misses is named', async () => {
+      const hidden = join(folder, write('elsewhere/settings', ''));
+      const { out, error } = await once(
+        program('reader', `if (!fopen("${hidden}", "r")) { perror("${hidden}"); return 1; }`),
+      );
+      expect(out + error).toContain(`needs the file ${hidden}`);
+    });
+  });
+
+  describe('a loop', () => {
+    test('that polls the clock lets time pass, and is named', async () => {
+      const { code, out } = await once(
+        program('poller', 'for (time_t end = time(0) + 2; time(0) < end;); pause();'),
+      );
+      expect([code, out]).toEqual([
+        exitCodes.ok,
+        expect.stringMatching(/loops that poll.*the thread poller/),
+      ]);
+    });
+
+    test('that makes no call is a limit of skerry, and is named', async () => {
+      const { out, error } = await once(
+        program('spinner', 'await();', {
+          before: 'volatile long turns; void await() { for (;;) turns = turns + 1; }',
+        }),
+      );
+      expect(out + error).toMatch(/without a system call \(spinner, in await of spinner\)/);
+      expect(out).not.toContain('✗');
+    });
+  });
+
+  describe('a seed', () => {
+    const before = '#include <random>\n#include <thread>\n#include <x86intrin.h>';
+    const curious = `
+      std::random_device device;
+      auto tell = [&] { printf("%u %p %p %llu %d %ld %s\\n", device(), malloc(1), &device, __rdtsc(), gettid(), clock(), getcwd(0, 0)); };
+      std::thread first(tell), second(tell);
+      for (char **variable = environ; *variable; variable++) puts(*variable);
+      pause();`;
+    const fingerprintOf = async (within: string, environment: Record<string, string>) => {
+      const { code, out } = await start(['run', '--seed', '1', '--reporter', 'json'], environment, within)
+        .ended;
+      return [code, /"fingerprint": ?"(\w+)"/.exec(out)![1]];
+    };
+
+    test('repeats in another process, folder and environment, and its output counts', async () => {
+      program('curious', curious, { before });
+      cpSync(join(folder, 'curious'), join(folder, 'moved/elsewhere'), { recursive: true });
+      const first = await fingerprintOf('curious', {});
+      expect(first[0]).toBe(exitCodes.ok);
+      expect(
+        await fingerprintOf('moved/elsewhere', { PATH: `/nowhere:${process.env.PATH}`, LANG: 'de_DE' }),
+      ).toEqual(first);
+      program('curious', curious.replace('%u', '%x'), { before });
+      expect(await fingerprintOf('curious', {})).not.toEqual(first);
+    });
+
+    test("that depends on the processor's random numbers says so", async () => {
+      program(
+        'dice',
+        'unsigned value; asm volatile("rdrand %0" : "=r"(value)); printf("%u\\n", value); pause();',
+      );
+      const { code, out } = await start(['run', '--seed', '1'], { SKERRY_CPUID: 'real' }, 'dice').ended;
+      expect([code, out]).toEqual([exitCodes.nondeterminism, expect.stringContaining('RDRAND')]);
+    });
+
+    test('is saved with the hashes of its executable and libraries, and a replay notices a change', async () => {
+      const scenario = program('saved', `${listen} sleep(1); return 1;`);
+      const file = failureIn((await reported('run', scenario, '--seed', '1', '--no-shrink')).report);
+      const hash = expect.stringMatching(/^\w{64}$/);
+      expect(JSON.parse(readFileSync(join(folder, file), 'utf8')).program.builds).toMatchObject({
+        saved: { hash, processor: expect.any(String) },
+        'libc.so.6': { hash },
+      });
+      expect(await skerry('replay', file, '--no-shrink')).toMatchObject({
+        code: exitCodes.violation,
+        error: '',
+      });
+      program('saved', `${listen} sleep(1); return 2;`);
+      expect((await skerry('replay', file, '--until', '1ms')).error).toContain(
+        'the binary of saved had the hash',
+      );
+    });
+  });
+
+  test('a line of state reaches the checks', async () => {
+    const body = 'printf("{\\"skerry\\": \\"expose\\", \\"state\\": {\\"term\\": 7}}\\n"); pause();';
+    expect((await skerry('replay', program('exposer', body), '--seed', '1', '--until', '1s')).out).toMatch(
+      /term +7/,
+    );
+  });
+
+  describe('the real computer', () => {
+    test('is neither changed nor reached', async () => {
+      let connections = 0;
+      const server = createServer(() => void connections++);
+      await new Promise<void>((done) => server.listen(0, '127.0.0.1', done));
+      const target = join(folder, write('victim/file', 'intact'));
+      const lines = [
+        `echo changed >${target}; rm -f ${target}; echo changed >attack.sh; mkdir -p ${folder}/made; touch /usr/made-by-skerry`,
+        `kill -9 ${process.pid}; echo hello >/dev/tcp/127.0.0.1/${(server.address() as AddressInfo).port}; echo done; exec sleep 100`,
+      ];
+      const script = join(folder, write('attack/attack.sh', lines.join('\n')));
+      const { out } = await skerry(
+        'replay',
+        running('attack', 'bash attack.sh'),
+        '--seed',
+        '1',
+        '--log',
+        'n',
+      );
+      server.close();
+      expect(out).toMatch(/Read-only file system.*No such process.*Connection refused.*done/s);
+      expect([readFileSync(target, 'utf8'), readFileSync(script, 'utf8'), connections]).toEqual([
+        'intact',
+        lines.join('\n'),
+        0,
+      ]);
+      expect([join(folder, 'made'), '/usr/made-by-skerry'].filter(existsSync)).toEqual([]);
+    });
+
+    const isPuppet = (pid: number) =>
+      unlessFailed(() => readFileSync(`/proc/${pid}/cmdline`, 'utf8'))?.includes('/puppet-') === true;
+
+    test('keeps no process when skerry is killed', async () => {
+      program('forker', 'fork(); fork(); for (;;) usleep(1000);');
+      const { child, ended } = start(['run', '--seeds', '100000'], {}, 'forker');
+      let puppets: number[] = [];
+      const countPuppets = () => {
+        puppets = descendantsOf(child.pid!).filter(isPuppet);
+        return puppets.length;
+      };
+      await expect.poll(countPuppets, { timeout: 120_000 }).toBeGreaterThan(4);
+      child.kill('SIGKILL');
+      await ended;
+      await expect.poll(() => puppets.filter(isPuppet)).toEqual([]);
+    });
+  });
+
+  describe.skipIf(spawnSync('cargo', ['--version']).status !== 0)('Cargo (needs cargo)', () => {
+    const manifest = '[package]\nname = "pair"\nversion = "0.1.0"\nedition = "2021"\n';
+    const printer =
+      'fn main() { println!("{:?}", std::env::args().collect::<Vec<_>>()); std::thread::park(); }';
+
+    test('builds the binary that cargo run names, and asks for a name if there are several', async () => {
+      write('pair/Cargo.toml', manifest);
+      for (const name of ['first', 'second']) write(`pair/src/bin/${name}.rs`, printer);
+      const { out } = await skerry(
+        'replay',
+        running('pair', 'cargo run -q --bin second -- --id 1'),
+        '--seed',
+        '1',
+        '--log',
+        'n',
+      );
+      expect(out).toContain('["/usr/local/bin/second", "--id", "1"]');
+      expect((await once(running('pair', 'cargo run'))).error).toContain('cargo run --bin first');
+    });
+
+    test("shows the compiler's error", async () => {
+      write('broken/Cargo.toml', manifest);
+      write('broken/src/main.rs', 'fn main() { missing(); }');
+      const { code, error } = await once(running('broken', 'cargo run'));
+      expect([code, error]).toEqual([
+        exitCodes.usage,
+        expect.stringContaining('cannot find function `missing`'),
+      ]);
+    });
+  });
+
+  test.skipIf(!hasPackages || !hasServers)(
+    'Redis Sentinel loses an acknowledged write (needs Redis and the published packages)',
+    { timeout: 600_000 },
+    async () => {
+      cpSync('examples/sentinel', join(folder, 'sentinel'), { recursive: true });
+      symlinkSync(resolve('scenarios/packages/node_modules'), join(folder, 'sentinel/node_modules'));
+      const { report } = await reported('run', 'sentinel', '--bail', '--no-shrink');
+      expect(report.findings.map(({ violations }) => violations[0]!.check)).toEqual(['linearizable']);
+    },
+  );
+});
