@@ -45,8 +45,9 @@ export class Gaps {
   reject(name: string, code: ErrorName = 'ENOSYS', instead = withoutIt): never {
     const { id, run } = this.#host;
     if (!this.#met.has(name)) {
-      this.#met.set(name, { refusal: { capability: name, instead }, code, sinceUs: run.nowUs });
-      run.absences.note({ kind: 'system-call', name, host: id });
+      const refusal = { capability: name, instead };
+      this.#met.set(name, { refusal, code, sinceUs: run.nowUs });
+      run.absences.note({ kind: 'system-call', name, host: id, refusal });
     }
     return fail(code);
   }

@@ -180,10 +180,11 @@ describe.skipIf(!canRunExecutables)(`executables (${withoutExecutables})`, () =>
       await new Promise<void>((done) => server.listen(0, '127.0.0.1', done));
       const target = join(folder, write('victim/file', 'intact'));
       const lines = [
-        `echo changed >${target}; rm -f ${target}; echo changed >attack.sh; mkdir -p ${folder}/made; touch /usr/made-by-skerry`,
+        `echo changed >${target}; rm -f ${target}; echo changed >notes; mkdir -p ${folder}/made; touch /usr/made-by-skerry`,
         `kill -9 ${process.pid}; echo hello >/dev/tcp/127.0.0.1/${(server.address() as AddressInfo).port}; echo done; exec sleep 100`,
       ];
-      const script = join(folder, write('attack/attack.sh', lines.join('\n')));
+      const notes = join(folder, write('attack/notes', 'intact'));
+      write('attack/attack.sh', lines.join('\n'));
       const { out } = await skerry(
         'replay',
         running('attack', 'bash attack.sh'),
@@ -194,9 +195,9 @@ describe.skipIf(!canRunExecutables)(`executables (${withoutExecutables})`, () =>
       );
       server.close();
       expect(out).toMatch(/Read-only file system.*No such process.*Connection refused.*done/s);
-      expect([readFileSync(target, 'utf8'), readFileSync(script, 'utf8'), connections]).toEqual([
+      expect([readFileSync(target, 'utf8'), readFileSync(notes, 'utf8'), connections]).toEqual([
         'intact',
-        lines.join('\n'),
+        'intact',
         0,
       ]);
       expect([join(folder, 'made'), '/usr/made-by-skerry'].filter(existsSync)).toEqual([]);

@@ -1,5 +1,5 @@
 /** Decides what the machines of a command can read. Its project appears in /app on the simulated disk, and software where it is installed. */
-import { existsSync, readdirSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { dirname, join, posix } from 'node:path';
 import { foldersFrom } from '../../../sandbox/modules/resolver.ts';
 import { isReadable } from '../../commands/files.ts';
@@ -41,56 +41,68 @@ export interface CommandImage extends MachineImage {
 }
 
 export function imageFor({ folder, mentions, env, binaries }: ImageRequest): CommandImage {
-  // A command may reach into the folders above its own.
-  const steps = Math.max(
-    0,
-    ...mentions.texts
-      .flatMap((text) => text.match(/(?<![\w./$})-])(\.\.\/)+/g) ?? [])
-      .map(({ length }) => length / 3),
-  );
-  const root = foldersFrom(folder)[steps] ?? folder;
+  const root = foldersFrom(folder)[stepsAbove(mentions)] ?? folder;
   const pathOf = (real: string) => (isInside(real, root) ? projectPath + real.slice(root.length) : real);
-  // A virtual environment of Python holds thousands of files, and links to its interpreter.
-  const environments = [
-    ...readdirSync(folder).map((name) => join(folder, name)),
-    ...[...mentions.pathFolders].map(dirname),
-  ].filter((path) => isInside(path, root) && isReadable(path) && existsSync(join(path, 'pyvenv.cfg')));
+  const isOutside = (real: string) => !isInside(real, root) && !isInside(root, real);
+  const environments = environmentsOf(folder, mentions).filter((real) => isInside(real, root));
   const programs = [
     ...mentions.programs,
-    ...environments.map((path) => join(path, 'bin/python')).filter(existsSync),
+    ...environments.map((real) => join(real, 'bin/python')).filter(existsSync),
   ];
-  const outside = [
-    ...systemFolders.filter(existsSync),
-    ...[...programs.flatMap(installationsOf), ...mentions.files, ...softwareIn(env)].filter(
-      (path) => !isInside(path, root) && !isInside(root, path),
-    ),
-  ];
-  const mounts = [...new Set([...outside, ...environments])].map((realPath) => ({
-    path: systemFolders.includes(realPath) ? realPath : pathOf(realPath),
-    realPath,
-  }));
+  const installations = [...programs.flatMap(installationsOf), ...softwareIn(env)].filter(isOutside);
+  const software = new InstalledSoftware([
+    ...[...new Set([...systemFolders.filter(existsSync), ...installations])].map((real) => ({
+      path: real,
+      realPath: real,
+    })),
+    ...environments.map((real) => ({ path: pathOf(real), realPath: real })),
+    ...binaries,
+  ]);
   // The scripts of a virtual environment name their interpreter by its real path.
   const links = environments.length > 0 && root !== projectPath ? { [root]: { link: projectPath } } : {};
-  const folders = [
-    ...emptyFolders,
-    ...[...mounts.map(({ path }) => path), ...Object.keys(links)].map(posix.dirname),
-  ];
   const project = new Project(join(root, 'main'), root, root);
+  /** The other files that the command names are copied to the simulated disk, where the program may change them. */
+  const copies = new Map(
+    [...mentions.files]
+      .filter((real) => isOutside(real) && software.realPathOf(real) === undefined)
+      .map((real) => [real, readFileSync(real)]),
+  );
+  const parents = [...software.mounts.map(({ path }) => path), ...Object.keys(links), ...copies.keys()].map(
+    posix.dirname,
+  );
   const find = (path: string) => {
     if (isInside(path, projectPath)) return project.find(path.slice(projectPath.length) || '/');
-    if (!folders.some((other) => isInside(other, path))) return undefined;
-    return [...emptyFolders, projectPath].flatMap((other) =>
-      other !== path && isInside(other, path)
-        ? other.slice(path.length).replace(/^\//, '').split('/', 1)
-        : [],
-    );
+    return [...emptyFolders, ...parents].some((other) => isInside(other, path))
+      ? usualNamesIn(path)
+      : copies.get(path);
   };
   return {
-    software: new InstalledSoftware([...mounts, ...binaries]),
-    initialFiles: { find, realPathOf: (path) => root + path.slice(projectPath.length) },
+    software,
+    initialFiles: {
+      find,
+      realPathOf: (path) => (copies.has(path) ? path : root + path.slice(projectPath.length)),
+    },
     links,
     cwd: pathOf(folder),
     searchPath: [...[...mentions.pathFolders].map(pathOf), ...systemPath].join(':'),
     project,
   };
 }
+
+/** How far a command reaches into the folders above its own. */
+function stepsAbove({ texts }: Mentions): number {
+  const climbs = texts.flatMap((text) => text.match(/(?<![\w./$})-])(\.\.\/)+/g) ?? []);
+  return Math.max(0, ...climbs.map(({ length }) => length / '../'.length));
+}
+
+/** The virtual environments of Python in a folder, and the active one. They count as software, since they hold thousands of files, and links. */
+const environmentsOf = (folder: string, { pathFolders }: Mentions): string[] =>
+  [
+    ...new Set([...readdirSync(folder).map((name) => join(folder, name)), ...[...pathFolders].map(dirname)]),
+  ].filter((path) => isReadable(path) && existsSync(join(path, 'pyvenv.cfg')));
+
+/** What a folder holds on every machine. */
+const usualNamesIn = (folder: string): string[] =>
+  [...emptyFolders, projectPath].flatMap((path) =>
+    path !== folder && isInside(path, folder) ? posix.relative(folder, path).split('/', 1) : [],
+  );

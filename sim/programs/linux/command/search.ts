@@ -69,6 +69,7 @@ export class Mentions {
   constructor(command: string, folder: string, values: readonly string[] = []) {
     this.#folder = folder;
     this.#scan(command, 0);
+    this.texts.push(...values.filter((value) => value.includes('../')));
     for (const path of values.flatMap((value) => value.split(/[=:]/)))
       if (path.includes('/') && isFile(resolve(folder, path))) this.#add(resolve(folder, path), 0);
   }
