@@ -8,12 +8,8 @@ import { deathLines, outputLines, refusalLines, startUpLines } from '../../../re
 import { listed } from '../../../reports/words/faults.ts';
 import { unsupportedText } from '../../../reports/words/unsupported.ts';
 import { distinctBy } from '../../check/collections.ts';
-import {
-  addressesIn,
-  clientText,
-  libraryClientText,
-  type ServerAddress,
-} from '../../init/cluster/client-text.ts';
+import type { ClientProgram, ClientWriter } from '../../init/cluster/client-program.ts';
+import { addressesIn, clientText, libraryClientText } from '../../init/cluster/client-text.ts';
 import {
   absentPackageIn,
   ClusterSearch,
@@ -29,31 +25,34 @@ import {
   waitsFor,
 } from '../../init/cluster/cluster.ts';
 import type { ClusterTrial } from '../../init/cluster/cluster-job.ts';
-import { goClientTexts } from '../../init/cluster/go-client-text.ts';
-import { GoPrograms, goSource } from '../../init/cluster/go-programs.ts';
+import { goClient } from '../../init/cluster/go-client-text.ts';
 import { type Library, libraryOfProject } from '../../init/cluster/library.ts';
+import { cannotBeService, runsOnLinux } from '../../init/cluster/linux-program.ts';
 import {
   type ClusterStart,
   clusterFolders,
-  describesCluster,
   isPackage,
   lockServer,
   onlyHasNodes,
   startsIn,
   usesDatabase,
 } from '../../init/cluster/nodes.ts';
-import { type ExampleRequest, headlineOfProject, readmeText } from '../../init/cluster/readme.ts';
+import { type Language, languageOf, ProjectPrograms, sourceFiles } from '../../init/cluster/programs.ts';
+import { ownSource } from '../../init/cluster/project-files.ts';
+import { pythonClient } from '../../init/cluster/python-client-text.ts';
+import {
+  codeIn,
+  describesCluster,
+  type ExampleRequest,
+  headlineOfProject,
+  readmeText,
+} from '../../init/cluster/readme.ts';
+import { rustClient } from '../../init/cluster/rust-client-text.ts';
 import * as text from '../../init/cluster/scenario-text.ts';
 import { words } from '../../init/cluster/words.ts';
 import { omittedLines } from '../../init/reading/omitted.ts';
 import { codeOf } from '../../init/reading/project.ts';
-import {
-  asRelative,
-  type NodeCommand,
-  readManifest,
-  schemaLine,
-  startProgram,
-} from '../../init/reading/scripts.ts';
+import { type NodeCommand, readManifest, schemaLine, startProgram } from '../../init/reading/scripts.ts';
 import { joinPath } from '../../platform/paths.ts';
 import { shellWord } from '../../platform/shell.ts';
 import { badScenarios, UsageError, unwritable } from '../../platform/usage-error.ts';
@@ -150,11 +149,17 @@ const trialEventsMax = 120_000;
 
 const stuckIn = (trial: Tried): string | undefined => ('problems' in trial ? trial.stuck : undefined);
 
-interface WrittenClient {
-  /** Its path in the scenario. */
-  readonly run: string;
-  readonly fileWithGaps: string;
+function sourceOf(program: NodeCommand): string {
+  const language = languageOf([program.entry ?? '']);
+  if (language !== undefined) return ownSource(sourceFiles[language]);
+  return program.entry === undefined || runsOnLinux(program) ? '' : codeOf(program).source;
 }
+
+const clientWriters: Readonly<Record<Language, ClientWriter>> = {
+  go: (request) => (isFile('go.mod') ? goClient(request) : undefined),
+  rust: rustClient,
+  python: pythonClient,
+};
 
 class ClusterInit {
   readonly #place: ClusterPlace;
@@ -194,7 +199,7 @@ class ClusterInit {
     const { start, setup, trial } = found;
     if (
       !describesCluster() &&
-      !start.nodes.some(({ entry }) => entry?.endsWith('.go')) &&
+      !start.nodes.some(cannotBeService) &&
       !mayBeCluster(trial) &&
       !copiesNameEachOther(found)
     ) {
@@ -212,7 +217,7 @@ class ClusterInit {
     if (absent !== undefined)
       throw new UsageError(
         `the nodes of ${start.source} need the package ${absent}, which is not installed`,
-        "Install the project's packages, as with npm install, and run skerry init again.",
+        `Install the project's packages, as with ${'language' in trial && trial.language === 'python' ? 'pip' : 'npm'} install, and run skerry init again.`,
       );
     for (const file of start.missingFiles)
       this.#doubt(`${start.source} takes variables from ${file}, which does not exist`);
@@ -228,29 +233,33 @@ class ClusterInit {
   #withLibrary(library: Library): ExitCode {
     const { subject, type, isGo, addresses } = library;
     const client = isGo
-      ? this.#writeGoClient(type, addresses)
-      : this.#writeClientFile(libraryClientText(type, library.specifier, addresses));
+      ? goClient({ type, addresses, scenario: this.#stem, commands: [] })
+      : this.#clientFile(libraryClientText(type, library.specifier, addresses));
+    this.#writeClient(client);
     this.#write(this.#place.file, [schemaLine('.'), ...text.libraryLines(library, client.run)]);
     this.#doubt(`this is a library of ${subject}, so its clients need a few lines of code`);
     return this.#askForCalls(client);
   }
 
-  #writeClientFile(code: string): WrittenClient {
-    const file = this.#place.file.replace(/\.ya?ml$/, '.client.mjs');
-    if (!existsSync(file)) this.#write(file, [code]);
-    return { run: file, fileWithGaps: file };
+  /** The name of the scenario, after which its client is named. */
+  get #stem(): string {
+    return this.#place.file.replace(/\.ya?ml$/, '');
   }
 
-  #writeGoClient(type: text.ClientType, addresses: readonly ServerAddress[]): WrittenClient {
-    const folder = this.#place.file.replace(/\.ya?ml$/, '-client');
-    const files = Object.entries(goClientTexts(type, addresses));
-    if (!existsSync(folder)) for (const [name, code] of files) this.#write(`${folder}/${name}`, [code]);
-    return { run: folder, fileWithGaps: `${folder}/${files[0]![0]}` };
+  #clientFile(code: string): ClientProgram {
+    const file = `${this.#stem}.client.mjs`;
+    return { run: `./${file}`, files: { [file]: code } };
   }
 
-  #askForCalls({ fileWithGaps }: WrittenClient): ExitCode {
+  /** A client that exists may have been filled in, so it stays as it is. */
+  #writeClient({ files }: ClientProgram): void {
+    if (Object.keys(files).some(existsSync)) return;
+    for (const [file, code] of Object.entries(files)) this.#write(file, [code]);
+  }
+
+  #askForCalls({ files }: ClientProgram): ExitCode {
     return this.#ask(
-      `Fill in the calls in ${this.#shown(fileWithGaps)}, which are marked ${text.gapMark}`,
+      `Fill in the calls in ${this.#shown(Object.keys(files)[0]!)}, which are marked ${text.gapMark}`,
       'run',
     );
   }
@@ -320,22 +329,22 @@ class ClusterInit {
     // A cluster's script that could not be followed must not be run as a service.
     const isUnfollowed = given?.endsWith('.sh') && this.#search.passedOver.has(given) && describesCluster();
     const named = isUnfollowed ? undefined : given;
-    const go = new GoPrograms();
+    const programs = new ProjectPrograms(named);
     const started = named === undefined ? startProgram() : undefined;
     const scripts = Object.keys(readManifest().scripts ?? {}).map((name) => `npm run ${name}`);
-    const goCommands = go.servers.map((folder) => `go run ${asRelative(folder)}`);
-    // In a project that only has Go, whatever was named cannot be a service, and must not be run as one.
+    // The README may show how to start one node, with its arguments.
+    const shown = startsIn(codeIn(readmeText()).join('\n'), '.', programs).filter(runsOnLinux);
+    // In a project without JavaScript, whatever was named cannot be a service, and must not be run as one.
     const commands =
       named === undefined
-        ? [...scripts, ...goCommands]
-        : [named, ...(isFile('package.json') ? [] : goCommands)];
+        ? [...scripts, ...programs.servers]
+        : [named, ...(isFile('package.json') ? [] : programs.servers)];
     const [program]: readonly NodeCommand[] =
       started === undefined || started instanceof UsageError
-        ? startsIn(commands.join('\n'), '.', go)
+        ? [...(named === undefined ? shown : []), ...startsIn(commands.join('\n'), '.', programs)]
         : [started];
-    // Only clusters can be written in Go.
-    const isGo = program?.entry?.endsWith('.go') === true;
-    if (named !== undefined && !isGo) {
+    const isNoService = program !== undefined && cannotBeService(program);
+    if (named !== undefined && !isNoService) {
       if (describesCluster() && program !== undefined)
         this.#doubt(
           `the project speaks of a cluster, but ${named} is one program, so it is taken for a service`,
@@ -346,8 +355,16 @@ class ClusterInit {
       this.#doubt(
         'the README speaks of a cluster, but this folder has no program; for that, run skerry init in its folder',
       );
-    const source = isGo ? goSource() : program?.entry === undefined ? '' : codeOf(program).source;
-    if (!(isGo || words.peers.test(source) || (describesCluster() && words.otherNodes.test(source))))
+    const source = program === undefined ? '' : sourceOf(program);
+    // Any folder may have a script in Python, so that alone does not make it a cluster.
+    const isScript = named === undefined && program?.entry?.endsWith('.py') && !describesCluster();
+    if (
+      !(
+        (isNoService && !isScript) ||
+        words.peers.test(source) ||
+        (describesCluster() && words.otherNodes.test(source))
+      )
+    )
       return undefined;
     if (program !== undefined && usesDatabase(program)) {
       this.#doubt('the project speaks of a cluster, but it uses a database, so it is taken for a service');
@@ -359,7 +376,7 @@ class ClusterInit {
         ? 'this looks like a cluster, but no Compose file, script or command in the README starts several nodes'
         : `${named} does not seem to start several nodes; in a script, skerry follows variables, loops and functions, but runs no command`,
     );
-    if (!isGo)
+    if (!isNoService)
       this.#context.terminal.print(
         `  If it is a service on one machine, delete ${this.#shown(this.#place.file)}, and name its file: skerry init ${program?.run ?? 'server.js'}`,
       );
@@ -403,7 +420,7 @@ class ClusterInit {
         'run',
       );
     }
-    const type = words.lock.test(readmeText()) ? 'mutex' : 'kv';
+    const type: text.ClientType = words.lock.test(readmeText()) ? 'mutex' : 'kv';
     const durability = keepsFiles(trial) ? 'kept' : 'untried';
     const isRunning = programs.every(hasStarted) && unsupported === undefined;
     if (isRunning && words.commit.test(headlineOfProject()) && successes.some(text.isWriteRequest)) {
@@ -430,10 +447,10 @@ class ClusterInit {
     const guessed = addressesIn(trial).flatMap(({ address, isGuess }) => (isGuess ? address : []));
     if (guessed.length > 0)
       this.#doubt(`nothing shows which ports are for clients, so check ${listed(guessed)} in the client`);
+    const request = { type, addresses: addressesIn(trial), scenario: this.#stem, commands: trial.runs };
     const client =
-      trial.isGo && isFile('go.mod')
-        ? this.#writeGoClient(type, addressesIn(trial))
-        : this.#writeClientFile(clientText(type, trial));
+      (trial.language && clientWriters[trial.language](request)) ?? this.#clientFile(clientText(type, trial));
+    this.#writeClient(client);
     writeWith(text.clientWorkloadLines(type, client.run), text.guaranteeLines(type, durability));
     this.#doubt(
       type === 'kv'

@@ -5,6 +5,7 @@ import { mkdir, stat, writeFile } from 'node:fs/promises';
 import { basename, dirname, parse, resolve, sep } from 'node:path';
 import { listed } from '../../check/names/nearest.ts';
 import { isComposeFile, listsNodes } from '../../init/cluster/nodes.ts';
+import { isLinuxCommand } from '../../init/cluster/programs.ts';
 import { readProject, type ServiceProject } from '../../init/reading/project.ts';
 import {
   asRelative,
@@ -96,7 +97,7 @@ async function initCommand(given: ParsedArgs, context: CommandContext): Promise<
   const several = (file = defaultScenario) => (isRecorded ? undefined : readStack(parse(file).name));
   const missing = (message: string) =>
     new UsageError(message, 'Specify its entry file: skerry init src/main.ts');
-  // A first build of Go alone may outlast the default.
+  // A first build of Go or Rust alone may outlast the default.
   const clusterBudgetMs = milliseconds('budget', given.text('budget'));
   const asCluster = async (place: ClusterPlace) =>
     source === undefined
@@ -104,13 +105,14 @@ async function initCommand(given: ParsedArgs, context: CommandContext): Promise<
       : undefined;
   const isScenario =
     path === undefined ? existsSync(defaultScenario) : /\.ya?ml$/.test(path) && !isComposeFile(path);
-  const mayStartNodes = path === undefined || start !== undefined || isFile(path);
+  const isOnLinux = path !== undefined && isLinuxCommand(path);
+  const mayStartNodes = path === undefined || start !== undefined || isFile(path) || isOnLinux;
   if (!isScenario && mayStartNodes) {
     const ofCluster = await asCluster({ folder: '.', file: defaultScenario, named: path });
     if (ofCluster !== undefined) return ofCluster;
-    if (listsNodes(path ?? ''))
+    if (listsNodes(path ?? '') || (isOnLinux && start === undefined && source === undefined))
       throw new UsageError(
-        `${path} starts no cluster of programs in JavaScript or Go`,
+        `${path} starts no cluster of programs that skerry can find`,
         'For a service, run skerry init without an argument.',
       );
   }

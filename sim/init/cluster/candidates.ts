@@ -26,18 +26,21 @@ export interface Clues {
 const [key, value] = ['{key}', '{value as string}'];
 const routesMax = 48;
 
-/** Extracts URL paths from source code, both alone and under each Go router prefix. Paths that suggest a key-value store come first. */
+/** Extracts URL paths from source code, both alone and under each prefix of a router in Go or Rust. Paths that suggest a key-value store come first. */
 function pathsIn(source: string): string[] {
   const paths = [
-    ...source.matchAll(/["'`](?:[A-Z]+ )?(\/[a-z{:][\w/{}:.*+-]*?)\/?(?:\?[^"'`]*)?["'`]|\^\\(\/[a-z]\w*)/g),
+    // Flask writes a parameter as `<name>` or `<type:name>`.
+    ...source
+      .replace(/(?<=\/)<(?:\w+:)?(\w+)>/g, '{$1}')
+      .matchAll(/["'`](?:[A-Z]+ )?(\/[a-z{:][\w/{}:.*+-]*?)\/?(?:\?[^"'`]*)?["'`]|\^\\(\/[a-z]\w*)/g),
   ]
     .map(([, quoted, inPattern]) =>
       (quoted ?? inPattern!).replace(/(?<=\/)[:*]\w+/g, '{}').replace(/[^/]*:(?![^{]*\}).*/, ''),
     )
     .filter((path) => !/\.\w+$/.test(path));
-  const prefixes = [...source.matchAll(/\.(?:Group|PathPrefix|Route|Mount)\("(\/[\w/-]+?)\/?"/g)].map(
-    ([, prefix]) => prefix!,
-  );
+  const prefixes = [
+    ...source.matchAll(/\.(?:Group|PathPrefix|Route|Mount|nest|scope)\("(\/[\w/-]+?)\/?"/g),
+  ].map(([, prefix]) => prefix!);
   const isLikely = (path: string) => Number(words.storePath.test(path));
   return distinctBy(['', ...prefixes].flatMap((prefix) => [...paths, ''].map((path) => prefix + path))).sort(
     (left, right) => isLikely(right) - isLikely(left),

@@ -17,6 +17,8 @@ import type { JobContext } from '../../sandbox/threads/job.ts';
 import { type Loading, loadScenario } from '../../sweep/load/load.ts';
 import { LauncherWatch } from './launcher.ts';
 import { ClusterProbe, type Findings, type ProbePlan } from './probe.ts';
+import { type Language, languageOf, sourceFiles } from './programs.ts';
+import { ownSource } from './project-files.ts';
 
 /** Entries of `machines`, as a scenario writes them. */
 export type MachineEntries = Readonly<Record<string, string | object>>;
@@ -34,7 +36,10 @@ export interface ClusterTrial extends Findings {
   readonly refusedConnections: readonly RefusedConnection[];
   /** The code of the programs, without their packages. */
   readonly source: string;
-  readonly isGo: boolean;
+  /** Undefined for JavaScript, and for executables whose source is unknown. */
+  readonly language: Language | undefined;
+  /** The `run` of each machine. */
+  readonly runs: readonly string[];
   readonly unsupported?: Outcome['unsupported'];
   /** The virtual time at which the trial had used up its work. Absent if it has come to its end. */
   readonly gaveUpUs?: number;
@@ -66,7 +71,15 @@ export async function work(
   const loading = await loadNodes(Object.fromEntries(machines), job.file);
   if (!loading.ok) return { problems: loading.problems };
   const { scenario, catalogue, module = '.', modules } = loading.loaded;
-  const source = modules.map((path) => textIn(join(module, path))).join('\n');
+  const runs = Object.values(job.machines).map((entry) =>
+    typeof entry === 'string' ? entry : String((entry as { run?: unknown }).run),
+  );
+  const language = languageOf([...modules, ...runs]);
+  // The loader only knows all files of a program in JavaScript or Go.
+  const source =
+    language === undefined || language === 'go'
+      ? modules.map((path) => textIn(join(module, path))).join('\n')
+      : ownSource(sourceFiles[language]);
 
   // A run may be restarted, so `start` recreates the watch and the probe, and only the last attempt's results are kept.
   let [watch, probe] = [
@@ -125,7 +138,8 @@ export async function work(
     }),
     refusedConnections: network.refusals.list(),
     source,
-    isGo: modules.some((path) => path.endsWith('.go')),
+    language,
+    runs,
     unsupported,
     ...(gaveUpUs !== undefined && { gaveUpUs }),
   };

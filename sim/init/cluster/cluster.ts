@@ -14,6 +14,7 @@ import { asRelative, type NodeCommand } from '../reading/scripts.ts';
 import { fromFolder, packageOf } from '../stack/member.ts';
 import { type ClusterJob, type ClusterTrial, loadNodes, type MachineEntries } from './cluster-job.ts';
 import { hasRpcOnly } from './go-programs.ts';
+import { runsOnLinux } from './linux-program.ts';
 import { type ClusterNode, type ClusterStart, clusterStarts, withoutRivals } from './nodes.ts';
 import {
   type ExampleRequest,
@@ -58,6 +59,7 @@ function runOf(node: Started): string {
   const { run, folder = home, sleepSeconds } = node;
   const sleep = sleepSeconds ? `sleep ${sleepSeconds} && ` : '';
   if (isCommand(run)) return run.replace(/^(cd .+? && )?/, `$1${sleep}`);
+  if (runsOnLinux(node)) return sleep + run;
   if (sleep === '' && folder === home) return run;
   const path = relativePath(folder, run);
   return fromFolder(
@@ -97,7 +99,7 @@ export function absentPackageIn({ programs }: ClusterTrial): string | undefined 
   const output = programs.flatMap(({ stderr, crash = [] }) => [...stderr, ...crash]).join('\n');
   return programs.some(hasStarted)
     ? undefined
-    : /Cannot find (?:module|package) '([@\w][^']*)'/.exec(output)?.[1];
+    : /(?:Cannot find (?:module|package)|No module named) '([@\w][^']*)'/.exec(output)?.[1];
 }
 
 /**

@@ -1,4 +1,11 @@
 /** The client in Go that `skerry init` writes for a Go project. Only the calls are left to fill in, and they are marked with `TODO`. */
+import {
+  type ClientWriter,
+  clientHeading,
+  linesComment,
+  lossComment,
+  serversComment,
+} from './client-program.ts';
 import type { ServerAddress } from './client-text.ts';
 import { type ClientType, gapMark } from './scenario-text.ts';
 
@@ -10,7 +17,7 @@ const calls: Readonly<Record<ClientType, string>> = {
 func get(address, key string) (value string, isFound bool, err error) {
 	panic("${gapMark}: read the value")
 }`,
-  mutex: `// Set this if acquire calls lost. skerry then requires that every holder whose lease has run out is told in time.
+  mutex: `// ${lossComment}
 const reportsLoss = false
 
 // acquire returns nil, and no error, if the lock is taken. If the lock must be extended, start a goroutine for that,
@@ -63,19 +70,17 @@ function addressLines(addresses: readonly ServerAddress[]): string {
 }
 
 const callsText = (type: ClientType, addresses: readonly ServerAddress[]): string =>
-  `// Each client of the scenario runs this program, and skerry chooses the server for each call. Calls may overlap.
-// After an error, the outcome of a call is unknown. If the server has certainly done nothing, for example because it
-// does not lead, return errRefused. Never exit, even if no server can be reached.
+  `${clientHeading('//', 'return errRefused')}
 package main
 
-// The servers that skerry may choose. Delete any that take no calls from clients.
+// ${serversComment}
 var addresses = map[string]string{
 ${addressLines(addresses)}}
 
 ${calls[type]}`;
 
 const linesText = (type: ClientType): string =>
-  `// Reads calls from skerry, and prints their outcomes. docs/reference/clients.md in the package skerry describes these lines.
+  `// ${linesComment}
 package main
 
 import (
@@ -140,11 +145,10 @@ func main() {
 	}
 }`;
 
-/** The texts of the package by their file names. The first has the gaps. */
-export const goClientTexts = (
-  type: ClientType,
-  addresses: readonly ServerAddress[],
-): Record<string, string> => ({
-  'calls.go': callsText(type, addresses),
-  'lines.go': linesText(type),
-});
+export const goClient = (({ type, addresses, scenario }) => ({
+  run: `./${scenario}-client`,
+  files: {
+    [`${scenario}-client/calls.go`]: callsText(type, addresses),
+    [`${scenario}-client/lines.go`]: linesText(type),
+  },
+})) satisfies ClientWriter;

@@ -1,27 +1,19 @@
 /** The Go programs of the project in the working directory, and the names of their binaries. */
 import { basename, dirname, resolve } from 'node:path';
 import { relativePath } from '../../platform/paths.ts';
-import { filesNamed, foldersBelow, textIn } from '../../programs/commands/files.ts';
+import { textIn } from '../../programs/commands/files.ts';
 import { binaryNameOf, mainFilesIn, parseGoCommand } from '../../programs/commands/go.ts';
 import { CommandError } from '../../programs/commands/shell.ts';
 import { asRelative } from '../reading/scripts.ts';
+import { ownFiles, ownFolders } from './project-files.ts';
 import { commandsOf, unquoted } from './shell-script.ts';
 import { words } from './words.ts';
 
-const folderDepthMax = 4;
 /** The files that may say how a binary is built. */
 const buildFile = /^(readme|makefile|dockerfile)|\.(sh|dockerfile)$/i;
 
-const projectFolders = (): string[] =>
-  foldersBelow('.', folderDepthMax).filter((folder) => !/(^|\/)(vendor|testdata)(\/|$)/.test(folder));
-
-const filesLike = (name: RegExp): string[] => filesNamed(name, projectFolders());
-
-/** The text of all Go files, without the tests and what was generated. */
-export const goSource = (): string =>
-  filesLike(/(?<!_test|\.pb)\.go$/)
-    .map(textIn)
-    .join('\n');
+/** The name of a Go file that is neither a test nor generated. */
+export const goFile = /(?<!_test|\.pb)\.go$/;
 
 export class GoPrograms {
   /** The folders that have a `func main`, and whose names do not rule out a node. */
@@ -30,11 +22,11 @@ export class GoPrograms {
   readonly #binaries = new Map<string, string>();
 
   constructor() {
-    const mains = projectFolders().filter((folder) => mainFilesIn(folder).length > 0);
+    const mains = ownFolders().filter((folder) => mainFilesIn(folder).length > 0);
     this.servers = mains.filter((folder) => !words.notNode.test(basename(folder)));
     for (const folder of mains)
       this.#binaries.set(binaryNameOf({ folder: resolve(folder), packages: ['.'] }), folder);
-    for (const file of mains.length > 0 ? filesLike(buildFile) : []) this.#readBuilds(file);
+    for (const file of mains.length > 0 ? ownFiles(buildFile) : []) this.#readBuilds(file);
   }
 
   #readBuilds(file: string): void {

@@ -5,7 +5,8 @@ import { isFile, manifestIn, textIn } from '../../programs/commands/files.ts';
 import { Code } from '../reading/code.ts';
 import { asRelative, startProgram } from '../reading/scripts.ts';
 import type { ServerAddress } from './client-text.ts';
-import { GoPrograms, goSource } from './go-programs.ts';
+import { GoPrograms, goFile } from './go-programs.ts';
+import { ownSource } from './project-files.ts';
 import { headlineOfProject } from './readme.ts';
 import type { LibrarySubject } from './scenario-text.ts';
 import { words } from './words.ts';
@@ -40,7 +41,7 @@ export function libraryOfProject(): Library | undefined {
 }
 
 const sourceOfGoLibrary = (): string | undefined =>
-  new GoPrograms().servers.every((folder) => words.example.test(folder)) ? goSource() : undefined;
+  new GoPrograms().servers.every((folder) => words.example.test(folder)) ? ownSource(goFile) : undefined;
 
 /** The manifest and the code of a package that others import, and that starts no server. */
 function sourceOfPackage(): string | undefined {

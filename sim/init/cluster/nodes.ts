@@ -6,7 +6,7 @@ import { isCommand } from '../../engine/scenario/machines/command.ts';
 import { joinPath, relativePath } from '../../platform/paths.ts';
 import { shellWord } from '../../platform/shell.ts';
 import { UsageError } from '../../platform/usage-error.ts';
-import { filesNamed, foldersBelow, isFile, manifestIn, textIn } from '../../programs/commands/files.ts';
+import { filesNamed, isElf, isFile, manifestIn, textIn } from '../../programs/commands/files.ts';
 import { Code } from '../reading/code.ts';
 import { filledIn } from '../reading/compose.ts';
 import { findDatabases, serviceOfImage } from '../reading/databases.ts';
@@ -18,9 +18,13 @@ import { type ComposeService, readComposeServices } from '../stack/compose-servi
 import { containerPart } from '../stack/containers.ts';
 import { fromFolder, mentions, type StackPart, variablesWhere, within } from '../stack/member.ts';
 import { nodeCommand } from '../stack/signs.ts';
-import { asScript, GoPrograms } from './go-programs.ts';
+import { asScript } from './go-programs.ts';
+import { cannotBeService, runsOnLinux } from './linux-program.ts';
+import { ProjectPrograms } from './programs.ts';
+import { ownFolders } from './project-files.ts';
 import {
   codeIn,
+  describesCluster,
   documentIn,
   headlineOfProject,
   readmeFile,
@@ -68,20 +72,12 @@ export type WatchLauncher = (launcher: NodeCommand) => Promise<string[]>;
 const folderDepthMax = 3;
 const composeFile = /^(docker-)?compose([.-](?!override)[\w.-]+)?\.ya?ml$|[.-]compose\.ya?ml$/;
 
-const filesLike = (name: RegExp): string[] => filesNamed(name, foldersBelow('.', folderDepthMax));
-
-/** Whether the project in the working directory calls itself a cluster. */
-export function describesCluster(): boolean {
-  const { name, description, keywords } = manifestIn('.') as Readonly<Record<string, unknown>>;
-  const readme = readmeText();
-  return (
-    words.cluster.test([name, description, keywords, readme.slice(0, 2_000)].join(' ')) ||
-    words.peers.test(readme)
-  );
-}
+const filesLike = (name: RegExp): string[] => filesNamed(name, ownFolders(folderDepthMax));
 
 export const isPackage = (folder: string): boolean =>
-  ['package.json', 'go.mod'].some((manifest) => isFile(joinPath(folder, manifest)));
+  ['package.json', 'go.mod', 'Cargo.toml', 'pyproject.toml', 'requirements.txt'].some((manifest) =>
+    isFile(joinPath(folder, manifest)),
+  );
 
 /** The packages inside the working directory that may hold its cluster, because they or the whole project speak of one. */
 export const clusterFolders = (): string[] =>
@@ -98,12 +94,13 @@ export function onlyHasNodes(written: string): boolean {
   if (/^(extends|protocol):|\b(requests|service|type):/m.test(written) || !/^machines:/m.test(written))
     return false;
   const hasCopies = /\bcount:/.test(written) || written.split(/\brun:/).length > 2;
-  const isGo = new GoPrograms().servers.length > 0 && !isFile('package.json');
-  return isGo || /\bmodel: kv\b|\{(peers|all)\b/.test(written) || (hasCopies && describesCluster());
+  const hasNoService = new ProjectPrograms().servers.length > 0 && !isFile('package.json');
+  return hasNoService || /\bmodel: kv\b|\{(peers|all)\b/.test(written) || (hasCopies && describesCluster());
 }
 
 /** Whether a program keeps its data in a database. If so, its instances are replicas of a web service, not nodes of a cluster. */
 export function usesDatabase({ entry, env }: NodeCommand): boolean {
+  if (runsOnLinux({ entry })) return false;
   const code = new Code(...(entry === undefined ? [] : [entry]));
   return findDatabases(code, [], env).length > 0 || unsupportedStoreOf(code) !== undefined;
 }
@@ -134,7 +131,7 @@ export async function* clusterStarts(
   named?: string,
   passedOver = new Map<string, string>(),
 ): AsyncGenerator<ClusterStart> {
-  const [isDescribed, go] = [describesCluster(), new GoPrograms()];
+  const [isDescribed, programs] = [describesCluster(), new ProjectPrograms(named)];
   const clusterOf = (
     source: string,
     starts: readonly Start[],
@@ -146,7 +143,7 @@ export async function* clusterStarts(
   };
   for (const file of named === undefined ? filesLike(composeFile) : [named].filter(isComposeFile)) {
     const mistake = named === undefined ? mistakeIn(file) : undefined;
-    const { starts = [], ...more } = mistake === undefined ? containersIn(file, go) : {};
+    const { starts = [], ...more } = mistake === undefined ? containersIn(file, programs) : {};
     const clusters = clusterOf(file, starts, { ...more, sharesComputer: false });
     if (clusters.length === 0) passedOver.set(file, mistake ?? whyNoCluster(starts, more));
     yield* clusters;
@@ -154,21 +151,21 @@ export async function* clusterStarts(
   for (const { source, script, folder } of named === undefined
     ? scriptsOfProject()
     : [{ source: named, script: scriptNamedBy(named), folder: '.' }]) {
-    const unknown = source.endsWith('.sh') ? unknownInStartOf(script, go) : undefined;
+    const unknown = source.endsWith('.sh') ? unknownInStartOf(script, programs) : undefined;
     if (unknown !== undefined) {
       passedOver.set(source, `only a shell could work out ${unknown}`);
       continue;
     }
-    const starts = distinctStarts(startsIn(script, folder, go));
+    const starts = distinctStarts(startsIn(script, folder, programs));
     const launchers = starts.filter(isLauncher);
     for (const launcher of launchers) {
-      const launched = (await watch(launcher)).flatMap((line) => startsIn(line, '.', go));
+      const launched = (await watch(launcher)).flatMap((line) => startsIn(line, '.', programs));
       yield* clusterOf(relativePath('.', launcher.entry!), distinctStarts(launched));
     }
     const nodes = starts.filter((start) => !launchers.includes(start) || hasTwin(start, starts));
     const walkthroughs = /\.md$/i.test(source) ? walkthroughsIn(documentIn(source)) : [];
     const parts = walkthroughs.flatMap((part) => {
-      const keys = startsIn(part, folder, go).map(keyOf);
+      const keys = startsIn(part, folder, programs).map(keyOf);
       const isInPart = (node: Start) => keys.includes(keyOf(node));
       const omitted = nodes
         .filter((node) => !isInPart(node))
@@ -217,20 +214,21 @@ function scriptNamedBy(named: string): string {
   return /\.md$/i.test(named) ? codeIn(documentIn(named)).join('\n') : asScript(named, textIn(named));
 }
 
-/** A container that runs a Go program of the project. */
-function goPart(service: ComposeService, go: GoPrograms): StackPart | undefined {
+/** A container that runs a program of the project in another language than JavaScript. */
+function foreignPart(service: ComposeService, programs: ProjectPrograms): StackPart | undefined {
   const { name, hosts, ports, dependencies, entrypoint, command, env, buildFolders, base } = service;
-  if (go.servers.length === 0 || (buildFolders.length === 0 && !/^golang\b/.test(base) && isOfLibrary(base)))
+  if (
+    !programs.mayExist ||
+    (buildFolders.length === 0 && !/^(golang|rust|python)\b/.test(base) && isOfLibrary(base))
+  )
     return undefined;
   const line = filledIn(`${entrypoint} ${command}`.trim(), env);
-  const start = startsIn(line, buildFolders.at(-1) ?? '.', go).findLast(({ entry }) =>
-    entry?.endsWith('.go'),
-  );
+  const start = startsIn(line, buildFolders.at(-1) ?? '.', programs).findLast(cannotBeService);
   if (start === undefined) return undefined;
   const program = {
     ...start,
     env: {
-      ...variablesWhere(env, (variable) => !/^(PATH|GO[A-Z\d]+|CGO_\w+)$/.test(variable)),
+      ...variablesWhere(env, (variable) => !/^(PATH|GO[A-Z\d]+|(CGO|CARGO|RUSTUP|PIP)_\w+)$/.test(variable)),
       ...start.env,
     },
   };
@@ -242,7 +240,7 @@ function goPart(service: ComposeService, go: GoPrograms): StackPart | undefined 
     dependencies,
     folder: '.',
     program,
-    code: new Code(start.entry!),
+    code: new Code(...(isElf(start.entry!) ? [] : [start.entry!])),
   };
 }
 
@@ -251,7 +249,7 @@ const isOfLibrary = (image: string): boolean => /:\d|\//.test(image);
 
 function containersIn(
   file: string,
-  go: GoPrograms,
+  programs: ProjectPrograms,
 ): Pick<ClusterStart, 'omitted' | 'missingFiles'> & { starts: Start[] } {
   const services = readComposeServices(file, (envFile) =>
     isFile(envFile) ? envFile : (templateOf(envFile, basename(file), readmeText()) ?? envFile),
@@ -264,7 +262,7 @@ function containersIn(
       missingFiles: [],
     };
   const parts = services.map(
-    (service) => goPart(service, go) ?? containerPart({ ...service, hasProfile: false }),
+    (service) => foreignPart(service, programs) ?? containerPart({ ...service, hasProfile: false }),
   );
   const members = parts.flatMap((part) =>
     part.role === 'service' && !words.notNode.test(part.name) ? part : [],
@@ -278,7 +276,9 @@ function containersIn(
     starts: members.map(({ program, hosts, ports, code }) => {
       // Docker sets this variable in every container.
       const env = {
-        ...(/\benv\W+HOSTNAME\b/.test(code.source) && { HOSTNAME: nameOf(hosts)! }),
+        ...(/\b(env(::var)?|environ(\.get)?|getenv)\W+HOSTNAME\b/.test(code.source) && {
+          HOSTNAME: nameOf(hosts)!,
+        }),
         ...program.env,
       };
       return { ...program, env, name: nameOf(hosts), ports };
@@ -324,13 +324,13 @@ function scriptsOfProject(): { source: string; script: string; folder: string }[
  * The first word in the command of a node that needs a real shell, such as the output of another command. Without it, the node would start with
  * the wrong settings, or not at all.
  */
-function unknownInStartOf(script: string, go: GoPrograms): string | undefined {
+function unknownInStartOf(script: string, programs: ProjectPrograms): string | undefined {
   const isUnknown = (word: string) => /\$\(|`/.test(word.replace(/'[^']*'/g, ''));
   const text = /^(ba)?sh \S+$|^\S+$/.test(script) ? textIn(script.split(' ').at(-1)!) : script;
   const commands = commandsOf(text, '.');
   return commands.flatMap(({ words: line, folder }) => {
     const known = line.map((word) => (isUnknown(word) ? word.replace(/^(\w+=)?.*/s, '$1unknown') : word));
-    const startsNode = () => startsIn(known.join(' '), folder, go).length > 0;
+    const startsNode = () => startsIn(known.join(' '), folder, programs).length > 0;
     const unknown = line.find(isUnknown);
     return unknown !== undefined && startsNode() ? unknown : [];
   })[0];
@@ -339,10 +339,12 @@ function unknownInStartOf(script: string, go: GoPrograms): string | undefined {
 const nestingMax = 4;
 
 /** The programs that a script starts, whether one after the other or at once. */
-export function startsIn(script: string, base: string, go: GoPrograms, depth = 0): Start[] {
+export function startsIn(script: string, base: string, programs: ProjectPrograms, depth = 0): Start[] {
   if (depth > nestingMax) return [];
   return commandsOf(script, base).flatMap(({ words: written, folder }): Start[] => {
-    const line = go.withSource(written, folder) ?? written;
+    const onLinux = programs.onLinux(written, folder);
+    if (onLinux !== undefined) return [{ ...onLinux, folder }];
+    const line = programs.go.withSource(written, folder) ?? written;
     const plain = line.map(unquoted);
     const [, scriptName] =
       /\b(?:npm run|yarn(?: run)?|pnpm(?: run)?|npm(?= start)) ([\w:.-]+)/.exec(plain.join(' ')) ?? [];
@@ -350,7 +352,7 @@ export function startsIn(script: string, base: string, go: GoPrograms, depth = 0
     const program = within(folder, () => programOf(line.join(' ')));
     if (program instanceof UsageError)
       return innerScripts(plain, scriptName, folder).flatMap((inner) =>
-        startsIn(inner, folder, go, depth + 1),
+        startsIn(inner, folder, programs, depth + 1),
       );
     const { entry = '' } = program;
     // Do not let a `cli` folder rule out a file whose name suggests that it starts a node or server.
@@ -389,13 +391,16 @@ function innerScripts(line: readonly string[], scriptName: string | undefined, f
   )
     return [scripts[scriptName]];
   // Unwrap a command that is run in a new terminal, as in `start cmd /k node server.js`.
-  const at = line.findIndex((word, index) => index > 0 && /^(node|npm|npx|yarn|go)$/.test(word));
+  const at = line.findIndex(
+    (word, index) => index > 0 && /^(node|npm|npx|yarn|go|cargo|python3?)$/.test(word),
+  );
   if (at > 0 && /^(start|cmd|\S*term\w*|konsole)$/.test(line[0]!)) return [line.slice(at).join(' ')];
   const runsScripts = line.some((word) => /^(npm-run-all|run-p)$/.test(word));
   return line.flatMap((word) => {
     if (word.endsWith('.sh')) return textIn(joinPath(folder, word));
     if (!runsScripts && !word.startsWith('npm:'))
-      return word.includes(' ') && (nodeCommand.test(word) || /(^|\s)(go run |\.?\/\w)/.test(word))
+      return word.includes(' ') &&
+        (nodeCommand.test(word) || /(^|\s)((go|cargo) run |python3? |\.?\/\w)/.test(word))
         ? word
         : [];
     const pattern = new RegExp(
@@ -409,7 +414,7 @@ function innerScripts(line: readonly string[], scriptName: string | undefined, f
 }
 
 const isLauncher = ({ entry }: Start): boolean =>
-  entry !== undefined && words.startsPrograms.test(textIn(entry));
+  entry !== undefined && !runsOnLinux({ entry }) && words.startsPrograms.test(textIn(entry));
 
 const settingsOf = ({ run, args, env: { NODE_ENV: _, ...env } }: Start): string =>
   JSON.stringify([isCommand(run) ? run : '', args, Object.entries(env).sort()]);
@@ -464,7 +469,7 @@ function withNames(starts: readonly Start[]): ClusterNode[] {
     const twins = starts.filter((other) => codeKeyOf(other) === codeKeyOf(start));
     const file = basename(start.entry ?? 'node').replace(/\..*/, '');
     const ofFile =
-      /^(index|main|app|server)$/.test(file) && start.entry
+      /^(index|main|__main__|app|server)$/.test(file) && start.entry
         ? basename(dirname(relativePath('.', start.entry)))
         : file;
     const fallback =

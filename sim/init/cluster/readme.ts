@@ -30,7 +30,7 @@ export function documentIn(file: string): string {
 export const codeIn = (markdown: string): string[] =>
   [
     ...markdown.matchAll(
-      /```.*\n([\s\S]*?)(?:```|(?![\s\S]))|`([^`\n]+ [^`\n]+)`|((?:^(?: {4}|\t)(?![ \t]*```).+\n)+)|^((?:\$ )?(?:\w+=\S* )*(?:node|npm|npx|yarn|pnpm|go run|curl) [^`\n]+)$/gm,
+      /```.*\n([\s\S]*?)(?:```|(?![\s\S]))|`([^`\n]+ [^`\n]+)`|((?:^(?: {4}|\t)(?![ \t]*```).+\n)+)|^((?:\$ )?(?:\w+=\S* )*(?:node|npm|npx|yarn|pnpm|go run|cargo run|python3?|curl) [^`\n]+)$/gm,
     ),
   ].map(([, fenced, inline, indented, bare]) => fenced ?? inline ?? indented ?? bare!);
 
@@ -43,6 +43,16 @@ export function walkthroughsIn(markdown: string): string[] {
   // The call of a client is code wherever it stands, so it can take the place of a heading or a comment.
   const marked = markdown.replace(new RegExp(words.alternative, 'gim'), (line) => `${separator} -\n${line}`);
   return codeIn(marked).join('\n').split(words.clientCall);
+}
+
+/** Whether the project in the working directory calls itself a cluster. */
+export function describesCluster(): boolean {
+  const { name, description, keywords } = manifestIn('.') as Readonly<Record<string, unknown>>;
+  const readme = readmeText();
+  return (
+    words.cluster.test([name, description, keywords, readme.slice(0, 2_000)].join(' ')) ||
+    words.peers.test(readme)
+  );
 }
 
 /** How many characters at the start of a README are searched for a description of the project. */

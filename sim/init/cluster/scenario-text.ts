@@ -68,9 +68,17 @@ export const withoutMachineGap = (head: string): string =>
  */
 export function machineGapLines(program: NodeCommand | undefined, source: string): string[] {
   const namesIn = (pattern: RegExp) => distinctBy([...source.matchAll(pattern)].map(([, name]) => name!));
-  const variables = namesIn(/\b(?:env\.|env\[["']|(?:Getenv|LookupEnv)\(")([A-Z]\w+)/g);
-  const flags = namesIn(/\bflag\.\w+\((?:&[\w.]+, *)?"([\w.-]+)"/g).map((name) => `-${name}`);
-  const positional = [...source.matchAll(/(\w+) *:?=[^=\n]*\b((?:argv|Args)\[\d\])/g)].map(
+  const variables = namesIn(
+    /\b(?:env\.|env\[["']|environ\[["']|(?:Getenv|LookupEnv|getenv|environ\.get|env::var)\(["'])([A-Z]\w+)/g,
+  );
+  const flags = [
+    ...namesIn(/\bflag\.\w+\((?:&[\w.]+, *)?"([\w.-]+)"/g).map((name) => `-${name}`),
+    ...namesIn(/\badd_argument\(\s*(?:["']-\w["'], *)?["'](--[\w-]+)/g),
+    ...namesIn(/#\[(?:arg|clap|structopt)\(.*\blong\b(?! *=).*\s+(?:pub )?(\w+):/g).map(
+      (name) => `--${name.replaceAll('_', '-')}`,
+    ),
+  ];
+  const positional = [...source.matchAll(/(\w+) *:?=[^=\n]*\b((?:argv|[Aa]rgs)\[\d\])/g)].map(
     ([, name, place]) => `${name} from ${place}`,
   );
   const argumentsText =
@@ -220,9 +228,9 @@ export function workloadGapLines(trial: Partial<ClusterTrial> = {}): string[] {
   ];
 }
 
-/** @param client the path of the program that each client runs */
+/** @param client the path or the command of the program that each client runs */
 export const clientWorkloadLines = (type: ClientType, client: string): string[] => [
-  `workload: { type: ${type}, run: ./${client} }`,
+  `workload: { type: ${type}, run: ${client} }`,
 ];
 
 /** The scenario for a library, which `client` calls. Without a database, the copies of that program have to be the machines. */
@@ -231,7 +239,7 @@ export function libraryLines({ subject, type, isGo, machines }: LibrarySubject, 
   const entries = Object.entries(machines).flatMap(([name, entry]) => entryLines(name, entry));
   const withoutServers = isGo
     ? [`# ${gapMark}: the servers that the library talks to.`, `node: { run: ./${gapMark}, count: 3 }`]
-    : ['# If the copies share files, add disk: shared.', `node: { run: ./${client}, count: 3 }`];
+    : ['# If the copies share files, add disk: shared.', `node: { run: ${client}, count: 3 }`];
   return [
     `${clusterHeading}: a library of ${subject}.`,
     'machines:',

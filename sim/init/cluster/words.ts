@@ -8,10 +8,13 @@ export const words = {
   peers: /\benv(\.|\[["'])\w*(PEERS?|CLUSTER_NODES|OTHER_(NODES|PORTS))\b|--(peers?|replicaof|slaveof)\b/,
   /** In the code of anything that could be a node. */
   otherNodes: /peer|replica|follower|leader|quorum|nodes\b|node_?id|coordinator|participant/i,
-  writesFiles: /\b((write|append)File|writeSync|createWriteStream)|\bos\.(WriteFile|OpenFile|Create)\b/,
-  readsFiles: /\b(readFile|readSync|createReadStream)|\bos\.(ReadFile|Open|OpenFile)\b/,
+  writesFiles:
+    /\b((write|append)File|writeSync|createWriteStream)|\bos\.(WriteFile|OpenFile|Create)\b|\b(File::create|fs::write|OpenOptions)\b|(with|=) open\(.*["'][wa]b?\+?["']/,
+  readsFiles:
+    /\b(readFile|readSync|createReadStream)|\bos\.(ReadFile|Open|OpenFile)\b|\b(File::open|fs::read|OpenOptions)|(with|=) open\(/,
   /** The import of a library that keeps data in files. */
-  storage: /["'/-](level(db|down)?|sqlite3?|lmdb|rocksdb|lowdb|nedb|b?bolt(db)?|badger|pebble)(\/v\d)?["']/,
+  storage:
+    /["'/-](level(db|down)?|sqlite3?|lmdb|rocksdb|lowdb|nedb|b?bolt(db)?|badger|pebble)(\/v\d)?["']|\b(sled|rocksdb|redb|rusqlite|fjall|heed)::|\bimport (sqlite3|shelve|dbm|lmdb)$/m,
   lock: /\b(distributed[- ]lock|lock(ing)?[- ]?(server|service|manager))/i,
   /** In the first lines of a README whose project grants locks, as opposed to using them. */
   lockServer: /\block(ing)?[- ]?(server|service|manager)\b/i,
@@ -24,6 +27,8 @@ export const words = {
   lockOnQuorum: /redlock|quorum/i,
   /** In the code of a server. */
   listens: /\.listen\(/,
+  listensInPython:
+    /\.(listen|serve_forever|start_server|create_server|add_insecure_port)\(|\b(Flask|FastAPI|aiohttp)\b/,
   /** In the path of a program that only shows how to use a library. */
   example: /(^|\/)_?(examples?|samples?|internal|tools|hack)(\/|$)/i,
   /** In the description of a project whose work has several steps, and no keys to read. */
@@ -32,7 +37,8 @@ export const words = {
   alternative:
     /^[ \t]*(?:#+|\/\/)? *(?:or|alternatively|option \w+)\b.*$|^[ \t]*#+ .*\b(?:alone|single|stand-?alone|cluster|docker)\b.*$/im,
   /** A line of a README that calls a client, and so comes after all nodes have started. */
-  clientCall: /^[ \t$>]*(?:curl|\S+-cli|(?:node|npm run|go run) \S*client\S*)(?: .*)?$/m,
+  clientCall:
+    /^[ \t$>]*(?:curl|\S+-cli|(?:node|npm run|go run|cargo run --bin|python3?(?: -m)?) \S*client\S*)(?: .*)?$/m,
   /** In the code of a launcher. */
   startsPrograms: /\bchild_process\b/,
   /** In the code of a node: how clients call it. */
@@ -46,6 +52,12 @@ export const words = {
   nodeList: /PEER|NODES|OTHER|SEED|CLUSTER|MEMBERS/,
   peerList: /PEER|OTHER|SEED/,
   peerPort: /RAFT|PEER|CLUSTER|GOSSIP|INTERNAL/,
+  /** In the name of a program that is likely to be a node. */
+  node: /node|server/i,
+  /** In the arguments of an installed server: a port, or a file with its settings. */
+  serverSetting: /(?<![\w.])\d{4,5}\b|\.(conf|cfg|toml|ya?ml)\b/,
+  /** The name of an installed command that takes such arguments, but is no server. */
+  tool: /^(curl|wget|nc|lsof|fuser|ss|netstat|p?kill|sleep|timeout|seq|echo|printf|cat|cp|mv|rm|mkdir|touch|sed|awk|grep|tail|tee|docker|tmux|screen|(ba)?sh|node|go|cargo|python[\d.]*)$/,
   /** In the name of a script or a file that starts no node. */
   notNode:
     /(^|[^a-z])(\w*ctl|tests?|spec|e2e|lint|build|bench\w*|perf|stress|client|cli|demo|stop|kill|clean|format|seed|migrat\w*|(pre|post)install|prepare)([^a-z]|$)/i,

@@ -1,12 +1,7 @@
 /** The ways in which projects start their nodes. */
 import { expect, test } from 'vitest';
-import {
-  type ClusterStart,
-  clusterStarts,
-  describesCluster,
-  withoutRivals,
-} from '../../../sim/init/cluster/nodes.ts';
-import { exampleRequests, isIntroduction } from '../../../sim/init/cluster/readme.ts';
+import { type ClusterStart, clusterStarts, withoutRivals } from '../../../sim/init/cluster/nodes.ts';
+import { describesCluster, exampleRequests, isIntroduction } from '../../../sim/init/cluster/readme.ts';
 import { inProject } from '../projects.ts';
 
 const scripts = (all: object, more: object = {}) => ({

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { parse } from 'yaml';
 import { exitCodes } from '../../../sim/cli/exit.ts';
-import { goClientTexts } from '../../../sim/init/cluster/go-client-text.ts';
+import { goClient } from '../../../sim/init/cluster/go-client-text.ts';
 import { failureIn, workplace } from '../../cli/skerry.ts';
 import { fencesOf } from '../../reports/fences.ts';
 import { goFixture, hasGo, running, withoutGo } from './installed.ts';
@@ -194,7 +194,8 @@ describe.skipIf(!hasGo)(`Go (${withoutGo})`, () => {
   });
 
   test('the client that init writes for a lock compiles', () => {
-    for (const [name, code] of Object.entries(goClientTexts('mutex', []))) write(`lock-client/${name}`, code);
+    const { files } = goClient({ type: 'mutex', addresses: [], scenario: 'lock', commands: [] });
+    for (const [path, code] of Object.entries(files)) write(path, code);
     const built = spawnSync('go', ['vet', './lock-client'], { cwd: folder, encoding: 'utf8' });
     expect([built.status, built.stderr]).toEqual([0, '']);
   });

@@ -44,14 +44,11 @@ export async function buildWithCargo({
       await build([...toolchain, 'build', ...rest], folder);
       words.splice(0, words.length, ':');
     } else if (verb === 'run') {
-      let count = 0;
-      while (rest[count]?.startsWith('-') && rest[count] !== '--')
-        count += withValue.test(rest[count]!) ? 2 : 1;
-      const options = rest.slice(0, count).filter((word) => !/^(-q|--quiet)$/.test(word));
+      const { options, args } = optionsOfCargoRun(rest);
       const realPath = chosenAmong(await build([...toolchain, 'build', ...options], folder), folder);
       // The name of the real folder must not affect a run.
       binaries.push({ path: `/usr/local/bin/${basename(realPath)}`, realPath });
-      words.splice(at, 2 + toolchain.length + count + Number(rest[count] === '--'), binaries.at(-1)!.path);
+      words.splice(at, 2 + toolchain.length + rest.length - args.length, binaries.at(-1)!.path);
     }
   }
   if (!/\bcargo /.test(command)) return { command, binaries };
@@ -61,6 +58,17 @@ export async function buildWithCargo({
       .slice(1)
       .join(' '),
     binaries,
+  };
+}
+
+/** Splits the words after `cargo run` into the options for the build, and the arguments of the binary. */
+export function optionsOfCargoRun(words: readonly string[]): { options: string[]; args: string[] } {
+  let count = 0;
+  while (words[count]?.startsWith('-') && words[count] !== '--')
+    count += withValue.test(words[count]!) ? 2 : 1;
+  return {
+    options: words.slice(0, count).filter((word) => !/^(-q|--quiet)$/.test(word)),
+    args: words.slice(count + Number(words[count] === '--')),
   };
 }
 
