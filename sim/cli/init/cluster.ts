@@ -421,7 +421,8 @@ class ClusterInit {
       );
     }
     const type: text.ClientType = words.lock.test(readmeText()) ? 'mutex' : 'kv';
-    const durability = keepsFiles(trial) ? 'kept' : 'untried';
+    // An executable without source may keep files, so it gets all faults.
+    const durability = keepsFiles(trial) || trial.source === '' ? 'kept' : 'untried';
     const isRunning = programs.every(hasStarted) && unsupported === undefined;
     if (isRunning && words.commit.test(headlineOfProject()) && successes.some(text.isWriteRequest)) {
       writeWith(text.commitWorkloadLines(successes), text.faultLines(durability));

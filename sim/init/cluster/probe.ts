@@ -137,6 +137,8 @@ export class ClusterProbe implements ProgramInspector {
   readonly #httpPorts = new Set<string>();
   /** By base URL: what a node answers to a route that cannot exist. Some take that for a success. */
   readonly #answersToNonsense = new Map<string, string | undefined>();
+  /** Set if a node may leave the body of a request unread, and take it for the beginning of the next one. */
+  #needsNewConnections = false;
   #calling = '';
   #values = 7000;
   #host!: Host<never>;
@@ -173,7 +175,7 @@ export class ClusterProbe implements ProgramInspector {
   }
 
   /**
-   * Records the ports on which a Node program serves HTTP, since an HTTP request to any other port might crash it. Go programs cannot be
+   * Records the ports on which a Node program serves HTTP, since an HTTP request to any other port might crash it. Other programs cannot be
    * inspected, so all their ports have to be tried.
    */
   #noteHttpPorts({ host, builtin }: InspectedThread): void {
@@ -305,6 +307,7 @@ export class ClusterProbe implements ProgramInspector {
     const endpoints: Endpoint[] = [];
     for (const endpoint of distinctBy(all)) {
       const response = await this.#send(endpoint.url, { method: 'OPTIONS', path: '/' });
+      this.#needsNewConnections ||= words.leavesBodies.test(response?.headers.get('server') ?? '');
       // That status is how a server for WebSockets turns other requests down.
       const isOther = response?.status === 426 || words.https.test(response?.text ?? '');
       if (response === undefined ? this.#inspected.has(endpoint.machine) : !isOther) endpoints.push(endpoint);
@@ -347,6 +350,7 @@ export class ClusterProbe implements ProgramInspector {
     this.#values += 1;
     const values = { key, value, uuid: `request-${this.#values}` };
     const model = { operation: value === 0 ? 'read' : 'write' } as const;
+    if (this.#needsNewConnections) this.#sender.client.closeIdleConnections();
     return deliver(this.#sender, { model, ...fill(template, values, '') });
   }
 

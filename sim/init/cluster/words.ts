@@ -73,6 +73,8 @@ export const words = {
   join: /join|add[-_/]?(peer|node|member|voter|replica|server|follower)/i,
   /** In the answer of a port that only speaks TLS. */
   https: /HTTP request to an HTTPS server/,
+  /** In the header `Server` of Python's `http.server`, which does not skip the body of a request that a handler has refused. */
+  leavesBodies: /^BaseHTTP\//,
   /** In the answer of a node that leaves an operation to another one. */
   leader: /leader|primary|master|follower|backup|redirect|read[- ]?only/i,
   /** The names of the fields in which a response says why it has failed. */
