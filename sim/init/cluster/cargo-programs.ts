@@ -144,8 +144,8 @@ export class CargoPrograms implements LinuxPrograms {
     const fitting = this.#binaries.filter((each) =>
       name === undefined ? each.kind === 'bin' : each.name === name,
     );
-    const own = fitting.filter((each) => each.owner === owner);
-    const choices = own.length > 0 || packages.values.length > 0 ? own : fitting;
+    const ofOwner = fitting.filter((each) => each.owner === owner);
+    const choices = ofOwner.length > 0 || packages.values.length > 0 ? ofOwner : fitting;
     // A README is often older than the second binary, with which a plain `cargo run` no longer works.
     const binary = choices.length === 1 ? choices[0] : this.#likely.find((each) => choices.includes(each));
     return binary && { binary, options: [...manifests.rest, ...namingOptions(binary, folder)], args };

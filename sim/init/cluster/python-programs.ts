@@ -15,11 +15,11 @@ const applicationServer = /^(uvicorn|gunicorn|hypercorn)$/;
 
 /** The project's virtual environment has its packages. Without one, the command that was asked for is used if it exists. */
 export function pythonFor(folder: string, asked = 'python3'): string {
-  const own = ['.venv', 'venv']
+  const ofProject = ['.venv', 'venv']
     .flatMap((name) => [joinPath(folder, name), name])
     .map((environment) => `${environment}/bin/python`)
     .find(isFile);
-  if (own !== undefined) return relativePath(folder, own);
+  if (ofProject !== undefined) return relativePath(folder, ofProject);
   return [asked, 'python3', 'python'].find((name) => findCommand(name, resolve(folder))) ?? 'python3';
 }
 
