@@ -1,6 +1,7 @@
 /** The client in Go that `skerry init` writes for a Go project. Only the calls are left to fill in, and they are marked with `TODO`. */
 import {
-  type ClientWriter,
+  type ClientProgram,
+  type ClientRequest,
   clientHeading,
   linesComment,
   lossComment,
@@ -145,10 +146,10 @@ func main() {
 	}
 }`;
 
-export const goClient = (({ type, addresses, scenario }) => ({
+export const goClient = ({ type, addresses, scenario }: ClientRequest): ClientProgram => ({
   run: `./${scenario}-client`,
   files: {
     [`${scenario}-client/calls.go`]: callsText(type, addresses),
     [`${scenario}-client/lines.go`]: linesText(type),
   },
-})) satisfies ClientWriter;
+});
