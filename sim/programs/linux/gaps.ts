@@ -7,7 +7,7 @@ import type { Refusal } from '../../sandbox/guards/unsupported.ts';
 import { type ErrorName, fail } from './abi/errors.ts';
 
 /** A program that runs on for this long has shown that it can do without a feature. */
-const patienceUs = 1_000_000;
+const patienceUs = { starting: 1_000_000, serving: 20_000 };
 
 /** How `strerror` describes the errors that gaps return, unless programs meet them for many other reasons. */
 const errorTexts: Partial<Record<ErrorName, RegExp>> = {
@@ -65,18 +65,21 @@ export class Gaps {
 
   /** Remembers, for the next boots of the machine, which gaps its program has outlived. */
   noteTolerated(): void {
-    const { id, run } = this.#host;
+    const { id, run, hasListened } = this.#host;
+    const limitUs = hasListened ? patienceUs.serving : patienceUs.starting;
     for (const [name, { sinceUs }] of this.#met)
-      if (run.nowUs >= sinceUs + patienceUs) run.shared(ToleratedGaps).add(`${id} ${name}`);
+      if (run.nowUs >= sinceUs + limitUs) run.shared(ToleratedGaps).add(`${id} ${name}`);
   }
 
-  /** The gap because of which a program has just given up. Undefined if there is no such gap. @param lastWords the end of its output */
-  blame(lastWords: string): Refusal | undefined {
+  /** The latest gap whose error a program has printed. */
+  mentionedIn(lastWords: string): Refusal | undefined {
+    return [...this.#met.values()].findLast(({ code }) => errorTexts[code]?.test(lastWords))?.refusal;
+  }
+
+  /** The latest gap that the program has not outlived yet. */
+  justMet(): Refusal | undefined {
     const { id, run } = this.#host;
     this.noteTolerated();
-    const gaps = [...this.#met];
-    const mentioned = gaps.filter(([, { code }]) => errorTexts[code]?.test(lastWords));
-    const recent = gaps.filter(([name]) => !run.shared(ToleratedGaps).has(`${id} ${name}`));
-    return (mentioned.at(-1) ?? recent.at(-1))?.[1].refusal;
+    return [...this.#met].findLast(([name]) => !run.shared(ToleratedGaps).has(`${id} ${name}`))?.[1].refusal;
   }
 }

@@ -15,7 +15,7 @@ import { buildWithCargo } from './command/cargo.ts';
 import { imageFor } from './command/image.ts';
 import type { LinuxLaunch } from './command/launch.ts';
 import { programNameIn } from './command/names.ts';
-import { isInside, Mentions } from './command/search.ts';
+import { isInside, Mentions, shellWords } from './command/search.ts';
 import { machineFacts } from './files/system-files.ts';
 import { startLinuxProgram } from './program.ts';
 import { Zygote } from './puppet/zygote.ts';
@@ -49,18 +49,23 @@ export async function loadLinuxProgram(
       `a script of "${launch.command}" calls Cargo, which would compile on the simulated machine`,
       'write "cargo build && ./start.sh", and let the script start the binary in target/',
     );
-  const { project, searchPath, ...image } = imageFor({ folder, mentions, env: given.env, binaries });
+  const { project, searchPath, copiedFiles, ...image } = imageFor({
+    folder,
+    mentions,
+    env: given.env,
+    binaries,
+  });
   const program = {
     ...image,
     name: nameOf(command),
-    script: scriptOf(command),
+    script: scriptOf(command, given.args),
     env: { PATH: searchPath, PWD: image.cwd, ...fixedEnvironment },
   };
   const executables = [...mentions.programs, ...binaries.map(({ realPath }) => realPath)].filter(isElf);
-  const builds = hashesOf(
-    executables,
-    processor.isSimulated ? processor.features.join(' ') : 'its real features',
-  );
+  const builds = {
+    ...Object.fromEntries(copiedFiles.map((file) => [file, { hash: hashOf(file) }])),
+    ...hashesOf(executables, processor.isSimulated ? processor.features.join(' ') : 'its real features'),
+  };
   const ownFiles = [...mentions.programs, ...mentions.files]
     .filter((file) => isInside(file, folder) && !isElf(file))
     .sort();
@@ -86,14 +91,23 @@ const nameOf = (command: string): string =>
       ?.words.filter((word) => word !== 'exec') ?? [command],
   );
 
-/** A single program takes the place of the shell, so that it gets signals itself. The arguments of the scenario go to the last program. */
-function scriptOf(command: string): string {
-  const commands = splitLine(command.trim());
+/**
+ * A single program takes the place of the shell, so that it gets signals itself. The arguments of the scenario go to the last program.
+ * @throws CommandError there are arguments, and the command does not end with a program
+ */
+function scriptOf(command: string, args: readonly string[]): string {
+  const commands = splitLine(command);
   const [first = ''] = commands[0]!.words;
-  const isSingle = commands.length === 1 && /^[\w./'"-]+$/.test(first) && first !== 'exec';
-  const takesArguments =
-    !/^(done|fi|esac|wait|[})]|)$/.test(commands.at(-1)!.words[0] ?? '') && !/[)#]/.test(command);
-  return `${isSingle ? 'exec ' : ''}${command.trim()}${takesArguments ? ' "$@"' : ''}`;
+  const isSingle = commands.length === 1 && /^[\w./'"-]+$/.test(first) && !shellWords.test(first);
+  const endsWithProgram =
+    !/^(done|fi|esac|wait|[})]|)$/.test(commands.at(-1)!.words[0] ?? '') &&
+    !/(^|[^$])\([^()]*\)$|\s#[^'"\n]*$/.test(command);
+  if (args.length > 0 && !endsWithProgram)
+    throw new CommandError(
+      `"${command}" does not end with a program, which would get the "args"`,
+      'write the arguments in the command',
+    );
+  return `${isSingle ? 'exec ' : ''}${command}${args.length > 0 ? ' "$@"' : ''}`;
 }
 
 const hashOf = (file: string): string => sha256(readFileSync(file));

@@ -1,21 +1,28 @@
 /** Starts a command on a simulated Linux, and decides what the end of its processes means for the machine. */
 
-import { existsSync } from 'node:fs';
-import { processEndName } from '../../engine/verdict/fatal-errors.ts';
 import type { ProcessHost } from '../../engine/world/programs/process-host.ts';
 import { unguarded } from '../../sandbox/guards/guards.ts';
-import { type Refusal, refuse } from '../../sandbox/guards/unsupported.ts';
+import { refuse } from '../../sandbox/guards/unsupported.ts';
 import { MonitorLines } from '../process/system/monitor-lines.ts';
 import { LineWriter } from '../process/system/stdio.ts';
-import { givingUpMs, graceMsDefault, type ProcessOptions } from '../process/system/supervision.ts';
+import { graceMsDefault, type ProcessOptions } from '../process/system/supervision.ts';
 import { failureResult } from './abi/errors.ts';
 import { systemCalls } from './calls/table.ts';
-import { programNameIn } from './command/names.ts';
 import { StandardInput, StandardOutput } from './descriptors/streams.ts';
 import { execute } from './exec.ts';
+import {
+  diskErrorBehind,
+  errorOf,
+  FailureTrail,
+  failsMachine,
+  hasCrashed,
+  missingBehind,
+  nameOf,
+  statusOf,
+} from './failures.ts';
 import { LinuxKernel, type MachineImage } from './kernel.ts';
-import type { LinuxProcess, Termination } from './processes/process.ts';
-import { isCrashSignal, nameOfSignal, SIGTERM } from './processes/signals.ts';
+import type { LinuxProcess } from './processes/process.ts';
+import { SIGTERM } from './processes/signals.ts';
 
 /** A command that is ready to start, on any number of machines. */
 export interface LinuxProgram extends MachineImage {
@@ -36,10 +43,6 @@ class LiveKernels extends Set<LinuxKernel> {
   isWatched = false;
 }
 
-/** What a shell reports as `$?`. */
-const statusOf = (termination: Termination): number =>
-  'status' in termination ? termination.status : 128 + termination.signal;
-
 /** Returns a function that writes a line to the standard input of the command. */
 export function startLinuxProgram(
   program: LinuxProgram,
@@ -58,8 +61,7 @@ class RunningCommand {
   readonly #input = new StandardInput();
   readonly #writers: LineWriter[] = [];
   #lastLines: string[] = [];
-  /** The process whose failure the shells around it are passing on, and when it failed. */
-  #culprit: { readonly process: LinuxProcess; readonly atUs: number } | undefined;
+  readonly #trail = new FailureTrail();
   #isStopping = false;
   #isCrash = false;
 
@@ -146,80 +148,50 @@ class RunningCommand {
   /** The command is over when all its processes have ended, or when one that matters has failed. */
   #ended(process: LinuxProcess): void {
     const { id, run } = this.#host;
-    const termination = process.termination!;
-    const status = statusOf(termination);
-    const earlier = this.#culprit;
-    const passesOn =
-      earlier !== undefined &&
-      !process.hasListened &&
-      statusOf(earlier.process.termination!) === status &&
-      run.nowUs < earlier.atUs + 1000 * givingUpMs;
-    if (status !== 0 && !passesOn) this.#culprit = { process, atUs: run.nowUs };
-    // A script may never look at the status of a server that it has started in the background.
-    const matters =
-      process === this.#main || (process.hasListened && (isFault(termination) || 'status' in termination));
-    if (matters && status !== 0 && !this.#isStopping) this.#finish(this.#culprit!.process);
-    else if ([...this.#kernel.processes.values()].every((other) => other.termination !== undefined))
-      this.#finish(this.#main);
-    else if (status !== 0 && !this.#isStopping && (process.hasListened || isFault(termination)))
+    // During an orderly stop, only a crash is a failure.
+    const hasFailed = statusOf(process) !== 0 && (!this.#isStopping || hasCrashed(process));
+    const culprit = hasFailed ? this.#trail.culpritFor(process, run.nowUs) : undefined;
+    const isLast = [...this.#kernel.processes.values()].every(({ termination }) => termination !== undefined);
+    if (culprit !== undefined && (process === this.#main || failsMachine(process, isLast)))
+      this.#fail(culprit);
+    else if (isLast) this.#finish(this.#main);
+    else if (hasFailed && (process.hasListened || hasCrashed(process)))
       run.absences.note({ kind: 'process', name: nameOf(process), host: id });
   }
 
-  /** @param cause the process whose end decides */
-  #finish(cause: LinuxProcess): void {
+  /** @throws Error the process has run into a limit of skerry */
+  #fail(culprit: LinuxProcess): void {
     const [host, kernel] = [this.#host, this.#kernel];
     const { restartMs, mayCrash, takesEnd } = this.#options;
-    const termination = cause.termination!;
-    const status = statusOf(termination);
-    const hasFailed = status !== 0 && !this.#isStopping;
     for (const writer of this.#writers) writer.flush();
-    const refusal = hasFailed
-      ? (kernel.gaps.blame(this.#lastLines.join('\n')) ?? this.#missingFile())
-      : undefined;
+    const lastWords = this.#lastLines.join('\n');
+    const diskError = diskErrorBehind(culprit, kernel, lastWords);
+    // The program of a set-up fails until the servers are ready, whatever it has tried on the way.
+    const gap =
+      kernel.gaps.mentionedIn(lastWords) ?? (takesEnd || diskError ? undefined : kernel.gaps.justMet());
+    const refusal = gap ?? missingBehind(culprit, kernel, lastWords);
     if (refusal !== undefined) refuse(refusal);
-    this.#isCrash = 'signal' in termination && (isFault(termination) || this.#options.graceMs === undefined);
-    if (!this.#isStopping && takesEnd?.({ status })) {
-      this.#shutDown();
-      return;
-    }
-    const { error, atUs = Number.NEGATIVE_INFINITY } = kernel.diskError ?? {};
+    host.run.absences.gaveUp(host.id, [this.#lastLines]);
     // The world knows what to do with a program that gives up because of its disk.
-    if (hasFailed && host.run.nowUs < atUs + 1000 * givingUpMs) host.uncaught(error);
+    if (diskError !== undefined && takesEnd === undefined) host.uncaught(diskError);
     const isExcused =
       mayCrash ||
       host.run.disturbances.disturbedStarts.has(host.id) ||
-      (restartMs !== undefined && !isFault(termination));
-    const isViolation = hasFailed && !isExcused && host.isRunning;
-    if (isViolation) host.output.hasGivenUp = true;
-    host.exit(status, this.#isStopping ? undefined : restartMs, isViolation ? endingOf(cause) : undefined);
+      (restartMs !== undefined && !hasCrashed(culprit));
+    this.#finish(culprit, isExcused ? undefined : errorOf(culprit));
   }
 
-  /** A file that the program complains about, and that it would have found on the real machine. */
-  #missingFile(): Refusal | undefined {
-    const lastWords = this.#lastLines.join('\n');
-    const mentioned = [...this.#kernel.files.missed].filter(
-      (path) => lastWords.includes(path) && existsSync(path),
-    );
-    const path = this.#host.hasListened ? undefined : mentioned.at(-1);
-    if (path === undefined) return undefined;
-    const instead = /^\/(proc|sys|dev)\//.test(path)
-      ? "switch the feature that reads it off in the program's configuration"
-      : 'programs only see the project, the system\'s software, and the files that "run" or "env" names, so name it there, or copy it into the project';
-    return { capability: `the file ${path}`, instead };
+  /** @param error why the run fails, if it does */
+  #finish(cause: LinuxProcess, error?: Error): void {
+    const host = this.#host;
+    const { restartMs, graceMs, takesEnd } = this.#options;
+    const status = statusOf(cause);
+    for (const writer of this.#writers) writer.flush();
+    this.#isCrash = hasCrashed(cause) || ('signal' in cause.termination! && graceMs === undefined);
+    if (!this.#isStopping && takesEnd?.({ status })) this.#shutDown();
+    else if (host.isRunning) {
+      if (error !== undefined) host.output.hasGivenUp = true;
+      host.exit(status, this.#isStopping ? undefined : restartMs, error);
+    }
   }
-}
-
-const isFault = (termination: Termination): boolean =>
-  'signal' in termination && isCrashSignal(termination.signal);
-
-const nameOf = ({ command }: LinuxProcess): string => programNameIn(command.argv);
-
-/** The error with which a process fails the run. No code of skerry has caused it, so it has no stack. */
-function endingOf(process: LinuxProcess): Error {
-  const termination = process.termination!;
-  const message =
-    'status' in termination
-      ? `${nameOf(process)} exited with status ${termination.status}, and nothing restarts it`
-      : `${nameOf(process)} was ended by ${nameOfSignal(termination.signal)}${termination.where && isFault(termination) ? ` in ${termination.where}` : ''}`;
-  return Object.assign(new Error(message), { name: processEndName, stack: message });
 }

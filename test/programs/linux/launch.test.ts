@@ -42,7 +42,9 @@ describe.skipIf(process.platform === 'win32')('a command', () => {
     ['start.sh', 'sh ./start.sh'],
     ['stored', 'stored'],
     ['stored --id 1', 'stored --id 1'],
-    ['cargo run --release', 'cargo run --release'],
+    ['cargo run --bin node', 'cargo run --bin node'],
+    ['echo starting node 1; stored --role node', 'echo starting node 1; stored --role node'],
+    ['stored \\\n--id 1', 'stored  --id 1'],
   ])('%s runs the same wherever its scenario is', (run, command) => {
     const root = folderWith(files);
     const expected = { command, folder: join(root, 'project') };
@@ -59,6 +61,10 @@ describe.skipIf(process.platform === 'win32')('a command', () => {
     'missing --id 1',
     './missing',
     './stored',
+    './build/stored',
+    'formatter --x',
+    'sh strat.sh',
+    'stored && ./sever',
     'sh mixed.sh',
     'stored & node a.js',
     'stored && go run .',

@@ -81,12 +81,57 @@ describe.skipIf(!canRunExecutables)(`executables (${withoutExecutables})`, () =>
       expect(out).toMatch(/SIGABRT.*not simulated: the system call io_uring_setup/s);
     });
 
-    test('a file of the real computer that it misses is named', async () => {
-      const hidden = join(folder, write('elsewhere/settings', ''));
-      const { out, error } = await once(
-        program('reader', `if (!fopen("${hidden}", "r")) { perror("${hidden}"); return 1; }`),
+    test.each([
+      ['a file', 'fopen("/proc/vmstat", "r"); perror("/proc/vmstat");', 'the file /proc/vmstat'],
+      ['a command', 'execlp("sh", "sh", "-c", "redis-servr", NULL);', 'the command redis-servr'],
+      [
+        'an outside host',
+        'gethostbyname("api.example.com"); puts("cannot reach api.example.com");',
+        'the outside host api.example.com',
+      ],
+    ])('giving up for want of %s is no finding', async (what, body, named) => {
+      const { code, out, error } = await once(
+        program(`wants-${what.split(' ').at(-1)}`, `${body} return 1;`, { before: '#include <netdb.h>' }),
       );
-      expect(out + error).toContain(`needs the file ${hidden}`);
+      expect([code, out + error]).toEqual([exitCodes.unsupported, expect.stringContaining(`needs ${named}`)]);
+    });
+
+    const crash = '*(volatile int *)0 = 1;';
+    const stop = 'faults: [{ at: 1s, restart: { targets: [n], how: stop } }]';
+    const full = 'faults: [{ at: 500ms, for: 1s, disk: { targets: [n], full: true } }]';
+    test.each([
+      ['in a daemon', `${listen} daemon(1, 1); sleep(1); ${crash}`, undefined],
+      [
+        'soon after a call that is not simulated',
+        `${ioUring}; ${listen} usleep(500000); ${crash}`,
+        undefined,
+      ],
+      ['during an orderly stop', `${listen} signal(SIGTERM, [](int) { ${crash} }); pause();`, stop],
+      ['after an error of the disk', `${listen} sleep(1); write(creat("log", 0644), "x", 1); ${crash}`, full],
+    ])('a crash %s is a finding', async (when, body, more) => {
+      const { code, out } = await once(
+        program(`crash-${when.split(' ').at(-1)}`, body, {
+          more,
+          before: '#include <fcntl.h>\n#include <signal.h>',
+        }),
+      );
+      expect([code, out]).toEqual([exitCodes.violation, expect.stringContaining('SIGSEGV in ')]);
+    });
+
+    test('a command that has failed earlier with the same status is not blamed', async () => {
+      const { out } = await once(
+        program('late', 'return 1;', { run: 'grep -q nobody /etc/group; exec ./late' }),
+      );
+      expect(out).toContain('late exited with status 1');
+    });
+
+    test('arguments that no program would get are an error', async () => {
+      const { error } = await once(
+        program('lost', 'pause();', { run: './lost & wait' }),
+        '--set',
+        'machines.n.args=[x]',
+      );
+      expect(error).toContain('does not end with a program');
     });
   });
 

@@ -44,9 +44,10 @@ export class Directory {
   /** The names that a lying sync has reported as durable since the last honest sync. */
   #claimed = noNames;
   #lost: readonly NameChange[] = [];
-  /** How many syncs have started, and the number of the latest one that has succeeded. */
+  /** How many syncs have started, and the numbers of the latest ones that have succeeded and lied. */
   #syncsStarted = 0;
   #syncDone = 0;
+  #syncClaimed = 0;
 
   get(name: string): StoredFile | undefined {
     return this.#current.get(name);
@@ -131,13 +132,24 @@ export class Directory {
       // A sync that started later may have overtaken this one.
       if (outcome === 'fails' || sync < this.#syncDone) return;
       const count = last === undefined ? 0 : this.#unsynced.indexOf(last) + 1;
-      const names = outcome === 'lies' ? copyOf(this.#durable) : this.#durable;
-      for (const change of this.#unsynced.slice(0, count)) redo(change, 'done', names);
-      this.#claimed = outcome === 'lies' ? names : noNames;
-      if (outcome === 'lies') return;
+      const names = this.#namesAfter(count);
+      if (outcome === 'lies') {
+        [this.#claimed, this.#syncClaimed] = [names, sync];
+        return;
+      }
       this.#syncDone = sync;
+      this.#durable = names;
+      if (sync > this.#syncClaimed) this.#claimed = noNames;
       this.#unsynced.splice(0, count);
     };
+  }
+
+  /** The durable names with the oldest unsynced changes. */
+  #namesAfter(count: number): Map<string, StoredFile> {
+    if (count === this.#unsynced.length) return copyOf(this.#current);
+    const names = copyOf(this.#durable);
+    for (const change of this.#unsynced.slice(0, count)) redo(change, 'done', names);
+    return names;
   }
 
   /** The names that a lying sync has claimed, and their files. */

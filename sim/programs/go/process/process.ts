@@ -11,7 +11,12 @@ import { addFiles } from '../../process/files/fs.ts';
 import { addSockets } from '../../process/net/sockets.ts';
 import type { Project } from '../../process/project.ts';
 import { createRuntime, type Runtime } from '../../process/runtime.ts';
-import { givingUpMs, type ProcessOptions, signalNames } from '../../process/system/supervision.ts';
+import {
+  diskErrorText,
+  givingUpMs,
+  type ProcessOptions,
+  signalNames,
+} from '../../process/system/supervision.ts';
 import type { GoBinary } from '../build/build.ts';
 import type { Imports, Loan } from './instance-pool.ts';
 import { GoSockets } from './sockets.ts';
@@ -43,7 +48,6 @@ const fileCalls =
   'open close write fsync stat lstat fstat readdir mkdir rmdir unlink rename link symlink readlink truncate ftruncate chmod fchmod chown fchown lchown utimes'.split(
     ' ',
   );
-const diskErrorText = /input\/output error|no space left on device/i;
 /** Programs often try a missing call and go on. One that gives up within this time is taken to have needed it, whatever it says. */
 const atOnceMs = 1;
 /** Go takes a monotonic time of zero for none. */

@@ -195,7 +195,7 @@ export function descriptorCalls(kernel: LinuxKernel): CallTable {
           const { pipe } = file instanceof PipeEnd ? file : fail('EBADF');
           if (command === F_SETPIPE_SZ) {
             if (argument >>> 0 > pipeBytesMax) fail('EPERM');
-            const bytes = 2 ** Math.max(12, 32 - Math.clz32(Math.max(argument | 0, 1) - 1));
+            const bytes = (1 << Math.max(12, 32 - Math.clz32(Math.max(argument | 0, 1) - 1))) >>> 0;
             pipe.capacityBytes = bytes < pipe.inbox.length ? fail('EBUSY') : bytes;
             pipe.notify(POLLOUT);
           }

@@ -7,7 +7,7 @@ import { DeviceFile } from '../files/made-up.ts';
 import { SeekableFile } from '../files/node.ts';
 import type { CallTable, LinuxKernel } from '../kernel.ts';
 import type { LinuxThread } from '../processes/process.ts';
-import type { Wait } from '../scheduling/wait.ts';
+import type { CallWait } from '../scheduling/wait.ts';
 import { durationAt, signalSetAt } from './arguments.ts';
 
 const [EPOLL_CTL_ADD, EPOLL_CTL_DEL, EPOLL_CTL_MOD] = [1, 2, 3];
@@ -32,7 +32,7 @@ export function pollingCalls({ scheduler: { clock }, gaps }: LinuxKernel): CallT
     limit: number,
     timeoutNs: number,
     maskAt = 0,
-  ): Wait {
+  ): CallWait {
     const epoll = epollOf(thread, fd);
     if ((limit | 0) <= 0) fail('EINVAL');
     const attempt = () => {
@@ -48,7 +48,7 @@ export function pollingCalls({ scheduler: { clock }, gaps }: LinuxKernel): CallT
     };
   }
 
-  function poll(thread: LinuxThread, at: number, count: number, timeoutNs: number, maskAt = 0): Wait {
+  function poll(thread: LinuxThread, at: number, count: number, timeoutNs: number, maskAt = 0): CallWait {
     const { files, limit } = thread.process.descriptors;
     const table = thread.memory.read(
       at,
@@ -87,7 +87,7 @@ export function pollingCalls({ scheduler: { clock }, gaps }: LinuxKernel): CallT
     timeAt: number,
     unitNs: number,
     maskAt = 0,
-  ): Wait {
+  ): CallWait {
     const setBytes =
       count < 0 ? fail('EINVAL') : 8 * Math.ceil(Math.min(count, thread.process.descriptors.limit) / 64);
     const watched = setsAt.map((at) => {

@@ -14,7 +14,7 @@ import {
 import { type LinuxProcess, LinuxThread } from '../processes/process.ts';
 import { releaseRobustMutexes } from '../processes/robust-mutexes.ts';
 import { encodeSignalInfo, SIG_IGN, SIGCHLD } from '../processes/signals.ts';
-import type { CallResult, Wait } from '../scheduling/wait.ts';
+import type { CallResult, CallWait } from '../scheduling/wait.ts';
 import { give } from './arguments.ts';
 import { pathAt } from './paths.ts';
 import { deadlineAt } from './time.ts';
@@ -101,7 +101,7 @@ export function processCalls(kernel: LinuxKernel): CallTable {
     pid: number,
     options: number,
     report: (child: LinuxProcess) => number,
-  ): Wait {
+  ): CallWait {
     gaps.checkFlags('wait', options, WNOHANG | WSTOPPED | WEXITED | WCONTINUED | WNOWAIT | childKindFlags);
     if ((options & (WSTOPPED | WEXITED | WCONTINUED)) === 0) fail('EINVAL');
     const isMeant = (child: LinuxProcess) =>

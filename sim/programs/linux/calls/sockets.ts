@@ -2,7 +2,7 @@
 import { fail } from '../abi/errors.ts';
 import { descriptorFlags, O_CLOEXEC, POLLERR, POLLRDHUP } from '../abi/flags.ts';
 import { ints, longAt, longs, noBytes, struct } from '../abi/structs.ts';
-import type { Parcel } from '../descriptors/inbox.ts';
+import type { SocketParcel } from '../descriptors/inbox.ts';
 import type { OpenFile } from '../descriptors/open-file.ts';
 import type { CallTable, LinuxKernel } from '../kernel.ts';
 import {
@@ -22,7 +22,7 @@ import { LinuxTcpSocket } from '../network/tcp.ts';
 import { LinuxUdpSocket } from '../network/udp.ts';
 import { UnixSocket } from '../network/unix.ts';
 import type { LinuxThread } from '../processes/process.ts';
-import type { Wait } from '../scheduling/wait.ts';
+import type { CallWait } from '../scheduling/wait.ts';
 import { give, UserBuffers } from './arguments.ts';
 import { waitFor, writeAll } from './transfers.ts';
 
@@ -89,7 +89,7 @@ export function socketCalls(kernel: LinuxKernel): CallTable {
     );
   }
 
-  function accept(thread: LinuxThread, fd: number, at: number, lengthAt: number, flags: number): Wait {
+  function accept(thread: LinuxThread, fd: number, at: number, lengthAt: number, flags: number): CallWait {
     const listener = socketOf(thread, fd);
     gaps.checkFlags('accept4', flags, descriptorFlags);
     return waitFor(thread, listener, 'read', () => {
@@ -103,9 +103,9 @@ export function socketCalls(kernel: LinuxKernel): CallTable {
   function send(
     thread: LinuxThread,
     fd: number,
-    parcel: Parcel & { readonly bytes: Buffer },
+    parcel: SocketParcel & { readonly bytes: Buffer },
     flags: number,
-  ): Wait {
+  ): CallWait {
     const socket = socketOf(thread, fd);
     const { bytes, address, files } = parcel;
     gaps.checkFlags('send', flags, MSG_DONTWAIT | MSG_NOSIGNAL | MSG_MORE | MSG_EOR | MSG_CONFIRM);
@@ -126,8 +126,8 @@ export function socketCalls(kernel: LinuxKernel): CallTable {
     fd: number,
     buffers: UserBuffers,
     flags: number,
-    describe: (parcel: Parcel, isCut: boolean) => void,
-  ): Wait {
+    describe: (parcel: SocketParcel, isCut: boolean) => void,
+  ): CallWait {
     const socket = socketOf(thread, fd);
     gaps.checkFlags(
       'recv',
@@ -185,7 +185,7 @@ export function socketCalls(kernel: LinuxKernel): CallTable {
     return files.length === 0 ? undefined : files;
   }
 
-  function sendMessage(thread: LinuxThread, fd: number, at: number, flags: number): Wait {
+  function sendMessage(thread: LinuxThread, fd: number, at: number, flags: number): CallWait {
     const fields = thread.memory.read(at, headerBytes);
     const field = (name: keyof typeof header) => longAt(fields, header[name]);
     const bytes = UserBuffers.listed(thread, field('vectors'), field('vectorCount')).gather();
@@ -207,7 +207,7 @@ export function socketCalls(kernel: LinuxKernel): CallTable {
     );
   }
 
-  function receiveMessage(thread: LinuxThread, fd: number, at: number, flags: number): Wait {
+  function receiveMessage(thread: LinuxThread, fd: number, at: number, flags: number): CallWait {
     const fields = thread.memory.read(at, headerBytes);
     const field = (name: keyof typeof header) => longAt(fields, header[name]);
     return receive(
@@ -243,8 +243,8 @@ export function socketCalls(kernel: LinuxKernel): CallTable {
     at: number,
     count: number,
     waitsForAll: boolean,
-    handle: (messageAt: number, extraFlags: number) => Wait,
-  ): Wait | number {
+    handle: (messageAt: number, extraFlags: number) => CallWait,
+  ): CallWait | number {
     if (count === 0) return 0;
     const first = handle(at, 0);
     let done = 0;

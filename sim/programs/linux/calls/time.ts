@@ -9,7 +9,7 @@ import type { LinuxThread } from '../processes/process.ts';
 import { SI_KERNEL, SIGALRM, type SignalInfo, signalMax } from '../processes/signals.ts';
 import type { KernelClock } from '../scheduling/clock.ts';
 import { IntervalTimer } from '../scheduling/interval-timer.ts';
-import type { Wait } from '../scheduling/wait.ts';
+import type { CallWait } from '../scheduling/wait.ts';
 import { durationAt, each, give, timeAt } from './arguments.ts';
 
 const [CLOCK_REALTIME, CLOCK_MONOTONIC, TIMER_ABSTIME, ITIMER_REAL] = [0, 1, 1, 0];
@@ -42,7 +42,7 @@ export function deadlineAt(
   clock: KernelClock,
   at: number,
   of: 'wall' | 'monotonic' | 'duration',
-): Pick<Wait, 'untilNs' | 'isByWallClock'> {
+): Pick<CallWait, 'untilNs' | 'isByWallClock'> {
   if (at === 0) return {};
   if (of === 'wall') return { untilNs: clock.monotonicOf(...timeAt(thread, at)), isByWallClock: true };
   return { untilNs: durationAt(thread, at) + (of === 'duration' ? clock.nowNs : 0) };
@@ -64,7 +64,7 @@ export function timeCalls({ scheduler: { clock }, gaps }: LinuxKernel): CallTabl
     return [Math.floor(ns / 1e9), ns % 1e9];
   }
 
-  function sleep(thread: LinuxThread, id: number, flags: number, at: number, restAt: number): Wait {
+  function sleep(thread: LinuxThread, id: number, flags: number, at: number, restAt: number): CallWait {
     const deadline = deadlineAt(thread, clock, at || fail('EFAULT'), originOf(id, flags));
     const reportRest = () =>
       void give(

@@ -10,7 +10,7 @@ import { SeekableFile } from '../files/node.ts';
 import type { CallTable, LinuxKernel } from '../kernel.ts';
 import type { LinuxThread } from '../processes/process.ts';
 import { SIGPIPE } from '../processes/signals.ts';
-import type { CallResult, Wait } from '../scheduling/wait.ts';
+import type { CallResult, CallWait } from '../scheduling/wait.ts';
 import { transferBytesMax, UserBuffers } from './arguments.ts';
 
 const [RWF_HIPRI, RWF_DSYNC, RWF_SYNC, RWF_NOWAIT] = [1, 2, 4, 8];
@@ -23,7 +23,7 @@ export function waitFor(
   direction: 'read' | 'write',
   attempt: () => number | undefined,
   blocks = file.blocks,
-): Wait {
+): CallWait {
   const timeoutNs = file.timeoutsNs[direction];
   return {
     attempt,
@@ -47,7 +47,7 @@ interface Writing {
 export function writeAll(
   thread: LinuxThread,
   { file, bytes, send, blocks = file.blocks, raisesSignal = true }: Writing,
-): Wait {
+): CallWait {
   let done = 0;
   const attempt = () => {
     try {

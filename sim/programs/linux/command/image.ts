@@ -24,6 +24,9 @@ const emptyFolders = [
   '/var/tmp',
 ];
 
+/** Where servers keep their state. A simulation must not begin with what a real run has left there. */
+const leftOvers = /^\/(data|run|var\/(lib|log|run))\/|^(\/var)?\/tmp\/[^/]+$/;
+
 interface ImageRequest {
   /** The real folder in which the command starts. */
   readonly folder: string;
@@ -38,6 +41,8 @@ export interface CommandImage extends MachineImage {
   /** The value of PATH. */
   readonly searchPath: string;
   readonly project: Project;
+  /** The real files outside the project that are on the disk from the start. */
+  readonly copiedFiles: readonly string[];
 }
 
 export function imageFor({ folder, mentions, env, binaries }: ImageRequest): CommandImage {
@@ -64,7 +69,7 @@ export function imageFor({ folder, mentions, env, binaries }: ImageRequest): Com
   /** The other files that the command names are copied to the simulated disk, where the program may change them. */
   const copies = new Map(
     [...mentions.files]
-      .filter((real) => isOutside(real) && software.realPathOf(real) === undefined)
+      .filter((real) => isOutside(real) && !leftOvers.test(real) && software.realPathOf(real) === undefined)
       .map((real) => [real, readFileSync(real)]),
   );
   const parents = [...software.mounts.map(({ path }) => path), ...Object.keys(links), ...copies.keys()].map(
@@ -86,6 +91,7 @@ export function imageFor({ folder, mentions, env, binaries }: ImageRequest): Com
     cwd: pathOf(folder),
     searchPath: [...[...mentions.pathFolders].map(pathOf), ...systemPath].join(':'),
     project,
+    copiedFiles: [...copies.keys()],
   };
 }
 

@@ -1,14 +1,14 @@
 /** Decides whether `run` names Linux executables, and from which folder they start. It only reads files. */
-import { existsSync, realpathSync } from 'node:fs';
+import { existsSync, readdirSync, realpathSync } from 'node:fs';
 import { basename, dirname, extname, join, resolve } from 'node:path';
 import { quote } from 'shell-quote';
 import { isCommand } from '../../../engine/scenario/machines/command.ts';
 import { relativePath } from '../../../platform/paths.ts';
 import { foldersFrom } from '../../../sandbox/modules/resolver.ts';
-import { headOf, isFile, isFolder, isLinuxFile } from '../../commands/files.ts';
+import { headOf, isFile, isFolder } from '../../commands/files.ts';
 import { CommandError } from '../../commands/shell.ts';
 import { commandsIn } from '../../process/children/shell.ts';
-import { findCommand, isExecutable, Mentions } from './search.ts';
+import { findCommand, isExecutable, Mentions, shellWords } from './search.ts';
 
 /** A command line for `sh`, and the real folder in which it starts. */
 export interface LinuxLaunch {
@@ -27,11 +27,11 @@ const projectSigns = [
 ];
 /** What runs a file that is not executable by itself. */
 const runners: Readonly<Record<string, string>> = { '.py': 'python3', '.jar': 'java -jar', '.sh': 'sh' };
-/** The commands that skerry simulates in another way. */
+/** The starts of the commands that skerry simulates in another way. */
 const otherKinds =
-  /(^|[\s;&|(])(node|npm|npx|pnpm|yarn|tsx|ts-node|bunx?|deno|go (run|build))(\s|$)|node_modules\/\.bin\/|\w\.[cm]?[jt]s(\s|$)/m;
-/** Shells have these built in, or they are words of their syntax. */
-const builtIn = /^([:.[({!]|cd|case|exec|export|for|if|set|trap|ulimit|umask|until|while)/;
+  /^((\S*\/)?(node|npm|npx|pnpm|yarn|tsx|ts-node|bunx?|deno|go (run|build))|\S*node_modules\/\.bin\/\S+|\S+\.[cm]?[jt]s)( |$)/;
+/** The words that may precede the name of a command. */
+const prefix = /^(!|\{|do|elif|else|env|exec|if|nohup|then|time|until|while|\w+=.*)$/;
 
 /** @throws CommandError executables cannot run on such a computer */
 export function requireLinux(
@@ -51,19 +51,38 @@ export function requireLinux(
  * @param from the folder of the scenario
  */
 export function linuxLaunchOf(run: string, from: string): LinuxLaunch | undefined {
-  const launch = isCommand(run) ? afterChangeOfFolder(run, from) : inProjectOf(run, from);
-  if (launch === undefined) return undefined;
-  const [name] = commandsIn(launch.command)[0]?.words ?? [];
-  const exists =
-    name !== undefined &&
-    (builtIn.test(name) ||
-      (name.includes('/') ? isFile(resolve(launch.folder, name)) : findCommand(name, launch.folder)));
-  // A missing Cargo gets a message of its own.
-  if (!exists && name !== 'cargo') return undefined;
+  const line = run.replaceAll('\\\n', ' ').trim();
+  const launch = isCommand(line) ? afterChangeOfFolder(line, from) : inProjectOf(line, from);
+  if (launch === undefined || !namesWhatExists(launch)) return undefined;
   const { texts } = new Mentions(launch.command, launch.folder);
-  return isLinuxFile(resolve(launch.folder, name)) || !texts.some((text) => otherKinds.test(text))
-    ? launch
-    : undefined;
+  const startsOtherKind = (text: string) =>
+    /^#!.*\b(node|tsx)\b/.test(text) || startsIn(text).some((words) => otherKinds.test(words.join(' ')));
+  return texts.some(startsOtherKind) ? undefined : launch;
+}
+
+/** The words of each simple command, from its name on. */
+const startsIn = (text: string): string[][] =>
+  commandsIn(text).map(({ words }) =>
+    words.slice(
+      Math.max(
+        0,
+        words.findIndex((word) => !prefix.test(word)),
+      ),
+    ),
+  );
+
+/** Whether the programs and scripts exist that a command names, as far as that is known before it runs. */
+function namesWhatExists({ command, folder }: LinuxLaunch): boolean {
+  const starts = startsIn(command);
+  // After these, it is not known where a path leads, or what is there. A missing Cargo gets a message of its own.
+  const end = starts.findIndex(([name = '']) => /^(cd|cargo|case|for|cp|cc|gcc)$|[()]/.test(name));
+  const exists = (path: string) => /[$`*]/.test(path) || isFile(resolve(folder, path));
+  const isKnown = ([name = '', script = '']: readonly string[]) =>
+    (name.includes('/') || /[$`]/.test(name)
+      ? exists(name)
+      : shellWords.test(name) || findCommand(name, folder) !== undefined) &&
+    (!/^((ba)?sh|python3?)$/.test(basename(name)) || !/\.(sh|py)$/.test(script) || exists(script));
+  return starts.length > 0 && starts.slice(0, end < 0 ? undefined : end).every(isKnown);
 }
 
 function afterChangeOfFolder(run: string, from: string): LinuxLaunch | undefined {
@@ -78,10 +97,14 @@ function inProjectOf(run: string, from: string): LinuxLaunch | undefined {
   const given = resolve(from, path);
   if (!isFolder(dirname(given))) return undefined;
   const file = join(realpathSync(dirname(given)), basename(given));
-  if (!existsSync(file))
-    return rest === '' && !/^\.\/[^/]+$/.test(path)
-      ? { command: basename(file), folder: dirname(file) }
-      : undefined;
+  if (!existsSync(file)) {
+    // A scenario that extends another gets the path of that one's folder before such a word.
+    const isWord =
+      rest === '' &&
+      !/^\.\/[^/]+$/.test(path) &&
+      (!path.includes('/') || readdirSync(dirname(file)).some((name) => /\.ya?ml$/.test(name)));
+    return isWord ? { command: basename(file), folder: dirname(file) } : undefined;
+  }
   if (!isFile(file)) return undefined;
   const [, interpreter = runners[extname(file)]] = /^#! *(.*)/.exec(headOf(file)) ?? [];
   const runner =

@@ -21,8 +21,8 @@ export const systemFolders = [
 export const systemPath = ['/usr/local/sbin', '/usr/local/bin', '/usr/sbin', '/usr/bin', '/sbin', '/bin'];
 
 /** What a shell does by itself, and the words of its syntax. */
-const shellWords =
-  /^(cd|do|done|echo|elif|else|esac|eval|exec|exit|export|false|fi|for|if|in|kill|local|printf|pwd|read|set|shift|test|then|true|wait|while)$/;
+export const shellWords =
+  /^([:.[}]|\[\[|cd|do|done|echo|elif|else|esac|eval|exec|exit|export|false|fi|for|if|in|kill|local|printf|pwd|read|set|shift|test|then|trap|true|ulimit|umask|unset|wait|while)$/;
 const scriptsNestedMax = 3;
 
 export const isExecutable = (file: string): boolean => isFile(file) && (statSync(file).mode & 0o111) !== 0;

@@ -2,7 +2,7 @@
 import type { OpenFile } from './open-file.ts';
 
 /** What one call has sent, or one call receives. */
-export interface Parcel {
+export interface SocketParcel {
   readonly bytes: Uint8Array;
   /** A `sockaddr`: that of the receiver when it is sent, and that of the sender when it is received. */
   readonly address?: Buffer | undefined;
@@ -13,19 +13,19 @@ export interface Parcel {
 export class Inbox {
   /** The bytes of all parcels. */
   length = 0;
-  readonly #parcels: Parcel[] = [];
+  readonly #parcels: SocketParcel[] = [];
 
-  get first(): Parcel | undefined {
+  get first(): SocketParcel | undefined {
     return this.#parcels[0];
   }
 
-  add(parcel: Parcel): void {
+  add(parcel: SocketParcel): void {
     this.#parcels.push(parcel);
     this.length += parcel.bytes.length;
   }
 
   /** Takes the first parcel as a whole. Undefined if there is none. */
-  takeParcel(peeks = false): Parcel | undefined {
+  takeParcel(peeks = false): SocketParcel | undefined {
     const { first } = this;
     if (peeks) return first && { ...first, files: undefined };
     this.length -= this.#parcels.shift()?.bytes.length ?? 0;
@@ -33,10 +33,10 @@ export class Inbox {
   }
 
   /** Takes bytes regardless of their parcels, except that one with descriptors is the last. Undefined if there are none. */
-  takeBytes(length: number, peeks = false): Parcel | undefined {
+  takeBytes(length: number, peeks = false): SocketParcel | undefined {
     if (this.first === undefined) return undefined;
     const parts: Uint8Array[] = [];
-    let [count, files]: [number, Parcel['files']] = [0, undefined];
+    let [count, files]: [number, SocketParcel['files']] = [0, undefined];
     for (const parcel of this.#parcels) {
       if (count === length || files !== undefined) break;
       parts.push(parcel.bytes.subarray(0, length - count));

@@ -3,7 +3,7 @@
 import { fail } from '../abi/errors.ts';
 import { POLLERR, POLLHUP, POLLIN, POLLOUT, S_IFIFO } from '../abi/flags.ts';
 import { noBytes, pageBytes } from '../abi/structs.ts';
-import type { Wait } from '../scheduling/wait.ts';
+import type { CallWait } from '../scheduling/wait.ts';
 import { Inbox } from './inbox.ts';
 import { type FileStatus, OpenFile, statusWith } from './open-file.ts';
 
@@ -61,7 +61,7 @@ export class PipeEnd extends OpenFile {
   }
 
   /** Opening a named pipe waits until its other end has been opened too. @param opened gives the result */
-  waitForPartner(opened: () => number): Wait {
+  waitForPartner(opened: () => number): CallWait {
     const other = this.isWritable ? 'readers' : 'writers';
     const before = this.pipe.opened[other] - this.pipe[other].size;
     this.hold();

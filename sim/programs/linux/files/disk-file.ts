@@ -9,7 +9,7 @@ import { O_DSYNC, O_PATH, O_RDWR, O_TRUNC, S_IFIFO, S_IFREG, S_IFSOCK, userId } 
 import { IN_CLOSE_WRITE, IN_MODIFY } from '../descriptors/inotify.ts';
 import type { FileStatus, OpenFile } from '../descriptors/open-file.ts';
 import { PipeBuffer, PipeEnd } from '../descriptors/pipe.ts';
-import type { Wait } from '../scheduling/wait.ts';
+import type { CallWait } from '../scheduling/wait.ts';
 import { type FileNode, isOfType, SeekableFile } from './node.ts';
 import type { Volume } from './volume.ts';
 
@@ -159,7 +159,7 @@ export class DiskFile extends SeekableFile {
   }
 
   /** @param result that of the system call, if the sync succeeds */
-  sync(result = 0): Wait {
+  sync(result = 0): CallWait {
     return this.#volume.sync(this.path, () => {
       const end = this.beginSync();
       return () => {

@@ -15,7 +15,7 @@ import { IN_MODIFY } from '../descriptors/inotify.ts';
 import type { Zygote } from '../puppet/zygote.ts';
 import type { KernelTimer } from '../scheduling/clock.ts';
 import type { Scheduler } from '../scheduling/scheduler.ts';
-import { type Wait, WaitQueue } from '../scheduling/wait.ts';
+import { type CallWait, WaitQueue } from '../scheduling/wait.ts';
 import { PageCache } from './page-cache.ts';
 import { Watchers } from './watchers.ts';
 
@@ -113,7 +113,7 @@ export class Volume {
    * Only syncs take time. Other threads run meanwhile, and the power may fail.
    * @param begin starts the sync, and returns the function that ends it and gives the result
    */
-  sync(path: string, begin: () => () => number): Wait {
+  sync(path: string, begin: () => () => number): CallWait {
     this.attempt('sync', 'fsync', path);
     const [end, queue] = [begin(), new WaitQueue()];
     let isDone = false;
@@ -130,7 +130,7 @@ export class Volume {
   }
 
   /** What `sync` and `syncfs` do. */
-  syncAll(): Wait {
+  syncAll(): CallWait {
     const { immediate } = this.#disk;
     this.collectAll();
     return this.sync('/', () => {

@@ -2,7 +2,7 @@
 import { fail } from '../abi/errors.ts';
 import { POLLIN, POLLOUT } from '../abi/flags.ts';
 import { asBuffer, cString, ints, longAt, shorts, struct } from '../abi/structs.ts';
-import type { Parcel } from '../descriptors/inbox.ts';
+import type { SocketParcel } from '../descriptors/inbox.ts';
 import type { Gaps } from '../gaps.ts';
 import type { Puppet } from '../puppet/puppet.ts';
 import { AF_INET, AF_INET6, AF_NETLINK, AF_UNSPEC, encodeEndpoint, ipBytes } from './addresses.ts';
@@ -83,7 +83,7 @@ export class NetlinkSocket extends LinuxSocket {
     return POLLOUT | (this.inbox.first ? POLLIN : 0);
   }
 
-  send({ bytes }: Parcel): number {
+  send({ bytes }: SocketParcel): number {
     const request = asBuffer(bytes);
     if (request.length < 17) fail('EINVAL');
     const type = request.readUInt16LE(4);
@@ -106,7 +106,7 @@ export class NetlinkSocket extends LinuxSocket {
     return bytes.length;
   }
 
-  receive(_length: number, peeks: boolean): Parcel | undefined {
+  receive(_length: number, peeks: boolean): SocketParcel | undefined {
     return this.inbox.takeParcel(peeks);
   }
 

@@ -2,10 +2,10 @@
 import { type ErrorName, fail, failureResult } from '../abi/errors.ts';
 import { S_IFSOCK } from '../abi/flags.ts';
 import { ints, longAt, noBytes, struct } from '../abi/structs.ts';
-import { Inbox, type Parcel } from '../descriptors/inbox.ts';
+import { Inbox, type SocketParcel } from '../descriptors/inbox.ts';
 import { type FileStatus, OpenFile, statusWith } from '../descriptors/open-file.ts';
 import type { LinuxThread } from '../processes/process.ts';
-import type { Wait } from '../scheduling/wait.ts';
+import type { CallWait } from '../scheduling/wait.ts';
 import { AF_INET, AF_INET6, SOCK_SEQPACKET, SOCK_STREAM } from './addresses.ts';
 import { type SocketOptionName, socketOptions } from './options.ts';
 
@@ -34,13 +34,13 @@ export abstract class LinuxSocket extends OpenFile {
   }
 
   abstract bind(address: Buffer, caller: LinuxThread): void;
-  abstract connect(address: Buffer, caller: LinuxThread): number | Wait;
+  abstract connect(address: Buffer, caller: LinuxThread): number | CallWait;
   abstract localAddress(): Buffer;
   abstract peerAddress(): Buffer;
   /** Returns how many bytes it has taken. It holds the files for as long as they travel. */
-  abstract send(parcel: Parcel, caller?: LinuxThread): number | undefined;
+  abstract send(parcel: SocketParcel, caller?: LinuxThread): number | undefined;
   /** A datagram is returned whole, even if it is longer. */
-  abstract receive(length: number, peeks: boolean): Parcel | undefined;
+  abstract receive(length: number, peeks: boolean): SocketParcel | undefined;
   abstract shutdown(how: number): void;
 
   get name(): string {

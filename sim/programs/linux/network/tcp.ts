@@ -6,10 +6,10 @@ import type { Endpoint, ListeningSocket, StreamSocket } from '../../../engine/wo
 import { type ErrorName, fail } from '../abi/errors.ts';
 import { POLLERR, POLLHUP, POLLIN, POLLOUT, POLLRDHUP } from '../abi/flags.ts';
 import { ints, noBytes, struct } from '../abi/structs.ts';
-import type { Parcel } from '../descriptors/inbox.ts';
+import type { SocketParcel } from '../descriptors/inbox.ts';
 import type { LinuxThread } from '../processes/process.ts';
 import type { Scheduler } from '../scheduling/scheduler.ts';
-import type { Wait } from '../scheduling/wait.ts';
+import type { CallWait } from '../scheduling/wait.ts';
 import { AF_UNSPEC, decodeEndpoint, encodeEndpoint, familyOf, wildcardOf } from './addresses.ts';
 import type { SocketOptionName } from './options.ts';
 import { LinuxSocket, SHUT_RD, SHUT_WR, type SocketKind } from './socket.ts';
@@ -104,7 +104,7 @@ export class LinuxTcpSocket extends LinuxSocket {
     return this.isListening ? this.#accepted.shift() : fail('EINVAL');
   }
 
-  connect(address: Buffer): number | Wait {
+  connect(address: Buffer): number | CallWait {
     if (familyOf(address) === AF_UNSPEC) {
       this.#stream?.reset();
       this.#forgetConnection();
@@ -150,7 +150,7 @@ export class LinuxTcpSocket extends LinuxSocket {
     return input | (this.#isFull && !write ? 0 : POLLOUT) | (read && write ? POLLHUP : 0);
   }
 
-  send({ bytes }: Parcel): number | undefined {
+  send({ bytes }: SocketParcel): number | undefined {
     this.reportError();
     if (this.#state === 'connecting') return undefined;
     if (!this.#isOpen || this.#isShut.write) fail('EPIPE');
@@ -160,7 +160,7 @@ export class LinuxTcpSocket extends LinuxSocket {
     return part.length;
   }
 
-  receive(length: number, peeks: boolean): Parcel | undefined {
+  receive(length: number, peeks: boolean): SocketParcel | undefined {
     const wasHeldBack = this.inbox.length > unreadBytesMax;
     const parcel = this.inbox.takeBytes(length, peeks);
     if (wasHeldBack && this.inbox.length <= unreadBytesMax) this.#stream!.resume();

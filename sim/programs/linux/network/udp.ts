@@ -1,10 +1,12 @@
 /** UDP sockets, on the datagrams of the simulated network. */
+
 import { isLoopback, unmapped } from '../../../engine/world/sockets/addresses.ts';
 import type { DatagramSocket, Endpoint } from '../../../engine/world/sockets/api.ts';
 import { fail } from '../abi/errors.ts';
 import { POLLERR, POLLIN, POLLOUT } from '../abi/flags.ts';
 import { asBuffer, noBytes } from '../abi/structs.ts';
-import type { Parcel } from '../descriptors/inbox.ts';
+import type { SocketParcel } from '../descriptors/inbox.ts';
+import type { LinuxThread } from '../processes/process.ts';
 import { AF_UNSPEC, decodeEndpoint, encodeEndpoint, familyOf, ipText, wildcardOf } from './addresses.ts';
 import { answerQuery, nameServer } from './name-server.ts';
 import type { SocketOptionName } from './options.ts';
@@ -27,9 +29,11 @@ export class LinuxUdpSocket extends LinuxSocket {
     this.#stack = stack;
   }
 
-  bind(address: Buffer): void {
+  bind(address: Buffer, { process }: LinuxThread): void {
     if (this.#socket !== undefined) fail('EINVAL');
-    this.#bound(decodeEndpoint(address, this.family));
+    const at = decodeEndpoint(address, this.family);
+    this.#bound(at);
+    process.hasListened ||= at.port !== 0;
   }
 
   connect(address: Buffer): number {
@@ -60,7 +64,7 @@ export class LinuxUdpSocket extends LinuxSocket {
     return POLLOUT | (this.inbox.first || this.#hasStoppedReading ? POLLIN : 0) | (this.error ? POLLERR : 0);
   }
 
-  send({ bytes, address }: Parcel): number {
+  send({ bytes, address }: SocketParcel): number {
     const to =
       address === undefined ? (this.#peer ?? fail('EDESTADDRREQ')) : decodeEndpoint(address, this.family);
     const socket = this.#bound();
@@ -72,7 +76,7 @@ export class LinuxUdpSocket extends LinuxSocket {
     return bytes.length;
   }
 
-  receive(_length: number, peeks: boolean): Parcel | undefined {
+  receive(_length: number, peeks: boolean): SocketParcel | undefined {
     this.reportError();
     return this.inbox.takeParcel(peeks) ?? (this.#hasStoppedReading ? { bytes: noBytes } : undefined);
   }

@@ -3,7 +3,7 @@
 import { fail } from '../abi/errors.ts';
 import { POLLERR, POLLHUP, POLLIN, POLLOUT, POLLRDHUP, S_IFSOCK, userId } from '../abi/flags.ts';
 import { ints, noBytes, shorts } from '../abi/structs.ts';
-import type { Parcel } from '../descriptors/inbox.ts';
+import type { SocketParcel } from '../descriptors/inbox.ts';
 import { DiskNode } from '../files/disk-file.ts';
 import type { FileSystem } from '../files/file-system.ts';
 import type { LinuxThread } from '../processes/process.ts';
@@ -116,7 +116,7 @@ export class UnixSocket extends LinuxSocket {
     return input | ((this.#peer?.inbox.length ?? 0) < bufferBytes ? POLLOUT : 0) | (isHungUp ? POLLHUP : 0);
   }
 
-  send({ bytes, address, files }: Parcel, caller?: LinuxThread): number | undefined {
+  send({ bytes, address, files }: SocketParcel, caller?: LinuxThread): number | undefined {
     const isDatagram = this.type === SOCK_DGRAM;
     const peer =
       isDatagram && address !== undefined ? this.#find(address, caller!) : (this.#peer ?? fail('ENOTCONN'));
@@ -143,7 +143,7 @@ export class UnixSocket extends LinuxSocket {
     return part.length;
   }
 
-  receive(length: number, peeks: boolean): Parcel | undefined {
+  receive(length: number, peeks: boolean): SocketParcel | undefined {
     if (this.type !== SOCK_DGRAM && this.#peer === undefined)
       fail(this.type === SOCK_STREAM ? 'EINVAL' : 'ENOTCONN');
     if (this.type !== SOCK_STREAM) this.reportError();

@@ -9,7 +9,7 @@ import type { KernelTimer } from '../scheduling/clock.ts';
 import type { Futexes } from '../scheduling/futexes.ts';
 import type { IntervalTimer } from '../scheduling/interval-timer.ts';
 import type { Runnable, Scheduler } from '../scheduling/scheduler.ts';
-import { type CallResult, type Wait, WaitQueue } from '../scheduling/wait.ts';
+import { type CallResult, type CallWait, WaitQueue } from '../scheduling/wait.ts';
 import type { AddressSpace } from './address-space.ts';
 import { releaseRobustMutexes } from './robust-mutexes.ts';
 import { pushSignalFrame, type SignalStack } from './signal-frame.ts';
@@ -182,7 +182,7 @@ export class LinuxThread implements Runnable {
   /** The system calls that it has made, which stand for its processor time. */
   calls = 0;
   #callNumber = 0;
-  #wait: Wait | undefined;
+  #wait: CallWait | undefined;
   /** Is set while it is blocked. */
   #sleep: (KernelTimer & { readonly lengthNs: number }) | undefined;
   /** The mask from before a wait with a mask of its own. */
@@ -259,7 +259,7 @@ export class LinuxThread implements Runnable {
     else this.#die(info.signal);
   }
 
-  #begin(wait: Wait, isCall: boolean): void {
+  #begin(wait: CallWait, isCall: boolean): void {
     this.#wait = wait;
     this.#hasResult = isCall;
     if (wait.mask !== undefined) [this.#usualMask, this.mask] = [this.mask, blockable(wait.mask)];
@@ -285,7 +285,7 @@ export class LinuxThread implements Runnable {
     return true;
   }
 
-  #isTimeUp({ untilNs = Number.POSITIVE_INFINITY }: Wait): boolean {
+  #isTimeUp({ untilNs = Number.POSITIVE_INFINITY }: CallWait): boolean {
     const { kernel } = this.process;
     const { nowNs } = kernel.scheduler.clock;
     if (this.#sleep !== undefined) return this.#sleep.dueNs <= nowNs;
@@ -299,7 +299,7 @@ export class LinuxThread implements Runnable {
     return this.#polls <= pollsFree;
   }
 
-  #block({ on = [], untilNs = Number.POSITIVE_INFINITY, isByWallClock }: Wait): void {
+  #block({ on = [], untilNs = Number.POSITIVE_INFINITY, isByWallClock }: CallWait): void {
     const { scheduler } = this.process.kernel;
     const { nowNs, timers } = scheduler.clock;
     scheduler.remove(this);
@@ -326,7 +326,7 @@ export class LinuxThread implements Runnable {
   }
 
   /** Returns the result of the call. */
-  #interrupt(wait: Wait, { signal }: SignalInfo): number {
+  #interrupt(wait: CallWait, { signal }: SignalInfo): number {
     const { handler, flags } = this.process.actionOf(signal);
     const partial = wait.onInterruption && this.process.kernel.resultOf(wait.onInterruption);
     this.#repeatsCall =

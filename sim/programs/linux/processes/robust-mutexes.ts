@@ -2,7 +2,7 @@
 import { unlessItFails } from '../abi/errors.ts';
 import { ints } from '../abi/structs.ts';
 import type { Futexes } from '../scheduling/futexes.ts';
-import type { LinuxThread } from './process.ts';
+import type { AddressSpace } from './address-space.ts';
 
 const [FUTEX_WAITERS, FUTEX_OWNER_DIED, FUTEX_TID_MASK, ROBUST_LIST_LIMIT] = [
   1 << 31,
@@ -12,9 +12,14 @@ const [FUTEX_WAITERS, FUTEX_OWNER_DIED, FUTEX_TID_MASK, ROBUST_LIST_LIMIT] = [
 ];
 
 export function releaseRobustMutexes(
-  { id, memory, space, robustListAt }: LinuxThread,
+  {
+    id,
+    space,
+    robustListAt,
+  }: { readonly id: number; readonly space: AddressSpace; readonly robustListAt: number },
   futexes: Futexes,
 ): void {
+  const memory = space.puppet;
   if (robustListAt === 0) return;
   unlessItFails(() => {
     let entry = memory.long(robustListAt);

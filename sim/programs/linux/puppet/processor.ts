@@ -81,7 +81,7 @@ export class Processor {
     for (const [leaf, register, bits] of featureTable) {
       const real = askReal(leaf, 0)[register]!;
       const present = Object.entries(bits).filter(([, bit]) => (real >>> bit) & 1);
-      const word = present.reduce((sum, [, bit]) => sum + 2 ** bit, 0);
+      const word = present.reduce((sum, [, bit]) => sum | (1 << bit), 0);
       this.features.push(...present.map(([name]) => name));
       this.#leaves.set(leaf, (this.#leaves.get(leaf) ?? zeros).with(register, word));
     }

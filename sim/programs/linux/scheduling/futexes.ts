@@ -1,6 +1,6 @@
 /** The threads that wait at addresses in memory. See futex(2). */
 import { fail } from '../abi/errors.ts';
-import { type Wait, WaitQueue } from './wait.ts';
+import { type CallWait, WaitQueue } from './wait.ts';
 
 /** Where a word is: in the memory of one process, or in something that several have mapped. */
 export interface FutexKey {
@@ -18,7 +18,7 @@ export class Futexes {
   /** In the order in which they came. */
   readonly #waiters = new Set<FutexWaiter>();
 
-  wait(key: FutexKey, bits: number, deadline: Pick<Wait, 'untilNs' | 'isByWallClock'>): Wait {
+  wait(key: FutexKey, bits: number, deadline: Pick<CallWait, 'untilNs' | 'isByWallClock'>): CallWait {
     const waiter = { key, bits, queue: new WaitQueue() };
     this.#waiters.add(waiter);
     return {

@@ -11,7 +11,7 @@ export class WaitQueue {
 }
 
 /** The rest of a system call. Its functions return the result of that call, or throw a `CallFailure`. */
-export interface Wait {
+export interface CallWait {
   /** Is called at once, and again whenever one of the queues is notified. It returns undefined to wait on. */
   attempt?(): number | undefined;
   readonly on?: readonly WaitQueue[];
@@ -35,4 +35,4 @@ export interface Wait {
 }
 
 /** Undefined leaves the registers of the thread as they are. */
-export type CallResult = number | Wait | undefined;
+export type CallResult = number | CallWait | undefined;

@@ -76,6 +76,8 @@ export const graceMsDefault = 30_000;
 
 /** A program that gives up this soon after an error of its disk does so because of that error. */
 export const givingUpMs = 1_000;
+/** How `strerror` describes such errors. */
+export const diskErrorText = /input\/output error|no space left on device/i;
 
 /** What a program has printed this long before its last line does not say why it gave up. */
 const lastWordsUs = 10_000;

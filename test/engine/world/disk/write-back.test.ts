@@ -37,3 +37,29 @@ test('a file that is installed during a sync of the names stays', () => {
   files.losePower(() => 0, 'lose-all');
   expect(files.list('')).toEqual(['log', 'settings']);
 });
+
+test('writing old names back does not hide that a later sync has lied', () => {
+  const files = new StoredFiles();
+  files.writeBack.beforeChange(1e6);
+  files.create('old');
+  files.writeBack.beforeChange(40e6);
+  files.write('new', 0, Uint8Array.of(1));
+  for (const end of [files.beginSync('new'), files.beginSyncNames()]) end('lies');
+  files.writeBack.beforePowerLoss(41e6);
+  const losses: unknown[] = [];
+  files.losePower(
+    () => 0,
+    'lose-all',
+    ({ syncedBytes }, name) => losses.push([name, syncedBytes]),
+  );
+  expect([files.list(''), losses]).toEqual([['old'], [['new', 1]]]);
+});
+
+test('a sync after a rename has been undone does not bring the old name back', () => {
+  const files = new StoredFiles();
+  files.create('draft');
+  files.rename('draft', 'final');
+  files.restoreName('final', undefined);
+  files.beginSyncNames()();
+  expect(files.namesAreDurable).toBe(true);
+});
