@@ -63,7 +63,8 @@ export interface MachineImage {
   readonly links: MadeUpFiles;
 }
 
-export const [CLD_EXITED, CLD_KILLED, CLD_STOPPED, CLD_CONTINUED] = [1, 2, 5, 6];
+export const [CLD_EXITED, CLD_KILLED, CLD_CONTINUED] = [1, 2, 6];
+const CLD_STOPPED = 5;
 const cpuidInstruction = Buffer.from([0x0f, 0xa2]);
 /** Waits of other lengths say nothing about the timeouts of a protocol. */
 const [timeoutNsMin, timeoutNsMax] = [1e7, 1e11];

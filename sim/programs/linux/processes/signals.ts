@@ -6,22 +6,17 @@ import { ints, longs, struct } from '../abi/structs.ts';
 export const {
   SIGABRT,
   SIGALRM,
-  SIGBUS,
   SIGCHLD,
   SIGCONT,
-  SIGFPE,
-  SIGILL,
   SIGKILL,
   SIGPIPE,
   SIGPROF,
   SIGSEGV,
   SIGSTOP,
-  SIGSYS,
   SIGTERM,
-  SIGTRAP,
   SIGVTALRM,
 } = constants.signals;
-const { SIGTSTP, SIGTTIN, SIGTTOU, SIGURG, SIGWINCH } = constants.signals;
+const { SIGBUS, SIGFPE, SIGILL, SIGTRAP, SIGTSTP, SIGTTIN, SIGTTOU, SIGURG, SIGWINCH } = constants.signals;
 export const signalMax = 64;
 const firstRealTime = 32;
 
