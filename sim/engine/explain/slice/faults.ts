@@ -1,4 +1,5 @@
 import { groupBy } from '../../../check/collections.ts';
+import { writtenBackUntilUs } from '../../world/disk/write-back.ts';
 import type { TraceEvent } from '../../world/events.ts';
 import { decisivePackets, unhealedAt } from '../candidates.ts';
 import { packetHitBy, packetStep } from '../fault-effects.ts';
@@ -140,7 +141,7 @@ export function partsOfFault(
   ];
 }
 
-/** For each file that a power failure has set back, the turn with the first write that had not been synced. */
+/** For each file that a power failure has set back, the turn with the first write that had been neither synced nor written back. */
 function lostWrites(
   death: TracedFault['begin'],
   { record }: Scene,
@@ -154,7 +155,9 @@ function lostWrites(
         files?.[file] &&
         (event < death.event || (event === death.event && fields !== null)),
     );
-    const write = changes[changes.findLastIndex(({ files }) => files![file]!.unsynced === 0) + 1];
+    const isDurable = ({ atUs, files }: (typeof changes)[number]) =>
+      files![file]!.unsynced === 0 || atUs < writtenBackUntilUs(death.atUs);
+    const write = changes[changes.findLastIndex(isDurable) + 1];
     const turn = write && turns.at(write.event, death.host);
     return turn === undefined ? [] : [{ turn, file }];
   });

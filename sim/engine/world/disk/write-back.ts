@@ -5,6 +5,9 @@
 
 const [periodUs, ageUs] = [5_000_000, 30_000_000];
 
+/** At a given time, all changes from before the returned one are durable. */
+export const writtenBackUntilUs = (nowUs: number): number => nowUs - (nowUs % periodUs) - ageUs;
+
 interface Round {
   readonly dueUs: number;
   /** Makes durable what was changed up to the end of its period. */

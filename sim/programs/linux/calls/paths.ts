@@ -41,43 +41,27 @@ const timeOf = (ms: number): number[] => {
 };
 const blocksOf = (size: number): number => 8 * Math.ceil(size / pageBytes);
 
-const encodeStat = ({
-  device,
-  inode,
-  links,
-  mode,
-  owner,
-  kind = 0,
-  size,
-  accessedMs,
-  modifiedMs,
-  changedMs,
-}: FileStatus): Buffer =>
-  struct(
+function encodeStat(status: FileStatus): Buffer {
+  const { device, inode, links, mode, owner, kind = 0, size } = status;
+  const times = [status.accessedMs, status.modifiedMs, status.changedMs].flatMap(timeOf);
+  return struct(
     144,
     longs(device, inode, links),
     ints(mode, owner, owner, 0),
-    longs(kind, size, pageBytes, blocksOf(size), ...[accessedMs, modifiedMs, changedMs].flatMap(timeOf)),
+    longs(kind, size, pageBytes, blocksOf(size), ...times),
   );
+}
 
-const encodeStatx = ({
-  device,
-  inode,
-  links,
-  mode,
-  owner,
-  kind = 0,
-  size,
-  accessedMs,
-  modifiedMs,
-  changedMs,
-}: FileStatus): Buffer =>
-  struct(
+function encodeStatx(status: FileStatus): Buffer {
+  const { device, inode, links, mode, owner, kind = 0, size } = status;
+  const times = [status.accessedMs, 0, status.changedMs, status.modifiedMs].flatMap(timeOf);
+  return struct(
     256,
     ints(STATX_BASIC_STATS, pageBytes, 0, 0, links, owner, owner, mode),
-    longs(inode, size, blocksOf(size), 0, ...[accessedMs, 0, changedMs, modifiedMs].flatMap(timeOf)),
+    longs(inode, size, blocksOf(size), 0, ...times),
     ints(kind >> 8, kind & 255, device >> 8, device & 255),
   );
+}
 
 /** A disk of 1 TiB that is nearly empty, because many servers refuse to write to a fuller one. */
 const fileSystemStatus = struct(

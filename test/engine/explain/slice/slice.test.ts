@@ -212,6 +212,15 @@ describe('a crash', () => {
     expect(story.lines({ about: { hosts: ['n2'] } })[0]).toBe('n1 wrote to log (not synced yet)');
   });
 
+  test('shows no write that was old enough to be written back', () => {
+    const story = new Story();
+    story.timer('n1');
+    story.expose({}, { log: { bytes: 1, unsynced: 1, end: '' } });
+    story.wait(40_000);
+    story.kill('n1', { storage: 'lose-unsynced', changesLost: 1, writesLost: [{ file: 'log', count: 1 }] });
+    expect(story.lines({ about: { hosts: ['n2'] } })).not.toContain('n1 wrote to log (not synced yet)');
+  });
+
   test('of several machines is one step', () => {
     const story = new Story();
     for (const host of ['n1', 'n2']) story.kill(host);
