@@ -14,6 +14,7 @@ import {
 } from '../../engine/index.ts';
 import type { Driver } from '../../engine/run/driver.ts';
 import { missingFrom } from '../../engine/scenario/catalogue/catalogue.ts';
+import { isSourcePath } from '../../engine/scenario/machines/command.ts';
 import { pathsOf } from '../../engine/scenario/machines/section.ts';
 import type { Draft } from '../../engine/scenario/notation/source.ts';
 import type { Issue } from '../../engine/scenario/problem.ts';
@@ -222,7 +223,15 @@ function homeOf({ scenario: { file, value } }: Failure, failureFile: string): st
   const homes = [...owners, '.', ...around, ...above(resolve('.'))].map((folder) =>
     isAbsolute(file) ? file : relativePath('.', resolve(folder, file)),
   );
-  return homes.find(isHome) ?? (program ? undefined : file);
+  // A name such as `etcd` is no file of the project.
+  const mayBeInstalled =
+    program !== undefined &&
+    !isSourcePath(program) &&
+    Object.values(value.machines).some(({ kind }) => kind === 'program');
+  return (
+    homes.find(isHome) ??
+    (mayBeInstalled ? homes.find((home) => existsSync(home)) : program ? undefined : file)
+  );
 }
 
 /** One of the files that the machines run. Undefined if everything is built in. */

@@ -37,7 +37,7 @@ const files = {
 describe.skipIf(process.platform === 'win32')('a command', () => {
   test.each([
     ['./build/server', './build/server'],
-    ['./build/server --port 80', './build/server --port 80'],
+    ['./build/server --peer http://n2/./', './build/server --peer http://n2/./'],
     ['node.py', 'python3 ./node.py'],
     ['start.sh', 'sh ./start.sh'],
     ['stored', 'stored'],

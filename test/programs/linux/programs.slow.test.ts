@@ -193,7 +193,7 @@ describe.skipIf(!canRunExecutables)(`executables (${withoutExecutables})`, () =>
     });
 
     test('is saved with the hashes of its executable and libraries, and a replay notices a change', async () => {
-      const scenario = program('saved', `${listen} sleep(1); return 1;`);
+      const scenario = program('saved', `${listen} sleep(1); return 1;`, { run: './saved --id 1' });
       const file = failureIn((await reported('run', scenario, '--seed', '1', '--no-shrink')).report);
       const hash = expect.stringMatching(/^\w{64}$/);
       expect(JSON.parse(readFileSync(join(folder, file), 'utf8')).program.builds).toMatchObject({
@@ -209,6 +209,23 @@ describe.skipIf(!canRunExecutables)(`executables (${withoutExecutables})`, () =>
         'the binary of saved had the hash',
       );
     });
+  });
+
+  test('the failure of an installed command can be replayed', async () => {
+    const scenario = write(
+      'installed/skerry.yaml',
+      'machines:\n  n: { run: cat, args: [missing] }\nduration: 1s\n',
+    );
+    const file = failureIn((await reported('run', scenario, '--seed', '1', '--no-shrink')).report);
+    expect(await skerry('replay', file, '--no-shrink')).toMatchObject({
+      code: exitCodes.violation,
+      error: '',
+    });
+  });
+
+  test('/dev/shm is another device than the disk, so that a database does not take its files to be in memory', async () => {
+    const file = running('devices', 'stat -c "device %d" /dev/shm /data | uniq | wc -l; sleep 100');
+    expect((await skerry('replay', file, '--seed', '1', '--log', 'n')).out).toContain('stdout: 2');
   });
 
   test('a line of state reaches the checks', async () => {

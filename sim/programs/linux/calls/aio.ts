@@ -81,7 +81,11 @@ export function aioCalls(kernel: LinuxKernel): CallTable {
       contexts.set(`${thread.process.pid} ${id}`, { completions: [], changes: new WaitQueue() });
       return give(thread, at, longs(id));
     },
-    io_destroy: ({ process }, id) => (contexts.delete(`${process.pid} ${id}`) ? 0 : fail('EINVAL')),
+    io_destroy(thread, id) {
+      contextOf(thread, id).changes.notify();
+      contexts.delete(`${thread.process.pid} ${id}`);
+      return 0;
+    },
     io_submit(thread, id, count, at) {
       const context = count < 0 ? fail('EINVAL') : contextOf(thread, id);
       for (let index = 0; index < count; index += 1) {
@@ -96,7 +100,9 @@ export function aioCalls(kernel: LinuxKernel): CallTable {
         const taken = completions.splice(0, countMax);
         return give(thread, at, Buffer.concat(taken)) + taken.length;
       };
-      const attempt = () => (completions.length >= Math.max(1, countMin) ? take() : undefined);
+      // Another thread may have destroyed the context.
+      const attempt = () =>
+        contextOf(thread, id).completions.length >= Math.max(1, countMin) ? take() : undefined;
       return {
         attempt,
         on: [changes],

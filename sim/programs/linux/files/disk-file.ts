@@ -13,13 +13,17 @@ import type { CallWait } from '../scheduling/wait.ts';
 import { type FileNode, isOfType, SeekableFile } from './node.ts';
 import type { Volume } from './volume.ts';
 
+const [diskDevice, memoryDevice] = [2049, 24];
+
 /** The buffers of the named pipes of each kernel. */
 const namedPipes = new WeakMap<Volume, Map<Inode, PipeBuffer>>();
 
 function statusOf(volume: Volume, entry: ExistingPath): FileStatus {
   const { number, mode, size, accessedMs, modifiedMs, changedMs } = entry.inode;
   const links = entry.path === '' ? 0 : volume.tree.stat(entry)[2]!;
-  return { device: 2049, inode: number, mode, links, owner: userId, size, accessedMs, modifiedMs, changedMs };
+  // Databases compare the device of their files with that of /dev/shm, and skip syncs if it is the same.
+  const device = /^\/dev(\/|$)/.test(entry.path) ? memoryDevice : diskDevice;
+  return { device, inode: number, mode, links, owner: userId, size, accessedMs, modifiedMs, changedMs };
 }
 
 export class DiskNode implements FileNode {

@@ -42,6 +42,7 @@ export const socketOptions = {
   IP_OPTIONS: ip(4, Buffer.alloc(0)),
   IP_MTU_DISCOVER: ip(10, 1),
   IP_RECVERR: ip(11),
+  IP_FREEBIND: ignored(ip(15)),
   IP_BIND_ADDRESS_NO_PORT: ip(24),
   IP_MULTICAST_IF: ip(32),
   IP_MULTICAST_TTL: ip(33, 1),

@@ -11,6 +11,10 @@ static void perform(struct iocb request) {
   printf("data %lld, result %lld\n", event.data, event.res);
 }
 
+static void *await_event(void *unused) {
+  return (void *)(syscall(SYS_io_getevents, context, 2, 2, buffer, NULL) < 0 ? (long)errno : 0);
+}
+
 int main(void) {
   int fd = open("file", O_RDWR | O_CREAT, 0666), counter = eventfd(0, 0);
   SHOW(syscall(SYS_io_setup, 0, &context));
@@ -29,4 +33,13 @@ int main(void) {
   SHOW(syscall(SYS_io_submit, context, 2, (struct iocb *[]){&request, &(struct iocb){.aio_fildes = 99}}));
   SHOW(syscall(SYS_io_destroy, context));
   SHOW(syscall(SYS_io_destroy, context));
+
+  pthread_t waiter;
+  void *error;
+  context = 0, syscall(SYS_io_setup, 8, &context);
+  pthread_create(&waiter, NULL, await_event, NULL);
+  usleep(10000);
+  SHOW(syscall(SYS_io_destroy, context));
+  pthread_join(waiter, &error);
+  SHOW(error == (void *)EINVAL);
 }
