@@ -44,7 +44,7 @@ describe('GitHub Actions', () => {
     ['the site', readFileSync(join(root, '.github/workflows/site.yml'), 'utf8')],
     ['pull requests', onPullRequests],
     ...readdirSync(join(root, 'examples'))
-      .filter((name) => !existsSync(join(root, 'examples', name, 'go.mod')))
+      .filter((name) => existsSync(join(root, 'examples', name, 'fix.patch')))
       .map((name) => [
         name,
         readFileSync(join(root, 'examples', name, '.github/workflows/skerry.yml'), 'utf8'),

@@ -1,4 +1,4 @@
-/** The projects in examples/ do what their READMEs say. They get their packages from scenarios/packages instead of the registry. */
+/** The services in examples/ do what their READMEs say. They get their packages from scenarios/packages instead of the registry. */
 
 import { spawnSync } from 'node:child_process';
 import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync, symlinkSync } from 'node:fs';
@@ -36,7 +36,7 @@ function installedCopy(name: string, copyName = name): string {
   return copy;
 }
 
-describe.each(readdirSync('examples').filter((name) => !existsSync(`examples/${name}/go.mod`)))(
+describe.each(readdirSync('examples').filter((name) => existsSync(`examples/${name}/fix.patch`)))(
   'examples/%s',
   (name) => {
     const [install, ...commands] = commandsOf(fencesOf(readFileSync(`examples/${name}/README.md`, 'utf8')));
