@@ -12,6 +12,9 @@ sentinel resolve-hostnames yes
 sentinel monitor store n1 6379 2
 sentinel down-after-milliseconds store 1000
 sentinel failover-timeout store 3000
+# Without these two lines, Sentinel takes ten seconds to discover the replicas, and cannot fail over until then.
+sentinel known-replica store n2 6379
+sentinel known-replica store n3 6379
 END
   sync redis.conf draft.conf
   mv draft.conf sentinel.conf
