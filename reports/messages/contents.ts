@@ -7,7 +7,7 @@ import { bytesText, httpParts, plainText } from '../words/messages.ts';
 
 /** The plain words with which a URL begins, such as `/raft/append-entries`. Keys and ids differ from one request to the next. */
 export const namingPartOf = (url: string): string =>
-  /^(\/[a-z][a-z\d](?=\/)|\/[a-z][a-z_-]{2,24}(?=[/?]|$)){0,4}/i.exec(url)![0];
+  /^(\/(?:[a-z]{2}|v\d)(?=\/)|\/[a-z][a-z_-]{2,24}(?=[/?]|$)){0,4}/i.exec(url)![0];
 
 /** See `MessageReader.read`. */
 export function readMessage(kind: string, content: string, bytes: number): ReadMessage {

@@ -54,9 +54,12 @@ interface Row {
   readonly exchange?: Exchange;
 }
 
-/** A name that is too long keeps its last two characters, since those tell it from its peers. */
-const abbreviated = (name: string, width: number): string =>
-  name.length <= width ? name : name.slice(0, Math.max(0, width - 2)) + name.slice(-2);
+/** Cuts a name to a width. If another name begins in the same way, it keeps its last two characters, which tell it from that peer. */
+function abbreviated(name: string, width: number, names: readonly string[]): string {
+  const start = name.slice(0, width);
+  const isAmbiguous = start !== name && names.some((other) => other !== name && other.startsWith(start));
+  return isAmbiguous ? name.slice(0, Math.max(0, width - 2)) + name.slice(-2) : start;
+}
 
 /** The lines of the diagram, without the violation. Empty if nothing but the violation is to be seen. */
 export function diagramLines(diagram: Diagram, style: Style): string[] {
@@ -78,7 +81,7 @@ export function diagramLines(diagram: Diagram, style: Style): string[] {
   const { faint } = style.palette;
   const indent = 2 + timeWidth + 2 + lanes.length * gap + 1;
   const names = lanes
-    .map((lane, at) => (at === lanes.length - 1 ? lane : abbreviated(lane, gap - 1).padEnd(gap)))
+    .map((lane, at) => (at === lanes.length - 1 ? lane : abbreviated(lane, gap - 1, lanes).padEnd(gap)))
     .join('');
   const lines = [`${' '.repeat(timeWidth + 4)}${style.palette.strong(names.trimEnd())}`];
   let before = '';

@@ -32,7 +32,7 @@ export function offerLines({ unusedChecks = [] }: Pick<Sweep, 'unusedChecks'>): 
   const contracts = groupBy(offers, ({ needs }) => needs[0]!.contract);
   return [...contracts].flatMap(([contract, some]) => {
     const facts = distinctBy(some.flatMap(({ needs }) => needs.map(({ signature }) => signature)));
-    const start = `on offer: ${listed(some.map(({ check }) => check))}, if machines report`;
+    const start = `could also check: ${listed(some.map(({ check }) => check))}, if machines report`;
     if (contracts.size > 1) return `${start} their facts (see skerry list ${contract})`;
     return [
       `${start} ${facts.length === 1 ? 'this fact' : 'these facts'} (see skerry list ${contract})`,

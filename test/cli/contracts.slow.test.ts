@@ -39,7 +39,7 @@ describe.each(starterContracts)('the starter for %s', (contract) => {
     expect(withoutDetails(checked).split(', ')).toEqual(
       expect.arrayContaining([...contractChecks[contract]!]),
     );
-    expect([code, out.includes('on offer')]).toEqual([exitCodes.ok, false]);
+    expect([code, out.includes('could also check')]).toEqual([exitCodes.ok, false]);
   });
 
   test('fails with the line that it suggests breaking', async () => {
@@ -134,8 +134,8 @@ test.each([
 });
 
 test.each([
-  ['transactional-store', /on offer: atomic-commitment, .*skerry list transactional-store/],
-  ['event-log', /on offer: offsets-agree, .*skerry list event-log/],
+  ['transactional-store', /could also check: atomic-commitment, .*skerry list transactional-store/],
+  ['event-log', /could also check: offsets-agree, .*skerry list event-log/],
 ])(
   'without facts, the starter for %s passes, and is offered those of its own contract',
   async (contract, offer) => {
@@ -204,7 +204,9 @@ describe('a missing part', () => {
     expect(withoutDetails(inOneLine(out))).toContain(
       'checked: promises-kept, all-or-nothing, progress cluster:',
     );
-    expect(inOneLine(out)).toContain('on offer: atomic-commitment, transactions-end and money-conserved');
+    expect(inOneLine(out)).toContain(
+      'could also check: atomic-commitment, transactions-end and money-conserved',
+    );
     expect(out).toContain("{ type: 'begun', transaction: string, participants: string[] }");
     expect(code).toBe(exitCodes.ok);
   });
@@ -212,7 +214,7 @@ describe('a missing part', () => {
   test('is all that is on offer', async () => {
     const { out } = await skerry('run', bank('nearly', begun + voted + decided), '--seeds', '2');
     expect(withoutDetails(inOneLine(out))).toMatch(
-      /checked: atomic-commitment, transactions-end,.* on offer: money-conserved, if/,
+      /checked: atomic-commitment, transactions-end,.* could also check: money-conserved, if/,
     );
   });
 

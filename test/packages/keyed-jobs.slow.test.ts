@@ -20,6 +20,7 @@ const schemaOf = (isLocked: boolean) => `
 const program = `
   const pool = new (require(${JSON.stringify(inPackages('node_modules/pg'))}).Pool)({ host: 'db', user: 'postgres' });
   async function work() {
+    if (process.env.WORKER === 'looks first') await pool.query('select count(*) from job');
     const { rows: [job] } = await pool.query(
       'update job set taken = true where id = (select min(id) from job where not taken) returning id, title');
     if (job) {
@@ -29,20 +30,24 @@ const program = `
     setTimeout(work, job ? 0 : 200);
   }
   if (process.env.WORKER) work();
-  else require('node:http').createServer(async ({ url }, response) => {
+  if (process.env.API) require('node:http').createServer(async ({ url }, response) => {
     await pool.query('select add_job($1)', [url]);
     response.writeHead(202).end();
   }).listen(80);`;
 
-function sweepWith({ isLocked }: { isLocked: boolean }) {
+const api = { API: '1' };
+/** The environment of each machine. */
+const layouts = {
+  'has a machine of its own': { api, worker: { WORKER: '1' } },
+  'reads before it writes': { api, worker: { WORKER: 'looks first' } },
+  "is in the API's process": { api: { ...api, WORKER: '1' } },
+};
+
+function sweepWith(layout: object, { isLocked }: { isLocked: boolean }) {
   const folder = projectOf({ 'schema.sql': schemaOf(isLocked), 'app.cjs': program });
-  const run = `${folder}/app.cjs`;
+  const programs = Object.entries(layout).map(([name, env]) => [name, { run: `${folder}/app.cjs`, env }]);
   return sweepOf({
-    machines: {
-      db: { service: 'postgres', init: `${folder}/schema.sql` },
-      api: run,
-      worker: { run, env: { WORKER: '1' } },
-    },
+    machines: { db: { service: 'postgres', init: `${folder}/schema.sql` }, ...Object.fromEntries(programs) },
     workload: { model: 'self', requests: { save: { request: 'PUT http://api/{value}', background: true } } },
   });
 }
@@ -51,14 +56,21 @@ describe.runIf(hasPackages && hasServers)(
   `a job with a key (${withoutPackages}; ${withoutServers})`,
   { timeout: 300_000 },
   () => {
-    test('is dropped if the worker takes its predecessor in the middle of a statement', async () => {
-      const { verdict, findings } = await sweepWith({ isLocked: false });
-      expect(verdict).toBe('failed');
-      expect(findings[0]!.title).toMatch(/race condition.*worker/);
-    });
+    test.each(Object.entries(layouts))(
+      'is dropped if a worker that %s takes its predecessor in mid-statement',
+      async (_, layout) => {
+        const { verdict, findings, text } = await sweepWith(layout, { isLocked: false });
+        expect(verdict).toBe('failed');
+        expect(findings[0]!.title).toMatch(/race condition.*worker/);
+        expect(text).not.toContain('missing transaction');
+      },
+    );
 
     test('is kept if that statement locks the predecessor first', async () => {
-      expect(await sweepWith({ isLocked: true })).toMatchObject({ verdict: 'passed', text: '' });
+      expect(await sweepWith(layouts['has a machine of its own'], { isLocked: true })).toMatchObject({
+        verdict: 'passed',
+        text: '',
+      });
     });
   },
 );

@@ -30,6 +30,7 @@ test('the message of a protocol reads as its name and fields, and stays short', 
 test.each([
   ['/internal/raft/request-vote', '/internal/raft/request-vote'],
   ['/v1/kv/a-2?stale', '/v1/kv'],
+  ['/nodes/n1/vote', '/nodes'],
 ])('a request to %s is named after %s', (url, name) => {
   expect(namingPartOf(url)).toBe(name);
 });

@@ -78,14 +78,11 @@ export function Checks({
 
 /** The checks that are violated by now, and the reason for the latest, above the stage. On a small screen, the list of checks may be out of sight. */
 export function ViolatedChecks({ scene: { playback, nowUs } }: { readonly scene: ClusterScene }) {
-  const violations = distinctBy(
-    playback.violations.filter(({ atUs }) => atUs <= nowUs),
-    ({ check }) => check,
-  );
+  const violations = playback.violations.filter(({ atUs }) => atUs <= nowUs);
   if (violations.length === 0) return null;
   return (
     <p class="alarm">
-      <b>✕ Violated: {listed(violations.map(({ check }) => spoken(check)))}</b>{' '}
+      <b>✕ Violated: {listed(distinctBy(violations.map(({ check }) => spoken(check))))}</b>{' '}
       <span>
         <Named text={sentenceOf(violations.at(-1)!)} names={[]} />
       </span>

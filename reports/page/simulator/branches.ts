@@ -2,14 +2,12 @@
 import { buildFinding } from '../../../sim/engine/explain/finding.ts';
 import type { RunControls } from '../../../sim/engine/run/options.ts';
 import type { Outcome } from '../../../sim/engine/run/outcome.ts';
-import { firstDifference, planOf } from '../../../sim/engine/run/plan.ts';
 import type { Catalogue } from '../../../sim/engine/scenario/catalogue/catalogue.ts';
 import { formatScenario } from '../../../sim/engine/scenario/notation/write.ts';
 import type { Scenario } from '../../../sim/engine/scenario/scenario.ts';
 import { jsonFinding } from '../../formats/json.ts';
-import { planDifferenceTexts } from '../../words/plans.ts';
 import type { PageRun, SimulationRequest } from '../data.ts';
-import { changedByHand, editablePlanOf, isEditable, repeating } from './plans.ts';
+import { changedByHand, checkedPlanOf, repeating } from './plans.ts';
 
 export type BranchControls = Pick<RunControls, 'outlastsInvariants'>;
 
@@ -49,19 +47,11 @@ export class PlaygroundBranches {
     };
   }
 
-  /**
-   * The plan of a run, in which faults can be ended and operations added.
-   * @throws Error if it is another run, so that the past would change with the first action
-   */
   async #plan(scenario: Scenario, seed: string): Promise<Scenario> {
-    if (isEditable(scenario)) return scenario;
     const key = JSON.stringify([scenario, seed]);
-    if (this.#plans.has(key)) return this.#plans.get(key)!;
-    const original = await this.#simulate(scenario, seed, goingOn);
-    const plan = planOf(scenario, original);
-    const difference = firstDifference(original, await this.#simulate(plan, seed, goingOn));
-    if (difference !== undefined) throw new Error(planDifferenceTexts(difference).join(' '));
-    this.#plans.set(key, editablePlanOf(scenario, original, this.#catalogue));
-    return this.#plans.get(key)!;
+    const run = (each: Scenario) => this.#simulate(each, seed, goingOn);
+    const plan = this.#plans.get(key) ?? (await checkedPlanOf(scenario, this.#catalogue, run));
+    this.#plans.set(key, plan);
+    return plan;
   }
 }

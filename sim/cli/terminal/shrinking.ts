@@ -50,7 +50,7 @@ export function parseShrinkCost(given: ParsedArgs, timeOption: string): ShrinkCo
   if (/^\d+$/.test(time ?? '')) {
     throw new UsageError(
       `--${timeOption}: ${quoted(time!)} has no unit`,
-      `A budget is real time, such as 30s. For a number of events, use --shrink-events ${time}.`,
+      'A budget is real time, such as 30s.',
     );
   }
   const [wallMs, events] = [

@@ -55,6 +55,7 @@ export function retimed(scenario: Scenario, seed: Seed, catalogue: Catalogue): [
   const base = (number % 2 === 0 && /^\d+/.exec(scenario.seeds[0] ?? '')?.[0]) || seed.base;
   // The probes show that a fix has not merely stopped the system from serving.
   const probed: Scenario = { probes: 'last', ...scenario };
+  // Every other one of the timings with the pinned seed is aimed at syncs that nobody waits for.
   const aimsAtSyncs =
     number % 4 === 0 && powerFailuresUs(scenario).length > 0 && !scenario.assumes?.synchrony;
   return [aimsAtSyncs ? duringSlowSyncs(probed, random) : shifted(probed, random), { ...seed, base }];

@@ -315,8 +315,8 @@ const hasShrunkForm = (saved: Failure | undefined, source: FailureSource, { outc
   isSameFailedRun(saved, outcome);
 
 /**
- * Writes the failure file of a finding to `.skerry/failures`, and returns its path. A finding that was not shrunk leaves a file
- * with its shrunk form as it is.
+ * Writes the failure file of a finding to `.skerry/failures`, and returns its path. A file in which the same failure is
+ * shrunk further stays as it is.
  * @param options.file default: `ownFailurePath`
  */
 export async function saveFailure(
@@ -326,7 +326,9 @@ export async function saveFailure(
 ): Promise<string> {
   const { outcome, shrunk } = finding;
   const path = given ?? (await ownFailurePath(source, finding));
-  if (shrunk === undefined && hasShrunkForm(await failureAt(path), source, finding)) return path;
+  const saved = shrunk === undefined || shrunk.isCutShort ? await failureAt(path) : undefined;
+  if (hasShrunkForm(saved, source, finding) && (shrunk === undefined || !saved!.shrunk!.isCutShort))
+    return path;
   const { name, file, hash, set, owner, scenario, programHash, modules, builds, services } = source;
   const { seed, verdict, violations, fingerprint, events } = outcome;
   const envFiles = runsProcesses(scenario.machines) ? envHashesIn(dirname(file)) : {};

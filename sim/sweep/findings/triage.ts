@@ -79,13 +79,13 @@ interface Group {
   readonly runs: readonly Outcome[];
   /** False once enough findings have been shrunk. */
   readonly mayShrink: boolean;
-  /** Whether at most half of the sweep's runs are in the group. Only then may different faults point to different bugs. */
+  /** Whether at most half of the sweep's runs are in the group. A bug that fails most runs needs no incident, so incidents then tell nothing. */
   readonly isRare: boolean;
 }
 
 /**
- * The findings of a sweep, the worst first. Every failed run counts towards one of them. New ones are repeated, shrunk and saved;
- * after an interrupt they are only saved.
+ * The findings of a sweep, the worst first. A failed run counts towards one finding for each of its symptoms. New findings are repeated,
+ * shrunk and saved; after an interrupt they are only saved.
  */
 export async function triage(
   subject: FindingSubject,
@@ -144,7 +144,7 @@ async function findingsIn(group: Group, context: Triage): Promise<Identified[]> 
     return { ...finding, ...identify(subject, finding, baseline) };
   };
 
-  // A cause that lists no kinds of fault already names its bug. An expected failure needs only one example.
+  // A cause without a list of faults, such as a race of two requests, already names its bug. An expected failure needs only one example.
   if (firstCauseOf(group.runs[0]!).faults === undefined || subject.scenario.expect.verdict === 'failed') {
     const asFound = { outcome: first, ...identify(subject, { outcome: first }, baseline) };
     return [{ ...(asFound.accepted ? asFound : await examine(first)), seeds: group.runs.length }];
@@ -158,18 +158,18 @@ async function findingsIn(group: Group, context: Triage): Promise<Identified[]> 
     // A new bug that was mistaken for an accepted one would let the sweep pass, so we then look harder.
     const looksHarder = isThorough || found.every(({ accepted }) => accepted);
     const limit = furtherRunsMax[looksHarder ? 'behindAccepted' : 'usually'];
-    const mayGoOn = found.length + resembling.length <= limit && examiner.mayGoOn();
-    if (!mayGoOn && !looksHarder) break;
+    const mayGuess = found.length + resembling.length <= limit && examiner.mayGoOn();
+    if (!mayGuess && !looksHarder) break;
 
-    // A run that no accepted finding explains must be reported, even beyond the limit. Any other choice is a guess.
+    // A run that no finding explains comes first, and when we look harder, even beyond the limit. Any other choice is a guess.
     const unexplained = waiting.find((run) => !found.some((finding) => explains(finding, run)));
     let next = unexplained;
-    if (mayGoOn && group.isRare) next ??= withOtherIncident(waiting, found);
-    if (mayGoOn && shrinks) next ??= looksHarder ? waiting[0] : withFurtherFaults(waiting, found);
+    if (mayGuess && group.isRare) next ??= withOtherIncident(waiting, found);
+    if (mayGuess && shrinks) next ??= looksHarder ? waiting[0] : withFurtherFaults(waiting, found);
     if (next === undefined) break;
     waiting = waiting.filter((run) => run !== next);
 
-    // A guess is only shrunk until it looks like a known bug.
+    // A guess is only shrunk until it looks like a known bug. It is a finding if it is *settled*: we then know which faults it needs.
     const mayStopEarly = shrinks && !looksHarder && next !== unexplained;
     const finding = await examine(next, mayStopEarly ? found.map(({ cause }) => cause!) : undefined);
     if (mayStopEarly && !isSettled(finding.shrunk)) resembling.push(next);
@@ -178,7 +178,7 @@ async function findingsIn(group: Group, context: Triage): Promise<Identified[]> 
   return withRunsCounted(found, [...waiting, ...resembling]);
 }
 
-/** Prefers a run for which the race finder has a short script, and among those one that leaves damaged data. */
+/** The search for races in web services gives some runs a short script of the guilty requests. Prefers such a run, and among those one that leaves damaged data. */
 function bestExampleAmong(runs: readonly Outcome[]): Outcome {
   const scripted = runs.filter((run) => run.methodResults?.scripts?.[firstCauseOf(run).name] !== undefined);
   return scripted.find(({ violations }) => leavesDamage(violations[0]!)) ?? scripted[0] ?? runs[0]!;
@@ -239,7 +239,7 @@ export function withRenames(
   return findings.map((finding) => {
     const entry = entries[identified.indexOf(finding)];
     if (entry === undefined) return finding;
-    // The race finder finds the same bugs in every sweep, so the command can name the scenario. Other findings need their failure file.
+    // The search for races finds the same bugs in every sweep, so the command can name the scenario. Other findings need their failure file.
     const isOfRaceFinder = finding.outcome.methodResults?.scripts !== undefined;
     const target = (!isOfRaceFinder && finding.file) || near(resolve(subject.file));
     return { ...finding, renamed: { entry, command: `skerry keep ${shellWord(target)} --accept renamed` } };

@@ -1,7 +1,7 @@
 /** The live pages of `skerry play`, for what a browser cannot simulate. Each comes with the session that simulates for it. */
 import type { ReportedFinding } from '../../../reports/index.ts';
 import type { PageSetup } from '../../../reports/page/cluster/setup.ts';
-import { editablePlanOf, isEditable } from '../../../reports/page/simulator/plans.ts';
+import { checkedPlanOf, editablePlanOf } from '../../../reports/page/simulator/plans.ts';
 import type { Outcome, Scenario } from '../../engine/index.ts';
 import { scriptOf, withScript } from '../../engine/run/plan.ts';
 import { isComparedSerially } from '../../engine/scenario/self-model.ts';
@@ -27,16 +27,15 @@ export async function livePlayground(
   pool: JobRunner,
 ): Promise<LiveSite> {
   const { loaded, seed } = first!;
-  // A live run goes on after an invariant is violated, so its plan must have the faults and operations that follow.
-  const whole = async (run: PlayedRun): Promise<RecordedRun> => ({
-    scenario: run.loaded.scenario,
-    seed: run.seed,
-    outcome: await runOnce(run.loaded, run.seed, { pool, outlastsInvariants: true }),
-  });
-  const original = await whole(first!);
-  const { plan, readyUs, comesToRest } = liveStartOf(livePlanOf(original, loaded), original);
+  const original = await wholeRunOf(loaded, seed, pool);
+  const planOf = ({ scenario, outcome }: RecordedRun) =>
+    scripted(editablePlanOf(scenario, outcome, loaded.catalogue));
+  const { plan, readyUs, comesToRest } = liveStartOf(planOf(original), original);
   const variants = others.map(
-    (other): LiveVariant => ({ seed: other.seed, plan: async () => livePlanOf(await whole(other), loaded) }),
+    (other): LiveVariant => ({
+      seed: other.seed,
+      plan: async () => planOf(await wholeRunOf(other.loaded, other.seed, pool)),
+    }),
   );
   const session = new LiveSession(loaded, [{ seed, plan: async () => plan }, ...variants], pool);
   const opensAtUs = comesToRest ? await session.restAfter(readyUs) : readyUs;
@@ -63,17 +62,24 @@ function withoutIdleChecks(setup: PageSetup, { checks }: Outcome): PageSetup {
 
 /** @param finding has a recorded run */
 export function liveFailure(loaded: Loaded, finding: ReportedFinding, pool: JobRunner): LiveSite {
-  const variant = { seed: finding.run!.seed, plan: async () => livePlanOf(finding.run!, loaded) };
+  const { scenario, seed } = finding.run!;
+  const run = async (each: Scenario) => (await wholeRunOf({ ...loaded, scenario: each }, seed, pool)).outcome;
+  const variant = { seed, plan: async () => scripted(await checkedPlanOf(scenario, loaded.catalogue, run)) };
   return siteOf(playedFailurePage(loaded, finding, localServer), new LiveSession(loaded, [variant], pool));
 }
 
-/** @throws UsageError the run has hung or crashed, so that it has no record */
-function livePlanOf({ scenario, outcome }: RecordedRun, { file, catalogue }: Loaded): Scenario {
-  if (outcome.record === undefined) throw new UsageError(`${file} cannot be played: ${abortText(outcome)}`);
-  if (isEditable(scenario)) return scenario;
-  const plan = editablePlanOf(scenario, outcome, catalogue);
-  return withScript(plan, scriptOf(plan));
+/**
+ * A live run goes on after an invariant is violated, so its plan needs the faults and operations that follow.
+ * @throws UsageError the run has hung or crashed, so that it has no record
+ */
+async function wholeRunOf(loaded: Loaded, seed: string, pool: JobRunner): Promise<RecordedRun> {
+  const outcome = await runOnce(loaded, seed, { pool, outlastsInvariants: true });
+  if (outcome.record === undefined)
+    throw new UsageError(`${loaded.file} cannot be played: ${abortText(outcome)}`);
+  return { scenario: loaded.scenario, seed, outcome };
 }
+
+const scripted = (plan: Scenario): Scenario => withScript(plan, scriptOf(plan));
 
 const siteOf = (page: string, session: LiveSession): LiveSite => ({
   page,

@@ -156,8 +156,9 @@ function ofRace(
     ({ serial }) => serial === undefined,
   );
   if (writes.length === 0) {
-    if (statementsIn('write').filter(({ connection }) => connection !== undefined).length > 2 && !isDecision)
-      return 'missing transaction';
+    const stored = statementsIn('write').filter(({ connection }) => connection !== undefined);
+    const ofRequests = stored.filter(({ task }) => task.name !== 'background');
+    if (stored.length > 2 && ofRequests.length > 1 && !isDecision) return 'missing transaction';
     return isDecision ? 'check-then-act' : statementsIn().length === 0 ? 'lost update' : undefined;
   }
   if ([...writes, ...changes].every(({ task }) => task.name === 'background')) return 'job taken twice';

@@ -8,7 +8,7 @@ import { throughout } from '../../engine/scenario/catalogue/obligation.ts';
 import { withOptions } from '../../engine/scenario/catalogue/with-options.ts';
 import { isClient } from '../../engine/scenario/hosts.ts';
 import { type OpenRequests, openRequestsView } from '../../programs/open-requests.ts';
-import { afterSignal, gracefulShutdown, judgeDeployments } from './deployments.ts';
+import { afterSignal, gracefulShutdown, judgeDeployments, meetsDeployment } from './deployments.ts';
 
 const requestsIn = (state: unknown) =>
   openRequestsView.of((state as { readonly http?: unknown } | undefined)?.http);
@@ -114,7 +114,7 @@ export const shutsDownGracefully: Check = {
     'A program finishes the HTTP requests that it has accepted before it exits, and a deployment behind a load balancer fails no request.',
   kind: 'history',
   obligation: throughout,
-  hasSubject: ({ shutdowns = [], forwarded = [] }) => shutdowns.length + forwarded.length > 0,
+  hasSubject: ({ shutdowns = [], forwarded = [] }) => shutdowns.length > 0 || forwarded.some(meetsDeployment),
   judge({ shutdowns = [], forwarded = [], history }) {
     const seenByClients = judgeDeployments(forwarded, history);
     if (seenByClients.verdict === 'failed') return seenByClients;

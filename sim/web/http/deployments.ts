@@ -43,6 +43,8 @@ interface Request extends Forwarded {
   readonly phase: 'stopping' | 'starting' | 'first start' | 'steady';
 }
 
+export const meetsDeployment = ({ to }: Forwarded): boolean => to.stop !== undefined || to.isNew;
+
 /**
  * A request counts against a deployment if its replica was stopping or starting, its client saw it fail, and its route never fails in
  * that way on a steady replica. One lost connection is enough. An error or a timeout could be a rare one that the service gives anyway,
@@ -50,7 +52,7 @@ interface Request extends Forwarded {
  * @param forwarded the requests that no other fault can have hit
  */
 export function judgeDeployments(forwarded: readonly Forwarded[], history: History): Verdict {
-  if (!forwarded.some(({ to }) => to.stop !== undefined || to.isNew)) return passed;
+  if (!forwarded.some(meetsDeployment)) return passed;
   const requests = classified(forwarded, history);
   const steady = groupBy(
     requests.filter(({ phase }) => phase === 'steady'),

@@ -95,6 +95,11 @@ test('the terminal mentions the wider view if there is a page, and that has more
 test('columns of a diagram that are too narrow keep the numbers of their machines', () => {
   const { record, counterexample } = twoVotes();
   const diagram = diagramOfSteps(record, counterexample);
-  const lanes = ['a-very-long-name-of-a-node-17', ...diagram.lanes];
-  expect(diagramLines({ ...diagram, lanes }, plainStyle)[0]).toMatch(/^ *a-\S*17 /);
+  const lanes = [
+    'a-very-long-name-of-a-node-17',
+    'a-very-long-name-of-a-node-18',
+    'zookeeper-of-the-cluster-1',
+    ...diagram.lanes,
+  ];
+  expect(diagramLines({ ...diagram, lanes }, plainStyle)[0]).toMatch(/^ *a-\S*17 a-\S*18 zoo\D*? /);
 });

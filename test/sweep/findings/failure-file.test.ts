@@ -138,6 +138,7 @@ describe('a seed that already has a file', () => {
   function save({
     message = 'c2 and c5',
     isShrunk = true,
+    isCutShort = false,
     programHash = 'ab',
     shrunkMessage = 'c1 and c2',
   } = {}) {
@@ -145,7 +146,9 @@ describe('a seed that already has a file', () => {
     const saying = (text: string) => [{ ...run.violations[0]!, message: text }];
     const finding = {
       outcome: { ...run, violations: saying(message) },
-      ...(isShrunk && { shrunk: { ...shrunk, outcome: { ...shrunk, violations: saying(shrunkMessage) } } }),
+      ...(isShrunk && {
+        shrunk: { ...shrunk, isCutShort, outcome: { ...shrunk, violations: saying(shrunkMessage) } },
+      }),
     };
     const source = { ...scenario, scenario: scenario.value, set: [], programHash, modules: [] };
     return saveFailure(source, finding as unknown as Finding);
@@ -155,6 +158,13 @@ describe('a seed that already has a file', () => {
     const file = await save();
     expect(await save({ isShrunk: false })).toBe(file);
     expect((await readFailure(file)).shrunk).toBeDefined();
+  });
+
+  test('keeps a fully shrunk run rather than one whose shrinking was cut short', async () => {
+    const wasCutShort = [];
+    for (const isCutShort of [true, false, true])
+      wasCutShort.push((await readFailure(await save({ isCutShort }))).shrunk!.isCutShort);
+    expect(wasCutShort).toEqual([true, false, false]);
   });
 
   test('gets another file for each other violation, although the runs have the same fingerprint', async () => {

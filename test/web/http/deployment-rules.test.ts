@@ -2,6 +2,7 @@
 import { expect, test } from 'vitest';
 import type { Operation } from '../../../sim/check/index.ts';
 import { propertiesOf } from '../../../sim/check/plain.ts';
+import { shutsDownGracefully } from '../../../sim/web/http/checks.ts';
 import { judgeDeployments } from '../../../sim/web/http/deployments.ts';
 import type { Forwarded, Release } from '../../../sim/web/http/forwarding.ts';
 
@@ -100,4 +101,10 @@ test.each<[string, string, Request[]]>([
   ],
 ])('%s: %s', (_, expected, requests) => {
   expect(judged(requests)).toBe(expected);
+});
+
+test('requests through a load balancer are only something to judge if a replica is replaced', () => {
+  const hasSubject = (to: Release) =>
+    'hasSubject' in shutsDownGracefully && shutsDownGracefully.hasSubject!({ forwarded: [{ to }] } as never);
+  expect([{ ...fresh, isNew: false }, old, fresh].map(hasSubject)).toEqual([false, true, true]);
 });

@@ -205,8 +205,11 @@ export interface Access extends StatementFootprint {
   committedUs?: number | undefined;
   /** Whether it ends a transaction that has changed something. */
   readonly isCommit?: boolean | undefined;
-  /** Set if it has opened a file or a folder without emptying it, or has listed a folder. */
-  readonly fileUse?: 'opens' | 'lists' | undefined;
+  /**
+   * What it does with the last path in `reads`: it `replaces` or removes whatever is there, `creates` a file that must be missing, `opens` a
+   * file or a folder as it is, or `lists` a folder.
+   */
+  readonly fileUse?: 'replaces' | 'creates' | 'opens' | 'lists' | undefined;
   /** For a call that a mock has carried out again: when it carried out the same call without responding. */
   readonly repeatsUs?: number | undefined;
   /** Absent for files and SQLite. */

@@ -21,24 +21,38 @@ export const writtenBy = (footprint: Footprint): string[] => [
 ];
 
 /**
- * What it has looked at without asking to change it. Listing a folder looks at everything in it. Opening a file or a folder that it has
- * just written does not count, because that is how a program syncs them. If it goes on to read the file, that is an access of its own.
+ * What it has looked at without asking to change it. Listing the folder `data` adds `data/*`. A file that it has just made does not count.
+ * Nor does opening a file or a folder that it has just written, because that is how a program syncs them.
  */
 export function queriedIn(footprint: Footprint): string[] {
-  const [written, queried] = [new Set<string>(), new Set<string>()];
+  const [written, made, queried] = [new Set<string>(), new Set<string>(), new Set<string>()];
   for (const { reads, writes, fileUse } of footprint) {
     for (const place of writes) written.add(place);
+    if (fileUse === 'replaces' || fileUse === 'creates') made.add(reads.at(-1)!);
     for (const place of writes.length === 0 ? reads : []) {
-      if (fileUse !== 'opens' || !written.has(place)) queried.add(place);
+      if (!made.has(place) && (fileUse !== 'opens' || !written.has(place))) queried.add(place);
       if (fileUse === 'lists') queried.add(place.replace(/\/?$/, '/*'));
     }
   }
   return [...queried];
 }
 
-/** Whether it begins by opening a file as it finds it, for example to append to it, or to create it only if it is missing. */
-export const buildsOn = (footprint: Footprint, file: string): boolean =>
-  footprint.find(({ reads }) => reads.includes(file))?.fileUse === 'opens';
+/** Whether a file, or its folder's list of names, is among the places that `queriedIn` has returned. */
+export const isFileAmong = (file: string, queried: readonly string[]): boolean =>
+  queried.includes(file) || queried.includes(file.replace(/[^/]*$/, '*'));
+
+/**
+ * The files that it takes as it finds them, each with its first access to it. It may append to them, rename them, or need them to be
+ * missing, so what an earlier operation has left under those names matters.
+ */
+export function inheritedBy(footprint: Footprint): Map<string, Access> {
+  const first = new Map<string, Access>();
+  for (const access of footprint.filter(({ store }) => store === 'file'))
+    for (const file of access.reads) if (!first.has(file)) first.set(file, access);
+  return new Map(
+    [...first].filter(([file, { fileUse, reads }]) => fileUse !== 'replaces' || file !== reads.at(-1)),
+  );
+}
 
 /** The files that it has given another name. No other file operation takes two paths and changes the first. */
 export const renamedBy = (footprint: Footprint): string[] =>

@@ -11,9 +11,14 @@ import type { DiskStep, StepObserver } from './requests.ts';
 /** These change what a folder lists, if they write. */
 const naming = new Set('open copyfile rename link symlink unlink rm rmdir mkdir mkdtemp mkstemp'.split(' '));
 
-function useOf({ syscall, empties }: DiskStep['call']): Access['fileUse'] {
+function useOf({ syscall, existing }: DiskStep['call'], hasFailed: boolean): Access['fileUse'] {
+  // The removal of a file that is missing fails, but has the same result.
+  if (syscall === 'unlink' || syscall === 'rm') return 'replaces';
+  if (hasFailed) return undefined;
+  if (existing === 'discards' || syscall === 'rename') return 'replaces';
+  if (existing === 'refuses') return 'creates';
   if (syscall === 'scandir' || syscall === 'opendir') return 'lists';
-  return syscall === 'open' && !empties ? 'opens' : undefined;
+  return syscall === 'open' ? 'opens' : undefined;
 }
 
 export class FileAccesses implements StepObserver {
@@ -49,7 +54,7 @@ export class FileAccesses implements StepObserver {
       reads: syscall === 'write' ? [] : paths.map(named),
       writes: [...changed, ...folders].map(named),
       hasChanged: changed.length > 0 && failure === undefined,
-      fileUse: failure === undefined ? useOf(call) : undefined,
+      fileUse: useOf(call, failure !== undefined),
       ...(failure !== undefined && { result: code, error: { code, message } }),
     };
     reportAccess(this.#host, access, result);

@@ -24,11 +24,8 @@ export function contentCalls(tree: FileTree, descriptors: Descriptors) {
   }
 
   function open(path: PathArgument, flags: number, permissions: number): Steps<number> {
-    const call = {
-      syscall: 'open',
-      path: decodePath(path),
-      empties: (flags & (O_TRUNC | O_EXCL)) === O_TRUNC,
-    };
+    const existing = flags & O_EXCL ? 'refuses' : flags & O_TRUNC ? 'discards' : undefined;
+    const call = { syscall: 'open', path: decodePath(path), existing } as const;
     const changes = (flags & (O_CREAT | O_TRUNC)) !== 0;
     return step(changes ? 'write' : 'read', call, () => descriptors.open(call.path, flags, permissions));
   }
@@ -74,12 +71,13 @@ export function contentCalls(tree: FileTree, descriptors: Descriptors) {
   /** Like libuv, creates the copy first and writes to it afterwards. */
   function* copyFile(from: PathArgument, to: PathArgument, mode: unknown): Steps<void> {
     const bits = modeOf(mode);
-    const call = { syscall: 'copyfile', path: decodePath(from), dest: decodePath(to) };
+    const isNew = (bits & COPYFILE_EXCL) !== 0;
+    const existing = isNew ? 'refuses' : 'discards';
+    const call = { syscall: 'copyfile', path: decodePath(from), dest: decodePath(to), existing } as const;
     const fds: number[] = [];
     const start = () => {
       fds.push(descriptors.open(call.path, O_RDONLY, 0));
       const { inode } = descriptors.entry(fds[0]!);
-      const isNew = (bits & COPYFILE_EXCL) !== 0;
       if (!isNew && !inode.isFolder && tree.resolve(call.dest).inode === inode) return;
       fds.push(descriptors.open(call.dest, O_WRONLY | O_CREAT | (isNew ? O_EXCL : O_TRUNC), inode.mode));
       if (inode.isFolder || (bits & COPYFILE_FICLONE_FORCE) !== 0) {

@@ -27,8 +27,8 @@ export interface SystemCall {
   readonly dest?: string | undefined;
   /** For a call that reads or changes an open file: its path. Errors do not show it. */
   readonly openPath?: () => string | undefined;
-  /** For `open`: whether it discards the contents of a file that exists. */
-  readonly empties?: boolean;
+  /** For `open` and `copyfile`: what it does with a file that exists. Otherwise, it takes that as it is. */
+  readonly existing?: 'discards' | 'refuses' | undefined;
 }
 
 /** An error like Node's: `ENOENT: no such file or directory, open '/x'`. */

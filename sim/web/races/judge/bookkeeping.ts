@@ -6,9 +6,10 @@
 import { propertiesOf } from '../../../check/plain.ts';
 import type { Change } from '../../../engine/world/programs/changes.ts';
 import {
-  buildsOn,
   changedBy,
+  inheritedBy,
   intersect,
+  isFileAmong,
   isSql,
   kindOfData,
   readBy,
@@ -16,7 +17,7 @@ import {
   writtenBy,
 } from '../../../engine/world/programs/footprints.ts';
 import { healingUsMax } from '../experiment.ts';
-import type { Observed } from '../observation.ts';
+import type { Call, Observed } from '../observation.ts';
 import { callsOf, hasFault, writesTo } from '../observation.ts';
 import { generalPlace } from '../recovery/steps.ts';
 import { patternOf } from '../survey/routine.ts';
@@ -201,20 +202,21 @@ function mayRecordAttempt(
 }
 
 /**
- * Whether nothing uses a leftover. A new file that an undisturbed request renames is a temporary one. It must not be read or listed, and the
- * next request must start it afresh. Any other leftover must be a mere record of the attempt, of a kind that no request queries.
+ * Whether nothing uses a leftover. A new file that an undisturbed request renames is a temporary one. It must not be read or listed, and
+ * every request must start it afresh. Any other leftover must be a mere record of the attempt, of a kind that no request queries.
  */
 export function isUnusedLeftover(difference: DataDifference, evidence: ComparisonEvidence): boolean {
   const { store, place } = changeOf(difference);
   const general = (name: string) => generalPlace(name, 'file');
-  const usual = evidence.orders.flatMap(({ samples }) => samples.flatMap(callsOf));
-  const renaming = usual.filter(({ footprint }) =>
-    renamedBy(footprint).map(general).includes(general(place)),
-  );
-  if (store !== 'file' || renaming.length === 0 || !isSurplus(difference))
+  const renames = ({ footprint }: Call) => renamedBy(footprint).map(general).includes(general(place));
+  const usual = evidence.orders
+    .flatMap(({ samples }) => samples.map(callsOf))
+    .filter((calls) => calls.some(renames));
+  if (store !== 'file' || usual.length === 0 || !isSurplus(difference))
     return mayRecordAttempt(difference, evidence) && !isQueried(difference, evidence);
-  const isInTheWay = renaming.every(({ footprint }) => buildsOn(footprint, place));
-  return !isInTheWay && !intersect([general(place)], queriedBy(evidence).map(general));
+  // A random name is not the same in every run.
+  if (usual.every((calls) => calls.some(({ footprint }) => inheritedBy(footprint).has(place)))) return false;
+  return !isFileAmong(general(place), [...queriedBy(evidence).map(general), ...(evidence.inherited ?? [])]);
 }
 
 /** Whether an expiry may soon undo a difference. A key that a refused request has removed, such as another's lock, does not come back. */

@@ -111,7 +111,8 @@ export function violationOf(
         ? `. It also leaves wrong data: ${leftText}`
         : '')
     : `after ${occasion ?? occasionOf(calls, culprits.length === 0)}, ${leftText}${isTorn ? '; the request was neither finished nor undone' : counters ? '' : advice}`;
-  const unnoticed = isAboutLibrary ? 'other data in a library' : 'an unread row';
+  const stray = data[0] && changeOf(data[0]).store === 'file' ? 'a stray file' : 'an unread row';
+  const unnoticed = isAboutLibrary ? 'other data in a library' : stray;
   const leaves = isWorse ? 'wrong data' : severity === 'error' && !broken ? unnoticed : undefined;
   const named =
     severity !== 'warning'

@@ -9,6 +9,7 @@
  *
  * A *move* is a request of one client, and a *round* is the moves that are sent together. The *lab* runs an *experiment*: it builds a
  * state, sends a round, and observes the result. What goes wrong there is a *suspect*, which the caller confirms from a fresh start.
+ * To save time, the lab usually *restores* the databases between experiments, and leaves the programs running with what they remember.
  */
 
 import { distinctBy } from '../../../check/collections.ts';
@@ -162,7 +163,8 @@ function busyUsOf(seen: Observed, changes: readonly Change[]): number {
     .reduce((longestUs, { atUs }) => Math.max(longestUs, Math.ceil(atUs - answeredUs)), 0);
 }
 
-// Choosing the requests
+// Choosing the requests. A *survey* has sent each by itself. Its `profiler` knows the *situations* in which each succeeds, and the *walk* of
+// requests that leads there. A `Meeting` is a round with its state. Proposals join the *agenda* of the search by rank and estimated work.
 
 /** Proposes a burst for each write and for each read that awaits anything, and cold bursts for a few of the writes. */
 function propose({ meetings, profiler, moves }: SurveyResult): Proposal[] {
@@ -230,7 +232,10 @@ function writesThatMayInitialise(writes: readonly Meeting[], { profiles, lab }: 
   return [...new Set(distinctBy(uses, ({ use }) => use).map(({ meeting }) => meeting))];
 }
 
-// Searching. A step that resolves with false has found that the lab did not restore the state, and its search then begins again.
+// Searching
+
+/** After `not restored`, the programs have kept something from an earlier experiment, so the search begins again with fresh ones. */
+type Ending = 'done' | 'not restored';
 
 /** A request and the state in which it is sent. `usualUs` is how long it takes by itself, or 0 if that is unknown. */
 type TimedSubject = ItemSubject & { readonly usualUs: number };
@@ -246,25 +251,17 @@ interface Search extends SearchContext, TimedSubject {
 }
 
 /** @param when is appended to the activity that the user sees */
-const itemOf = (
-  item: TimedSubject,
-  attempt: (search: Search) => Promise<boolean>,
-  when = '',
-): AgendaItem => ({
+const itemOf = (item: TimedSubject, attempt: (search: Search) => Promise<Ending>, when = ''): AgendaItem => ({
   name: item.name,
   title: burstsTitleOf(item.name),
   subject: item.subject,
   async search(context) {
     const { round } = item.subject;
-    const result = await tryUntilRestored(item, context, `sending a burst of ${item.name}${when}`, (tried) =>
-      attempt({
-        ...context,
-        ...item,
-        move: round[0]!,
-        tried,
-        startsFresh: context.lab.alwaysStartsFresh(round),
-      }),
-    );
+    const activity = `sending a burst of ${item.name}${when}`;
+    const result = await tryUntilRestored(item, context, activity, async (tried) => {
+      const startsFresh = context.lab.alwaysStartsFresh(round);
+      return (await attempt({ ...context, ...item, move: round[0]!, tried, startsFresh })) === 'done';
+    });
     // A burst has no further schedules, so a violation that ends it does not hide any experiments.
     result.endedBy = undefined;
     return result;
@@ -274,40 +271,41 @@ const itemOf = (
 const burstItem = (item: TimedSubject, size: number, isCompared: boolean): AgendaItem =>
   itemOf(item, (search) => searchBurst(search, size, isCompared));
 
-/** The item for at least `size` copies of an experiment's first request. Its state lacks the earlier bursts and faults. */
+/** The item for at least `size` copies of an experiment's first request. Earlier bursts and faults are removed from its state. */
 export function burstItemLike({ state, round, ...rest }: Experiment, size: number): AgendaItem {
   const calm = { ...rest, state: state.filter((earlier) => !isDisturbed(earlier)), round: round.slice(0, 1) };
   return burstItem({ ...subjectLike(calm), usualUs: 0 }, Math.max(size, burstSizes.small), true);
 }
 
-/** Remembers how many requests it takes to exhaust the connection pool, so that later bursts start there. 0 until one proves too small. */
-class PoolSize {
-  requests = 0;
+/** Grows whenever a burst is too small to exhaust the connection pool, so that later bursts start there. */
+class NeededSize {
+  size = 0;
 }
 
 /** Sends a burst that exhausts the pool, checks that the service recovers from it, and compares it with serial orders. */
-async function searchBurst(search: Search, sizeMin: number, isCompared: boolean): Promise<boolean> {
+async function searchBurst(search: Search, sizeMin: number, isCompared: boolean): Promise<Ending> {
   const { lab, notes, name, known, tried } = search;
-  const pool = notes.of(PoolSize);
-  const size = Math.max(sizeMin, pool.requests);
+  const needed = notes.of(NeededSize);
+  const size = Math.max(sizeMin, needed.size);
   const experiment = experimentOf(search, [copiesOf(search, size)]);
   const seen = await sendUnlessStuck(search, experiment);
-  if (seen === undefined) return true;
+  if (seen === undefined) return 'done';
   if (seen.hasSpareConnections && size < sizeMax) {
-    pool.requests = Math.min(2 * size, sizeMax);
+    needed.size = Math.min(2 * size, sizeMax);
     return searchBurst(search, sizeMin, isCompared);
   }
 
   tried.experiments += 1;
   tried.coverage.push({ bursts: { [name]: size } });
   const [calls, isRefusing] = [callsOf(seen), await refusesNextRequest(search)];
-  // If earlier experiments had used up a rate limit, the burst would agree with its serial order, and prove nothing.
+  // If earlier experiments had used up a rate limit, the burst would prove nothing. So see whether requests behave as in the survey.
   if (!search.startsFresh && (isRefusing || !calls.every(hasSucceeded)))
-    for (const behaviour of known) if (!(await stillHolds(behaviour, lab))) return false;
-  if (isRefusing && !(await lookForEndlessRefusal(search, experiment, 1))) return false;
+    for (const behaviour of known) if (!(await stillHolds(behaviour, lab))) return 'not restored';
+  if (isRefusing && (await lookForEndlessRefusal(search, experiment, 1)) !== 'done') return 'not restored';
+  // A limiter that still refuses after the burst counts recent requests, rather than running ones.
   const hasMetLimiter = calls.some(isTurnedAway);
-  if (hasMetLimiter && !(await wearOutLimiter(search, seen, isRefusing))) return false;
-  if (tried.suspects.length > 0 || !(isCompared || isRefusing || hasMetLimiter)) return true;
+  if (hasMetLimiter && (await wearOutLimiter(search, seen, isRefusing)) !== 'done') return 'not restored';
+  if (tried.suspects.length > 0 || !(isCompared || isRefusing || hasMetLimiter)) return 'done';
   return compareAndShorten(search, experiment, seen);
 }
 
@@ -342,16 +340,12 @@ async function refusesNextRequest({ lab, move, subject }: Search): Promise<boole
   return retried !== undefined && isUnserved(retried.call);
 }
 
-/** Records a suspect if the service never serves the request again after an experiment that sends its round so many `times`. */
-async function lookForEndlessRefusal(
-  search: Search,
-  experiment: Experiment,
-  times: number,
-): Promise<boolean> {
+/** Records a suspect if the service never serves the request again after an experiment. `times` is how often that sends its round. */
+async function lookForEndlessRefusal(search: Search, experiment: Experiment, times: number): Promise<Ending> {
   const retry = duplicateOf(search.move, 'r');
   const found = await endlessRefusalAfter(experiment, retry, search, { times, reachesLimits: true });
   if (typeof found === 'object') search.tried.suspects.push(found);
-  return found !== 'closed before' || search.startsFresh;
+  return found === 'refused before' && !search.startsFresh ? 'not restored' : 'done';
 }
 
 /**
@@ -359,10 +353,11 @@ async function lookForEndlessRefusal(
  * limiter has slots: the burst itself, a client that hangs up, and the faults of the scenario.
  * @param limitsRate whether the limiter counts all recent requests, rather than those that are running
  */
-async function wearOutLimiter(search: Search, seen: Observed, limitsRate: boolean): Promise<boolean> {
+async function wearOutLimiter(search: Search, seen: Observed, limitsRate: boolean): Promise<Ending> {
   const { lab, allowed, move, subject, tried } = search;
+  // A limiter keeps its count in a store if a refusal accesses one. A rate limit in memory has no slots to lose.
   const isStored = callsOf(seen).some((call) => isTurnedAway(call) && call.footprint.length > 0);
-  if (tried.suspects.length > 0 || (limitsRate && !isStored)) return true;
+  if (tried.suspects.length > 0 || (limitsRate && !isStored)) return 'done';
   const slots = Math.max(1, callsOf(seen).filter((call) => !isTurnedAway(call)).length);
   const oncePerSlot = (sent: ClientMove, size: number) =>
     Array.from({ length: slots }, (_, number) => copiesOf({ ...search, move: sent }, size, number));
@@ -381,15 +376,15 @@ async function wearOutLimiter(search: Search, seen: Observed, limitsRate: boolea
     const sent = [...worn.earlier.slice(subject.state.flat().length), ...callsOf(worn)];
     const needed = Math.ceil((sent.findLastIndex((call) => !isTurnedAway(call)) + 1) / rounds[0]!.length);
     for (const count of new Set([needed || 1, slots])) {
-      if (!(await lookForEndlessRefusal(search, firstRounds(count), count))) return false;
-      if (tried.suspects.length > 0) return true;
+      const ending = await lookForEndlessRefusal(search, firstRounds(count), count);
+      if (ending !== 'done' || tried.suspects.length > 0) return ending;
     }
   }
-  return true;
+  return 'done';
 }
 
 /**
- * Chooses among the ways to disturb a request. A crash resets a limiter unless that `isStored` outside the program. Of the hang-ups, which
+ * Chooses among the ways to disturb a request. A crash resets a limiter, unless its count is in a store. Of the hang-ups, which
  * have no `interrupt` and come last, only the last two are kept, since an earlier one may come before the request has arrived.
  */
 function faultsThatMayLeak(moves: readonly ClientMove[], isStored: boolean, restartUs: number): ClientMove[] {
@@ -402,7 +397,7 @@ function faultsThatMayLeak(moves: readonly ClientMove[], isStored: boolean, rest
 }
 
 /** Compares a burst with serial orders. If none explains it, this also looks for a smaller burst that is just as harmful. */
-async function compareAndShorten(search: Search, experiment: Experiment, seen: Observed): Promise<boolean> {
+async function compareAndShorten(search: Search, experiment: Experiment, seen: Observed): Promise<Ending> {
   const { lab, tried } = search;
   const context = { ...search, references: new SharedReferences(search) };
   const sendAndCompare = async (other: Experiment) =>
@@ -411,10 +406,10 @@ async function compareAndShorten(search: Search, experiment: Experiment, seen: O
   let compared = await compareSerially(experiment, seen, context);
   if (compared.suspects.length > 0 && experiment.settleUs > 0)
     compared = await compareAfterAllJobs(compared, experiment.settleUs, compareAfter);
-  if (!context.references.areRepeatable && !search.startsFresh) return false;
+  if (!context.references.areRepeatable && !search.startsFresh) return 'not restored';
   tried.omissions.push(...compared.omissions);
   const [large] = compared.suspects;
-  if (large === undefined) return true;
+  if (large === undefined) return 'done';
 
   // If the bug is at a limit, most requests only use up the allowance. Send those one at a time, and end with a small burst.
   const accepted = callsOf(compared.fit.serial.samples[0]!).filter(hasSucceeded).length;
@@ -427,20 +422,19 @@ async function compareAndShorten(search: Search, experiment: Experiment, seen: O
     tried.suspects.push({ ...small, cause: large.cause });
     break;
   }
+  // The large burst is the fallback, in case the small one is not confirmed.
   tried.suspects.push(large);
-  return true;
+  return 'done';
 }
 
 // Cold bursts
 
 function coldBurstItem(item: TimedSubject): AgendaItem {
-  const attempt = async (search: Search) => {
+  const attempt = async (search: Search): Promise<Ending> => {
     const { move, system, subject } = search;
-    await tryCold(
-      search,
-      distinctBurstOf(move, coldSize, system.support.requests, subject.state.flat().length),
-    );
-    return true;
+    const round = distinctBurstOf(move, coldSize, system.support.requests, subject.state.flat().length);
+    await tryCold(search, round);
+    return 'done';
   };
   return itemOf(item, attempt, ' just after the start');
 }
@@ -449,12 +443,12 @@ function coldBurstItem(item: TimedSubject): AgendaItem {
 const headStartsItem = (experiment: Experiment): AgendaItem =>
   itemOf({ ...subjectLike(experiment), name: experiment.round[0]!.f, usualUs: 0 }, async (search) => {
     const [first, ...others] = search.subject.round;
-    if (!areDistinct(search.subject.round, search.system.support.requests)) return true;
+    if (!areDistinct(search.subject.round, search.system.support.requests)) return 'done';
     for (const delayUs of headStartsUs) {
       await tryCold(search, [first!, ...others.map((move) => ({ ...move, delayUs }))]);
       if (search.tried.suspects.length > 0) break;
     }
-    return true;
+    return 'done';
   });
 
 /** Sends a round to programs that have only served the logins and built the state, and compares it with serial orders. */

@@ -1,9 +1,9 @@
 /**
  * An *endless refusal*: after some requests, a service turns the next one away for good, because a lock, a slot or a count has leaked.
  *
- * The experiment sends its *round* (a burst, a collision, or a request with a fault), leaves the service idle for a long time, and then
+ * The experiment sends its *round* (requests that overlap, or one with a fault), leaves the service idle for a long time, and then
  * sends `retry`. A refusal is only a bug if `retry` is served after the same requests one at a time, since a quota may simply be used up.
- * This file runs and judges such an experiment. The searches of other kinds come across them, with the help of `refusals.ts`.
+ * This file runs and judges such an experiment. It proposes none: other searches find them, with the help of `refusals.ts`.
  */
 
 import { whole } from '../../../engine/scenario/notation/values.ts';
@@ -41,18 +41,20 @@ export const endlessRefusal: ExperimentKind<EndlessRefusal, Observed & { readonl
     ...(experiment.round.length > 2 ? [] : [schedulesOf(subjectLike(experiment))]),
     burstItemLike({ ...experiment, round: [experiment.retry] }, experiment.round.length),
   ],
+  // As a plain script: the round, the wait, and the retry.
   roundsOf: ({ round, retry, afterUs }) => [round.map((move) => ({ ...move, restUs: afterUs })), [retry]],
   async play(experiment, bench, inTurn) {
     const seen = await bench.playRound(experiment, inTurn);
-    // A serial run (`inTurn`) ends here, because `usualRetry` sends its retries.
+    // A serial run (`inTurn`) ends here. `usualRetry` then sends `retry` itself, after shorter waits.
     return inTurn ? seen : { ...seen, retried: await bench.retry(experiment.retry, [experiment.afterUs], 0) };
   },
   async judge(experiment, seen, { lab }) {
     if (seen.retried === undefined || !isEndless(seen.retried)) return nothingWrong;
+    // The same requests, one at a time, on newly started programs.
     const served = await usualRetry(lab, experiment, 'cold');
     if (served === undefined) return nothingWrong;
 
-    // To show both runs side by side, the report treats the retry as a *probe*, a read after the round, whose response differs.
+    // To show both runs side by side, we describe the refusal as a comparison in which only the last response differs.
     const refused = seen.retried.call;
     const sample = { ...served.serial, probes: [served.retried.call] };
     const serial = serialRunsOf([...seen.calls.keys()], [sample], { consistency: 'relaxed', ignore: [] });
@@ -66,7 +68,7 @@ export const endlessRefusal: ExperimentKind<EndlessRefusal, Observed & { readonl
   },
 };
 
-/** Says what was sent so many `times`, how long the refusal lasted, and what the retry gets after a serial run. */
+/** Says what was sent and how often, how long the refusal lasted, and what the retry gets after a serial run. */
 function messageOf(seen: Observed, times: number, { call, waitedUs }: Retried, served: Retried): string {
   const occasion = occasionOf(callsOf(seen)) + (times > 1 ? `, ${times} times over` : '');
   const refusal = `${routeTextOf(call)} still got ${call.operation.answer?.label ?? 'no response'}`;

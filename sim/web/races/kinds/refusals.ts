@@ -79,20 +79,20 @@ class KnownRefusals extends Map<string, Suspect> {}
  * Checks whether a request that was not served right after an experiment is still refused after long waits.
  * @param times how often the experiment's round was sent
  * @param reachesLimits whether the experiment has so many requests that an ordinary rate limit may hide a leak
- * @returns a suspect if the refusal does not end, and `closed before` if the service already refused everything before the experiment
+ * @returns a suspect if the refusal does not end, and `refused before` if the service already refused everything before the experiment
  */
 export async function endlessRefusalAfter(
   experiment: Experiment,
   move: ClientMove,
   { lab, notes }: SearchContext,
   { times = 1, reachesLimits = false } = {},
-): Promise<Suspect | 'closed before' | undefined> {
+): Promise<Suspect | 'refused before' | undefined> {
   const known = notes.of(KnownRefusals);
   if (known.has(move.f)) return known.get(move.f);
   const { serial, retried } = await retriedSerially(lab, experiment, move, [0]);
   if (retried === undefined) return undefined;
   const isUsual = isUnserved(retried.call);
-  if (isUsual && [...serial.earlier, ...callsOf(serial)].every(isUnserved)) return 'closed before';
+  if (isUsual && [...serial.earlier, ...callsOf(serial)].every(isUnserved)) return 'refused before';
   if (isUsual && !(reachesLimits && isTurnedAway(retried.call))) return undefined;
   await lab.observe(experiment);
   const last = await lab.retry(move, waitsUs, experiment.settleUs);

@@ -265,7 +265,7 @@ export abstract class ScheduleSearch<S extends ScheduledSubject = ScheduledSubje
     if (isInDoubt && !this.#startsFresh && !(await this.#usual.recurs(order))) return 'not restored';
     const refused =
       retried && isTurnedAway(retried.call) && (await endlessRefusalAfter(experiment, move, this.context));
-    if (refused === 'closed before' && !this.#startsFresh) return 'not restored';
+    if (refused === 'refused before' && !this.#startsFresh) return 'not restored';
     if (typeof refused === 'object') return { experiment, seen, suspects: [refused], omissions: [] };
     return { ...(await this.judge(experiment, seen)), experiment, seen };
   }

@@ -7,7 +7,6 @@ import { z } from 'zod';
 import { distinctBy } from '../../../check/collections.ts';
 import type { Violation } from '../../../check/index.ts';
 import { text, whole } from '../../../engine/scenario/notation/values.ts';
-import type { Access } from '../../../engine/world/programs/accesses.ts';
 import {
   changedBy,
   type Footprint,
@@ -49,8 +48,8 @@ import { judgeSerially } from './serial.ts';
 
 /** The most schedules in which a request meets a job. */
 const schedulesMax = 16;
-/** At how many moments of a request a worker takes its job, if their statements may overlap. */
-const headStarts = 6;
+/** If a worker's statement may overlap with a request's, it is tried at this many moments of the request. */
+const overlaps = 6;
 /** If the worker polls rarely, the request is sent this long before the next poll, because it can only be held briefly. */
 const leadUs = 100_000;
 
@@ -194,12 +193,10 @@ function propose({ profiler, moves }: SurveyResult): Proposal[] {
         subject: profiler.experimentOf(state, round),
         known: [],
       };
-      if (buildsOnJob)
-        return {
-          item: untriedItem(subject.name, profiler.experimentOf(queuing.walk.slice(0, -1), [queuer])),
-          rank: ranks.worker,
-          work: 0,
-        };
+      if (buildsOnJob) {
+        const alone = profiler.experimentOf(queuing.walk.slice(0, -1), [queuer]);
+        return { item: untriedItem(subject.name, alone), rank: ranks.worker, work: 0 };
+      }
       const work = (5 + job.length) * (job.length + queuing.call.footprint.length + workOf.freshStart);
       return { item: workerItem(subject, distinctBy([...read, ...written])), rank: ranks.worker, work };
     });
@@ -229,15 +226,14 @@ function workerItem({ name, subject }: ItemSubject, places: readonly string[]): 
         !before.calls[1]!.isUnsent && wasKeptAway(before, places)
           ? schedulesFor(base, await lab.observe(base, { order: [0] }), before.calls[1]!)
           : undefined;
-      if (schedules === undefined || schedules.length > schedulesMax)
+      const { held = [], overlapping = [] } = schedules ?? {};
+      if (schedules === undefined || held.length > schedulesMax)
         tried.omissions.push({ reason: 'worker-steps', path: [name] });
-      for (const experiment of schedules?.slice(0, schedulesMax) ?? []) {
+      for (const experiment of [...held.slice(0, schedulesMax), ...overlapping]) {
         tried.isCutShort = !isExhaustive && tried.suspects.some(endsItem);
         if (tried.isCutShort) break;
-        const judged = await worker.judge(experiment, await lab.observe(experiment), {
-          ...context,
-          references,
-        });
+        const seen = await lab.observe(experiment);
+        const judged = await worker.judge(experiment, seen, { ...context, references });
         tried.experiments += 1;
         tried.coverage.push({ collisions: 1, metWorkers: [experiment.round[1]!.f] });
         tried.suspects.push(...judged.suspects);
@@ -265,7 +261,7 @@ function schedulesFor(
   base: WorkerExperiment,
   { calls: [queuing], background }: Observed,
   request: Call,
-): WorkerExperiment[] | undefined {
+): Record<'held' | 'overlapping', WorkerExperiment[]> | undefined {
   const { returnUs } = queuing!.operation;
   const job = upToLastChange(
     stepsIn(
@@ -290,26 +286,33 @@ function schedulesFor(
       steps: job.indexOf(check) + 1,
       round: [first, heldAfter(second, read, request.footprint)],
     }));
-  return [
+  const held = [
     ...(withTwoSwitches ?? []),
     ...steps.map((count) => ({ ...base, steps: count })),
     ...switchPoints(request.footprint, job).map((access) => ({
       ...base,
       round: [first, { ...heldAfter(second, access, request.footprint), ...(delayUs > 0 && { delayUs }) }],
     })),
-    ...headStartsUsOf(request, job[0]!).map((headStartUs) => ({ ...base, headStartUs })),
   ];
+  const overlapping = headStartsUsOf(request, job, returnUs!).map((us) =>
+    us > 0 ? { ...base, headStartUs: us } : { ...base, round: [first, { ...second, delayUs: 1 - us }] },
+  );
+  return { held, overlapping };
 }
 
 /**
- * Postgres lets other connections run in the middle of a statement, where a request cannot be held. So if one of the request's statements
- * writes what the worker's first step does, that step is made at several moments of the request.
+ * Postgres lets other connections run in the middle of a statement, where a request cannot be held. So the job's first write to the
+ * request's tables is aimed at several moments of the request. A head start is negative if the worker must be released first.
  */
-function headStartsUsOf({ footprint, operation }: Call, { writes }: Access): number[] {
-  const last = footprint.findLast((step) => step.store === 'postgres' && intersect(step.writes, writes));
-  if (last === undefined) return [];
-  const stepUs = (last.atUs - operation.callUs!) / headStarts;
-  return Array.from({ length: headStarts }, (_, at) => 1 + Math.round(at * stepUs));
+function headStartsUsOf({ footprint, operation }: Call, job: Footprint, releasedUs: number): number[] {
+  const statements = footprint.filter(({ store }) => store === 'postgres');
+  const write = job.find(({ writes }) => intersect(writes, writtenBy(statements)));
+  if (write === undefined) return [];
+  const spanUs =
+    statements.findLast(({ writes }) => intersect(writes, write.writes))!.atUs - operation.callUs!;
+  // The write takes a while too, so it may end after the request's statement.
+  const endsUs = Array.from({ length: 2 * overlaps }, (_, at) => (spanUs * (at + 1)) / overlaps);
+  return endsUs.map((us) => Math.round(us - (write.atUs - releasedUs))).filter((us) => us < spanUs);
 }
 
 /** The request comes after the job, or before it. */
