@@ -6,5 +6,5 @@ about: >
   way: it then arrives after a newer note, and replaces it.
 machines:
   api: { env: { RETRIES: 3 } }
-seeds: [9]
+seeds: [9, 15, 36] # A run depends on the version of Node. These fail on 26, on 20 and 22, and on 24.
 expect: { verdict: failed, by: linearizable, within: 50 }

@@ -42,6 +42,11 @@ describe('a service fails', () => {
   });
 });
 
+test('a service fails if it shows a rename that its killed predecessor had not synced', async () => {
+  const options = { seed: '2+events', jobs: 0, shrink: false, twice: false };
+  expect((await check(fileOf('lost-rename/half-fixed'), options)).text).toContain('lost the unsynced rename');
+});
+
 test('a service that only its own machine can reach is not swept, and the error says why', async () => {
   await expect(sweep('key-value/loopback', 1)).rejects.toThrow(/no put has succeeded.*127\.0\.0\.1/s);
 });
