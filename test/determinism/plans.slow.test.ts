@@ -96,6 +96,13 @@ test('the workload lock, whose holders outstay their leases', async () => {
   await expectLaw(await loaded(scenario), someSeeds(4));
 });
 
+test('priorities change at the same times, although a warm-up has made the run longer than its scenario', async () => {
+  const { protocol } = ofProtocols.find(({ type }) => type === 'events')!;
+  const workload = { type: 'events', clients: 2, rate: 60 };
+  const scenario = { protocol, duration: '1500ms', recovery: '3s', nemesis: againstClients, workload };
+  await expectLaw(await loaded(scenario), ['3+priorities']);
+});
+
 test('a plan is the same run after it has been written to a file', async () => {
   const workload = { type: 'lock', overstay: 60, ttlMax: '200ms' };
   const { scenario } = await loaded({

@@ -102,8 +102,9 @@ export class Priorities implements EventOrder {
   #scheduleChange(): void {
     const world = this.#world;
     const atUs = world.nowUs + gapUsMax - world.choices.below(gapUsMax, 'priority change');
-    if (atUs >= this.#phases.safetyEndUs) return;
     world.at(atUs, () => {
+      // The end of the safety phase cannot be checked in advance, because a warm-up moves it.
+      if (atUs >= this.#phases.safetyEndUs) return;
       this.#lowest = world.choices.stream('lowest priority').pick([undefined, ...this.#byName.values()]);
       this.#scheduleChange();
     });
