@@ -1,5 +1,5 @@
 /** Unexpected failures are shrunk, explained and saved; `replay` does the same on request. */
-import { readFileSync } from 'node:fs';
+import { readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, test } from 'vitest';
 import type { JsonReport } from '../../reports/formats/json.ts';
@@ -29,6 +29,9 @@ beforeAll(async () => {
   found = await reported('run', 'forgetful.yaml', '--seed', '1');
   saved = readFileSync(join(folder, failureIn(found.report)), 'utf8');
 });
+
+/** A file with a fully shrunk run would not be replaced by one whose shrinking was cut short. */
+const removeFailure = () => rmSync(join(folder, failureIn(found.report)));
 
 describe('run shrinks the first unexpected failure', slow, () => {
   test('saves the smallest run', () => {
@@ -65,6 +68,7 @@ describe('run shrinks the first unexpected failure', slow, () => {
   });
 
   test('if the budget runs out, the smallest failure so far is reported', async () => {
+    removeFailure();
     const { report } = await reported('run', 'forgetful.yaml', '--seed', '1', '--budget', 'shrink=1ms');
     const { shrunk } = dataOf(failureIn(report));
     expect(shrunk).toMatchObject({ isCutShort: true, ranOutOfTime: true });
@@ -74,6 +78,7 @@ describe('run shrinks the first unexpected failure', slow, () => {
 
   test('with a budget in events, the result is always the same', async () => {
     const small = async () => {
+      removeFailure();
       const { report } = await reported('run', 'forgetful.yaml', '--seed', '1', '--shrink-events', '2000');
       const { wallMs: _, ...rest } = dataOf(failureIn(report)).shrunk;
       return rest;
