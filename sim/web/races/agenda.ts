@@ -10,9 +10,10 @@ import type { ClientMove } from './experiment.ts';
 import type { OtherRequests } from './judge/difference.ts';
 import { assertionItem } from './kinds/assertion.ts';
 import { burstSizes } from './kinds/burst.ts';
-import { schedulesOf } from './kinds/fault.ts';
+import { collisionItem } from './kinds/collision.ts';
+import { withFollowUps } from './kinds/fault.ts';
 import { kinds } from './kinds/index.ts';
-import type { AgendaItem, Proposal } from './kinds/kind.ts';
+import type { AgendaItem, Proposal, SurveyResult } from './kinds/kind.ts';
 import { subjectOf } from './kinds/kind.ts';
 import { mayBreakSteps, recovery } from './kinds/recovery.ts';
 import { allowedIn } from './kinds/schedules.ts';
@@ -124,7 +125,7 @@ export async function agendaOf(given: TestedSystem): Promise<Agenda> {
   const isConcurrent = system.scenario.workload.clients > 1;
   const survey = { profiler, moves, meetings, allowed };
   const parts = targeted
-    ? [meetings.flatMap((meeting) => targetedItems(meeting, profiler))]
+    ? [meetings.flatMap((meeting) => targetedItems(meeting, survey))]
     : system.lacksModel
       ? [recovery.propose(survey).map(({ item }) => item)]
       : partsOf(
@@ -190,15 +191,16 @@ function partsOf(all: readonly Proposal[]): AgendaItem[][] {
  * The agenda items for a test that names the requests to collide. If it asks for crashes and has no assertion, each request also gets an
  * item of its own, since crashes are judged one request at a time.
  */
-function targetedItems(meeting: Meeting, profiler: Profiler): AgendaItem[] {
-  const { crashes, assertion } = profiler.system.targeted!;
+function targetedItems(meeting: Meeting, survey: SurveyResult): AgendaItem[] {
+  const { crashes, assertion } = survey.profiler.system.targeted!;
   const { round, situations } = meeting;
   const alone = distinctBy([...round.entries()], ([, { f }]) => f).map(([at, move]) => ({
     ...meeting,
     round: [move],
     situations: situations.slice(at, at + 1),
   }));
-  const isStruckAlone = crashes && assertion === undefined && round.length > 1;
-  const itemOf = assertion === undefined ? schedulesOf : assertionItem;
-  return [meeting, ...(isStruckAlone ? alone : [])].map((each) => itemOf(subjectOf(each, profiler)));
+  const subject = subjectOf(meeting, survey.profiler);
+  if (assertion !== undefined) return [assertionItem(subject)];
+  const struck = alone.map((each) => withFollowUps(each, survey, subjectOf(each, survey.profiler)));
+  return round.length === 1 ? struck : [collisionItem(subject), ...(crashes ? struck : [])];
 }

@@ -37,7 +37,7 @@ export function failureScenarioOf(
       hasManyReads(system) ||
       isQuorumRead(probe) ||
       replicaOf(probe) !== undefined ||
-      requests.every(({ name }) => name !== probe.f) ||
+      requests.every(({ name, isRead }) => name !== probe.f || !isRead) ||
       (check === 'no-uncaught-error' && rest.round.length < 2),
   );
   const experiment = {

@@ -20,7 +20,7 @@ const experimentFields = {
     .default([])
     .describe('The rounds that lead to the state. The requests of a round are sent together.'),
   round: z.array(clientMove).describe('The requests that are judged.'),
-  probes: z.array(clientMove).default([]).describe('The reads that follow them.'),
+  probes: z.array(clientMove).default([]).describe('The requests that follow them.'),
   settleUs: microseconds
     .default(0)
     .describe('How many microseconds pass before the probes, if that is more than `recovery`.'),

@@ -206,10 +206,10 @@ export interface Access extends StatementFootprint {
   /** Whether it ends a transaction that has changed something. */
   readonly isCommit?: boolean | undefined;
   /**
-   * What it does with the last path in `reads`: it `replaces` or removes whatever is there, `creates` a file that must be missing, `opens` a
-   * file or a folder as it is, or `lists` a folder.
+   * What it does with the last path in `reads`: it `replaces` or `removes` whatever is there, `creates` a file that must be missing, `opens`
+   * a file or a folder as it is, or `lists` a folder.
    */
-  readonly fileUse?: 'replaces' | 'creates' | 'opens' | 'lists' | undefined;
+  readonly fileUse?: 'replaces' | 'removes' | 'creates' | 'opens' | 'lists' | undefined;
   /** For a call that a mock has carried out again: when it carried out the same call without responding. */
   readonly repeatsUs?: number | undefined;
   /** Absent for files and SQLite. */

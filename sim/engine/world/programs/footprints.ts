@@ -20,6 +20,8 @@ export const writtenBy = (footprint: Footprint): string[] => [
   ...new Set(footprint.flatMap(({ writes }) => writes)),
 ];
 
+const discards = (use: Access['fileUse']): boolean => use === 'replaces' || use === 'removes';
+
 /**
  * What it has looked at without asking to change it. Listing the folder `data` adds `data/*`. A file that it has just made does not count.
  * Nor does opening a file or a folder that it has just written, because that is how a program syncs them.
@@ -28,7 +30,7 @@ export function queriedIn(footprint: Footprint): string[] {
   const [written, made, queried] = [new Set<string>(), new Set<string>(), new Set<string>()];
   for (const { reads, writes, fileUse } of footprint) {
     for (const place of writes) written.add(place);
-    if (fileUse === 'replaces' || fileUse === 'creates') made.add(reads.at(-1)!);
+    if (discards(fileUse) || fileUse === 'creates') made.add(reads.at(-1)!);
     for (const place of writes.length === 0 ? reads : []) {
       if (!made.has(place) && (fileUse !== 'opens' || !written.has(place))) queried.add(place);
       if (fileUse === 'lists') queried.add(place.replace(/\/?$/, '/*'));
@@ -50,15 +52,37 @@ export function inheritedBy(footprint: Footprint): Map<string, Access> {
   for (const access of footprint.filter(({ store }) => store === 'file'))
     for (const file of access.reads) if (!first.has(file)) first.set(file, access);
   return new Map(
-    [...first].filter(([file, { fileUse, reads }]) => fileUse !== 'replaces' || file !== reads.at(-1)),
+    [...first].filter(([file, { fileUse, reads }]) => !discards(fileUse) || file !== reads.at(-1)),
   );
 }
 
-/** The files that it has given another name. No other file operation takes two paths and changes the first. */
-export const renamedBy = (footprint: Footprint): string[] =>
-  footprint.flatMap(({ store, reads: [from, to], writes }) =>
-    store === 'file' && to !== undefined && writes.includes(from!) ? from! : [],
+/**
+ * Whether it would notice one of some files, because it takes that file as it finds it, or lists its folder.
+ * @param general masks the ids in a name
+ */
+export function mayMeet(
+  footprint: Footprint,
+  files: readonly string[],
+  general: (name: string) => string,
+): boolean {
+  const used = [...inheritedBy(footprint).keys(), ...queriedIn(footprint)].map(general);
+  return files.some((file) => isFileAmong(general(file), used));
+}
+
+/** The files and folders that it has made, changed or removed, without the folders in which that has happened. */
+export const writtenFilesIn = (footprint: Footprint): string[] =>
+  footprint.flatMap(({ store, reads, writes }) =>
+    store === 'file' ? reads.filter((file) => writes.includes(file)) : [],
   );
+
+/** The files and folders that it has written, and then renamed or removed. Locks are among them. */
+export const temporaryFilesIn = (footprint: Footprint): string[] =>
+  footprint.flatMap((access, at) => {
+    // Only a rename changes two paths.
+    const [first, second] = writtenFilesIn([access]);
+    const isGone = access.fileUse === 'removes' || second !== undefined;
+    return isGone && writtenFilesIn(footprint.slice(0, at)).includes(first!) ? first! : [];
+  });
 
 /** What it has changed for good. */
 export const changedBy = (footprint: Footprint): string[] =>

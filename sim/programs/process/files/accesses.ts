@@ -13,8 +13,9 @@ const naming = new Set('open copyfile rename link symlink unlink rm rmdir mkdir 
 
 function useOf({ syscall, existing }: DiskStep['call'], hasFailed: boolean): Access['fileUse'] {
   // The removal of a file that is missing fails, but has the same result.
-  if (syscall === 'unlink' || syscall === 'rm') return 'replaces';
+  if (syscall === 'unlink' || syscall === 'rm') return 'removes';
   if (hasFailed) return undefined;
+  if (syscall === 'rmdir') return 'removes';
   if (existing === 'discards' || syscall === 'rename') return 'replaces';
   if (existing === 'refuses') return 'creates';
   if (syscall === 'scandir' || syscall === 'opendir') return 'lists';

@@ -13,12 +13,12 @@ import {
   isSql,
   kindOfData,
   readBy,
-  renamedBy,
+  temporaryFilesIn,
   writtenBy,
 } from '../../../engine/world/programs/footprints.ts';
 import { healingUsMax } from '../experiment.ts';
-import type { Call, Observed } from '../observation.ts';
-import { callsOf, hasFault, writesTo } from '../observation.ts';
+import type { Observed } from '../observation.ts';
+import { callsOf, hasFault, requestAccessesIn, writesTo } from '../observation.ts';
 import { generalPlace } from '../recovery/steps.ts';
 import { patternOf } from '../survey/routine.ts';
 import type { ComparisonEvidence, DataDifference } from './difference.ts';
@@ -202,21 +202,23 @@ function mayRecordAttempt(
 }
 
 /**
- * Whether nothing uses a leftover. A new file that an undisturbed request renames is a temporary one. It must not be read or listed, and
- * every request must start it afresh. Any other leftover must be a mere record of the attempt, of a kind that no request queries.
+ * Whether a leftover is harmless by itself: a temporary file, which an undisturbed request renames or removes, or a mere record of the
+ * attempt, of a kind that no request queries. After a fault, `kinds/leftover-files.ts` tests the requests that may meet a temporary file.
  */
 export function isUnusedLeftover(difference: DataDifference, evidence: ComparisonEvidence): boolean {
   const { store, place } = changeOf(difference);
   const general = (name: string) => generalPlace(name, 'file');
-  const renames = ({ footprint }: Call) => renamedBy(footprint).map(general).includes(general(place));
   const usual = evidence.orders
-    .flatMap(({ samples }) => samples.map(callsOf))
-    .filter((calls) => calls.some(renames));
+    .flatMap(({ samples }) => samples.map(requestAccessesIn))
+    .filter((accesses) => temporaryFilesIn(accesses).map(general).includes(general(place)));
   if (store !== 'file' || usual.length === 0 || !isSurplus(difference))
     return mayRecordAttempt(difference, evidence) && !isQueried(difference, evidence);
-  // A random name is not the same in every run.
-  if (usual.every((calls) => calls.some(({ footprint }) => inheritedBy(footprint).has(place)))) return false;
-  return !isFileAmong(general(place), [...queriedBy(evidence).map(general), ...(evidence.inherited ?? [])]);
+  // A random name is not the same in every run, so the next request does not meet it.
+  const firstUses = usual.map((accesses) => inheritedBy(accesses).get(place));
+  // Writing into the file without emptying it may keep old bytes, even if the values in a follow-up happen to cover them all.
+  if (hasFault(evidence.seen))
+    return !firstUses.every((use) => use?.fileUse === 'opens' && use.writes.length > 0);
+  return firstUses.includes(undefined) && !isFileAmong(general(place), queriedBy(evidence).map(general));
 }
 
 /** Whether an expiry may soon undo a difference. A key that a refused request has removed, such as another's lock, does not come back. */

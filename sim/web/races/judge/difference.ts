@@ -34,8 +34,6 @@ export type SerialDifference = AnswerDifference | DataDifference;
 export interface OtherRequests {
   /** The tables and keys that they read. */
   readonly read: readonly string[];
-  /** The files that they take as they find them, with the ids in their names masked. */
-  readonly inherited?: readonly string[];
   /** The tables, keys and files that read requests access after a write, and whose contents clients may therefore see. */
   readonly shown?: readonly string[];
   readonly routine: Routine;

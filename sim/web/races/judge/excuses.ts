@@ -307,7 +307,7 @@ export const excuseTable: readonly (Excuse | Exclusion)[] = [
     leavesWarning: true,
     covers: ofLeftovers(isOnlyTouched),
   },
-  // A new, empty file that was left behind. The controls are the reads that follow, whose answers are compared as usual.
+  // A new, empty file that was left behind. The controls are the requests that may meet it (`kinds/leftover-files.ts`).
   {
     name: 'empty-file',
     basis: 'control run',

@@ -1,10 +1,12 @@
 /** A *fault* strikes a request after one of its writes or calls. The request must then be finished or undone. */
 
 import type { ClientMove, Experiment, Round } from '../experiment.ts';
+import { longWaitUs } from '../experiment.ts';
 import type { Order } from '../judge/serial-runs.ts';
 import type { Observed } from '../observation.ts';
+import { hasSucceeded } from '../observation.ts';
 import { faultsTitleOf } from '../progress.ts';
-import { accessCountOf } from '../survey/pairs.ts';
+import { accessCountOf, type Meeting } from '../survey/pairs.ts';
 import { isRetriedIn } from '../system.ts';
 import { collisionItem } from './collision.ts';
 import type {
@@ -13,13 +15,15 @@ import type {
   ExperimentKind,
   ItemSubject,
   Proposal,
+  SearchContext,
   SurveyResult,
   Suspect,
 } from './kind.ts';
-import { subjectLike, subjectOf, workOf } from './kind.ts';
+import { assumingMemory, subjectLike, subjectOf, workOf } from './kind.ts';
+import { followUpsOf } from './leftover-files.ts';
 import { quorumReadsOf, recoveryOf, worksIn } from './recovery.ts';
 import type { ScheduledSubject } from './schedule-search.ts';
-import { itemSearchedBy, ScheduleSearch } from './schedule-search.ts';
+import { endsItem, itemSearchedBy, ScheduleSearch } from './schedule-search.ts';
 import { disturbances } from './schedules.ts';
 import { judgeSerially, roundMax } from './serial.ts';
 
@@ -48,6 +52,22 @@ const faultItem = (subject: FaultSubject): AgendaItem => ({
 export const schedulesOf = (subject: ItemSubject): AgendaItem =>
   (subject.subject.round.length > 1 ? collisionItem : faultItem)(subject);
 
+/** Returns the item that tries the faults of one write, and then tries them again before the requests that may meet leftover files. */
+export function withFollowUps(
+  meeting: Meeting,
+  survey: Pick<SurveyResult, 'profiler' | 'moves'>,
+  subject: FaultSubject,
+): AgendaItem {
+  const item = faultItem(subject);
+  const search = async (context: SearchContext) => {
+    const tried = await item.search(context);
+    for (const next of tried.isCutShort ? [] : followUpsOf(meeting, tried, survey))
+      tried.next.push(assumingMemory(faultItem({ ...subject, ...subjectOf(next, survey.profiler) })));
+    return tried;
+  };
+  return { ...item, search };
+}
+
 /** Whether a `recovery` experiment also injects this kind of fault, and so makes a `fault` experiment for it redundant. */
 const breaksStep = ({ interrupt }: ClientMove): boolean =>
   ['kill', 'disconnect', 'delay', 'error', 'timeout'].includes(interrupt?.by ?? '');
@@ -68,7 +88,11 @@ function propose(survey: SurveyResult): Proposal[] {
         (move) => !(isFollowed && breaksStep(move)),
       );
       if (length === 0) return [];
-      const item = faultItem({ ...subject, isFollowed, isVariant: names.has(subject.name) });
+      const item = withFollowUps(meeting, survey, {
+        ...subject,
+        isFollowed,
+        isVariant: names.has(subject.name),
+      });
       const variants = names.has(subject.name) || isFollowed ? [] : survey.moves.withOtherValues(round[0]!);
       names.add(subject.name);
       const callsOut = usual.call.footprint.some(
@@ -103,6 +127,16 @@ const followedIfTorn = (item: AgendaItem, following: AgendaItem): AgendaItem => 
 class FaultSearch extends ScheduleSearch<FaultSubject> {
   protected judge(experiment: Experiment, seen: Observed): Promise<ExperimentJudgement> {
     return judgeSerially(experiment, seen, this.context);
+  }
+
+  /** A service may wait for minutes before it takes a lock file to be stale, so a write that fails as a probe gets a later chance. */
+  protected override async trySchedule(order: Order, experiment: Experiment) {
+    const judged = await super.trySchedule(order, experiment);
+    if (typeof judged === 'string' || !judged.suspects.some(endsItem)) return judged;
+    const [next] = judged.seen.probes;
+    if (next === undefined || next.isRead || hasSucceeded(next)) return judged;
+    const later = await super.trySchedule(order, { ...experiment, settleUs: longWaitUs });
+    return typeof later === 'object' && hasSucceeded(later.seen.probes[0]!) ? later : judged;
   }
 
   protected schedules(order: Order, [move]: Round): Round[][] {

@@ -13,6 +13,7 @@ import type { WorkloadContext } from '../../../engine/scenario/catalogue/workloa
 import type { Scenario } from '../../../engine/scenario/scenario.ts';
 import type { Machine } from '../../../engine/world/machines/machine.ts';
 import type { Change } from '../../../engine/world/programs/changes.ts';
+import { changedBy } from '../../../engine/world/programs/footprints.ts';
 import type { SerialSupport } from '../../serial-support.ts';
 import type { ClientMove, Experiment, Round } from '../experiment.ts';
 import { healingUsMax, longWaitUs, replicaOf, roundUs, unscheduled } from '../experiment.ts';
@@ -319,7 +320,7 @@ export abstract class Bench {
     return result;
   }
 
-  /** Sends reads one at a time. A read that is allowed to return stale data is delayed until that allowance has run out. */
+  /** Sends probes one at a time. A read that is allowed to return stale data is delayed until that allowance has run out. */
   async probe(probes: readonly ClientMove[]): Promise<Call[]> {
     const { world } = this.run;
     const fromUs = world.nowUs;
@@ -343,13 +344,9 @@ export abstract class Bench {
         this.restoreCredentials();
         const call = await this.send(probe);
         calls.set(probe, call);
-        if (
-          call.operation.type === 'ok' ||
-          call.isUnsent ||
-          !this.wasDisturbed ||
-          world.nowUs > dueUs + 2 * patienceUs
-        )
-          break;
+        const hasWritten = !call.isRead && changedBy(call.footprint).length > 0;
+        const isFinal = call.operation.type === 'ok' || call.isUnsent || hasWritten;
+        if (isFinal || !this.wasDisturbed || world.nowUs > dueUs + 2 * patienceUs) break;
       }
     }
     if (probes.length > 0) await this.settle(0);

@@ -45,7 +45,7 @@ export const ranks = {
   read: 50,
   stampedes: 60,
 };
-const probesMax = 12;
+export const probesMax = 12;
 
 /** @param only an extra situation that is not in `profiles`. If it is given, only the meetings that involve it are returned */
 export function meetingsOf(

@@ -1,15 +1,8 @@
 /** Summarises what the survey, which tries each request by itself, has learnt about a system. Judging an experiment needs this context. */
 
 import { distinctBy } from '../../../check/collections.ts';
-import {
-  inheritedBy,
-  kindOfData,
-  queriedIn,
-  renamedBy,
-  writtenBy,
-} from '../../../engine/world/programs/footprints.ts';
+import { kindOfData, queriedIn, writtenBy } from '../../../engine/world/programs/footprints.ts';
 import type { OtherRequests } from '../judge/difference.ts';
-import { generalPlace } from '../recovery/steps.ts';
 import { steadyScenario, type TestedSystem } from '../system.ts';
 import type { Profiler, Situation } from './profiles.ts';
 import { Routine } from './routine.ts';
@@ -48,14 +41,8 @@ export function ambientIn(profiler: Profiler): string[] {
 }
 
 export function othersIn(profiler: Profiler): OtherRequests {
-  const footprints = situationsIn(profiler).map(({ call }) => call.footprint);
-  // A name with an id may be new in each request, unless the request begins by renaming that file.
-  const inherited = footprints
-    .flatMap((footprint) => [...inheritedBy(footprint)])
-    .filter(([file, first]) => generalPlace(file, 'file') === file || renamedBy([first]).includes(file));
   return {
-    read: distinctBy(footprints.flatMap(queriedIn)),
-    inherited: distinctBy(inherited.map(([file]) => generalPlace(file, 'file'))),
+    read: distinctBy(situationsIn(profiler).flatMap(({ call }) => queriedIn(call.footprint))),
     shown: [...profiler.profiles.values()].flatMap(({ readAfterwards = [] }) => readAfterwards),
     routine: Routine.forLeftovers(profiler.reads),
   };
