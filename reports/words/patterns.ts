@@ -63,6 +63,11 @@ export const remedies: Readonly<Record<Pattern, Remedy>> = {
       memory: "Store all of a request's changes in one step, before sending the response.",
     },
   },
+  'leftover file': {
+    about:
+      'An interrupted request leaves a lock or a temporary file behind, and the next request trips over it.',
+    fix: 'Remove such files at start-up, or take over a lock whose owner is gone. Give each temporary file a new name, or empty it when you open it.',
+  },
   'error after a write': {
     about:
       'The client is told that its request has failed, but the data has changed. If it tries again, the change happens twice.',

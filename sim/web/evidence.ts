@@ -19,6 +19,7 @@ export type WebBugKind =
   | 'race condition'
   | 'deadlock'
   | 'partial write'
+  | 'leftover file'
   | 'error after a write'
   | 'unsafe retry'
   | 'repeated effect'

@@ -56,6 +56,7 @@ const searches: Readonly<Record<string, (coverage: RaceCoverage, f: string) => b
   'race condition': ({ collided }, f) => collided.flat().includes(f),
   deadlock: ({ collided }, f) => collided.flat().includes(f),
   'partial write': ({ struck }, f) => struck[f]?.some(({ by }) => by === 'kill') === true,
+  'leftover file': ({ struck }, f) => struck[f]?.some(({ by }) => by === 'kill') === true,
   'error after a write': ({ writes }, f) => f in writes,
   'unsafe retry': ({ struck }, f) => f in struck,
   'cache stampede': ({ caches }, f) => f in caches,

@@ -85,6 +85,7 @@ export function patternOf(
     case 'unsafe retry':
     case 'start-up race':
     case 'endless refusal':
+    case 'leftover file':
     case 'stale replica':
     case 'cache stampede':
       return cause.kind;

@@ -8,12 +8,12 @@
  */
 
 import { answerOf, isServerFailure, isThrottled } from '../../../check/index.ts';
-import { isMap } from '../../../check/plain.ts';
+import { propertiesOf } from '../../../check/plain.ts';
 import { changedBy, intersect, readBy, writtenBy } from '../../../engine/world/programs/footprints.ts';
 import { mayDisagree } from '../../../engine/world/programs/quorums.ts';
 import { isQuorumRead } from '../moves.ts';
 import type { Call } from '../observation.ts';
-import { behaviourOf, callsOf, hasFault, hasSucceeded } from '../observation.ts';
+import { behaviourOf, callsOf, hasFault, hasSucceeded, nextWriteIn } from '../observation.ts';
 import type { ExcuseName } from '../results.ts';
 import {
   followsOtherOrder,
@@ -312,12 +312,11 @@ export const excuseTable: readonly (Excuse | Exclusion)[] = [
     name: 'empty-file',
     basis: 'control run',
     covers: ofLeftovers(
-      ({ observed, serial }) =>
-        serial === undefined &&
-        observed?.store === 'file' &&
-        observed.before === undefined &&
-        isMap(observed.after) &&
-        observed.after.text === '',
+      (difference, { seen }) =>
+        isSurplus(difference) &&
+        changeOf(difference).store === 'file' &&
+        propertiesOf(changeOf(difference).after).text === '' &&
+        !changedBy(nextWriteIn(seen)?.footprint ?? []).includes(changeOf(difference).place),
     ),
   },
   // A minority of a quorum store has missed a write. The controls are the reads of the same object, whose answers are compared as usual.

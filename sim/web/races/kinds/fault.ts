@@ -1,10 +1,11 @@
 /** A *fault* strikes a request after one of its writes or calls. The request must then be finished or undone. */
 
+import { canonical } from '../../../check/plain.ts';
 import type { ClientMove, Experiment, Round } from '../experiment.ts';
 import { longWaitUs } from '../experiment.ts';
 import type { Order } from '../judge/serial-runs.ts';
 import type { Observed } from '../observation.ts';
-import { hasSucceeded } from '../observation.ts';
+import { hasSucceeded, nextWriteIn } from '../observation.ts';
 import { faultsTitleOf } from '../progress.ts';
 import { accessCountOf, type Meeting } from '../survey/pairs.ts';
 import { isRetriedIn } from '../system.ts';
@@ -39,8 +40,8 @@ export const fault: ExperimentKind = {
 };
 
 interface FaultSubject extends ScheduledSubject {
-  /** Whether a `recovery` experiment also tests this request, in which case the faults that it covers are skipped here. */
-  readonly isFollowed?: boolean;
+  /** Whether a fault is left out, because another item covers it. */
+  readonly skips?: ((move: ClientMove) => boolean) | undefined;
 }
 
 const faultItem = (subject: FaultSubject): AgendaItem => ({
@@ -52,6 +53,8 @@ const faultItem = (subject: FaultSubject): AgendaItem => ({
 export const schedulesOf = (subject: ItemSubject): AgendaItem =>
   (subject.subject.round.length > 1 ? collisionItem : faultItem)(subject);
 
+const faultOf = ({ interrupt }: ClientMove): string => canonical(interrupt ?? 'hang-up');
+
 /** Returns the item that tries the faults of one write, and then tries them again before the requests that may meet leftover files. */
 export function withFollowUps(
   meeting: Meeting,
@@ -61,8 +64,11 @@ export function withFollowUps(
   const item = faultItem(subject);
   const search = async (context: SearchContext) => {
     const tried = await item.search(context);
+    // A fault that does harm by itself would only be reported again, under the wrong name.
+    const harmful = tried.suspects.filter(endsItem).map(({ experiment }) => faultOf(experiment.round[0]!));
+    const skips = (move: ClientMove) => subject.skips?.(move) || harmful.includes(faultOf(move));
     for (const next of tried.isCutShort ? [] : followUpsOf(meeting, tried, survey))
-      tried.next.push(assumingMemory(faultItem({ ...subject, ...subjectOf(next, survey.profiler) })));
+      tried.next.push(assumingMemory(faultItem({ ...subjectOf(next, survey.profiler), skips })));
     return tried;
   };
   return { ...item, search };
@@ -84,15 +90,10 @@ function propose(survey: SurveyResult): Proposal[] {
       const [subject, isFollowed] = [subjectOf({ ...meeting, probes }, profiler), works.includes(meeting)];
       const isRetried = isRetriedIn(system, round[0]!);
       const usual = { ...situations[0]!, isRetried, usesMemory: lab.retentionUsOf(round) > 0 };
-      const { length } = disturbances(round[0]!, usual, allowed).filter(
-        (move) => !(isFollowed && breaksStep(move)),
-      );
+      const skips = isFollowed ? breaksStep : undefined;
+      const { length } = disturbances(round[0]!, usual, allowed).filter((move) => !skips?.(move));
       if (length === 0) return [];
-      const item = withFollowUps(meeting, survey, {
-        ...subject,
-        isFollowed,
-        isVariant: names.has(subject.name),
-      });
+      const item = withFollowUps(meeting, survey, { ...subject, skips, isVariant: names.has(subject.name) });
       const variants = names.has(subject.name) || isFollowed ? [] : survey.moves.withOtherValues(round[0]!);
       names.add(subject.name);
       const callsOut = usual.call.footprint.some(
@@ -133,15 +134,15 @@ class FaultSearch extends ScheduleSearch<FaultSubject> {
   protected override async trySchedule(order: Order, experiment: Experiment) {
     const judged = await super.trySchedule(order, experiment);
     if (typeof judged === 'string' || !judged.suspects.some(endsItem)) return judged;
-    const [next] = judged.seen.probes;
-    if (next === undefined || next.isRead || hasSucceeded(next)) return judged;
+    const next = nextWriteIn(judged.seen);
+    if (next === undefined || hasSucceeded(next)) return judged;
     const later = await super.trySchedule(order, { ...experiment, settleUs: longWaitUs });
-    return typeof later === 'object' && hasSucceeded(later.seen.probes[0]!) ? later : judged;
+    return typeof later === 'object' && hasSucceeded(nextWriteIn(later.seen)!) ? later : judged;
   }
 
   protected schedules(order: Order, [move]: Round): Round[][] {
     return disturbances(move!, this.usualCourseIn(order), this.context.allowed)
-      .filter((disturbed) => !(this.item.isFollowed && breaksStep(disturbed)))
+      .filter((disturbed) => !this.item.skips?.(disturbed))
       .map((disturbed) => [[disturbed]]);
   }
 }
