@@ -3,6 +3,7 @@
  * ones.
  */
 
+import type { PeriodUs } from '../../check/availability.ts';
 import { groupBy } from '../../check/collections.ts';
 import type { Operation, Violation } from '../../check/index.ts';
 import {
@@ -97,9 +98,8 @@ export function raceSteps(
     );
   // A worker may have got in the way of another worker, or of a request.
   const involvesRequest = jobsUs.length === 0 || jobsUs.length < conflicts.length;
-  const during = [...ofWorkers, ...(involvesRequest ? sent.filter(isDuring) : [])]
-    .filter((event, at, all) => all.indexOf(event) === at)
-    .sort((left, right) => left.atUs - right.atUs);
+  const involved = new Set([...ofWorkers, ...(involvesRequest ? sent.filter(isDuring) : [])]);
+  const during = [...involved].sort((left, right) => left.atUs - right.atUs);
   const roles = rolesOf(conflicts, during);
   const statements =
     roles.size > 0
@@ -165,16 +165,12 @@ function aroundConflicts(sent: readonly Statement[], roles: RolesOfStatements): 
   );
 }
 
-interface Period {
-  readonly fromUs: number;
-  readonly toUs: number;
-}
-
-const contains = ({ fromUs, toUs }: Period, { atUs }: TraceEvent): boolean => fromUs <= atUs && atUs <= toUs;
+const contains = ({ fromUs, toUs }: PeriodUs, { atUs }: TraceEvent): boolean =>
+  fromUs <= atUs && atUs <= toUs;
 
 /** Sorts periods by time, and joins those that overlap. */
-function joined(periods: readonly Period[]): Period[] {
-  const all: Period[] = [];
+function joined(periods: readonly PeriodUs[]): PeriodUs[] {
+  const all: PeriodUs[] = [];
   for (const period of periods.toSorted((left, right) => left.fromUs - right.fromUs)) {
     const last = all.at(-1);
     if (last === undefined || last.toUs < period.fromUs) all.push(period);

@@ -1,5 +1,6 @@
 /** Chooses which of the requests around a crash or a hang are shown. */
 
+import { distinctBy } from '../../check/collections.ts';
 import type { History } from '../../check/index.ts';
 import type { Candidate } from '../../engine/explain/candidates.ts';
 import type { TraceEventOf } from '../../engine/world/events.ts';
@@ -22,10 +23,8 @@ export function rivalsOf(
   const weightOf = (rival: InvolvedRequest) =>
     2 * Number(sentBy(rival.operation).some(({ writes }) => intersect(writes, used))) +
     Number(rival.isAnswered);
-  return alongside
-    .toSorted((left, right) => weightOf(right) - weightOf(left))
-    .filter(({ route }, at, all) => all.findIndex((other) => other.route === route) === at)
-    .slice(0, rivalsMax);
+  const ranked = alongside.toSorted((left, right) => weightOf(right) - weightOf(left));
+  return distinctBy(ranked, ({ route }) => route).slice(0, rivalsMax);
 }
 
 /**

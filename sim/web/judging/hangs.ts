@@ -101,13 +101,7 @@ export function waitInMemory(run: AnalysedRun): Violation | undefined {
   if (first === undefined || isBusy || dialled.some(isOnWire) || [...queued.values()].some(isWaiting))
     return undefined;
   const [task, { host, sinceUs, callers }] = first;
-  const wait: Wait = {
-    waitsFor: 'each other',
-    host,
-    origin: { task, ...(callers && { callers }) },
-    sinceUs,
-    holders: [],
-  };
+  const wait: Wait = { waitsFor: 'each other', host, origin: { task, callers }, sinceUs, holders: [] };
   if (run.world.observers.isTraced) traceWait(wait, run);
   const message = `the requests of a burst wait for each other within ${host}`;
   return explained({ check: 'requests-answered', message, about: {}, atUs: run.world.nowUs }, wait, run);
@@ -281,9 +275,7 @@ function waitsIn(run: AnalysedRun, asksServers: boolean): Wait[] {
     if (!isOpen(task) || world.nowUs - sinceUs < overdueUs) return [];
     const origin = [...queued.values()].find((waiting) => waiting.task === task);
     if (origin === undefined)
-      return [
-        { waitsFor: 'program', host, origin: { task, ...(callers && { callers }) }, sinceUs, holders: [] },
-      ];
+      return [{ waitsFor: 'program', host, origin: { task, callers }, sinceUs, holders: [] }];
     const borrowed = served.filter(({ connection }) => connection.client === host && connection.isBorrowed);
     const holders = borrowed.map(({ connection }) => connection);
     return [{ waitsFor: 'pool', host, origin, sinceUs, peer: borrowed[0]?.peer, holders }];

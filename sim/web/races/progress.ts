@@ -7,8 +7,6 @@ import type { SearchProgress } from './results.ts';
 import { raceCoveragesOf } from './results.ts';
 import { prerequisitesOf } from './survey/preconditions.ts';
 
-type Searched = Pick<Outcome, 'methodResults'>;
-
 export const burstsTitleOf = (request: string): string => `bursts of ${request}`;
 export const faultsTitleOf = (request: string): string => `faults in ${request}`;
 
@@ -42,7 +40,7 @@ export function unsentWrites(
 }
 
 /** Merges the progress of all seeds. Undefined if none reported partial progress, because each finished its share or was a random run. */
-export function progressIn(outcomes: readonly Searched[]): SearchProgress | undefined {
+export function progressIn(outcomes: readonly Pick<Outcome, 'methodResults'>[]): SearchProgress | undefined {
   const all = outcomes.flatMap(({ methodResults }) => methodResults?.progress ?? []);
   if (all.length === 0) return undefined;
   const coverages = raceCoveragesOf(outcomes);

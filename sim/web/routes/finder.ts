@@ -136,10 +136,8 @@ export class RouteFinder implements ProgramInspector {
 function mentionAll(files: Iterable<string>, keys: readonly string[]): boolean {
   expectSlowEvent();
   return [...files].some((file) => {
-    const code = unguarded(() => contentOf(file));
+    // Undefined for a module that is only on a simulated disk.
+    const code = unguarded(() => unlessFailed(() => readFileSync(file)));
     return keys.every((key) => code?.includes(key) ?? true);
   });
 }
-
-/** Undefined for a module that is only on a simulated disk. */
-const contentOf = (file: string): Buffer | undefined => unlessFailed(() => readFileSync(file));

@@ -10,6 +10,7 @@ import { User } from '../http/workload/user.ts';
 import { RouteFinder } from './finder.ts';
 import { programsOf } from './programs.ts';
 import { isWrite, type ServiceRoute, titleOf } from './route.ts';
+import { defined } from './schemas.ts';
 import { testedRoutes } from './table.ts';
 import type { ListedRoutes, RouteRow, ServedRoute } from './tested-routes.ts';
 import { findWritingReads, type Get } from './writing-reads.ts';
@@ -84,13 +85,7 @@ function readsOf(scenario: Scenario, listed: ListedRoutes, program: string) {
 
 function served(route: ServiceRoute): ServedRoute {
   const { method, path, operation, sameAs } = route;
-  return {
-    method,
-    path,
-    isWrite: isWrite(route),
-    ...(operation !== undefined && { operation }),
-    ...(sameAs && { sameAs }),
-  };
+  return { method, path, isWrite: isWrite(route), ...defined({ operation, sameAs }) };
 }
 
 const userOptions = (plan: RequestPlan) => ({ plan, recordsResponses: false, hasModel: false });

@@ -111,7 +111,7 @@ describe('the template of a request', () => {
         text,
         body: parsed(text),
       } as Received;
-      memory.notes.set('c1.1', { label: 'c1.1', url: 'http://api/users', isRead, response });
+      memory.notes.set('c1.1', { url: 'http://api/users', isRead, response });
       return response;
     };
     const references = new References({ shared: (create) => create() } as WorkloadContext, memory);

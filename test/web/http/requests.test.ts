@@ -72,7 +72,7 @@ test('a reference finds its element in a list that has another order, and other 
     const memory = new Memory();
     const answer = (body: object[]) => {
       const response = { headers: new Headers(), body, text: '' } as Received;
-      memory.notes.set('list', { label: 'list', url: 'http://api/', isRead: true, response });
+      memory.notes.set('list', { url: 'http://api/', isRead: true, response });
     };
     answer(lists[0]!);
     const item = memory.referenceTo('list', '$.0.id');

@@ -40,18 +40,12 @@ export function isReadRequest(request: Request & { readonly method: string }): b
 }
 
 /** The template with a backslash before each `{field}` that its GraphQL document selects. */
-export function withEscapedSelections<Template extends Request>(template: Template): Template {
-  const { url, body, json } = template;
+export function withEscapedSelections({ url, body, json }: Request): Request {
   const { query } = (json ?? {}) as { readonly query?: unknown };
   return {
-    ...template,
     url: url.replace(inUrl, (document) => escapeSelections(document, document)),
-    ...(body !== undefined && {
-      body: body.replace(inBody, (document) => escapeSelections(document, fromJsonText(document))),
-    }),
-    ...(typeof query === 'string' && {
-      json: { ...(json as object), query: escapeSelections(query, query) },
-    }),
+    body: body?.replace(inBody, (document) => escapeSelections(document, fromJsonText(document))),
+    json: typeof query === 'string' ? { ...(json as object), query: escapeSelections(query, query) } : json,
   };
 }
 

@@ -5,7 +5,6 @@ import { setUpProgram } from '../../../engine/scenario/machines/program.ts';
 import { reject, report, whenValid } from '../../../engine/scenario/notation/issues.ts';
 import { formatDuration } from '../../../engine/scenario/notation/units.ts';
 import { duration, map, nameOf, text, whole } from '../../../engine/scenario/notation/values.ts';
-import type { ResponseCondition } from '../messages.ts';
 import { captureProblem } from '../responses/captures.ts';
 import { conditions } from '../responses/conditions.ts';
 
@@ -240,22 +239,9 @@ export const requestKeys = {
   ),
 };
 
-type Fields = Readonly<Record<string, string | number | boolean>>;
-
-interface StepOptions {
-  readonly headers?: Fields;
-  readonly json?: unknown;
-  readonly form?: Fields;
-  readonly capture?: Readonly<Record<string, string>>;
-  readonly retries?: number;
-  readonly status?: number;
-  readonly refused?: ResponseCondition | ResponseCondition[];
-  readonly leader?: string;
-  readonly missing?: ResponseCondition | ResponseCondition[];
-  readonly read?: boolean;
-  readonly stale?: string;
-  readonly background?: boolean | string;
-}
+type StepOptions = Readonly<
+  Omit<z.output<z.ZodObject<typeof stepKeys>>, 'request' | 'json'> & { json?: unknown }
+>;
 
 export interface FullStep extends StepOptions {
   readonly request: string;
@@ -282,7 +268,7 @@ export interface RequestSettings {
   readonly requests?: Readonly<Record<string, string | WrittenStep[] | WrittenFlow>>;
   readonly run?: string;
   readonly target?: string | string[];
-  readonly headers?: Fields;
+  readonly headers?: StepOptions['headers'];
   readonly variables?: Readonly<Record<string, unknown[] | { readonly min: number; readonly max: number }>>;
   readonly setup?: readonly SetUpStep[] | { readonly run: string };
   readonly login?: readonly SetUpStep[];

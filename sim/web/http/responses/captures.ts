@@ -1,5 +1,7 @@
 /** Finds values in a response. The queries follow those of Hurl: `$.user.token`, `header Location`, `cookie sid`, `regex id=(\d+)`. */
+
 import { hashText } from '../../../../protocols/building-blocks/hash.ts';
+import { maxBy } from '../../../check/collections.ts';
 import { unlessFailed } from '../../../check/plain.ts';
 import {
   endsAtEmptyData,
@@ -111,10 +113,7 @@ export function findAgain(at: string, like: unknown, response: Searched): unknow
     return wanted.filter((hash, index) => fields[index] === hash).length;
   };
   const candidates = find(formatJsonPath([...place.list, '*', ...place.rest]), response) ?? [];
-  let [best, bestScore] = [inPlace, inPlace === undefined ? wanted.length / 2 : scoreOf(inPlace)];
-  for (const candidate of candidates) {
-    const score = scoreOf(candidate);
-    if (score > bestScore) [best, bestScore] = [candidate, score];
-  }
-  return best?.value;
+  const best = maxBy(candidates, scoreOf);
+  const scoreToBeat = inPlace === undefined ? wanted.length / 2 : scoreOf(inPlace);
+  return best !== undefined && scoreOf(best) > scoreToBeat ? best.value : inPlace?.value;
 }

@@ -16,8 +16,6 @@ import { formatDuration, formatOdds } from '../../../engine/scenario/notation/un
 import { duration, map, odds, text, whole } from '../../../engine/scenario/notation/values.ts';
 import { escapeHint, templateProblem, variablesIn } from '../template.ts';
 
-type Json = z.core.util.JSONType;
-
 /** An HTTP load balancer in front of the machines of one entry. */
 export interface BalancerSpec extends InfrastructureSpec {
   readonly kind: 'balancer';
@@ -47,12 +45,7 @@ export interface MockSpec extends InfrastructureSpec {
 export type MockFault = 'error' | 'timeout' | 'late' | 'twice';
 
 /** Texts in `json` and in the webhook may contain placeholders. */
-export interface MockRoute {
-  readonly status: number;
-  readonly json?: Json;
-  readonly idempotencyKey?: readonly string[];
-  readonly webhook?: { readonly url: string; readonly json?: Json };
-}
+export type MockRoute = Readonly<z.output<typeof route>>;
 
 const origin = /^http:\/\/([\w-]+)(?::(\d{1,5}))?(?=$|\/)/;
 

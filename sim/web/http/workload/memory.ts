@@ -41,8 +41,6 @@ export interface Sent {
 
 /** What has become of an operation. */
 export interface Note extends Pick<OperationTraits, 'sent' | 'route' | 'idempotence'> {
-  readonly label: string;
-
   readonly url: string;
   readonly isRead: boolean;
   readonly request?: Outgoing;

@@ -15,20 +15,14 @@ export type UserView = Pick<
   readonly logins?: Pick<NonNullable<User['logins']>, 'isDue' | 'trust'>;
 };
 
-/** Resolves with what has become of the request, or with undefined if something that it needs was not captured. */
-type Requester = (
-  request: RequestTemplate,
-  given: Bindings,
-  command: ClientCommand,
-) => Promise<Sent | undefined>;
-
 /**
  * Creates the function that sends a request. Each request is marked optional, so it can be dropped on its own when a failing run is
- * minimised: a service must cope with any request at any time.
+ * minimised: a service must cope with any request at any time. It resolves with what has become of the request, or with undefined if
+ * something that it needs was not captured.
  */
 export const requesterOf =
-  (user: UserView, ask: Ask, chooser: Chooser): Requester =>
-  async (request, given, wanted) => {
+  (user: UserView, ask: Ask, chooser: Chooser) =>
+  async (request: RequestTemplate, given: Bindings, wanted: ClientCommand): Promise<Sent | undefined> => {
     const label = user.nextLabel;
     const command = user.commandFor(request, given, wanted, chooser);
     if (command === undefined) return undefined;

@@ -54,7 +54,7 @@ export async function sendUnrecorded(
   if (response === undefined) throw error;
   // Do not store the response to a failed re-login, so that references to the earlier login keep their values.
   if (!isLate || isSuccess(response))
-    user.memory.notes.set(label, { label, url: request.url, isRead: false, isSetUp: true, response });
+    user.memory.notes.set(label, { url: request.url, isRead: false, isSetUp: true, response });
   return response;
 }
 

@@ -250,7 +250,6 @@ export class User {
     const { f } = invocation;
     const [route, idempotence] = [routeOf(request, outgoing), idempotenceOf(outgoing)];
     const note: Note = {
-      label,
       route,
       idempotence,
       url: outgoing.url,

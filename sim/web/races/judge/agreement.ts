@@ -31,7 +31,7 @@ export interface Disagreement {
 /** Reference runs that show which differences between replicas are harmless. With fewer runs, more differences remain unexplained. */
 export interface AgreementEvidence {
   /** The controls of other experiments. */
-  readonly known?: readonly Observed[];
+  readonly known?: Iterable<Observed>;
   /** Runs of this experiment without its write. Those after the first use different times and random numbers. */
   readonly controls: readonly Observed[];
   /**

@@ -15,9 +15,8 @@ export function withJoinedUpdates(changes: readonly Change[]): Change[] {
   const keyless = changes.filter((change) => isSql(change) && change.key === undefined);
   const replaced = new Map<Change, Change[]>();
   for (const rows of groupBy(keyless, qualifiedPlaceOf).values()) {
-    for (const removed of rows.length > joinedRowsMax
-      ? []
-      : rows.filter(({ after }) => after === undefined)) {
+    if (rows.length > joinedRowsMax) continue;
+    for (const removed of rows.filter(({ after }) => after === undefined)) {
       const [best, second] = rows
         .filter((added) => added.before === undefined && !replaced.has(added))
         .map((added) => ({ added, shared: sharedColumns(removed.before, added.after) }))

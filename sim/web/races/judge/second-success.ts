@@ -94,10 +94,6 @@ function identifies(url: string, { store, place, key = {}, before }: Change): bo
 
 /** The stored values of the rows and keys that a URL identifies, without those that a request took out of them, such as the head of a list. */
 function valuesAt(url: string, changes: readonly Change[]): string[] {
-  return scalarsIn(
-    parsed(
-      changes.filter((change) => identifies(url, change)).map(({ before, after }) => after ?? before),
-      false,
-    ),
-  );
+  const identified = changes.filter((change) => identifies(url, change));
+  return identified.flatMap(({ before, after }) => scalarsIn(parsed(after ?? before, false)));
 }

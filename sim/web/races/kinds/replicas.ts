@@ -220,9 +220,7 @@ export class ReplicaPlan {
 }
 
 /** The control runs so far. They show what differs between replicas without any write. */
-class KnownControls {
-  readonly runs: Observed[] = [];
-}
+class KnownControls extends Set<Observed> {}
 
 /**
  * Reports the reads on which replicas disagree. Control runs are only made for differences that earlier ones do not explain. They use a
@@ -236,14 +234,14 @@ async function compareReplicas(
   if (!readsReplicas(experiment)) return nothingWrong;
   const afresh = (subject: Experiment, inTurn?: InTurn) => lab.observe(subject, inTurn, 'cold');
   const evidence = {
-    known: notes.of(KnownControls).runs,
+    known: notes.of(KnownControls),
     controls: [] as Observed[],
     onOneReplica: undefined as Observed | undefined,
   };
   const isInDoubt = () => judgeAgreement(seen, evidence, declarations).unexplained.length > 0;
   if (isInDoubt()) {
     evidence.controls.push(await afresh(experiment, { order: [] }));
-    evidence.known.push(evidence.controls[0]!);
+    evidence.known.add(evidence.controls[0]!);
   }
   if (isInDoubt()) evidence.controls.push(await afresh(experiment, { order: [], repetition: 1 }));
   if (isInDoubt()) {

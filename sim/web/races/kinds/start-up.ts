@@ -5,7 +5,7 @@
 import type { Violation } from '../../../check/index.ts';
 import { isOn } from '../../../engine/run/drivers/interruptions.ts';
 import { entriesOf } from '../../../engine/scenario/machines/spec.ts';
-import type { Experiment, Round } from '../experiment.ts';
+import type { ClientMove, Experiment, Round } from '../experiment.ts';
 import { roundUs, sequenceOf, unscheduled } from '../experiment.ts';
 import type { Fit } from '../judge/judge.ts';
 import type { Order } from '../judge/serial-runs.ts';
@@ -74,9 +74,8 @@ async function play(experiment: Experiment, bench: Bench, inTurn?: InTurn): Prom
   const { round, probes, settleUs } = experiment;
   const startUps = new StartUps(bench);
   const started = await bench.record({ probes: [] }, inTurn, async () => {
-    const calls = await (inTurn
-      ? bench.sendInTurn(experiment, inTurn, (move) => startUps.start(move))
-      : startUps.startTogether(round));
+    const start = (move: ClientMove) => startUps.start(move);
+    const calls = await (inTurn ? bench.sendInTurn(experiment, inTurn, start) : bench.stagger(round, start));
     await bench.settle(settleUs);
     return calls;
   });

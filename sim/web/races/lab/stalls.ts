@@ -24,10 +24,7 @@ export function watchStalls(run: Run): (calls: readonly Call[]) => Stall | undef
   const { world } = run;
   const { log, open } = world.programs.accesses;
   const startUs = world.nowUs;
-  let [inPool, inMemory]: (
-    | { readonly sinceUs: number; readonly violation: Violation; silentUs: number }
-    | undefined
-  )[] = [];
+  let [inPool, inMemory]: ((Stall & { readonly sinceUs: number }) | undefined)[] = [];
   let [isOver, openMax] = [false, 0];
   const look = () => {
     if (isOver) return;

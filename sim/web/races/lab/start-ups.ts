@@ -4,7 +4,7 @@ import { distinctBy } from '../../../check/collections.ts';
 import type { Operation } from '../../../check/index.ts';
 import type { Run } from '../../../engine/run/build.ts';
 import type { Machine } from '../../../engine/world/machines/machine.ts';
-import type { ClientMove, Round } from '../experiment.ts';
+import type { ClientMove } from '../experiment.ts';
 import type { Call } from '../observation.ts';
 import { type Bench, programsIn } from './bench.ts';
 
@@ -66,11 +66,6 @@ export class StartUps {
       ...(isReady ? { type: 'ok' } : { type: 'info', answer: { kind: 'error', label: 'no start' } }),
     };
     return { operation, route: { name: route }, footprint: interruptions.footprintOf(id), isRead: false };
-  }
-
-  /** Starts replicas, each after its delay. */
-  startTogether(round: Round): Promise<Call[]> {
-    return this.#bench.stagger(round, (move) => this.start(move));
   }
 
   /** Starts the other replicas, one after another, and then the clients. */

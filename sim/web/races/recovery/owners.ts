@@ -42,18 +42,12 @@ export function withOwners(
     return words.map((word) => ids.indexOf(word)).find((root) => root >= 0);
   };
   const owned = masked.map((effect, at) => ({ ...effect, owner: rootOf(raw[at]!, at) }));
-  const keys = groupKeysOf(owned);
-  const sorted = [...keys.keys()].sort((left, right) => (keys.get(left)! < keys.get(right)! ? -1 : 1));
+  const groups = groupBy(owned, ({ owner }) => owner);
+  // A text that is equal for owners with the same effects.
+  const groupKeyOf = (owner: number) => groups.get(owner)!.map(effectKeyOf).sort().join();
+  const owners = [...groups.keys()].filter((owner) => owner !== undefined);
+  const sorted = owners.sort((left, right) => (groupKeyOf(left) < groupKeyOf(right) ? -1 : 1));
   return owned.map(({ owner, ...effect }) =>
     owner === undefined ? effect : { ...effect, owner: sorted.indexOf(owner) + 1 },
   );
-}
-
-/** For each owner, a text that is equal for owners with the same effects. */
-function groupKeysOf(effects: readonly WorkEffect[]): Map<number, string> {
-  const groups = groupBy(
-    effects.filter(({ owner }) => owner !== undefined),
-    ({ owner }) => owner!,
-  );
-  return new Map([...groups].map(([owner, group]) => [owner, group.map(effectKeyOf).sort().join()]));
 }

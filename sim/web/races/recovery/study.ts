@@ -225,23 +225,11 @@ export class Study {
    * Runs an experiment until the system is at rest, skipping the final wait if an earlier run has shown that nothing follows this state. It
    * still waits for leftover keys to expire, since the state does not show whether a timer is renewing them.
    */
-  follow(experiment: RecoveryExperiment, lab: Lab, isCold = false): Promise<FollowedWork> {
-    return this.#follow(experiment, lab, isCold, (progress) => this.isFinal(progress));
-  }
-
-  /**
-   * Like `follow`, but from a fresh start, and it waits even in a state that is known to be final. This reveals timers that are still
-   * pending.
-   */
-  followPatiently(experiment: RecoveryExperiment, lab: Lab): Promise<FollowedWork> {
-    return this.#follow(experiment, lab, true, () => false);
-  }
-
-  async #follow(
+  async follow(
     experiment: RecoveryExperiment,
     lab: Lab,
-    isCold: boolean,
-    isFinal: (progress: WorkSoFar) => boolean,
+    isCold = false,
+    isFinal = (progress: WorkSoFar) => this.isFinal(progress),
   ): Promise<FollowedWork> {
     const silenceUsIn = (progress: WorkSoFar) => {
       if (isFinal(progress)) return this.#expiryUsIn(progress);
@@ -253,6 +241,14 @@ export class Study {
     if (!this.lens.masks.knows(this.lens.valuesIn(work))) await this.#learnValues(experiment, work, lab);
     this.#noteEnd(work);
     return work;
+  }
+
+  /**
+   * Like `follow`, but from a fresh start, and it waits even in a state that is known to be final. This reveals timers that are still
+   * pending.
+   */
+  followPatiently(experiment: RecoveryExperiment, lab: Lab): Promise<FollowedWork> {
+    return this.follow(experiment, lab, true, () => false);
   }
 
   /**

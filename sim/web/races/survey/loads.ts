@@ -1,6 +1,6 @@
 /** A *load* is how a read gets its data from elsewhere: a query or an outgoing call. A cache exists to save loads. */
 
-import { groupBy } from '../../../check/collections.ts';
+import { distinctBy } from '../../../check/collections.ts';
 import type { Access } from '../../../engine/world/programs/accesses.ts';
 import {
   intersect,
@@ -10,6 +10,7 @@ import {
   writtenBy,
 } from '../../../engine/world/programs/footprints.ts';
 import type { Call } from '../observation.ts';
+import { without } from '../recovery/effects.ts';
 import { patternOf } from './routine.ts';
 
 /** Whether a table is a system catalogue. Drivers read those once per connection, so such queries do not count as loads. */
@@ -29,26 +30,15 @@ export function loadsOf({ footprint }: Pick<Call, 'footprint'>): Access[] {
 export const kindOfLoad = ({ reads }: Access): string => reads.map(kindOfData).sort().join();
 
 /** The extra loads that a read makes on a cache miss, compared with a cache hit. */
-export function loadsBeyond(
-  miss: Pick<Call, 'footprint'>,
-  hit: Pick<Call, 'footprint'> | undefined,
-): Access[] {
-  const usual = hit === undefined ? [] : loadsOf(hit).map(kindOfLoad);
-  return loadsOf(miss).filter((load) => {
-    const at = usual.indexOf(kindOfLoad(load));
-    if (at >= 0) usual.splice(at, 1);
-    return at < 0;
-  });
-}
+export const loadsBeyond = (miss: Call, hit: Call): Access[] =>
+  without(loadsOf(miss), loadsOf(hit), kindOfLoad);
 
 /** The kinds of loads that more than half of these requests make, and at least two. */
-export const commonLoads = (calls: readonly Call[]): string[] =>
-  [
-    ...groupBy(
-      calls.flatMap((call) => [...new Set(loadsOf(call).map(kindOfLoad))]),
-      (kind) => kind,
-    ),
-  ].flatMap(([kind, { length }]) => (length > Math.max(1, calls.length / 2) ? kind : []));
+export function commonLoads(calls: readonly Call[]): string[] {
+  const kinds = calls.flatMap((call) => distinctBy(loadsOf(call).map(kindOfLoad)));
+  const half = Math.max(1, calls.length / 2);
+  return distinctBy(kinds).filter((kind) => kinds.filter((other) => other === kind).length > half);
+}
 
 /** Whether a read takes its answer from memory when it is repeated: it makes no access, or fewer without looking at what it has stored. */
 export function isRemembered(first: Call, repeated: Call): boolean {

@@ -552,8 +552,8 @@ export class Profiler {
   }
 
   /** Whether a request gets a different answer when it is sent for the second time in a row. */
-  async changesItsAnswer(walk: MoveSequence, second: ClientMove): Promise<boolean> {
-    const experiment = this.experimentOf(walk.slice(0, -1), [walk.at(-1)!, second]);
+  async changesItsAnswer(walk: MoveSequence): Promise<boolean> {
+    const experiment = this.experimentOf(walk.slice(0, -1), [walk.at(-1)!, duplicateOf(walk.at(-1)!)]);
     const answerIn = async (order: number[], repetition: number) => {
       const seen = await unlessAbandoned(this.lab.observe(experiment, { order, repetition }));
       return seen && [behaviourOf(seen.calls[1]!), resultOf(seen, this.system).answers[1]];

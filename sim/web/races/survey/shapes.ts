@@ -1,5 +1,6 @@
 /** The *shape* of an answer is its status, the names and types of its fields, and its flags. Other values are no part of it. */
 
+import { distinctBy } from '../../../check/collections.ts';
 import { answerOf, type Operation } from '../../../check/index.ts';
 import { isFields } from '../judge/noise.ts';
 import { parsed } from '../judge/result.ts';
@@ -19,14 +20,10 @@ function traitsOf(data: unknown, path: string): string[] {
 }
 
 /** The shape of an answer, as a list of strings. Each begins with the request's name, so that those of all requests can share one set. */
-export const shapeOf = (operation: Operation): string[] => [
-  ...new Set(
-    traitsOf(
-      parsed(operation.output, false),
-      `${operation.f} ${operation.answer?.label ?? answerOf(operation)} $`,
-    ),
-  ),
-];
+export function shapeOf(operation: Operation): string[] {
+  const root = `${operation.f} ${operation.answer?.label ?? answerOf(operation)} $`;
+  return distinctBy(traitsOf(parsed(operation.output, false), root));
+}
 
 export const shapesIn = (seen: Observed): string[] =>
   [...callsOf(seen), ...seen.probes].flatMap(({ operation }) => shapeOf(operation));

@@ -12,7 +12,7 @@ import type { ClientMove } from '../experiment.ts';
 import { burstOf } from '../judge/copies.ts';
 import type { InTurn } from '../lab/bench.ts';
 import { unlessAbandoned } from '../lab/lab.ts';
-import { duplicateOf, labelOf, type MoveSequence, type Moves, sourceOf, valuesOf } from '../moves.ts';
+import { labelOf, type MoveSequence, type Moves, sourceOf, valuesOf } from '../moves.ts';
 import { behaviourOf, callsOf, isTurnedAway } from '../observation.ts';
 import { PreconditionSearch, prerequisitesOf, refusalIn } from './preconditions.ts';
 import { affects, courseOf, dataOf, type Profiler, type RequestProfile, type Situation } from './profiles.ts';
@@ -189,7 +189,7 @@ export class RequestSurvey {
         (profile.idleFields === undefined || profile.situations[0]!.changed.length === 0) &&
         (!request.isRead || this.#profiler.lab.retentionUsOf(walk.slice(-1)) > 0)
       )
-        profile.hasEffect = await this.#profiler.changesItsAnswer(walk, duplicateOf(walk.at(-1)!));
+        profile.hasEffect = await this.#profiler.changesItsAnswer(walk);
       // Keep a request that captures values even without a visible effect: what it creates in memory often only shows when its id is used.
       if (profile.hasEffect || request.isRead || Object.keys(request.captures).length > 0)
         return this.#keep(request, profile);

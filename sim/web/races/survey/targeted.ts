@@ -1,7 +1,7 @@
 import { distinctBy } from '../../../check/collections.ts';
 import type { ClientMove } from '../experiment.ts';
 import { forever } from '../lab/retention.ts';
-import { duplicateOf, type MoveSequence, type Moves } from '../moves.ts';
+import type { MoveSequence, Moves } from '../moves.ts';
 import type { TargetedTest } from '../targeted-test.ts';
 import type { Meeting } from './pairs.ts';
 import type { Profiler } from './profiles.ts';
@@ -28,8 +28,7 @@ export async function targetedMeeting(
     if (found === undefined) return undefined;
     // If the test has its own assertion, assume that the write has an effect, and leave the judgement to the assertion.
     if (!system.support.isRead(move))
-      found.hasEffect ||=
-        assertion !== undefined || (await profiler.changesItsAnswer(walk, duplicateOf(move)));
+      found.hasEffect ||= assertion !== undefined || (await profiler.changesItsAnswer(walk));
     if (!profiles.has(move.f)) profiles.set(move.f, found);
     return found.situations[0];
   };

@@ -98,7 +98,7 @@ export async function watchedMeetings(
     const profile = await profiler.profile(walk.slice(0, at + 1), isRead(move) ? [] : probes);
     if (profile === undefined) continue;
     profiles.set(move.f, profile);
-    profile.hasEffect ||= await profiler.changesItsAnswer(walk.slice(0, at + 1), duplicateOf(move));
+    profile.hasEffect ||= await profiler.changesItsAnswer(walk.slice(0, at + 1));
   }
 
   const isWrite = (move: ClientMove) =>

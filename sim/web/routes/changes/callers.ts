@@ -23,6 +23,7 @@ import {
   stringOf,
   type TracedFile,
 } from './code.ts';
+import type { Span, TracedFunction } from './tracer.ts';
 
 type Word = string | AnyNode;
 
@@ -124,12 +125,8 @@ class WordReader {
       const wordsIn = (nodes: readonly AnyNode[]) =>
         nodes.flatMap((each) => [...this.#ownWords(each), ...instancesAmong([each])]);
       const runs = [...new Set(parts.flatMap((part) => requestsOf(functions.get(part)!)))].map((request) => {
-        const spans = parts.flatMap((part) => {
-          const ofRequest = functions.get(part)!.runs.filter((run) => run.request === request);
-          return ofRequest.length === 0
-            ? { from: part.start, to: part.end }
-            : ofRequest.flatMap(({ skipped }) => skipped);
-        });
+        const runsOf = (part: AnyNode) => functions.get(part)!.runs.filter((run) => run.request === request);
+        const spans = parts.flatMap((part) => skippedIn(part, runsOf(part)));
         return {
           request,
           skipped: wordsIn(inside.filter((each) => spans.some((span) => liesIn(each, span)))),
@@ -288,10 +285,8 @@ class WordReader {
     const result = first?.type === 'ReturnStatement' ? first.argument : body;
     if (!result || !isFunction(result)) return [];
     const inside = nodesIn(result);
-    const spans = inside.filter(isFunction).flatMap((part) => {
-      const { runs } = this.#source.functions.get(part)!;
-      return runs.length === 0 ? { from: part.start, to: part.end } : runs.flatMap(({ skipped }) => skipped);
-    });
+    const { functions } = this.#source;
+    const spans = inside.filter(isFunction).flatMap((part) => skippedIn(part, functions.get(part)!.runs));
     return inside.flatMap((each) =>
       each.type === 'CallExpression' && !spans.some((span) => liesIn(each, span)) ? each.callee : [],
     );
@@ -414,3 +409,7 @@ function specifierOf(node: AnyNode): AnyNode | undefined {
   if (node.type === 'ImportExpression') return node.source;
   return node.type === 'CallExpression' && nameOf(node.callee) === 'require' ? node.arguments[0] : undefined;
 }
+
+/** The blocks of a function that these runs of it have skipped. Without any runs, that is all of it. */
+const skippedIn = ({ start, end }: AnyNode, runs: TracedFunction['runs']): Span[] =>
+  runs.length === 0 ? [{ from: start, to: end }] : runs.flatMap(({ skipped }) => skipped);

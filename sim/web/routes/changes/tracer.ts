@@ -17,7 +17,7 @@ export interface TracedFunction extends Span {
   /** The function's name, or empty if it is anonymous. */
   readonly name: string;
   /** The requests that ran the function, and the blocks that each skipped. `request` is undefined for start-up, logins and idle time. */
-  readonly runs: readonly { readonly request: string | undefined; readonly skipped: readonly Span[] }[];
+  readonly runs: { readonly request: string | undefined; readonly skipped: readonly Span[] }[];
 }
 
 export interface CodeTrace {
@@ -49,10 +49,7 @@ export class CodeTracer {
 
   #functionsIn(source: SourceFile): TracedFunction[] {
     const spanOf = spansIn(source);
-    const functions = new Map<
-      string,
-      Omit<TracedFunction, 'runs'> & { runs: TracedFunction['runs'][number][] }
-    >();
+    const functions = new Map<string, TracedFunction>();
     for (const [request, scripts] of this.#taken)
       for (const { functionName: name, ranges } of scripts.flatMap(({ url, functions: all }) =>
         (url.startsWith('file:') ? fileURLToPath(url) : url) === source.file ? all : [],
