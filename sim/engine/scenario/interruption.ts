@@ -31,3 +31,7 @@ export interface Interruption {
 
 /** Lets a driver interrupt the operation that has this id in the log of accesses. */
 export type Gate = (id: string, perform: () => Promise<Reply | undefined>) => Promise<Reply | undefined>;
+
+/** Whether an interruption ends the program, so that it has no chance to clean up. */
+export const isCrash = (interruption: Interruption | undefined): boolean =>
+  interruption?.by === 'kill' || interruption?.by === 'power-loss';

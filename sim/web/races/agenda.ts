@@ -10,11 +10,11 @@ import type { ClientMove } from './experiment.ts';
 import type { OtherRequests } from './judge/difference.ts';
 import { assertionItem } from './kinds/assertion.ts';
 import { burstSizes } from './kinds/burst.ts';
-import { collisionItem } from './kinds/collision.ts';
-import { withFollowUps } from './kinds/fault.ts';
+import { schedulesOf } from './kinds/fault.ts';
 import { kinds } from './kinds/index.ts';
 import type { AgendaItem, Proposal, SurveyResult } from './kinds/kind.ts';
 import { subjectOf } from './kinds/kind.ts';
+import { withLeftoverFiles } from './kinds/leftover-file.ts';
 import { mayBreakSteps, recovery } from './kinds/recovery.ts';
 import { allowedIn } from './kinds/schedules.ts';
 import { type Concern, Lab } from './lab/lab.ts';
@@ -199,8 +199,9 @@ function targetedItems(meeting: Meeting, survey: SurveyResult): AgendaItem[] {
     round: [move],
     situations: situations.slice(at, at + 1),
   }));
-  const subject = subjectOf(meeting, survey.profiler);
-  if (assertion !== undefined) return [assertionItem(subject)];
-  const struck = alone.map((each) => withFollowUps(each, survey, subjectOf(each, survey.profiler)));
-  return round.length === 1 ? struck : [collisionItem(subject), ...(crashes ? struck : [])];
+  if (assertion !== undefined) return [assertionItem(subjectOf(meeting, survey.profiler))];
+  return [meeting, ...(crashes && round.length > 1 ? alone : [])].map((each) => {
+    const item = schedulesOf(subjectOf(each, survey.profiler));
+    return each.round.length > 1 ? item : withLeftoverFiles(item, each, survey);
+  });
 }

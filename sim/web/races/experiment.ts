@@ -21,7 +21,7 @@ export interface Experiment {
   /** The rounds that lead to the state, after the set-up and the logins. */
   readonly state: readonly Round[];
   readonly round: Round;
-  /** The requests that follow the round. Reads show what programs keep in memory, and a write whether leftover files are in its way. */
+  /** The requests that follow the round. They are usually reads, which show what programs keep in memory. */
   readonly probes: readonly ClientMove[];
   /** How long work in the background may take after the round. */
   readonly settleUs: number;

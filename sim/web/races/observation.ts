@@ -55,9 +55,6 @@ export interface Observed {
 
 export const callsOf = ({ calls }: Observed): Call[] => calls.flatMap((call) => call ?? []);
 
-/** The write that was sent as a probe, to see whether the files that a fault has left are in its way. */
-export const nextWriteIn = ({ probes }: Observed): Call | undefined => probes.find(({ isRead }) => !isRead);
-
 export const requestAccessesIn = (seen: Observed): Footprint =>
   callsOf(seen).flatMap(({ footprint }) => footprint);
 

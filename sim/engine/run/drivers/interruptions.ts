@@ -69,6 +69,14 @@ export class Interruptions {
     for (const map of [this.#footprints, this.#pending, this.#struck]) map.clear();
   }
 
+  /** Kills a machine, which restarts a moment later. */
+  crash(host: string, storage: 'keep' | 'lose-all' = 'keep'): void {
+    this.#faults.start(
+      { kind: 'kill', targets: [host], storage },
+      { label: interruptionLabel, forUs: restartUs },
+    );
+  }
+
   /** The fault that has struck an operation. */
   faultOf(id: string | undefined): Interruption | undefined {
     return this.#struck.get(id ?? '');
@@ -223,11 +231,7 @@ export class Interruptions {
       return;
     }
     const kill = () => {
-      const storage = by === 'power-loss' ? 'lose-all' : 'keep';
-      this.#faults.start(
-        { kind: 'kill', targets: [host], storage },
-        { label: interruptionLabel, forUs: restartUs },
-      );
+      this.crash(host, by === 'power-loss' ? 'lose-all' : 'keep');
       letGo?.();
     };
     // After a synchronous call, the program would go on at once.

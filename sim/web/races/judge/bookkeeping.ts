@@ -4,9 +4,11 @@
  */
 
 import { propertiesOf } from '../../../check/plain.ts';
+import { isCrash } from '../../../engine/scenario/interruption.ts';
 import type { Change } from '../../../engine/world/programs/changes.ts';
 import {
   changedBy,
+  type Footprint,
   inheritedBy,
   intersect,
   isFileAmong,
@@ -19,7 +21,7 @@ import {
 import { healingUsMax } from '../experiment.ts';
 import type { Observed } from '../observation.ts';
 import { callsOf, hasFault, requestAccessesIn, writesTo } from '../observation.ts';
-import { generalPlace } from '../recovery/steps.ts';
+import { generalFile } from '../recovery/steps.ts';
 import { patternOf } from '../survey/routine.ts';
 import type { ComparisonEvidence, DataDifference } from './difference.ts';
 import {
@@ -201,24 +203,42 @@ function mayRecordAttempt(
   );
 }
 
+/** The accesses of each serial run that makes a surplus file, and then renames or removes it. Empty for any other difference. */
+function usesOfTemporaryFile(difference: DataDifference, { orders }: ComparisonEvidence): Footprint[] {
+  const name = generalFile(changeOf(difference).place);
+  const runs = isSurplus(difference) ? orders.flatMap(({ samples }) => samples.map(requestAccessesIn)) : [];
+  return runs.filter((accesses) => temporaryFilesIn(accesses).map(generalFile).includes(name));
+}
+
+/** Whether a request has created a file that is meant to last, but was stopped before it wrote anything. */
+export function isEmptyLeftover(difference: DataDifference, evidence: ComparisonEvidence): boolean {
+  const { store, place, after } = changeOf(difference);
+  return (
+    store === 'file' &&
+    propertiesOf(after).text === '' &&
+    isSurplus(difference) &&
+    usesOfTemporaryFile(difference, evidence).length === 0 &&
+    !changedBy(evidence.seen.probes.flatMap(({ footprint }) => footprint)).includes(place)
+  );
+}
+
 /**
- * Whether a leftover is harmless by itself: a temporary file, which an undisturbed request renames or removes, or a mere record of the
- * attempt, of a kind that no request queries. After a fault, `kinds/leftover-files.ts` tests the requests that may meet a temporary file.
+ * Whether a leftover is a temporary file that is in nobody's way, or a mere record of the attempt, of a kind that no request queries.
+ * After a crash, `kinds/leftover-file.ts` finds out whether a temporary file is in the way. A request that was not killed could have cleaned
+ * up, so then no request may read the file, list it, or take it as it is.
  */
 export function isUnusedLeftover(difference: DataDifference, evidence: ComparisonEvidence): boolean {
-  const { store, place } = changeOf(difference);
-  const general = (name: string) => generalPlace(name, 'file');
-  const usual = evidence.orders
-    .flatMap(({ samples }) => samples.map(requestAccessesIn))
-    .filter((accesses) => temporaryFilesIn(accesses).map(general).includes(general(place)));
-  if (store !== 'file' || usual.length === 0 || !isSurplus(difference))
+  const { place } = changeOf(difference);
+  // If the name is random, some of these runs have no use for it.
+  const firstUses = usesOfTemporaryFile(difference, evidence).map((run) => inheritedBy(run).get(place));
+  if (firstUses.length === 0)
     return mayRecordAttempt(difference, evidence) && !isQueried(difference, evidence);
-  // A random name is not the same in every run, so the next request does not meet it.
-  const firstUses = usual.map((accesses) => inheritedBy(accesses).get(place));
-  // Writing into the file without emptying it may keep old bytes, even if the values in a follow-up happen to cover them all.
-  if (hasFault(evidence.seen))
+  // Writing into the file without emptying it may keep old bytes, even if the values that we try happen to cover them all.
+  if (callsOf(evidence.seen).some(({ fault }) => isCrash(fault)))
     return !firstUses.every((use) => use?.fileUse === 'opens' && use.writes.length > 0);
-  return firstUses.includes(undefined) && !isFileAmong(general(place), queriedBy(evidence).map(general));
+  return (
+    firstUses.includes(undefined) && !isFileAmong(generalFile(place), queriedBy(evidence).map(generalFile))
+  );
 }
 
 /** Whether an expiry may soon undo a difference. A key that a refused request has removed, such as another's lock, does not come back. */

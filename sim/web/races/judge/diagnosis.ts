@@ -19,7 +19,7 @@ import { guessRoute } from '../../../programs/requests.ts';
 import type { Conflict, Route } from '../../evidence.ts';
 import { routeText } from '../../evidence.ts';
 import type { Call, Observed } from '../observation.ts';
-import { callsOf, nextWriteIn, routeOf, routeTextOf, sortedRoutes } from '../observation.ts';
+import { callsOf, routeOf, routeTextOf, sortedRoutes } from '../observation.ts';
 import { scalarsIn } from './noise.ts';
 import { qualifiedPlaceOf } from './result.ts';
 
@@ -89,9 +89,7 @@ export function diagnose(seen: Observed, { broken, places, entries }: Symptoms):
   const struck = calls.find(({ wasRepeated }) => wasRepeated) ?? calls.find(({ fault }) => fault);
   const tasks = tasksIn(seen).filter(({ footprint }) => changedBy(footprint).length > 0);
   if (struck !== undefined)
-    return (
-      (!struck.wasRepeated && blameRepetition(struck, tasks, places, entries)) || disturbanceOf(struck, seen)
-    );
+    return (!struck.wasRepeated && blameRepetition(struck, tasks, places, entries)) || disturbanceOf(struck);
   if (broken && calls.some(({ footprint }) => footprint.some(({ error }) => error?.code === deadlockCode)))
     return deadlockOf(calls);
   const race = raceOf(calls, broken, entries, seen.changes);
@@ -117,15 +115,14 @@ function tasksIn(seen: Observed): Call[] {
   });
 }
 
-function disturbanceOf(call: Call, seen: Observed): Diagnosis {
+function disturbanceOf(call: Call): Diagnosis {
   const callsAgain = call.fault?.by === 'delay' || call.fault?.by === 'disconnect';
   const calls = writesOf(call).flatMap(({ store, writes }) => (store === 'call' ? writes : []));
   const isRetry =
     call.footprint.some(({ repeatsUs }) => repeatsUs !== undefined) ||
     (callsAgain && new Set(calls).size < calls.length);
   const isWebhook = call.fault?.by === 'late' || call.fault?.by === 'twice';
-  const unfinished = nextWriteIn(seen) ? 'leftover file' : 'partial write';
-  const kind = call.wasRepeated || isRetry || isWebhook ? 'unsafe retry' : unfinished;
+  const kind = call.wasRepeated || isRetry || isWebhook ? 'unsafe retry' : 'partial write';
   const committed = writesOf(call).filter(({ committedUs }) => committedUs !== undefined);
   const failed = writesOf(call).filter(
     ({ error, committedUs }) => error !== undefined && committedUs === undefined,

@@ -8,17 +8,17 @@
  */
 
 import { answerOf, isServerFailure, isThrottled } from '../../../check/index.ts';
-import { propertiesOf } from '../../../check/plain.ts';
 import { changedBy, intersect, readBy, writtenBy } from '../../../engine/world/programs/footprints.ts';
 import { mayDisagree } from '../../../engine/world/programs/quorums.ts';
 import { isQuorumRead } from '../moves.ts';
 import type { Call } from '../observation.ts';
-import { behaviourOf, callsOf, hasFault, hasSucceeded, nextWriteIn } from '../observation.ts';
+import { behaviourOf, callsOf, hasFault, hasSucceeded } from '../observation.ts';
 import type { ExcuseName } from '../results.ts';
 import {
   followsOtherOrder,
   hasBegunNewWindow,
   isDeadEntry,
+  isEmptyLeftover,
   isOnlyTouched,
   isRoutine,
   isUnusedLeftover,
@@ -307,17 +307,11 @@ export const excuseTable: readonly (Excuse | Exclusion)[] = [
     leavesWarning: true,
     covers: ofLeftovers(isOnlyTouched),
   },
-  // A new, empty file that was left behind. The controls are the requests that may meet it (`kinds/leftover-files.ts`).
+  // A new, empty file that was left behind. The controls are the requests that may meet it (`kinds/leftover-file.ts`).
   {
     name: 'empty-file',
     basis: 'control run',
-    covers: ofLeftovers(
-      (difference, { seen }) =>
-        isSurplus(difference) &&
-        changeOf(difference).store === 'file' &&
-        propertiesOf(changeOf(difference).after).text === '' &&
-        !changedBy(nextWriteIn(seen)?.footprint ?? []).includes(changeOf(difference).place),
-    ),
+    covers: ofLeftovers(isEmptyLeftover),
   },
   // A minority of a quorum store has missed a write. The controls are the reads of the same object, whose answers are compared as usual.
   // `recovery/read-back.ts` does the same for end states.
@@ -326,7 +320,7 @@ export const excuseTable: readonly (Excuse | Exclusion)[] = [
     basis: 'control run',
     covers: ofLeftovers(isBehindQuorumReads),
   },
-  // Leftover data that may only record an attempt, or a temporary file. The controls are the survey's requests, none of which has queried it.
+  // Leftover data that may only record an attempt, or a temporary file. The controls are the requests that might use it.
   {
     name: 'unread',
     basis: 'control run',

@@ -10,7 +10,6 @@ import {
   callsOf,
   hasSucceeded,
   isTurnedAway,
-  nextWriteIn,
   type Observed,
   requestAccessesIn,
   routeOf,
@@ -53,10 +52,7 @@ export function violationOf(
   const telling = grave.filter(({ isOfLibrary }) => !(isOfLibrary && leavesDamage));
   const wrongIn = (part: WrongAnswer['part']) =>
     telling.find((wrong): wrong is WrongAnswer => wrong.part === part);
-  const next = nextWriteIn(seen);
-  // A write that a leftover file has stopped explains the rest, even if its status, such as 423, is no deviation by itself.
-  const isStopped = next && !hasSucceeded(next) && hasSucceeded(fit.serial.samples[0]!.probes[0]!);
-  const [answer, probe] = [wrongIn('answers'), isStopped ? { index: 0, mismatches: [] } : wrongIn('probes')];
+  const [answer, probe] = [wrongIn('answers'), wrongIn('probes')];
   const data = telling.filter((wrong) => wrong.part === 'data').map((wrong) => withoutNoise(wrong, fit));
   const broken =
     answer && calls[answer.index]!.operation.answer?.kind === 'error' ? calls[answer.index] : undefined;
@@ -81,12 +77,11 @@ export function violationOf(
         ]
       : diagnosis.culprits;
 
-  const readText = ({ index, mismatches: [mismatch] }: Omit<AnswerDifference, 'part'>) => {
+  const readText = ({ index, mismatches: [mismatch] }: WrongAnswer) => {
     const [got, gets] = sidesOf(seen.probes[index]!, sample.probes[index], mismatch);
     return `${titleOf(seen.probes[index]!)} returned ${got}; one at a time, it returns ${gets}`;
   };
-  const read = answer === undefined && (data.length === 0 || next) ? probe : undefined;
-  const leftText = data[0] && !read ? dataText(data[0], seen, sample) : probe && readText(probe);
+  const leftText = data[0] ? dataText(data[0], seen, sample) : probe && readText(probe);
   const isWorse = broken !== undefined && severity === 'data';
   const additions = data[0] && additionsAt(data[0], seen, sample);
   // Extra rows or calls from background jobs are mentioned in the message, since the requests' own statements do not show them.
@@ -115,7 +110,7 @@ export function violationOf(
       ((isWorse || (hasSurplusEffect && leavesDamage && severity === 'data')) && leftText
         ? `. It also leaves wrong data: ${leftText}`
         : '')
-    : `after ${occasion ?? occasionOf(calls, culprits.length === 0)}${next && !read ? ` and then ${shortTitleOf(next)}` : ''}, ${leftText}${isTorn ? '; the request was neither finished nor undone' : counters ? '' : advice}`;
+    : `after ${occasion ?? occasionOf(calls, culprits.length === 0)}, ${leftText}${isTorn ? '; the request was neither finished nor undone' : counters ? '' : advice}`;
   const stray = data[0] && changeOf(data[0]).store === 'file' ? 'a stray file' : 'an unread row';
   const unnoticed = isAboutLibrary ? 'other data in a library' : stray;
   const leaves = isWorse ? 'wrong data' : severity === 'error' && !broken ? unnoticed : undefined;
@@ -138,6 +133,7 @@ export function violationOf(
   const placeOf = (index: number) =>
     serial.order.includes(index) ? earlier.length + serial.order.indexOf(index) : -1;
   const lastPlace = earlier.length + calls.length;
+  const read = answer === undefined && data.length === 0 ? probe : undefined;
   const { mismatches = [] } = answer ?? read ?? {};
   const machines = [
     ...conflicts.flatMap(({ writes }) => writes),

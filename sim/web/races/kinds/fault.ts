@@ -1,13 +1,10 @@
 /** A *fault* strikes a request after one of its writes or calls. The request must then be finished or undone. */
 
-import { canonical } from '../../../check/plain.ts';
 import type { ClientMove, Experiment, Round } from '../experiment.ts';
-import { longWaitUs } from '../experiment.ts';
 import type { Order } from '../judge/serial-runs.ts';
 import type { Observed } from '../observation.ts';
-import { hasSucceeded, nextWriteIn } from '../observation.ts';
 import { faultsTitleOf } from '../progress.ts';
-import { accessCountOf, type Meeting } from '../survey/pairs.ts';
+import { accessCountOf } from '../survey/pairs.ts';
 import { isRetriedIn } from '../system.ts';
 import { collisionItem } from './collision.ts';
 import type {
@@ -16,15 +13,14 @@ import type {
   ExperimentKind,
   ItemSubject,
   Proposal,
-  SearchContext,
   SurveyResult,
   Suspect,
 } from './kind.ts';
-import { assumingMemory, subjectLike, subjectOf, workOf } from './kind.ts';
-import { followUpsOf } from './leftover-files.ts';
+import { subjectLike, subjectOf, workOf } from './kind.ts';
+import { withLeftoverFiles } from './leftover-file.ts';
 import { quorumReadsOf, recoveryOf, worksIn } from './recovery.ts';
 import type { ScheduledSubject } from './schedule-search.ts';
-import { endsItem, itemSearchedBy, ScheduleSearch } from './schedule-search.ts';
+import { itemSearchedBy, ScheduleSearch } from './schedule-search.ts';
 import { disturbances } from './schedules.ts';
 import { judgeSerially, roundMax } from './serial.ts';
 
@@ -40,8 +36,8 @@ export const fault: ExperimentKind = {
 };
 
 interface FaultSubject extends ScheduledSubject {
-  /** Whether a fault is left out, because another item covers it. */
-  readonly skips?: ((move: ClientMove) => boolean) | undefined;
+  /** Whether a `recovery` experiment also tests this request, in which case the faults that it covers are skipped here. */
+  readonly isFollowed?: boolean;
 }
 
 const faultItem = (subject: FaultSubject): AgendaItem => ({
@@ -52,27 +48,6 @@ const faultItem = (subject: FaultSubject): AgendaItem => ({
 /** Returns the item that tries all schedules of some requests: races if there are several requests, and faults if there is only one. */
 export const schedulesOf = (subject: ItemSubject): AgendaItem =>
   (subject.subject.round.length > 1 ? collisionItem : faultItem)(subject);
-
-const faultOf = ({ interrupt }: ClientMove): string => canonical(interrupt ?? 'hang-up');
-
-/** Returns the item that tries the faults of one write, and then tries them again before the requests that may meet leftover files. */
-export function withFollowUps(
-  meeting: Meeting,
-  survey: Pick<SurveyResult, 'profiler' | 'moves'>,
-  subject: FaultSubject,
-): AgendaItem {
-  const item = faultItem(subject);
-  const search = async (context: SearchContext) => {
-    const tried = await item.search(context);
-    // A fault that does harm by itself would only be reported again, under the wrong name.
-    const harmful = tried.suspects.filter(endsItem).map(({ experiment }) => faultOf(experiment.round[0]!));
-    const skips = (move: ClientMove) => subject.skips?.(move) || harmful.includes(faultOf(move));
-    for (const next of tried.isCutShort ? [] : followUpsOf(meeting, tried, survey))
-      tried.next.push(assumingMemory(faultItem({ ...subjectOf(next, survey.profiler), skips })));
-    return tried;
-  };
-  return { ...item, search };
-}
 
 /** Whether a `recovery` experiment also injects this kind of fault, and so makes a `fault` experiment for it redundant. */
 const breaksStep = ({ interrupt }: ClientMove): boolean =>
@@ -90,10 +65,12 @@ function propose(survey: SurveyResult): Proposal[] {
       const [subject, isFollowed] = [subjectOf({ ...meeting, probes }, profiler), works.includes(meeting)];
       const isRetried = isRetriedIn(system, round[0]!);
       const usual = { ...situations[0]!, isRetried, usesMemory: lab.retentionUsOf(round) > 0 };
-      const skips = isFollowed ? breaksStep : undefined;
-      const { length } = disturbances(round[0]!, usual, allowed).filter((move) => !skips?.(move));
+      const { length } = disturbances(round[0]!, usual, allowed).filter(
+        (move) => !(isFollowed && breaksStep(move)),
+      );
       if (length === 0) return [];
-      const item = withFollowUps(meeting, survey, { ...subject, skips, isVariant: names.has(subject.name) });
+      const plain = faultItem({ ...subject, isFollowed, isVariant: names.has(subject.name) });
+      const item = withLeftoverFiles(plain, meeting, survey, isFollowed ? breaksStep : undefined);
       const variants = names.has(subject.name) || isFollowed ? [] : survey.moves.withOtherValues(round[0]!);
       names.add(subject.name);
       const callsOut = usual.call.footprint.some(
@@ -130,19 +107,9 @@ class FaultSearch extends ScheduleSearch<FaultSubject> {
     return judgeSerially(experiment, seen, this.context);
   }
 
-  /** A service may wait for minutes before it takes a lock file to be stale, so a write that fails as a probe gets a later chance. */
-  protected override async trySchedule(order: Order, experiment: Experiment) {
-    const judged = await super.trySchedule(order, experiment);
-    if (typeof judged === 'string' || !judged.suspects.some(endsItem)) return judged;
-    const next = nextWriteIn(judged.seen);
-    if (next === undefined || hasSucceeded(next)) return judged;
-    const later = await super.trySchedule(order, { ...experiment, settleUs: longWaitUs });
-    return typeof later === 'object' && hasSucceeded(nextWriteIn(later.seen)!) ? later : judged;
-  }
-
   protected schedules(order: Order, [move]: Round): Round[][] {
     return disturbances(move!, this.usualCourseIn(order), this.context.allowed)
-      .filter((disturbed) => !this.item.skips?.(disturbed))
+      .filter((disturbed) => !(this.item.isFollowed && breaksStep(disturbed)))
       .map((disturbed) => [[disturbed]]);
   }
 }

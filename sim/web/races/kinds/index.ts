@@ -9,6 +9,7 @@ import { endlessRefusal } from './endless-refusal.ts';
 import { errorAfterWrite } from './error-after-write.ts';
 import { fault } from './fault.ts';
 import type { ExperimentKind } from './kind.ts';
+import { leftoverFile } from './leftover-file.ts';
 import { recovery } from './recovery.ts';
 import { replicas } from './replicas.ts';
 import { sequence } from './sequence.ts';
@@ -28,6 +29,7 @@ export const kinds: readonly ExperimentKind[] = [
   burst,
   worker,
   endlessRefusal,
+  leftoverFile,
   stampede,
   assertion,
 ];

@@ -48,7 +48,7 @@ import { judgeSerially } from './serial.ts';
 
 /** The most schedules in which a request meets a job. */
 const schedulesMax = 16;
-/** If a worker's statement may overlap with a request's, this many tries aim at the request's duration, and up to as many after it. */
+/** A worker's statement is aimed at this many moments during a request's statements, and at up to as many later ones. */
 const overlaps = 6;
 /** If the worker polls rarely, the request is sent this long before the next poll, because it can only be held briefly. */
 const leadUs = 100_000;

@@ -13,7 +13,6 @@ import type { WorkloadContext } from '../../../engine/scenario/catalogue/workloa
 import type { Scenario } from '../../../engine/scenario/scenario.ts';
 import type { Machine } from '../../../engine/world/machines/machine.ts';
 import type { Change } from '../../../engine/world/programs/changes.ts';
-import { changedBy } from '../../../engine/world/programs/footprints.ts';
 import type { SerialSupport } from '../../serial-support.ts';
 import type { ClientMove, Experiment, Round } from '../experiment.ts';
 import { healingUsMax, longWaitUs, replicaOf, roundUs, unscheduled } from '../experiment.ts';
@@ -210,13 +209,14 @@ export abstract class Bench {
   }
 
   /** Sends the round of an experiment as it is scheduled, or else one move at a time. */
-  playRound(experiment: Experiment, inTurn?: InTurn): Promise<Observed> {
+  playRound(experiment: Experiment, inTurn?: InTurn, probe?: Bench['probe']): Promise<Observed> {
     const { round, settleUs } = experiment;
-    return this.record(experiment, inTurn, async () => {
+    const play = async () => {
       const calls = await (inTurn ? this.sendInTurn(experiment, inTurn) : this.sendTogether(round));
       await this.settle(settleUs);
       return calls;
-    });
+    };
+    return this.record(experiment, inTurn, play, probe);
   }
 
   /** Collects all that happens from the beginning of a round to the end of its probes. */
@@ -224,6 +224,7 @@ export abstract class Bench {
     { probes }: Pick<Experiment, 'probes'>,
     inTurn: InTurn | undefined,
     play: () => Promise<Observed['calls']>,
+    probe: Bench['probe'] = (moves) => this.probe(moves),
   ): Promise<Observed> {
     const { world } = this.run;
     const { accesses, coins } = world.programs;
@@ -234,7 +235,7 @@ export abstract class Bench {
       (call) => call && { ...call, fault: this.interruptions.faultOf(call.operation.id) },
     );
     this.interruptions.clear();
-    const answers = await this.probe(probes);
+    const answers = await probe(probes);
     const changes = await this.changes();
     [this.slowness, coins.variation] = [0, 0];
     return {
@@ -320,7 +321,7 @@ export abstract class Bench {
     return result;
   }
 
-  /** Sends probes one at a time. A read that is allowed to return stale data is delayed until that allowance has run out. */
+  /** Sends reads one at a time. A read that is allowed to return stale data is delayed until that allowance has run out. */
   async probe(probes: readonly ClientMove[]): Promise<Call[]> {
     const { world } = this.run;
     const fromUs = world.nowUs;
@@ -344,9 +345,13 @@ export abstract class Bench {
         this.restoreCredentials();
         const call = await this.send(probe);
         calls.set(probe, call);
-        const hasWritten = !call.isRead && changedBy(call.footprint).length > 0;
-        const isFinal = call.operation.type === 'ok' || call.isUnsent || hasWritten;
-        if (isFinal || !this.wasDisturbed || world.nowUs > dueUs + 2 * patienceUs) break;
+        if (
+          call.operation.type === 'ok' ||
+          call.isUnsent ||
+          !this.wasDisturbed ||
+          world.nowUs > dueUs + 2 * patienceUs
+        )
+          break;
       }
     }
     if (probes.length > 0) await this.settle(0);

@@ -245,7 +245,7 @@ export class Lab {
       needsFresh &&
       repetition > 1 &&
       !holdBoot &&
-      probes.find(({ f }) => round.every((move) => move.f !== f));
+      probes.find((probe) => this.#system.support.isRead(probe) && round.every(({ f }) => f !== probe.f));
     const missing = [...state.slice(this.#state.length), ...(bystander ? [[bystander]] : [])];
     const bench = this.#bench!;
     if (goesOn || missing.length > 0) await bench.guarded(() => bench.advance(missing));

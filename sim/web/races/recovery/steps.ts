@@ -35,6 +35,8 @@ export const withoutIds = (text: string): string =>
 export const generalPlace = (place: string, store: Access['store']): string =>
   isSql({ store }) ? place : place.replace(/\/.*/s, withoutIds);
 
+export const generalFile = (name: string): string => generalPlace(name, 'file');
+
 /** A statement or a call without its values. A long one is cut, and ends in a hash of the whole. */
 export function stepNameOf(summary: string): string {
   const [, text = '', keys = ''] = /^(.*?)( \(\+\d+\))?$/s.exec(summary)!;

@@ -1,0 +1,164 @@
+/**
+ * A crash may leave a lock, a temporary file or an empty one behind. Whether that does harm only shows when a later request meets the file.
+ * In this experiment, the *round* is the request that crashes, and the *probes* are those later requests: one write, or some reads.
+ * The programs are restarted before the probes, in serial runs too, so that only what they have stored can make a difference.
+ */
+
+import { distinctBy } from '../../../check/collections.ts';
+import { same } from '../../../check/plain.ts';
+import { isCrash } from '../../../engine/scenario/interruption.ts';
+import { mayMeet, temporaryFilesIn, writtenFilesIn } from '../../../engine/world/programs/footprints.ts';
+import { type ClientMove, type Experiment, longWaitUs, type Round } from '../experiment.ts';
+import { diagnose } from '../judge/diagnosis.ts';
+import type { Order } from '../judge/serial-runs.ts';
+import { occasionOf, shortTitleOf, violationOf } from '../judge/violation.ts';
+import { programsIn } from '../lab/bench.ts';
+import { duplicateOf } from '../moves.ts';
+import {
+  type Call,
+  callsOf,
+  hasSucceeded,
+  type Observed,
+  routeOf,
+  routeTextOf,
+  statusOf,
+} from '../observation.ts';
+import { faultsTitleOf } from '../progress.ts';
+import { generalFile } from '../recovery/steps.ts';
+import { type Meeting, probesMax, walksOf } from '../survey/pairs.ts';
+import { situationsIn } from '../survey/surroundings.ts';
+import type {
+  AgendaItem,
+  ExperimentKind,
+  ItemSubject,
+  JudgingContext,
+  SurveyResult,
+  TriedItem,
+} from './kind.ts';
+import { assumingMemory, subjectLike, subjectOf } from './kind.ts';
+import { endsItem, itemSearchedBy, type ScheduledSubject, ScheduleSearch } from './schedule-search.ts';
+import { disturbances } from './schedules.ts';
+import { judgeSerially } from './serial.ts';
+
+export const leftoverFile: ExperimentKind = {
+  name: 'leftover-file',
+  about: 'After a crash, the files that the request has left must not affect the probes.',
+  roundSize: [1, 1],
+  readsEverything: true,
+  propose: () => [],
+  itemsLike: (experiment) => [itemOf(subjectLike(experiment))],
+  play: (experiment, bench, inTurn) =>
+    bench.playRound(experiment, inTurn, async (probes) => {
+      const { recoveryUs } = bench.system.scenario;
+      for (const { id, up, listened } of programsIn(bench.run))
+        if (up && listened.length > 0) bench.interruptions.crash(id);
+      await bench.settle(recoveryUs + bench.startUs);
+      // `retry` sends a probe once, and again after a new login if the restart has ended its session.
+      const calls: Call[] = [];
+      for (const probe of probes)
+        calls.push((await bench.retry(probe, [1], bench.system.support.isRead(probe) ? 0 : recoveryUs)).call);
+      return calls;
+    }),
+  async judge(experiment, seen, context) {
+    const judged = await harmIn(experiment, seen, context);
+    if (judged.suspects.length === 0 || seen.probes.slice(0, 1).every(hasSucceeded)) return judged;
+    // A service may treat a lock as stale only after some minutes.
+    const patient = { ...experiment, settleUs: Math.max(experiment.settleUs, longWaitUs) };
+    const later = await context.lab.observe(patient, undefined, 'cold');
+    return hasSucceeded(later.probes[0]!) ? harmIn(patient, later, context) : judged;
+  },
+};
+
+/** Compares a run with the serial orders. The leftover itself is no suspect, since the experiment without probes has warned of it. */
+async function harmIn(experiment: Experiment, played: Observed, context: JudgingContext) {
+  const describe: typeof violationOf = (seen, fit, entries) => {
+    const [[struck], [next], kind] = [callsOf(seen), seen.probes, 'leftover file' as const];
+    const identity = { kind, routes: [routeOf(struck!)] };
+    const cause = { name: `${kind} in ${routeTextOf(struck!)}`, identity, kind, severity: 'data' } as const;
+    const diagnosis = { ...diagnose(seen, { broken: undefined, places: [], entries }), cause };
+    if (next === undefined || next.isRead) return violationOf(seen, fit, entries, { diagnosis });
+    if (statusOf(next) === statusOf(fit.serial.samples[0]!.probes[0]!)) {
+      const occasion = `${occasionOf([struck!])}, and then ${shortTitleOf(next)} (${statusOf(next)})`;
+      return violationOf(seen, fit, entries, { diagnosis, occasion });
+    }
+    // If the write has got another status, that explains all other differences.
+    const deviations = [{ ...fit.deviations[0]!, part: 'probes', index: 0, mismatches: [] } as const];
+    return violationOf(seen, { ...fit, deviations }, entries, { diagnosis });
+  };
+  const { suspects, omissions } = await judgeSerially(experiment, played, context, { describe });
+  return { omissions, suspects: suspects.filter(({ cause }) => cause.severity !== 'warning') };
+}
+
+/** Wraps the item that tries the faults of a write, so that its harmless crashes are tried again before the requests that may meet its files. */
+export const withLeftoverFiles = (
+  item: AgendaItem,
+  meeting: Meeting,
+  survey: Surveyed,
+  skips?: Skips,
+): AgendaItem => ({
+  ...item,
+  async search(context) {
+    const tried = await item.search(context);
+    const harmful = tried.suspects.filter(endsItem).map(({ experiment }) => experiment.round[0]!.interrupt);
+    const isSkipped = (move: ClientMove) =>
+      skips?.(move) || harmful.some((crash) => same(crash, move.interrupt));
+    for (const next of tried.isCutShort ? [] : followUpsOf(meeting, tried, survey))
+      tried.next.push(itemOf(subjectOf(next, survey.profiler), isSkipped));
+    return tried;
+  },
+});
+
+type Surveyed = Pick<SurveyResult, 'profiler' | 'moves'>;
+type Skips = (move: ClientMove) => boolean;
+
+/** Chooses the probes: all reads that may meet the files of a write together, and each such write by itself. */
+function followUpsOf(meeting: Meeting, { omissions }: TriedItem, { profiler, moves }: Surveyed): Meeting[] {
+  const { state, round, situations } = meeting;
+  const [walk, { hasUsers }] = [[...state, ...round], profiler.system.support];
+  const wasExcused = omissions.some(({ reason }) => reason === 'empty-file' || reason === 'unread');
+  const files = (wasExcused ? writtenFilesIn : temporaryFilesIn)(situations[0]!.call.footprint);
+  const followers = distinctBy(
+    situationsIn(profiler).filter(({ call }) => mayMeet(call.footprint, files, generalFile)),
+    ({ call }) => call.operation.f,
+  );
+  const probes = moves.probes(state, round, hasUsers);
+  const reads = probes.filter(({ f }) => followers.some(({ call }) => call.operation.f === f));
+  const walks = followers.flatMap((next) => {
+    const isTwin = next.call.operation.f === round[0]!.f;
+    const joined = next.call.isRead ? [] : walksOf(walk, next.walk, moves, { isTwin, hasUsers }).slice(0, 1);
+    return isTwin ? [...joined, [...walk, duplicateOf(round[0]!)]] : joined;
+  });
+  return [
+    ...(reads.length > 0 ? [{ ...meeting, probes: reads.slice(0, probesMax) }] : []),
+    ...walks.map((all) => ({
+      ...meeting,
+      state: all.slice(0, -2),
+      round: all.slice(-2, -1),
+      probes: all.slice(-1),
+    })),
+  ];
+}
+
+function itemOf({ subject, ...rest }: ItemSubject, skips?: Skips): AgendaItem {
+  const item = { ...rest, skips, subject: { ...subject, kind: leftoverFile.name } };
+  return assumingMemory({
+    ...itemSearchedBy(CrashSearch, 'disturbing', item),
+    title: faultsTitleOf(item.name),
+  });
+}
+
+class CrashSearch extends ScheduleSearch<ScheduledSubject & { readonly skips: Skips | undefined }> {
+  protected judge(experiment: Experiment, seen: Observed) {
+    return leftoverFile.judge(experiment, seen, this.context);
+  }
+
+  protected override experimentOf(round: Round): Experiment {
+    return { ...super.experimentOf(round), kind: leftoverFile.name };
+  }
+
+  protected schedules(order: Order, [move]: Round): Round[][] {
+    return disturbances(move!, this.usualCourseIn(order), this.context.allowed)
+      .filter((struck) => isCrash(struck.interrupt) && !this.item.skips?.(struck))
+      .map((struck) => [[struck]]);
+  }
+}
