@@ -36,7 +36,7 @@ const titles: Readonly<Record<Omission['reason'], string>> = {
   'idle-notes': 'how often a worker makes the same note in a log that no request reads',
   touched: 'leftovers in timestamps',
   'empty-file': 'files that an interrupted request has created, but left empty',
-  unread: "leftovers in logs, statistics, files and workers' records that no request reads",
+  unread: "leftovers in logs, statistics, files and workers' records that no request was seen to depend on",
   healed: 'leftovers in keys that were seen to expire within an hour',
   library: 'in end states, the bookkeeping of libraries',
   expiring: 'in end states, keys that expire within an hour',

@@ -77,6 +77,18 @@ export function showUs(us: number): string {
   return `${sign}${whole}${fraction}s`;
 }
 
+/** A duration with at most two figures that matter: `50ms`, `1.1s`, `5m`. */
+export function roughly(us: number): string {
+  const [unit, name] = (
+    [
+      [3_600e6, 'h'],
+      [60e6, 'm'],
+      [1e6, 's'],
+    ] as const
+  ).find(([least]) => us >= least) ?? [1e3, 'ms'];
+  return `${Number((us / unit).toPrecision(2))}${name}`;
+}
+
 /** The value that a text has as JSON, or else the text itself. */
 export function jsonOrText(text: string): unknown {
   try {

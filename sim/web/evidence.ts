@@ -1,4 +1,5 @@
 /** The evidence for violations found in web services, as plain JSON data. `additions.ts` adds these types to `Violation`. */
+import type { BugIdentity, Cause, Severity } from '../check/cause.ts';
 import type { CodeLocation } from '../check/evidence.ts';
 import type { Operation } from '../check/history.ts';
 
@@ -33,6 +34,14 @@ export type WebBugKind =
   | 'pool deadlock'
   | 'hang'
   | 'connection leak';
+
+/** The cause of a bug that reports and baselines know by the same term. */
+export const causeOfKind = (
+  kind: WebBugKind,
+  severity: Severity,
+  name: string,
+  parts: Omit<BugIdentity, 'kind'>,
+): Cause => ({ name, identity: { kind, ...parts }, severity, kind });
 
 /** Why a deployment has failed a request. */
 export type DeploymentMistake =

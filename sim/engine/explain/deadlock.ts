@@ -8,7 +8,7 @@ import type { Scene } from './scene.ts';
 type Statement = TraceEventOf<'statement'>;
 
 /** The SQLSTATE of a deadlock. */
-const deadlockCode = '40P01';
+export const deadlockCode = '40P01';
 const sidesMax = 4;
 /** So many of the statements before its wait are shown for each side, besides the one that takes the lock. */
 const statementsMax = 4;

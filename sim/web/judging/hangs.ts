@@ -6,7 +6,7 @@ import type { AnalysedRun } from '../../engine/run/plugin.ts';
 import type { StatementFacts } from '../../engine/world/events.ts';
 import type { AccessOrigin, Dialled, ServedConnection, Task } from '../../engine/world/programs/accesses.ts';
 import type { HangEvidence, Holder, LeakEvidence } from '../evidence.ts';
-import { routeText } from '../evidence.ts';
+import { causeOfKind, routeText } from '../evidence.ts';
 import { routeOf, sentAlongside } from './requests.ts';
 
 /** A shorter wait does not count as a hang. */
@@ -202,26 +202,18 @@ function explained(violation: Violation, wait: Wait, run: AnalysedRun): Violatio
     ...violation,
     about: { hosts: [host], ids, sinceUs: [sinceUs] },
     evidence,
-    cause: { name: `${kind} ${name}`, identity: { kind, ...parts, details }, severity: 'error', kind },
+    cause: causeOfKind(kind, 'error', `${kind} ${name}`, { ...parts, details }),
   };
 }
 
 export function explainedLeak(
   violation: Violation,
-  { request: name, operation }: LeakEvidence,
+  { request, operation }: LeakEvidence,
   run: AnalysedRun,
 ): Violation {
-  const kind = 'connection leak';
-  const route = routeOf({ name, operation }, run);
-  return {
-    ...violation,
-    cause: {
-      name: `${kind} in ${routeText(route)}`,
-      identity: { kind, routes: [route] },
-      severity: 'error',
-      kind,
-    },
-  };
+  const route = routeOf({ name: request, operation }, run);
+  const name = `connection leak in ${routeText(route)}`;
+  return { ...violation, cause: causeOfKind('connection leak', 'error', name, { routes: [route] }) };
 }
 
 function holderOf({ task, number, isAbandoned }: ServedConnection, run: AnalysedRun): Holder {

@@ -28,6 +28,9 @@ export const isQuorumRead = ({ value }: { readonly value?: unknown }): boolean =
 export const labelAfter = (count: number, client: string): string => `${client}.${count + 1}`;
 /** The label of the move from whose response a value comes. */
 export const sourceOf = (value: unknown): unknown => propertiesOf(value).from;
+/** Whether a move takes one of its values from the response to another. */
+export const refersTo = (move: ClientMove, source: ClientMove): boolean =>
+  Object.values(valuesOf(move)).some((value) => sourceOf(value) === labelOf(source));
 
 /** The same request once more, including what is usually new in each one, such as an idempotency key. */
 export const duplicateOf = (move: ClientMove, suffix = 'b'): ClientMove =>

@@ -2,18 +2,16 @@
 
 import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from 'vitest';
-import { sweepOf } from './experiments.ts';
+import { fault, runOnly, sweepOf } from './experiments.ts';
 
-/** Sweeps a fixture with crashes. */
-function sweepWith(fixture: string, env: Record<string, string>, more: object = {}) {
-  const run = fileURLToPath(new URL(`fixtures/${fixture}.mjs`, import.meta.url));
-  const requests = { put: 'PUT /{value}', get: 'GET /', ...more };
-  return sweepOf({
-    machines: { api: { run, env } },
-    workload: { model: 'self', target: 'http://api:8080', requests },
-    nemesis: { faults: ['kill'] },
-  });
-}
+const requests = { put: 'PUT /{value}', get: 'GET /' };
+
+const scenarioOf = (fixture: string, env: Record<string, string>, workload: object = {}) => ({
+  machines: { api: { run: fileURLToPath(new URL(`fixtures/${fixture}.mjs`, import.meta.url)), env } },
+  workload: { model: 'self', target: 'http://api:8080', requests, ...workload },
+});
+const sweepWith = (...given: Parameters<typeof scenarioOf>) =>
+  sweepOf({ ...scenarioOf(...given), nemesis: { faults: ['kill'] } });
 
 describe('a temporary file', () => {
   test.each([
@@ -45,7 +43,8 @@ describe('a temporary file', () => {
   });
 
   test('is a failure if another route would publish it', async () => {
-    expect((await sweepWith('temporary-file', {}, { publish: 'POST /' })).verdict).toBe('failed');
+    const workload = { requests: { ...requests, publish: 'POST /' } };
+    expect((await sweepWith('temporary-file', {}, workload)).verdict).toBe('failed');
   });
 });
 
@@ -68,5 +67,24 @@ describe('a lock', () => {
     ['the next request takes it over after ten minutes', { STALE_MS: '600000', STATUS: '409' }],
   ])('passes if %s', async (_, env) => {
     expect((await sweepWith('lock-file', env)).verdict).toBe('passed');
+  });
+
+  test('is judged alike if the crash also clears sessions and a counter', async () => {
+    const login = [{ request: 'POST /', capture: { token: '$.token' } }];
+    const workload = { login, headers: { authorization: '{token}' } };
+    expect((await sweepWith('lock-file', { REMEMBERS: '1', CLEARS: '1' }, workload)).verdict).toBe('passed');
+    expect((await sweepWith('lock-file', { REMEMBERS: '1' }, workload)).verdict).toBe('failed');
+  });
+
+  test.each([
+    ['fails if the lock lasts an hour', '3600000', 'failed'],
+    ['passes if the lock lasts ten minutes', '600000', 'passed'],
+  ])('has a replay that %s', async (_, STALE_MS, verdict) => {
+    const experiment = {
+      ...fault(['put', { value: 1 }], { by: 'kill', after: 1 }),
+      kind: 'leftover-file',
+      probes: [{ client: 'c1', f: 'put', value: { value: 2, label: 'next' } }],
+    };
+    expect((await runOnly(experiment, scenarioOf('lock-file', { STALE_MS }))).verdict).toBe(verdict);
   });
 });

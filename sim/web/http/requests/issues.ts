@@ -7,7 +7,7 @@ import { jsonPathProblem } from '../../../engine/scenario/json-path.ts';
 import type { Machines } from '../../../engine/scenario/machines/spec.ts';
 import { unknownName } from '../../../engine/scenario/notation/issues.ts';
 import { needsSelfModel } from '../../../engine/scenario/notation/workload-model.ts';
-import type { Issue } from '../../../engine/scenario/problem.ts';
+import type { Issue, ProblemDetails } from '../../../engine/scenario/problem.ts';
 import type { WorkloadSpec } from '../../../engine/scenario/scenario.ts';
 import { isComparedSerially } from '../../../engine/scenario/self-model.ts';
 import { escapeHint, fillText, templateProblem } from '../template.ts';
@@ -30,7 +30,7 @@ export function requestIssues(spec: WorkloadSpec, machines: readonly string[], e
   const steps = plan.flows.flatMap((flow) => flow.steps);
   if ((spec.options.writes ?? 'overwrite') !== 'overwrite' && !isKeyValueStore(plan, spec)) {
     const message = 'writes only applies to the model kv, with {key} in every request';
-    return [{ path: ['workload', 'writes'], at: 'key', code: 'no-effect', message, hint: 'remove it' }];
+    return [atKey(['workload', 'writes'], { code: 'no-effect', message, hint: 'remove it' })];
   }
   return [
     // Allow `localhost` only for a cluster, whose nodes can be told apart by port. The replicas of a service all use the same port.
@@ -83,6 +83,9 @@ function routeIssues(
   return [...malformed, ...unknown];
 }
 
+/** An issue with the last key of a path, rather than with its value. */
+const atKey = (path: Issue['path'], details: ProblemDetails): Issue => ({ path, at: 'key', ...details });
+
 const hasModel = (spec: WorkloadSpec): boolean => spec.model !== undefined && !isComparedSerially(spec);
 
 /** Reports `refused`, `missing` and `leader` on requests where they would have no effect. */
@@ -91,7 +94,7 @@ function meaningIssues({ meanings = {}, path, variables }: RequestTemplate, isOf
   return Object.keys(meanings).flatMap((key): Issue[] => {
     if (isOfModel && !(key === 'missing' && isWrite)) return [];
     const message = `${key} only applies to ${isOfModel ? 'a read' : 'the operations of a model such as kv'}`;
-    return [{ path: [...path, key], at: 'key', code: 'no-effect', message, hint: 'remove it' }];
+    return [atKey([...path, key], { code: 'no-effect', message, hint: 'remove it' })];
   });
 }
 
@@ -110,15 +113,8 @@ function designIssues({ accepted = {}, isRead, path }: RequestTemplate, spec: Wo
     if (isRead === (key === 'stale')) return [];
     const [wanted, actual] = isRead ? ['write', 'read'] : ['read', 'write'];
     const message = `${key} applies to a ${wanted}, but this request is a ${actual}`;
-    return [
-      {
-        path: [...path, key],
-        at: 'key',
-        code: 'no-effect',
-        message,
-        hint: `move it to the ${wanted}, or write read: ${!isRead}`,
-      },
-    ];
+    const hint = `move it to the ${wanted}, or write read: ${!isRead}`;
+    return [atKey([...path, key], { code: 'no-effect', message, hint })];
   });
 }
 
@@ -142,15 +138,12 @@ function keyIssues(settings: RequestSettings, spec: WorkloadSpec): Issue[] {
     return hasRequests ? [] : [{ path, code: 'missing', message: 'requests are missing', hint }];
   }
   if (hasRequests)
-    return [{ path, at: 'key', code: 'conflict', message: 'a workload cannot have both requests and run' }];
+    return [atKey(path, { code: 'conflict', message: 'a workload cannot have both requests and run' })];
   return ['headers', 'variables', 'setup', 'login']
     .filter((key) => key in settings)
-    .map((key) => ({
-      path: ['workload', key],
-      at: 'key',
-      code: 'conflict',
-      message: `with run, ${key} belongs in the module`,
-    }));
+    .map((key) =>
+      atKey(['workload', key], { code: 'conflict', message: `with run, ${key} belongs in the module` }),
+    );
 }
 
 /** Mistakes in the way in which a single entry is written. A plan can only be made without them. */
@@ -166,26 +159,16 @@ function shapeIssues({ requests = {}, variables = {} }: RequestSettings): Issue[
     }
     return Object.keys(written)
       .filter((key) => key !== 'flow' && key !== 'weight')
-      .map((key) => ({
-        path: [...path, key],
-        at: 'key',
-        code: 'conflict',
-        message: `${key} must be set on an individual request in the flow`,
-      }));
+      .map((key) => {
+        const message = `${key} must be set on an individual request in the flow`;
+        return atKey([...path, key], { code: 'conflict', message });
+      });
   });
   const pools = Object.entries(variables).flatMap(([name, pool]): Issue[] => {
     const path = ['workload', 'variables', name];
     if (builtInVariables.includes(name)) {
-      return [
-        {
-          path,
-          at: 'key',
-          code: 'reserved-key',
-          name,
-          message: `the variable "${name}" is built in`,
-          hint: 'choose another name',
-        },
-      ];
+      const message = `the variable "${name}" is built in`;
+      return [atKey(path, { code: 'reserved-key', name, message, hint: 'choose another name' })];
     }
     const isEmpty = !Array.isArray(pool) && pool.max < pool.min;
     return isEmpty ? [{ path, code: 'out-of-range', min: pool.min, message: 'max is less than min' }] : [];

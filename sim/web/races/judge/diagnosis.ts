@@ -6,6 +6,7 @@
 
 import { groupBy } from '../../../check/collections.ts';
 import type { BugIdentity, Cause } from '../../../check/index.ts';
+import { deadlockCode } from '../../../engine/explain/deadlock.ts';
 import type { Access } from '../../../engine/world/programs/accesses.ts';
 import type { Change } from '../../../engine/world/programs/changes.ts';
 import {
@@ -17,7 +18,7 @@ import {
 } from '../../../engine/world/programs/footprints.ts';
 import { guessRoute } from '../../../programs/requests.ts';
 import type { Conflict, Route } from '../../evidence.ts';
-import { routeText } from '../../evidence.ts';
+import { causeOfKind, routeText } from '../../evidence.ts';
 import type { Call, Observed } from '../observation.ts';
 import { callsOf, routeOf, routeTextOf, sortedRoutes } from '../observation.ts';
 import { scalarsIn } from './noise.ts';
@@ -42,9 +43,6 @@ interface Symptoms {
   readonly places: readonly string[];
   readonly entries: Entries;
 }
-
-/** The SQLSTATE of a deadlock. */
-const deadlockCode = '40P01';
 
 const sorted = (names: readonly string[]): string[] => [...new Set(names)].sort();
 const listed = (names: readonly string[]): string => sorted(names).join(' and ');
@@ -128,12 +126,7 @@ function disturbanceOf(call: Call): Diagnosis {
     ({ error, committedUs }) => error !== undefined && committedUs === undefined,
   );
   return {
-    cause: {
-      name: `${kind} in ${routeTextOf(call)}`,
-      identity: { kind, routes: [routeOf(call)] },
-      severity: 'data',
-      kind,
-    },
+    cause: causeOfKind(kind, 'data', `${kind} in ${routeTextOf(call)}`, { routes: [routeOf(call)] }),
     conflicts: [...marked(call, committed, 'committed'), ...marked(call, failed, 'failed')],
     culprits: [call],
   };
@@ -185,12 +178,8 @@ function blameTasks(
   if (first === undefined) return undefined;
   const { call, names, conflicts } = first;
   const name = `race condition ${call.route ? `in ${routeText(call.route)}` : 'between background workers'} on ${qualifiedNames(names, entries, changes)}`;
-  const identity = {
-    kind: 'race condition',
-    routes: call.route ? [call.route] : [],
-    data: dataIn(names, entries),
-  };
-  return { cause: { name, identity, severity: 'data', kind: 'race condition' }, conflicts, culprits: [] };
+  const parts = { routes: call.route ? [call.route] : [], data: dataIn(names, entries) };
+  return { cause: causeOfKind('race condition', 'data', name, parts), conflicts, culprits: [] };
 }
 
 /** Blames a request and the job that it has met together, since either of them may lack the lock. */
@@ -204,9 +193,12 @@ export function blameMeeting(
   const found = staleReadOf(request, task, false) ?? staleReadOf(task, request, false);
   const data = dataIn(found?.names ?? [], entries);
   const name = `race condition between ${routeTextOf(request)} and a worker${data.length > 0 ? ` on ${qualifiedNames(found!.names, entries, changes)}` : ''}`;
-  const identity = { kind: 'race condition', routes: [routeOf(request)], data, details: ['worker'] };
   return {
-    cause: { name, identity, severity: 'data', kind: 'race condition' },
+    cause: causeOfKind('race condition', 'data', name, {
+      routes: [routeOf(request)],
+      data,
+      details: ['worker'],
+    }),
     conflicts: found?.conflicts ?? [request, task].flatMap((call) => marked(call, writesOf(call), 'write')),
     culprits: [request],
   };
@@ -216,8 +208,8 @@ function deadlockOf(group: readonly Call[]): Diagnosis {
   const writers = group.filter(({ isRead }) => !isRead);
   const culprits = writers.length > 1 ? writers : group;
   const name = `deadlock in ${listed(culprits.map(routeTextOf))}`;
-  const identity = { kind: 'deadlock', routes: sortedRoutes(culprits.map(routeOf)) };
-  return { cause: { name, identity, severity: 'error', kind: 'deadlock' }, conflicts: [], culprits };
+  const routes = sortedRoutes(culprits.map(routeOf));
+  return { cause: causeOfKind('deadlock', 'error', name, { routes }), conflicts: [], culprits };
 }
 
 /** @param broken the operation that has ended in a server error, if that is what is wrong */

@@ -414,18 +414,6 @@ export function occasionOf(calls: readonly Call[], areWorkersToBlame = false): s
 const titleOf = ({ operation: { title, f, key, value } }: Call): string =>
   title ?? [f, ...[key, value].flatMap((part) => JSON.stringify(part) ?? [])].join(' ');
 
-/** A duration with at most two figures that matter: `50ms`, `1.1s`, `5m`. */
-export function roughly(us: number): string {
-  const [unit, name] = (
-    [
-      [3_600e6, 'h'],
-      [60e6, 'm'],
-      [1e6, 's'],
-    ] as const
-  ).find(([least]) => us >= least) ?? [1e3, 'ms'];
-  return `${Number((us / unit).toPrecision(2))}${name}`;
-}
-
 /** Longer titles and values are cut. */
 const lengthMax = 60;
 

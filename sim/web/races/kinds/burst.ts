@@ -55,7 +55,7 @@ import type {
   SurveyResult,
   TriedItem,
 } from './kind.ts';
-import { judgementOf, stillHolds, subjectLike, subjectOf, tryUntilRestored, workOf } from './kind.ts';
+import { itemTriedBy, judgementOf, stillHolds, subjectLike, subjectOf, workOf } from './kind.ts';
 import { endlessRefusalAfter } from './refusals.ts';
 import { disturbances } from './schedules.ts';
 import { judgeSerially, repairUs, roundMax } from './serial.ts';
@@ -251,22 +251,20 @@ interface Search extends SearchContext, TimedSubject {
 }
 
 /** @param when is appended to the activity that the user sees */
-const itemOf = (item: TimedSubject, attempt: (search: Search) => Promise<Ending>, when = ''): AgendaItem => ({
-  name: item.name,
-  title: burstsTitleOf(item.name),
-  subject: item.subject,
-  async search(context) {
-    const { round } = item.subject;
-    const activity = `sending a burst of ${item.name}${when}`;
-    const result = await tryUntilRestored(item, context, activity, async (tried) => {
-      const startsFresh = context.lab.alwaysStartsFresh(round);
-      return (await attempt({ ...context, ...item, move: round[0]!, tried, startsFresh })) === 'done';
-    });
+function itemOf(item: TimedSubject, attempt: (search: Search) => Promise<Ending>, when = ''): AgendaItem {
+  const { round } = item.subject;
+  const plain = itemTriedBy(item, `sending a burst of ${item.name}${when}`, async (tried, context) => {
+    const startsFresh = context.lab.alwaysStartsFresh(round);
+    return (await attempt({ ...context, ...item, move: round[0]!, tried, startsFresh })) === 'done';
+  });
+  const search = async (context: SearchContext) => {
+    const result = await plain.search(context);
     // A burst has no further schedules, so a violation that ends it does not hide any experiments.
     result.endedBy = undefined;
     return result;
-  },
-});
+  };
+  return { ...plain, title: burstsTitleOf(item.name), search };
+}
 
 const burstItem = (item: TimedSubject, size: number, isCompared: boolean): AgendaItem =>
   itemOf(item, (search) => searchBurst(search, size, isCompared));

@@ -20,7 +20,7 @@ import { routeOf, routeTextOf, writesTo } from '../observation.ts';
 import { ranks } from '../survey/pairs.ts';
 import type { TestedSystem } from '../system.ts';
 import type { AgendaItem, ExperimentKind, Proposal, SurveyResult } from './kind.ts';
-import { judgementOf, tryUntilRestored, workOf } from './kind.ts';
+import { itemTriedBy, judgementOf, workOf } from './kind.ts';
 import { repairUs } from './serial.ts';
 
 interface ObservedWithOutput extends Observed {
@@ -44,11 +44,7 @@ export const errorAfterWrite: ExperimentKind<Experiment, ObservedWithOutput> = {
 export function proposeErrors({ profiler }: Pick<SurveyResult, 'profiler'>): Proposal[] {
   return profiler.failedWrites.map(({ walk, routine }) => {
     // The service gets the time to undo what the request has left.
-    const subject = {
-      ...profiler.experimentOf(walk.slice(0, -1), walk.slice(-1)),
-      kind: errorAfterWrite.name,
-      settleUs: repairUs,
-    };
+    const subject = { ...profiler.experimentOfLast(walk), kind: errorAfterWrite.name, settleUs: repairUs };
     return { item: itemOf(subject, routine), rank: ranks.error, work: workOf.freshStart };
   });
 }
@@ -56,22 +52,17 @@ export function proposeErrors({ profiler }: Pick<SurveyResult, 'profiler'>): Pro
 /** @param routine the tables and keys to ignore, because read requests change them too */
 function itemOf(subject: Experiment, routine: readonly string[]): AgendaItem {
   const name = subject.round[0]!.f;
-  return {
-    name,
-    subject,
-    search: (context) =>
-      tryUntilRestored({ name, subject }, context, `looking into the error of ${name}`, async (tried) => {
-        const { lab, system } = context;
-        const seen = await lab.observeWith((bench) => play(subject, bench), subject, undefined, 'cold');
-        const { suspects } = judgementOf(
-          subject,
-          violationIn(seen, { ...system, ignore: [...system.ignore, ...routine] }),
-        );
-        tried.suspects.push(...suspects.map((suspect) => ({ ...suspect, routine })));
-        tried.experiments += 1;
-        return true;
-      }),
-  };
+  const activity = `looking into the error of ${name}`;
+  return itemTriedBy({ name, subject }, activity, async (tried, { lab, system }) => {
+    const seen = await lab.observeWith((bench) => play(subject, bench), subject, undefined, 'cold');
+    const { suspects } = judgementOf(
+      subject,
+      violationIn(seen, { ...system, ignore: [...system.ignore, ...routine] }),
+    );
+    tried.suspects.push(...suspects.map((suspect) => ({ ...suspect, routine })));
+    tried.experiments += 1;
+    return true;
+  });
 }
 
 async function play(experiment: Experiment, bench: Bench): Promise<ObservedWithOutput> {

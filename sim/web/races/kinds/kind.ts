@@ -176,22 +176,27 @@ export class TriedItem {
   }
 }
 
-/** Searches an item, and begins again whenever `attempt` resolves with false, which means that an undo has not restored the state. */
-export async function tryUntilRestored(
-  { name, subject: { round } }: Omit<AgendaItem, 'search'>,
-  { system, lab, onAttempt }: SearchContext,
+/** An item whose search begins again whenever `attempt` resolves with false, which means that an undo has not restored the state. */
+export const itemTriedBy = (
+  { name, subject }: Omit<AgendaItem, 'search'>,
   activity: string,
-  attempt: (tried: TriedItem) => Promise<boolean>,
-): Promise<TriedItem> {
-  system.announce(activity + (lab.alwaysStartsFresh(round) ? ', each time from a fresh start' : ''));
-  let tried!: TriedItem;
-  const finished = lab.untilRestored(round, () => {
-    tried = new TriedItem();
-    onAttempt?.(tried);
-    return attempt(tried);
-  });
-  return (await unlessAbandoned(finished.then(() => true))) ? tried : tried.abandoned(name, lab);
-}
+  attempt: (tried: TriedItem, context: SearchContext) => Promise<boolean>,
+): AgendaItem => ({
+  name,
+  subject,
+  async search(context) {
+    const { system, lab, onAttempt } = context;
+    const { round } = subject;
+    system.announce(activity + (lab.alwaysStartsFresh(round) ? ', each time from a fresh start' : ''));
+    let tried!: TriedItem;
+    const finished = lab.untilRestored(round, () => {
+      tried = new TriedItem();
+      onAttempt?.(tried);
+      return attempt(tried, context);
+    });
+    return (await unlessAbandoned(finished.then(() => true))) ? tried : tried.abandoned(name, lab);
+  },
+});
 
 /** Wraps an item so that its search assumes that the requests leave state in a program's memory, even though none was observed. */
 export const assumingMemory = (item: AgendaItem): AgendaItem => ({
@@ -217,7 +222,7 @@ export interface ItemSubject extends Omit<AgendaItem, 'search'> {
 export function subjectOf(meeting: Meeting, profiler: Profiler): ItemSubject {
   const { state, round, probes, situations } = meeting;
   const known = situations.map(({ walk, call }) => ({
-    experiment: profiler.experimentOf(walk.slice(0, -1), walk.slice(-1)),
+    experiment: profiler.experimentOfLast(walk),
     behaviour: behaviourOf(call),
   }));
   return { name: titleOfRound(round), subject: profiler.experimentOf(state, round, probes), known };

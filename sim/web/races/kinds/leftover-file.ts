@@ -8,6 +8,7 @@ import { distinctBy } from '../../../check/collections.ts';
 import { same } from '../../../check/plain.ts';
 import { isCrash } from '../../../engine/scenario/interruption.ts';
 import { mayMeet, temporaryFilesIn, writtenFilesIn } from '../../../engine/world/programs/footprints.ts';
+import { causeOfKind } from '../../evidence.ts';
 import { type ClientMove, type Experiment, longWaitUs, type Round } from '../experiment.ts';
 import { diagnose } from '../judge/diagnosis.ts';
 import type { Order } from '../judge/serial-runs.ts';
@@ -72,9 +73,9 @@ export const leftoverFile: ExperimentKind = {
 /** Compares a run with the serial orders. The leftover itself is no suspect, since the experiment without probes has warned of it. */
 async function harmIn(experiment: Experiment, played: Observed, context: JudgingContext) {
   const describe: typeof violationOf = (seen, fit, entries) => {
-    const [[struck], [next], kind] = [callsOf(seen), seen.probes, 'leftover file' as const];
-    const identity = { kind, routes: [routeOf(struck!)] };
-    const cause = { name: `${kind} in ${routeTextOf(struck!)}`, identity, kind, severity: 'data' } as const;
+    const [[struck], [next]] = [callsOf(seen), seen.probes];
+    const name = `leftover file in ${routeTextOf(struck!)}`;
+    const cause = causeOfKind('leftover file', 'data', name, { routes: [routeOf(struck!)] });
     const diagnosis = { ...diagnose(seen, { broken: undefined, places: [], entries }), cause };
     if (next === undefined || next.isRead) return violationOf(seen, fit, entries, { diagnosis });
     if (statusOf(next) === statusOf(fit.serial.samples[0]!.probes[0]!)) {

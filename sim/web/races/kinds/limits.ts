@@ -17,8 +17,8 @@ import { meetingsOf, ranks } from '../survey/pairs.ts';
 import { courseOf } from '../survey/profiles.ts';
 import { proposedBurst } from './burst.ts';
 import { collisionItem } from './collision.ts';
-import type { AgendaItem, Proposal, SearchContext, SurveyResult, TriedItem } from './kind.ts';
-import { assumingMemory, subjectOf, tryUntilRestored, workOf } from './kind.ts';
+import type { AgendaItem, Proposal, SurveyResult } from './kind.ts';
+import { assumingMemory, itemTriedBy, subjectOf, workOf } from './kind.ts';
 
 /** A write is repeated this often in search of a limit. */
 const writesMax = 110;
@@ -127,7 +127,7 @@ export function proposeLimits({ profiler, moves }: SurveyResult): Proposal[] {
       itemsAfter,
     };
     return {
-      item: { name: f, subject: limit.subject, search: (context) => seekLimit(limit, context) },
+      item: limitItem(limit),
       rank: ranks.limit,
       work: walk.length * (situation.call.footprint.length + workOf.request),
     };
@@ -135,11 +135,10 @@ export function proposeLimits({ profiler, moves }: SurveyResult): Proposal[] {
 }
 
 /** Finds the limit of a write, and adds the items that begin just before it. */
-function seekLimit(item: LimitSubject, context: SearchContext): Promise<TriedItem> {
-  const { lab } = context;
+function limitItem(item: LimitSubject): AgendaItem {
   const { name, walk, known } = item;
   const countIn = (moves: MoveSequence) => moves.filter(({ f }) => f === name).length;
-  return tryUntilRestored(item, context, `repeating ${name} until something runs out`, async (tried) => {
+  return itemTriedBy(item, `repeating ${name} until something runs out`, async (tried, { lab }) => {
     const isExact = lab.alwaysStartsFresh(item.subject.round);
     const wasFresh = isExact || lab.isFresh;
     const first = await repeat(walk, item, lab, isExact ? 'cold' : undefined);

@@ -5,7 +5,7 @@
 
 import type { Cause } from '../../../check/index.ts';
 import type { Route } from '../../evidence.ts';
-import { routeText } from '../../evidence.ts';
+import { causeOfKind, routeText } from '../../evidence.ts';
 import {
   type ClientMove,
   type Experiment,
@@ -118,9 +118,5 @@ export async function endlessRefusalAfter(
   return suspect;
 }
 
-export const refusalCause = (route: Route): Cause => ({
-  name: `endless refusal of ${routeText(route)}`,
-  identity: { kind: 'endless refusal', routes: [route] },
-  severity: 'error',
-  kind: 'endless refusal',
-});
+export const refusalCause = (route: Route): Cause =>
+  causeOfKind('endless refusal', 'error', `endless refusal of ${routeText(route)}`, { routes: [route] });

@@ -2,37 +2,30 @@
 
 import { distinctBy } from '../../../check/collections.ts';
 import { type Cause, shownByOperations, type Violation } from '../../../check/index.ts';
-import { propertiesOf } from '../../../check/plain.ts';
+import { roughly } from '../../../check/plain.ts';
 import { changedBy, intersect, readBy } from '../../../engine/world/programs/footprints.ts';
-import { serialEquivalenceCheck } from '../../evidence.ts';
+import { causeOfKind, serialEquivalenceCheck } from '../../evidence.ts';
 import { type ClientMove, type Experiment, replicaOf } from '../experiment.ts';
 import { type Disagreement, judgeAgreement, withStaleLast } from '../judge/agreement.ts';
 import { marked } from '../judge/diagnosis.ts';
 import { mismatches } from '../judge/noise.ts';
 import { answerIn } from '../judge/result.ts';
-import { evidenceOf, namesOf, roughly, shortTitleOf, sidesOf } from '../judge/violation.ts';
+import { evidenceOf, namesOf, shortTitleOf, sidesOf } from '../judge/violation.ts';
 import type { InTurn } from '../lab/bench.ts';
-import { duplicateOf, labelOf, type MoveSequence, type Moves, withValues } from '../moves.ts';
+import { duplicateOf, labelOf, type MoveSequence, type Moves, refersTo, withValues } from '../moves.ts';
 import type { Call, Observed } from '../observation.ts';
 import { callsOf, hasSucceeded, routeOf, routeTextOf, sortedRoutes } from '../observation.ts';
 import type { Omission } from '../results.ts';
 import { accessCountOf, type Meeting, ranks } from '../survey/pairs.ts';
 import { affects, dataOf, type Profiler } from '../survey/profiles.ts';
-import type {
-  AgendaItem,
-  ExperimentJudgement,
-  ExperimentKind,
-  ItemSubject,
-  JudgingContext,
-  SearchContext,
-} from './kind.ts';
+import type { AgendaItem, ExperimentJudgement, ExperimentKind, ItemSubject, JudgingContext } from './kind.ts';
 import {
   assumingMemory,
+  itemTriedBy,
   judgementOf,
   nothingWrong,
   subjectLike,
   subjectOf,
-  tryUntilRestored,
   workOf,
 } from './kind.ts';
 
@@ -80,35 +73,31 @@ export const readsReplicas = ({ probes }: Pick<Experiment, 'probes'>): boolean =
 function replicasItem(item: ItemSubject, unrelated: readonly string[] = []): AgendaItem {
   const { name, subject } = item;
   const experiment = { ...subject, kind: replicas.name };
-  const search = (context: SearchContext) =>
-    tryUntilRestored(item, context, `reading from each replica after ${name}`, async (tried) => {
-      const { system, lab } = context;
-      const seen = await lab.observe(experiment);
-      if (!hasSucceeded(seen.calls[0]!)) return false;
-      const { suspects, omissions } = await compareReplicas(experiment, seen, context);
-      tried.experiments += 1;
-      tried.suspects.push(...suspects);
-      tried.omissions.push(
-        ...omissions,
-        ...unrelated.map((f): Omission => ({ reason: 'unrelated', path: [f] })),
-      );
-      tried.coverage.push({
-        compared: seen.probes
-          .filter(hasSucceeded)
-          .flatMap(({ servedBy }) => lab.entries.get(servedBy!) ?? []),
-      });
-      // If the write has changed a replica's answer, tell the lab: restoring the stores would not reset that replica's memory.
-      const isChanged = (before: Call) =>
-        replicaOf(before.operation) !== undefined &&
-        seen.probes.some(
-          (after) =>
-            after.operation.title === before.operation.title &&
-            mismatches(answerIn(before, system), answerIn(after, system)).length > 0,
-        );
-      if (seen.earlier.some(isChanged)) lab.noteLastingEffects();
-      return true;
+  return itemTriedBy(item, `reading from each replica after ${name}`, async (tried, context) => {
+    const { system, lab } = context;
+    const seen = await lab.observe(experiment);
+    if (!hasSucceeded(seen.calls[0]!)) return false;
+    const { suspects, omissions } = await compareReplicas(experiment, seen, context);
+    tried.experiments += 1;
+    tried.suspects.push(...suspects);
+    tried.omissions.push(
+      ...omissions,
+      ...unrelated.map((f): Omission => ({ reason: 'unrelated', path: [f] })),
+    );
+    tried.coverage.push({
+      compared: seen.probes.filter(hasSucceeded).flatMap(({ servedBy }) => lab.entries.get(servedBy!) ?? []),
     });
-  return { name, subject, search };
+    // If the write has changed a replica's answer, tell the lab: restoring the stores would not reset that replica's memory.
+    const isChanged = (before: Call) =>
+      replicaOf(before.operation) !== undefined &&
+      seen.probes.some(
+        (after) =>
+          after.operation.title === before.operation.title &&
+          mismatches(answerIn(before, system), answerIn(after, system)).length > 0,
+      );
+    if (seen.earlier.some(isChanged)) lab.noteLastingEffects();
+    return true;
+  });
 }
 
 /** Plans the experiments for the programs whose replicas answer the clients' requests. */
@@ -201,9 +190,7 @@ export class ReplicaPlan {
     const { lab, profiles } = this.#profiler;
     const everywhere = (read: ClientMove, suffix: string) =>
       lab.replicasFor(read.f).map((replica) => sentTo(replica, duplicateOf(read, suffix)));
-    const labels = meeting.round.map(labelOf);
-    const canPrecede = (read: ClientMove) =>
-      Object.values(propertiesOf(read.value)).every((value) => !labels.includes(propertiesOf(value).from));
+    const canPrecede = (read: ClientMove) => !meeting.round.some((move) => refersTo(read, move));
     const warmUp = reads
       .filter((read) => profiles.get(read.f)!.isRemembered && canPrecede(read))
       .flatMap((read) => everywhere(read, 'w').slice(cold));
@@ -263,16 +250,13 @@ async function compareReplicas(
   return { suspects, omissions };
 }
 
-const staleCause = (read: Call, writes: readonly Call[]): Cause => ({
-  name: `stale replica in ${routeTextOf(read)} after ${distinctBy(writes.map(routeTextOf)).sort().join(' and ')}${writes.length > 1 ? ' at the same time' : ''}`,
-  identity: {
-    kind: 'stale replica',
+function staleCause(read: Call, writes: readonly Call[]): Cause {
+  const name = `stale replica in ${routeTextOf(read)} after ${distinctBy(writes.map(routeTextOf)).sort().join(' and ')}${writes.length > 1 ? ' at the same time' : ''}`;
+  return causeOfKind('stale replica', 'data', name, {
     routes: [routeOf(read), ...sortedRoutes(writes.map(routeOf))],
     details: writes.length > 1 ? ['concurrent writes'] : [],
-  },
-  severity: 'data',
-  kind: 'stale replica',
-});
+  });
+}
 
 function staleViolation({ calls: [fresh, stale], mismatch }: Disagreement, seen: Observed): Violation {
   const round = callsOf(seen);

@@ -26,7 +26,7 @@ import type {
   Suspect,
   TriedItem,
 } from './kind.ts';
-import { stillHolds, tryUntilRestored } from './kind.ts';
+import { itemTriedBy, stillHolds } from './kind.ts';
 import { endlessRefusalAfter, retryAfter } from './refusals.ts';
 import type { UsualCourse } from './schedules.ts';
 import { hasWaited } from './schedules.ts';
@@ -276,14 +276,8 @@ export const itemSearchedBy = <S extends ScheduledSubject>(
   Search: new (item: S, context: SearchContext, tried: TriedItem) => ScheduleSearch<S>,
   activity: string,
   item: S,
-): AgendaItem => ({
-  name: item.name,
-  subject: item.subject,
-  search: (context) =>
-    tryUntilRestored(item, context, `${activity} ${item.name}`, (tried) =>
-      new Search(item, context, tried).run(),
-    ),
-});
+): AgendaItem =>
+  itemTriedBy(item, `${activity} ${item.name}`, (tried, context) => new Search(item, context, tried).run());
 
 /** Who has made each access, in the order of time: one of the requests, or work in the background. */
 const interleavingOf = (seen: Observed): string =>

@@ -5,14 +5,15 @@
 
 import { distinctBy, groupBy } from '../../../check/collections.ts';
 import { type Cause, shownByOperations, type Violation } from '../../../check/index.ts';
+import { roughly } from '../../../check/plain.ts';
 import type { Access } from '../../../engine/world/programs/accesses.ts';
 import { isSql, kindOfData } from '../../../engine/world/programs/footprints.ts';
-import { serialEquivalenceCheck } from '../../evidence.ts';
+import { causeOfKind, serialEquivalenceCheck } from '../../evidence.ts';
 import type { ClientMove, Experiment, Round } from '../experiment.ts';
 import { isDisturbed, rateWindowUs, sequenceOf, unscheduled } from '../experiment.ts';
 import { burstOf, sizeMax } from '../judge/copies.ts';
 import { dataIn, dataNames, marked } from '../judge/diagnosis.ts';
-import { evidenceOf, namesOf, roughly } from '../judge/violation.ts';
+import { evidenceOf, namesOf } from '../judge/violation.ts';
 import { type Lab, unlessAbandoned } from '../lab/lab.ts';
 import { duplicateOf, withValues } from '../moves.ts';
 import type { Call, Observed } from '../observation.ts';
@@ -50,12 +51,9 @@ function repeatedLoads(calls: readonly Call[], hit: Call): Access[][] {
 
 function stampedeCause(read: Call, loads: readonly Access[], entries: Lab['entries']): Cause {
   const places = loads.flatMap(({ reads }) => reads);
-  return {
-    name: `cache stampede in ${routeTextOf(read)} on ${dataNames(places, entries)}`,
-    identity: { kind: 'cache stampede', routes: [routeOf(read)], data: dataIn(places, entries) },
-    severity: 'warning',
-    kind: 'cache stampede',
-  };
+  const name = `cache stampede in ${routeTextOf(read)} on ${dataNames(places, entries)}`;
+  const data = dataIn(places, entries);
+  return causeOfKind('cache stampede', 'warning', name, { routes: [routeOf(read)], data });
 }
 
 /** A read that may come from a cache. */

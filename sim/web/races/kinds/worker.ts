@@ -27,21 +27,14 @@ import type { Bench, InTurn } from '../lab/bench.ts';
 import type { Lab } from '../lab/lab.ts';
 import { isOfWorker, stepsIn, touches, upToLastChange, WorkerHolds } from '../lab/workers.ts';
 import { microseconds } from '../move-notation.ts';
-import { labelOf, sourceOf, valuesOf } from '../moves.ts';
+import { refersTo } from '../moves.ts';
 import type { Call, Observed } from '../observation.ts';
 import { callsOf, hasSucceeded } from '../observation.ts';
 import { ranks } from '../survey/pairs.ts';
 import type { Situation } from '../survey/profiles.ts';
 import { dataOf } from '../survey/profiles.ts';
-import type {
-  AgendaItem,
-  ExperimentKind,
-  ItemSubject,
-  Proposal,
-  SearchContext,
-  SurveyResult,
-} from './kind.ts';
-import { subjectLike, TriedItem, tryUntilRestored, workOf } from './kind.ts';
+import type { AgendaItem, ExperimentKind, ItemSubject, Proposal, SurveyResult } from './kind.ts';
+import { itemTriedBy, subjectLike, TriedItem, workOf } from './kind.ts';
 import { endsItem } from './schedule-search.ts';
 import { heldAfter, lockCheckIn, lockedReadsIn, switchPoints } from './schedules.ts';
 import { judgeSerially } from './serial.ts';
@@ -181,9 +174,7 @@ function propose({ profiler, moves }: SurveyResult): Proposal[] {
       if (walk === undefined) return [];
       // The requests that prepare the second one are sent before the job is queued. If they need its response, the pair stays untried.
       const [queuer, between] = [queuing.walk.at(-1)!, walk.slice(queuing.walk.length, -1)];
-      const buildsOnJob = between.some((other) =>
-        Object.values(valuesOf(other)).some((value) => sourceOf(value) === labelOf(queuer)),
-      );
+      const buildsOnJob = between.some((other) => refersTo(other, queuer));
       const [state, round] = [
         [...queuing.walk.slice(0, -1), ...between],
         [queuer, walk.at(-1)!],
@@ -194,7 +185,7 @@ function propose({ profiler, moves }: SurveyResult): Proposal[] {
         known: [],
       };
       if (buildsOnJob) {
-        const alone = profiler.experimentOf(queuing.walk.slice(0, -1), [queuer]);
+        const alone = profiler.experimentOfLast(queuing.walk);
         return { item: untriedItem(subject.name, alone), rank: ranks.worker, work: 0 };
       }
       const work = (5 + job.length) * (job.length + queuing.call.footprint.length + workOf.freshStart);
@@ -216,32 +207,30 @@ const untriedItem = (name: string, subject: Experiment): AgendaItem => ({
 
 function workerItem({ name, subject }: ItemSubject, places: readonly string[]): AgendaItem {
   const base: WorkerExperiment = { ...subject, kind: 'worker', places };
-  const search = (context: SearchContext) =>
-    tryUntilRestored({ name, subject }, context, `colliding ${name}`, async (tried) => {
-      const { lab, isExhaustive } = context;
-      const references = new SharedReferences(context);
-      const before = await lab.observe(base, { order: [0, 1] });
-      if (!hasSucceeded(before.calls[0]!) && !lab.alwaysStartsFresh(base.round)) return false;
-      const schedules =
-        !before.calls[1]!.isUnsent && wasKeptAway(before, places)
-          ? schedulesFor(base, await lab.observe(base, { order: [0] }), before.calls[1]!)
-          : undefined;
-      const { held = [], overlapping = [] } = schedules ?? {};
-      if (schedules === undefined || held.length > schedulesMax)
-        tried.omissions.push({ reason: 'worker-steps', path: [name] });
-      for (const experiment of [...held.slice(0, schedulesMax), ...overlapping]) {
-        tried.isCutShort = !isExhaustive && tried.suspects.some(endsItem);
-        if (tried.isCutShort) break;
-        const seen = await lab.observe(experiment);
-        const judged = await worker.judge(experiment, seen, { ...context, references });
-        tried.experiments += 1;
-        tried.coverage.push({ collisions: 1, metWorkers: [experiment.round[1]!.f] });
-        tried.suspects.push(...judged.suspects);
-        tried.omissions.push(...judged.omissions);
-      }
-      return references.areRepeatable;
-    });
-  return { name, subject, search };
+  return itemTriedBy({ name, subject }, `colliding ${name}`, async (tried, context) => {
+    const { lab, isExhaustive } = context;
+    const references = new SharedReferences(context);
+    const before = await lab.observe(base, { order: [0, 1] });
+    if (!hasSucceeded(before.calls[0]!) && !lab.alwaysStartsFresh(base.round)) return false;
+    const schedules =
+      !before.calls[1]!.isUnsent && wasKeptAway(before, places)
+        ? schedulesFor(base, await lab.observe(base, { order: [0] }), before.calls[1]!)
+        : undefined;
+    const { held = [], overlapping = [] } = schedules ?? {};
+    if (schedules === undefined || held.length > schedulesMax)
+      tried.omissions.push({ reason: 'worker-steps', path: [name] });
+    for (const experiment of [...held.slice(0, schedulesMax), ...overlapping]) {
+      tried.isCutShort = !isExhaustive && tried.suspects.some(endsItem);
+      if (tried.isCutShort) break;
+      const seen = await lab.observe(experiment);
+      const judged = await worker.judge(experiment, seen, { ...context, references });
+      tried.experiments += 1;
+      tried.coverage.push({ collisions: 1, metWorkers: [experiment.round[1]!.f] });
+      tried.suspects.push(...judged.suspects);
+      tried.omissions.push(...judged.omissions);
+    }
+    return references.areRepeatable;
+  });
 }
 
 /** Whether the worker has changed nothing before both requests were answered. Otherwise there is no run to compare with. */
@@ -249,6 +238,13 @@ const wasKeptAway = ({ calls, background }: Observed, places: readonly string[])
   stepsIn(background, places).every(
     ({ atUs, committedUs }) =>
       committedUs === undefined || atUs < calls[0]!.operation.callUs! || atUs > calls[1]!.operation.returnUs!,
+  );
+
+/** The steps that workers have taken after the response to the request that queues the job. */
+const stepsAfter = ({ operation }: Call, { background }: Observed, places: readonly string[]): Footprint =>
+  stepsIn(
+    background.filter(({ atUs }) => atUs > operation.returnUs!),
+    places,
   );
 
 /**
@@ -259,16 +255,11 @@ const wasKeptAway = ({ calls, background }: Observed, places: readonly string[])
  */
 function schedulesFor(
   base: WorkerExperiment,
-  { calls: [queuing], background }: Observed,
+  alone: Observed,
   request: Call,
 ): Record<'held' | 'overlapping', WorkerExperiment[]> | undefined {
-  const { returnUs } = queuing!.operation;
-  const job = upToLastChange(
-    stepsIn(
-      background.filter(({ atUs }) => atUs > returnUs!),
-      base.places,
-    ),
-  );
+  const { returnUs } = alone.calls[0]!.operation;
+  const job = upToLastChange(stepsAfter(alone.calls[0]!, alone, base.places));
   if (job.length === 0) return undefined;
   // Also pause after each call to another service. Such a call conflicts with no data, but it cannot be undone.
   const points = switchPoints(job, request.footprint);
@@ -336,10 +327,7 @@ function describe(
   entries: Lab['entries'],
 ): Violation {
   const [queuing, request] = callsOf(seen) as [Call, Call];
-  const job = stepsIn(
-    seen.background.filter(({ atUs }) => atUs > queuing.operation.returnUs!),
-    places,
-  );
+  const job = stepsAfter(queuing, seen, places);
   const occasion = `${shortTitleOf(request)} arrived while a worker was doing the job of ${shortTitleOf(queuing)}`;
   return violationOf(seen, fit, entries, {
     occasion,

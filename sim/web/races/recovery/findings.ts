@@ -3,6 +3,7 @@
 import { distinctBy, groupBy, maxBy } from '../../../check/collections.ts';
 import type { Cause, Violation } from '../../../check/index.ts';
 import { shownByOperations } from '../../../check/index.ts';
+import { roughly } from '../../../check/plain.ts';
 import { hashText } from '../../../engine/kernel/choices.ts';
 import type { EndState, EndStateEvidence, EndVerdict, ShownEffect, StepFault } from '../../end-states.ts';
 import {
@@ -17,13 +18,12 @@ import {
 } from '../../end-states.ts';
 import type { Route } from '../../evidence.ts';
 import { routeText, serialEquivalenceCheck } from '../../evidence.ts';
-import { roughly } from '../judge/violation.ts';
 import type { Field, WorkEffect } from './effects.ts';
 import { byOwner, effectKeyOf, fieldOf, without } from './effects.ts';
 import type { WorkState } from './lens.ts';
 import type { WorkStep } from './steps.ts';
 import type { JudgedState } from './verdicts.ts';
-import { effectsKeyOf } from './verdicts.ts';
+import { effectsKeyOf, ownedKeyOf } from './verdicts.ts';
 
 /** How some work has ended. */
 export interface WorkEnding extends JudgedState {
@@ -220,7 +220,7 @@ export function endStateOf(
   verdict: EndVerdict,
   faults: readonly StepFault[],
 ): EndState {
-  const groups = groupBy(effects, (effect) => `${effectKeyOf(effect)} ${effect.owner}`);
+  const groups = groupBy(effects, ownedKeyOf);
   const shown = [...groups.values()].map((alike): ShownEffect => {
     const { place, noun, change, owner, fields } = alike[0]!;
     const texts = Object.fromEntries(

@@ -24,7 +24,7 @@ export interface JudgedState {
   readonly telling: readonly WorkEffect[];
 }
 
-const ownedKeyOf = (effect: WorkEffect): string => `${effectKeyOf(effect)} ${effect.owner}`;
+export const ownedKeyOf = (effect: WorkEffect): string => `${effectKeyOf(effect)} ${effect.owner}`;
 
 /** Returns a key that is equal for the same effects in any order. */
 export const effectsKeyOf = (effects: readonly WorkEffect[]): string => effects.map(ownedKeyOf).sort().join();

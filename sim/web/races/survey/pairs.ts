@@ -10,6 +10,7 @@ import {
   labelOf,
   type MoveSequence,
   type Moves,
+  refersTo,
   sourceOf,
   valuesOf,
   withValues,
@@ -269,9 +270,7 @@ export function walksOf(
         return withValues(move, { ...back, [name]: valuesOf(lead)[mine.name] });
       }),
   );
-  const producers = second.filter((move) =>
-    Object.values(valuesOf(usual)).some((value) => sourceOf(value) === labelOf(move)),
-  );
+  const producers = second.filter((move) => refersTo(usual, move));
   const inFlow = ({ f }: ClientMove) => predecessors.includes(f);
   const walks = [
     ...(isTwin && second.length === 1 ? [walkWith(1)] : []),

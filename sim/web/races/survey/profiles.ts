@@ -191,7 +191,7 @@ export class Profiler {
     for (const situation of candidates) {
       const periodUs = pollPeriodUsOf(situation.changed, idle);
       if (!Number.isFinite(periodUs)) continue;
-      const experiment = this.experimentOf(stateOf(situation), situation.walk.slice(-1));
+      const experiment = this.experimentOfLast(situation.walk);
       const seen = await unlessAbandoned(
         this.lab.observe({ ...experiment, settleUs: slowPollUs }, alone, 'cold'),
       );
@@ -265,13 +265,16 @@ export class Profiler {
     return sequenceOf([...state.map((move) => [rested(move)]), round], this.settleUsOf(round), probes);
   }
 
+  /** The experiment that sends the last move of a walk, in the state that the others leave. */
+  experimentOfLast(walk: MoveSequence, probes?: MoveSequence): Experiment {
+    return this.experimentOf(walk.slice(0, -1), walk.slice(-1), probes);
+  }
+
   /**
    * Sends a sequence of requests and observes the last. `situation` is only set if that request succeeds and all its captures find a value.
    */
   async attempt(walk: MoveSequence): Promise<{ call?: Call | undefined; situation?: Situation | undefined }> {
-    const seen = await unlessAbandoned(
-      this.lab.observe(this.experimentOf(walk.slice(0, -1), walk.slice(-1)), alone, 'approximate'),
-    );
+    const seen = await unlessAbandoned(this.lab.observe(this.experimentOfLast(walk), alone, 'approximate'));
     return {
       call: seen?.calls[0],
       situation: seen && this.#situationOf(walk, seen, this.settleUsOf(walk.slice(-1)) > 0),
@@ -323,7 +326,7 @@ export class Profiler {
     const { lab, system } = this;
     const move = walk.at(-1)!;
     const settleUs = system.support.isRead(move) ? 0 : system.scenario.recoveryUs;
-    const experiment = { ...this.experimentOf(walk.slice(0, -1), [move]), settleUs };
+    const experiment = { ...this.experimentOfLast(walk), settleUs };
     const seen = await unlessAbandoned(this.#observeSignedIn(experiment));
     const isLate = seen !== undefined && this.#goesOnLater(move, seen);
     const situation = seen && this.#situationOf(walk, seen, isLate);
@@ -365,7 +368,7 @@ export class Profiler {
       changed.some((place) => !first.changed.map(kindOfData).includes(kindOfData(place)));
     for (const known of profile.isLate ? [] : [...others, ...otherValues].filter(mayQueue)) {
       const { walk } = known;
-      const experiment = this.experimentOf(stateOf(known), walk.slice(-1));
+      const experiment = this.experimentOfLast(walk);
       const settleUs = this.system.scenario.recoveryUs;
       const seen = await unlessAbandoned(this.lab.observe({ ...experiment, settleUs }, alone));
       const late = seen && this.#goesOnLater(walk.at(-1)!, seen) && this.#situationOf(walk, seen, true);
@@ -414,7 +417,7 @@ export class Profiler {
    */
   async #onlyEvicts(walk: MoveSequence, probes: MoveSequence): Promise<string[] | undefined> {
     const { lab } = this;
-    const experiment = this.experimentOf(walk.slice(0, -1), walk.slice(-1), probes);
+    const experiment = this.experimentOfLast(walk, probes);
     const read = async (inTurn: InTurn, settleUs = experiment.settleUs) =>
       resultOf(await lab.observe({ ...experiment, settleUs }, inTurn), this.system).probes;
     try {
@@ -443,7 +446,7 @@ export class Profiler {
     const { lab, system } = this;
     const { recoveryUs } = system.scenario;
     const move = walk.at(-1)!;
-    const experiment = this.experimentOf(walk.slice(0, -1), [move]);
+    const experiment = this.experimentOfLast(walk);
     const read = async (repetition: number, settleUs = 0) =>
       probes.length === 0
         ? {}

@@ -3,7 +3,7 @@
  * entries are not mistaken for the effects of a race.
  */
 
-import { distinctBy } from '../../../check/collections.ts';
+import { distinctBy, maxBy } from '../../../check/collections.ts';
 import { isSql } from '../../../engine/world/programs/footprints.ts';
 import type { ClientMove } from '../experiment.ts';
 import { unlessAbandoned } from '../lab/lab.ts';
@@ -15,9 +15,8 @@ import { situationsIn } from './surroundings.ts';
 export async function slowDownRequests(profiler: Profiler, logs: SampledLogs): Promise<void> {
   const situations = situationsIn(profiler);
   // Pick the read with the most accesses, since the shortest ones, such as a health check, may bypass the log.
-  const [read] = situations
-    .filter((situation) => situation.call.isRead && lastQueryOf(situation) > 0)
-    .sort((left, right) => lastQueryOf(right) - lastQueryOf(left));
+  const reads = situations.filter((situation) => situation.call.isRead && lastQueryOf(situation) > 0);
+  const read = maxBy(reads, lastQueryOf);
   if (read === undefined || !situations.some(({ call }) => call.footprint.some(isSql))) return;
   const hold = (situation: Situation, point: { readonly after: number; readonly on?: string }) => {
     const held: ClientMove = { ...situation.walk.at(-1)!, interrupt: { by: 'others', ...point } };

@@ -12,7 +12,7 @@ import type { ClientMove } from '../experiment.ts';
 import { burstOf } from '../judge/copies.ts';
 import type { InTurn } from '../lab/bench.ts';
 import { unlessAbandoned } from '../lab/lab.ts';
-import { labelOf, type MoveSequence, type Moves, sourceOf, valuesOf } from '../moves.ts';
+import { type MoveSequence, type Moves, refersTo, valuesOf } from '../moves.ts';
 import { behaviourOf, callsOf, isTurnedAway } from '../observation.ts';
 import { PreconditionSearch, prerequisitesOf, refusalIn } from './preconditions.ts';
 import { affects, courseOf, dataOf, type Profiler, type RequestProfile, type Situation } from './profiles.ts';
@@ -204,9 +204,8 @@ export class RequestSurvey {
     const { profiles } = this.#profiler;
     profiles.set(name, profile);
     const { walk } = profile.situations[0]!;
-    const used = Object.values(valuesOf(walk.at(-1)!)).map(sourceOf);
     for (const move of walk)
-      if (used.includes(labelOf(move)) && !this.#moves.requestOf(move).isRead)
+      if (refersTo(walk.at(-1)!, move) && !this.#moves.requestOf(move).isRead)
         profiles.get(move.f)!.hasEffect = true;
   }
 

@@ -14,7 +14,8 @@ export const betterAuth: RouteReader = {
     const statusOf = async (path: string) => (await service.ask('POST', path, {}))?.status ?? 404;
     for (const base of mountPoints(service, /auth$/i, ['/api/auth'])) {
       const status = await statusOf(`${base}/sign-up/email`);
-      if (status === 404 || status === (await statusOf(`${base}/sign-up/nothing`))) continue;
+      // A sign-up without credentials cannot succeed.
+      if (status < 400 || status === 404 || status === (await statusOf(`${base}/sign-up/nothing`))) continue;
       const endpoints = service.objectsWith('signInEmail', 'getSession').flatMap(Object.values);
       return [
         {
