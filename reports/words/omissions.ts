@@ -25,7 +25,7 @@ const titles: Readonly<Record<Omission['reason'], string>> = {
   'second-success': 'second successes that change and return nothing new',
   hung: 'later reads that a hang has left without a response',
   throttled: 'later reads that a rate limit has turned away',
-  rejected: 'reads that were rejected after a fault (was the login lost?)',
+  rejected: 'requests that were rejected after a fault (was the login lost?)',
   expired: 'collisions during which a session or another deadline has run out',
   dead: 'entries of a cache that are no longer looked up',
   routine: 'what even reads change, if a request did not get through',

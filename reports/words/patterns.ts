@@ -65,8 +65,8 @@ export const remedies: Readonly<Record<Pattern, Remedy>> = {
   },
   'leftover file': {
     about:
-      'A crash leaves a lock or an unfinished file behind, and a later request trips over it. The second restart only rules out differences in memory.',
-    fix: 'Remove such files at start-up, or take over a lock whose owner is gone. Write data under a new temporary name, rename it when it is complete, and let readers skip such names.',
+      'A fault leaves a lock or an unfinished file behind, and a later request trips over it. The restart before that request only rules out differences in memory.',
+    fix: 'Remove such files in a finally block and at start-up, or take over a lock whose owner is gone. Write data under a new temporary name, rename it when it is complete, and let readers skip such names.',
   },
   'error after a write': {
     about:

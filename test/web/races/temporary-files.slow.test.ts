@@ -1,4 +1,4 @@
-/** A crash leaves a temporary file or a lock behind. That is only harmless if later requests work as they would without it. */
+/** A fault leaves a temporary file or a lock behind. That is only harmless if later requests work as they would without it. */
 
 import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from 'vitest';
@@ -76,8 +76,51 @@ describe('a lock', () => {
     expect((await sweepWith('lock-file', { REMEMBERS: '1' }, workload)).verdict).toBe('failed');
   });
 
+  test('is listed as not compared if nobody can log in after the crash', async () => {
+    const login = [{ request: 'POST /{client}', capture: { token: '$.token' } }];
+    const workload = { login, headers: { authorization: '{token}' } };
+    const { text } = await sweepWith('lock-file', { REMEMBERS: '1', CLEARS: '1' }, workload);
+    expect(text).toMatch(/rejected after a fault.*put/);
+  });
+
+  test('is found on a replica that has a disk of its own', async () => {
+    const { machines, workload } = scenarioOf(
+      'lock-file',
+      { STATUS: '409' },
+      { requests: { put: requests.put }, clients: 1 },
+    );
+    const { findings } = await sweepOf({
+      machines: { api: { ...machines.api, count: 2 } },
+      workload,
+      nemesis: { faults: ['kill'] },
+    });
+    expect(findings.map(({ title }) => title)).toContain('leftover file in PUT /{value}');
+  });
+
   test.each([
-    ['fails if the lock lasts an hour', '3600000', 'failed'],
+    ['passes if a request removes it after a failed call', { CLEARS: '1' }, 'passed'],
+    [
+      'fails if it is a folder that a request forgets after a failed call',
+      { LOCK: 'folder', LEAKS: '1' },
+      'failed',
+    ],
+    [
+      'fails if it is forgotten until the next start, and another route needs it',
+      { CLEARS: '1', LEAKS: '1' },
+      'failed',
+    ],
+  ])('%s', async (_, env, verdict) => {
+    const { machines, workload } = scenarioOf(
+      'lock-file',
+      { STATUS: '409', ...env },
+      { requests: { ...requests, scan: 'PATCH /' } },
+    );
+    const scanner = { routes: { 'GET /': {} } };
+    expect((await sweepOf({ machines: { ...machines, scanner }, workload })).verdict).toBe(verdict);
+  });
+
+  test.each([
+    ['fails if the lock lasts two hours', '7200000', 'failed'],
     ['passes if the lock lasts ten minutes', '600000', 'passed'],
   ])('has a replay that %s', async (_, STALE_MS, verdict) => {
     const experiment = {

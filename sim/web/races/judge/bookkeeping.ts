@@ -236,9 +236,8 @@ export function isUnusedLeftover(difference: DataDifference, evidence: Compariso
   // Writing into the file without emptying it may keep old bytes, even if the values that we try happen to cover them all.
   if (callsOf(evidence.seen).some(({ fault }) => isCrash(fault)))
     return !firstUses.every((use) => use?.fileUse === 'opens' && use.writes.length > 0);
-  return (
-    firstUses.includes(undefined) && !isFileAmong(generalFile(place), queriedBy(evidence).map(generalFile))
-  );
+  const isInherited = !firstUses.includes(undefined) || evidence.inherited?.includes(place);
+  return !isInherited && !isFileAmong(generalFile(place), queriedBy(evidence).map(generalFile));
 }
 
 /** Whether an expiry may soon undo a difference. A key that a refused request has removed, such as another's lock, does not come back. */

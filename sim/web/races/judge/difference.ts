@@ -34,6 +34,8 @@ export type SerialDifference = AnswerDifference | DataDifference;
 export interface OtherRequests {
   /** The tables and keys that they read. */
   readonly read: readonly string[];
+  /** The files that they take as they find them. */
+  readonly inherited?: readonly string[];
   /** The tables, keys and files that read requests access after a write, and whose contents clients may therefore see. */
   readonly shown?: readonly string[];
   readonly routine: Routine;

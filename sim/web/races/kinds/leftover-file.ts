@@ -1,20 +1,20 @@
 /**
- * A crash may leave a lock, a temporary file or an empty one behind. Whether that does harm only shows when a later request meets the file.
- * In this experiment, the *round* is the request that crashes, and the *probes* are those later requests: one write, or some reads.
+ * A fault may leave a lock, a temporary file or an empty one behind. Whether that does harm only shows when a later request meets the file.
+ * In this experiment, the *round* is the request with the fault, and the *probes* are those later requests: one write, or some reads.
  * The programs are restarted before the probes, in serial runs too, so that only what they have stored can make a difference.
  */
 
 import { distinctBy } from '../../../check/collections.ts';
+import { answerOf } from '../../../check/index.ts';
 import { same } from '../../../check/plain.ts';
-import { isCrash } from '../../../engine/scenario/interruption.ts';
 import { mayMeet, temporaryFilesIn, writtenFilesIn } from '../../../engine/world/programs/footprints.ts';
 import { causeOfKind } from '../../evidence.ts';
-import { type ClientMove, type Experiment, longWaitUs, type Round } from '../experiment.ts';
+import { type ClientMove, type Experiment, healingUsMax, type Round } from '../experiment.ts';
 import { diagnose } from '../judge/diagnosis.ts';
 import type { Order } from '../judge/serial-runs.ts';
 import { occasionOf, shortTitleOf, violationOf } from '../judge/violation.ts';
 import { programsIn } from '../lab/bench.ts';
-import { duplicateOf } from '../moves.ts';
+import { duplicateOf, withValues } from '../moves.ts';
 import {
   type Call,
   callsOf,
@@ -28,14 +28,7 @@ import { faultsTitleOf } from '../progress.ts';
 import { generalFile } from '../recovery/steps.ts';
 import { type Meeting, probesMax, walksOf } from '../survey/pairs.ts';
 import { situationsIn } from '../survey/surroundings.ts';
-import type {
-  AgendaItem,
-  ExperimentKind,
-  ItemSubject,
-  JudgingContext,
-  SurveyResult,
-  TriedItem,
-} from './kind.ts';
+import type { AgendaItem, ExperimentKind, JudgingContext, SurveyResult, TriedItem } from './kind.ts';
 import { assumingMemory, subjectLike, subjectOf } from './kind.ts';
 import { endsItem, itemSearchedBy, type ScheduledSubject, ScheduleSearch } from './schedule-search.ts';
 import { disturbances } from './schedules.ts';
@@ -43,7 +36,7 @@ import { judgeSerially } from './serial.ts';
 
 export const leftoverFile: ExperimentKind = {
   name: 'leftover-file',
-  about: 'After a crash, the files that the request has left must not affect the probes.',
+  about: 'After a fault, the files that the request has left must not affect the probes.',
   roundSize: [1, 1],
   readsEverything: true,
   propose: () => [],
@@ -63,8 +56,8 @@ export const leftoverFile: ExperimentKind = {
   async judge(experiment, seen, context) {
     const judged = await harmIn(experiment, seen, context);
     if (judged.suspects.length === 0 || seen.probes.slice(0, 1).every(hasSucceeded)) return judged;
-    // A service may treat a lock as stale only after some minutes.
-    const patient = { ...experiment, settleUs: Math.max(experiment.settleUs, longWaitUs) };
+    // A service may treat a lock as stale only after a long time.
+    const patient = { ...experiment, settleUs: Math.max(experiment.settleUs, healingUsMax) };
     const later = await context.lab.observe(patient, undefined, 'cold');
     return hasSucceeded(later.probes[0]!) ? harmIn(patient, later, context) : judged;
   },
@@ -87,10 +80,14 @@ async function harmIn(experiment: Experiment, played: Observed, context: Judging
     return violationOf(seen, { ...fit, deviations }, entries, { diagnosis });
   };
   const { suspects, omissions } = await judgeSerially(experiment, played, context, { describe });
-  return { omissions, suspects: suspects.filter(({ cause }) => cause.severity !== 'warning') };
+  // A probe without a session does not get as far as the file, so the report says that it has shown nothing.
+  const rejected = played.probes.filter(({ operation }) => answerOf(operation) === 'rejected');
+  const blind = rejected.map(({ operation }) => ({ reason: 'rejected', path: [operation.f] }) as const);
+  const failures = suspects.filter(({ cause }) => cause.severity !== 'warning');
+  return { suspects: failures, omissions: [...omissions, ...blind] };
 }
 
-/** Wraps the item that tries the faults of a write, so that its harmless crashes are tried again before the requests that may meet its files. */
+/** Wraps the item that tries the faults of a write, so that the harmless ones are tried again before the requests that may meet its files. */
 export const withLeftoverFiles = (
   item: AgendaItem,
   meeting: Meeting,
@@ -102,7 +99,7 @@ export const withLeftoverFiles = (
     const tried = await item.search(context);
     const harmful = tried.suspects.filter(endsItem).map(({ experiment }) => experiment.round[0]!.interrupt);
     const isSkipped = (move: ClientMove) =>
-      skips?.(move) || harmful.some((crash) => same(crash, move.interrupt));
+      skips?.(move) || harmful.some((fault) => same(fault, move.interrupt));
     for (const next of tried.isCutShort ? [] : followUpsOf(meeting, tried, survey))
       tried.next.push(itemOf(subjectOf(next, survey.profiler), isSkipped));
     return tried;
@@ -129,26 +126,28 @@ function followUpsOf(meeting: Meeting, { omissions }: TriedItem, { profiler, mov
     const joined = next.call.isRead ? [] : walksOf(walk, next.walk, moves, { isTwin, hasUsers }).slice(0, 1);
     return isTwin ? [...joined, [...walk, duplicateOf(round[0]!)]] : joined;
   });
-  return [
-    ...(reads.length > 0 ? [{ ...meeting, probes: reads.slice(0, probesMax) }] : []),
-    ...walks.map((all) => ({
-      ...meeting,
-      state: all.slice(0, -2),
-      round: all.slice(-2, -1),
-      probes: all.slice(-1),
-    })),
-  ];
+  // Replicas may have disks of their own, so all requests go to the same one.
+  const pinned = (move: ClientMove) => {
+    const [replica, another] = profiler.lab.replicasFor(move.f);
+    return another === undefined ? move : withValues(move, { replica });
+  };
+  const meetingOf = (before: Round, after: Round) => {
+    const sent = before.map(pinned);
+    return { ...meeting, state: sent.slice(0, -1), round: sent.slice(-1), probes: after.map(pinned) };
+  };
+  const ofWrites = walks.map((all) => meetingOf(all.slice(0, -1), all.slice(-1)));
+  return reads.length > 0 ? [meetingOf(walk, reads.slice(0, probesMax)), ...ofWrites] : ofWrites;
 }
 
-function itemOf({ subject, ...rest }: ItemSubject, skips?: Skips): AgendaItem {
+function itemOf({ subject, ...rest }: ScheduledSubject, skips?: Skips): AgendaItem {
   const item = { ...rest, skips, subject: { ...subject, kind: leftoverFile.name } };
   return assumingMemory({
-    ...itemSearchedBy(CrashSearch, 'disturbing', item),
+    ...itemSearchedBy(LeftoverSearch, 'disturbing', item),
     title: faultsTitleOf(item.name),
   });
 }
 
-class CrashSearch extends ScheduleSearch<ScheduledSubject & { readonly skips: Skips | undefined }> {
+class LeftoverSearch extends ScheduleSearch<ScheduledSubject & { readonly skips: Skips | undefined }> {
   protected judge(experiment: Experiment, seen: Observed) {
     return leftoverFile.judge(experiment, seen, this.context);
   }
@@ -159,7 +158,7 @@ class CrashSearch extends ScheduleSearch<ScheduledSubject & { readonly skips: Sk
 
   protected schedules(order: Order, [move]: Round): Round[][] {
     return disturbances(move!, this.usualCourseIn(order), this.context.allowed)
-      .filter((struck) => isCrash(struck.interrupt) && !this.item.skips?.(struck))
+      .filter((struck) => !this.item.skips?.(struck))
       .map((struck) => [[struck]]);
   }
 }

@@ -1,7 +1,7 @@
 /** Summarises what the survey, which tries each request by itself, has learnt about a system. Judging an experiment needs this context. */
 
 import { distinctBy } from '../../../check/collections.ts';
-import { kindOfData, queriedIn, writtenBy } from '../../../engine/world/programs/footprints.ts';
+import { inheritedBy, kindOfData, queriedIn, writtenBy } from '../../../engine/world/programs/footprints.ts';
 import type { OtherRequests } from '../judge/difference.ts';
 import { steadyScenario, type TestedSystem } from '../system.ts';
 import type { Profiler, Situation } from './profiles.ts';
@@ -41,8 +41,10 @@ export function ambientIn(profiler: Profiler): string[] {
 }
 
 export function othersIn(profiler: Profiler): OtherRequests {
+  const footprints = situationsIn(profiler).map(({ call }) => call.footprint);
   return {
-    read: distinctBy(situationsIn(profiler).flatMap(({ call }) => queriedIn(call.footprint))),
+    read: distinctBy(footprints.flatMap(queriedIn)),
+    inherited: distinctBy(footprints.flatMap((footprint) => [...inheritedBy(footprint).keys()])),
     shown: [...profiler.profiles.values()].flatMap(({ readAfterwards = [] }) => readAfterwards),
     routine: Routine.forLeftovers(profiler.reads),
   };
