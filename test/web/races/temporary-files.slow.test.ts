@@ -79,8 +79,8 @@ describe('a lock', () => {
   test('is listed as not compared if nobody can log in after the crash', async () => {
     const login = [{ request: 'POST /{client}', capture: { token: '$.token' } }];
     const workload = { login, headers: { authorization: '{token}' } };
-    const { text } = await sweepWith('lock-file', { REMEMBERS: '1', CLEARS: '1' }, workload);
-    expect(text).toMatch(/rejected after a fault.*put/);
+    const { outcomes } = await sweepWith('lock-file', { REMEMBERS: '1', CLEARS: '1' }, workload);
+    expect(outcomes[0]!.methodResults?.notCompared).toContainEqual({ reason: 'rejected', path: ['put'] });
   });
 
   test('is found on a replica that has a disk of its own', async () => {
