@@ -162,6 +162,7 @@ function jsonResult(scenario: string, outcome: Outcome, expected: boolean): Json
       'hasMissedLeader',
       'study',
       'attacks',
+      'singleFaults',
       'writesUnderFaults',
       'undirected',
       'skewUs',

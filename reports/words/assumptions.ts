@@ -44,7 +44,7 @@ export function assumedText(scenario: Scenario, outcomes: readonly Pick<Outcome,
   const { outageUsMax, keepsMajority } = nemesis ?? {};
   return [
     core === 'all' &&
-      !outcomes.some(({ drawn }) => drawn?.core === 'majority') &&
+      !outcomes.some(({ drawn }) => drawn?.['recovery core'] !== undefined) &&
       'all servers recover from their faults',
     isAllRandom && keepsMajority && 'a majority of the servers stays up',
     isAllRandom && assumes.clientsStayUp && choosesTargets && 'clients do not crash',

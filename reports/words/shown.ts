@@ -11,6 +11,7 @@ import { attackTexts } from './attacks.ts';
 import { checkedText } from './checked.ts';
 import { offerLines } from './facts.ts';
 import { listed } from './faults.ts';
+import { singleFaultsText } from './single-faults.ts';
 import { serviceReasons } from './treatment.ts';
 
 /** What happens in production, whether or not a scenario asks for it. */
@@ -26,13 +27,15 @@ const guessedPace =
   'a run without faults did not show them, so faults may have been too short or too rare for this system';
 
 /** A few lines, each of which begins with a label, and then the checks that are on offer. */
-export function shownLines({ scenario, sweep }: Result): string[] {
+export function shownLines(result: Result): string[] {
+  const { scenario, sweep } = result;
   const { outcomes } = sweep;
   const faults = faultsIn(outcomes);
   const tried = distinctBy([...faults.keys(), ...(scenario.nemesis?.faults ?? []).map(({ kind }) => kind)]);
   const lines = {
     checked: checkedText(scenario, sweep),
     faults: faultsText(faults, tried),
+    'single faults': singleFaultsText(result),
     ...treatmentOf(scenario, outcomes),
     ...attackTexts(outcomes),
     'no leader': missedLeaderText(outcomes),

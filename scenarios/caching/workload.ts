@@ -2,7 +2,6 @@
 
 import { cacheClients } from '../../protocols/caching/main.ts';
 import type { Value } from '../../protocols/clients.ts';
-import type { Random } from '../../protocols/host.ts';
 import { duration, flag, integer } from '../../protocols/options.ts';
 import { probeKey } from '../../sim/engine/scenario/catalogue/key-writes.ts';
 import { defineWorkload } from '../../sim/engine/scenario/catalogue/workload.ts';
@@ -63,12 +62,13 @@ export const cache = defineWorkload({
     invalidate: ({ f, value }) =>
       operate({ f, value }, () => client.invalidateAll(value as string).then(nothing)),
   }),
-  async generate(ask, { random, keys, options, think, choose, fresh, elapsedMs }) {
-    const nextKey = keyChoice(keys, options.skewed);
+  async generate(ask, { random, keys, options, think, anyKey, choose, fresh, elapsedMs }) {
+    // Zipf's law, in whole numbers.
+    const popularity = keys.map((_, at) => (options.skewed ? Math.max(1, Math.floor(1_000_000 / (at + 1))) : 1));
     const { gets, puts, deletes, invalidations } = options;
     while (elapsedMs() < options.stopAfter) {
       await think();
-      const key = nextKey(random);
+      const key = anyKey(popularity);
       const f = choose({ get: gets, put: puts, delete: deletes, invalidate: invalidations });
       if (f === 'invalidate') {
         const prefix = keys[random.below(keys.length, 'pattern')]![0];
@@ -77,16 +77,3 @@ export const cache = defineWorkload({
     }
   },
 });
-
-/** Zipf's law, in integers. */
-function keyChoice(keys: readonly string[], isSkewed: boolean): (random: Random) => string {
-  let total = 0;
-  const sums = keys.map((_, at) => {
-    total += isSkewed ? Math.max(1, Math.floor(1_000_000 / (at + 1))) : 1;
-    return total;
-  });
-  return (random) => {
-    const drawn = random.below(total, 'key');
-    return keys[sums.findIndex((sum) => drawn < sum)] as string;
-  };
-}

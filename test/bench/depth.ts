@@ -11,7 +11,7 @@ import { Heartbeat } from '../../sim/engine/kernel/heartbeat.ts';
 import { batchesOf } from '../../sim/engine/search/batches.ts';
 import { Branches } from '../../sim/engine/search/branches.ts';
 import { workOf } from '../../sim/engine/search/effort.ts';
-import { rootOf } from '../../sim/engine/search/seed.ts';
+import { isOfSingleFaults, rootOf } from '../../sim/engine/search/seed.ts';
 import { seedsBetween } from '../../sim/engine/search/seeds.ts';
 import { holdGuards } from '../../sim/sandbox/guards/guards.ts';
 import { runGuarded } from '../../sim/sandbox/harness/guarded.ts';
@@ -72,6 +72,8 @@ export async function depth(args: string[]): Promise<void> {
   const bugs = (values.correct ? withoutBugs(known) : known).filter(
     ({ name }) => words.length === 0 || words.some((word) => name.includes(word)),
   );
+  // The guards replace this function.
+  const { cpuUsage } = process;
   holdGuards(() => {});
   let found = 0;
   for (const bug of bugs) {
@@ -84,7 +86,9 @@ export async function depth(args: string[]): Promise<void> {
     found += searches.filter(({ failing }) => failing.length > 0).length / searches.length;
     console.log(rowOf(bug, searches));
   }
-  console.log(`A search finds ${found.toFixed(1)} of ${bugs.length} on average.`);
+  const { user, system } = cpuUsage();
+  const seconds = ((user + system) / 1e6).toFixed(0);
+  console.log(`A search finds ${found.toFixed(1)} of ${bugs.length} on average. All searches took ${seconds} CPU seconds.`);
 }
 
 /** Each bug has a scripted run in `proofs/` that is named after it. */
@@ -132,18 +136,21 @@ async function search(loaded: Loaded, from: number, limits: Limits): Promise<Sea
   const [heartbeat, branches] = [new Heartbeat(), new Branches()];
   const outcomes: Outcome[] = [];
   const result: Search = { failing: [], work: 0 };
+  let singleFaultWork = 0;
   for (const batch of batchesOf(
     loaded,
-    { seeds },
+    // With an effort, the phase of single faults has an allowance of its own, as in a plain `skerry run`.
+    { seeds, whole: { seeds }, effort: limits.work },
     outcomes,
     strategies.length === 0 ? branches : undefined,
   )) {
     for (const seed of batch.seeds) {
-      if (result.work >= limits.work || result.failing.length >= limits.failures) return result;
+      if (result.work - singleFaultWork >= limits.work || result.failing.length >= limits.failures) return result;
       const outcome = await runGuarded(scenario, seed, catalogue, options, heartbeat);
       outcomes.push(outcome);
       branches.add(outcome);
       result.work += workOf(scenario, outcome);
+      if (strategies.length === 0 && isOfSingleFaults(seed)) singleFaultWork = result.work;
       if (outcome.verdict !== 'failed' || result.failing.some((other) => rootOf(other) === rootOf(seed)))
         continue;
       result.failing.push(seed);

@@ -14,7 +14,6 @@ import type { ScriptedOperation } from '../scenario/scenario.ts';
 import type { Faults } from '../world/faults/faults.ts';
 import type { Recorder } from './observing/recorder.ts';
 import type { RunEnding } from './phases/ending.ts';
-import type { Recovery } from './phases/recovery.ts';
 import type { RunContext } from './strategy.ts';
 
 /** The check that a run violates if its driver fails or does not finish. */
@@ -91,7 +90,6 @@ export interface DriverContext extends RunContext {
   readonly recorder: Recorder;
   /** Whether the outcome will have a record. */
   readonly isRecorded: boolean;
-  readonly recovery: Recovery;
   readonly ending: RunEnding;
   /** The verdict of a check so far; undefined if the scenario does not apply it. */
   verdictOf(check: string): Verdict | undefined;

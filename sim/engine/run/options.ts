@@ -6,7 +6,7 @@ import type { TimescalesCache } from './fault-free-run.ts';
 import type { GuardHooks } from './judging/guard-reports.ts';
 import type { Tap } from './observing/tap.ts';
 import type { Timescales } from './settings/timescales.ts';
-import type { Observer, Seed } from './strategy.ts';
+import type { Observer, RunAside } from './strategy.ts';
 
 /** How far a run goes, and what its outcome contains. A plug-in adds the controls of its search method, by declaration merging. */
 export interface RunControls extends Omit<BuildOptions, 'driver' | 'watchTrace' | 'timescales'> {
@@ -22,7 +22,7 @@ export interface RunControls extends Omit<BuildOptions, 'driver' | 'watchTrace' 
 export type StudyProcedure = (
   scenario: Scenario,
   timescales: Timescales,
-  runAside: (scenario: Scenario, seed: Seed) => Promise<unknown>,
+  runAside: RunAside,
 ) => Promise<Scenario['study']>;
 
 /** Code that takes part in a run. */

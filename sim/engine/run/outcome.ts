@@ -82,6 +82,8 @@ export interface Measurements {
   readonly study?: Scenario['study'];
   /** Absent unless the run has played attacks. */
   readonly attacks?: AttackTally;
+  /** Absent unless the run belongs to the phase of single faults. */
+  readonly singleFaults?: SingleFaultTally;
   /** How many writes were acknowledged while a fault was in force. Only counted if there is a study. */
   readonly writesUnderFaults?: number;
   /** The most calls that one client had in flight. Absent if none had more than one. */
@@ -395,4 +397,13 @@ export interface AttackTally {
   readonly tried: string[];
   /** How often the other servers have replaced a leader that was struck. */
   failovers: number;
+}
+
+/** What one run has contributed to the phase of single faults. */
+export interface SingleFaultTally {
+  /** How many pairs of a fault and a step the whole phase has, and how many seeds it takes to play them all. */
+  total: number;
+  parts: number;
+  /** The pairs in which this run's fault has met its step, such as `freeze: leader sends append to follower #1, in a write`. */
+  readonly tried: string[];
 }

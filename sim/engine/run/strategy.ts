@@ -7,8 +7,10 @@ import type { Nemesis } from '../world/faults/nemesis.ts';
 import type { World } from '../world/world.ts';
 import type { Pacing } from './drivers/pacing.ts';
 import type { NearMisses } from './observing/near-misses.ts';
-import type { AttackTally } from './outcome.ts';
+import type { AttackTally, SingleFaultTally } from './outcome.ts';
 import type { Phases } from './phases/phases.ts';
+import type { Recovery } from './phases/recovery.ts';
+import type { Census } from './settings/census.ts';
 import type { ChosenSetting } from './settings/chosen.ts';
 import type { Timescales } from './settings/timescales.ts';
 
@@ -34,11 +36,16 @@ export interface Strategy {
   readonly skipsWarmUp?: boolean;
   /** The odds that its seeds draw a contended run: a few clients that keep using one key. Default: one in three. */
   readonly contention?: Odds;
+  /** Lists the steps of the system in runs of its own. Its seeds find the result in their timescales. */
+  takeCensus?(scenario: Scenario, timescales: Timescales, runAside: RunAside): Promise<Census>;
   /** How random choices are made. Default: all are drawn from the seed. */
   choices?(seed: Seed): ChoicesOptions;
   /** Called before the first event. It may only cause what the scenario allows, or its failures would not be bugs. */
   install(run: RunContext): void;
 }
+
+/** Performs a run that no check judges, before the first seed. */
+export type RunAside = (scenario: Scenario, seed: Seed) => Promise<unknown>;
 
 /** What a strategy knows when it chooses settings. */
 interface DrawnSeed {
@@ -72,11 +79,13 @@ export interface RunContext {
   /** Does nothing until the strategy starts it. Undefined if the scenario has no random faults. */
   readonly nemesis: Nemesis | undefined;
   readonly phases: Phases;
+  readonly recovery: Recovery;
   readonly pacing: Pacing;
   readonly nearMisses: NearMisses;
   /** Undefined if no time is left open. */
   readonly timescales: Timescales | undefined;
   readonly attacks: AttackTally;
+  readonly singleFaults: SingleFaultTally;
   /** What the seed has drawn. `scenario` has these values. */
   readonly settings: readonly ChosenSetting[];
   /** Undefined unless the workload is `mutex`. */

@@ -101,13 +101,19 @@ export const replicaGroupOf = (entry: string, subject: Subject): string =>
 export const hasMajority = (subject: Subject): boolean =>
   isCluster(subject) && [...groupSizesOf(subject.machines ?? {}).values()].some((size) => size > 2);
 
+/** Whether a cluster of programs has enough servers to lose one for good, and does not assume that all of them come back. */
+export function mayLoseServers(scenario: Scenario): boolean {
+  const { allServers, outageUsMax } = scenario.assumes ?? {};
+  return isClusterOfPrograms(scenario) && serverCount(scenario) > 2 && !allServers && outageUsMax === undefined;
+}
+
 /**
  * Whether nothing speaks against programs serving their clients while a minority stays down: they are all replicas, and no client is tied to
  * one of them. A client file may be.
  */
 export function mayDoWithMajority(scenario: Scenario): boolean {
-  const { machines, workload, assumes = {} } = scenario;
-  if (!hasMajority(scenario) || assumes.allServers || assumes.outageUsMax !== undefined) return false;
+  const { machines, workload } = scenario;
+  if (!hasMajority(scenario) || !mayLoseServers(scenario)) return false;
   const [replicas = []] = replicaSetsOf(machines);
   const targets = [workload.settings?.target ?? []].flat().map(String);
   const isSharedName = (target: string) =>

@@ -9,7 +9,7 @@ import {
   hasShortRuns,
   isCluster,
   isClusterOfPrograms,
-  mayDoWithMajority,
+  mayLoseServers,
   runsClientCode,
 } from './cluster.ts';
 import { protocolsOf, soleProtocol } from './machines/spec.ts';
@@ -135,7 +135,7 @@ export function drawableSettings(scenario: Scenario, catalogue: Catalogue): stri
     ...names('options', varying(options)),
     ...(scenario.faults.length > 0 ? [] : ['duration']),
     'recovery',
-    ...(scenario.core === 'majority' || mayDoWithMajority(scenario) ? ['core'] : []),
+    ...(scenario.core === 'majority' || mayLoseServers(scenario) ? ['core'] : []),
     ...names('network', [
       ...(hasOneLatency && mayBeSlow ? ['latency'] : []),
       ...(allowsPackets('loss') ? ['loss'] : []),

@@ -7,6 +7,7 @@ import type { Branches } from './branches.ts';
 import { seedsForEffort } from './effort.ts';
 import type { AskedSeeds, Searchable, SeedBatch } from './method.ts';
 import { methodOf } from './method.ts';
+import { withSingleFaults } from './single-fault-phase.ts';
 import { hasOnlyWarnings, judgeSweep, lacksEvidence } from './sweep.ts';
 import { hasTimings, timingSeeds } from './timings.ts';
 
@@ -63,7 +64,7 @@ const isTolerated = (scenario: Scenario, plan: Pick<SeedPlan, 'isTolerated'>, ou
   plan.isTolerated?.(outcome) ?? hasOnlyWarnings(scenario, outcome);
 
 /**
- * Yields the plan's seeds, then those for evidence and for its effort, and then the reserve.
+ * Yields the seeds of single faults, the plan's seeds, then those for evidence and for its effort, and then the reserve.
  * @param outcomes the caller appends those of each batch before it asks for the next one
  * @param branches adds branches of earlier runs to each batch
  */
@@ -101,7 +102,16 @@ export function* batchesOf(
     }
   }
 
-  yield* withBranches(dueSeeds(searched, plan, outcomes));
+  const begun = new Set<string>();
+  const isNew = (seed: string) => !begun.has(seed);
+  for (;;) {
+    const seeds = withSingleFaults(scenario, plan, outcomes).single.filter(isNew);
+    if (seeds.length === 0) break;
+    for (const seed of seeds) begun.add(seed);
+    yield batch(seeds);
+  }
+
+  yield* withBranches(dueSeeds(searched, plan, outcomes).filter(isNew));
   const forEvidence = [...(plan.forEvidence ?? [])];
   const areTolerated = () =>
     outcomes.every((outcome) => outcome.verdict !== 'failed' || isTolerated(scenario, plan, outcome));
@@ -148,15 +158,15 @@ function maySearchOn(searched: Searchable, outcomes: readonly Outcome[]): boolea
 /** The seeds that a sweep must run to be complete, as far as its outcomes tell. */
 export function dueSeeds(
   searched: Searchable,
-  { seeds, whole }: Pick<SeedPlan, 'seeds' | 'whole'>,
+  { seeds, whole, effort }: Pick<SeedPlan, 'seeds' | 'whole' | 'effort'>,
   outcomes: readonly Outcome[],
 ): readonly string[] {
   const { plan, ownSeeds = [] } = methodOf(searched);
   if (whole === undefined) return seeds;
   if (plan !== undefined) return plan.due(whole, outcomes);
-  return (whole.shard?.index ?? 1) === 1 && ownSeeds.length > 0
-    ? [...new Set([...ownSeeds, ...seeds])]
-    : seeds;
+  const { single, others } = withSingleFaults(searched.scenario, { seeds, whole, effort }, outcomes);
+  const first = [...single, ...((whole.shard?.index ?? 1) === 1 ? ownSeeds : [])];
+  return first.length > 0 ? [...new Set([...first, ...others])] : seeds;
 }
 
 export const finishedAmong = (outcomes: readonly Outcome[]): Outcome[] =>

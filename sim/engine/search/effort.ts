@@ -6,6 +6,7 @@ import type { Outcome } from '../run/outcome.ts';
 import { hasShortRuns } from '../scenario/cluster.ts';
 import type { Scenario } from '../scenario/index.ts';
 import { runsProcesses } from '../scenario/machines/spec.ts';
+import { isOfSingleFaults } from './seed.ts';
 import { seedsBetween } from './seeds.ts';
 
 /** In events of a protocol: about half a minute of one processor. */
@@ -29,14 +30,15 @@ export const workOf = ({ machines }: Scenario, { events }: Pick<Outcome, 'events
   (events + runEvents) * (runsProcesses(machines) ? programWeight : 1);
 
 /**
- * The seeds that would use up the rest of an effort, if they took as much work as those so far.
+ * The seeds that would use up the rest of an effort, if they took as much work as those so far. Single faults have an allowance of their own.
  * @param effort in events; see `effortDefault`
  */
 export function seedsForEffort(
   scenario: Scenario,
   effort: number,
-  outcomes: readonly Pick<Outcome, 'seed' | 'events'>[],
+  all: readonly Pick<Outcome, 'seed' | 'events'>[],
 ): string[] {
+  const outcomes = all.filter(({ seed }) => !isOfSingleFaults(seed));
   if (outcomes.length === 0) return [];
   const work = outcomes.reduce((sum, outcome) => sum + workOf(scenario, outcome), 0);
   const affordable = ((effort - work) / work) * outcomes.length;

@@ -11,6 +11,7 @@
 import type { Seed, Strategy } from '../run/strategy.ts';
 import { strategies } from './strategies/index.ts';
 import { random } from './strategies/random.ts';
+import { singleFaults } from './strategies/single-faults/strategy.ts';
 import { strikeAtBranches } from './strategies/steps/steps.ts';
 
 const notation = /^(.*?)(?:\+([a-z-]+)((?:~[^~]+~\d+~\d+)*))?((?:~\d+\.\d+)*)$/s;
@@ -49,6 +50,11 @@ const withBranches = (strategy: Strategy): Strategy => ({
 
 /** What a seed ends with to name a strategy: `+events`, or nothing for the default one. */
 export const formatSuffix = ({ name }: Strategy): string => (name === random.name ? '' : `+${name}`);
+
+/** The seed with this number in the phase of single faults. */
+export const singleFaultSeed = (number: number): string => `${number}${formatSuffix(singleFaults)}`;
+
+export const isOfSingleFaults = (seed: string): boolean => seed.endsWith(formatSuffix(singleFaults));
 
 /** The error message for a seed such as `17+evnets`, which would silently run without a strategy; undefined for other seeds. */
 export function describeUnknownStrategy(text: string): string | undefined {

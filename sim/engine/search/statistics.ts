@@ -63,7 +63,7 @@ export function combinedAvailability(outcomes: readonly Outcome[]): SweepAvailab
   const byClient = new Map<string, CombinedPeriods>();
   const outages = new OutageTotals();
   let longestGap: GapOfSeed | undefined;
-  for (const { seed, availability, attacks } of outcomes) {
+  for (const { seed, availability, attacks, singleFaults } of outcomes) {
     if (availability === undefined) continue;
     withinUs ??= availability.withinUs;
     overall.add(availability.overall);
@@ -73,8 +73,8 @@ export function combinedAvailability(outcomes: readonly Outcome[]): SweepAvailab
     const { fromUs, toUs } = availability.longestGap;
     if (longestGap === undefined || toUs - fromUs >= longestGap.toUs - longestGap.fromUs)
       longestGap = { seed, ...availability.longestGap };
-    // An attack ends an outage as soon as a client is served, so it would always look as if none was.
-    for (const outage of attacks ? [] : availability.outages) outages.add(outage);
+    // In these runs, the search decides when clients ask, so their waits say nothing about the system.
+    for (const outage of attacks || singleFaults ? [] : availability.outages) outages.add(outage);
   }
   if (withinUs === undefined || longestGap === undefined) return undefined;
   return {

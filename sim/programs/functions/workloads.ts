@@ -262,11 +262,12 @@ export function createMutexWorkload(startClient?: StartClient): Workload {
       await caller.awaitExports(['acquire']);
       return { acquire: (command) => holder.use(command) };
     },
-    async generate(ask, { random, options, think, anyKey, isRecovering }) {
+    async generate(ask, { random, options, think, anyKey, isDirected, isRecovering }) {
       for (;;) {
         await think();
         const longestMs = Number(options.hold) / [1, 1, 10, 100][random.below(4, 'hold')]!;
-        const ms = Math.ceil(longestMs * ((1 + random.below(10, 'hold')) / 10));
+        const drawnMs = Math.ceil(longestMs * ((1 + random.below(10, 'hold')) / 10));
+        const ms = isDirected() ? Number(options.hold) : drawnMs;
         await ask({ f: 'acquire', key: anyKey(), value: isRecovering() ? Math.min(ms, briefHoldMs) : ms });
       }
     },

@@ -12,9 +12,9 @@ import { focusedOn } from '../../engine/run/judging/causes.ts';
 import type { Problem } from '../../engine/scenario/problem.ts';
 import { dueSeeds, endsSweep, finishedAmong } from '../../engine/search/batches.ts';
 import { gainsFromBranches } from '../../engine/search/branches.ts';
-import { workOf } from '../../engine/search/effort.ts';
 import { methodOf } from '../../engine/search/method.ts';
 import { seedsForEvidence, seedsOf, seedsToFailure } from '../../engine/search/seeds.ts';
+import { partOfEffort } from '../../engine/search/single-fault-phase.ts';
 import { hasTimings, timingSeeds } from '../../engine/search/timings.ts';
 import { shellArguments } from '../../platform/shell.ts';
 import { errorAsData } from '../../sandbox/threads/job.ts';
@@ -157,7 +157,7 @@ async function* inOrder(targets: readonly Target[], plan: Plan): AsyncGenerator<
       scenario: target.loaded.name,
       position: [index + 1, targets.length],
       seeds: target.seeds.length,
-      effortPartOf: effort ? (outcome) => workOf(target.loaded.scenario, outcome) / effort : undefined,
+      effortPartOf: effort ? (outcome) => partOfEffort(target.loaded.scenario, effort, outcome) : undefined,
       isFailureExpected: target.loaded.scenario.expect.verdict === 'failed',
       ...(shareMs !== undefined && { limitMs: shareMs }),
     });
@@ -294,7 +294,7 @@ async function sweepScenario(
     options.triesTimings && hasTimings(scenario) && outcomes[0] !== undefined && result.verdict !== 'failed';
   const due = needsTimings
     ? [...seeds, ...timingSeeds(loaded, outcomes)]
-    : dueSeeds(loaded, { seeds, whole: options.whole }, outcomes);
+    : dueSeeds(loaded, { seeds, whole: options.whole, effort }, outcomes);
   const tried = new Set(outcomes.map(({ seed }) => seed));
   const seedsAsked =
     changesMax === undefined

@@ -162,6 +162,9 @@ export class Clients {
         if (server === undefined && otherwise !== undefined) onChoice?.(otherwise);
         return server;
       },
+      noteEntrances: (ids) => {
+        for (const id of ids) this.run.pacing.entrances.add(id);
+      },
       get thinkUs() {
         return Math.max(
           recovery.thinkUsMin,

@@ -20,7 +20,7 @@ export function describeRun(
   run: Run,
   measurements: Measurements,
 ): Omit<Outcome, keyof Judgement | 'seed' | 'wallMs'> {
-  const { world, scenario, recording } = run;
+  const { world, recording } = run;
   const absences = world.programs.absences.list();
   const { unexpectedReplies = 0, steerableTo } = run.driving.report();
   const { readBack, probes } = run.ending;
@@ -47,7 +47,7 @@ export function describeRun(
         ...(steerableTo && { steerableTo }),
         settings: run.settings,
         checks: run.checks.applied.map(({ name, options }) => ({ name, options })),
-        core: scenario.core,
+        core: run.recovery.plannedCore,
         phases: run.phases.lengths,
         ending: { ...(readBack !== 'none' && { readBack }), ...(probes !== 'none' && { probes }) },
       }),
@@ -75,6 +75,7 @@ export function measure(run: Run, operation: string | undefined): Measurements {
     ...extentOfFaults(run),
     ...(run.scenario.study && { study: run.scenario.study, writesUnderFaults: writesUnderFaults(run) }),
     ...(Object.keys(run.attacks.effective).length > 0 && { attacks: run.attacks }),
+    ...(run.singleFaults.total > 0 && { singleFaults: run.singleFaults }),
     ...(callsInFlight > 1 && { callsInFlight }),
     ...(run.timescales?.isReliable === false && { isPaceGuessed: true }),
     ...whyUndirected(run),

@@ -33,12 +33,12 @@ const unstudied: ClusterStudy = { failoverUs: 10_000_000 };
 /** The time that servers get to rejoin before others are cut off. */
 const rejoinUs = 200_000;
 
-export function chooseReadBack({ scenario, workload, nemesis, world, faults }: Run): ReadBackKind {
+export function chooseReadBack({ scenario, workload, nemesis, world, faults, recovery }: Run): ReadBackKind {
   if (workload.readBack === undefined || !readsBack(scenario.machines, scenario.workload)) return 'none';
   const allowed = (kind: ReadBackKind) => (restartsAll(kind) && faults.without.has('kill') ? 'reads' : kind);
   if (scenario.readBack !== undefined) return allowed(scenario.readBack);
   if (scenario.workload.script !== undefined) return 'none';
-  if (!nemesis?.isStarted) return 'reads';
+  if (!nemesis?.isStarted || recovery.hasLostServers) return 'reads';
   // A long run has had many failovers. Of two servers, neither could take over safely.
   const mayFailOver =
     scenario.shortRunEvents !== undefined &&

@@ -5,6 +5,7 @@ import { recoverySettings } from '../../scenario/temporary.ts';
 import { chooseCore } from '../../world/faults/core.ts';
 import type { Faults } from '../../world/faults/faults.ts';
 import type { Machine } from '../../world/machines/machine.ts';
+import type { Core } from '../../world/spec.ts';
 import type { World } from '../../world/world.ts';
 import { lastPartFactor } from '../settings/patience.ts';
 
@@ -19,6 +20,8 @@ const wholePhaseOdds = 5;
 export class Recovery {
   /** Undefined until it is chosen, at the end of the safety phase. */
   core: readonly Machine[] | undefined;
+  /** How the core is chosen: as the scenario says, unless a strategy has lost servers for good. */
+  plannedCore: Core;
   /** The planned time of the phase. Undefined until it begins, and if the scenario has none. */
   phaseUs: RecoveryUs | undefined;
   /** When the effects of the faults are over: every connection in the core has retransmitted what they made it lose. */
@@ -42,6 +45,16 @@ export class Recovery {
     this.#faults = faults;
     this.#scenario = scenario;
     this.settings = scenario;
+    this.plannedCore = scenario.core;
+  }
+
+  /** Leaves these servers out of the core, so that their faults never end. */
+  doWithout(lost: readonly Machine[]): void {
+    this.plannedCore = this.#world.serverMachines.filter((each) => !lost.includes(each)).map(({ id }) => id);
+  }
+
+  get hasLostServers(): boolean {
+    return this.plannedCore !== this.#scenario.core;
   }
 
   /** Whether the phase is longer than usual, because the system may have long timeouts. */
@@ -83,8 +96,8 @@ export class Recovery {
     if (lastsUs > 0) this.phaseUs = { from: world.nowUs, to: world.nowUs + lastsUs };
     if (this.#savesRequests) this.#slowDownOnceServed();
     const core = this.chooseCore();
-    world.membership?.end(this.#scenario.core === 'all');
-    if (this.#scenario.core === 'all') this.#faults.endAll();
+    world.membership?.end(this.plannedCore === 'all');
+    if (this.plannedCore === 'all') this.#faults.endAll();
     else {
       const servers = core.filter((machine) => world.serverMachines.includes(machine));
       this.drawn['recovery core'] = servers.map(({ id }) => id).join(', ');
@@ -109,7 +122,7 @@ export class Recovery {
   }
 
   chooseCore(): readonly Machine[] {
-    this.core ??= chooseCore(this.#world, this.#scenario.core);
+    this.core ??= chooseCore(this.#world, this.plannedCore);
     return this.core;
   }
 }

@@ -220,14 +220,19 @@ export interface GeneratorContext<Table extends OptionTable = OptionTable, View 
    * next operation begins a new group.
    */
   think(): Promise<void>;
-  /** Returns one of `keys`. */
-  anyKey(): string;
+  /**
+   * Returns one of `keys`. The search may choose which, for example to give each fault a key of its own.
+   * @param weights a whole number for each key, if some should be drawn more often than others
+   */
+  anyKey(weights?: readonly number[]): string;
   /**
    * Draws a name with a probability proportional to its weight, which is a whole number, or the last one if all weights are 0. Use it to
    * choose between reads and writes: the search learns which names lead to which, and can then ask for one of them.
    * @param label names the draw, as for `random.below`
    */
   choose<Name extends string>(weights: Readonly<Record<Name, number>>, label?: string): Name;
+  /** Whether the search decides when this client acts. It then needs time to strike, for example while a lock is held. */
+  isDirected(): boolean;
   /** Whether the faults are over. */
   isRecovering(): boolean;
   /** Calls `create` once per run, and shares the result between the generators of all clients that pass the same function. */
@@ -343,6 +348,8 @@ export interface WorkloadContext<Client = unknown> {
    * @param otherwise where the client goes if none was chosen, which the plan of the run then records
    */
   takeWantedServer?(client: HostId, otherwise?: HostId): HostId | undefined;
+  /** Reports the servers among which a client is choosing. Available only in simulations. */
+  noteEntrances?(servers: readonly HostId[]): void;
   /** Whether a fault has changed a clock. Available only in simulations. */
   readonly hadWrongClock?: boolean;
   /** Whether the servers are a cluster, which may have a leader. Available only in simulations. */

@@ -5,7 +5,7 @@
 import type { Storage } from '../spec.ts';
 import { Directory, type Draw, type LostName } from './directory.ts';
 import { type ContentChange, FileContent } from './file-content.ts';
-import { type FileLoss, losePower } from './power-loss.ts';
+import { crossesSectors, type FileLoss, losePower } from './power-loss.ts';
 import type { StoredFile, SyncOutcome } from './stored-file.ts';
 import { WriteBack } from './write-back.ts';
 
@@ -133,6 +133,11 @@ export class StoredFiles {
   /** Whether a power loss could lose something. */
   get hasUnsynced(): boolean {
     return !this.#directory.isDurable || this.#directory.hasUnsyncedContent;
+  }
+
+  /** Whether the latest change of a file is unsynced and spans several sectors, so that a power loss could tear it. */
+  get mayTear(): boolean {
+    return [...this.#directory.unsyncedFiles()].some(({ unsynced }) => unsynced.slice(-1).some(crossesSectors));
   }
 
   /** Whether a file has several unsynced changes, of which one replaces durable data. A power loss may mix old and new. */

@@ -44,6 +44,7 @@ export class Attacker {
   readonly random: RandomStream;
   readonly clients: DirectedClients;
   readonly faults: AttackFaults;
+  readonly timescales: Timescales;
   readonly study: ClusterStudy;
   /** See `unitUsOf`. */
   readonly unitUs: number;
@@ -58,6 +59,7 @@ export class Attacker {
     this.random = world.choices.stream('attacks');
     this.clients = new DirectedClients(run, this.random);
     this.faults = new AttackFaults(run, nemesis);
+    this.timescales = timescales;
     this.study = timescales.study ?? {};
     this.unitUs = unitUsOf(timescales);
     this.replicas = replicasAmong(world).map((id) => world.machine(id));

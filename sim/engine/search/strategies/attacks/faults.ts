@@ -1,5 +1,6 @@
 /** The faults of attacks. Each lasts until it is ended, and none starts unless the scenario allows it. */
 import type { RunContext } from '../../../run/strategy.ts';
+import type { TurnPoint } from '../../../world/faults/context.ts';
 import type { StartedFault } from '../../../world/faults/faults.ts';
 import type { Nemesis } from '../../../world/faults/nemesis.ts';
 import type { Machine } from '../../../world/machines/machine.ts';
@@ -40,6 +41,13 @@ export class AttackFaults {
     return this.#start(server, { kind: 'partition', shape: 'groups', groups });
   }
 
+  /** Drops what the machines of one group and those of the other send to each other. */
+  separate(some: readonly Machine[], others: readonly Machine[]): AttemptedFault {
+    const target = some.find((machine) => this.#mayStrike(machine));
+    const groups = [some, others].map((group) => group.map(({ id }) => id));
+    return target && this.#start(target, { kind: 'partition', shape: 'groups', groups });
+  }
+
   /** Drops what one machine sends to another. */
   block(from: Machine, to: Machine): AttemptedFault {
     if (!this.#mayStrike(to)) return undefined;
@@ -61,6 +69,20 @@ export class AttackFaults {
     return this.#start(to, faultFor('held', from, to, packet.kind));
   }
 
+  /** Drops a datagram that is on its way. */
+  lose({ from, to, packet }: PeerMessage): AttemptedFault {
+    if (!allowedFates(this.#nemesis).includes('lost')) return undefined;
+    return this.#start(to, faultFor('lost', from, to, packet.kind));
+  }
+
+  /** Resets the connection of a message that is on its way, and that of any other of its kind to or from its receiver. */
+  reset({ to, packet }: PeerMessage): AttemptedFault {
+    if (!this.#nemesis.permissions.allows('packet', 'reset')) return undefined;
+    const undisturbed = { loss: [0, 1], duplicate: [0, 1], delay: { dist: 'constant', valueUs: 0 } } as const;
+    const message = packet.kind.name;
+    return this.#start(to, { kind: 'packet', targets: [to.id], message, reset: [1, 1], ...undisturbed });
+  }
+
   /** Delivers a message that is on its way a second time, when the fault ends. */
   copy({ from, to, packet }: PeerMessage): AttemptedFault {
     if (!allowedFates(this.#nemesis).includes('copied')) return undefined;
@@ -78,13 +100,35 @@ export class AttackFaults {
 
   /** The server boots again when the fault ends. */
   kill(server: Machine, wanted: Storage): AttemptedFault {
-    const storage = this.#nemesis.permissions.storage(wanted);
-    return this.#start(server, { kind: 'kill', targets: [server.id], storage, afterEffects: [0] });
+    return this.killAll([server], wanted);
+  }
+
+  /** Kills several machines at once: now, or at a point in the turn of one of them. */
+  killAll(machines: readonly Machine[], wanted: Storage, point?: TurnPoint): AttemptedFault {
+    const { permissions } = this.#nemesis;
+    if (!machines.every((machine) => permissions.mayKill(machine) || this.#isLeaderTarget(machine))) return undefined;
+    const [targets, storage] = [machines.map(({ id }) => id), permissions.storage(wanted)];
+    const fault = { kind: 'kill', targets, storage, afterEffects: targets.map(() => 0) } as const;
+    return this.#start(machines[0]!, fault, Number.POSITIVE_INFINITY, point);
   }
 
   /** Makes a server fall silent, in the first way that the scenario allows. */
   silence(server: Machine): AttemptedFault {
     return this.isolate(server) ?? this.pause(server) ?? this.kill(server, 'keep');
+  }
+
+  /**
+   * Makes servers fall silent until the end of the run, and leaves them out of the recovery.
+   * @param kind a power failure, or a pause
+   */
+  loseForGood(servers: readonly Machine[], kind: 'kill' | 'pause'): AttemptedFault {
+    const { permissions } = this.#nemesis;
+    if (!permissions.allows(kind) || !servers.every((server) => this.#mayStrike(server))) return undefined;
+    const targets = servers.map(({ id }) => id);
+    const fault = kind === 'kill' ? { kind, targets, storage: permissions.storage('lose-all') } : { kind, targets };
+    const started = this.#nemesis.inject(fault, { label: 'loss for good' });
+    if (started !== undefined) this.#run.recovery.doWithout(started.down);
+    return started;
   }
 
   /** Adds `delayUs` to each file operation that begins within `forUs`. The last of them ends within all limits on the length of a fault. */
@@ -113,19 +157,19 @@ export class AttackFaults {
   }
 
   #mayStrike(server: Machine): boolean {
-    const { permissions, spec } = this.#nemesis;
-    const { faults, world } = this.#run;
-    return (
-      permissions.mayStrike(server) ||
-      (spec.targets.includes('leader') && faults.leader.among(world.serverMachines) === server)
-    );
+    return this.#nemesis.permissions.mayStrike(server) || this.#isLeaderTarget(server);
   }
 
-  #start(server: Machine, fault: Fault, lastsUs = Number.POSITIVE_INFINITY): AttemptedFault {
+  #isLeaderTarget(server: Machine): boolean {
+    const { faults, world } = this.#run;
+    return this.#nemesis.spec.targets.includes('leader') && faults.leader.among(world.serverMachines) === server;
+  }
+
+  #start(server: Machine, fault: Fault, lastsUs = Number.POSITIVE_INFINITY, point?: TurnPoint): AttemptedFault {
     const { permissions } = this.#nemesis;
     const variant = fault.kind === 'partition' ? fault.shape.replace('groups', 'halves') : undefined;
     if (!permissions.allows(fault.kind, variant) || !this.#mayStrike(server)) return undefined;
-    const started = this.#nemesis.begin({ ...this.#nemesis.draftOf(fault.kind)!, fault, lastsUs });
+    const started = this.#nemesis.begin({ ...this.#nemesis.draftOf(fault.kind)!, fault, lastsUs }, point);
     if (started !== undefined) this.#started.push(started);
     return started;
   }

@@ -1,5 +1,5 @@
 /** The strategy that plays the attacks of `table.ts`, many rounds for each start of the system. */
-import { createSetting, replacing } from '../../../run/settings/chosen.ts';
+import { type ChosenSetting, createSetting, replacing } from '../../../run/settings/chosen.ts';
 import { stopAfter } from '../../../run/settings/slow.ts';
 import type { Strategy } from '../../../run/strategy.ts';
 import { formatDuration, rounded } from '../../../scenario/notation/units.ts';
@@ -76,7 +76,7 @@ export const attacks: Strategy = {
 };
 
 /** A system that survives a pause also survives a slow disk. But a scenario may list its kinds of faults, or say how fast disks are. */
-function withSlowDisks(given: Scenario) {
+export function withSlowDisks(given: Scenario): ChosenSetting[] {
   const nemesis = given.nemesis!;
   if (!isOpen(given, 'disk.write') || !allowsFault(nemesis, 'pause')) return [];
   const faults = [...nemesis.faults, { kind: 'disk', weight: 0 } as const];

@@ -1,0 +1,36 @@
+/** What a calm run has shown about the steps of a system. `search/strategies/single-faults/census.ts` takes it. */
+import type { HostId } from '../../../../protocols/host.ts';
+
+/**
+ * What the clients are doing when a step occurs.
+ * - `rest`: nothing. In a system of locks, one client holds a lock, and another waits for it.
+ * - `cold read`: the first read after a write, which no cache can answer.
+ * - `many writes`: as many writes in a row as it takes for a file to grow by a sector.
+ * - `contended write`: a request for a lock that another client holds.
+ */
+export type Activity = 'rest' | 'write' | 'read' | 'cold read' | 'many writes' | 'contended write';
+
+/** Something that a machine does. The same step of two replicas in the same role has one name. */
+export interface Step {
+  readonly activity: Activity;
+  /** Such as `leader sends udp/append to follower #2`. It is unique within the activity. */
+  readonly name: string;
+  /** `idle` stands for a machine that has nothing to do, and `crossing` for a write that spans two sectors of the disk. */
+  readonly type: 'idle' | 'datagram' | 'segment' | 'change' | 'sync' | 'crossing';
+  /** The role of the machine that takes the step. */
+  readonly actor: string;
+  /** The role of the machine to which a message goes. */
+  readonly receiver?: string | undefined;
+  /** Whether the machine has had another effect at the same instant. Only a crash can come between the two. */
+  readonly isMidTurn: boolean;
+}
+
+export interface Census {
+  readonly steps: readonly Step[];
+  /** The servers to which the search can send a client. Empty if clients choose for themselves. */
+  readonly entrances: readonly HostId[];
+  /** Whether the search can choose the key of an operation. */
+  readonly drawsKeys: boolean;
+  /** How many replicas the system has shown that it can do without. */
+  readonly dispensable: number;
+}

@@ -1,0 +1,82 @@
+/** Lists the distinct steps of a system in a calm run. It has a fixed seed, so the result depends on nothing but the scenario and its programs. */
+import { getOrCreate } from '../../../../check/collections.ts';
+import type { Activity, Census, Step } from '../../../run/settings/census.ts';
+import type { Scenario } from '../../../scenario/scenario.ts';
+import type { Attacker } from '../attacks/attacker.ts';
+import type { Coroutine } from '../attacks/waits.ts';
+import { countDispensable } from './dispensable.ts';
+import { perform, type Round } from './round.ts';
+import { Session } from './session.ts';
+import { idleServers, isOfClient, isOpaque, type Occurrence } from './steps.ts';
+
+/** How often each activity is performed. A step that occurs only once is taken for an accident. */
+const [repetitions, occurrencesMin] = [6, 2];
+/** How often an idle system is watched at most, until it shows no new steps. The first ones may belong to its start. */
+const settlingMax = 4;
+
+/** Fills in the census as it goes, since a program may crash at any point. */
+export function* takeCensus(attacker: Attacker, round: Round, given: Scenario, note: (found: Partial<Census>) => void): Coroutine {
+  const { world, pacing } = attacker.run;
+  const entrances = world.serverMachines.filter(({ id }) => pacing.entrances.has(id));
+  note({ entrances: entrances.map(({ id }) => id), drawsKeys: pacing.drawsKeys });
+  const session = new Session(attacker, entrances);
+  const isOfLocks = attacker.run.locks !== undefined;
+  // What the holder of a lock and its waiter do is listed with their requests.
+  const background = (yield* watchAtRest(session, round)).filter(({ step }) => !(isOfLocks && isOfClient(step)));
+  const clients = yield* round.prepare(session, 'rest');
+  if (clients === undefined) return;
+  const steps = [...idleServers(attacker).keys(), ...clients.keys()].map(idleStep);
+  steps.push(...background.map(({ step }) => step));
+  note({ steps });
+
+  const backgroundKinds = new Set(background.map(({ kind }) => kind));
+  for (const activity of round.activities) {
+    const found = yield* recurringIn(session, round, activity, repetitions, occurrencesMin);
+    // A heartbeat may look like a message that carries data, so only its repetitions are dropped.
+    const isBackground = (each: Occurrence) =>
+      backgroundKinds.has(each.kind) && !each.step.name.endsWith('#1') && !isOpaque(each);
+    steps.push(...found.filter((each) => !isBackground(each) && !isKnown(each.step, steps)).map(({ step }) => step));
+  }
+  const mayTear = attacker.run.nemesis!.permissions.allowsStorage('torn') && !isOfLocks;
+  if (mayTear && steps.some(({ type }) => type === 'change')) {
+    const found = yield* recurringIn(session, round, 'many writes', 1, 1);
+    steps.push(...found.map(({ step }) => step).filter(({ type }) => type === 'crossing'));
+  }
+  note({ dispensable: yield* countDispensable(session, round, given) });
+}
+
+const idleStep = (actor: string): Step => ({ activity: 'rest', name: `${actor} is idle`, type: 'idle', actor, isMidTurn: false });
+
+/** Whether a step adds nothing to those that are listed: a cold read may be like any other read, and a read may use files as a write does. */
+const isKnown = ({ activity, name, receiver }: Step, steps: readonly Step[]): boolean =>
+  steps.some(
+    (other) => other.name === name && (receiver === undefined || (activity === 'cold read' && other.activity === 'read')),
+  );
+
+/** What an idle system does, once it has stopped doing new things. */
+function* watchAtRest(session: Session, round: Round): Coroutine<Occurrence[]> {
+  const seen = new Set<string>();
+  let found: Occurrence[] = [];
+  for (let left = settlingMax; left > 0; left -= 1) {
+    found = yield* recurringIn(session, round, 'rest', 1, 1);
+    const recurring = found.filter(({ step }) => seen.has(step.name));
+    if (recurring.length === found.length || left === 1) return recurring;
+    for (const { step } of found) seen.add(step.name);
+  }
+  return found;
+}
+
+/** Performs an activity several times, and returns the first occurrence of each step that has occurred at least `least` times. */
+function* recurringIn(
+  session: Session,
+  round: Round,
+  activity: Activity,
+  times: number,
+  least: number,
+): Coroutine<Occurrence[]> {
+  const byName = new Map<string, Occurrence[]>();
+  const step = (occurrence: Occurrence) => void getOrCreate(byName, occurrence.step.name, () => []).push(occurrence);
+  for (let attempt = 0; attempt < times && (yield* round.prepare(session, activity)); attempt += 1)
+    yield* perform(session, round, activity, attempt, { step });
+  return [...byName.values()].flatMap((all) => (all.length >= least ? all[0]! : []));
+}

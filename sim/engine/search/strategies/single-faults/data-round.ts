@@ -1,0 +1,174 @@
+/**
+ * The round of every workload that reads and writes: stores, caches, logs, commits and sagas. It reads before it writes, because a write
+ * would hide a wrong value. Each of its reads and writes has a planted bug in `test/engine/search/single-faults` that is missed without it.
+ */
+import type { Activity } from '../../../run/settings/census.ts';
+import type { Coroutine } from '../attacks/waits.ts';
+import type { Move, Performance, Round, Strike } from './round.ts';
+import type { Reader, Session } from './session.ts';
+import { clientRoles } from './steps.ts';
+import type { FaultLength } from './table.ts';
+
+/** How many events a wait may take once it has outlasted all known timeouts. Few rounds strike an idle machine, so those get more. */
+const cheapEvents = { unserved: 1000, atStep: 300, whileIdle: 5000, untilHeard: 300 };
+/** A system gets this long, and this many events, to get over the previous round. */
+const recoveryMax = { us: 80_000_000, events: 6000 };
+/** The limits of the activity `many writes`. */
+const writesMax = { count: 600, events: 12_000 };
+
+/** What happens to a fresh key before the activity of a round begins. */
+export interface Preparation {
+  readonly name: string;
+  /** Returns false if the system does not work. */
+  play(session: Session, activity: Activity): Coroutine<boolean>;
+}
+
+export const preparations: readonly Preparation[] = [
+  { name: 'first write', play: giveValue },
+  {
+    name: 'reads that fill caches',
+    *play(session, activity) {
+      if (activity !== 'cold read') yield* session.readEverywhere();
+      return true;
+    },
+  },
+];
+
+/** Writes until the key has a value, since some writes are deletions. */
+function* giveValue(session: Session): Coroutine<boolean> {
+  const { attacker } = session;
+  let hasValue = false;
+  const stop = attacker.run.world.observers.subscribe({
+    operation(_, stage, hasArgument) {
+      if (stage === 'invoke') hasValue = hasArgument;
+    },
+  });
+  let isServed = true;
+  for (let left = 3; left > 0 && isServed && !hasValue; left -= 1)
+    isServed = yield* session.persist('write', attacker.deadline(recoveryMax.us, recoveryMax.events));
+  stop();
+  return isServed;
+}
+
+const lasting: readonly FaultLength[] = ['long', 'for good'];
+
+const readEverywhere = (session: Session) => session.readEverywhere();
+
+export const moves: readonly Move[] = [
+  // The interrupted write is still in doubt, and the victim has not noticed its fault.
+  { name: 'reads at once', after: ['one write', ...lasting], play: readEverywhere },
+  {
+    name: 'reads as soon as the others answer',
+    after: ['instant', ...lasting],
+    *play(session, strike) {
+      if (yield* session.persist('read', patienceAfter(session, strike), avoidedAfter(strike)))
+        yield* session.readEverywhere();
+    },
+  },
+  {
+    name: 'write that the victim misses',
+    after: ['instant', 'one write', ...lasting],
+    play: (session, strike) => session.persist('write', patienceAfter(session, strike), avoidedAfter(strike)),
+  },
+  { name: 'reads after that write', after: ['instant', ...lasting], play: readEverywhere },
+  { name: 'wait', after: ['long'], play: outlast },
+  { name: 'reads after the wait', after: ['long'], play: readEverywhere },
+  // The others may only have given up on the victim by now, and have queued the first write for it.
+  {
+    name: 'write after the wait',
+    after: ['long'],
+    play: (session, { victim }) => session.persist('write', session.attacker.deadline(session.attacker.unitUs / 2), victim),
+  },
+  { name: 'reads that meet the end of the fault', after: ['long'], play: beginReadsAtVictim },
+  { name: 'end of the fault', after: ['one write', 'long'], play: endFault },
+  { name: 'reads when the victim first speaks', after: ['long'], play: readWhenHeard },
+  { name: 'rest', after: ['one write', 'long'], play: ({ attacker }) => attacker.heal(0.5) },
+  { name: 'last reads', after: ['one write', 'long'], play: readEverywhere },
+];
+
+/** After an instant fault, the victim is as good as any other machine. */
+const avoidedAfter = ({ pair, victim }: Strike) => (pair.fault.lasts === 'instant' ? undefined : victim);
+
+/** Returns a test of whether to give up on an answer. */
+function patienceAfter({ attacker, longUs, longestUs }: Session, { pair, atUs }: Strike): () => boolean {
+  if (pair.fault.lasts === 'one write') return attacker.deadline(1);
+  const { world } = attacker.run;
+  const isDear = attacker.deadline(atUs + longestUs - world.nowUs, cheapEvents.unserved);
+  // A write gets a chance even if reads have failed for the whole time.
+  const hasTried = attacker.deadline(1);
+  return () => hasTried() && world.nowUs >= atUs + longUs && isDear();
+}
+
+function* outlast(session: Session, { pair, atUs }: Strike): Coroutine {
+  const { attacker, longUs, longestUs, withinUs } = session;
+  yield* session.waitUntil(Math.max(atUs + longUs, attacker.run.world.nowUs + withinUs));
+  yield* session.waitUntil(atUs + longestUs, cheapEvents[pair.step.type === 'idle' ? 'whileIdle' : 'atStep']);
+}
+
+/** A machine that wakes up finds these reads waiting, before it has heard any news. */
+function* beginReadsAtVictim(session: Session): Coroutine {
+  const { attacker, readers, operationUs } = session;
+  yield { us: 2 * attacker.unitUs, until: () => attacker.clients.free >= 2 * readers.length };
+  session.beginReads();
+  yield { us: operationUs };
+}
+
+function* endFault({ attacker }: Session, { fault }: Strike): Coroutine {
+  attacker.faults.end(fault);
+  yield { us: 1 };
+}
+
+/** The others may take a machine back as soon as they hear from it, and before it has caught up. */
+function* readWhenHeard(session: Session, { victim }: Strike): Coroutine {
+  const { attacker, longestUs, operationUs } = session;
+  const { world } = attacker.run;
+  if (victim === undefined) return;
+  let isHeard = false;
+  const stop = world.observers.subscribe({
+    arrival({ from, to }) {
+      isHeard ||= from === victim.index && to < world.serverMachines.length;
+    },
+  });
+  const isDear = attacker.deadline(longestUs, cheapEvents.untilHeard);
+  if (attacker.haveServersTalked) yield { us: longestUs, until: () => isHeard || isDear() };
+  stop();
+  for (const operations of [0.5, 1, 2]) {
+    session.beginReads();
+    yield { us: operations * operationUs };
+  }
+}
+
+function begin(session: Session, activity: Activity, reader: Reader): Performance {
+  const { attacker } = session;
+  const access = activity === 'read' || activity === 'cold read' ? 'read' : 'write';
+  let call = session.ask(access, reader);
+  return {
+    client: call.client,
+    stage: () => '',
+    *finish(until) {
+      const isDear = attacker.deadline(Infinity, writesMax.events);
+      for (let left = activity === 'many writes' ? writesMax.count : 1; ; left -= 1) {
+        yield { us: 2 * attacker.unitUs, until: () => until() || call.isOver };
+        if (left === 1 || until() || isDear() || !call.isOver) return;
+        call = session.ask(access, reader);
+      }
+    },
+  };
+}
+
+/** The round with these preparations and moves. Tests leave one of them out at a time. */
+export const dataRoundOf = (before: readonly Preparation[], after: readonly Move[]): Round => ({
+  activities: ['write', 'read', 'cold read'],
+  *prepare(session, activity) {
+    const { attacker, readers, operationUs } = session;
+    yield { us: 2 * attacker.unitUs, until: () => attacker.clients.areIdle };
+    session.takeNextKey();
+    for (const { play } of before) if (!(yield* play(session, activity))) return undefined;
+    yield { us: 2 * operationUs };
+    return new Map([[clientRoles.caller, readers[0]!.client]]);
+  },
+  begin,
+  moves: after,
+});
+
+export const dataRound = dataRoundOf(preparations, moves);

@@ -1,0 +1,93 @@
+/** Crosses the steps of a system with the single faults, and divides the pairs among seeds. */
+import { maxBy } from '../../../../check/collections.ts';
+import type { Census, Step } from '../../../run/settings/census.ts';
+import { runsClientCode } from '../../../scenario/cluster.ts';
+import { serverCount } from '../../../scenario/hosts.ts';
+import type { Scenario } from '../../../scenario/scenario.ts';
+import { allowsFault } from '../../../world/faults/permissions.ts';
+import { withSlowDisks } from '../attacks/strategy.ts';
+import { crashes } from '../crashes.ts';
+import { isClientRole } from './steps.ts';
+import { longWait, lossForGood, type SingleFault, singleFaultTable } from './table.ts';
+
+/** A fault, and the step at which it strikes. */
+export interface Pair {
+  readonly fault: SingleFault;
+  readonly step: Step;
+}
+
+/** Starting a system costs as much as several rounds, but a run with many rounds is slow to shrink. */
+export const pairsPerPart = 10;
+
+export const nameOf = ({ fault, step }: Pair): string => `${fault.name} at ${step.activity}: ${step.name}`;
+
+/** The role that a fault strikes, or the two ends of its link. */
+function victimsOf({ fault: { strikes }, step: { actor, receiver = '' } }: Pair): string[] {
+  return { actor: [actor], receiver: [receiver], link: [actor, receiver], all: [] }[strikes];
+}
+
+function isAllowed(pair: Pair, given: Scenario): boolean {
+  const { needs, strikes } = pair.fault;
+  if (needs === undefined) return true;
+  const isAdded = needs[0] === 'disk' && withSlowDisks(given).length > 0;
+  if (!isAdded && !allowsFault(given.nemesis!, ...needs)) return false;
+  if (strikes === 'all') return serverCount(given) > 1 && crashes.appliesTo(given);
+  // A client that runs no code of the system only stands for a user.
+  if (!victimsOf(pair).some(isClientRole)) return true;
+  return runsClientCode(given) && !(needs[0] === 'kill' && given.assumes?.clientsStayUp);
+}
+
+/** All pairs that the scenario allows, except losses for good. */
+function pairsOf({ steps }: Census, given: Scenario): Pair[] {
+  const firstIdle = steps.find(({ type }) => type === 'idle');
+  // If a fault has no victim of its own, it makes no difference which machine is idle.
+  const isRedundant = ({ fault, step }: Pair) => fault.strikes === 'all' && step.type === 'idle' && step !== firstIdle;
+  return steps
+    .flatMap((step) => singleFaultTable.map((fault) => ({ fault, step })))
+    .filter((pair) => pair.fault !== lossForGood && pair.fault.suits(pair.step))
+    .filter((pair) => isAllowed(pair, given) && !isRedundant(pair));
+}
+
+/**
+ * Orders pairs so that any number of first ones is as varied as it can be. The long wait and the faults of idle machines come first. After
+ * those, the next pair is always the one whose fault, victim and step have been used least.
+ */
+function mostVariedFirst(pairs: readonly Pair[]): Pair[] {
+  const uses = new Map<string, number>();
+  const left = pairs.map((pair) => {
+    const { fault, step } = pair;
+    const traits = [
+      { name: fault.name, weight: 1 },
+      { name: `${step.activity}: ${step.name}`, weight: 2 },
+      { name: `${fault.name} of ${victimsOf(pair).join(' and ')} at ${step.activity}`, weight: 4 },
+    ];
+    return { pair, traits };
+  });
+  const noveltyOf = ({ pair, traits }: (typeof left)[number]) =>
+    (pair.fault === longWait ? 2000 : pair.step.type === 'idle' ? 1000 : 0) -
+    traits.reduce((sum, { name, weight }) => sum + weight * (uses.get(name) ?? 0), 0);
+  const ordered: Pair[] = [];
+  while (left.length > 0) {
+    const next = maxBy(left, noveltyOf)!;
+    left.splice(left.indexOf(next), 1);
+    for (const { name } of next.traits) uses.set(name, (uses.get(name) ?? 0) + 1);
+    ordered.push(next.pair);
+  }
+  return ordered;
+}
+
+/**
+ * The pairs of the whole phase, with one list for each seed. Nothing can follow a loss for good, so each of those ends a list.
+ * @param isReplica whether the machines with a role belong to the group that `census.dispensable` is about
+ */
+export function partsOf(census: Census, given: Scenario, isReplica: (role: string) => boolean): Pair[][] {
+  const pairs = mostVariedFirst(pairsOf(census, given));
+  const losses = census.steps
+    .filter((step) => census.dispensable > 0 && lossForGood.suits(step) && isReplica(step.actor))
+    .map((step) => ({ fault: lossForGood, step }));
+  const length = Math.max(losses.length, Math.ceil(pairs.length / pairsPerPart));
+  return Array.from({ length }, (_, at) => [
+    ...pairs.slice(at * pairsPerPart, (at + 1) * pairsPerPart),
+    ...losses.slice(at, at + 1),
+  ]);
+}

@@ -1,0 +1,149 @@
+/** Plays one round: prepares a key, strikes at a step, and has clients find out what the fault has done. */
+import type { Activity } from '../../../run/settings/census.ts';
+import type { TurnPoint } from '../../../world/faults/context.ts';
+import type { Machine } from '../../../world/machines/machine.ts';
+import type { AttemptedFault } from '../attacks/faults.ts';
+import type { Coroutine } from '../attacks/waits.ts';
+import type { Pair } from './pairs.ts';
+import type { Reader, Session } from './session.ts';
+import { type Caller, idleServers, type Occurrence, type StepListener, watchSteps } from './steps.ts';
+import { type FaultLength, longWait } from './table.ts';
+
+/** A fault that has met its step. */
+export interface Strike {
+  readonly pair: Pair;
+  /** The machine that may now be behind the others. Undefined if the fault has struck all servers, or none. */
+  readonly victim: Machine | undefined;
+  readonly fault: AttemptedFault;
+  readonly atUs: number;
+}
+
+/** One thing that happens after a strike, such as a read at every server. */
+export interface Move {
+  readonly name: string;
+  /** The faults after which it is played. */
+  readonly after: readonly FaultLength[];
+  play(session: Session, strike: Strike): Coroutine<unknown>;
+}
+
+/** An activity that has begun. */
+export interface Performance extends Caller {
+  /** Waits until the activity is over, or `until` holds. */
+  finish(until: () => boolean): Coroutine;
+}
+
+/** How the rounds of a kind of workload go. */
+export interface Round {
+  /** What the census watches, besides `rest`. */
+  readonly activities: readonly Activity[];
+  /**
+   * Brings a fresh key into the state in which an activity begins.
+   * @returns the clients that then have a role, by its name; undefined if the system does not work
+   */
+  prepare(session: Session, activity: Activity): Coroutine<ReadonlyMap<string, Machine> | undefined>;
+  begin(session: Session, activity: Activity, reader: Reader): Performance;
+  readonly moves: readonly Move[];
+}
+
+/** How often an activity is performed in the hope of a step. Each time, the client is sent to another server. */
+const attemptsMax = 5;
+
+/** An idle system is watched for this long, or for this many events. */
+const idleMax = { us: 12_000_000, events: 300 };
+
+/** Performs an activity once, and tells the listener about its steps. */
+export function* perform(
+  session: Session,
+  round: Round,
+  activity: Activity,
+  attempt: number,
+  listener: StepListener,
+  until = () => false,
+): Coroutine {
+  const { attacker, readers, operationUs } = session;
+  const reader = readers[attempt % readers.length]!;
+  const performance = activity === 'rest' ? rest(session, reader) : round.begin(session, activity, reader);
+  const stop = watchSteps(attacker, activity, performance, listener);
+  yield* performance.finish(until);
+  // Replicas may still be at work after the answer.
+  yield { us: 2 * operationUs, until };
+  stop();
+}
+
+const rest = ({ attacker }: Session, { client }: Reader): Performance => ({
+  client,
+  stage: () => '',
+  *finish(until) {
+    const isTimeUp = attacker.deadline(idleMax.us, idleMax.events);
+    yield { us: idleMax.us, until: () => until() || isTimeUp() };
+  },
+});
+
+/** `stuck`: the system no longer works, which is for the recovery phase to judge. `missed`: the step has not occurred. */
+type RoundResult = 'played' | 'missed' | 'stuck';
+
+export function* playRound(session: Session, round: Round, pair: Pair): Coroutine<RoundResult> {
+  const { attacker } = session;
+  const first = attacker.random.below(session.readers.length);
+  for (let attempt = 0; attempt < (pair.step.activity === 'rest' ? 1 : attemptsMax); attempt += 1) {
+    const clients = yield* round.prepare(session, pair.step.activity);
+    if (clients === undefined) return 'stuck';
+    const strike =
+      pair.step.type === 'idle'
+        ? strikeIdle(session, pair, clients)
+        : yield* strikeAtStep(session, round, pair, first + attempt);
+    if (strike === undefined) continue;
+    if (strike.fault === undefined && pair.fault !== longWait) return 'missed';
+    if (pair.fault.lasts === 'instant') yield* endAtOnce(session, strike);
+    for (const { after, play } of round.moves) if (after.includes(pair.fault.lasts)) yield* play(session, strike);
+    return 'played';
+  }
+  return 'missed';
+}
+
+function* endAtOnce({ attacker, operationUs }: Session, { fault }: Strike): Coroutine {
+  yield { us: 2 * operationUs, until: () => fault!.tookEffect() };
+  attacker.faults.end(fault);
+  yield { us: 1 };
+}
+
+function strikeIdle(session: Session, pair: Pair, clients: ReadonlyMap<string, Machine>): Strike | undefined {
+  const actor = clients.get(pair.step.actor) ?? idleServers(session.attacker).get(pair.step.actor);
+  return actor && start(session, pair, { actor });
+}
+
+/** Performs the activity of a pair, and starts its fault right after its step. Undefined if that does not occur. */
+function* strikeAtStep(session: Session, round: Round, pair: Pair, attempt: number): Coroutine<Strike | undefined> {
+  const { fault, step } = pair;
+  const isCrash = fault.needs?.[0] === 'kill' && fault.strikes !== 'receiver';
+  let occurrence: Occurrence | undefined;
+  let strike: Strike | undefined;
+  const listener: StepListener = {
+    step(each) {
+      if (each.step.name === step.name) occurrence ??= each;
+    },
+    beforeEffect(point) {
+      if (isCrash && point.machine === occurrence?.actor) strike ??= start(session, pair, occurrence, point);
+    },
+  };
+  // A crash during a sync is the same as one before it, so this one waits for what the program does next.
+  const awaitsEffect = isCrash && step.type === 'sync';
+  const isDue = () => (awaitsEffect ? strike : occurrence) !== undefined;
+  yield* perform(session, round, step.activity, attempt, listener, isDue);
+  return strike ?? (occurrence && start(session, pair, occurrence));
+}
+
+function start(
+  { attacker, longUs }: Session,
+  pair: Pair,
+  occurrence: Pick<Occurrence, 'actor' | 'message'>,
+  point?: TurnPoint,
+): Strike {
+  const { actor, message } = occurrence;
+  const { world } = attacker.run;
+  // Of the two ends of a link, the one that misses a message is behind. But a client that gets no answer has a spare to stand in for it.
+  const isOfClient = message !== undefined && world.clientMachines.includes(message.to);
+  const victims = { actor, receiver: message?.to, link: isOfClient ? actor : message?.to, all: undefined };
+  const fault = pair.fault.start({ attacker, point, longUs, ...occurrence });
+  return { pair, victim: victims[pair.fault.strikes], fault, atUs: world.nowUs };
+}

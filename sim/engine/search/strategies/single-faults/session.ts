@@ -1,0 +1,112 @@
+/** What the census and the rounds of one run work with: clients that keep to their servers, keys, and the lengths of waits. */
+import type { ReadOrWrite } from '../../../run/drivers/pacing.ts';
+import { knownTimeouts } from '../../../run/settings/timescales.ts';
+import { runsClientCode } from '../../../scenario/cluster.ts';
+import { progressCheck } from '../../../scenario/progress-bound.ts';
+import type { Machine } from '../../../world/machines/machine.ts';
+import type { Attacker } from '../attacks/attacker.ts';
+import type { DirectedCall } from '../attacks/clients.ts';
+import type { Coroutine } from '../attacks/waits.ts';
+
+/** A client, and the server that it is sent to. Either may keep a copy of what it has read. */
+export interface Reader {
+  readonly client: Machine;
+  readonly server: Machine;
+}
+
+/** A deadline that is only compared with a clock cannot be measured, so waits go on for this long if that is cheap. */
+const hiddenTimeoutUs = 75_000_000;
+/** A longer timer is more likely to be a chore than a timeout. */
+const timerUsMax = 300_000_000;
+/** A wait that must outlast something still ends after so many events, in case a fault makes the servers spin. */
+const waitEventsMax = 40_000;
+/** Waits are this much longer than what they must outlast. */
+const margin = 1.25;
+const readersMax = 5;
+
+export class Session {
+  readonly attacker: Attacker;
+  readonly readers: readonly Reader[];
+  /** How long a typical operation takes, and the longest time for which a client holds a lock. */
+  readonly operationUs: number;
+  readonly holdUs: number;
+  /** Outlasts the `within` of every check. */
+  readonly withinUs: number;
+  /** Also outlasts every lease, and whatever the system has been seen to wait for. */
+  readonly longUs: number;
+  /** Also outlasts the timers that the programs have set, and the usual timeouts that set no timer. */
+  readonly longestUs: number;
+  #keys = 0;
+
+  /** @param entrances the servers to which clients can be sent, if that is known */
+  constructor(attacker: Attacker, entrances: readonly Machine[]) {
+    const { run, study, unitUs, replicas } = attacker;
+    const { workload, checks } = run.scenario;
+    const usOf = (ms: unknown) => 1000 * (Number(ms) || 0);
+    const bounds = checks.filter(({ name }) => name !== progressCheck).map(({ options }) => usOf(options.within));
+    const { timescales } = attacker;
+    this.attacker = attacker;
+    this.operationUs = Math.max(1000, timescales.operationUs);
+    this.holdUs = usOf(workload.options.hold);
+    this.withinUs = margin * Math.max(0, ...bounds);
+    const awaitedUs = [2 * unitUs, this.holdUs, usOf(workload.options.lease), ...timescales.leasesUs];
+    this.longUs = Math.max(this.withinUs, margin * Math.max(...awaitedUs, ...(study.timeoutsUs ?? [])));
+    const timersUs = knownTimeouts(timescales).filter((us) => us <= timerUsMax);
+    this.longestUs = Math.max(this.longUs, hiddenTimeoutUs, margin * Math.max(0, ...timersUs));
+
+    const servers = entrances.length > 0 ? entrances : replicas;
+    const count = Math.min(readersMax, Math.max(servers.length, runsClientCode(run.scenario) ? 2 : 1));
+    this.readers = run.world.clientMachines
+      .slice(0, count)
+      .map((client, at) => ({ client, server: servers[at % servers.length]! }));
+  }
+
+  /** Gives the clients the next key, so that what one fault has done is not overwritten by the round of another. */
+  takeNextKey(): void {
+    this.attacker.run.pacing.keyPlace = this.#keys++;
+  }
+
+  /** Asks the client of a reader or, if that is busy, one that belongs to no reader. */
+  ask(access: ReadOrWrite, { client, server }: Reader): DirectedCall {
+    const { clients, run } = this.attacker;
+    const isFree = run.pacing.waiting.some((generator) => generator.client === client);
+    const isSpare = (other: Machine) => this.readers.every((reader) => reader.client !== other);
+    return clients.ask(access, server, isFree ? (other) => other === client : isSpare);
+  }
+
+  /** Has every reader begin a read. */
+  beginReads(): DirectedCall[] {
+    return this.readers.map((reader) => this.ask('read', reader));
+  }
+
+  /** Has every reader read, and waits briefly for the answers. */
+  *readEverywhere(): Coroutine {
+    const calls = this.beginReads();
+    yield { us: this.attacker.unitUs / 4, until: () => calls.every(({ isOver }) => isOver) };
+  }
+
+  /**
+   * Asks the servers in turn until one has served a client. The pauses grow, so that few events are spent on a long timeout.
+   * @param avoided neither this server nor this client is asked, unless there is no other
+   */
+  *persist(access: ReadOrWrite, isTimeUp: () => boolean, avoided?: Machine): Coroutine<boolean> {
+    const { clients, unitUs, run } = this.attacker;
+    const all = [...new Set(this.readers.map(({ server }) => server))];
+    const others = all.filter((server) => server !== avoided);
+    const fromUs = run.world.nowUs;
+    const mayAsk = (client: Machine) => client !== avoided;
+    while (!isTimeUp()) {
+      const us = Math.max(unitUs / 4, (run.world.nowUs - fromUs) / 2);
+      let turns = 0;
+      if (yield* clients.askUntilServed(access, others.length > 0 ? others : all, us, () => turns++ > 0, mayAsk))
+        return true;
+    }
+    return false;
+  }
+
+  /** Lets time pass until `untilUs`, or until that has taken so many events. */
+  *waitUntil(untilUs: number, events = waitEventsMax): Coroutine {
+    const us = untilUs - this.attacker.run.world.nowUs;
+    if (us > 0) yield { us, until: this.attacker.deadline(us, events) };
+  }
+}

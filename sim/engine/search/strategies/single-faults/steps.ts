@@ -1,0 +1,114 @@
+/** Names what machines do, so that a step of one run can be recognised in another, whatever language its program is written in. */
+import type { Activity, Step } from '../../../run/settings/census.ts';
+import type { TurnPoint } from '../../../world/faults/context.ts';
+import type { Machine } from '../../../world/machines/machine.ts';
+import type { Attacker } from '../attacks/attacker.ts';
+import { isStreamed, type PeerMessage } from '../attacks/peers.ts';
+
+/** The roles of clients: the one whose operation is watched, any other, and those that hold a lock and wait for it. */
+export const clientRoles = { caller: 'client', other: 'other client', holder: 'holder', waiter: 'waiter' };
+
+export const isClientRole = (role: string | undefined): boolean => Object.values(clientRoles).includes(role!);
+
+export const isOfClient = ({ actor, receiver }: Step): boolean => isClientRole(actor) || isClientRole(receiver);
+
+/** A step as it happens. */
+export interface Occurrence {
+  readonly step: Step;
+  /** The name of the step without its number. */
+  readonly kind: string;
+  readonly actor: Machine;
+  readonly message?: PeerMessage;
+}
+
+export interface StepListener {
+  step(occurrence: Occurrence): void;
+  /** Is called before each effect of a program, after all the steps that precede it. It may kill the program. */
+  beforeEffect?(point: TurnPoint): void;
+}
+
+/** The client whose operation is watched, and how far that has got. */
+export interface Caller {
+  readonly client: Machine | undefined;
+  /** Begins the names of steps, if an operation has several stages. */
+  stage(): string;
+}
+
+/**
+ * How many steps of one kind are told apart. The first two are half a broadcast, and the answer that completes a quorum. Opaque bytes get
+ * more, since all of them look alike.
+ */
+const ordinalsMax = { named: 2, opaque: 4 };
+
+export const isOpaque = ({ message }: Occurrence): boolean => /^(tcp|udp)\/data$/.test(message?.packet.kind.name ?? '');
+
+/** Returns the role that each server has at this moment: `leader`, `follower`, or else the name of its group of replicas. */
+function serverRoles({ run, study, replicas }: Attacker): (server: Machine) => string {
+  const leader = (study.leader ?? 'none') === 'none' ? undefined : run.faults.leader.among(replicas);
+  return (server) => {
+    if (leader === undefined || !replicas.includes(server)) return server.group;
+    return server === leader ? 'leader' : 'follower';
+  };
+}
+
+/**
+ * The servers that a fault may strike while they are idle, by the names that such steps give them. If a leader is known, those are the
+ * leader and one follower. Otherwise replicas may only look alike, so each of them counts.
+ */
+export function idleServers(attacker: Attacker): Map<string, Machine> {
+  const roleOf = serverRoles(attacker);
+  const { replicas, run } = attacker;
+  const leaderFirst = replicas.toSorted((left, right) => Number(roleOf(right) === 'leader') - Number(roleOf(left) === 'leader'));
+  const servers = [...leaderFirst, ...run.world.serverMachines.filter((each) => !replicas.includes(each))];
+  return new Map(servers.map((server) => [roleOf(server) === server.group ? server.id : roleOf(server), server]));
+}
+
+/** Tells the listener about each step from now on. Returns a function that stops that. */
+export function watchSteps(
+  attacker: Attacker,
+  activity: Activity,
+  caller: Caller,
+  listener: StepListener,
+): () => void {
+  const { world } = attacker.run;
+  const roleOfServer = serverRoles(attacker);
+  const roleOf = (machine: Machine) => {
+    if (!world.clientMachines.includes(machine)) return roleOfServer(machine);
+    return machine === caller.client ? clientRoles.caller : clientRoles.other;
+  };
+  const counts = new Map<string, number>();
+  /** For each machine, the instant of its latest effect, and how many it has had at that instant. */
+  const latest = new Map<Machine, { readonly atUs: number; readonly effects: number }>();
+  const effectsOf = (machine: Machine) => (latest.get(machine)?.atUs === world.nowUs ? latest.get(machine)!.effects : 0);
+
+  function note(type: Step['type'], deed: string, machine: Machine, message?: PeerMessage): void {
+    const [actor, receiver] = [roleOf(machine), message && roleOf(message.to)];
+    const kind = `${caller.stage()}${actor} ${deed}${receiver ? ` to ${receiver}` : ''}`;
+    const ordinal = (counts.get(kind) ?? 0) + 1;
+    counts.set(kind, ordinal);
+    const step = { activity, name: `${kind} #${ordinal}`, type, actor, receiver, isMidTurn: effectsOf(machine) > 1 };
+    const occurrence = { step, kind, actor: machine, ...(message && { message }) };
+    const isRepetition = activity === 'rest' || type === 'crossing';
+    if (ordinal <= (isRepetition ? 1 : ordinalsMax[isOpaque(occurrence) ? 'opaque' : 'named'])) listener.step(occurrence);
+  }
+
+  const noteCrossing = (machine: Machine) => {
+    if (activity === 'many writes' && machine.files.mayTear) note('crossing', 'writes across sectors', machine);
+  };
+  return world.observers.subscribe({
+    departure(packet) {
+      const [from, to] = [world.machines[packet.from]!, world.machines[packet.to]!];
+      if (from !== to)
+        note(isStreamed(packet) ? 'segment' : 'datagram', `sends ${packet.kind.name}`, from, { from, to, packet });
+    },
+    effect(machine, kind, request) {
+      const effects = effectsOf(machine);
+      noteCrossing(machine);
+      listener.beforeEffect?.({ machine, effects });
+      latest.set(machine, { atUs: world.nowUs, effects: effects + 1 });
+      const isOfFiles = typeof kind === 'string' && request === undefined;
+      if (isOfFiles && machine.up) note(/sync/i.test(kind) ? 'sync' : 'change', `calls ${kind}`, machine);
+    },
+    turn: noteCrossing,
+  });
+}

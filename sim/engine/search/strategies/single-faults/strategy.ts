@@ -1,0 +1,122 @@
+/** The strategy of the phase of single faults. The seed `N+single-faults` plays the N-th part of the phase, which then begins again. */
+import { hashText } from '../../../kernel/choices.ts';
+import type { Census } from '../../../run/settings/census.ts';
+import { createSetting } from '../../../run/settings/chosen.ts';
+import { stopAfter } from '../../../run/settings/slow.ts';
+import type { SearchSubject, Strategy } from '../../../run/strategy.ts';
+import { merged } from '../../../scenario/changes.ts';
+import { isCluster } from '../../../scenario/cluster.ts';
+import { formatDuration, rounded } from '../../../scenario/notation/units.ts';
+import { fixedPaceOf, isOpen } from '../../../scenario/open.ts';
+import type { Scenario } from '../../../scenario/scenario.ts';
+import { Attacker, unitUsOf } from '../attacks/attacker.ts';
+import { withSlowDisks } from '../attacks/strategy.ts';
+import { laboratoryFor, seedFor } from '../attacks/study.ts';
+import { type Coroutine, follow } from '../attacks/waits.ts';
+import { includingClients } from '../client-faults.ts';
+import { crashes } from '../crashes.ts';
+import { mayGoOn } from '../steps/steps.ts';
+import { takeCensus } from './census.ts';
+import { dataRound } from './data-round.ts';
+import { lockRound } from './lock-round.ts';
+import { nameOf, type Pair, pairsPerPart, partsOf } from './pairs.ts';
+import { playRound, type Round } from './round.ts';
+import { Session } from './session.ts';
+
+/** The rounds decide when the safety phase ends, so these limits are never reached. */
+const [durationUs, shortRunEvents] = [24 * 3_600_000_000, 1_000_000];
+
+const isOfLocks = ({ workload }: SearchSubject): boolean => workload?.type === 'mutex';
+
+/** Some clients wait for a server that is silent, while others keep asking the rest. */
+const clientsFor = (subject: SearchSubject): number => (isOfLocks(subject) ? 5 : 10);
+
+const appliesTo = (subject: SearchSubject): boolean =>
+  isCluster(subject) &&
+  subject.nemesis !== undefined &&
+  fixedPaceOf(subject).length === 0 &&
+  mayGoOn(subject);
+
+/** The strategy with other rounds than the usual ones, for tests. */
+export const singleFaultsWith = (roundFor: (scenario: Scenario) => Round): Strategy => ({
+  name: 'single-faults',
+  about: 'Each kind of fault is tried by itself, at each distinct step of each role.',
+  appliesTo,
+  keepsDefaults: true,
+  hasSingleFault: true,
+  // It waits for the first write by itself.
+  skipsWarmUp: true,
+  async takeCensus(scenario, timescales, runAside) {
+    let census: Census = { steps: [], entrances: [], drawsKeys: false, dispensable: 0 };
+    if (!appliesTo(scenario) || timescales.start === undefined) return census;
+    const laboratory = merged(laboratoryFor({ ...scenario, study: timescales.study }, 2 * unitUsOf(timescales)), {
+      workload: { ...(isOpen(scenario, 'workload.keys') && { keys: keysMax }) },
+    });
+    const note = (found: Partial<Census>) => {
+      census = { ...census, ...found };
+    };
+    await runAside(laboratory, seedFor((attacker) => takeCensus(attacker, roundFor(scenario), scenario, note), timescales));
+    return census;
+  },
+  settings({ given, scenario, choices, timescales }) {
+    if (!timescales?.census?.steps.length) return [];
+    const timeoutUs = rounded(2 * unitUsOf(timescales));
+    const [clients, keys] = [clientsFor(given), timescales.census.drawsKeys ? keysMax : 2];
+    // The default has a bound, which would end a fault before a slow system has reacted to it.
+    const lasts = { dist: 'exponential', meanUs: timeoutUs } as const;
+    const timeout = createSetting('workload.timeout', formatDuration(timeoutUs), {
+      temporary: { 'workload.timeout': true },
+      workload: { options: { timeout: timeoutUs / 1000 } },
+    });
+    return [
+      createSetting('duration', 'as long as its rounds take', { durationUs, shortRunEvents }),
+      stopAfter(given, durationUs),
+      createSetting('nemesis.lasts', 'as long as its rounds take', { nemesis: { lasts } }),
+      createSetting('workload.clients', clients, { workload: { clients } }),
+      createSetting('workload.keys', keys, { workload: { keys } }),
+      ...(isOfLocks(given) ? [] : [timeout]),
+      ...crashes.settings!({ given, scenario, choices, timescales }),
+      ...includingClients(scenario),
+      ...withSlowDisks(given),
+    ];
+  },
+  install(run) {
+    const { nemesis, phases, pacing, timescales, world, given, seed } = run;
+    if (nemesis === undefined) return;
+    if (!timescales?.census?.steps.length) return nemesis.start();
+    const { census } = timescales;
+    const attacker = new Attacker(run, nemesis, timescales);
+    const replicas = ['leader', 'follower', ...attacker.replicas.map(({ id }) => id)];
+    const parts = partsOf(census, given, (role) => replicas.includes(role));
+    Object.assign(run.singleFaults, { total: parts.flat().length, parts: parts.length });
+    const number = /^[1-9]\d{0,14}$/.test(seed.base) ? Number(seed.base) - 1 : hashText(seed.base) >>> 0;
+    nemesis.isStarted = true;
+    phases.atLastMoment(() => pacing.free());
+    // The safety phase only ends between two rounds.
+    phases.safetyEndUsMin = Number.POSITIVE_INFINITY;
+    const session = new Session(attacker, census.entrances.map((id) => world.machine(id)));
+    follow(playPart(session, roundFor(given), parts[number % parts.length]!), world, nemesis);
+  },
+});
+
+/** More than the rounds of one run need, even if each of them takes several attempts. */
+const keysMax = 8 * pairsPerPart;
+
+export const singleFaults = singleFaultsWith((scenario) => (isOfLocks(scenario) ? lockRound : dataRound));
+
+function* playPart(session: Session, round: Round, pairs: readonly Pair[]): Coroutine {
+  const { phases, world, singleFaults: tally } = session.attacker.run;
+  session.takeNextKey();
+  if (yield* session.attacker.awaitStart())
+    for (const pair of pairs) {
+      const e0 = world.loop.event;
+      let result = yield* playRound(session, round, pair);
+      (globalThis as any).sfLog?.(`${result} ${nameOf(pair)} ${world.loop.event - e0} at ${world.nowUs / 1e6}`);
+      if (result === 'played') tally.tried.push(nameOf(pair));
+      for (let left = pair.fault.rounds ?? 1; left > 1 && result === 'played'; left -= 1)
+        result = yield* playRound(session, round, pair);
+      if (result === 'stuck') break;
+    }
+  phases.safetyEndUsMin = 0;
+  phases.endSafetyAt(world.nowUs + 2);
+}

@@ -1,0 +1,212 @@
+/** The single faults. None of them knows anything about a product, a family of systems or a bug. */
+import type { Step } from '../../../run/settings/census.ts';
+import { callsFunctions, runsClientCode } from '../../../scenario/cluster.ts';
+import type { TurnPoint } from '../../../world/faults/context.ts';
+import type { FaultKind } from '../../../world/spec.ts';
+import type { Attacker } from '../attacks/attacker.ts';
+import type { AttemptedFault } from '../attacks/faults.ts';
+import { isClientRole, isOfClient, type Occurrence } from './steps.ts';
+
+/**
+ * - `instant`: it is over at once, like a reboot.
+ * - `one write`: it lasts until another client has written.
+ * - `long`: it outlasts every timeout and lease. Such a fault is silent: nobody gets a reset or a refusal.
+ * - `for good`: it is silent, and never ends.
+ */
+export type FaultLength = 'instant' | 'one write' | 'long' | 'for good';
+
+/** What a fault is started with. */
+interface Aim extends Pick<Occurrence, 'actor' | 'message'> {
+  readonly attacker: Attacker;
+  /** Where a crash interrupts the turn of the actor. */
+  readonly point: TurnPoint | undefined;
+  /** How long a long fault lasts at least. */
+  readonly longUs: number;
+}
+
+export interface SingleFault {
+  readonly name: string;
+  readonly lasts: FaultLength;
+  /** The kind of fault that the scenario must allow, and its variant. Absent if nothing fails. */
+  readonly needs?: readonly [kind: FaultKind, variant?: string];
+  /** Whom it strikes: the machine that takes the step, the receiver of a message, the link between the two, or all servers. */
+  readonly strikes: 'actor' | 'receiver' | 'link' | 'all';
+  /** How many rounds it gets, if chance decides how much harm it does. Default: 1. */
+  readonly rounds?: number;
+  suits(step: Step): boolean;
+  start(aim: Aim): AttemptedFault;
+}
+
+const isMessage = ({ receiver }: Step): boolean => receiver !== undefined;
+
+const isIdle = ({ type }: Step): boolean => type === 'idle';
+
+const isOfFiles = ({ type }: Step): boolean => type === 'change' || type === 'sync';
+
+const isOrdinary = ({ type }: Step): boolean => type !== 'crossing';
+
+/** A fault that only begins after a turn would be the same for all steps of that turn. */
+const beginsTurn = (step: Step): boolean => isOrdinary(step) && !step.isMidTurn;
+
+export const longWait: SingleFault = {
+  name: 'long wait',
+  lasts: 'long',
+  strikes: 'all',
+  suits: isIdle,
+  start: () => undefined,
+};
+
+export const lossForGood: SingleFault = {
+  name: 'loss for good',
+  lasts: 'for good',
+  strikes: 'actor',
+  suits: isIdle,
+  start({ attacker, actor }) {
+    const { faults, run } = attacker;
+    const minority = [actor, ...attacker.besides(actor)].slice(0, attacker.timescales.census!.dispensable);
+    // A client that calls the functions of a frozen process would be frozen with it.
+    const mayFreeze = runsClientCode(run.scenario) || !callsFunctions(run.scenario);
+    return (mayFreeze ? faults.loseForGood(minority, 'pause') : undefined) ?? faults.loseForGood(minority, 'kill');
+  },
+};
+
+export const singleFaultTable: readonly SingleFault[] = [
+  longWait,
+  {
+    name: 'freeze',
+    lasts: 'long',
+    needs: ['pause'],
+    strikes: 'actor',
+    suits: (step) => beginsTurn(step) && step.type !== 'change',
+    start: ({ attacker, actor }) => attacker.faults.pause(actor),
+  },
+  {
+    name: 'isolation',
+    lasts: 'long',
+    needs: ['partition'],
+    strikes: 'actor',
+    suits: (step) => beginsTurn(step) && !isOfFiles(step),
+    // If servers never talk to each other, only the loss of its clients means anything to one of them.
+    start: ({ attacker, actor }) =>
+      attacker.haveServersTalked ? attacker.faults.isolate(actor) : attacker.faults.disconnect(actor),
+  },
+  {
+    name: 'reboot',
+    lasts: 'instant',
+    needs: ['kill'],
+    strikes: 'actor',
+    suits: isOrdinary,
+    start: ({ attacker, actor, point }) => attacker.faults.killAll([actor], 'lose-all', point),
+  },
+  {
+    name: 'long power failure',
+    lasts: 'long',
+    needs: ['kill'],
+    strikes: 'actor',
+    suits: (step) => isOrdinary(step) && step.type !== 'change',
+    start: ({ attacker, actor, point }) => attacker.faults.killAll([actor], 'lose-all', point),
+  },
+  {
+    name: 'crash of the process',
+    lasts: 'instant',
+    needs: ['kill'],
+    strikes: 'actor',
+    suits: (step) => isIdle(step) || isOfFiles(step),
+    start: ({ attacker, actor, point }) => attacker.faults.killAll([actor], 'keep', point),
+  },
+  {
+    name: 'reboot of all servers',
+    lasts: 'instant',
+    needs: ['kill'],
+    strikes: 'all',
+    suits: (step) => isIdle(step) || step.activity === 'write',
+    start: ({ attacker, point }) => attacker.faults.killAll(attacker.run.world.serverMachines, 'lose-all', point),
+  },
+  {
+    name: 'torn write',
+    lasts: 'instant',
+    needs: ['kill'],
+    strikes: 'actor',
+    // Each of the two sectors survives in half of the cases.
+    rounds: 6,
+    suits: ({ type }) => type === 'crossing',
+    start: ({ attacker, actor, point }) => attacker.faults.killAll([actor], 'torn', point),
+  },
+  {
+    name: 'stalled disk',
+    lasts: 'long',
+    needs: ['disk', 'slow'],
+    strikes: 'actor',
+    suits: ({ type }) => type === 'sync',
+    start: ({ attacker, actor, longUs }) => attacker.faults.slowDisk(actor, longUs, longUs / 8),
+  },
+  {
+    name: 'cut link',
+    lasts: 'long',
+    needs: ['partition', 'halves'],
+    strikes: 'link',
+    suits: isMessage,
+    start: ({ attacker, message }) => attacker.faults.separate([message!.from], [message!.to]),
+  },
+  {
+    name: 'client and server split off',
+    lasts: 'long',
+    needs: ['partition', 'halves'],
+    strikes: 'link',
+    suits: (step) => isMessage(step) && isClientRole(step.actor),
+    start({ attacker: { faults, run }, message }) {
+      const pair = [message!.to, message!.from];
+      const { serverMachines, clientMachines } = run.world;
+      return faults.separate(pair, [...serverMachines, ...clientMachines].filter((each) => !pair.includes(each)));
+    },
+  },
+  {
+    name: 'receiver freezes',
+    lasts: 'long',
+    needs: ['pause'],
+    strikes: 'receiver',
+    suits: isMessage,
+    start: ({ attacker, message }) => attacker.faults.pause(message!.to),
+  },
+  {
+    name: 'receiver reboots',
+    lasts: 'instant',
+    needs: ['kill'],
+    strikes: 'receiver',
+    suits: isMessage,
+    start: ({ attacker, message }) => attacker.faults.kill(message!.to, 'lose-all'),
+  },
+  {
+    name: 'lost message',
+    lasts: 'instant',
+    needs: ['packet', 'loss'],
+    strikes: 'link',
+    suits: ({ type }) => type === 'datagram',
+    start: ({ attacker, message }) => attacker.faults.lose(message!),
+  },
+  {
+    name: 'reset connection',
+    lasts: 'instant',
+    needs: ['packet', 'reset'],
+    strikes: 'link',
+    suits: ({ type }) => type === 'segment',
+    start: ({ attacker, message }) => attacker.faults.reset(message!),
+  },
+  {
+    name: 'message overtaken by a write',
+    lasts: 'one write',
+    needs: ['partition', 'one-way'],
+    strikes: 'link',
+    suits: (step) => isMessage(step) && step.activity !== 'rest',
+    start: ({ attacker, message }) => attacker.faults.hold(message!),
+  },
+  {
+    name: 'late message',
+    lasts: 'long',
+    needs: ['partition', 'one-way'],
+    strikes: 'link',
+    suits: (step) => isMessage(step) && !(isOfClient(step) && step.activity === 'rest'),
+    start: ({ attacker, message }) => attacker.faults.hold(message!),
+  },
+  lossForGood,
+];
