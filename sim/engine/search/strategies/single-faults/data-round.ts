@@ -4,7 +4,7 @@
  */
 import type { Activity } from '../../../run/settings/census.ts';
 import type { Coroutine } from '../attacks/waits.ts';
-import type { Move, Performance, Round, Strike } from './round.ts';
+import { endOfFault, type Move, type Performance, type Round, type Strike } from './round.ts';
 import type { Reader, Session } from './session.ts';
 import { clientRoles } from './steps.ts';
 import type { FaultLength } from './table.ts';
@@ -17,7 +17,7 @@ const recoveryMax = { us: 80_000_000, events: 6000 };
 const writesMax = { count: 600, events: 12_000 };
 
 /** What happens to a fresh key before the activity of a round begins. */
-export interface Preparation {
+interface Preparation {
   readonly name: string;
   /** Returns false if the system does not work. */
   play(session: Session, activity: Activity): Coroutine<boolean>;
@@ -54,7 +54,7 @@ const lasting: readonly FaultLength[] = ['long', 'for good'];
 
 const readEverywhere = (session: Session) => session.readEverywhere();
 
-export const moves: readonly Move[] = [
+const moves: readonly Move[] = [
   // The interrupted write is still in doubt, and the victim has not noticed its fault.
   { name: 'reads at once', after: ['one write', ...lasting], play: readEverywhere },
   {
@@ -80,7 +80,7 @@ export const moves: readonly Move[] = [
     play: (session, { victim }) => session.persist('write', session.attacker.deadline(session.attacker.unitUs / 2), victim),
   },
   { name: 'reads that meet the end of the fault', after: ['long'], play: beginReadsAtVictim },
-  { name: 'end of the fault', after: ['one write', 'long'], play: endFault },
+  endOfFault,
   { name: 'reads when the victim first speaks', after: ['long'], play: readWhenHeard },
   { name: 'rest', after: ['one write', 'long'], play: ({ attacker }) => attacker.heal(0.5) },
   { name: 'last reads', after: ['one write', 'long'], play: readEverywhere },
@@ -111,11 +111,6 @@ function* beginReadsAtVictim(session: Session): Coroutine {
   yield { us: 2 * attacker.unitUs, until: () => attacker.clients.free >= 2 * readers.length };
   session.beginReads();
   yield { us: operationUs };
-}
-
-function* endFault({ attacker }: Session, { fault }: Strike): Coroutine {
-  attacker.faults.end(fault);
-  yield { us: 1 };
 }
 
 /** The others may take a machine back as soon as they hear from it, and before it has caught up. */
@@ -156,19 +151,16 @@ function begin(session: Session, activity: Activity, reader: Reader): Performanc
   };
 }
 
-/** The round with these preparations and moves. Tests leave one of them out at a time. */
-export const dataRoundOf = (before: readonly Preparation[], after: readonly Move[]): Round => ({
+export const dataRound: Round = {
   activities: ['write', 'read', 'cold read'],
   *prepare(session, activity) {
     const { attacker, readers, operationUs } = session;
     yield { us: 2 * attacker.unitUs, until: () => attacker.clients.areIdle };
     session.takeNextKey();
-    for (const { play } of before) if (!(yield* play(session, activity))) return undefined;
+    for (const { play } of preparations) if (!(yield* play(session, activity))) return undefined;
     yield { us: 2 * operationUs };
     return new Map([[clientRoles.caller, readers[0]!.client]]);
   },
   begin,
-  moves: after,
-});
-
-export const dataRound = dataRoundOf(preparations, moves);
+  moves,
+};

@@ -1,6 +1,6 @@
 /**
  * Finds out whether a system is meant to do without some of its replicas. Shards and the participants of a commit also run one program, and
- * a client may be tied to one server, so only evidence counts: clients must have been served while a replica had crashed.
+ * a client may be tied to one server, so only evidence counts: clients must have been served while each replica in turn had crashed.
  */
 import { isOpen } from '../../../scenario/open.ts';
 import type { Scenario } from '../../../scenario/scenario.ts';
@@ -10,7 +10,7 @@ import type { Coroutine } from '../attacks/waits.ts';
 import type { Round } from './round.ts';
 import type { Session } from './session.ts';
 
-/** How many replicas may be lost for good: a minority if they elect a leader, one if each of them has been spared, and otherwise none. */
+/** How many replicas may be lost for good: none without that evidence, a minority if they elect a leader, and otherwise one. */
 export function* countDispensable(session: Session, round: Round, given: Scenario): Coroutine<number> {
   const { attacker } = session;
   const { replicas, study, electsLeader } = attacker;
@@ -19,11 +19,7 @@ export function* countDispensable(session: Session, round: Round, given: Scenari
   const hasFixedLeader = !['elected', 'none', undefined].includes(study.leader);
   if (minority === 0 || hasFixedLeader || !isOpen(given, 'core')) return 0;
   const users = yield* usersOfServers(session, round);
-  // The study has shown that the servers can replace their leader, but not that a client can turn to another server.
-  const used = replicas.filter((replica) => users.has(replica));
-  const follower = used.find((replica) => replica !== attacker.leader());
-  for (const replica of electsLeader ? used.slice(0, 1).map((first) => follower ?? first) : replicas)
-    if (!(yield* servesWithout(session, replica, users.get(replica)))) return 0;
+  for (const replica of replicas) if (!(yield* servesWithout(session, replica, users.get(replica)))) return 0;
   return electsLeader ? minority : 1;
 }
 
@@ -40,18 +36,19 @@ function* usersOfServers(session: Session, round: Round): Coroutine<Map<Machine,
   return users;
 }
 
-/** Whether a write succeeds while a replica is down. If that replica has a user, the write must be one of that client. */
+/** Whether a write succeeds once a replica has been down for longer than any lease. If that replica has a user, the write must be one of that client. */
 function* servesWithout(session: Session, replica: Machine, user: Machine | undefined): Coroutine<boolean> {
   const { attacker, longUs, longestUs } = session;
-  const { clients, faults, unitUs } = attacker;
+  const { clients, faults, run, unitUs } = attacker;
   // A crash is the fault that is easiest to notice, since connections are reset and refused.
   const fault = faults.kill(replica, 'keep') ?? faults.silence(replica);
+  if (fault === undefined) return false;
+  yield* session.waitUntil(run.world.nowUs + longUs);
   const mayAsk = (client: Machine) => client === (user ?? client);
   const isTimeUp = attacker.deadline(longestUs);
   const isServed =
-    fault !== undefined && (yield* clients.askUntilServed('write', attacker.besides(replica), unitUs / 4, isTimeUp, mayAsk));
+    yield* clients.askUntilServed('write', attacker.besides(replica), unitUs / 4, isTimeUp, mayAsk);
   const isEvidence = isServed && isInForce(fault);
   yield* attacker.heal(1);
-  yield* session.waitUntil(attacker.run.world.nowUs + longUs, 2000);
-  return isEvidence;
+  return isEvidence && (yield* attacker.awaitRecovery());
 }

@@ -3,7 +3,7 @@ import type { LockHold } from '../../../../check/index.ts';
 import type { Machine } from '../../../world/machines/machine.ts';
 import type { DirectedCall } from '../attacks/clients.ts';
 import type { Coroutine } from '../attacks/waits.ts';
-import type { Move, Round, Strike } from './round.ts';
+import { endOfFault, type Move, type Round, type Strike } from './round.ts';
 import type { Session } from './session.ts';
 import { clientRoles } from './steps.ts';
 
@@ -50,7 +50,7 @@ function* compete(session: Session, { victim, atUs }: Strike, isOver: () => bool
   }
 }
 
-export const lockMoves: readonly Move[] = [
+const moves: readonly Move[] = [
   {
     name: 'requests during the fault',
     after: ['instant', 'one write', 'long', 'for good'],
@@ -63,20 +63,19 @@ export const lockMoves: readonly Move[] = [
       return compete(session, strike, () => hasLasted() && (!isLong || holdsOf(session).length > length || isDear()));
     },
   },
+  endOfFault,
   {
     // A former holder may now renew or release the lock of its successor.
     name: 'requests after the fault',
     after: ['one write', 'long'],
     play(session, strike) {
       const { attacker, holdUs } = session;
-      attacker.faults.end(strike.fault);
       return compete(session, { ...strike, atUs: attacker.run.world.nowUs }, attacker.deadline(holdUs));
     },
   },
 ];
 
-/** The round with these moves. Tests leave one of them out at a time. */
-export const lockRoundOf = (moves: readonly Move[]): Round => ({
+export const lockRound: Round = {
   activities: ['write', 'contended write'],
   *prepare(session, activity) {
     const { attacker, readers, holdUs, operationUs } = session;
@@ -107,6 +106,4 @@ export const lockRoundOf = (moves: readonly Move[]): Round => ({
     };
   },
   moves,
-});
-
-export const lockRound = lockRoundOf(lockMoves);
+};

@@ -26,6 +26,15 @@ export interface Move {
   play(session: Session, strike: Strike): Coroutine<unknown>;
 }
 
+export const endOfFault: Move = {
+  name: 'end of the fault',
+  after: ['one write', 'long'],
+  *play({ attacker }, { fault }) {
+    attacker.faults.end(fault);
+    yield { us: 1 };
+  },
+};
+
 /** An activity that has begun. */
 export interface Performance extends Caller {
   /** Waits until the activity is over, or `until` holds. */

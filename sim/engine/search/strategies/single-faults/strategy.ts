@@ -8,7 +8,6 @@ import { merged } from '../../../scenario/changes.ts';
 import { isCluster } from '../../../scenario/cluster.ts';
 import { formatDuration, rounded } from '../../../scenario/notation/units.ts';
 import { fixedPaceOf, isOpen } from '../../../scenario/open.ts';
-import type { Scenario } from '../../../scenario/scenario.ts';
 import { Attacker, unitUsOf } from '../attacks/attacker.ts';
 import { withSlowDisks } from '../attacks/strategy.ts';
 import { laboratoryFor, seedFor } from '../attacks/study.ts';
@@ -26,7 +25,12 @@ import { Session } from './session.ts';
 /** The rounds decide when the safety phase ends, so these limits are never reached. */
 const [durationUs, shortRunEvents] = [24 * 3_600_000_000, 1_000_000];
 
+/** More than the rounds of one run need, even if each of them takes several attempts. */
+const keysMax = 8 * pairsPerPart;
+
 const isOfLocks = ({ workload }: SearchSubject): boolean => workload?.type === 'mutex';
+
+const roundFor = (subject: SearchSubject): Round => (isOfLocks(subject) ? lockRound : dataRound);
 
 /** Some clients wait for a server that is silent, while others keep asking the rest. */
 const clientsFor = (subject: SearchSubject): number => (isOfLocks(subject) ? 5 : 10);
@@ -37,8 +41,7 @@ const appliesTo = (subject: SearchSubject): boolean =>
   fixedPaceOf(subject).length === 0 &&
   mayGoOn(subject);
 
-/** The strategy with other rounds than the usual ones, for tests. */
-export const singleFaultsWith = (roundFor: (scenario: Scenario) => Round): Strategy => ({
+export const singleFaults: Strategy = {
   name: 'single-faults',
   about: 'Each kind of fault is tried by itself, at each distinct step of each role.',
   appliesTo,
@@ -97,12 +100,7 @@ export const singleFaultsWith = (roundFor: (scenario: Scenario) => Round): Strat
     const session = new Session(attacker, census.entrances.map((id) => world.machine(id)));
     follow(playPart(session, roundFor(given), parts[number % parts.length]!), world, nemesis);
   },
-});
-
-/** More than the rounds of one run need, even if each of them takes several attempts. */
-const keysMax = 8 * pairsPerPart;
-
-export const singleFaults = singleFaultsWith((scenario) => (isOfLocks(scenario) ? lockRound : dataRound));
+};
 
 function* playPart(session: Session, round: Round, pairs: readonly Pair[]): Coroutine {
   const { phases, world, singleFaults: tally } = session.attacker.run;
@@ -117,6 +115,8 @@ function* playPart(session: Session, round: Round, pairs: readonly Pair[]): Coro
         result = yield* playRound(session, round, pair);
       if (result === 'stuck') break;
     }
+  // The recovery phase must not overwrite what the last fault has done.
+  session.takeNextKey();
   phases.safetyEndUsMin = 0;
   phases.endSafetyAt(world.nowUs + 2);
 }

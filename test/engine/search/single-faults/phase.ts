@@ -1,0 +1,46 @@
+/** Plays the whole phase of single faults on a scenario, in this thread. */
+import { fileURLToPath } from 'node:url';
+import { vi } from 'vitest';
+import type { Outcome, Scenario } from '../../../../sim/engine/index.ts';
+import { singleFaultSeed } from '../../../../sim/engine/search/seed.ts';
+import { singleFaultTable } from '../../../../sim/engine/search/strategies/single-faults/table.ts';
+import type { ScenarioValue } from '../../../../sim/main.ts';
+import { runGuarded } from '../../../../sim/sandbox/harness/guarded.ts';
+import { loadInput } from '../../../../sim/testing/input.ts';
+
+export const fixture = (name: string) => fileURLToPath(new URL(`fixtures/${name}.js`, import.meta.url));
+
+/** Two servers in front of a database. */
+export const store = (BUG = 'none') => ({
+  machines: { db: { run: fixture('database'), env: { BUG } }, front: { run: fixture('front'), count: 2, env: { BUG } } },
+  workload: { type: 'kv', timeout: '100ms' },
+  checks: BUG === 'none' ? ['linearizable', 'progress'] : ['linearizable'],
+  // Final faults would be further faults.
+  readBack: 'reads',
+});
+
+/** Leaves only the faults with these names in the table, until the mocks are restored. */
+export function onlyFaults(...names: string[]): void {
+  for (const fault of singleFaultTable) if (!names.includes(fault.name)) vi.spyOn(fault, 'suits').mockReturnValue(false);
+}
+
+export async function phaseOf(given: object, record?: 'full') {
+  const { loaded } = await loadInput(given as ScenarioValue, {});
+  const options = { timescalesCache: new WeakMap(), ...(record && { record }) };
+  const run = (seed: string, scenario: Scenario = loaded.scenario) => runGuarded(scenario, seed, loaded.catalogue, options);
+  /** The outcome of each part, up to the first that does not pass. */
+  async function play(): Promise<Outcome[]> {
+    const outcomes = [await run(singleFaultSeed(1))];
+    while (outcomes.length < outcomes[0]!.singleFaults!.parts && outcomes.at(-1)!.verdict === 'passed')
+      outcomes.push(await run(singleFaultSeed(outcomes.length + 1)));
+    return outcomes;
+  }
+  return { loaded, run, play };
+}
+
+/** The first check that the phase finds violated, or else the verdict of its last part. */
+export async function resultOf(given: object): Promise<string> {
+  const { violations, verdict } = (await (await phaseOf(given)).play()).at(-1)!;
+  if (process.env.DBG) console.log(violations[0]?.message, violations[0]?.atUs);
+  return violations[0]?.check ?? verdict;
+}
