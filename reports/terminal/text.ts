@@ -33,7 +33,7 @@ import { progressLines } from '../words/progress.ts';
 import { knownBugLines, notPromisedLines } from '../words/promises.ts';
 import { idleFaultText, reasonText, undeliveredText } from '../words/reasons.ts';
 import { shownLines } from '../words/shown.ts';
-import { localhostLines, thinPassLines } from '../words/treatment.ts';
+import { fixedTimesLines, localhostLines, thinPassLines } from '../words/treatment.ts';
 import { unsupportedText } from '../words/unsupported.ts';
 import { adviceFor } from './advice.ts';
 import {
@@ -110,7 +110,11 @@ function passed(result: Result, style: Style): string {
     ...(shown.length === 0 ? [] : notPromisedLines(sweep)).map((line) => indented(line, style)),
     ...(shown.length === 0
       ? []
-      : [...noFailoverLines(sweep.outcomes, scenario.study), ...thinPassLines(result)]
+      : [
+          ...noFailoverLines(sweep.outcomes, scenario.study),
+          ...fixedTimesLines(result),
+          ...thinPassLines(result),
+        ]
     ).map((line) => indented(line, style, style.palette.doubt)),
     ...undelivered(result, style),
     protocolsOf(result.scenario.machines).some(isMaelstromNode)

@@ -100,7 +100,8 @@ export function faultBegan({ fault, hosts, forUs }: FaultFacts): string {
       return `the links of ${names} were limited to ${fault.bytesPerSecond} bytes per second`;
     case 'kill': {
       const isLater = fault.afterEffects?.some((effects) => effects > 0);
-      return `${names} ${was} ${isLater ? 'about to be ' : ''}killed`;
+      const unsent = fault.unsentTo && `, before the last messages to ${listed(fault.unsentTo)} had left`;
+      return `${names} ${was} ${isLater ? 'about to be ' : ''}killed${unsent ?? ''}`;
     }
     case 'pause':
       return `${names} ${was} paused${forUs === undefined ? '' : ` for ${span(forUs)}`}`;

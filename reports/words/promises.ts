@@ -2,10 +2,17 @@
 import type { Sweep } from '../../sim/engine/index.ts';
 import { type Result, statusOf } from '../result.ts';
 
-export const notPromisedLines = ({ notPromised = {} }: Pick<Sweep, 'notPromised'>): string[] =>
-  Object.entries(notPromised).map(
-    ([what, line]) => `not promised: ${what}; a full sweep with ${line} shows why`,
+/** Each line says how to see the flaw, unless that would be a check which the sweep has just run. */
+export function notPromisedLines({
+  notPromised = {},
+  checks = {},
+}: Partial<Pick<Sweep, 'notPromised' | 'checks'>>): string[] {
+  return Object.entries(notPromised).map(([what, line]) =>
+    Object.keys(checks).some((check) => line === `checks: [${check}]`)
+      ? `not promised: ${what}, although these runs showed no violation`
+      : `not promised: ${what}; a full sweep with ${line} shows why`,
   );
+}
 
 /** Empty for a replay, and for a scenario that is expected to fail, which explains its bug itself. */
 export function knownBugLines({

@@ -2,6 +2,7 @@
 
 import type { Outcome } from '../../sim/engine/index.ts';
 import { isClusterOfPrograms, type ServiceReason } from '../../sim/engine/scenario/cluster.ts';
+import { hasRandomFaults } from '../../sim/engine/scenario/scenario.ts';
 import { gainsFromEffort } from '../../sim/engine/search/effort.ts';
 import { briefList } from '../../sim/web/end-states.ts';
 import { counted, duration } from '../numbers.ts';
@@ -31,6 +32,21 @@ export function localhostLines(outcomes: readonly Outcome[]): string[] {
   return ports.length === 0
     ? []
     : [`localhost: passed on over the simulated network, port ${briefList(ports, portsMax)}`];
+}
+
+/**
+ * Says that more seeds do not try other moments, if all faults have fixed times. A script has its times on purpose, since its faults
+ * must fit its operations.
+ */
+export function fixedTimesLines({ scenario }: Pick<Result, 'scenario'>): string[] {
+  const { faults, workload } = scenario;
+  const areFixed = faults.every(({ every, when }) => every === undefined && when === undefined);
+  if (faults.length === 0 || !areFixed || hasRandomFaults(scenario) || workload.script !== undefined)
+    return [];
+  const [struck, aimed] = faults.length === 1 ? ['the fault', 'it'] : ['each fault', 'them'];
+  return [
+    `one moment tried: ${struck} struck at the same time in every seed. Remove "at" to let each seed aim ${aimed}`,
+  ];
 }
 
 /** The seeds that a protocol gets at least in a plain run. */

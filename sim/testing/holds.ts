@@ -4,6 +4,7 @@ import { isDeepStrictEqual } from 'node:util';
 import * as fc from 'fast-check';
 import { reasonText, sweepFailureText } from '../../reports/index.ts';
 import { nearest } from '../check/names/nearest.ts';
+import { hasRandomFaults } from '../engine/scenario/scenario.ts';
 import { methodOf } from '../engine/search/method.ts';
 import { seedsBetween } from '../engine/search/seeds.ts';
 import { withVariable } from '../platform/shell.ts';
@@ -126,7 +127,9 @@ class Property {
       if (shrinking === undefined) this.counts.passed += 1;
       return;
     }
-    const count = shrinking ? seedsWhileShrinking[scenario.nemesis ? 'randomFaults' : 'givenFaults'] : 1;
+    const count = shrinking
+      ? seedsWhileShrinking[hasRandomFaults(scenario) ? 'randomFaults' : 'givenFaults']
+      : 1;
     const asked = isInFocus && seedInFocus()!.includes('+') ? [seedInFocus()!] : [];
     const seeds = [...asked, ...seedsBetween(number, number + count - 1, scenario)].slice(0, count);
     let result!: TestResult;

@@ -1,8 +1,10 @@
 /** The law of plans: a run and its plan have the same history and the same verdict, whatever the workload and the strategy. */
+
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, test } from 'vitest';
+import { parse } from 'yaml';
 import { catalogue } from '../../scenarios/catalogue.ts';
 import { ParsedArgs } from '../../sim/cli/command.ts';
 import { maelstromTest } from '../../sim/cli/maelstrom/maelstrom.ts';
@@ -10,6 +12,7 @@ import { formatScenario as maelstromScenario, workloadNames } from '../../sim/cl
 import { formatScenario, parseScenario, type Scenario } from '../../sim/engine/index.ts';
 import { firstDifference, planOf } from '../../sim/engine/run/plan.ts';
 import { calledFunctions } from '../../sim/engine/scenario/called-functions.ts';
+import { faultKinds, faultPages } from '../../sim/engine/scenario/faults/kinds.ts';
 import { rotations } from '../../sim/engine/search/strategies/index.ts';
 import type { ScenarioValue } from '../../sim/main.ts';
 import { runGuarded } from '../../sim/sandbox/harness/guarded.ts';
@@ -103,6 +106,16 @@ test('priorities change at the same times, although a warm-up has made the run l
   await expectLaw(await loaded(scenario), ['3+priorities']);
 });
 
+// Raft reads no wall clock and resolves no names, so those faults would have no effect.
+test.each(faultKinds.filter((kind) => kind !== 'clock' && kind !== 'dns'))(
+  'a fault of the kind %s without a time',
+  async (kind) => {
+    const { at: _, ...fault } = parse(faultPages.get(kind)!.examples[0]!);
+    const subject = await loaded({ protocol: 'raft', spares: 2, duration: '2s', faults: [fault] });
+    await expectLaw(subject, someSeeds(kind === 'kill' ? 12 : 1));
+  },
+);
+
 test('a plan is the same run after it has been written to a file', async () => {
   const workload = { type: 'lock', overstay: 60, ttlMax: '200ms' };
   const { scenario } = await loaded({
@@ -141,6 +154,12 @@ describe('exported functions', () => {
     const workload = { type, clients: 2, rate: 20, ...(type === 'txn' && { isolation: 'serializable' }) };
     const subject = await loaded({ ...programs, machines, workload });
     await expectLaw(subject, someSeeds(2));
+  });
+
+  test('of a cluster, with faults that have no time', async () => {
+    const machines = { n: { run: fixture('replica'), count: 3 } };
+    const faults = [{ kill: 'one', for: '1s' }, { partition: 'halves' }];
+    await expectLaw(await loaded({ machines, workload: { type: 'kv' }, faults }), someSeeds(2));
   });
 
   test('of a cluster, with the strategies of a sweep', async () => {

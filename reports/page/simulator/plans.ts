@@ -12,7 +12,7 @@ import { type TimedAction, withActions } from '../cluster/actions.ts';
 /** Whether all faults and operations of a scenario have fixed times, so that it can be changed by hand as it is. */
 const isEditable = ({ faults, nemesis, workload }: Scenario): boolean =>
   nemesis === undefined &&
-  faults.every(({ when, every }) => !when && !every) &&
+  faults.every(({ atUs, when, every }) => atUs !== undefined && !when && !every) &&
   workload.script !== undefined;
 
 /**

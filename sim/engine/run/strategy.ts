@@ -1,9 +1,11 @@
 /** What a search can change about a run. The strategies themselves are in `sim/engine/search/strategies`. */
+
 import type { LockLog } from '../../check/index.ts';
 import type { Choices, ChoicesOptions, Odds, Tape } from '../kernel/choices.ts';
 import type { Scenario } from '../scenario/index.ts';
 import type { RunningFaults } from '../world/faults/faults.ts';
 import type { Nemesis } from '../world/faults/nemesis.ts';
+import type { FaultScript } from '../world/faults/script.ts';
 import type { World } from '../world/world.ts';
 import type { Pacing } from './drivers/pacing.ts';
 import type { NearMisses } from './observing/near-misses.ts';
@@ -69,6 +71,8 @@ export interface RunContext {
   readonly seed: Seed;
   readonly world: World;
   readonly faults: RunningFaults;
+  /** The faults that the scenario lists. */
+  readonly script: Pick<FaultScript, 'untimed'>;
   /** Does nothing until the strategy starts it. Undefined if the scenario has no random faults. */
   readonly nemesis: Nemesis | undefined;
   readonly phases: Phases;

@@ -53,13 +53,14 @@ export function restrictedTo(fault: Fault, isKept: (id: HostId) => boolean): Fau
       return deceived.length === 0 ? undefined : { ...fault, targets, deceived };
     }
     if (fault.kind !== 'kill') return { ...fault, targets } as Fault;
-    const { afterEffects, interrupts, ...rest } = fault;
+    const { afterEffects, interrupts, unsentTo = [], ...rest } = fault;
     const kept = afterEffects?.filter((_, index) => isKept(fault.targets[index] as HostId));
     return {
       ...rest,
       targets,
       ...(kept && { afterEffects: kept }),
       ...(interrupts !== undefined && isKept(interrupts) && { interrupts }),
+      ...(unsentTo.some(isKept) && { unsentTo: unsentTo.filter(isKept) }),
     };
   }
   if (fault.kind === 'partition' && fault.shape === 'groups') {
@@ -76,7 +77,7 @@ export function restrictedTo(fault: Fault, isKept: (id: HostId) => boolean): Fau
 }
 
 /** The fields of a fault that can name machines. */
-const hostFields = ['targets', 'from', 'to', 'groups', 'interrupts', 'deceived', 'servers'];
+const hostFields = ['targets', 'from', 'to', 'groups', 'interrupts', 'unsentTo', 'deceived', 'servers'];
 
 /** The machines that a fault of a plan names. In other scenarios, the result may also have words such as `leader`. */
 export const hostsNamedBy = (fault: Fault): HostId[] =>

@@ -1,7 +1,9 @@
 /** Which settings vary between seeds: those that a file leaves open, and those for which it asks. `run/settings/draw.ts` has their values. */
+
 import type { OptionTable } from '../../../protocols/options.ts';
 import { isMap } from '../../check/plain.ts';
 import { allowsFault } from '../world/faults/permissions.ts';
+import { isUntimed } from '../world/faults/script.ts';
 import { alternativesOf, countsOf } from './alternatives.ts';
 import { type Catalogue, isBuiltIn } from './catalogue/catalogue.ts';
 import { classOf } from './catalogue/obligation.ts';
@@ -16,7 +18,7 @@ import { protocolsOf, soleProtocol } from './machines/spec.ts';
 import { systemOf } from './machines/system.ts';
 import type { DataMap } from './notation/source.ts';
 import { workloadOf } from './notation/workload-model.ts';
-import type { Scenario, VariedSetting } from './scenario.ts';
+import { hasRandomFaults, type Scenario, type VariedSetting } from './scenario.ts';
 
 /** The settings of swarm testing: the kinds of faults, how often they start, and how long they last. */
 const swarmPaths = ['nemesis.faults', 'nemesis.every', 'nemesis.lasts'];
@@ -107,7 +109,7 @@ function isWritten(data: unknown, [key, ...rest]: readonly string[]): boolean {
 export function drawableSettings(scenario: Scenario, catalogue: Catalogue): string[] {
   // Other scenarios describe one system, one course of events or one measurement, so what they leave out has its default.
   if (!isRandom(scenario, catalogue) || !hasShortRuns(scenario)) return [];
-  const { network, workload, assumes } = scenario;
+  const { network, workload, assumes, nemesis } = scenario;
   const { roles, options, clients } = systemOf(scenario, catalogue);
   // A program knows its peers from its own configuration.
   const isCounted = isClusterOfPrograms(scenario) || soleProtocol(scenario.machines)?.count !== undefined;
@@ -116,9 +118,9 @@ export function drawableSettings(scenario: Scenario, catalogue: Catalogue): stri
   const varying = (table: OptionTable) =>
     Object.keys(table).filter((name) => alternativesOf(table[name]!).length > 0);
   const hasOneLatency = network.links.length === 0 && network.between === undefined;
-  const allowsPackets = (variant: string) => allowsFault(scenario.nemesis!, 'packet', variant);
+  const allowsPackets = (variant: string) => nemesis !== undefined && allowsFault(nemesis, 'packet', variant);
   const allowsClocks = (variant: string) =>
-    allowsFault(scenario.nemesis!, 'clock', variant) && !scenario.without?.includes('clock');
+    nemesis !== undefined && allowsFault(nemesis, 'clock', variant) && !scenario.without?.includes('clock');
   const { preserving, inBulk = {}, operations, options: workloadOptions } = workloadOf(workload, catalogue);
   const mayBeSlow = !assumes?.synchrony;
   const [firstName, { count, countMax = Number.POSITIVE_INFINITY }] = Object.entries(roles)[0]!;
@@ -128,12 +130,12 @@ export function drawableSettings(scenario: Scenario, catalogue: Catalogue): stri
   // The timeouts of a built-in protocol are known. Clients of a lock wait for each other, and their lease sets the pace.
   const isStudied =
     !isBuiltIn(scenario, catalogue) && hasClients && !['mutex', 'lock'].includes(workload.type);
-  return [
+  const paths = [
     ...(namesMachines(scenario)
       ? []
       : [...names('nodes', sizes), ...(hasClients ? ['workload.clients'] : [])]),
     ...names('options', varying(options)),
-    ...(scenario.faults.length > 0 ? [] : ['duration']),
+    ...(mayEndEarly(scenario) ? ['duration'] : []),
     'recovery',
     ...(scenario.core === 'majority' || mayDoWithMajority(scenario) ? ['core'] : []),
     ...names('network', [
@@ -162,12 +164,23 @@ export function drawableSettings(scenario: Scenario, catalogue: Catalogue): stri
       ['overstay', 'autoRenew', 'stopAfter'].filter((name) => name in workloadOptions),
     ),
   ];
+  return nemesis === undefined ? paths.filter((path) => !needsNemesis(path)) : paths;
 }
 
+/** A run must not end before the faults that it lists are over. Only their own search knows when untimed ones are, and a nemesis does not ask. */
+const mayEndEarly = ({ faults, nemesis }: Scenario): boolean =>
+  nemesis === undefined ? faults.every(isUntimed) : faults.length === 0;
+
+/** Whether a setting belongs to a nemesis, or to a strategy that works with one. */
+const needsNemesis = (path: string): boolean =>
+  path.startsWith('nemesis.') ||
+  ['core', 'study', 'disk.write', 'workload.concurrency', 'workload.stopAfter'].includes(path);
+
 /** Whether faults and operations are random, and no check measures time. */
-function isRandom({ nemesis, workload, checks }: Scenario, catalogue: Catalogue): boolean {
+function isRandom(scenario: Scenario, catalogue: Catalogue): boolean {
+  const { workload, checks } = scenario;
   const measuresTime = checks.some(({ name }) => classOf(name, catalogue) === 'rate');
-  return nemesis !== undefined && !measuresTime && workload.script === undefined;
+  return hasRandomFaults(scenario) && !measuresTime && workload.script === undefined;
 }
 
 /** Timed faults count as naming them: they are written for a cluster of one size. */

@@ -2,6 +2,7 @@
 
 import type { HostId, Ratio } from '../../../protocols/host.ts';
 import type { OptionValues } from '../../../protocols/options.ts';
+import { isUntimed } from '../world/faults/script.ts';
 import type {
   BuggifySpec,
   ClockSpec,
@@ -96,6 +97,10 @@ export interface Scenario {
 /** Whether the operations were chosen by hand or by shrinking, and may therefore be too few to show anything. */
 export const isScripted = ({ workload, planned }: Scenario): boolean =>
   workload.script !== undefined && planned === undefined;
+
+/** Whether it is up to the seed when faults strike: there is a nemesis, or a listed fault has no time. */
+export const hasRandomFaults = ({ nemesis, faults }: Pick<Scenario, 'nemesis' | 'faults'>): boolean =>
+  nemesis !== undefined || faults.some(isUntimed);
 
 /** From the mildest to the harshest. The last two read, restart all servers, and read again. */
 export const readBackKinds = ['none', 'reads', 'failovers', 'restart', 'power-failure'] as const;

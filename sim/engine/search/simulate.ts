@@ -7,11 +7,13 @@ import type { Outcome } from '../run/outcome.ts';
 import { runScenario } from '../run/run.ts';
 import type { Catalogue } from '../scenario/catalogue/catalogue.ts';
 import type { Scenario } from '../scenario/index.ts';
+import { isUntimed } from '../world/faults/script.ts';
 import { observeNearMisses } from './branches.ts';
 import { methodOf } from './method.ts';
 import { parseSeed } from './seed.ts';
 import { studySystem } from './strategies/attacks/study.ts';
 import { observeAlternatives } from './strategies/fault-free.ts';
+import { aimingUntimedFaults } from './strategies/untimed/untimed.ts';
 import { retimed, timing } from './timings.ts';
 
 /** The observers by name. Settings refer to them by name, because a function cannot be sent to a worker. */
@@ -60,7 +62,7 @@ export async function simulate(
     const observer = observe && { observer: observers[observe] };
     return runScenario(
       played,
-      chosen,
+      played.faults.some(isUntimed) ? { ...chosen, strategy: aimingUntimedFaults(chosen.strategy) } : chosen,
       catalogue,
       pump,
       Object.assign(watch ? { watch, ...options } : options, observer),

@@ -10,6 +10,7 @@ import type { Catalogue } from '../scenario/catalogue/catalogue.ts';
 import { classOf } from '../scenario/catalogue/obligation.ts';
 import type { Scenario } from '../scenario/index.ts';
 import { runsProcesses } from '../scenario/machines/spec.ts';
+import { hasRandomFaults } from '../scenario/scenario.ts';
 import type { Searchable } from './method.ts';
 import { methodOf } from './method.ts';
 
@@ -26,8 +27,10 @@ const ofPrograms = 40;
 const ofProtocols = { events: 1_000_000, min: 20, max: 2_000 };
 
 /** Whether a scenario is a shrunk failure. One that still has random faults has other seeds instead of other timings. */
-export const hasTimings = ({ regression, nemesis, workload, faults }: Scenario): boolean =>
-  regression !== undefined && nemesis === undefined && (workload.script !== undefined || faults.length > 0);
+export const hasTimings = (scenario: Scenario): boolean =>
+  scenario.regression !== undefined &&
+  !hasRandomFaults(scenario) &&
+  (scenario.workload.script !== undefined || scenario.faults.length > 0);
 
 /**
  * The seeds that must pass before the bug of a regression test counts as fixed.

@@ -2,7 +2,7 @@
 
 import { groupBy } from '../../check/collections.ts';
 import type { KindCounts, Outcome } from '../run/outcome.ts';
-import type { Scenario, ScriptedOperation } from '../scenario/scenario.ts';
+import { hasRandomFaults, type Scenario, type ScriptedOperation } from '../scenario/scenario.ts';
 import type { Searchable } from './method.ts';
 import { methodOf } from './method.ts';
 import { unobserved } from './offers.ts';
@@ -71,7 +71,7 @@ function idleRoles({ scenario }: Searchable, outcomes: readonly Outcome[]): Swee
 
 /** One seed with random faults asks for one particular run. */
 function earlyFaults({ scenario }: Searchable, outcomes: readonly Outcome[]): SweepReason[] | undefined {
-  const struck = outcomes.length === 1 && scenario.nemesis ? [] : outcomes.filter(wasStruck);
+  const struck = outcomes.length === 1 && hasRandomFaults(scenario) ? [] : outcomes.filter(wasStruck);
   const areEarly = struck.length > 0 && struck.every(({ exercised }) => exercised?.hasOnlyEarlyFaults);
   return areEarly ? [{ type: 'early-faults' }] : undefined;
 }

@@ -262,6 +262,8 @@ export type Fault =
       readonly afterEffects?: readonly number[];
       /** A target that does not die at once even if it has no more effects, but when it attempts the next one. */
       readonly interrupts?: HostId;
+      /** The machines that never get what the targets have sent them and is still on its way. Only a power failure loses that. */
+      readonly unsentTo?: readonly HostId[];
       /** Restarts the targets this long after the kill. Default: when the fault ends. */
       readonly restartAfterUs?: number;
     }
@@ -353,7 +355,7 @@ export type Trigger = { readonly host?: HostId } /**
 
 /** A fault in a script. It has at least one of `atUs`, `every` and `when`. */
 export interface TimedFault {
-  /** When the fault starts. With `every`: when it first starts. With `when`: the earliest time. */
+  /** When the fault starts. With `every`: when it first starts. With `when`: the earliest time. Without all three, the seed decides. */
   readonly atUs?: number;
   /** Starts the fault again and again, with this time between two starts. */
   readonly every?: Distribution;

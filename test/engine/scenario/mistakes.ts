@@ -195,7 +195,6 @@ export const mistakes: Readonly<Record<string, Mistakes>> = {
       ['{ at: 5s, restartAfter: 1s }', '5:5 missing'],
       ['{ at: 5s, kill: { targets: one, stroage: keep } }', '5:37 unknown-key stroage→storage'],
       ['{ at: 5s }', '5:5 missing'],
-      ['{ partition: halves }', '5:5 missing'],
       ['{ at: 1s, pause: one, kill: one }', '5:22 conflict'],
       ['{ at: 1s, partition: star }', '5:26 unknown-name star'],
       ['{ at: 1s, partition: { bridge: n1 } }', '5:28 unknown-key bridge'],

@@ -8,6 +8,7 @@ import type { FinalServers, SetUpFailure, WorkloadContext } from '../../scenario
 import { isCluster } from '../../scenario/cluster.ts';
 import { clientIds, hostsOf, replicasAmong } from '../../scenario/hosts.ts';
 import { isNeededBy } from '../../scenario/standby-checks.ts';
+import { isUntimed } from '../../world/faults/script.ts';
 import type { Incarnation } from '../../world/machines/incarnation.ts';
 import { alarm } from '../../world/machines/timers.ts';
 import type { DriverContext } from '../driver.ts';
@@ -116,7 +117,7 @@ export class Clients {
   async #setUp(): Promise<SetUpFailure | undefined> {
     const { workload, world, scenario, phases } = this.run;
     // Timed faults do not move, and the duration of a plan includes its set-up.
-    if (this.hasSetUp && isCluster(scenario) && scenario.faults.length === 0 && !scenario.planned)
+    if (this.hasSetUp && isCluster(scenario) && scenario.faults.every(isUntimed) && !scenario.planned)
       this.#delayDuringSetUp();
     for (const client of this.hasSetUp ? clientIds(this.context.clients) : []) {
       const failure = await this.on(client, (host) => workload.setUp?.(this.context, host));
@@ -200,7 +201,7 @@ export class Clients {
       noteSetUpWait: (ms) => {
         this.waitedUs += 1000 * ms;
         // Timed faults do not move, so a longer run would pass without them.
-        if (scenario.faults.length === 0) this.run.phases.delay(1000 * ms);
+        if (scenario.faults.every(isUntimed)) this.run.phases.delay(1000 * ms);
       },
       elapsedMs: () => world.nowUs / 1000,
     };

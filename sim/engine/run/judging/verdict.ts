@@ -7,6 +7,7 @@ import { stallText } from '../../scenario/catalogue/stall.ts';
 import { isCluster } from '../../scenario/cluster.ts';
 import { soleProtocol } from '../../scenario/machines/spec.ts';
 import { progressCheck } from '../../scenario/progress-bound.ts';
+import { hasRandomFaults } from '../../scenario/scenario.ts';
 import { type CheckResult, verdictOf } from '../../verdict/ledger.ts';
 import type { RunReason } from '../../verdict/reason.ts';
 import type { Run } from '../build.ts';
@@ -99,7 +100,7 @@ function unanswered({ ending: { stall } }: Run, progress: CheckResult | undefine
  * partitions. Any other hand-written fault may have missed by mistake, for example through a misspelt kind of message.
  */
 const isRecording = ({ scenario: { nemesis, seeds, faults }, seed }: Run): boolean =>
-  nemesis === undefined &&
+  !hasRandomFaults({ nemesis, faults }) &&
   seeds.join() === seed.text &&
   faults.every(
     ({ when, label, fault }) => when === undefined && (label !== undefined || fault.kind === 'partition'),

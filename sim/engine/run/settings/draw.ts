@@ -224,11 +224,12 @@ class Draws {
   /** Few protocols promise progress while a server is half connected. Unless the scenario asks for that, each one is either healed or down. */
   #drawCore(): void {
     const { nemesis, core } = this.#scenario;
+    if (nemesis === undefined) return;
     // Programs declare no promises, but they elect a leader in order to do without some of them.
     if (core === 'all' && this.#options.timescales?.study?.leader !== 'elected') return;
     const mayKill =
-      allowsFault(nemesis!, 'kill') &&
-      nemesis!.targets.some((target) => target === 'one' || target === 'minority');
+      allowsFault(nemesis, 'kill') &&
+      nemesis.targets.some((target) => target === 'one' || target === 'minority');
     if (mayKill && this.#below('core', 2) === 1)
       this.#set('core', 'majority', { core: 'majority', killsOutsideCore: true });
     else this.#set('core', 'all', { core: 'all' });
@@ -237,7 +238,7 @@ class Draws {
   /** The limits of a user's protocol may be constants, such as ranges of a thousand ids, which only many operations reach. */
   #drawVolume({ operationEvents }: Timescales): void {
     const isCheap = operationEvents * volume.operationsMin <= volume.shortRunEvents;
-    const isFree = this.#isOpen('duration') && this.#isOpen('workload.rate') && !this.#workload.isTimed;
+    const isFree = this.#endsByEvents && this.#isOpen('workload.rate') && !this.#workload.isTimed;
     if (!isCheap || !isFree || isBuiltIn(this.#scenario, this.#options.catalogue)) return;
     if (this.#below('volume', volume.seeds) < volume.seeds - 1) return;
     const { rate, durationUs, shortRunEvents } = volume;
@@ -315,7 +316,8 @@ class Draws {
     const bound = isSlow && { maxUs: slowFaultMax * timeoutUs };
     const every = { dist: 'exponential', meanUs, ...bound } as const;
     this.#set('nemesis.every', writeDistribution(every), { nemesis: { every } });
-    const gapUs = this.#isOpen('nemesis.every') ? meanUs : medianUs(this.#scenario.nemesis!.every);
+    const { nemesis } = this.#scenario;
+    const gapUs = nemesis === undefined || this.#isOpen('nemesis.every') ? meanUs : medianUs(nemesis.every);
     const lasts = {
       dist: 'exponential',
       meanUs: rounded(gapUs * this.#pick('nemesis.lasts', [1, 0.5, 1, 2])),
@@ -330,7 +332,7 @@ class Draws {
       this.#isContended && !isSlow
         ? (clients * this.#pick('workload.rate', [0.5, 1, 2])) / operationUs
         : this.#pick('workload.rate', [2, 4, 8, 8, 16]) / Math.max(1, gapUs);
-    const perUsMax = this.#isOpen('duration') ? 1 : operationsMax / this.#scenario.durationUs;
+    const perUsMax = this.#endsByEvents ? 1 : operationsMax / this.#scenario.durationUs;
     const rate = isSlow ? rateOf(perUs) : Math.max(1, rounded(1_000_000 * Math.min(perUs, perUsMax)));
     this.#setTemporarily('workload.rate', rate, { workload: { rate } });
   }
@@ -366,7 +368,8 @@ class Draws {
       this.#set('network.partitions', 'send', { network: { partitions: 'send' } });
     const oddsOf = (path: string, variant: string, tenths: readonly number[]): Odds | undefined => {
       const { nemesis, without = [] } = this.#scenario;
-      const isAllowed = allowsFault(nemesis!, 'packet', variant) && !without.includes('packet');
+      const isAllowed =
+        nemesis !== undefined && allowsFault(nemesis, 'packet', variant) && !without.includes('packet');
       const hits = isAllowed ? this.#pick(path, tenths) : 0;
       return hits === 0 ? undefined : [hits, 10];
     };
@@ -380,6 +383,11 @@ class Draws {
     const meanUs = rounded(this.#pick('network.reorder', [timeoutUs, 2 * operationUs, 2 * operationUs]));
     const reorder = { odds, by: { dist: 'exponential', meanUs } } as const;
     this.#setTemporarily('network.reorder', writeReorder(reorder), { network: { reorder } });
+  }
+
+  /** Whether a short run ends after its number of events. Without a nemesis, it lasts as long as its untimed faults need. */
+  get #endsByEvents(): boolean {
+    return this.#isOpen('duration') && this.#scenario.nemesis !== undefined;
   }
 
   #isOpen(path: string): boolean {

@@ -80,9 +80,9 @@ function patienceUs(drawn: Scenario, given: Scenario, timescales: Timescales, is
   const awaitedUs = callTimeoutsUs.filter((us) => us <= timeoutUsMax);
   const usualUs = 3 * Math.max(...awaitedUs, ...leasesUs, ...weightedTimeouts(timescales, given));
   // A client that doubles its pauses may sleep for as long again as an outage has lasted.
-  const { lasts } = drawn.nemesis!;
-  const isDrawn = isOpen(given, 'nemesis.lasts') && lasts !== given.nemesis!.lasts;
-  const outageUs = isDrawn && 'maxUs' in lasts ? (lasts.maxUs ?? 0) : 0;
+  const lasts = drawn.nemesis?.lasts;
+  const isDrawn = isOpen(given, 'nemesis.lasts') && lasts !== given.nemesis?.lasts;
+  const outageUs = isDrawn && lasts !== undefined && 'maxUs' in lasts ? (lasts.maxUs ?? 0) : 0;
   if (isKnown && outageUs === 0) return usualUs;
   return Math.max(
     usualUs,

@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import type { FaultOf } from '../../world/spec.ts';
 import { whenValid } from '../notation/issues.ts';
-import { hostId, map, storage, targets, whole } from '../notation/values.ts';
+import { hostId, hostList, map, storage, targets, whole } from '../notation/values.ts';
 import { notation, writeTargets } from './notation.ts';
 
 export const kill = notation({
@@ -40,6 +40,9 @@ export const kill = notation({
           .describe(
             'A target that crashes when it attempts its next effect, rather than immediately, even if it has no more effects to complete.',
           ),
+        unsentTo: hostList
+          .optional()
+          .describe("Machines that miss the targets' last messages in a power failure."),
       }),
     ])
     .transform(
@@ -49,10 +52,11 @@ export const kill = notation({
       }),
     )
     .describe('Crashes the targets. `storage` controls what happens to their disks.'),
-  write: ({ targets, storage, afterEffects, interrupts }) => ({
+  write: ({ targets, storage, afterEffects, interrupts, unsentTo }) => ({
     targets: writeTargets(targets),
     storage,
     ...(afterEffects && { afterEffects: [...afterEffects] }),
     ...(interrupts && { interrupts }),
+    ...(unsentTo && { unsentTo: [...unsentTo] }),
   }),
 });

@@ -44,7 +44,8 @@ export function mentionsOf(
 ): Mention[] {
   if (of.mentions !== undefined) return of.mentions(fault, path);
   if (!('targets' in fault)) return [];
-  return among(fault.targets, isMap(written) ? [...path, 'targets'] : path);
+  const receivers = among((fault.kind === 'kill' && fault.unsentTo) || [], [...path, 'unsentTo']);
+  return [...among(fault.targets, isMap(written) ? [...path, 'targets'] : path), ...receivers];
 }
 
 /** Tells editors that a map has exactly one of these keys. */

@@ -60,7 +60,7 @@ const timing = {
   at: duration
     .optional()
     .describe(
-      'When the fault starts, measured from the start of the run. With `every` or `when`, this is the earliest time it can start.',
+      'When the fault starts, measured from the start of the run. With `every` or `when`, this is the earliest time it can start. Without all three, each seed chooses.',
     ),
   every: distribution
     .optional()
@@ -122,12 +122,8 @@ export const timedFault = map(
 
 type Timing = { readonly [K in keyof typeof timing]?: unknown };
 
-function checkTiming({ at, every, when, after, times }: Timing, context: Context): void {
-  const isMissing = at === undefined && every === undefined && when === undefined;
-  if (isMissing) {
-    const hint = 'add at, every or when';
-    report(context, { code: 'missing', message: 'this fault has no start time', hint });
-  } else if (every !== undefined && when !== undefined) {
+function checkTiming({ every, when, after, times }: Timing, context: Context): void {
+  if (every !== undefined && when !== undefined) {
     report(context, { code: 'conflict', message: 'every and when cannot be combined' }, ['when']);
   } else if (after !== undefined && when === undefined) {
     report(context, { code: 'conflict', message: 'after requires when' }, ['after']);

@@ -420,10 +420,7 @@ export const scenarioFile = map({
   clocks: clocks.prefault({}),
   disk: disk.prefault({}),
   workload: workload.prefault({}),
-  faults: z
-    .array(timedFault)
-    .prefault([])
-    .describe('Faults that occur at given times or after given events.'),
+  faults: z.array(timedFault).prefault([]).describe('Particular faults, with or without a time.'),
   nemesis: nemesis.optional(),
   buggify: buggify.optional(),
   without: z

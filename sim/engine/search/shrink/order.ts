@@ -55,12 +55,13 @@ export function isSmaller(candidate: ShrinkCandidate, best: ShrinkCandidate): bo
   return false;
 }
 
-/** One for each machine that a fault names, and for a kill one more if it loses data, and if it interrupts a turn. */
+/** One for each machine that a fault names, and for a kill one more if it loses data, if it loses messages, and if it interrupts a turn. */
 function harshnessOf(fault: Fault): number {
   if (fault.kind === 'partition' && fault.shape === 'groups') return fault.groups.flat().length;
   const machines = 'targets' in fault && Array.isArray(fault.targets) ? fault.targets.length : 1;
   if (fault.kind !== 'kill') return machines;
-  return machines + Number(fault.storage !== 'keep') + Number(fault.afterEffects !== undefined);
+  const extras = [fault.storage !== 'keep', fault.unsentTo, fault.afterEffects];
+  return machines + extras.filter(Boolean).length;
 }
 
 /** The decimal places of a time in seconds. */

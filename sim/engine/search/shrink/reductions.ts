@@ -188,6 +188,10 @@ function* milderThan(line: TimedFault): Iterable<TimedFault> {
     }
   }
   for (const smaller of withOneHostLess(fault)) yield { ...line, fault: smaller };
+  if (fault.kind === 'kill' && fault.unsentTo !== undefined) {
+    const { unsentTo: _, ...delivering } = fault;
+    yield { ...line, fault: delivering };
+  }
   if (fault.kind === 'kill' && fault.storage !== 'keep')
     yield { ...line, fault: { ...fault, storage: 'keep' } };
   if (fault.kind === 'kill' && fault.afterEffects !== undefined) {

@@ -39,6 +39,9 @@ export const kill: FaultInjector<'kill'> = {
       }
       return effects;
     });
+    const unsentTo = fault.unsentTo?.filter((id) => targets.every((target) => target.id !== id)) ?? [];
+    for (const receiver of storage === 'keep' ? [] : unsentTo)
+      for (const { index } of targets) world.network.loseUnsent(index, world.indexOf(receiver));
     const restart = (machine: Machine) => {
       if (!waiting.delete(machine) || !shared.killed.release(machine)) return;
       machine.cancelKill();
@@ -51,7 +54,12 @@ export const kill: FaultInjector<'kill'> = {
     const { hosts, undo, heal } = ending;
     const isMidTurn = interrupts !== undefined || afterEffects.some((effects) => effects > 0);
     return {
-      fault: Object.assign(ending.fault, isMidTurn && { afterEffects }, interrupts && { interrupts }),
+      fault: Object.assign(
+        ending.fault,
+        isMidTurn && { afterEffects },
+        interrupts && { interrupts },
+        fault.unsentTo && { unsentTo: unsentTo.length > 0 ? unsentTo : undefined },
+      ),
       hosts,
       undo,
       heal,

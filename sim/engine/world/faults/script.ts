@@ -1,12 +1,30 @@
-/** Starts the faults of a script: at fixed times, repeatedly, or when something happens. */
+/** Starts the faults of a script: at fixed times, repeatedly, when something happens, or when the search says so. */
 
 import { nearest } from '../../../check/names/nearest.ts';
 import { createSampler, type Sampler } from '../distribution.ts';
 import type { ScriptedFault } from '../events.ts';
 import type { Machine } from '../machines/machine.ts';
-import type { FaultKind, TimedFault, Trigger } from '../spec.ts';
+import type { Fault, FaultKind, TimedFault, Trigger } from '../spec.ts';
 import type { World } from '../world.ts';
+import type { TurnPoint } from './context.ts';
 import type { Faults, StartedFault } from './faults.ts';
+
+/** Whether a script leaves it to the search when this fault starts. */
+export const isUntimed = ({ atUs, every, when }: TimedFault): boolean =>
+  (atUs ?? every ?? when) === undefined;
+
+/** A fault of the script that waits for the search to start it. */
+export interface UntimedFault {
+  readonly label: string;
+  readonly fault: Fault;
+  readonly forUs: number | undefined;
+  /**
+   * Starts it now. Returns false if it cannot start, because it has no target or faults are held back.
+   * @param aimed the fault, perhaps with particular machines in place of a random choice
+   * @param interrupts the turn that a kill cuts short
+   */
+  start(aimed: Fault, interrupts?: TurnPoint): boolean;
+}
 
 /** A fault in the script, and what became of it. */
 interface Line {
@@ -16,6 +34,8 @@ interface Line {
   /** How often the fault was scheduled, whether or not it has started yet. */
   count: number;
 }
+
+const labelOf = ({ spec, number }: Line): string => spec.label ?? `fault ${number}`;
 
 /** A fault of the script that had no effect in the whole run. */
 export interface IdleFault {
@@ -49,8 +69,20 @@ export class FaultScript {
       const { atUs = 0, every, when } = line.spec;
       if (when !== undefined) this.#startWhen(line, when, atUs);
       else if (every !== undefined) this.#startEvery(line, createSampler(every), line.spec.atUs);
-      else this.#startAt(line, atUs);
+      else if (!isUntimed(line.spec)) this.#startAt(line, atUs);
     }
+  }
+
+  /** The faults that `start` leaves to the search. */
+  get untimed(): UntimedFault[] {
+    return [...this.#lines]
+      .filter(({ spec }) => isUntimed(spec) && !this.#faults.without.has(spec.fault.kind))
+      .map((line) => ({
+        label: labelOf(line),
+        fault: line.spec.fault,
+        forUs: line.spec.forUs,
+        start: (aimed, interrupts) => this.#start(line, aimed, labelOf(line), interrupts) !== undefined,
+      }));
   }
 
   /** Adds a fault whose time is still to come to a script that has started. */
@@ -89,25 +121,29 @@ export class FaultScript {
 
   #startAt(line: Line, atUs: number): void {
     line.count += 1;
-    const { number, count, spec } = line;
+    const label = line.count === 1 ? labelOf(line) : `${labelOf(line)} for the time ${line.count}`;
     this.#world.at(atUs, () => {
       if (this.#world.nowUs >= this.#untilUs || !this.#lines.has(line)) return;
-      const { forUs, damage, fault } = spec;
       this.#faults.endDue();
-      const label = spec.label ?? `fault ${number}`;
-      line.started.push(
-        this.#faults.start(fault, {
-          label: count === 1 ? label : `${label} for the time ${count}`,
-          ...(forUs !== undefined && { forUs }),
-          ...(damage !== undefined && { damage }),
-        }),
-      );
+      this.#start(line, line.spec.fault, label);
     });
+  }
+
+  #start(line: Line, fault: Fault, label: string, interrupts?: TurnPoint): StartedFault | undefined {
+    const { forUs, damage } = line.spec;
+    const started = this.#faults.start(fault, {
+      label,
+      ...(forUs !== undefined && { forUs }),
+      ...(damage !== undefined && { damage }),
+      ...(interrupts && { interrupts }),
+    });
+    line.started.push(started);
+    return started;
   }
 
   #startEvery(line: Line, every: Sampler, firstUs: number | undefined): void {
     const { times = Number.POSITIVE_INFINITY } = line.spec;
-    const gaps = this.#world.choices.stream(`${line.spec.label ?? `fault ${line.number}`} every`);
+    const gaps = this.#world.choices.stream(`${labelOf(line)} every`);
     // Without any gap virtual time would stand still.
     const gapUs = () => Math.max(1, every.next(gaps));
     const next = (atUs: number) => {

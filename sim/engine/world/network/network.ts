@@ -68,6 +68,8 @@ export class Network {
   readonly #ports = new Map<number, Ports>();
   /** Packets that an interception has held and released. They have already reached their machine, so no other fault applies. */
   readonly #released = new Set<Packet>();
+  /** The links that have lost their packets, each with the last event whose packets are gone. */
+  readonly #emptied: { readonly from: number; readonly to: number; readonly event: number }[] = [];
   readonly localhost = new Localhost();
   readonly refusals = new Refusals();
 
@@ -151,6 +153,10 @@ export class Network {
   arrive(packet: Packet): boolean {
     const { path } = this;
     const hasPassed = this.#released.size > 0 && this.#released.delete(packet);
+    if (this.#emptied.length > 0 && this.#wasUnsent(packet)) {
+      this.wire.lose(packet, 'lost');
+      return false;
+    }
     if (!hasPassed && path.interceptions.length > 0 && this.#isIntercepted(packet)) return false;
     if (!hasPassed && (path.partitions.length > 0 || path.holds.length > 0) && packet.from !== packet.to) {
       if (!this.wire.partitionsAtSend && this.wire.isStopped(packet)) {
@@ -176,6 +182,16 @@ export class Network {
     this.counters.delivered += 1;
     this.#talked.add((packet.from << 15) | packet.to);
     return true;
+  }
+
+  /** Loses the packets that are on their way from one machine to another, as if they had still been in its send buffer. */
+  loseUnsent(from: number, to: number): void {
+    this.#emptied.push({ from, to, event: this.#context.loop.event });
+  }
+
+  #wasUnsent({ from, to }: Packet): boolean {
+    const { cause } = this.#context.loop;
+    return this.#emptied.some((link) => link.from === from && link.to === to && cause <= link.event);
   }
 
   /** Whether a packet has got from one of these machines to the other. */
