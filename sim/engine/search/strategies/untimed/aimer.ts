@@ -69,9 +69,11 @@ export class Aimer {
     };
     onAcknowledgedWrite(world, () => this.#afterWrite?.());
     if (this.#random.chance(oddsOfEarlyStart)) {
-      this.#events.atEachFirst(
-        ({ machine }) => this.#random.chance(oddsOfFirsts) && this.#strikeNext(machine),
-      );
+      this.#events.atEachFirst(({ machine }) => {
+        // A kill would not stop a server that has yet to boot.
+        const haveBooted = world.serverMachines.every(({ boots }) => boots > 0);
+        if (haveBooted && this.#random.chance(oddsOfFirsts)) this.#strikeNext(machine);
+      });
     } else if (scenario.workload.clients === 0) begin();
     world.observers.subscribe({ operation: (_, stage) => stage === 'ok' && begin() });
     awaitHalfTime();
