@@ -53,8 +53,9 @@ export function addFetch(library: NodeLibrary): object {
 
 /** The globals that undici uses and that differ between processes. */
 const shadowed = [
-  ...['setTimeout', 'clearTimeout', 'setInterval', 'clearInterval', 'setImmediate', 'queueMicrotask'],
+  ...['setTimeout', 'clearTimeout', 'setInterval', 'clearInterval', 'setImmediate', 'clearImmediate'],
   ...[
+    'queueMicrotask',
     'Date',
     'Math',
     'JSON',
