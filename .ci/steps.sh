@@ -49,7 +49,7 @@ on_node() {
 
 # readme_on_node <version>
 readme_on_node() {
-  on_node "$1" 'the service in the README' test/reports/docs.slow.test.ts -t 'README.md npx skerry (init|run --bail)$'
+  on_node "$1" 'the service in the README' test/reports/docs.slow.test.ts -t 'README.md npx skerry (init|run)$'
   # If the README changes, the pattern may match nothing, which vitest takes for a pass.
   [ "$(count passed)" -ne 2 ] || return 0
   failed=$((failed + 1))

@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=./node_modules/skerry/schema.json
-# Run it: skerry run --bail
+# Run it: skerry run
 
 schema: 1
 name: concurrent requests behave as if they came one at a time

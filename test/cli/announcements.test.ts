@@ -28,3 +28,18 @@ test.each([
   ]);
   expect(said.at(-1)).toBe('  the full report follows; to see this run again: skerry replay store-1.json');
 });
+
+test('each cause is announced once, with the first seed that shows it', () => {
+  vi.useFakeTimers();
+  onTestFinished(() => void vi.useRealTimers());
+  const say = vi.fn();
+  const announcements = new Announcements({ say, sayPalette: plainPalette } as unknown as Terminal);
+  const stall = { check: 'progress', message: 'nothing happened', about: {} };
+  for (const [seed, found] of [stall, stall, violation, stall, violation].entries())
+    announcements.failed(loaded, String(seed + 1), found);
+  vi.runAllTimers();
+  expect(say.mock.calls.flat().filter((line) => line.includes('fails'))).toEqual([
+    'store fails with seed 1: progress: nothing happened',
+    'store fails with seed 3: durable: x was lost',
+  ]);
+});

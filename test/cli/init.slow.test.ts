@@ -119,7 +119,7 @@ describe('skerry init', slow, () => {
       expect(out, error).toContain('? store: Postgres has no tables after knex migrate:latest');
       expect(out).toContain('POST /thumbnails → it needs the command convert');
       expect(readFileSync(path('api/skerry.learnt.yaml'), 'utf8')).toContain("authorization: 'JWT {token}'");
-      expect(out).toContain('Next: skerry run api/skerry.yaml --bail');
+      expect(out).toContain('Next: skerry run api/skerry.yaml\n');
       expect(readFileSync(path('api/skerry.yaml'), 'utf8')).toContain('- knex migrate:latest');
     },
   );

@@ -149,6 +149,12 @@ describe('the default effort', () => {
     expect(await fingerprints(calm, '--jobs', '2')).toEqual(alone);
   });
 
+  test('goes on past an error in every seed, unless it bails', async () => {
+    const failing = [calm, '--set', 'options.mistake=empty', '--no-shrink'];
+    expect((await fingerprints(...failing)).length).toBeGreaterThan(100);
+    expect(await fingerprints(...failing, '--bail')).toHaveLength(1);
+  });
+
   test('is still cut short when its report is merged', async () => {
     const { out } = await skerryIn(folder, ['run', calm, '--reporter', 'json'], { effort: 30_000 });
     const report = JSON.parse(out);

@@ -181,8 +181,7 @@ describe.each(pages)('%s', (page) => {
       (line.includes(' raft.yaml') && page.endsWith('programs.md'));
     if (notHere.test(line) || (isForRelease && !isRelease && !update)) continue;
     const needsPostgres =
-      /services\/|programs\.md$/.test(page) ||
-      (page === 'README.md' && /skerry (init|run --bail)$/.test(line));
+      /services\/|programs\.md$/.test(page) || (page === 'README.md' && /skerry (init|run)$/.test(line));
     const skip = needsPostgres && !(hasPackages && hasServers);
     // Later fences may change the files that init writes, so it always runs. So does try, which takes only seconds.
     if (!isRelease && !update && page !== 'README.md' && !/^npx skerry (init|try)/.test(line)) {

@@ -556,7 +556,7 @@ class ClusterInit {
       return this.#ask('Check that they pause before they try again', 'run');
     }
     print('');
-    print(`${this.#written()}Next: ${palette.command(`skerry run${this.#argument} --bail`)}`);
+    print(`${this.#written()}Next: ${palette.command(`skerry run${this.#argument}`)}`);
     return exitCodes.ok;
   }
 

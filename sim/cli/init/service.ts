@@ -94,7 +94,7 @@ export async function initService(
   const wrote = `Wrote ${draft.project ? `${file} and ` : ''}${learntFile}`;
   if (workload === 'ready') {
     if (learnt.mistakes.length > 0) throw badScenarios(learnt.mistakes);
-    print(`${wrote}. Next: ${palette.command(`skerry run${argument} --bail`)}`);
+    print(`${wrote}. Next: ${palette.command(`skerry run${argument}`)}`);
     return exitCodes.ok;
   }
   const next =

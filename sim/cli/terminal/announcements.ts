@@ -1,28 +1,36 @@
-/** Tells of a failure on standard error while its report is being prepared: once for each scenario. */
+/** Tells of failures on standard error while their sweep goes on and their report is being prepared: once for each cause. */
 import { previewLines, printable, violationText, withoutLineBreaks } from '../../../reports/index.ts';
+import { getOrCreate } from '../../check/collections.ts';
 import type { Finding, Violation } from '../../engine/index.ts';
+import { causeOf } from '../../engine/run/judging/causes.ts';
 import { masked } from '../../programs/secrets/secrets.ts';
 import type { Loaded } from '../../sweep/load/load.ts';
 import { ScenarioNames } from '../../sweep/load/scenario-names.ts';
 import { seedCommand } from '../../sweep/runner/examine.ts';
+import { symptomOf } from '../../web/races/symptoms.ts';
 import type { Terminal } from './terminal.ts';
 
 /** A failure is announced if its report takes longer than this. */
 const announceAfterMs = 1_000;
 
+const symptomIn = (violation: Violation): string => symptomOf(causeOf(violation));
+
 export class Announcements {
   readonly #terminal: Terminal;
   readonly #names = new ScenarioNames();
-  readonly #timers = new Map<Loaded, NodeJS.Timeout>();
-  /** The seed and the check of the failure that was announced. */
-  readonly #told = new Map<Loaded, string>();
+  /** By scenario and symptom: the timer of each announcement. */
+  readonly #timers = new Map<Loaded, Map<string, NodeJS.Timeout>>();
+  /** By scenario: the seeds and symptoms of the failures that were announced. */
+  readonly #told = new Map<Loaded, Set<string>>();
 
   constructor(terminal: Terminal) {
     this.#terminal = terminal;
   }
 
   failed(loaded: Loaded, seed: string, violation: Violation): void {
-    if (this.#timers.has(loaded)) return;
+    const timers = getOrCreate(this.#timers, loaded, () => new Map());
+    const symptom = symptomIn(violation);
+    if (timers.has(symptom)) return;
     const announce = () => {
       const { say, sayPalette } = this.#terminal;
       this.#announce(loaded, seed, violation);
@@ -32,26 +40,28 @@ export class Announcements {
         ),
       );
     };
-    this.#timers.set(loaded, setTimeout(announce, announceAfterMs));
+    timers.set(symptom, setTimeout(announce, announceAfterMs));
   }
 
   previewed(loaded: Loaded, finding: Finding, replay: string): void {
     const { say, sayPalette: palette, isLive, sayColumns } = this.#terminal;
-    this.callOff(loaded);
-    this.#announce(loaded, finding.outcome.seed, finding.outcome.violations[0]!);
+    const violation = finding.outcome.violations[0]!;
+    clearTimeout(this.#timers.get(loaded)?.get(symptomIn(violation)));
+    this.#announce(loaded, finding.outcome.seed, violation);
     const style = { palette, nameWidth: 0, ...(isLive && { columns: sayColumns }) };
     for (const line of previewLines(withoutLineBreaks(masked(finding)), replay, style)) say(line);
   }
 
   /** To be called when the report of a scenario is ready. */
   callOff(loaded: Loaded): void {
-    clearTimeout(this.#timers.get(loaded));
+    for (const timer of this.#timers.get(loaded)?.values() ?? []) clearTimeout(timer);
   }
 
   #announce(loaded: Loaded, seed: string, violation: Violation): void {
-    const failure = `${seed} ${violation.check}`;
-    if (this.#told.get(loaded) === failure) return;
-    this.#told.set(loaded, failure);
+    const failure = `${seed} ${symptomIn(violation)}`;
+    const told = getOrCreate(this.#told, loaded, () => new Set());
+    if (told.has(failure)) return;
+    told.add(failure);
     const { say, sayPalette } = this.#terminal;
     say(
       sayPalette.bad(

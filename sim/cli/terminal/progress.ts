@@ -111,8 +111,7 @@ export class Tally {
       elapsedMs: performance.now() - this.#startMs,
     };
     const [done, total] = [this.#done, this.#total];
-    // No further runs follow a failure.
-    const effortPart = this.#effortPartOf && this.#failures === 0 ? this.#effortPart : 1;
+    const effortPart = this.#effortPartOf ? this.#effortPart : 1;
     const part = Math.min(1, done / Math.max(1, total), effortPart);
     // Branches run in addition to the seeds that were asked for, so they do not count towards the total.
     const isCertain = this.#effortPartOf === undefined && done <= total;

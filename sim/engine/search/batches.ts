@@ -7,6 +7,7 @@ import type { Branches } from './branches.ts';
 import { seedsForEffort } from './effort.ts';
 import type { AskedSeeds, Searchable, SeedBatch } from './method.ts';
 import { methodOf } from './method.ts';
+import { onlyRepeatsWrongData } from './repetition.ts';
 import { hasOnlyWarnings, judgeSweep, lacksEvidence } from './sweep.ts';
 import { hasTimings, timingSeeds } from './timings.ts';
 
@@ -17,8 +18,10 @@ export interface SeedPlan {
   readonly reserve?: readonly string[];
   /** Further seeds, which run a few at a time for as long as the sweep is inconclusive for lack of evidence. */
   readonly forEvidence?: readonly string[];
-  /** If the seeds before have passed, further ones run until one fails, or until all have done this much work; see `effortDefault`. */
+  /** Further seeds run until all have done this much work, unless the sweep is inconclusive or only repeats a failure; see `effortDefault`. */
   readonly effort?: number | undefined;
+  /** Whether a failure may turn out to be an accepted one. The search then goes on however often that occurs. */
+  readonly isExhaustive?: boolean;
   /** Called before and after each batch of `effort`, with the number of seeds that the whole sweep is then expected to have. */
   onEstimate?(seeds: number): void;
   /** For a regression test: adds its other timings to the reserve. */
@@ -58,6 +61,10 @@ export function endsSweep(scenario: Scenario, plan: Omit<SeedPlan, 'seeds'>, out
   const stopsAtFailure = plan.bail === true || plan.untilFailure === true;
   return stopsAtFailure && outcome.verdict === 'failed' && !isTolerated(scenario, plan, outcome);
 }
+
+/** The rules for the seeds of an effort. Even without `bail`, these stop at a run that is unsupported or not deterministic. */
+export const rulesOfEffort = <Plan extends Omit<SeedPlan, 'seeds'>>(plan: Plan): Plan =>
+  plan.bail ? plan : { ...plan, bail: true, isTolerated: () => true };
 
 const isTolerated = (scenario: Scenario, plan: Pick<SeedPlan, 'isTolerated'>, outcome: Outcome): boolean =>
   plan.isTolerated?.(outcome) ?? hasOnlyWarnings(scenario, outcome);
@@ -108,11 +115,14 @@ export function* batchesOf(
   while (forEvidence.length > 0 && lacksEvidence(searched, outcomes, { areTolerated: areTolerated() }))
     yield batch(forEvidence.splice(0, evidenceSeeds));
 
-  const hasEnded = () => outcomes.some((outcome) => endsSweep(scenario, bailing, outcome));
-  // With `bail: false`, the caller has learnt that a failure which looks new is an accepted one.
-  const further = plan.bail === false ? plan : bailing;
+  const hasEnded = (rules: SeedPlan = bailing) =>
+    outcomes.some((outcome) => endsSweep(scenario, rules, outcome));
+  const further = rulesOfEffort(plan);
+  // One failure must not hide another, so a sweep that has failed goes on, however little else its runs have shown.
+  const isWorthGoingOn = () =>
+    areTolerated() ? maySearchOn(searched, outcomes) : plan.isExhaustive || !onlyRepeatsWrongData(outcomes);
   while (plan.effort !== undefined) {
-    const isSearching = (plan.bail === false || !hasEnded()) && maySearchOn(searched, outcomes);
+    const isSearching = !hasEnded(further) && isWorthGoingOn();
     const seeds = isSearching ? seedsForEffort(scenario, plan.effort, outcomes) : [];
     plan.onEstimate?.(outcomes.length + seeds.length);
     if (seeds.length === 0) break;

@@ -14,6 +14,8 @@ export const effortDefault = 2_000_000;
 const runEvents = 300;
 /** An event of an ordinary program takes about as long as this many events of a protocol. */
 const programWeight = 10;
+/** A run that hangs takes seconds of real time, however few events it has. It counts as this many, so that an effort allows twenty. */
+const abortedRunEvents = 100_000;
 /** Rounding keeps the last batch from being a few seeds, during which most workers would be idle. */
 const seedsStep = 20;
 
@@ -25,8 +27,11 @@ export const gainsFromEffort = (scenario: Scenario): boolean =>
   scenario.regression === undefined;
 
 /** What a run has cost, in events of a protocol. */
-export const workOf = ({ machines }: Scenario, { events }: Pick<Outcome, 'events'>): number =>
-  (events + runEvents) * (runsProcesses(machines) ? programWeight : 1);
+export const workOf = (
+  { machines }: Scenario,
+  { events, isAborted }: Pick<Outcome, 'events' | 'isAborted'>,
+): number =>
+  (events + runEvents) * (runsProcesses(machines) ? programWeight : 1) + (isAborted ? abortedRunEvents : 0);
 
 /**
  * The seeds that would use up the rest of an effort, if they took as much work as those so far.
@@ -35,7 +40,7 @@ export const workOf = ({ machines }: Scenario, { events }: Pick<Outcome, 'events
 export function seedsForEffort(
   scenario: Scenario,
   effort: number,
-  outcomes: readonly Pick<Outcome, 'seed' | 'events'>[],
+  outcomes: readonly Pick<Outcome, 'seed' | 'events' | 'isAborted'>[],
 ): string[] {
   if (outcomes.length === 0) return [];
   const work = outcomes.reduce((sum, outcome) => sum + workOf(scenario, outcome), 0);

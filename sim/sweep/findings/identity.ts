@@ -90,12 +90,12 @@ export function distinctIn(
   });
 }
 
-/** The first bug of a run that is neither a warning nor accepted, as far as one can tell without shrinking it. */
-export const firstUntolerated = (subject: FindingSubject, outcome: Outcome, baseline?: Baseline) =>
-  distinctIn(subject, outcome).find((violation) => !mayBeTolerated(subject, violation, baseline));
+/** The bugs of a run that are neither warnings nor accepted, as far as one can tell without shrinking it. */
+export const untoleratedIn = (subject: FindingSubject, outcome: Outcome, baseline?: Baseline) =>
+  distinctIn(subject, outcome).filter((violation) => !mayBeTolerated(subject, violation, baseline));
 
 export const looksTolerated = (subject: FindingSubject, outcome: Outcome, baseline?: Baseline): boolean =>
-  firstUntolerated(subject, outcome, baseline) === undefined;
+  untoleratedIn(subject, outcome, baseline).length === 0;
 
 /** Whether shrinking has shown that a failure needs all the kinds of fault that are left. */
 export function isSettled(

@@ -19,7 +19,7 @@ import { failedWith } from '../../engine/verdict/ledger.ts';
 import { shellArguments, shellWord } from '../../platform/shell.ts';
 import { writeWithFolder } from '../../sandbox/modules/whole-file.ts';
 import { type Failure, ownFailurePath, saveFailure } from '../findings/failure-file.ts';
-import { firstUntolerated, identify, isUnexpected } from '../findings/identity.ts';
+import { identify, isUnexpected, untoleratedIn } from '../findings/identity.ts';
 import { sourcesOf } from '../findings/sources.ts';
 import type { Examiner, TriageOptions } from '../findings/triage.ts';
 import type { Loaded } from '../load/load.ts';
@@ -222,7 +222,7 @@ async function shrunkFailure(loaded: Loaded, recorded: Outcome, { knownCauses }:
   const isNew =
     knownCauses.length === 0 &&
     isUnexpected(loaded.scenario, recorded) &&
-    firstUntolerated(loaded, recorded, baseline) === violations[0];
+    untoleratedIn(loaded, recorded, baseline)[0] === violations[0];
   const endPreview = isNew ? preview.whileShrinking(recorded) : undefined;
   const line = listener?.shrinking?.(loaded, seed);
   const result = await shrinkFailure(loaded, seed, {

@@ -10,7 +10,7 @@ import {
 } from '../../engine/index.ts';
 import { focusedOn } from '../../engine/run/judging/causes.ts';
 import type { Problem } from '../../engine/scenario/problem.ts';
-import { dueSeeds, endsSweep, finishedAmong } from '../../engine/search/batches.ts';
+import { dueSeeds, endsSweep, finishedAmong, rulesOfEffort } from '../../engine/search/batches.ts';
 import { gainsFromBranches } from '../../engine/search/branches.ts';
 import { workOf } from '../../engine/search/effort.ts';
 import { methodOf } from '../../engine/search/method.ts';
@@ -21,7 +21,7 @@ import { errorAsData } from '../../sandbox/threads/job.ts';
 import { hasRoutes, testedRoutes, withRoutes } from '../../web/routes/table.ts';
 import type { ListedRoutes } from '../../web/routes/tested-routes.ts';
 import { untestedRoutes } from '../../web/routes/untested.ts';
-import { firstUntolerated, isUnexpected, looksTolerated } from '../findings/identity.ts';
+import { isUnexpected, looksTolerated, untoleratedIn } from '../findings/identity.ts';
 import { staleEntries } from '../findings/stale.ts';
 import { standingOf, type TriageOptions, triage } from '../findings/triage.ts';
 import { expectsFailure, type Loaded } from '../load/load.ts';
@@ -41,7 +41,7 @@ export interface Target {
   readonly seeds: readonly string[];
   /** The user has not chosen the seeds, so more may run until one fails, if the scenario expects that. */
   readonly hasDefaultSeeds?: boolean;
-  /** The work that further seeds may do if these pass; see `SeedPlan.effort`. */
+  /** The work that further seeds may do; see `SeedPlan.effort`. */
   readonly effort?: number | undefined;
   /** Whether the user has named one particular run. */
   readonly isOneRun?: boolean;
@@ -81,7 +81,7 @@ interface SweepStart {
   /** The number of the sweep, from 1, and of all sweeps. */
   readonly position: readonly [index: number, count: number];
   readonly seeds: number;
-  /** If further seeds follow those that pass: the part of their effort that a run uses up. */
+  /** If further seeds follow: the part of their effort that a run uses up. */
   readonly effortPartOf?: ((outcome: Outcome) => number) | undefined;
   readonly isFailureExpected: boolean;
   readonly limitMs?: number;
@@ -257,10 +257,10 @@ async function sweepScenario(
         deadline?.reserveFor(loaded);
     },
     onFailure(outcome: Outcome) {
-      const violation = isUnexpected(scenario, outcome) && firstUntolerated(loaded, outcome, plan.baseline);
-      if (!violation) return;
-      listener?.failed?.(loaded, outcome.seed, violation);
-      if (!plan.bail) endPreview ??= preview.whileSweeping(focusedOn(outcome, violation), plan);
+      const violations = isUnexpected(scenario, outcome) ? untoleratedIn(loaded, outcome, plan.baseline) : [];
+      for (const violation of violations) listener?.failed?.(loaded, outcome.seed, violation);
+      if (violations.length > 0 && !plan.bail)
+        endPreview ??= preview.whileSweeping(focusedOn(outcome, violations[0]), plan);
     },
   };
   // A shard does not know the near misses of the others, so it would follow other ones than the whole sweep does.
@@ -300,7 +300,7 @@ async function sweepScenario(
     changesMax === undefined
       ? Math.max(estimate, outcomes.length + due.filter((seed) => !tried.has(seed)).length)
       : outcomes.length + (next === undefined ? 0 : next.runs - next.done);
-  const stopping = estimate > outcomes.length && plan.bail !== false ? { ...options, bail: true } : options;
+  const stopping = estimate > outcomes.length ? rulesOfEffort(options) : options;
   const hasBailed = finishedAmong(outcomes).some((outcome) => endsSweep(scenario, stopping, outcome));
   // If one part of an agenda cannot run, the others are not tried.
   const hasGivenUp =

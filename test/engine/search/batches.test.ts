@@ -131,8 +131,7 @@ describe('an effort', () => {
     expect(estimates).toEqual([300, 300, 300]);
   });
 
-  test('is not spent on a sweep that has failed or is inconclusive', () => {
-    expect(batches(plan, failingAt('3'))).toEqual([plan.seeds]);
+  test('is not spent on a sweep that is inconclusive', () => {
     const idle = outcome(0, { verdict: 'inconclusive', reasons: [{ type: 'no-operations' }] });
     expect(batches(plan, () => idle)).toEqual([plan.seeds]);
   });
@@ -142,11 +141,45 @@ describe('an effort', () => {
     expect(batches({ ...plan, seeds: first }, unreached).flat()).toHaveLength(300);
   });
 
-  test('ends at its first failure, unless that is an accepted one', () => {
-    const failing = (seed: string) =>
-      parseSeed(seed).base === '50' ? { ...broken(0, 'linearizable'), events: 700 } : run();
-    expect(batches(plan, failing)).toHaveLength(2);
-    expect(batches({ ...plan, isTolerated: () => true }, failing)).toHaveLength(3);
+  /** How many seeds run if each violates the checks that `violated` gives for its number. */
+  function countWith(violated: (seed: number) => string[], more: Partial<SeedPlan> = {}, change = {}) {
+    const failing = (seed: string) => {
+      const checks = violated(Number.parseInt(seed, 10));
+      return checks.length === 0 ? run() : { ...broken(0, ...checks), events: 700, ...change };
+    };
+    return batches({ ...plan, seeds: first, ...more }, failing).flat().length;
+  }
+
+  test.each([3, 50])('goes on after seed %d has failed, unless it bails', (failing) => {
+    const violated = (seed: number) => (seed === failing ? ['linearizable'] : []);
+    expect(countWith(violated)).toBe(300);
+    expect(countWith(violated, { bail: true })).toBe(failing === 3 ? 20 : 100);
+    expect(countWith(violated, { bail: true, isTolerated: () => true })).toBe(300);
+  });
+
+  test('is spent although every run ends in an error before anything has succeeded', () => {
+    const operations = { ...outcome(0).operations, ok: 0 };
+    expect(countWith(() => ['no-uncaught-error'], {}, { operations })).toBe(300);
+  });
+
+  test('ends early if nearly every run has the same wrong data', () => {
+    const always = () => ['linearizable'];
+    expect(countWith(always)).toBe(100);
+    expect(countWith(always, { isExhaustive: true })).toBe(300);
+    expect(countWith((seed) => (seed % 2 === 0 ? always() : []))).toBe(300);
+    expect(countWith((seed) => (seed === 90 ? ['writes-kept'] : always()))).toBe(300);
+  });
+
+  test('counts the real time that a hang takes', () => {
+    const effort = 2_000_000;
+    expect(countWith(() => ['no-livelock'], { effort }, { isAborted: true })).toBe(20);
+    const rare = (seed: number) => (seed === 3 ? ['no-livelock'] : []);
+    expect(countWith(rare, { effort }, { isAborted: true })).toBeGreaterThan(1000);
+  });
+
+  test('ends at a run that is unsupported', () => {
+    const unsupported = { capability: 'a GPU', instead: '' };
+    expect(countWith((seed) => (seed === 50 ? ['progress'] : []), {}, { unsupported })).toBe(100);
   });
 });
 

@@ -11,7 +11,7 @@ import type { FaultClass, Finding, Outcome, Shrunk } from '../../../sim/engine/i
 import { incidentPath } from '../../../sim/engine/run/settings/incidents.ts';
 import { Baseline } from '../../../sim/sweep/findings/baseline.ts';
 import { type Failure, readFailure } from '../../../sim/sweep/findings/failure-file.ts';
-import { firstCauseOf, firstUntolerated } from '../../../sim/sweep/findings/identity.ts';
+import { firstCauseOf, untoleratedIn } from '../../../sim/sweep/findings/identity.ts';
 import { type Examiner, triage } from '../../../sim/sweep/findings/triage.ts';
 import { Deadline } from '../../../sim/sweep/runner/deadline.ts';
 import { type ExamineOptions, examinerOf } from '../../../sim/sweep/runner/examine.ts';
@@ -362,8 +362,8 @@ test('the failure that a sweep announces is the first one that is not accepted',
   const [accepted] = outcomes[0]!.violations;
   const other = { ...accepted!, cause: { name: 'another bug', severity: 'data' } } as const;
   const outcome = { ...outcomes[0]!, violations: [accepted!, other] };
-  expect(firstUntolerated(loaded, outcome)).toBe(accepted);
-  expect(firstUntolerated(loaded, outcome, accepting(['crash']))).toBe(other);
+  expect(untoleratedIn(loaded, outcome)[0]).toBe(accepted);
+  expect(untoleratedIn(loaded, outcome, accepting(['crash']))[0]).toBe(other);
 });
 
 test('a listener is told while a failed run is recorded', async () => {

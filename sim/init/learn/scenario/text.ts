@@ -19,7 +19,7 @@ const lineMax = 110;
 
 /** A scenario that lacks only its machines. */
 export const newScenarioText = (learntFile: string): string => `${schemaLine('.')}
-# Run it: skerry run --bail
+# Run it: skerry run
 # This file is yours. The requests are in ${learntFile}, and what you write under "workload" here overrides them.
 
 name: concurrent requests behave as if they came one at a time
