@@ -24,7 +24,7 @@ interface Request {
   readonly effort?: number | undefined;
 }
 
-type Played = Pick<Outcome, 'seed' | 'events' | 'singleFaults'>;
+type Played = Pick<Outcome, 'seed' | 'events' | 'isAborted' | 'singleFaults'>;
 
 export const hasSingleFaultPhase = (scenario: Scenario): boolean =>
   isClusterOfPrograms(scenario) && gainsFromEffort(scenario) && singleFaults.appliesTo(scenario);
