@@ -41,12 +41,12 @@ export function published(args: string[]): void {
       continue;
     }
     try {
-      const { file, seconds } = sweep(
-        checkout,
-        prepare(bug, release, checkout),
-        basename(scenario),
-        values.seeds,
-      );
+      const options = [
+        ...(values.seeds === undefined ? [] : ['--seeds', values.seeds]),
+        ...(values.fixed && bug.fixedAssumes ? ['--set', `assumes=${bug.fixedAssumes}`] : []),
+      ];
+      const folder = prepare(bug, release, checkout);
+      const { file, seconds } = sweep(checkout, folder, basename(scenario), options);
       const report: JsonReport = JSON.parse(readFileSync(file, 'utf8'));
       const { result, seed = '' } = resultOf(report, bug.symptom);
       printRow(bug.name, release, result, seed, String(report.results.length), seconds.toFixed(0), file);
@@ -59,14 +59,16 @@ export function published(args: string[]): void {
   }
 }
 
-/** Builds a scenario's programs, and runs it. Returns the file of the JSON report, and the processor time without the build. */
-function sweep(checkout: string, folder: string, scenario: string, seeds: string | undefined) {
+/**
+ * Builds a scenario's programs, and runs all of its seeds, since another failure may come before the bug. Returns the file of the JSON
+ * report, and the processor time without the build.
+ */
+function sweep(checkout: string, folder: string, scenario: string, options: readonly string[]) {
   const command = [join(checkout, 'dist/skerry.js'), 'run', scenario];
   execFileSync(process.execPath, [...command, '--dry-run'], { cwd: folder, stdio: 'pipe' });
   const file = join(folder, `${basename(scenario, '.yaml')}.json`);
   // skerry would resume the sweep of an earlier report.
   rmSync(file, { force: true });
-  const options = ['--bail', '--no-shrink', '--jobs', '1', '--reporter', `json:${file}`];
-  if (seeds !== undefined) options.push('--seeds', seeds);
-  return { file, seconds: processorSeconds([...command, ...options], folder) };
+  command.push('--no-shrink', '--jobs', '1', '--reporter', `json:${file}`, ...options);
+  return { file, seconds: processorSeconds(command, folder) };
 }

@@ -9,7 +9,8 @@ import { type PublishedBug, systemsFolder } from './bugs.ts';
  * @param checkout the absolute path of the skerry that the clients import
  * @throws Error `go` or `npm` has failed
  */
-export function prepare({ scenario, module }: PublishedBug, release: string, checkout: string): string {
+export function prepare(bug: PublishedBug, release: string, checkout: string): string {
+  const { scenario, registry, module, dependencies = [] } = bug;
   const system = dirname(scenario);
   const folder = join(cacheFolder(), `published-${digest(checkout)}`, release, system);
   const has = (name: string) => existsSync(join(folder, name));
@@ -23,13 +24,17 @@ export function prepare({ scenario, module }: PublishedBug, release: string, che
   // The link is made last, so an installation that was interrupted is repeated.
   if (has('node_modules/skerry')) return folder;
 
-  writeFileSync(
-    join(folder, 'go.mod'),
-    `module example.com/${system}\n\ngo 1.23.0\n\nrequire ${module} ${release}\n`,
-  );
-  if (has('main.go')) run('go', 'mod', 'tidy');
-  else run('go', 'get', `${module}@${release}`);
-  if (has('package.json')) run('npm', 'install', '--ignore-scripts');
+  const wanted = [`${module}@${release}`, ...dependencies];
+  if (registry === 'npm') {
+    writeFileSync(join(folder, 'package.json'), '{ "private": true }\n');
+    run('npm', 'install', '--ignore-scripts', '--save-exact', ...wanted);
+  } else {
+    const requirements = wanted.map((each) => `require ${each.replace('@', ' ')}\n`).join('');
+    writeFileSync(join(folder, 'go.mod'), `module example.com/${system}\n\ngo 1.23.0\n\n${requirements}`);
+    if (has('main.go')) run('go', 'mod', 'tidy');
+    else run('go', 'get', ...wanted);
+    if (has('package.json')) run('npm', 'install', '--ignore-scripts');
+  }
   mkdirSync(join(folder, 'node_modules'), { recursive: true });
   symlinkSync(checkout, join(folder, 'node_modules/skerry'), 'junction');
   return folder;

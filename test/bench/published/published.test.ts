@@ -65,6 +65,26 @@ function heldTwice(atUs: number, ...commands: string[]): Failure {
   return failure({ cause: { kind: 'two holders' }, about: { operations } }, trace);
 }
 
+const withEvent = (base: Failure, event: object) => ({ ...base, trace: [...base.trace, event] }) as Failure;
+const expiry = (key: string, atUs: number) => ({ type: 'expiry', host: 'redis1', key, atUs });
+
+/** One client has acquired a lock at time 10, and another has waited for it from 30 to 50. A third has tried, too. */
+function queued(third: object): Failure {
+  const operations = [operation('acquire', 10, { return: 11 }), operation('acquire', 30, { return: 50 })];
+  const history = [...operations, operation('acquire', 20, third)];
+  return failure({ cause: { kind: 'two holders' }, about: { operations } }, [], history);
+}
+
+/** app1 has stored 1 and then 2, and a server returns 1 much later. */
+function expired(by: string): Failure {
+  const operations = [
+    operation('put', 10, { value: 1, answer: { by: 'app1' } }),
+    operation('put', 20, { value: 2, answer: { by: 'app1' } }),
+    operation('get', 90, { output: 1, answer: { by } }),
+  ];
+  return failure({ check: 'bounded-staleness', about: { operations } });
+}
+
 const examples: Record<SymptomName, { accepted: Failure[]; rejected: Failure[] }> = {
   uncompensatedStep: {
     accepted: [halfBooked('failed', 4)],
@@ -110,6 +130,25 @@ const examples: Record<SymptomName, { accepted: Failure[]; rejected: Failure[] }
       heldTwice(40, 'PEXPIRE a 2000', 'DEL a'),
     ],
   },
+  lockExpiredWhileHeld: {
+    accepted: [withEvent(heldTwice(20), expiry('a', 25))],
+    rejected: [
+      withEvent(heldTwice(20), expiry('b', 25)),
+      withEvent(heldTwice(20), expiry('a', 5)),
+      withEvent(heldTwice(20, 'PEXPIRE a 2000', 'DEL a'), expiry('a', 25)),
+    ],
+  },
+  waiterJumpsTheQueue: {
+    accepted: [queued({ type: 'info', return: 40 }), queued({ return: 60 })],
+    rejected: [queued({ return: 25 }), queued({ key: 'b', return: 60 }), queued({ call: 35, return: 60 })],
+  },
+  copyOutlivesItsTtl: {
+    accepted: [expired('app2')],
+    rejected: [
+      expired('app1'),
+      withEvent(expired('app2'), { type: 'fault', fault: { kind: 'clock' }, atUs: 50 }),
+    ],
+  },
 };
 
 test.each(Object.keys(symptoms) as SymptomName[])('%s tells its bug from other failures', (name) => {
@@ -125,5 +164,7 @@ test('only a failure with the symptom counts as found', () => {
     ({ sweeps: [{ verdict }], findings }) as unknown as JsonReport;
   expect(resultOf(report('failed', finding), 'staleReadWithoutKill')).toEqual({ result: 'found', seed: '3' });
   expect(resultOf(report('failed', finding), 'lostBucket')).toEqual({ result: 'other failure', seed: '3' });
+  const other = { ...finding, seed: '2', run: { ...finding.run, trace: [kill('n2', 25)] } };
+  expect(resultOf(report('failed', other, finding), 'staleReadWithoutKill').seed).toBe('3');
   expect(resultOf(report('inconclusive'), 'lostBucket')).toEqual({ result: 'inconclusive' });
 });

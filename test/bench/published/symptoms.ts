@@ -51,6 +51,38 @@ function isEverythingGone({ read, missed, history }: StaleRead): boolean {
   return read.output === null && !later.some((each) => earlier.some((write) => hasSeen(each, write)));
 }
 
+interface TwoHolders extends Failure {
+  /** The calls of `acquire`. */
+  readonly first: Operation;
+  readonly second: Operation;
+}
+
+/** The symptom of a lock that has two holders, under a further condition. */
+function twoHolders(condition: (holders: TwoHolders) => boolean): Symptom {
+  return (failure) => {
+    const { cause, about } = failure.violation;
+    if (cause?.kind !== 'two holders') return false;
+    const acquisitions = about.operations!.filter(({ f }) => f === 'acquire');
+    return condition({ first: acquisitions[0]!, second: acquisitions.at(-1)!, ...failure });
+  };
+}
+
+const eventsWhileHeld = ({ first, second, trace }: TwoHolders) =>
+  trace.filter(({ atUs }) => first.returnUs! <= atUs && atUs <= second.returnUs!);
+
+function isDeletedAfterExtension(holders: TwoHolders): boolean {
+  const { key } = holders.first;
+  const extendedAt = new Set<string>();
+  for (const event of eventsWhileHeld(holders)) {
+    if (event.type !== 'statement') continue;
+    for (const { text } of event.scriptWrites ?? []) {
+      if (text.startsWith(`PEXPIRE ${key} `)) extendedAt.add(event.host);
+      if (text === `DEL ${key}` && extendedAt.has(event.host)) return true;
+    }
+  }
+  return false;
+}
+
 export const symptoms = {
   /** A step is still booked, although dtm has logged that the rollback of its saga is complete. */
   uncompensatedStep({ violation: { check, about }, trace }) {
@@ -94,19 +126,35 @@ export const symptoms = {
   ),
 
   /** A lock has two holders, and a store has extended it and then deleted it between their acquisitions. */
-  lockDeletedByExtension({ violation: { cause, about }, trace }) {
-    if (cause?.kind !== 'two holders') return false;
-    const acquisitions = about.operations!.filter(({ f }) => f === 'acquire');
-    const [first, second] = [acquisitions[0]!, acquisitions.at(-1)!];
-    const extendedAt = new Set<string>();
-    for (const event of between(trace, first, second)) {
-      if (event.type !== 'statement' || event.atUs < first.returnUs!) continue;
-      for (const { text } of event.scriptWrites ?? []) {
-        if (text.startsWith(`PEXPIRE ${first.key} `)) extendedAt.add(event.host);
-        if (text === `DEL ${first.key}` && extendedAt.has(event.host)) return true;
-      }
-    }
-    return false;
+  lockDeletedByExtension: twoHolders(isDeletedAfterExtension),
+
+  /** A lock has two holders, because it has expired at a store between their acquisitions. */
+  lockExpiredWhileHeld: twoHolders(
+    (holders) =>
+      !isDeletedAfterExtension(holders) &&
+      eventsWhileHeld(holders).some((event) => event.type === 'expiry' && event.key === holders.first.key),
+  ),
+
+  /** A lock has two holders, and the second has overtaken a third client that was waiting for it. */
+  waiterJumpsTheQueue: twoHolders(({ first, second, history }) =>
+    history.some(
+      ({ f, key, type, call, return: end }) =>
+        f === 'acquire' &&
+        key === first.key &&
+        call < second.call &&
+        (end ?? Infinity) > (type === 'ok' ? second.return! : first.call),
+    ),
+  ),
+
+  /** An instance serves a value that another one has written, long after it was replaced. No clock has been set, which could explain that. */
+  copyOutlivesItsTtl({ violation: { check, about }, trace }) {
+    if (check !== 'bounded-staleness') return false;
+    const read = about.operations!.findLast(({ f }) => f === 'get')!;
+    const write = about.operations!.find((each) => hasSeen(read, each));
+    const isClockSet = trace.some(
+      (event) => event.type === 'fault' && event.fault.kind === 'clock' && event.atUs < read.returnUs!,
+    );
+    return write !== undefined && write.answer?.by !== read.answer?.by && !isClockSet;
   },
 } satisfies Record<string, Symptom>;
 
