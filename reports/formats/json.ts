@@ -160,6 +160,7 @@ function jsonResult(scenario: string, outcome: Outcome, expected: boolean): Json
       'callsInFlight',
       'isPaceGuessed',
       'hasMissedLeader',
+      'replicas',
       'study',
       'attacks',
       'writesUnderFaults',

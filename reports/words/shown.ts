@@ -11,7 +11,7 @@ import { attackTexts } from './attacks.ts';
 import { checkedText } from './checked.ts';
 import { offerLines } from './facts.ts';
 import { listed } from './faults.ts';
-import { serviceReasons } from './treatment.ts';
+import { replicasText, serviceReasons } from './treatment.ts';
 
 /** What happens in production, whether or not a scenario asks for it. */
 const usualKinds: readonly FaultKind[] = ['kill', 'pause', 'partition', 'packet', 'clock', 'disk'];
@@ -34,6 +34,7 @@ export function shownLines({ scenario, sweep }: Result): string[] {
     checked: checkedText(scenario, sweep),
     faults: faultsText(faults, tried),
     ...treatmentOf(scenario, outcomes),
+    replicas: replicasText(scenario, outcomes),
     ...attackTexts(outcomes),
     'no leader': missedLeaderText(outcomes),
     'near misses': nearMissesText(outcomes),

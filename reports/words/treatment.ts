@@ -1,11 +1,14 @@
 /** How skerry has treated a system of programs: as a cluster or as a service, with whose ports on localhost, and how deeply. */
 
-import type { Outcome } from '../../sim/engine/index.ts';
+import type { Outcome, Scenario } from '../../sim/engine/index.ts';
 import { isClusterOfPrograms, type ServiceReason } from '../../sim/engine/scenario/cluster.ts';
+import { entriesOf } from '../../sim/engine/scenario/machines/spec.ts';
+import { findReplicas, type ReplicaSets } from '../../sim/engine/scenario/replicas/replicas.ts';
 import { gainsFromEffort } from '../../sim/engine/search/effort.ts';
 import { briefList } from '../../sim/web/end-states.ts';
 import { counted, duration } from '../numbers.ts';
 import type { Result } from '../result.ts';
+import { listed } from './faults.ts';
 
 export const serviceReasons: Readonly<Record<ServiceReason, string>> = {
   'self-model': 'it is compared with itself',
@@ -13,6 +16,22 @@ export const serviceReasons: Readonly<Record<ServiceReason, string>> = {
   'one-disk': 'it has only one disk',
   'no-replicas': 'its programs all differ, and the workload has no model',
 };
+
+/** Which separate entries were taken for replicas, and how to correct that. Empty if the scenario says so itself, or nothing was in doubt. */
+export function replicasText(scenario: Scenario, outcomes: readonly Pick<Outcome, 'replicas'>[]): string {
+  const found = outcomes.find(({ replicas }) => replicas)?.replicas;
+  if (found === undefined || scenario.replicas !== undefined) return '';
+  const line = (sets: ReplicaSets) => `replicas: [${sets.map((set) => `[${set.join(', ')}]`).join(', ')}]`;
+  if (found.length > 0)
+    return `${found.map((set) => listed(set)).join('; ')}. If that is wrong, add and correct the line ${line(found)}`;
+
+  const programs = entriesOf(scenario.machines, 'program');
+  const alike = findReplicas(scenario);
+  // Beside an entry with a count, a different program is most likely a different role.
+  if (alike.length === 0 && programs.some(([, { count }]) => count > 1)) return '';
+  const candidates = alike.length > 0 ? alike : [programs.map(([entry]) => entry)];
+  return `${candidates.map((set) => listed(set)).join('; ')} seem to have different roles. If they are replicas, add ${line(candidates)}`;
+}
 
 /** The ports from here on are chosen by the operating system, and differ from run to run. */
 const ephemeralPortMin = 32_768;

@@ -2,9 +2,9 @@
 import type { PeriodUs } from '../../check/availability.ts';
 import { countWhile, getOrCreate } from '../../check/collections.ts';
 import type { KeyUse, LockLayout, RedisWrite } from '../../check/index.ts';
-import { replicaSetsOf } from '../scenario/cluster.ts';
 import type { Scenario } from '../scenario/index.ts';
 import { type DatabaseSpec, entriesOf } from '../scenario/machines/spec.ts';
+import { replicatedMachinesOf } from '../scenario/replicas/replicas.ts';
 import type { Access, Accesses } from '../world/programs/accesses.ts';
 import type { Storage } from '../world/spec.ts';
 
@@ -18,9 +18,9 @@ export class ObservedLayout implements LockLayout {
   readonly #contactsUs = new Map<string, Map<string, number[]>>();
   readonly #callees = new Map<string, Set<string>>();
 
-  constructor({ machines }: Pick<Scenario, 'machines'>, accesses: Accesses) {
-    this.#databases = new Map(entriesOf(machines, 'service'));
-    this.#replicaSets = replicaSetsOf(machines);
+  constructor(scenario: Scenario, accesses: Accesses) {
+    this.#databases = new Map(entriesOf(scenario.machines, 'service'));
+    this.#replicaSets = replicatedMachinesOf(scenario);
     if ([...this.#databases.values()].every(({ service }) => service !== 'redis')) return;
     accesses.isFollowing = true;
     accesses.notesParameters = true;

@@ -10,13 +10,7 @@ import type { Catalogue } from '../scenario/catalogue/catalogue.ts';
 import { isBuiltIn } from '../scenario/catalogue/catalogue.ts';
 import type { FinishedRun } from '../scenario/catalogue/content.ts';
 import { missingMethodError } from '../scenario/catalogue/implemented.ts';
-import {
-  callsFunctions,
-  isCluster,
-  isClusterOfPrograms,
-  isJudgedAsService,
-  replicaGroupOf,
-} from '../scenario/cluster.ts';
+import { callsFunctions, isCluster, isClusterOfPrograms, isJudgedAsService } from '../scenario/cluster.ts';
 import { changesMembers, hostsOf, operatorId, testHostId } from '../scenario/hosts.ts';
 import type { Scenario } from '../scenario/index.ts';
 import type { Machines } from '../scenario/machines/spec.ts';
@@ -24,6 +18,7 @@ import { isMaelstromNode, protocolsOf } from '../scenario/machines/spec.ts';
 import { type System, systemOf } from '../scenario/machines/system.ts';
 import { workloadOf } from '../scenario/notation/workload-model.ts';
 import { isOpen, withoutOpenSettings } from '../scenario/open.ts';
+import { findReplicas, roleNameOf } from '../scenario/replicas/replicas.ts';
 import { isScripted } from '../scenario/scenario.ts';
 import { isComparedSerially } from '../scenario/self-model.ts';
 import { isGranted, isSlowStart, waitingFor, warmUpOdds } from '../scenario/slow-start.ts';
@@ -349,12 +344,14 @@ function createMachines(
   const { nodes, spares, options, workload } = scenario;
   const { servers, clients } = hostsOf(system, { nodes, spares, clients: workload.clients });
   const ids = servers.map(({ id }) => id);
+  // In a service, each entry stands alone.
+  const replicas = isClusterOfPrograms(scenario) ? findReplicas(scenario) : [];
   const all = servers.map(
     ({ id, role, isSpare }): WorldMachine => ({
       id,
       entry: role.prefix,
       roleName: Object.keys(system.roles).find((name) => system.roles[name] === role)!,
-      group: replicaGroupOf(role.prefix, scenario),
+      group: roleNameOf(role.prefix, replicas),
       program: role.program(options as never),
       role: role.isExemptFromFaults === true ? 'operator' : isSpare ? 'spare' : 'server',
       ...(role.sharesDisk === true && { sharesDisk: true }),

@@ -1,11 +1,12 @@
-/** Learns from a fault-free run how fast a protocol is, so that what the seeds draw suits it. */
+/** Learns from a fault-free run how fast a protocol is, so that what the seeds draw suits it, and which programs are replicas. */
 
-import { isCluster } from '../scenario/cluster.ts';
+import { hasUnknownReplicas, isCluster, observedReplicas } from '../scenario/cluster.ts';
 import { faultFreeScenario } from '../scenario/fault-free.ts';
 import type { Scenario } from '../scenario/index.ts';
 import { hasArgument, startIn, withPatientClients } from '../scenario/slow-start.ts';
 import { Timeouts } from '../world/machines/timeouts.ts';
 import type { Run } from './build.ts';
+import { observeBehaviours } from './observing/behaviours.ts';
 import type { Timescales } from './settings/timescales.ts';
 
 /** By scenario. It must only be shared by runs of the same programs. */
@@ -37,6 +38,7 @@ export function observeTimescales({ world, recorder, system, scenario, workload 
       if (stage === 'ok') startEvents ||= world.loop.event;
     },
   });
+  const behaviours = hasUnknownReplicas(scenario) ? observeBehaviours(world) : undefined;
   const start = () => startIn(recorder.history(), workload.isWrite);
   const look = () => {
     const { setUp, exported } = world.programs;
@@ -69,6 +71,7 @@ export function observeTimescales({ world, recorder, system, scenario, workload 
       operationEvents: (world.loop.event - startEvents) / Math.max(succeeded.length, operationsMin),
       start: start() ?? startIn(succeeded, () => true),
       isReliable: hasTimeouts && (succeeded.length > 0 || isIdle),
+      ...(behaviours && { replicas: observedReplicas(scenario, behaviours()) }),
     };
   };
 }

@@ -78,6 +78,8 @@ export interface Measurements {
   readonly serverFaults?: readonly FaultKind[];
   /** Set if a timed fault was aimed at the leader when none was known, and struck a random server. */
   readonly hasMissedLeader?: true;
+  /** Which entries are replicas, if the scenario says so or a fault-free run has shown it. */
+  readonly replicas?: Scenario['replicas'];
   /** What is known about how the system behaves. */
   readonly study?: Scenario['study'];
   /** Absent unless the run has played attacks. */

@@ -42,6 +42,7 @@ export function faultPlanOf(
     core,
     faults: faults.filter(({ label }) => !isFinalFault(label) && label !== interruptionLabel),
     ...ending,
+    ...(outcome.replicas && { replicas: outcome.replicas }),
     ...(outcome.study && { study: outcome.study }),
   };
 }

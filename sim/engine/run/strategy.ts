@@ -54,7 +54,10 @@ interface DrawnSeed {
 /** What decides which strategies suit a sweep. */
 export interface SearchSubject
   extends Partial<
-    Pick<Scenario, 'nemesis' | 'faults' | 'machines' | 'workload' | 'varied' | 'nodes' | 'network' | 'checks'>
+    Pick<
+      Scenario,
+      'nemesis' | 'faults' | 'machines' | 'replicas' | 'workload' | 'varied' | 'nodes' | 'network' | 'checks'
+    >
   > {
   /** Whether a test asks for priorities although there are no random faults. */
   readonly wantsPriorities?: boolean;

@@ -153,7 +153,7 @@ export function validatePrefixes(roles: Protocol['roles']): string | undefined {
 export const entryNamedBy = (name: string, entries: readonly string[]): string =>
   entries.includes(name) ? name : parsed(name).prefix || name;
 
-/** The largest group of servers that are replicas of each other. */
+/** The largest group of servers that are replicas of each other. `replicas/replicas.ts` works out the groups. */
 export function replicasAmong({ servers, machines }: Pick<World, 'servers' | 'machines'>): readonly HostId[] {
   const members = machines.filter(({ id }) => servers.includes(id));
   return [...groupBy(members, ({ group }) => group).values()]

@@ -15,6 +15,7 @@ import type {
 import type { AssumedSpec } from './assumptions.ts';
 import type { Interruption } from './interruption.ts';
 import type { Machines } from './machines/spec.ts';
+import type { ReplicaSets } from './replicas/replicas.ts';
 import type { ClusterStudy } from './study.ts';
 
 export interface Scenario {
@@ -24,6 +25,8 @@ export interface Scenario {
   readonly about: string;
   /** Everything that runs besides the clients. `protocol: raft` in a file is the short form of one entry without a name. */
   readonly machines: Machines;
+  /** Which entries of `machines` are replicas, as the file says. In a run and in its plan, also as a fault-free run has shown. */
+  readonly replicas?: ReplicaSets;
   /** The number of servers, by role. */
   readonly nodes: Readonly<Record<string, number>>;
   /** Additional servers of the first role that are not members at the start. Default: 0. */

@@ -1,8 +1,8 @@
 /** Finds the ways in which a project starts the nodes of a cluster: a Compose file, scripts, a launcher, or commands in its README. */
 import { basename, dirname } from 'node:path';
 import { distinctBy, groupBy } from '../../check/collections.ts';
-import { programIn } from '../../engine/scenario/cluster.ts';
 import { isCommand } from '../../engine/scenario/machines/command.ts';
+import { codeOf } from '../../engine/scenario/replicas/code.ts';
 import { joinPath, relativePath } from '../../platform/paths.ts';
 import { shellWord } from '../../platform/shell.ts';
 import { UsageError } from '../../platform/usage-error.ts';
@@ -423,8 +423,9 @@ const keyOf = (start: Start): string => `${start.entry} ${settingsOf(start)}`;
 
 const distinctStarts = (starts: readonly Start[]): Start[] => distinctBy(starts, keyOf);
 
+/** Projects also start their nodes from numbered copies of a file or a folder. */
 const codeKeyOf = ({ entry, run }: Start): string =>
-  programIn(entry === undefined ? run : relativePath('.', entry));
+  codeOf(entry === undefined ? run : relativePath('.', entry)).replace(/\d+/g, '');
 
 const hasTwin = (start: Start, all: readonly Start[]): boolean =>
   all.some((other) => other !== start && codeKeyOf(other) === codeKeyOf(start));

@@ -1,11 +1,6 @@
 /** Which systems get the search for clusters. */
 import { expect, test } from 'vitest';
-import {
-  callsFunctions,
-  hasMajority,
-  isCluster,
-  replicaGroupOf,
-} from '../../../sim/engine/scenario/cluster.ts';
+import { callsFunctions, isCluster } from '../../../sim/engine/scenario/cluster.ts';
 import { programSchema } from '../../../sim/engine/scenario/machines/program.ts';
 import { type Machines, shortForm } from '../../../sim/engine/scenario/machines/spec.ts';
 
@@ -25,7 +20,12 @@ test.each<[string, boolean, Machines, { type: string; model?: string }]>([
     { a: running('node a.js 1'), b: running('./a.js') },
     { type: 'http' },
   ],
-  ['numbered entries', true, { node1: running('npm run a'), node2: running('npm run b') }, { type: 'http' }],
+  [
+    'numbered entries of different programs',
+    false,
+    { node1: running('npm run a'), node2: running('npm run b') },
+    { type: 'http' },
+  ],
   ['different programs with a model', true, { primary: running('./a.js'), backup: running('./b.js') }, http],
   [
     'different programs without a model',
@@ -45,21 +45,4 @@ test.each<[string, boolean, Machines, { type: string; model?: string }]>([
 test('the clients of a protocol use its library, even if there are programs beside it', () => {
   const machines = { n: program(3), kv: { kind: 'protocol', protocol: 'raft', options: {} } } as const;
   expect(callsFunctions({ machines, workload: { type: 'kv' } })).toBe(false);
-});
-
-test('separate entries of one program are replicas, as the machines of one entry are', () => {
-  const machines = {
-    proxy: running('./proxy.js'),
-    a: running('./src/node.js'),
-    b: running('sleep 1 && node src/node.js --join a'),
-    d: running('cd src && node node.js'),
-  };
-  const subject = { machines, workload: http };
-  expect(Object.keys(machines).map((entry) => replicaGroupOf(entry, subject))).toEqual([
-    'proxy',
-    'a',
-    'a',
-    'a',
-  ]);
-  expect(hasMajority(subject)).toBe(true);
 });

@@ -73,6 +73,7 @@ export function measure(run: Run, operation: string | undefined): Measurements {
   return {
     faults: faults.counts(),
     ...extentOfFaults(run),
+    ...(run.scenario.replicas && { replicas: run.scenario.replicas }),
     ...(run.scenario.study && { study: run.scenario.study, writesUnderFaults: writesUnderFaults(run) }),
     ...(Object.keys(run.attacks.effective).length > 0 && { attacks: run.attacks }),
     ...(callsInFlight > 1 && { callsInFlight }),

@@ -34,7 +34,7 @@ const unstudied: ClusterStudy = { failoverUs: 10_000_000 };
 const rejoinUs = 200_000;
 
 export function chooseReadBack({ scenario, workload, nemesis, world, faults }: Run): ReadBackKind {
-  if (workload.readBack === undefined || !readsBack(scenario.machines, scenario.workload)) return 'none';
+  if (workload.readBack === undefined || !readsBack(scenario)) return 'none';
   const allowed = (kind: ReadBackKind) => (restartsAll(kind) && faults.without.has('kill') ? 'reads' : kind);
   if (scenario.readBack !== undefined) return allowed(scenario.readBack);
   if (scenario.workload.script !== undefined) return 'none';

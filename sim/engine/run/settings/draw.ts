@@ -15,7 +15,7 @@ import { alternativesOf, countsOf } from '../../scenario/alternatives.ts';
 import { type Catalogue, isBuiltIn } from '../../scenario/catalogue/catalogue.ts';
 import type { Workload } from '../../scenario/catalogue/workload.ts';
 import { merged } from '../../scenario/changes.ts';
-import { isClusterOfPrograms } from '../../scenario/cluster.ts';
+import { isClusterOfPrograms, mayDoWithMajority } from '../../scenario/cluster.ts';
 import { type System, systemOf } from '../../scenario/machines/system.ts';
 import { writeOption } from '../../scenario/notation/options.ts';
 import { formatDuration, formatOdds, rounded } from '../../scenario/notation/units.ts';
@@ -225,7 +225,8 @@ class Draws {
   #drawCore(): void {
     const { nemesis, core } = this.#scenario;
     // Programs declare no promises, but they elect a leader in order to do without some of them.
-    if (core === 'all' && this.#options.timescales?.study?.leader !== 'elected') return;
+    const isElected = this.#options.timescales?.study?.leader === 'elected';
+    if (core === 'all' && !(isElected && mayDoWithMajority(this.#scenario))) return;
     const mayKill =
       allowsFault(nemesis!, 'kill') &&
       nemesis!.targets.some((target) => target === 'one' || target === 'minority');

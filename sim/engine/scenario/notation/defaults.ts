@@ -9,11 +9,12 @@ import { notationsOf } from '../catalogue/plugin.ts';
 import { callsFunctions, hasMajority, isCluster } from '../cluster.ts';
 import { faultList, nemesis as nemesisSection } from '../faults/nemesis.ts';
 import { serverCount } from '../hosts.ts';
-import { isMaelstromNode, type Machines, soleProtocol } from '../machines/spec.ts';
+import { isMaelstromNode, soleProtocol } from '../machines/spec.ts';
 import { sparesDefault } from '../open.ts';
 import { assumptionsOf, promisesOf } from '../promises.ts';
 import { nothingRequired } from '../regression.ts';
-import type { Scenario, WorkloadSpec } from '../scenario.ts';
+import type { SystemDescription } from '../replicas/replicas.ts';
+import type { Scenario } from '../scenario.ts';
 import { isComparedSerially } from '../self-model.ts';
 import { machinesIn } from './declarations.ts';
 import type { Sections } from './schema.ts';
@@ -110,10 +111,8 @@ export function withoutMajority(scenario: Scenario): Scenario {
 }
 
 /** Whether clients can read back at the end of a run. Runs that are compared serially have final reads of their own. */
-export const readsBack = (
-  machines: Machines,
-  workload: Pick<WorkloadSpec, 'model'> & { readonly type?: string | undefined },
-): boolean => isCluster({ machines, workload }) && !isComparedSerially(workload);
+export const readsBack = (system: SystemDescription): boolean =>
+  isCluster(system) && !isComparedSerially(system.workload ?? {});
 
 /** Whether the bound of `progress` is at least `patientProgressMs` by default. Only seeds of a built-in protocol can scale a tighter one. */
 export const hasPatientBound = (

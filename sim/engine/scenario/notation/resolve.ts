@@ -19,6 +19,7 @@ import { type System, systemOf } from '../machines/system.ts';
 import { isModulePath } from '../module-path.ts';
 import type { Issue, Path, ProblemDetails } from '../problem.ts';
 import { ownWorkloadOf, promiserFor, promisesOf, workloadDefaults } from '../promises.ts';
+import { replicaIssues } from '../replicas/notation.ts';
 import { type CheckSpec, idle, type Scenario, type WorkloadSpec } from '../scenario.ts';
 import { isComparedSerially } from '../self-model.ts';
 import { resolveChecks } from './checks.ts';
@@ -116,7 +117,8 @@ class Resolver {
       this.issues.push(...stageIssues(this.#sections, workload.info, checks, this.#catalogue));
     this.#checkRoles(system);
     this.#checkDate();
-    const { invariants = {}, machines } = this.#sections;
+    const { invariants = {}, machines, replicas } = this.#sections;
+    if (replicas && machines) this.issues.push(...replicaIssues(replicas, machines));
     if (machines !== undefined || !('machines' in written))
       this.issues.push(...invariantIssues(invariants, machines ?? {}, this.#catalogue));
     if (system !== undefined && nodes !== undefined && workload !== undefined) {
@@ -136,7 +138,8 @@ class Resolver {
     readonly standbyChecks: readonly CheckSpec[];
   }): Scenario | undefined {
     const { nodes, options, workload, checks, standbyChecks } = resolved;
-    const { schema, name, about, machines, duration, recovery, network, clocks, disk } = this.#sections;
+    const { schema, name, about, machines, replicas, duration, recovery, network, clocks, disk } =
+      this.#sections;
     const { faults, nemesis, seeds, expect, limits, ties, atLeast, core, buggify, without, spares } =
       this.#sections;
     const { regression, invariants, readBack, probes, temporary, warnings, date, assumes, study, omitted } =
@@ -156,6 +159,7 @@ class Resolver {
       name,
       about,
       machines,
+      ...(replicas && { replicas }),
       nodes,
       ...(spares !== undefined && spares > 0 && { spares }),
       options,

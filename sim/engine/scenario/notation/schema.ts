@@ -13,6 +13,7 @@ import { nemesis } from '../faults/nemesis.ts';
 import { timedFault } from '../faults/timed-fault.ts';
 import { invariants } from '../invariants.ts';
 import { machinesSection } from '../machines/section.ts';
+import { replicas } from '../replicas/notation.ts';
 import {
   type Expectation,
   failsWithinDefault,
@@ -401,6 +402,7 @@ export const scenarioFile = map({
         'the harshest restart that the nemesis allows. If the seeds choose a random duration and the nemesis may ' +
         'partition the servers, most seeds use `failovers` instead.',
     ),
+  replicas: replicas.optional(),
   study: study.optional(),
   omitted: z
     .record(z.string(), z.string())

@@ -26,7 +26,7 @@ export function stageIssues(
     (invariants !== undefined && stage !== 'probes') ||
     obligationsOf(checks, catalogue).some(({ due }) => due.includes(stage));
 
-  if (readBack !== undefined && machines !== undefined && !readsBack(machines, sections.workload!)) {
+  if (readBack !== undefined && machines !== undefined && !readsBack(sections)) {
     const other = isComparedSerially(workload) ? 'model: self' : 'machines that are not a cluster';
     reject('readBack', `readBack has no effect together with ${other}`);
   } else if (readBack !== undefined && readBack !== 'none') {

@@ -89,6 +89,7 @@ function writeSections(scenario: Scenario, catalogue: Catalogue): WrittenScenari
     ...(unnamed in machines
       ? { protocol: systemName(machines) }
       : { machines: writeMachines(machines, catalogue) }),
+    ...(scenario.replicas && { replicas: scenario.replicas.map((set) => [...set]) }),
     nodes: { ...scenario.nodes },
     ...(scenario.spares !== undefined && { spares: scenario.spares }),
     options: writeOptions(scenario.options, systemOf(scenario, catalogue).options),

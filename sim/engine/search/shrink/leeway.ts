@@ -7,11 +7,12 @@ import type { HostId } from '../../../../protocols/host.ts';
 import { groupBy } from '../../../check/collections.ts';
 import { scriptOf } from '../../run/plan.ts';
 import type { Catalogue } from '../../scenario/catalogue/catalogue.ts';
-import { isClusterOfPrograms, replicaSetsOf } from '../../scenario/cluster.ts';
+import { isClusterOfPrograms } from '../../scenario/cluster.ts';
 import { hostsOf } from '../../scenario/hosts.ts';
 import { hostsNamedBy, mentions } from '../../scenario/hosts-named.ts';
 import { systemOf } from '../../scenario/machines/system.ts';
 import { isOpen } from '../../scenario/open.ts';
+import { replicatedMachinesOf } from '../../scenario/replicas/replicas.ts';
 import type { Scenario, ScriptedOperation } from '../../scenario/scenario.ts';
 import { allowsFault, anyServer } from '../../world/faults/permissions.ts';
 import type { Fault, FaultKind, TimedFault } from '../../world/spec.ts';
@@ -72,7 +73,7 @@ export class Leeway {
     const { servers } = hostsOf(systemOf(scenario, this.#catalogue), scenario);
     const members = servers.filter(({ role, isSpare }) => !isSpare && !role.isExemptFromFaults);
     const sets = isClusterOfPrograms(scenario)
-      ? replicaSetsOf(scenario.machines)
+      ? replicatedMachinesOf(scenario)
       : [...groupBy(members, ({ role }) => role).values()].map((alike) => alike.map(({ id }) => id));
     const { core } = this.#given;
     const isInCore = (id: HostId) => typeof core === 'string' || core.includes(id);

@@ -41,6 +41,17 @@ export class Localhost {
     if (!earlier.some(isKnown)) bindings.set(local.port, [...earlier, { machine, local, options }]);
   }
 
+  /** The ports that the programs of a machine have bound at some time. */
+  portsOf(machine: number): number[] {
+    const ports = Object.values(this.#bindings).flatMap((byPort) =>
+      [...byPort].flatMap(([port, bindings]) =>
+        bindings.some((each) => each.machine === machine) ? port : [],
+      ),
+    );
+    // Unix sockets have port 0.
+    return [...new Set(ports)].filter((port) => port > 0);
+  }
+
   /**
    * Whether a machine may be about to use the port of another one itself. Copies with the same settings use the same ports. If only their names
    * differ, that is assumed until the machine has a port of its own.

@@ -5,9 +5,9 @@
 
 import { z } from 'zod';
 import { distinctBy, groupBy } from '../../../check/collections.ts';
-import { replicaSetsOf } from '../../../engine/scenario/cluster.ts';
 import type { Interruption } from '../../../engine/scenario/interruption.ts';
 import { map, nameOf, text, whole } from '../../../engine/scenario/notation/values.ts';
+import { replicatedMachinesOf } from '../../../engine/scenario/replicas/replicas.ts';
 import { mayUseQuorums } from '../../../engine/world/programs/quorums.ts';
 import type { StepFault } from '../../end-states.ts';
 import { endVerdicts, passes, stepFaultKinds, stepFaultMoments } from '../../end-states.ts';
@@ -168,7 +168,7 @@ export function recoveryOf(
 
 /** The reads that follow a write to what may be a quorum store, also with the ids that it returns. Empty for any other request. */
 export function quorumReadsOf({ state, round, situations }: Meeting, { profiler, moves }: SurveyResult) {
-  const sets = replicaSetsOf(profiler.system.scenario.machines);
+  const sets = replicatedMachinesOf(profiler.system.scenario);
   const reads = sets.length > 0 ? moves.probes([...state, ...round], round, true) : [];
   const calls = reads.flatMap(({ f }) => profiler.profiles.get(f)?.situations ?? []).map(({ call }) => call);
   if (!mayUseQuorums(situations[0]!.call, calls, sets)) return [];

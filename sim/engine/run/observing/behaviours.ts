@@ -1,0 +1,51 @@
+/** Watches who talks to whom in a run without faults, which shows the roles of programs; see `scenario/replicas/replicas.ts`. */
+import { distinctBy, getOrCreate, groupBy } from '../../../check/collections.ts';
+import type { Behaviour, Behaviours } from '../../scenario/replicas/replicas.ts';
+import type { Machine } from '../../world/machines/machine.ts';
+import type { World } from '../../world/world.ts';
+
+/** By the index of a machine: the indices of others. */
+type Relation = Map<number, Set<number>>;
+
+const othersIn = (relation: Relation, index: number) => getOrCreate(relation, index, () => new Set<number>());
+
+/** Returns a function that says what the servers have done so far. */
+export function observeBehaviours(world: World): () => Behaviours {
+  const { serverMachines, machines, network } = world;
+  const isServer = (index: number) => index < serverMachines.length;
+  const callees: Relation = new Map();
+  const unprompted: Relation = new Map();
+  /** The clients that have sent a server something since it last answered them. It has an entry once any client has. */
+  const waiting: Relation = new Map();
+  world.observers.subscribe({
+    transit(stage, _, from, to, reverse) {
+      // Only an attempt to connect and a datagram have no other direction.
+      if (stage === 'sent' && reverse === undefined && isServer(to)) othersIn(callees, from).add(to);
+    },
+    departure({ from, to }) {
+      if (!isServer(from)) othersIn(waiting, to).add(from);
+      else if (!isServer(to)) waiting.get(from)?.delete(to);
+      else if (!waiting.get(from)?.size) othersIn(unprompted, from).add(to);
+    },
+  });
+
+  function behaviourOf(entry: string, copies: readonly Machine[]): Behaviour {
+    const entriesIn = (relation: Relation) =>
+      distinctBy(
+        copies.flatMap(({ index }) => [...othersIn(relation, index)].map((to) => machines[to]!.entry)),
+      ).filter((other) => other !== entry);
+    return {
+      ports: copies.flatMap(({ index }) => network.localhost.portsOf(index)),
+      callees: entriesIn(callees),
+      servesClients: copies.some(({ index }) => waiting.has(index)),
+      unpromptedTo: entriesIn(unprompted),
+    };
+  }
+  return () =>
+    Object.fromEntries(
+      [...groupBy(serverMachines, ({ entry }) => entry)].map(([entry, copies]) => [
+        entry,
+        behaviourOf(entry, copies),
+      ]),
+    );
+}
