@@ -12,7 +12,7 @@ import { checkedText } from './checked.ts';
 import { offerLines } from './facts.ts';
 import { listed } from './faults.ts';
 import { singleFaultsText } from './single-faults.ts';
-import { serviceReasons } from './treatment.ts';
+import { replicasText, serviceReasons } from './treatment.ts';
 
 /** What happens in production, whether or not a scenario asks for it. */
 const usualKinds: readonly FaultKind[] = ['kill', 'pause', 'partition', 'packet', 'clock', 'disk'];
@@ -37,6 +37,7 @@ export function shownLines(result: Result): string[] {
     faults: faultsText(faults, tried),
     'single faults': singleFaultsText(result),
     ...treatmentOf(scenario, outcomes),
+    replicas: replicasText(scenario, outcomes),
     ...attackTexts(outcomes),
     'no leader': missedLeaderText(outcomes),
     'near misses': nearMissesText(outcomes),

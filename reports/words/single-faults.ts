@@ -13,6 +13,11 @@ export function singleFaultsText({ sweep, origin }: Pick<Result, 'sweep' | 'orig
   const isPart = origin?.asked.some(({ shard, seeds }) => shard !== undefined || seeds.kind === 'one');
   if (tried === total || (isPart && rest !== undefined)) return count;
   if (rest === undefined) return `${count}; the others could not be started at their steps`;
-  const command = ['skerry run', shellWord(sweep.file), origin?.overrides ?? [], `--seeds ${rest.from}..${rest.to}`];
+  const command = [
+    'skerry run',
+    shellWord(sweep.file),
+    origin?.overrides ?? [],
+    `--seeds ${rest.from}..${rest.to}`,
+  ];
   return `${count}; for the rest: ${command.flat().join(' ')}`;
 }

@@ -64,7 +64,9 @@ export const cache = defineWorkload({
   }),
   async generate(ask, { random, keys, options, think, anyKey, choose, fresh, elapsedMs }) {
     // Zipf's law, in whole numbers.
-    const popularity = keys.map((_, at) => (options.skewed ? Math.max(1, Math.floor(1_000_000 / (at + 1))) : 1));
+    const popularity = keys.map((_, at) =>
+      options.skewed ? Math.max(1, Math.floor(1_000_000 / (at + 1))) : 1,
+    );
     const { gets, puts, deletes, invalidations } = options;
     while (elapsedMs() < options.stopAfter) {
       await think();

@@ -88,7 +88,9 @@ export async function depth(args: string[]): Promise<void> {
   }
   const { user, system } = cpuUsage();
   const seconds = ((user + system) / 1e6).toFixed(0);
-  console.log(`A search finds ${found.toFixed(1)} of ${bugs.length} on average. All searches took ${seconds} CPU seconds.`);
+  console.log(
+    `A search finds ${found.toFixed(1)} of ${bugs.length} on average. All searches took ${seconds} CPU seconds.`,
+  );
 }
 
 /** Each bug has a scripted run in `proofs/` that is named after it. */
@@ -145,7 +147,8 @@ async function search(loaded: Loaded, from: number, limits: Limits): Promise<Sea
     strategies.length === 0 ? branches : undefined,
   )) {
     for (const seed of batch.seeds) {
-      if (result.work - singleFaultWork >= limits.work || result.failing.length >= limits.failures) return result;
+      if (result.work - singleFaultWork >= limits.work || result.failing.length >= limits.failures)
+        return result;
       const outcome = await runGuarded(scenario, seed, catalogue, options, heartbeat);
       outcomes.push(outcome);
       branches.add(outcome);

@@ -7,13 +7,7 @@ import { isUntimed } from '../world/faults/script.ts';
 import { alternativesOf, countsOf } from './alternatives.ts';
 import { type Catalogue, isBuiltIn } from './catalogue/catalogue.ts';
 import { classOf } from './catalogue/obligation.ts';
-import {
-  hasShortRuns,
-  isCluster,
-  isClusterOfPrograms,
-  mayLoseServers,
-  runsClientCode,
-} from './cluster.ts';
+import { hasShortRuns, isCluster, isClusterOfPrograms, mayLoseServers, runsClientCode } from './cluster.ts';
 import { protocolsOf, soleProtocol } from './machines/spec.ts';
 import { systemOf } from './machines/system.ts';
 import type { DataMap } from './notation/source.ts';

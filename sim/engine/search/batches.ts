@@ -7,8 +7,8 @@ import type { Branches } from './branches.ts';
 import { seedsForEffort } from './effort.ts';
 import type { AskedSeeds, Searchable, SeedBatch } from './method.ts';
 import { methodOf } from './method.ts';
-import { withSingleFaults } from './single-fault-phase.ts';
 import { onlyRepeatsWrongData } from './repetition.ts';
+import { withSingleFaults } from './single-fault-phase.ts';
 import { hasOnlyWarnings, judgeSweep, lacksEvidence } from './sweep.ts';
 import { hasTimings, timingSeeds } from './timings.ts';
 

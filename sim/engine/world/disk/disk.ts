@@ -137,7 +137,9 @@ export class StoredFiles {
 
   /** Whether the latest change of a file is unsynced and spans several sectors, so that a power loss could tear it. */
   get mayTear(): boolean {
-    return [...this.#directory.unsyncedFiles()].some(({ unsynced }) => unsynced.slice(-1).some(crossesSectors));
+    return [...this.#directory.unsyncedFiles()].some(({ unsynced }) =>
+      unsynced.slice(-1).some(crossesSectors),
+    );
   }
 
   /** Whether a file has several unsynced changes, of which one replaces durable data. A power loss may mix old and new. */

@@ -12,7 +12,10 @@ export const fixture = (name: string) => fileURLToPath(new URL(`fixtures/${name}
 
 /** Two servers in front of a database. */
 export const store = (BUG = 'none') => ({
-  machines: { db: { run: fixture('database'), env: { BUG } }, front: { run: fixture('front'), count: 2, env: { BUG } } },
+  machines: {
+    db: { run: fixture('database'), env: { BUG } },
+    front: { run: fixture('front'), count: 2, env: { BUG } },
+  },
   workload: { type: 'kv', timeout: '100ms' },
   checks: BUG === 'none' ? ['linearizable', 'progress'] : ['linearizable'],
   // Final faults would be further faults.
@@ -21,13 +24,15 @@ export const store = (BUG = 'none') => ({
 
 /** Leaves only the faults with these names in the table, until the mocks are restored. */
 export function onlyFaults(...names: string[]): void {
-  for (const fault of singleFaultTable) if (!names.includes(fault.name)) vi.spyOn(fault, 'suits').mockReturnValue(false);
+  for (const fault of singleFaultTable)
+    if (!names.includes(fault.name)) vi.spyOn(fault, 'suits').mockReturnValue(false);
 }
 
 export async function phaseOf(given: object, record?: 'full') {
   const { loaded } = await loadInput(given as ScenarioValue, {});
   const options = { timescalesCache: new WeakMap(), ...(record && { record }) };
-  const run = (seed: string, scenario: Scenario = loaded.scenario) => runGuarded(scenario, seed, loaded.catalogue, options);
+  const run = (seed: string, scenario: Scenario = loaded.scenario) =>
+    runGuarded(scenario, seed, loaded.catalogue, options);
   /** The outcome of each part, up to the first that does not pass. */
   async function play(): Promise<Outcome[]> {
     const outcomes = [await run(singleFaultSeed(1))];

@@ -1,6 +1,9 @@
 /** Each read and write of a round has a planted bug that is missed without it. */
 import { afterEach, expect, test, vi } from 'vitest';
-import { dataRound, preparations } from '../../../../sim/engine/search/strategies/single-faults/data-round.ts';
+import {
+  dataRound,
+  preparations,
+} from '../../../../sim/engine/search/strategies/single-faults/data-round.ts';
 import { lockRound } from '../../../../sim/engine/search/strategies/single-faults/lock-round.ts';
 import { fixture, onlyFaults, resultOf, store } from './phase.ts';
 

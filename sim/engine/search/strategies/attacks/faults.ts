@@ -106,7 +106,8 @@ export class AttackFaults {
   /** Kills several machines at once: now, or at a point in the turn of one of them. */
   killAll(machines: readonly Machine[], wanted: Storage, point?: TurnPoint): AttemptedFault {
     const { permissions } = this.#nemesis;
-    if (!machines.every((machine) => permissions.mayKill(machine) || this.#isLeaderTarget(machine))) return undefined;
+    if (!machines.every((machine) => permissions.mayKill(machine) || this.#isLeaderTarget(machine)))
+      return undefined;
     const [targets, storage] = [machines.map(({ id }) => id), permissions.storage(wanted)];
     const fault = { kind: 'kill', targets, storage, afterEffects: targets.map(() => 0) } as const;
     return this.#start(machines[0]!, fault, Number.POSITIVE_INFINITY, point);
@@ -125,7 +126,8 @@ export class AttackFaults {
     const { permissions } = this.#nemesis;
     if (!permissions.allows(kind) || !servers.every((server) => this.#mayStrike(server))) return undefined;
     const targets = servers.map(({ id }) => id);
-    const fault = kind === 'kill' ? { kind, targets, storage: permissions.storage('lose-all') } : { kind, targets };
+    const fault =
+      kind === 'kill' ? { kind, targets, storage: permissions.storage('lose-all') } : { kind, targets };
     const started = this.#nemesis.inject(fault, { label: 'loss for good' });
     if (started !== undefined) this.#run.recovery.doWithout(started.down);
     return started;
@@ -162,10 +164,17 @@ export class AttackFaults {
 
   #isLeaderTarget(server: Machine): boolean {
     const { faults, world } = this.#run;
-    return this.#nemesis.spec.targets.includes('leader') && faults.leader.among(world.serverMachines) === server;
+    return (
+      this.#nemesis.spec.targets.includes('leader') && faults.leader.among(world.serverMachines) === server
+    );
   }
 
-  #start(server: Machine, fault: Fault, lastsUs = Number.POSITIVE_INFINITY, point?: TurnPoint): AttemptedFault {
+  #start(
+    server: Machine,
+    fault: Fault,
+    lastsUs = Number.POSITIVE_INFINITY,
+    point?: TurnPoint,
+  ): AttemptedFault {
     const { permissions } = this.#nemesis;
     const variant = fault.kind === 'partition' ? fault.shape.replace('groups', 'halves') : undefined;
     if (!permissions.allows(fault.kind, variant) || !this.#mayStrike(server)) return undefined;

@@ -15,14 +15,21 @@ const [repetitions, occurrencesMin] = [6, 2];
 const settlingMax = 4;
 
 /** Fills in the census as it goes, since a program may crash at any point. */
-export function* takeCensus(attacker: Attacker, round: Round, given: Scenario, note: (found: Partial<Census>) => void): Coroutine {
+export function* takeCensus(
+  attacker: Attacker,
+  round: Round,
+  given: Scenario,
+  note: (found: Partial<Census>) => void,
+): Coroutine {
   const { world, pacing } = attacker.run;
   const entrances = world.serverMachines.filter(({ id }) => pacing.entrances.has(id));
   note({ entrances: entrances.map(({ id }) => id), drawsKeys: pacing.drawsKeys });
   const session = new Session(attacker, entrances);
   const isOfLocks = attacker.run.locks !== undefined;
   // What the holder of a lock and its waiter do is listed with their requests.
-  const background = (yield* watchAtRest(session, round)).filter(({ step }) => !(isOfLocks && isOfClient(step)));
+  const background = (yield* watchAtRest(session, round)).filter(
+    ({ step }) => !(isOfLocks && isOfClient(step)),
+  );
   const clients = yield* round.prepare(session, 'rest');
   if (clients === undefined) return;
   const steps = [...idleServers(attacker).keys(), ...clients.keys()].map(idleStep);
@@ -35,7 +42,9 @@ export function* takeCensus(attacker: Attacker, round: Round, given: Scenario, n
     // A heartbeat may look like a message that carries data, so only its repetitions are dropped.
     const isBackground = (each: Occurrence) =>
       backgroundKinds.has(each.kind) && !each.step.name.endsWith('#1') && !isOpaque(each);
-    steps.push(...found.filter((each) => !isBackground(each) && !isKnown(each.step, steps)).map(({ step }) => step));
+    steps.push(
+      ...found.filter((each) => !isBackground(each) && !isKnown(each.step, steps)).map(({ step }) => step),
+    );
   }
   const mayTear = attacker.run.nemesis!.permissions.allowsStorage('torn') && !isOfLocks;
   if (mayTear && steps.some(({ type }) => type === 'change')) {
@@ -45,12 +54,20 @@ export function* takeCensus(attacker: Attacker, round: Round, given: Scenario, n
   note({ dispensable: yield* countDispensable(session, round, given) });
 }
 
-const idleStep = (actor: string): Step => ({ activity: 'rest', name: `${actor} is idle`, type: 'idle', actor, isMidTurn: false });
+const idleStep = (actor: string): Step => ({
+  activity: 'rest',
+  name: `${actor} is idle`,
+  type: 'idle',
+  actor,
+  isMidTurn: false,
+});
 
 /** Whether a step adds nothing to those that are listed: a cold read may be like any other read, and a read may use files as a write does. */
 const isKnown = ({ activity, name, receiver }: Step, steps: readonly Step[]): boolean =>
   steps.some(
-    (other) => other.name === name && (receiver === undefined || (activity === 'cold read' && other.activity === 'read')),
+    (other) =>
+      other.name === name &&
+      (receiver === undefined || (activity === 'cold read' && other.activity === 'read')),
   );
 
 /** What an idle system does, once it has stopped doing new things. */
@@ -75,7 +92,8 @@ function* recurringIn(
   least: number,
 ): Coroutine<Occurrence[]> {
   const byName = new Map<string, Occurrence[]>();
-  const step = (occurrence: Occurrence) => void getOrCreate(byName, occurrence.step.name, () => []).push(occurrence);
+  const step = (occurrence: Occurrence) =>
+    void getOrCreate(byName, occurrence.step.name, () => []).push(occurrence);
   for (let attempt = 0; attempt < times && (yield* round.prepare(session, activity)); attempt += 1)
     yield* perform(session, round, activity, attempt, { step });
   return [...byName.values()].flatMap((all) => (all.length >= least ? all[0]! : []));

@@ -77,7 +77,8 @@ const moves: readonly Move[] = [
   {
     name: 'write after the wait',
     after: ['long'],
-    play: (session, { victim }) => session.persist('write', session.attacker.deadline(session.attacker.unitUs / 2), victim),
+    play: (session, { victim }) =>
+      session.persist('write', session.attacker.deadline(session.attacker.unitUs / 2), victim),
   },
   { name: 'reads that meet the end of the fault', after: ['long'], play: beginReadsAtVictim },
   endOfFault,

@@ -46,8 +46,13 @@ function* servesWithout(session: Session, replica: Machine, user: Machine | unde
   yield* session.waitUntil(run.world.nowUs + longUs);
   const mayAsk = (client: Machine) => client === (user ?? client);
   const isTimeUp = attacker.deadline(longestUs);
-  const isServed =
-    yield* clients.askUntilServed('write', attacker.besides(replica), unitUs / 4, isTimeUp, mayAsk);
+  const isServed = yield* clients.askUntilServed(
+    'write',
+    attacker.besides(replica),
+    unitUs / 4,
+    isTimeUp,
+    mayAsk,
+  );
   const isEvidence = isServed && isInForce(fault);
   yield* attacker.heal(1);
   return isEvidence && (yield* attacker.awaitRecovery());

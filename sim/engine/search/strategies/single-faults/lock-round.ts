@@ -19,7 +19,10 @@ const holdsOf = ({ attacker }: Session): readonly LockHold[] => attacker.run.loc
 /** Returns a function that gives the hold which a call has been granted, if any. */
 function grantOf(session: Session, { client }: DirectedCall): () => LockHold | undefined {
   const { length } = holdsOf(session);
-  return () => holdsOf(session).slice(length).find((hold) => hold.client === client?.id);
+  return () =>
+    holdsOf(session)
+      .slice(length)
+      .find((hold) => hold.client === client?.id);
 }
 
 /** Asks for the lock until a client has been granted it, and returns that client. */
@@ -60,7 +63,11 @@ const moves: readonly Move[] = [
       const isLong = strike.pair.fault.lasts !== 'one write';
       const hasLasted = attacker.deadline(isLong ? longUs : holdUs / 4, Infinity);
       const isDear = attacker.deadline(longestUs, cheapEvents);
-      return compete(session, strike, () => hasLasted() && (!isLong || holdsOf(session).length > length || isDear()));
+      return compete(
+        session,
+        strike,
+        () => hasLasted() && (!isLong || holdsOf(session).length > length || isDear()),
+      );
     },
   },
   endOfFault,

@@ -41,7 +41,8 @@ function isAllowed(pair: Pair, given: Scenario): boolean {
 function pairsOf({ steps }: Census, given: Scenario): Pair[] {
   const firstIdle = steps.find(({ type }) => type === 'idle');
   // If a fault has no victim of its own, it makes no difference which machine is idle.
-  const isRedundant = ({ fault, step }: Pair) => fault.strikes === 'all' && step.type === 'idle' && step !== firstIdle;
+  const isRedundant = ({ fault, step }: Pair) =>
+    fault.strikes === 'all' && step.type === 'idle' && step !== firstIdle;
   return steps
     .flatMap((step) => singleFaultTable.map((fault) => ({ fault, step })))
     .filter((pair) => pair.fault !== lossForGood && pair.fault.suits(pair.step))

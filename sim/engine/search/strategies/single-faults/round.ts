@@ -104,7 +104,8 @@ export function* playRound(session: Session, round: Round, pair: Pair): Coroutin
     if (strike === undefined) continue;
     if (strike.fault === undefined && pair.fault !== longWait) return 'missed';
     if (pair.fault.lasts === 'instant') yield* endAtOnce(session, strike);
-    for (const { after, play } of round.moves) if (after.includes(pair.fault.lasts)) yield* play(session, strike);
+    for (const { after, play } of round.moves)
+      if (after.includes(pair.fault.lasts)) yield* play(session, strike);
     return 'played';
   }
   return 'missed';
@@ -122,7 +123,12 @@ function strikeIdle(session: Session, pair: Pair, clients: ReadonlyMap<string, M
 }
 
 /** Performs the activity of a pair, and starts its fault right after its step. Undefined if that does not occur. */
-function* strikeAtStep(session: Session, round: Round, pair: Pair, attempt: number): Coroutine<Strike | undefined> {
+function* strikeAtStep(
+  session: Session,
+  round: Round,
+  pair: Pair,
+  attempt: number,
+): Coroutine<Strike | undefined> {
   const { fault, step } = pair;
   const isCrash = fault.needs?.[0] === 'kill' && fault.strikes !== 'receiver';
   let occurrence: Occurrence | undefined;

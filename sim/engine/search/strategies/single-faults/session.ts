@@ -43,7 +43,9 @@ export class Session {
     const { run, study, unitUs, replicas } = attacker;
     const { workload, checks } = run.scenario;
     const usOf = (ms: unknown) => 1000 * (Number(ms) || 0);
-    const bounds = checks.filter(({ name }) => name !== progressCheck).map(({ options }) => usOf(options.within));
+    const bounds = checks
+      .filter(({ name }) => name !== progressCheck)
+      .map(({ options }) => usOf(options.within));
     const { timescales } = attacker;
     this.attacker = attacker;
     this.operationUs = Math.max(1000, timescales.operationUs);
@@ -98,7 +100,9 @@ export class Session {
     while (!isTimeUp()) {
       const us = Math.max(unitUs / 4, (run.world.nowUs - fromUs) / 2);
       let turns = 0;
-      if (yield* clients.askUntilServed(access, others.length > 0 ? others : all, us, () => turns++ > 0, mayAsk))
+      if (
+        yield* clients.askUntilServed(access, others.length > 0 ? others : all, us, () => turns++ > 0, mayAsk)
+      )
         return true;
     }
     return false;

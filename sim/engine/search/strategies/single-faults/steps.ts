@@ -10,7 +10,8 @@ export const clientRoles = { caller: 'client', other: 'other client', holder: 'h
 
 export const isClientRole = (role: string | undefined): boolean => Object.values(clientRoles).includes(role!);
 
-export const isOfClient = ({ actor, receiver }: Step): boolean => isClientRole(actor) || isClientRole(receiver);
+export const isOfClient = ({ actor, receiver }: Step): boolean =>
+  isClientRole(actor) || isClientRole(receiver);
 
 /** A step as it happens. */
 export interface Occurrence {
@@ -40,7 +41,8 @@ export interface Caller {
  */
 const ordinalsMax = { named: 2, opaque: 4 };
 
-export const isOpaque = ({ message }: Occurrence): boolean => /^(tcp|udp)\/data$/.test(message?.packet.kind.name ?? '');
+export const isOpaque = ({ message }: Occurrence): boolean =>
+  /^(tcp|udp)\/data$/.test(message?.packet.kind.name ?? '');
 
 /** Returns the role that each server has at this moment: `leader`, `follower`, or else the name of its group of replicas. */
 function serverRoles({ run, study, replicas }: Attacker): (server: Machine) => string {
@@ -58,9 +60,13 @@ function serverRoles({ run, study, replicas }: Attacker): (server: Machine) => s
 export function idleServers(attacker: Attacker): Map<string, Machine> {
   const roleOf = serverRoles(attacker);
   const { replicas, run } = attacker;
-  const leaderFirst = replicas.toSorted((left, right) => Number(roleOf(right) === 'leader') - Number(roleOf(left) === 'leader'));
+  const leaderFirst = replicas.toSorted(
+    (left, right) => Number(roleOf(right) === 'leader') - Number(roleOf(left) === 'leader'),
+  );
   const servers = [...leaderFirst, ...run.world.serverMachines.filter((each) => !replicas.includes(each))];
-  return new Map(servers.map((server) => [roleOf(server) === server.group ? server.id : roleOf(server), server]));
+  return new Map(
+    servers.map((server) => [roleOf(server) === server.group ? server.id : roleOf(server), server]),
+  );
 }
 
 /** Tells the listener about each step from now on. Returns a function that stops that. */
@@ -79,27 +85,41 @@ export function watchSteps(
   const counts = new Map<string, number>();
   /** For each machine, the instant of its latest effect, and how many it has had at that instant. */
   const latest = new Map<Machine, { readonly atUs: number; readonly effects: number }>();
-  const effectsOf = (machine: Machine) => (latest.get(machine)?.atUs === world.nowUs ? latest.get(machine)!.effects : 0);
+  const effectsOf = (machine: Machine) =>
+    latest.get(machine)?.atUs === world.nowUs ? latest.get(machine)!.effects : 0;
 
   function note(type: Step['type'], deed: string, machine: Machine, message?: PeerMessage): void {
     const [actor, receiver] = [roleOf(machine), message && roleOf(message.to)];
     const kind = `${caller.stage()}${actor} ${deed}${receiver ? ` to ${receiver}` : ''}`;
     const ordinal = (counts.get(kind) ?? 0) + 1;
     counts.set(kind, ordinal);
-    const step = { activity, name: `${kind} #${ordinal}`, type, actor, receiver, isMidTurn: effectsOf(machine) > 1 };
+    const step = {
+      activity,
+      name: `${kind} #${ordinal}`,
+      type,
+      actor,
+      receiver,
+      isMidTurn: effectsOf(machine) > 1,
+    };
     const occurrence = { step, kind, actor: machine, ...(message && { message }) };
     const isRepetition = activity === 'rest' || type === 'crossing';
-    if (ordinal <= (isRepetition ? 1 : ordinalsMax[isOpaque(occurrence) ? 'opaque' : 'named'])) listener.step(occurrence);
+    if (ordinal <= (isRepetition ? 1 : ordinalsMax[isOpaque(occurrence) ? 'opaque' : 'named']))
+      listener.step(occurrence);
   }
 
   const noteCrossing = (machine: Machine) => {
-    if (activity === 'many writes' && machine.files.mayTear) note('crossing', 'writes across sectors', machine);
+    if (activity === 'many writes' && machine.files.mayTear)
+      note('crossing', 'writes across sectors', machine);
   };
   return world.observers.subscribe({
     departure(packet) {
       const [from, to] = [world.machines[packet.from]!, world.machines[packet.to]!];
       if (from !== to)
-        note(isStreamed(packet) ? 'segment' : 'datagram', `sends ${packet.kind.name}`, from, { from, to, packet });
+        note(isStreamed(packet) ? 'segment' : 'datagram', `sends ${packet.kind.name}`, from, {
+          from,
+          to,
+          packet,
+        });
     },
     effect(machine, kind, request) {
       const effects = effectsOf(machine);

@@ -52,13 +52,19 @@ export const singleFaults: Strategy = {
   async takeCensus(scenario, timescales, runAside) {
     let census: Census = { steps: [], entrances: [], drawsKeys: false, dispensable: 0 };
     if (!appliesTo(scenario) || timescales.start === undefined) return census;
-    const laboratory = merged(laboratoryFor({ ...scenario, study: timescales.study }, 2 * unitUsOf(timescales)), {
-      workload: { ...(isOpen(scenario, 'workload.keys') && { keys: keysMax }) },
-    });
+    const laboratory = merged(
+      laboratoryFor({ ...scenario, study: timescales.study }, 2 * unitUsOf(timescales)),
+      {
+        workload: { ...(isOpen(scenario, 'workload.keys') && { keys: keysMax }) },
+      },
+    );
     const note = (found: Partial<Census>) => {
       census = { ...census, ...found };
     };
-    await runAside(laboratory, seedFor((attacker) => takeCensus(attacker, roundFor(scenario), scenario, note), timescales));
+    await runAside(
+      laboratory,
+      seedFor((attacker) => takeCensus(attacker, roundFor(scenario), scenario, note), timescales),
+    );
     return census;
   },
   settings({ given, scenario, choices, timescales }) {
@@ -97,7 +103,10 @@ export const singleFaults: Strategy = {
     phases.atLastMoment(() => pacing.free());
     // The safety phase only ends between two rounds.
     phases.safetyEndUsMin = Number.POSITIVE_INFINITY;
-    const session = new Session(attacker, census.entrances.map((id) => world.machine(id)));
+    const session = new Session(
+      attacker,
+      census.entrances.map((id) => world.machine(id)),
+    );
     follow(playPart(session, roundFor(given), parts[number % parts.length]!), world, nemesis);
   },
 };
@@ -109,7 +118,9 @@ function* playPart(session: Session, round: Round, pairs: readonly Pair[]): Coro
     for (const pair of pairs) {
       const e0 = world.loop.event;
       let result = yield* playRound(session, round, pair);
-      (globalThis as any).sfLog?.(`${result} ${nameOf(pair)} ${world.loop.event - e0} at ${world.nowUs / 1e6}`);
+      (globalThis as any).sfLog?.(
+        `${result} ${nameOf(pair)} ${world.loop.event - e0} at ${world.nowUs / 1e6}`,
+      );
       if (result === 'played') tally.tried.push(nameOf(pair));
       for (let left = pair.fault.rounds ?? 1; left > 1 && result === 'played'; left -= 1)
         result = yield* playRound(session, round, pair);

@@ -66,7 +66,9 @@ export const lossForGood: SingleFault = {
     const minority = [actor, ...attacker.besides(actor)].slice(0, attacker.timescales.census!.dispensable);
     // A client that calls the functions of a frozen process would be frozen with it.
     const mayFreeze = runsClientCode(run.scenario) || !callsFunctions(run.scenario);
-    return (mayFreeze ? faults.loseForGood(minority, 'pause') : undefined) ?? faults.loseForGood(minority, 'kill');
+    return (
+      (mayFreeze ? faults.loseForGood(minority, 'pause') : undefined) ?? faults.loseForGood(minority, 'kill')
+    );
   },
 };
 
@@ -120,7 +122,8 @@ export const singleFaultTable: readonly SingleFault[] = [
     needs: ['kill'],
     strikes: 'all',
     suits: (step) => isIdle(step) || step.activity === 'write',
-    start: ({ attacker, point }) => attacker.faults.killAll(attacker.run.world.serverMachines, 'lose-all', point),
+    start: ({ attacker, point }) =>
+      attacker.faults.killAll(attacker.run.world.serverMachines, 'lose-all', point),
   },
   {
     name: 'torn write',
@@ -157,7 +160,10 @@ export const singleFaultTable: readonly SingleFault[] = [
     start({ attacker: { faults, run }, message }) {
       const pair = [message!.to, message!.from];
       const { serverMachines, clientMachines } = run.world;
-      return faults.separate(pair, [...serverMachines, ...clientMachines].filter((each) => !pair.includes(each)));
+      return faults.separate(
+        pair,
+        [...serverMachines, ...clientMachines].filter((each) => !pair.includes(each)),
+      );
     },
   },
   {
