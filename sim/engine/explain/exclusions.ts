@@ -92,17 +92,19 @@ export function neededExclusions(
 }
 
 /**
- * A clock that stays wrong is the only fault of its run. It explains a stall or a warning without shrinking, whereas wrong data and errors
- * may need no fault at all.
+ * What a run that was not shrunk needs. A clock that stays wrong, or a server that stays down, explains a stall or a warning, whereas wrong
+ * data and errors may need no fault at all.
  */
-export function exclusionOfStep(
-  { faults: timed }: Scenario,
+export function exclusionsOfLastingFaults(
+  { faults: timed, core }: Scenario,
   { record, violations: [violation] }: Outcome,
 ): Assumptions {
   const isExplained = violation?.check === progressCheck || isWarning(violation ?? {});
-  return isExplained && timed.length === 0 && record?.faults.some(({ fault }) => 'outlastsRecovery' in fault)
-    ? writeAssumptions({ skewUsMax: usual.skewUs })
-    : {};
+  if (!isExplained || timed.length > 0 || record === undefined) return {};
+  return writeAssumptions({
+    ...(core === 'all' && record.core !== 'all' && { allServers: true }),
+    ...(record.faults.some(({ fault }) => 'outlastsRecovery' in fault) && { skewUsMax: usual.skewUs }),
+  });
 }
 
 const killedBy = (faults: readonly Fault[]): string[] =>

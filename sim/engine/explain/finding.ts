@@ -14,7 +14,7 @@ import { type Decision, decisionsOf } from '../search/shrink/decisions.ts';
 import type { Shrunk } from '../search/shrink/shrunk.ts';
 import type { TraceEvent } from '../world/events.ts';
 import { buildCounterexample, type Counterexample } from './counterexample.ts';
-import { exclusionOfStep, neededExclusions } from './exclusions.ts';
+import { exclusionsOfLastingFaults, neededExclusions } from './exclusions.ts';
 import { explainerOf } from './plugin.ts';
 
 /** A run that did not pass, together with the results of analysing it, such as the shrunk run and its counterexample. */
@@ -80,7 +80,7 @@ export function buildFinding(
     .filter((setting) => (shrunk ? hasSetting(shrunk.scenario, setting) : !isShownAnyway(setting)))
     .filter((setting) => hasBearing(setting, run));
   const excludedBy =
-    shrunk === undefined ? exclusionOfStep(scenario, outcome) : neededExclusions(scenario, shrunk);
+    shrunk === undefined ? exclusionsOfLastingFaults(scenario, outcome) : neededExclusions(scenario, shrunk);
   const facts = isBuiltIn(scenario, catalogue) ? undefined : check?.facts;
   return {
     outcome: withoutRecord(outcome),

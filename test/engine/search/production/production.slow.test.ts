@@ -5,7 +5,7 @@ import type { Protocol } from '../../../../protocols/protocol.ts';
 import { raft } from '../../../../protocols/raft/main.ts';
 import { exclusionTexts } from '../../../../reports/words/assumptions.ts';
 import {
-  exclusionOfStep,
+  exclusionsOfLastingFaults,
   exclusionsFor,
   neededExclusions,
 } from '../../../../sim/engine/explain/exclusions.ts';
@@ -402,7 +402,7 @@ describe('assumes', () => {
     (check, names) => {
       const faults = [{ fault: { kind: 'clock', outlastsRecovery: true } }];
       const outcome = { violations: [{ check }], record: { faults } } as unknown as Outcome;
-      expect(Object.keys(exclusionOfStep(subject(raft, '').scenario, outcome))).toEqual(names);
+      expect(Object.keys(exclusionsOfLastingFaults(subject(raft, '').scenario, outcome))).toEqual(names);
     },
   );
 

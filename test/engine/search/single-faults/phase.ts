@@ -46,6 +46,5 @@ export async function phaseOf(given: object, record?: 'full') {
 /** The first check that the phase finds violated, or else the verdict of its last part. */
 export async function resultOf(given: object): Promise<string> {
   const { violations, verdict } = (await (await phaseOf(given)).play()).at(-1)!;
-  if (process.env.DBG) console.log(violations[0]?.message, violations[0]?.atUs);
   return violations[0]?.check ?? verdict;
 }

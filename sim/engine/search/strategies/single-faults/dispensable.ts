@@ -2,6 +2,7 @@
  * Finds out whether a system is meant to do without some of its replicas. Shards and the participants of a commit also run one program, and
  * a client may be tied to one server, so only evidence counts: clients must have been served while each replica in turn had crashed.
  */
+import type { ReadOrWrite } from '../../../run/drivers/pacing.ts';
 import { isOpen } from '../../../scenario/open.ts';
 import type { Scenario } from '../../../scenario/scenario.ts';
 import type { Machine } from '../../../world/machines/machine.ts';
@@ -36,7 +37,7 @@ function* usersOfServers(session: Session, round: Round): Coroutine<Map<Machine,
   return users;
 }
 
-/** Whether a write succeeds once a replica has been down for longer than any lease. If that replica has a user, the write must be one of that client. */
+/** Whether a write and a read succeed once a replica has been down for longer than any lease. If it has a user, that client must be served. */
 function* servesWithout(session: Session, replica: Machine, user: Machine | undefined): Coroutine<boolean> {
   const { attacker, longUs, longestUs } = session;
   const { clients, faults, run, unitUs } = attacker;
@@ -46,14 +47,9 @@ function* servesWithout(session: Session, replica: Machine, user: Machine | unde
   yield* session.waitUntil(run.world.nowUs + longUs);
   const mayAsk = (client: Machine) => client === (user ?? client);
   const isTimeUp = attacker.deadline(longestUs);
-  const isServed = yield* clients.askUntilServed(
-    'write',
-    attacker.besides(replica),
-    unitUs / 4,
-    isTimeUp,
-    mayAsk,
-  );
-  const isEvidence = isServed && isInForce(fault);
+  const serves = (access: ReadOrWrite) =>
+    clients.askUntilServed(access, attacker.besides(replica), unitUs / 4, isTimeUp, mayAsk);
+  const isEvidence = (yield* serves('write')) && (yield* serves('read')) && isInForce(fault);
   yield* attacker.heal(1);
   return isEvidence && (yield* attacker.awaitRecovery());
 }

@@ -1,0 +1,120 @@
+/** What the phase of single faults finds in programs, and that its runs are ordinary runs. */
+import { fileURLToPath } from 'node:url';
+import { afterEach, describe, expect, test, vi } from 'vitest';
+import type { Outcome } from '../../../../sim/engine/index.ts';
+import { firstDifference, planOf } from '../../../../sim/engine/run/plan.ts';
+import { singleFaultTable } from '../../../../sim/engine/search/strategies/single-faults/table.ts';
+import type { ScenarioValue } from '../../../../sim/main.ts';
+import { check } from '../../../results.ts';
+import { fixture, onlyFaults, phaseOf, resultOf, store } from './phase.ts';
+
+afterEach(() => vi.restoreAllMocks());
+
+const triedIn = (outcomes: readonly Outcome[]) => outcomes.flatMap(({ singleFaults }) => singleFaults!.tried);
+const triedOn = async (system: object) => triedIn(await (await phaseOf(system)).play());
+const faultsIn = (tried: readonly string[]) => new Set(tried.map((name) => name.split(' at ')[0]));
+
+const gateways = (MOVES: string, more: object = {}) => ({
+  machines: { db: { run: fixture('database') }, gateway: { run: fixture('gateway'), count: 3 } },
+  workload: { type: 'kv', run: fixture('gateway-client'), env: { MOVES } },
+  ...more,
+});
+
+test('every fault of the table is tried, and the plan of each run repeats it', async () => {
+  const tried = [];
+  for (const system of [gateways('after any error'), { machines: { n: fixture('log-store') }, workload: { type: 'kv' } }]) {
+    const { loaded, play, run } = await phaseOf(system, 'full');
+    const outcomes = await play();
+    expect(outcomes.at(-1)).toMatchObject({ verdict: 'passed', violations: [] });
+    for (const outcome of outcomes)
+      expect(firstDifference(outcome, await run(outcome.seed, planOf(loaded.scenario, outcome))), outcome.seed).toBeUndefined();
+    tried.push(...triedIn(outcomes));
+  }
+  expect(faultsIn(tried)).toEqual(new Set(singleFaultTable.map(({ name }) => name)));
+});
+
+test('only the faults that the scenario allows are tried', async () => {
+  const outcomes = await (await phaseOf({ ...store(), nemesis: { faults: ['pause'] } })).play();
+  expect(faultsIn(triedIn(outcomes))).toEqual(new Set(['long wait', 'freeze', 'receiver freezes']));
+  expect(new Set(outcomes.flatMap(({ faults }) => Object.keys(faults)))).toEqual(new Set(['pause']));
+});
+
+test('clients are only struck if they run code of the system', async () => {
+  onlyFaults('freeze');
+  expect(await triedOn(gateways('never'))).toContain('freeze at rest: client is idle');
+  expect(await triedOn(store())).not.toContain('freeze at rest: client is idle');
+});
+
+test('a long fault outlasts the bound of a check', async () => {
+  onlyFaults('isolation');
+  const system = { ...store('falls back on a copy'), checks: [{ 'bounded-staleness': { within: '10m' } }] };
+  expect(await resultOf(system)).toBe('bounded-staleness');
+});
+
+test('a client writes until an append crosses a sector, and the power fails during that one', async () => {
+  onlyFaults('torn write');
+  const log = (BUG: string) => ({ machines: { n: { run: fixture('log-store'), env: { BUG } } }, workload: { type: 'kv' } });
+  expect(await resultOf(log('trusts'))).toBe('no-uncaught-error');
+  expect(await resultOf(log('none'))).toBe('passed');
+});
+
+test.each([
+  [{ type: 'transfer' }, 'all-or-nothing'],
+  [{ type: 'book' }, 'all-or-nothing'],
+  [{ type: 'events', polls: 0 }, 'event-log'],
+  [{ type: 'cache' }, 'fresh-as-promised'],
+])('the workload %j is served, and a careless client fails %s', async (workload, violated) => {
+  onlyFaults('lost message', 'isolation');
+  const system = (BUG: string) => ({
+    machines: { ledger: fixture('ledger') },
+    workload: { ...workload, run: fixture('ledger-client'), env: { BUG } },
+  });
+  expect(await resultOf(system('careless'))).toBe(violated);
+  expect(await resultOf(system('none'))).toBe('passed');
+});
+
+describe('a replica is lost for good', () => {
+  const other = (name: string) => fileURLToPath(new URL(`../attacks/fixtures/${name}.js`, import.meta.url));
+  const losses = async (system: object) => {
+    onlyFaults('long wait', 'loss for good');
+    return (await triedOn(system)).filter((name) => name.startsWith('loss for good'));
+  };
+
+  test('if a client has done without each of them', async () => {
+    expect(await losses(gateways('after any error'))).toHaveLength(3);
+  });
+
+  test('as the leader and as a follower, if they elect one', async () => {
+    const machines = { n: { run: other('voting-store'), count: 3, env: { PEERS: '{peers}' } } };
+    expect((await losses({ machines, workload: { type: 'kv' } })).join()).toMatch(/leader is idle.*follower is idle/);
+  });
+
+  test.each([
+    ['a client is tied to one of them', gateways('never')],
+    ['the scenario assumes all servers', gateways('after any error', { assumes: { allServers: true } })],
+    ['the scenario gives its core', gateways('after any error', { core: 'all' })],
+    [
+      'they are shards',
+      {
+        machines: { n: { run: other('sharded-store'), count: 3 } },
+        workload: { model: 'kv', target: 'http://n', requests: { get: 'GET /{key}', put: 'PUT /{key} {value}' } },
+        nemesis: {},
+      },
+    ],
+  ])('but not if %s', async (_, system) => {
+    expect(await losses(system)).toEqual([]);
+  });
+
+  test.each([true, false])('and the failure names the assumption that rules that out (shrunk: %s)', async (shrink) => {
+    const system = gateways('when refused', { nemesis: { faults: ['kill', 'pause'] } });
+    const { failure } = await check(system as ScenarioValue, { seed: '1+single-faults', shrink, jobs: 0 });
+    expect(failure!.outcome.violations[0]!.check).toBe('progress');
+    expect(failure!.excludedBy).toMatchObject({ allServers: true });
+  });
+});
+
+test('a sweep begins with the phase, and its failure shrinks to the one fault', async () => {
+  const { outcomes, failure } = await check(store('falls back on a copy') as ScenarioValue, { seeds: 8, bail: true, jobs: 0 });
+  expect(outcomes[0]!.seed).toBe('1+single-faults');
+  expect(failure!.shrunk!.scenario.faults).toHaveLength(1);
+});
