@@ -406,6 +406,8 @@ export interface SingleFaultTally {
   /** How many pairs of a fault and a step the whole phase has, and how many seeds it takes to play them all. */
   total: number;
   parts: number;
-  /** The pairs in which this run's fault has met its step, such as `freeze: leader sends append to follower #1, in a write`. */
+  /** The pairs in which this run's fault has met its step, such as `freeze at write: leader sends udp/append to follower #1`. */
   readonly tried: string[];
+  /** The rounds that this run has begun: the place of each one's pair in the whole phase, and when it began, in virtual microseconds. */
+  readonly rounds: { readonly place: number; readonly atUs: number }[];
 }

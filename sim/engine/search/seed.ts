@@ -11,7 +11,7 @@
 import type { Seed, Strategy } from '../run/strategy.ts';
 import { strategies } from './strategies/index.ts';
 import { random } from './strategies/random.ts';
-import { singleFaults } from './strategies/single-faults/strategy.ts';
+import { pairLabel, singleFaults } from './strategies/single-faults/strategy.ts';
 import { strikeAtBranches } from './strategies/steps/steps.ts';
 
 const notation = /^(.*?)(?:\+([a-z-]+)((?:~[^~]+~\d+~\d+)*))?((?:~\d+\.\d+)*)$/s;
@@ -53,6 +53,10 @@ export const formatSuffix = ({ name }: Strategy): string => (name === random.nam
 
 /** The seed with this number in the phase of single faults. */
 export const singleFaultSeed = (number: number): string => `${number}${formatSuffix(singleFaults)}`;
+
+/** A seed that only plays the pair of a fault and a step at this place of that phase. */
+export const singlePairSeed = (base: string, place: number): string =>
+  `${base}${formatSuffix(singleFaults)}~${pairLabel}~0~${place}`;
 
 export const isOfSingleFaults = (seed: string): boolean => seed.endsWith(formatSuffix(singleFaults));
 

@@ -1,7 +1,7 @@
 /** What the shrunk failure of a protocol shows. */
 import { expect, test } from 'vitest';
 import { buildCounterexample, type Scenario, shrink, type Trial } from '../../../sim/engine/index.ts';
-import { withSingleFaults } from '../../../sim/engine/search/shrink/single-faults.ts';
+import { withSinglePackets } from '../../../sim/engine/search/shrink/single-packets.ts';
 import { runGuarded } from '../../../sim/sandbox/harness/guarded.ts';
 import { loadScenario } from '../../../sim/sweep/load/load.ts';
 
@@ -27,7 +27,7 @@ test('random loss and delay become single faults with the same effect', async ()
   const network = { ...scenario.network, loss: [1, 10], reorder } as const;
   const lossy = { ...scenario, faults: [], network, recoveryUs: 0 };
   const { record } = await recorded(lossy);
-  const single = withSingleFaults(lossy, record!);
+  const single = withSinglePackets(lossy, record!);
   expect(single.faults.length).toBeGreaterThan(20);
   const again = (await recorded(single)).record!;
   expect(again.mishaps).toBeUndefined();

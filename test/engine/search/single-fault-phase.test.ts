@@ -15,7 +15,7 @@ const { loaded } = await loadInput(store() as ScenarioValue, {});
 /** An outcome of a phase with so many parts, each of which tries two pairs and takes 10,000 events. */
 function outcomeOf(seed: string, parts: number): Outcome {
   const part = Number.parseInt(seed, 10) % parts;
-  const singleFaults = { parts, total: 2 * parts, tried: [`${part} a`, `${part} b`] };
+  const singleFaults = { parts, total: 2 * parts, tried: [`${part} a`, `${part} b`], rounds: [] };
   return outcome(0, { seed, events: 9700, ...(isOfSingleFaults(seed) && { singleFaults }) });
 }
 

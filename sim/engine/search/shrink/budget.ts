@@ -64,6 +64,12 @@ export class Spending {
     return this.#nowMs() - this.#startMs;
   }
 
+  /** What remains of the budget. */
+  get left(): ShrinkBudget {
+    const { runs, events, wallMs } = this.#budget;
+    return { runs: runs - this.runs, events: events - this.#events, wallMs: wallMs - this.wallMs };
+  }
+
   add(outcome: Outcome): void {
     this.#events += costOf(outcome);
   }

@@ -18,7 +18,7 @@ import {
   simplerEnvironment,
 } from './reductions.ts';
 import type { FailureTraits, Pass, Shrinker } from './shrinker.ts';
-import { withSingleFaults } from './single-faults.ts';
+import { withSinglePackets } from './single-packets.ts';
 import { witnessScripts } from './witnesses.ts';
 
 /** More seeds are tried if only the operations in evidence are left, since such a run is short. */
@@ -162,7 +162,7 @@ const groupEnds: Pass = {
   },
 };
 
-/** Replaces what the links do at random by the few single faults that the failure needs. */
+/** Replaces what the links do at random by faults for the few packets that the failure needs. */
 const singlePackets: Pass = {
   name: 'single packets',
   applies: ({ hasShortRuns, needsLoad }) => hasShortRuns && !needsLoad,
@@ -171,7 +171,7 @@ const singlePackets: Pass = {
     if (loss[0] + reorder.odds[0] === 0 || shrinker.isOver) return;
     const { record } = await shrinker.recorded();
     if (record?.mishaps === undefined || record.mishaps.length > mishapsMax) return;
-    if (await shrinker.try(withSingleFaults(shrinker.best, record), { otherSeeds: 0 }))
+    if (await shrinker.try(withSinglePackets(shrinker.best, record), { otherSeeds: 0 }))
       await removeFaults(shrinker, 0);
   },
 };

@@ -17,7 +17,9 @@ import { drawsReadBack } from '../../scenario/scenario.ts';
 import { checksIn } from '../../scenario/standby-checks.ts';
 import { methodOf } from '../method.ts';
 import { parseSeed } from '../seed.ts';
+import { Spending, shrinkBudgetDefault } from './budget.ts';
 import { groupsOf } from './groups.ts';
+import { guiltyRoundAlone } from './guilty-round.ts';
 import { Leeway } from './leeway.ts';
 import { minimal } from './minimal.ts';
 import { decisiveDraws, neededFaults, neededSettings } from './necessity.ts';
@@ -41,8 +43,21 @@ export async function shrink(
   trial: Trial,
   options: ShrinkOptions,
 ): Promise<Shrunk | undefined> {
-  const check = outcome.violations[0]?.check;
-  if (check === undefined) return undefined;
+  if (outcome.violations.length === 0) return undefined;
+  const spending = new Spending({ ...shrinkBudgetDefault, ...options.budget }, options.nowMs, options.isStopped);
+  const alone = await guiltyRoundAlone(scenario, outcome, trial, spending);
+  const budget = spending.runs === 0 ? { ...options.budget } : spending.left;
+  const shrunk = await shrinkRun(scenario, alone ?? outcome, trial, { ...options, budget });
+  return shrunk && alone ? { ...shrunk, before: sizeOf(planOf(scenario, outcome), outcome) } : shrunk;
+}
+
+async function shrinkRun(
+  scenario: Scenario,
+  outcome: Outcome,
+  trial: Trial,
+  options: ShrinkOptions,
+): Promise<Shrunk | undefined> {
+  const { check } = outcome.violations[0]!;
   const method = methodOf({ scenario, catalogue: options.catalogue });
   const made = method.scriptFor(outcome);
   const small =

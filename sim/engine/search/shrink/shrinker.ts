@@ -255,12 +255,7 @@ export class Shrinker {
 
   /** Whether a run has the violation of the original: the same check, and the same kind of evidence. */
   isSame(outcome: Outcome | undefined): outcome is Outcome {
-    const violation = outcome?.violations[0];
-    return (
-      this.isTelling(outcome) &&
-      violation?.check === this.#original.check &&
-      kindOf(violation) === kindOf(this.#original)
-    );
+    return this.isTelling(outcome) && isSameViolation(outcome!.violations[0], this.#original);
   }
 
   /** The run of the smallest failure, with its record. */
@@ -329,6 +324,9 @@ export class Shrinker {
     );
   }
 }
+
+export const isSameViolation = (violation: Violation | undefined, original: Violation): boolean =>
+  violation?.check === original.check && kindOf(violation) === kindOf(original);
 
 /**
  * The kind of a violation. Shrinking keeps it, because a violation of another kind would have another cause, even if

@@ -28,7 +28,7 @@ export const preparations: readonly Preparation[] = [
   {
     name: 'reads that fill caches',
     *play(session, activity) {
-      if (activity !== 'cold read') yield* session.readEverywhere();
+      if (activity !== 'cold read') yield* session.readEverywhere(session.bystanders);
       return true;
     },
   },
@@ -70,7 +70,7 @@ const moves: readonly Move[] = [
     after: ['instant', 'one write', ...lasting],
     play: (session, strike) => session.persist('write', patienceAfter(session, strike), avoidedAfter(strike)),
   },
-  { name: 'reads after that write', after: ['instant', ...lasting], play: readEverywhere },
+  { name: 'reads after that write', after: ['instant', ...lasting], play: (session) => session.readEverywhere(session.bystanders.slice(0, 1)) },
   { name: 'wait', after: ['long'], play: outlast },
   { name: 'reads after the wait', after: ['long'], play: readEverywhere },
   // The others may only have given up on the victim by now, and have queued the first write for it.
@@ -108,9 +108,9 @@ function* outlast(session: Session, { pair, atUs }: Strike): Coroutine {
 
 /** A machine that wakes up finds these reads waiting, before it has heard any news. */
 function* beginReadsAtVictim(session: Session): Coroutine {
-  const { attacker, readers, operationUs } = session;
+  const { attacker, readers, bystanders, operationUs } = session;
   yield { us: 2 * attacker.unitUs, until: () => attacker.clients.free >= 2 * readers.length };
-  session.beginReads();
+  session.beginReads(bystanders.slice(1));
   yield { us: operationUs };
 }
 

@@ -22,11 +22,16 @@ const timerUsMax = 300_000_000;
 const waitEventsMax = 40_000;
 /** Waits are this much longer than what they must outlast. */
 const margin = 1.25;
-const readersMax = 5;
+const [readersMax, bystanderCount] = [5, 2];
 
 export class Session {
   readonly attacker: Attacker;
   readonly readers: readonly Reader[];
+  /**
+   * Readers that sit out most of a round. A client library that has failed to reach a server turns to another, so only these still trust
+   * the one that a fault has struck. There are none if clients run no code of the system.
+   */
+  readonly bystanders: readonly Reader[];
   /** How long a typical operation takes, and the longest time for which a client holds a lock. */
   readonly operationUs: number;
   readonly holdUs: number;
@@ -58,9 +63,10 @@ export class Session {
 
     const servers = entrances.length > 0 ? entrances : replicas;
     const count = Math.min(readersMax, Math.max(servers.length, runsClientCode(run.scenario) ? 2 : 1));
-    this.readers = run.world.clientMachines
-      .slice(0, count)
-      .map((client, at) => ({ client, server: servers[at % servers.length]! }));
+    const all = run.world.clientMachines.map((client, at) => ({ client, server: servers[at % servers.length]! }));
+    this.readers = all.slice(0, count);
+    const hasBystanders = runsClientCode(run.scenario) && run.locks === undefined && all.length >= 2 * count;
+    this.bystanders = hasBystanders ? all.slice(count).slice(-bystanderCount) : [];
   }
 
   /** Gives the clients the next key, so that what one fault has done is not overwritten by the round of another. */
@@ -72,18 +78,18 @@ export class Session {
   ask(access: ReadOrWrite, { client, server }: Reader): DirectedCall {
     const { clients, run } = this.attacker;
     const isFree = run.pacing.waiting.some((generator) => generator.client === client);
-    const isSpare = (other: Machine) => this.readers.every((reader) => reader.client !== other);
+    const isSpare = (other: Machine) => [...this.readers, ...this.bystanders].every((reader) => reader.client !== other);
     return clients.ask(access, server, isFree ? (other) => other === client : isSpare);
   }
 
-  /** Has every reader begin a read. */
-  beginReads(): DirectedCall[] {
-    return this.readers.map((reader) => this.ask('read', reader));
+  /** Has every reader begin a read, and these bystanders. */
+  beginReads(bystanders: readonly Reader[] = []): DirectedCall[] {
+    return [...this.readers, ...bystanders].map((reader) => this.ask('read', reader));
   }
 
-  /** Has every reader read, and waits briefly for the answers. */
-  *readEverywhere(): Coroutine {
-    const calls = this.beginReads();
+  /** Like `beginReads`, and waits briefly for the answers. */
+  *readEverywhere(bystanders?: readonly Reader[]): Coroutine {
+    const calls = this.beginReads(bystanders);
     yield { us: this.attacker.unitUs / 4, until: () => calls.every(({ isOver }) => isOver) };
   }
 
@@ -96,7 +102,7 @@ export class Session {
     const all = [...new Set(this.readers.map(({ server }) => server))];
     const others = all.filter((server) => server !== avoided);
     const fromUs = run.world.nowUs;
-    const mayAsk = (client: Machine) => client !== avoided;
+    const mayAsk = (client: Machine) => client !== avoided && this.bystanders.every((each) => each.client !== client);
     while (!isTimeUp()) {
       const us = Math.max(unitUs / 4, (run.world.nowUs - fromUs) / 2);
       let turns = 0;

@@ -1,4 +1,7 @@
-/** The strategy of the phase of single faults. The seed `N+single-faults` plays the N-th part of the phase, which then begins again. */
+/**
+ * The strategy of the phase of single faults. The seed `N+single-faults` plays the N-th part of the phase, which begins again after its last
+ * part. The seed `N+single-faults~pair~0~P` only plays the pair at place P of the whole phase.
+ */
 import { hashText } from '../../../kernel/choices.ts';
 import type { Census } from '../../../run/settings/census.ts';
 import { createSetting } from '../../../run/settings/chosen.ts';
@@ -27,6 +30,9 @@ const [durationUs, shortRunEvents] = [24 * 3_600_000_000, 1_000_000];
 
 /** More than the rounds of one run need, even if each of them takes several attempts. */
 const keysMax = 8 * pairsPerPart;
+
+/** The label with which a seed names the only pair that it plays. */
+export const pairLabel = 'pair';
 
 const isOfLocks = ({ workload }: SearchSubject): boolean => workload?.type === 'mutex';
 
@@ -97,8 +103,11 @@ export const singleFaults: Strategy = {
     const attacker = new Attacker(run, nemesis, timescales);
     const replicas = ['leader', 'follower', ...attacker.replicas.map(({ id }) => id)];
     const parts = partsOf(census, given, (role) => replicas.includes(role));
-    Object.assign(run.singleFaults, { total: parts.flat().length, parts: parts.length });
+    const all = parts.flat();
+    Object.assign(run.singleFaults, { total: all.length, parts: parts.length });
     const number = /^[1-9]\d{0,14}$/.test(seed.base) ? Number(seed.base) - 1 : hashText(seed.base) >>> 0;
+    const only = seed.changes.get(pairLabel)?.get(0);
+    const pairs = only === undefined ? parts[number % parts.length]!.flatMap(repeated) : [all[only % all.length]!];
     nemesis.isStarted = true;
     phases.atLastMoment(() => pacing.free());
     // The safety phase only ends between two rounds.
@@ -107,23 +116,25 @@ export const singleFaults: Strategy = {
       attacker,
       census.entrances.map((id) => world.machine(id)),
     );
-    follow(playPart(session, roundFor(given), parts[number % parts.length]!), world, nemesis);
+    follow(playPart(session, roundFor(given), pairs, all), world, nemesis);
   },
 };
 
-function* playPart(session: Session, round: Round, pairs: readonly Pair[]): Coroutine {
+const repeated = (pair: Pair): Pair[] => Array(pair.fault.rounds ?? 1).fill(pair);
+
+/** @param all the pairs of the whole phase */
+function* playPart(session: Session, round: Round, pairs: readonly Pair[], all: readonly Pair[]): Coroutine {
   const { phases, world, singleFaults: tally } = session.attacker.run;
   session.takeNextKey();
   if (yield* session.attacker.awaitStart())
     for (const pair of pairs) {
+      tally.rounds.push({ place: all.indexOf(pair), atUs: world.nowUs });
       const e0 = world.loop.event;
-      let result = yield* playRound(session, round, pair);
+      const result = yield* playRound(session, round, pair);
       (globalThis as any).sfLog?.(
         `${result} ${nameOf(pair)} ${world.loop.event - e0} at ${world.nowUs / 1e6}`,
       );
-      if (result === 'played') tally.tried.push(nameOf(pair));
-      for (let left = pair.fault.rounds ?? 1; left > 1 && result === 'played'; left -= 1)
-        result = yield* playRound(session, round, pair);
+      if (result === 'played' && !tally.tried.includes(nameOf(pair))) tally.tried.push(nameOf(pair));
       if (result === 'stuck') break;
     }
   // The recovery phase must not overwrite what the last fault has done.

@@ -5,10 +5,10 @@ import type { Mishap } from '../../world/network/network.ts';
 import type { TimedFault } from '../../world/spec.ts';
 
 /**
- * The scenario with reliable links and single faults instead. Its run is usually the recorded one, but not if a packet was also
+ * The scenario with reliable links, and one fault for each of those packets. Its run is usually the recorded one, but not if a packet was also
  * duplicated or hit by another fault, or if it was sent after the safety phase.
  */
-export function withSingleFaults(scenario: Scenario, { mishaps = [], trace }: RunRecord): Scenario {
+export function withSinglePackets(scenario: Scenario, { mishaps = [], trace }: RunRecord): Scenario {
   const { network, faults, durationUs } = scenario;
   const packets = trace.flatMap((event) =>
     event.type === 'deliver' || event.type === 'lost' ? [{ ...event, dueUs: event.dueUs ?? event.atUs }] : [],
