@@ -2,7 +2,7 @@
 
 import { distinctBy } from '../../sim/check/collections.ts';
 import type { FaultKind, Outcome, Scenario } from '../../sim/engine/index.ts';
-import { whyService } from '../../sim/engine/scenario/cluster.ts';
+import { isClusterOfPrograms, whyService } from '../../sim/engine/scenario/cluster.ts';
 import { isBranch, nearMissOf } from '../../sim/engine/search/seed.ts';
 import { counted, duration, grouped } from '../numbers.ts';
 import type { Result } from '../result.ts';
@@ -41,7 +41,7 @@ export function shownLines(result: Result): string[] {
     ...attackTexts(outcomes),
     'no leader': missedLeaderText(outcomes),
     'near misses': nearMissesText(outcomes),
-    'weaker search': undirectedText(outcomes),
+    'weaker search': undirectedText(scenario, outcomes),
     timeouts: outcomes.some(({ isPaceGuessed }) => isPaceGuessed) ? guessedPace : '',
     assumed: assumedText(scenario, outcomes),
     'never injected': absentText(scenario, outcomes, tried),
@@ -58,12 +58,13 @@ function missedLeaderText(outcomes: readonly Outcome[]): string {
     : `in ${counted(length, 'seed')}, a fault that was meant for the leader struck a random server`;
 }
 
-function undirectedText(outcomes: readonly Outcome[]): string {
+function undirectedText(scenario: Scenario, outcomes: readonly Outcome[]): string {
   const all = outcomes.flatMap(({ undirected }) => undirected ?? []);
   const [first] = all;
   if (first === undefined || outcomes.length === 1) return '';
+  const needs = isClusterOfPrograms(scenario) ? 'single faults and deep bugs' : 'deep bugs';
   return first.fixed.length > 0
-    ? `skerry could not direct the clients, as deep bugs require, because the scenario fixes ${listed(first.fixed)}`
+    ? `skerry could not direct the clients, as ${needs} require, because the scenario fixes ${listed(first.fixed)}`
     : `skerry could not direct the clients in ${counted(all.length, 'seed')}, because their workload did not call think in time`;
 }
 

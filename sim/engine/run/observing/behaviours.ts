@@ -15,6 +15,9 @@ export function observeBehaviours(world: World): () => Behaviours {
   const isServer = (index: number) => index < serverMachines.length;
   const callees: Relation = new Map();
   const unprompted: Relation = new Map();
+  /** By the entry of the sender, and then by that of the receiver. */
+  const kinds = new Map<string, Map<string, Set<string>>>();
+  const kindsFrom = (entry: string) => getOrCreate(kinds, entry, () => new Map<string, Set<string>>());
   /** The clients that have sent a server something since it last answered them. It has an entry once any client has. */
   const waiting: Relation = new Map();
   world.observers.subscribe({
@@ -22,7 +25,9 @@ export function observeBehaviours(world: World): () => Behaviours {
       // Only an attempt to connect and a datagram have no other direction.
       if (stage === 'sent' && reverse === undefined && isServer(to)) othersIn(callees, from).add(to);
     },
-    departure({ from, to }) {
+    departure({ from, to, kind }) {
+      if (isServer(from) && isServer(to) && from !== to)
+        getOrCreate(kindsFrom(machines[from]!.entry), machines[to]!.entry, () => new Set()).add(kind.name);
       if (!isServer(from)) othersIn(waiting, to).add(from);
       else if (!isServer(to)) waiting.get(from)?.delete(to);
       else if (!waiting.get(from)?.size) othersIn(unprompted, from).add(to);
@@ -39,6 +44,7 @@ export function observeBehaviours(world: World): () => Behaviours {
       callees: entriesIn(callees),
       servesClients: copies.some(({ index }) => waiting.has(index)),
       unpromptedTo: entriesIn(unprompted),
+      sent: Object.fromEntries([...kindsFrom(entry)].map(([receiver, names]) => [receiver, [...names]])),
     };
   }
   return () =>

@@ -40,6 +40,8 @@ export interface Behaviour {
   readonly servesClients: boolean;
   /** The other entries to which they have sent something while no client was waiting for their answer. */
   readonly unpromptedTo: readonly string[];
+  /** The kinds of messages that they have sent to other servers, by the entry of the receiver. That may be their own entry. */
+  readonly sent: Readonly<Record<string, readonly string[]>>;
 }
 
 /** By entry. */
@@ -114,7 +116,7 @@ class ObservedRoles {
   /** Whether two entries that run the same code have different roles. */
   differ(a: string, b: string): boolean {
     const shows = (one: string, other: string) =>
-      this.#lacksPortsOf(one, other) || this.#isInFrontOf(one, other);
+      this.#lacksPortsOf(one, other) || this.#isInFrontOf(one, other) || this.#isController(one);
     return shows(a, b) || shows(b, a);
   }
 
@@ -160,6 +162,20 @@ class ObservedRoles {
       [other, ...behind].every(
         (each) => !this.#behaviours[each]!.servesClients && !unpromptedTo.includes(each),
       )
+    );
+  }
+
+  /**
+   * Whether all others turn to an entry, and tell each other things that they never tell it, as with the controller of a cluster. A leader
+   * either has followers that do not talk to each other, or hears the same from them. Opaque bytes all look alike, and so prove nothing.
+   */
+  #isController(entry: string): boolean {
+    const twins = this.#twinsOf(entry);
+    const kindsTo = (receiver: string) => twins.map((twin) => this.#behaviours[twin]!.sent[receiver] ?? []);
+    const [toEntry, amongTwins] = [kindsTo(entry), twins.flatMap(kindsTo).flat()];
+    return (
+      amongTwins.length > 0 &&
+      toEntry.every((kinds) => kinds.length > 0 && !kinds.some((kind) => amongTwins.includes(kind)))
     );
   }
 }

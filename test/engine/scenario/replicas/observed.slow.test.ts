@@ -8,6 +8,7 @@ import { replicasAmong } from '../../../../sim/engine/scenario/hosts.ts';
 import { formatScenario } from '../../../../sim/engine/scenario/notation/write.ts';
 import type { ScenarioValue } from '../../../../sim/main.ts';
 import { runGuarded } from '../../../../sim/sandbox/harness/guarded.ts';
+import { loadScenario } from '../../../../sim/sweep/load/load.ts';
 import { loadInput } from '../../../../sim/testing/input.ts';
 
 const run = fileURLToPath(new URL('fixtures/roles.js', import.meta.url));
@@ -45,6 +46,12 @@ test.each([[['n1', 'n2', 'n3']], [['coordinator', 'left', 'right']]])(
     expect(await replicasIn(system(names, { HEARTBEATS: 1 }))).toEqual(names);
   },
 );
+
+test('a controller that runs the code of its brokers is none of them', async () => {
+  const loading = await loadScenario('test/bench/protocols/tuning/queue/programs.yaml');
+  if (!loading.ok) throw new Error(loading.problems[0]!.message);
+  expect(await replicasIn(Promise.resolve(loading.loaded))).toEqual(['n1', 'n2', 'n3']);
+});
 
 test('machines that listen at another port have another role', async () => {
   const others = { sentinel: { run, count: 2, env: { PORT: 26 } } };

@@ -53,10 +53,10 @@ function serverRoles({ run, study, replicas }: Attacker): (server: Machine) => s
   };
 }
 
-/**
- * The servers that a fault may strike while they are idle, by the names that such steps give them. If a leader is known, those are the
- * leader and one follower. Otherwise replicas may only look alike, so each of them counts.
- */
+/** Unless a leader is known, replicas may only look alike, so each of them has steps of its own while the system is at rest. */
+const nameAtRest = (machine: Machine, role: string): string => (role === machine.group ? machine.id : role);
+
+/** The servers that a fault may strike while they are idle, by the names that such steps give them. */
 export function idleServers(attacker: Attacker): Map<string, Machine> {
   const roleOf = serverRoles(attacker);
   const { replicas, run } = attacker;
@@ -65,7 +65,7 @@ export function idleServers(attacker: Attacker): Map<string, Machine> {
   );
   const servers = [...leaderFirst, ...run.world.serverMachines.filter((each) => !replicas.includes(each))];
   return new Map(
-    servers.map((server) => [roleOf(server) === server.group ? server.id : roleOf(server), server]),
+    servers.map((server) => [nameAtRest(server, roleOf(server)), server]),
   );
 }
 
@@ -90,12 +90,16 @@ export function watchSteps(
 
   function note(type: Step['type'], deed: string, machine: Machine, message?: PeerMessage): void {
     const [actor, receiver] = [roleOf(machine), message && roleOf(message.to)];
-    const kind = `${caller.stage()}${actor} ${deed}${receiver ? ` to ${receiver}` : ''}`;
-    const ordinal = (counts.get(kind) ?? 0) + 1;
-    counts.set(kind, ordinal);
+    const told = (nameOf: (machine: Machine) => string) =>
+      `${caller.stage()}${nameOf(machine)} ${deed}${message ? ` to ${nameOf(message.to)}` : ''}`;
+    const kind = told(roleOf);
+    // In an operation, the part that a machine plays may depend on the key. At rest it does not, so each machine can be aimed at.
+    const name = activity === 'rest' ? told((each) => nameAtRest(each, roleOf(each))) : kind;
+    const ordinal = (counts.get(name) ?? 0) + 1;
+    counts.set(name, ordinal);
     const step = {
       activity,
-      name: `${kind} #${ordinal}`,
+      name: `${name} #${ordinal}`,
       type,
       actor,
       receiver,
