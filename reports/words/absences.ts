@@ -20,6 +20,7 @@ const headings: Readonly<Record<Absence['kind'], string>> = {
   'pre-emption': 'no pre-emption (goroutines only switch where they synchronise, so data races go unnoticed)',
   polling: 'loops that poll without waiting, and were slowed down',
   assembly: 'built from portable Go instead of their assembly',
+  'unseen-steps': 'no faults between steps that skerry cannot follow',
 };
 
 const namesMax = 8;

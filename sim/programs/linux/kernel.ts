@@ -40,6 +40,7 @@ import { Zygote } from './puppet/zygote.ts';
 import { Futexes } from './scheduling/futexes.ts';
 import { Scheduler } from './scheduling/scheduler.ts';
 import type { CallResult } from './scheduling/wait.ts';
+import { StepFollower } from './tasks/follower.ts';
 
 /** Carries out a system call. It gets the six arguments as signed integers of 64 bits, and fails by throwing a `CallFailure`. */
 export type CallHandler = (
@@ -86,6 +87,8 @@ export class LinuxKernel implements ProcessServices {
   diskError: { readonly error: unknown; readonly atUs: number } | undefined;
   /** Is called when a process has ended. */
   onTermination: (process: LinuxProcess) => void = () => {};
+  /** Absent unless the run judges single requests. */
+  readonly #follower: StepFollower | undefined;
   readonly #handlers: readonly (CallHandler | undefined)[];
   #lastId: number;
   #lastInode = 100;
@@ -94,13 +97,16 @@ export class LinuxKernel implements ProcessServices {
   constructor(host: ProcessHost, image: MachineImage, callsOf: (kernel: LinuxKernel) => CallTable) {
     const { zygote, processes, nextInode } = this;
     const [scheduler, gaps] = [new Scheduler(host), new Gaps(host)];
-    const volume = new Volume(host, image.initialFiles, scheduler, zygote);
+    const follower = host.run.accesses.judgesRequests ? new StepFollower(host) : undefined;
+    const volume = new Volume(host, image.initialFiles, scheduler, zygote, follower);
     const madeUp = { ...machineFiles(host, scheduler, zygote.processor), ...image.links };
     this.host = host;
     this.scheduler = scheduler;
     this.gaps = gaps;
+    this.#follower = follower;
+    scheduler.onStep = follower?.switchTo;
     this.files = new FileSystem({ volume, software: image.software, madeUp, processes, gaps });
-    this.ip = { host, scheduler, bound: new Map(), nextInode };
+    this.ip = { host, scheduler, follower, bound: new Map(), nextInode };
     this.unix = { files: this.files, named: new Map(), nextInode };
     // The id 1 is that of init, whose children orphans become.
     this.#lastId = host.pid;
@@ -157,6 +163,7 @@ export class LinuxKernel implements ProcessServices {
     const result = this.resultOf(() =>
       handler ? handler(thread, ...args) : this.gaps.reject(`the system call ${callNames[kind] ?? kind}`),
     );
+    this.#follower?.callEnded(result);
     if (traceCalls)
       writeSync(
         2,

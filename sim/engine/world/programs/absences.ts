@@ -25,6 +25,7 @@ export interface Absence {
    * - `pre-emption`: the threads of the program `name` only switch where they synchronise
    * - `polling`: the loop in the function `name` never waits, and has been slowed down
    * - `assembly`: the module `name` was built from portable code instead of its assembly
+   * - `unseen-steps`: no fault could be aimed between the steps that `name` describes
    */
   readonly kind:
     | 'addon'
@@ -43,7 +44,8 @@ export interface Absence {
     | 'thread-switches'
     | 'pre-emption'
     | 'polling'
-    | 'assembly';
+    | 'assembly'
+    | 'unseen-steps';
   readonly name: string;
 }
 

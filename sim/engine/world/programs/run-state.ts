@@ -16,6 +16,7 @@ import { SetUp } from './set-up.ts';
 import { SqliteDatabases } from './sqlite-databases.ts';
 import { StackAllowance } from './stack-allowance.ts';
 import type { Store } from './store.ts';
+import { UnseenSteps } from './unseen-steps.ts';
 
 interface ProgramWorld {
   readonly nowUs: number;
@@ -42,6 +43,7 @@ export class SharedRunState {
   readonly accesses = new Accesses();
   readonly stacks = new StackAllowance();
   readonly attempts = new Attempts();
+  readonly unseenSteps = new UnseenSteps();
   /** Set while a driver lets a long time pass. Databases may then do their housekeeping less often, since that is most of the cost. */
   isWaitingLong = false;
   readonly processIds = new ProcessIds();

@@ -68,6 +68,7 @@ export function startGoProcess(
     spawn: () => refuse({ capability: 'threads', instead: program.advice }),
   });
   host.run.absences.note({ kind: 'pre-emption', name: program.name, host: host.id });
+  host.run.unseenSteps.inWebAssembly.add(host.id);
   for (const name of program.binary.withoutAssembly)
     host.run.absences.note({ kind: 'assembly', name, host: host.id });
   runtime.start(() => void new GoProcess(program, host, runtime, options).run(options.argv));

@@ -177,6 +177,7 @@ export class DiskFile extends SeekableFile {
     const [volume, inode] = [this.#volume, this.inode];
     if (inode.isFolder) fail('ENODEV');
     const isWritable = isShared && this.isWritable;
+    if (isWritable) volume.follower?.mapsForWriting(this.path);
     const original = isShared || volume.cacheOf(inode) ? undefined : volume.originalOf(inode);
     const realPath = original ?? volume.cache(inode, isWritable).memoryFile.realPath;
     return { path: this.name, realPath, isWritable, inode };

@@ -4,6 +4,7 @@
  */
 import { posix } from 'node:path';
 import { getOrCreate } from '../../../check/collections.ts';
+import type { FileStep } from '../../process/files/accesses.ts';
 import type { ExistingPath } from '../../process/files/tree.ts';
 import { fail } from '../abi/errors.ts';
 import {
@@ -106,6 +107,7 @@ export class FileSystem {
 
   existing(user: PathUser, given: string, follows = true): FileNode {
     const { path, node } = this.resolve(user, given, follows);
+    this.#report(path, { operation: 'read', syscall: 'stat' });
     return node ?? this.#miss(path);
   }
 
@@ -142,7 +144,13 @@ export class FileSystem {
     const has = (flag: number) => (flags & flag) !== 0;
     const mustBeNew = has(O_CREAT) && has(O_EXCL);
     const place = this.resolve(user, given, !mustBeNew && !has(O_NOFOLLOW), has(O_CREAT));
-    if (mustBeNew || (has(O_CREAT) && place.node === undefined))
+    const creates = mustBeNew || (has(O_CREAT) && place.node === undefined);
+    this.#report(place.path, {
+      operation: creates || has(O_TRUNC) ? 'write' : 'read',
+      syscall: 'open',
+      existing: mustBeNew ? 'refuses' : has(O_TRUNC) ? 'discards' : undefined,
+    });
+    if (creates)
       return this.create(user, place, S_IFREG | (permissions & 0o7777), 'open').open(flags & ~O_TRUNC);
     const node = place.node ?? this.#miss(place.path);
     if (has(O_DIRECTORY) && !isOfType(node, S_IFDIR)) fail('ENOTDIR');
@@ -158,6 +166,7 @@ export class FileSystem {
   /** The sorted names in a folder. */
   namesIn(folder: FileNode): string[] {
     const { software, madeUp, processes } = this.#sources;
+    this.#report(folder.path, { operation: 'read', syscall: 'scandir' });
     const mounted = software.mounts.flatMap(({ path }) =>
       posix.dirname(path) === folder.path ? posix.basename(path) : [],
     );
@@ -180,6 +189,13 @@ export class FileSystem {
     if (realPath !== undefined) return software.nodeAt(path, realPath, this.#numberOf);
     const entry = volume.entryAt(path);
     return entry && new DiskNode(volume, entry);
+  }
+
+  /** Only what is on the simulated disk can change, so nothing else counts as a step. */
+  #report(path: string, step: Omit<FileStep, 'paths'>): void {
+    const { software, madeUp, volume } = this.#sources;
+    if (volume.follower === undefined || path in madeUp || isKernelPath(path)) return;
+    if (software.realPathOf(path) === undefined) volume.follower.usesFile({ paths: [path], ...step });
   }
 
   #madeUpAround({ process, id }: PathUser, path: string): MadeUpFiles {

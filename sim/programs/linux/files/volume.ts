@@ -16,6 +16,7 @@ import type { Zygote } from '../puppet/zygote.ts';
 import type { KernelTimer } from '../scheduling/clock.ts';
 import type { Scheduler } from '../scheduling/scheduler.ts';
 import { type CallWait, WaitQueue } from '../scheduling/wait.ts';
+import type { StepFollower } from '../tasks/follower.ts';
 import { PageCache } from './page-cache.ts';
 import { Watchers } from './watchers.ts';
 
@@ -35,6 +36,7 @@ export class Volume {
   readonly watchers: Watchers;
   /** Whether other machines use it too. */
   readonly isShared: boolean;
+  readonly follower: StepFollower | undefined;
   readonly #host: ProcessHost;
   readonly #disk: SimulatedDisk;
   readonly #initial: InitialFiles;
@@ -45,7 +47,14 @@ export class Volume {
   /** The files of the project whose permissions have been looked up. */
   static readonly #adopted = new WeakSet<Inode>();
 
-  constructor(host: ProcessHost, initial: InitialFiles, scheduler: Scheduler, zygote: Zygote) {
+  constructor(
+    host: ProcessHost,
+    initial: InitialFiles,
+    scheduler: Scheduler,
+    zygote: Zygote,
+    follower: StepFollower | undefined,
+  ) {
+    this.follower = follower;
     this.#host = host;
     this.#disk = host.disk as SimulatedDisk;
     this.#initial = initial;
@@ -102,10 +111,12 @@ export class Volume {
   }
 
   /**
-   * Must precede each operation, and gives faults their chance.
+   * Must precede each operation, and gives faults their chance. It also reports the step, except for `open`, whose flags matter.
    * @throws DiskError
    */
   attempt(operation: DiskOperation, call: string, path: string): void {
+    if (operation !== 'sync' && call !== 'open')
+      this.follower?.usesFile({ operation, syscall: call, paths: [path] });
     this.#disk.immediate.attempt(operation, call, path);
   }
 

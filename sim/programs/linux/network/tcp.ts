@@ -10,6 +10,8 @@ import type { SocketParcel } from '../descriptors/inbox.ts';
 import type { LinuxThread } from '../processes/process.ts';
 import type { Scheduler } from '../scheduling/scheduler.ts';
 import type { CallWait } from '../scheduling/wait.ts';
+import type { ConnectionWatcher } from '../tasks/connections.ts';
+import type { StepFollower } from '../tasks/follower.ts';
 import { AF_UNSPEC, decodeEndpoint, encodeEndpoint, familyOf, wildcardOf } from './addresses.ts';
 import type { SocketOptionName } from './options.ts';
 import { LinuxSocket, SHUT_RD, SHUT_WR, type SocketKind } from './socket.ts';
@@ -18,6 +20,7 @@ import { LinuxSocket, SHUT_RD, SHUT_WR, type SocketKind } from './socket.ts';
 export interface IpStack {
   readonly host: ProcessHost;
   readonly scheduler: Scheduler;
+  readonly follower: StepFollower | undefined;
   /** The TCP sockets that `bind` has given a port. */
   readonly bound: Map<LinuxSocket, BoundSocket>;
   nextInode(): number;
@@ -32,6 +35,7 @@ export class LinuxTcpSocket extends LinuxSocket {
   /** `connected` is an attempt that has succeeded, of which `connect` has not told the program yet. */
   #state: 'new' | 'connecting' | 'connected' | 'open' | 'closed' = 'new';
   #stream: StreamSocket | undefined;
+  #watcher: ConnectionWatcher | undefined;
   #listener: ListeningSocket | undefined;
   readonly #accepted: LinuxTcpSocket[] = [];
   #isFull = false;
@@ -156,7 +160,12 @@ export class LinuxTcpSocket extends LinuxSocket {
     if (!this.#isOpen || this.#isShut.write) fail('EPIPE');
     if (this.#isFull) return undefined;
     const part = bytes.subarray(0, Math.max(1, this.#stream!.roomBytes));
-    if (part.length > 0) this.#isFull = !this.#stream!.write(part);
+    if (part.length === 0) return 0;
+    const wasBroken = this.#stream!.isBroken;
+    this.#watcher?.sending(part);
+    // A fault at this step loses the bytes on their way. If the call failed instead, the program would know that they never left.
+    if (this.#stream!.isBroken && !wasBroken) return part.length;
+    this.#isFull = !this.#stream!.write(part);
     return part.length;
   }
 
@@ -164,6 +173,7 @@ export class LinuxTcpSocket extends LinuxSocket {
     const wasHeldBack = this.inbox.length > unreadBytesMax;
     const parcel = this.inbox.takeBytes(length, peeks);
     if (wasHeldBack && this.inbox.length <= unreadBytesMax) this.#stream!.resume();
+    if (parcel !== undefined && !peeks) this.#watcher?.received(parcel.bytes);
     if (parcel !== undefined) return parcel;
     if (this.error !== 'EPIPE') this.reportError();
     if (this.#state === 'new') fail('ENOTCONN');
@@ -198,6 +208,7 @@ export class LinuxTcpSocket extends LinuxSocket {
 
   protected override close(): void {
     this.#stack.bound.delete(this);
+    this.#watcher?.closed();
     this.#stopListening();
     if (this.inbox.length > 0 || this.options.get('SO_LINGER')?.equals(ints(1, 0))) this.#stream?.reset();
     else this.#stream?.close();
@@ -230,6 +241,7 @@ export class LinuxTcpSocket extends LinuxSocket {
     this.#stream = stream;
     this.#state = state;
     this.#setKeepAlive();
+    this.#watcher = this.#stack.follower?.watch(stream, state === 'open' ? 'incoming' : 'outgoing');
   }
 
   #broke(code: ErrorName): void {

@@ -72,6 +72,8 @@ export class LinuxUdpSocket extends LinuxSocket {
     if (this.#hasStoppedWriting) fail('EPIPE');
     const answer = isNameServer(to) ? answerQuery(this.#stack.host, asBuffer(bytes)) : undefined;
     if (answer !== undefined) this.#arrive(answer, to);
+    const { id, run, sockets } = this.#stack.host;
+    run.unseenSteps.noteDatagram(id, sockets.nameOf(to.address));
     if (!this.#isOutside(to)) socket.send(bytes, to);
     return bytes.length;
   }

@@ -23,6 +23,8 @@ export interface Runnable {
 
 export class Scheduler {
   readonly clock: KernelClock;
+  /** Is called before each step. */
+  onStep: ((runnable: Runnable) => void) | undefined;
   readonly #host: ProcessHost;
   readonly #ready: Runnable[] = [];
   readonly #switchOdds: number;
@@ -110,6 +112,7 @@ export class Scheduler {
     if (ready.length === 1) this.#current = ready[0];
     else if (this.#current === undefined || this.below(this.#switchOdds) === 0)
       this.#current = ready[this.below(ready.length)];
+    this.onStep?.(this.#current!);
     return this.#current!;
   }
 

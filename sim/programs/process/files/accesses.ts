@@ -11,7 +11,14 @@ import type { DiskStep, StepObserver } from './requests.ts';
 /** These change what a folder lists, if they write. */
 const naming = new Set('open copyfile rename link symlink unlink rm rmdir mkdir mkdtemp mkstemp'.split(' '));
 
-function useOf({ syscall, existing }: DiskStep['call'], hasFailed: boolean): Access['fileUse'] {
+/** What one call does on the disk. */
+export interface FileStep extends Pick<DiskStep['call'], 'syscall' | 'existing'> {
+  readonly operation: DiskStep['operation'];
+  /** Absolute. A rename, a copy and a link have two. */
+  readonly paths: readonly string[];
+}
+
+function useOf({ syscall, existing }: FileStep, hasFailed: boolean): Access['fileUse'] {
   // The removal of a file that is missing fails, but has the same result.
   if (syscall === 'unlink' || syscall === 'rm') return 'removes';
   if (hasFailed) return undefined;
@@ -20,6 +27,30 @@ function useOf({ syscall, existing }: DiskStep['call'], hasFailed: boolean): Acc
   if (existing === 'refuses') return 'creates';
   if (syscall === 'scandir' || syscall === 'opendir') return 'lists';
   return syscall === 'open' ? 'opens' : undefined;
+}
+
+export function reportFileStep(
+  host: ProcessHost,
+  step: FileStep,
+  { origin, error }: { readonly origin: AccessOrigin; readonly error: Access['error'] },
+  result: PendingResult,
+): void {
+  const { operation, syscall, paths } = step;
+  const changed = operation === 'read' ? [] : syscall === 'rename' ? paths : paths.slice(-1);
+  const folders = naming.has(syscall) ? new Set(changed.map(posix.dirname)) : [];
+  const named = (file: string) => host.diskName + file;
+  const access = {
+    origin,
+    host: host.id,
+    store: 'file' as const,
+    text: [syscall, ...paths].join(' '),
+    reads: syscall === 'write' ? [] : paths.map(named),
+    writes: [...changed, ...folders].map(named),
+    hasChanged: changed.length > 0 && error === undefined,
+    fileUse: useOf(step, error !== undefined),
+    ...(error !== undefined && { result: error.code, error }),
+  };
+  reportAccess(host, access, result);
 }
 
 export class FileAccesses implements StepObserver {
@@ -36,29 +67,17 @@ export class FileAccesses implements StepObserver {
   taken({ operation, call }: DiskStep, failure: unknown, result: PendingResult, origin?: AccessOrigin): void {
     const { tasks } = this.#loop;
     if (tasks.isUnobserved || operation === 'sync' || !this.#host.isRunning) return;
-    const { syscall, path = call.openPath?.(), dest } = call;
+    const { syscall, existing, path = call.openPath?.(), dest } = call;
     if (!path || path.startsWith('/dev/')) return;
     tasks.noteProgress(operation === 'read' || failure ? `${syscall} ${path}` : undefined);
     if (!tasks.areFollowed && this.#host.run.sqlite.all.length === 0) return;
     const paths = [path, dest ?? []].flat().map((given) => posix.resolve(this.#cwd(), given));
     if (!failure) followFile(this.#host, syscall, paths);
     if (!tasks.areFollowed) return;
-    const changed = operation === 'read' ? [] : syscall === 'rename' ? paths : paths.slice(-1);
-    const folders = naming.has(syscall) ? new Set(changed.map(posix.dirname)) : [];
-    const named = (file: string) => this.#host.diskName + file;
     const { code = '', message = '' } = (failure ?? {}) as NodeJS.ErrnoException;
-    const access = {
-      origin: origin ?? tasks.here(),
-      host: this.#host.id,
-      store: 'file' as const,
-      text: [syscall, ...paths].join(' '),
-      reads: syscall === 'write' ? [] : paths.map(named),
-      writes: [...changed, ...folders].map(named),
-      hasChanged: changed.length > 0 && failure === undefined,
-      fileUse: useOf(call, failure !== undefined),
-      ...(failure !== undefined && { result: code, error: { code, message } }),
-    };
-    reportAccess(this.#host, access, result);
+    const error = failure === undefined ? undefined : { code, message };
+    const step = { operation, syscall, existing, paths };
+    reportFileStep(this.#host, step, { origin: origin ?? tasks.here(), error }, result);
   }
 
   origin(): AccessOrigin {

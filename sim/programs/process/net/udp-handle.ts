@@ -216,6 +216,8 @@ class UdpHandle extends LoopHandle {
     const bytes = Buffer.concat(
       chunks.map(({ buffer, byteOffset, byteLength }) => new Uint8Array(buffer, byteOffset, byteLength)),
     );
+    const { id, run, sockets } = this.system.host;
+    run.unseenSteps.noteDatagram(id, sockets.nameOf(to.address));
     return this.#autoBind(family) || attempt(() => this.#socket!.send(bytes, to)) || bytes.length + 1;
   }
 

@@ -25,19 +25,18 @@ export function announceCall(socket: Socket, call: OutgoingCall | undefined): vo
 
 /** Gives a driver the chance to hold back or prevent the request that a program is about to write to a socket. */
 export function announceAttempt(
-  { id, run, sockets }: ProcessHost,
+  host: ProcessHost,
   socket: Socket,
   { method, path }: Pick<http.ClientRequest, 'method' | 'path'>,
 ): void {
-  if (run.attempts.listener === undefined) return;
-  onceConnected(socket, (below) => {
-    const attempt = {
-      host: id,
-      server: sockets.nameOf(below.remote.address) ?? '',
-      summary: `${method} ${path}`,
-    };
-    if (!below.isBroken) run.attempts.listener?.attempted(attempt, below.resultAt());
-  });
+  if (host.run.attempts.listener === undefined) return;
+  onceConnected(socket, (below) => offerAttempt(host, below, `${method} ${path}`));
+}
+
+/** Like `announceAttempt`, for a connected socket of the world. */
+export function offerAttempt({ id, run, sockets }: ProcessHost, below: StreamSocket, summary: string): void {
+  const attempt = { host: id, server: sockets.nameOf(below.remote.address) ?? '', summary };
+  if (!below.isBroken) run.attempts.listener?.attempted(attempt, below.resultAt());
 }
 
 function onceConnected(socket: Socket, use: (below: StreamSocket) => void): void {
@@ -113,9 +112,16 @@ export function callFrom({ host, loop }: SocketProcess): OutgoingCall {
 }
 
 /** Returns a function that reports a request as an access of its sender. It must be called before the response is written. */
-export function callReporter(host: ProcessHost, { socket, method, url }: http.IncomingMessage) {
-  const below = socketBelow(socket);
-  const sender = callOn(socket)?.sender;
+export const callReporter = (host: ProcessHost, request: http.IncomingMessage) =>
+  callReporterOn(host, socketBelow(request.socket), request);
+
+/** Like `callReporter`, for a socket of the world. */
+export function callReporterOn(
+  host: ProcessHost,
+  below: StreamSocket | undefined,
+  { method, url }: Pick<http.IncomingMessage, 'method' | 'url'>,
+) {
+  const sender = below?.peerNotes.call?.sender;
   const isWrite = method !== 'GET' && method !== 'HEAD';
   return (status: number | undefined, tookEffect: boolean, repeatsUs?: number): void => {
     if (below === undefined || sender === undefined) return;

@@ -22,6 +22,7 @@ import type { Call } from '../observation.ts';
 import type { BenchedSystem, BenchOptions } from './bench.ts';
 import { Bench, patienceUs, programsIn, quietUs, slownessUs } from './bench.ts';
 import { DirectedWorld } from './directed-world.ts';
+import { noteUnseenSteps } from './unseen-steps.ts';
 
 /** How long a mock leaves a call without a response. */
 const silenceUs = 4_000_000;
@@ -249,6 +250,7 @@ export class EngineBench extends Bench {
   close(): Promise<Outcome> {
     const lockOut = this.#world.clients && this.system.support.lockOutIn?.(this.#clients.context);
     if (lockOut !== undefined) this.system.onLockOut?.(lockOut);
+    if (this.#world.clients) noteUnseenSteps(this.run);
     return this.#world.close();
   }
 
