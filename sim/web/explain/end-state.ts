@@ -10,6 +10,8 @@ import { stepFaultEvent } from '../end-states.ts';
 /** If there are more statements than this, only those nearest to the first fault and those with a `role` are shown. */
 const statementsMax = 24;
 const errorsMax = 2;
+/** Servers also use stderr to log the requests that succeed, and to draw rules around their errors. */
+const isNoError = /^\W*$| HTTP\/[\d.]+" [23]\d\d\b/;
 
 /** The faults that a search for end states has injected. */
 export const stepFaultsIn = (trace: readonly TraceEvent[]): Candidate[] =>
@@ -39,9 +41,8 @@ export function endStateSteps(
   );
   const printed = trace
     .filter((event) => event.type === 'log')
-    .filter(
-      ({ name, atUs }) => name === 'stderr' && atUs >= (faults[0]?.step.atUs ?? operations[0]!.callUs!),
-    );
+    .filter(({ name, atUs }) => name === 'stderr' && atUs >= (faults[0]?.step.atUs ?? operations[0]!.callUs!))
+    .filter(({ fields }) => !isNoError.test(String(fields.line)));
   return [
     ...usual.filter(isAboutFault),
     ...statements.flatMap(({ event, role }, at) =>
