@@ -383,6 +383,8 @@ const layers: readonly Layer[] = [
       'sim/engine/scenario/progress-bound.ts',
       'sim/engine/search/effort.ts',
       'sim/engine/search/seed.ts',
+      'sim/engine/search/single-fault-phase.ts',
+      'sim/engine/scenario/replicas/replicas.ts',
       'sim/engine/scenario/machines/spec.ts',
       'sim/engine/scenario/standby-checks.ts',
     ],

@@ -1,7 +1,6 @@
 /** How many single faults a sweep has tried. That is all it says: a system may fail under one of them with another timing, or other data. */
 import { isOfSingleFaults } from '../../sim/engine/search/seed.ts';
 import { singleFaultProgress } from '../../sim/engine/search/single-fault-phase.ts';
-import { shellWord } from '../../sim/platform/shell.ts';
 import { grouped } from '../numbers.ts';
 import type { Result } from '../result.ts';
 
@@ -17,11 +16,6 @@ export function singleFaultsText({ sweep, origin }: Pick<Result, 'sweep' | 'orig
   const isPart = origin?.asked.some(({ shard, seeds }) => shard !== undefined || seeds.kind === 'one');
   if (tried === total || (isPart && rest !== undefined)) return count;
   if (rest === undefined) return `${count}; the others could not be started at their steps`;
-  const command = [
-    'skerry run',
-    shellWord(sweep.file),
-    origin?.overrides ?? [],
-    `--seeds ${rest.from}..${rest.to}`,
-  ];
+  const command = ['skerry run', sweep.file, origin?.overrides ?? [], `--seeds ${rest.from}..${rest.to}`];
   return `${count}; for the rest: ${command.flat().join(' ')}`;
 }

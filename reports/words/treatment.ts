@@ -3,8 +3,7 @@
 import type { Outcome, Scenario } from '../../sim/engine/index.ts';
 import { isClusterOfPrograms, type ServiceReason } from '../../sim/engine/scenario/cluster.ts';
 import { entriesOf } from '../../sim/engine/scenario/machines/spec.ts';
-import { findReplicas, type ReplicaSets } from '../../sim/engine/scenario/replicas/replicas.ts';
-import { hasRandomFaults } from '../../sim/engine/scenario/scenario.ts';
+import { findReplicas } from '../../sim/engine/scenario/replicas/replicas.ts';
 import { gainsFromEffort } from '../../sim/engine/search/effort.ts';
 import { briefList } from '../../sim/web/end-states.ts';
 import { counted, duration } from '../numbers.ts';
@@ -22,7 +21,7 @@ export const serviceReasons: Readonly<Record<ServiceReason, string>> = {
 export function replicasText(scenario: Scenario, outcomes: readonly Pick<Outcome, 'replicas'>[]): string {
   const found = outcomes.find(({ replicas }) => replicas)?.replicas;
   if (found === undefined || scenario.replicas !== undefined) return '';
-  const line = (sets: ReplicaSets) => `replicas: [${sets.map((set) => `[${set.join(', ')}]`).join(', ')}]`;
+  const line = (sets: NonNullable<Outcome['replicas']>) => `replicas: [${sets.map((set) => `[${set.join(', ')}]`).join(', ')}]`;
   if (found.length > 0)
     return `${found.map((set) => listed(set)).join('; ')}. If that is wrong, add and correct the line ${line(found)}`;
 
@@ -58,10 +57,11 @@ export function localhostLines(outcomes: readonly Outcome[]): string[] {
  * must fit its operations.
  */
 export function fixedTimesLines({ scenario }: Pick<Result, 'scenario'>): string[] {
-  const { faults, workload } = scenario;
-  const areFixed = faults.every(({ every, when }) => every === undefined && when === undefined);
-  if (faults.length === 0 || !areFixed || hasRandomFaults(scenario) || workload.script !== undefined)
-    return [];
+  const { faults, nemesis, workload } = scenario;
+  const areFixed = faults.every(
+    ({ atUs, every, when }) => atUs !== undefined && every === undefined && when === undefined,
+  );
+  if (faults.length === 0 || !areFixed || nemesis !== undefined || workload.script !== undefined) return [];
   const [struck, aimed] = faults.length === 1 ? ['the fault', 'it'] : ['each fault', 'them'];
   return [
     `one moment tried: ${struck} struck at the same time in every seed. Remove "at" to let each seed aim ${aimed}`,

@@ -121,7 +121,7 @@ function promiseLines(protocol: Protocol): string[] {
   const checks = promises.checks ? checkNamesIn(promises) : workload.checks;
   return [
     `With its default options, the workload ${workload.name} tests it for: ${checks.join(', ')}`,
-    ...notPromisedLines(promises).map((line) => capitalized(line)),
+    ...notPromisedLines({ notPromised: promises.notPromised ?? {} }).map((line) => capitalized(line)),
   ];
 }
 

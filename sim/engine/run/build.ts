@@ -165,6 +165,7 @@ export function buildRun(given: Scenario, seed: Seed, catalogue: Catalogue, opti
   const limited = scenario.nemesis && besideStandingErrors(scenario.nemesis, scenario, given.clocks);
   const nemesis = limited && new Nemesis(world, faults, limited, scenario.durationUs);
   const verdictOf = (check: string) => checks.verdictOf(check, finishedRun(run));
+  const script = new FaultScript(world, faults, scenario.faults, scenario.durationUs);
   const context: DriverContext = {
     given,
     scenario,
@@ -175,6 +176,7 @@ export function buildRun(given: Scenario, seed: Seed, catalogue: Catalogue, opti
     workload: workloadOf(scenario.workload, catalogue),
     world,
     faults,
+    script,
     nemesis,
     phases: new Phases(world, nemesis, scenario),
     timescales: needsTimescales(given) ? options.timescales : undefined,
@@ -195,7 +197,6 @@ export function buildRun(given: Scenario, seed: Seed, catalogue: Catalogue, opti
     driver,
     driving,
     analyses: analysesOf(catalogue),
-    script: new FaultScript(world, faults, scenario.faults, scenario.durationUs),
     checks,
     invariants: new DataInvariants(scenario, catalogue, world),
     assertions: new Assertions(world, end),
@@ -203,6 +204,7 @@ export function buildRun(given: Scenario, seed: Seed, catalogue: Catalogue, opti
     storms: protocolsOf(scenario.machines).some(isMaelstromNode) ? new StormWatch(world) : undefined,
     followsRequests,
     ...context,
+    script,
   };
   return run;
 }

@@ -8,12 +8,12 @@ import {
   addressIn,
   type Behaviours,
   findReplicas,
-  type ReplicaSets,
   replicatedMachinesOf,
   roleNameOf,
   type SystemDescription,
   targetsOf,
 } from './replicas/replicas.ts';
+import type { ReplicaSets } from './replicas/sets.ts';
 import type { Scenario } from './scenario.ts';
 import { isComparedSerially } from './self-model.ts';
 

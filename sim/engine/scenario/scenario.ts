@@ -16,7 +16,7 @@ import type {
 import type { AssumedSpec } from './assumptions.ts';
 import type { Interruption } from './interruption.ts';
 import type { Machines } from './machines/spec.ts';
-import type { ReplicaSets } from './replicas/replicas.ts';
+import type { ReplicaSets } from './replicas/sets.ts';
 import type { ClusterStudy } from './study.ts';
 
 export interface Scenario {

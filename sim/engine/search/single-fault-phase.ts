@@ -47,11 +47,11 @@ export function withSingleFaults(
     const length = Math.min(parts, Math.max(seedsMin, affordable(scenario, effort, played)));
     return { single: Array.from({ length }, (_, place) => seedAt(place)), others: seeds };
   }
-  const own = new Set(seeds);
+  const asked = new Set(seeds);
   const places = range
     .slice(Math.ceil(range.length / 2))
     .reverse()
-    .flatMap((replaced, place) => (own.has(replaced) ? { place, replaced } : []));
+    .flatMap((replaced, place) => (asked.has(replaced) ? { place, replaced } : []));
   const taken = places.filter(({ place }) => place < parts);
   // A shard that has none of the first seeds needs one nevertheless, to learn how many parts there are.
   const scouts = played.length === 0 && taken.length === 0 ? places.slice(0, 1) : [];

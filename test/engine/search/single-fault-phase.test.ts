@@ -28,7 +28,8 @@ function sweep(plan: SeedPlan, parts: number, scenario: Scenario = loaded.scenar
 
 const seedsIn = (outcomes: readonly Outcome[]) => outcomes.map(({ seed }) => seed);
 const usual = (from: number, to: number) => seedsBetween(from, to, loaded.scenario);
-const single = (from: number, to: number) => Array.from({ length: to - from + 1 }, (_, at) => `${from + at}+single-faults`);
+const single = (from: number, to: number) =>
+  Array.from({ length: to - from + 1 }, (_, at) => `${from + at}+single-faults`);
 const planOf = (seeds: readonly string[]) => ({ seeds, whole: { seeds } });
 
 describe('with a range of seeds', () => {
@@ -38,7 +39,10 @@ describe('with a range of seeds', () => {
 
   test.each([1, 2, 5, 20])('it gets at most half of %d', (count) => {
     const half = count >> 1;
-    expect(seedsIn(sweep(planOf(usual(1, count)), 50))).toEqual([...single(1, half), ...usual(1, count - half)]);
+    expect(seedsIn(sweep(planOf(usual(1, count)), 50))).toEqual([
+      ...single(1, half),
+      ...usual(1, count - half),
+    ]);
   });
 
   test.each([2, 3, 9])('%d shards run the seeds of the whole sweep between them', (count) => {

@@ -8,11 +8,11 @@ import type { HostId } from '../../../../protocols/host.ts';
  * - `many writes`: as many writes in a row as it takes for a file to grow by a sector.
  * - `contended write`: a request for a lock that another client holds.
  */
-export type Activity = 'rest' | 'write' | 'read' | 'cold read' | 'many writes' | 'contended write';
+export type ClientActivity = 'rest' | 'write' | 'read' | 'cold read' | 'many writes' | 'contended write';
 
 /** Something that a machine does. The same step of two replicas in the same role has one name. */
-export interface Step {
-  readonly activity: Activity;
+export interface DistinctStep {
+  readonly activity: ClientActivity;
   /** Such as `leader sends udp/append to follower #2`. It is unique within the activity. */
   readonly name: string;
   /** `idle` stands for a machine that has nothing to do, and `crossing` for a write that spans two sectors of the disk. */
@@ -26,7 +26,7 @@ export interface Step {
 }
 
 export interface Census {
-  readonly steps: readonly Step[];
+  readonly steps: readonly DistinctStep[];
   /** The servers to which the search can send a client. Empty if clients choose for themselves. */
   readonly entrances: readonly HostId[];
   /** Whether the search can choose the key of an operation. */

@@ -5,7 +5,7 @@ import { entryNamedBy } from '../hosts.ts';
 import type { Machines } from '../machines/spec.ts';
 import { text } from '../notation/values.ts';
 import type { Issue } from '../problem.ts';
-import type { ReplicaSets } from './replicas.ts';
+import type { ReplicaSets } from './sets.ts';
 
 export const replicas = z
   .array(z.array(text(100)))

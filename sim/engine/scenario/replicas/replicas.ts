@@ -11,9 +11,7 @@ import { sharedNameOf } from '../../world/sockets/addresses.ts';
 import { numbered } from '../hosts.ts';
 import { entriesOf, type Machines } from '../machines/spec.ts';
 import { codeOf } from './code.ts';
-
-/** Sets of two or more entries of `machines` that are replicas of each other. */
-export type ReplicaSets = readonly (readonly string[])[];
+import type { ReplicaSets } from './sets.ts';
 
 /** A scenario, or the sections of its file. */
 export interface SystemDescription {
@@ -52,8 +50,8 @@ export const targetsOf = ({ workload }: SystemDescription): string[] =>
   [workload?.settings?.target ?? workload?.target ?? []].flat().map(String);
 
 /** `node` and 8080 for `http://node:8080/kv`. */
-export function addressIn(url: string): { readonly host: string; readonly port: number } {
-  const [, host = '', port] = /\/\/([\w.-]+)(?::(\d+))?/.exec(url) ?? [];
+export function addressIn(target: string): { readonly host: string; readonly port: number } {
+  const [, host = '', port] = /\/\/([\w.-]+)(?::(\d+))?/.exec(target) ?? [];
   return { host, port: Number(port) };
 }
 
@@ -115,14 +113,15 @@ class ObservedRoles {
 
   /** Whether two entries that run the same code have different roles. */
   differ(a: string, b: string): boolean {
-    const shows = (one: string, other: string) =>
-      this.#lacksPortsOf(one, other) || this.#isInFrontOf(one, other) || this.#isController(one);
+    const shows = (entry: string, other: string) =>
+      this.#lacksPortsOf(entry, other) || this.#isInFrontOf(entry, other) || this.#isController(entry);
     return shows(a, b) || shows(b, a);
   }
 
   /** Whether two entries call each other, and a third does so with both. Different services seldom do that. */
   areInMesh(a: string, b: string): boolean {
-    const areMutual = (one: string, other: string) => this.#calls(one, other) && this.#calls(other, one);
+    const areMutual = (entry: string, other: string) =>
+      this.#calls(entry, other) && this.#calls(other, entry);
     return areMutual(a, b) && [...this.#codes.keys()].some((c) => areMutual(a, c) && areMutual(b, c));
   }
 

@@ -44,7 +44,11 @@ export async function shrink(
   options: ShrinkOptions,
 ): Promise<Shrunk | undefined> {
   if (outcome.violations.length === 0) return undefined;
-  const spending = new Spending({ ...shrinkBudgetDefault, ...options.budget }, options.nowMs, options.isStopped);
+  const spending = new Spending(
+    { ...shrinkBudgetDefault, ...options.budget },
+    options.nowMs,
+    options.isStopped,
+  );
   const alone = await guiltyRoundAlone(scenario, outcome, trial, spending);
   const budget = spending.runs === 0 ? { ...options.budget } : spending.left;
   const shrunk = await shrinkRun(scenario, alone ?? outcome, trial, { ...options, budget });

@@ -2,7 +2,7 @@
 
 import { asBuffer } from '../abi/structs.ts';
 
-export interface RequestLine {
+export interface RequestStart {
   readonly method: string;
   readonly url: string;
 }
@@ -27,7 +27,7 @@ export class StartLines {
   }
 
   /** Returns the request that these bytes begin, if any. */
-  fromClient(bytes: Uint8Array): RequestLine | undefined {
+  fromClient(bytes: Uint8Array): RequestStart | undefined {
     if (this.#awaited === 'response' || this.#awaited === 'other') return undefined;
     const text = this.#continuedBy(bytes);
     const match = requestLine.exec(text);

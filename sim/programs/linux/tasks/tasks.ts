@@ -33,8 +33,8 @@ export class ThreadTasks {
   /** Must be called whenever a thread is about to run. */
   switchTo(thread: object): void {
     this.#thread = thread;
-    const own = this.#own;
-    if (own !== undefined) own.ranUs = this.#run.nowUs;
+    const work = this.#currentWork;
+    if (work !== undefined) work.ranUs = this.#run.nowUs;
   }
 
   /** The running thread has read a request. */
@@ -62,12 +62,12 @@ export class ThreadTasks {
     const hasJustRun = ({ ranUs }: RequestWork) => ranUs === this.#run.nowUs;
     const ended = this.#lastEnded;
     const answered = ended?.threads.has(this.#thread) && hasJustRun(ended) ? ended : undefined;
-    const origin = (this.#own ?? answered ?? this.#open.findLast(hasJustRun))?.origin;
+    const origin = (this.#currentWork ?? answered ?? this.#open.findLast(hasJustRun))?.origin;
     this.resume(origin);
     return origin ?? this.#background;
   }
 
-  get #own(): RequestWork | undefined {
+  get #currentWork(): RequestWork | undefined {
     return this.#open.findLast(({ threads }) => threads.has(this.#thread));
   }
 }

@@ -25,7 +25,14 @@ type Deeds = Record<string, Partial<Behaviour>>;
 const behaving = (deeds: Deeds) =>
   mapped(
     deeds,
-    (done): Behaviour => ({ ports: [80], callees: [], servesClients: false, unpromptedTo: [], sent: {}, ...done }),
+    (done): Behaviour => ({
+      ports: [80],
+      callees: [],
+      servesClients: false,
+      unpromptedTo: [],
+      sent: {},
+      ...done,
+    }),
   );
 
 describe('the code of a command', () => {
@@ -119,7 +126,11 @@ const systems: [title: string, deeds: Deeds, replicas: string[][]][] = [
   ],
   [
     'a controller hears nothing of what the others tell each other',
-    { a: {}, b: { sent: { a: ['heartbeat'], d: ['append'] } }, d: { sent: { a: ['heartbeat'], b: ['ack'] } } },
+    {
+      a: {},
+      b: { sent: { a: ['heartbeat'], d: ['append'] } },
+      d: { sent: { a: ['heartbeat'], b: ['ack'] } },
+    },
     [['b', 'd']],
   ],
   [
@@ -127,8 +138,16 @@ const systems: [title: string, deeds: Deeds, replicas: string[][]][] = [
     { a: {}, b: { sent: { a: ['vote', 'ack'], d: ['vote'] } }, d: { sent: { a: ['ack'], b: ['grant'] } } },
     [['a', 'b', 'd']],
   ],
-  ['followers only talk to their primary', { a: {}, b: { sent: { a: ['pull'] } }, d: { sent: { a: ['pull'] } } }, [['a', 'b', 'd']]],
-  ['only one has talked to the first', { a: {}, b: { sent: { a: ['join'], d: ['put'] } }, d: {} }, [['a', 'b', 'd']]],
+  [
+    'followers only talk to their primary',
+    { a: {}, b: { sent: { a: ['pull'] } }, d: { sent: { a: ['pull'] } } },
+    [['a', 'b', 'd']],
+  ],
+  [
+    'only one has talked to the first',
+    { a: {}, b: { sent: { a: ['join'], d: ['put'] } }, d: {} },
+    [['a', 'b', 'd']],
+  ],
   ['a sentinel has another port', { a: { ports: [26] }, b: {}, d: {} }, [['b', 'd']]],
   ['a worker has no port', { a: { ports: [], callees: ['b'] }, b: {}, d: {} }, [['b', 'd']]],
 ];
@@ -187,7 +206,12 @@ test('renaming the machines, or changing their arguments, leaves the replicas as
         Object.fromEntries(
           Object.entries(behaviours).map(([entry, { callees, unpromptedTo, sent, ...rest }]) => [
             rename(entry),
-            { ...rest, callees: callees.map(rename), unpromptedTo: unpromptedTo.map(rename), sent: Object.fromEntries(Object.entries(sent).map(([to, kinds]) => [rename(to), kinds])) },
+            {
+              ...rest,
+              callees: callees.map(rename),
+              unpromptedTo: unpromptedTo.map(rename),
+              sent: Object.fromEntries(Object.entries(sent).map(([to, kinds]) => [rename(to), kinds])),
+            },
           ]),
         );
       expect(findReplicas({ machines: after }, renamed)).toEqual(

@@ -5,8 +5,8 @@ import type { Protocol } from '../../../../protocols/protocol.ts';
 import { raft } from '../../../../protocols/raft/main.ts';
 import { exclusionTexts } from '../../../../reports/words/assumptions.ts';
 import {
-  exclusionsOfLastingFaults,
   exclusionsFor,
+  exclusionsOfLastingFaults,
   neededExclusions,
 } from '../../../../sim/engine/explain/exclusions.ts';
 import {

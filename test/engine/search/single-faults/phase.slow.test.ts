@@ -3,12 +3,15 @@ import { fileURLToPath } from 'node:url';
 import { afterEach, describe, expect, test, vi } from 'vitest';
 import type { Outcome } from '../../../../sim/engine/index.ts';
 import { firstDifference, planOf } from '../../../../sim/engine/run/plan.ts';
+import { shrink } from '../../../../sim/engine/search/shrink/shrink.ts';
 import { singleFaultTable } from '../../../../sim/engine/search/strategies/single-faults/table.ts';
 import type { ScenarioValue } from '../../../../sim/main.ts';
 import { check } from '../../../results.ts';
 import { fixture, onlyFaults, phaseOf, resultOf, store } from './phase.ts';
 
 afterEach(() => vi.restoreAllMocks());
+
+const adapter = fileURLToPath(new URL('../../../bench/protocols/adapter.ts', import.meta.url));
 
 const triedIn = (outcomes: readonly Outcome[]) => outcomes.flatMap(({ singleFaults }) => singleFaults!.tried);
 const triedOn = async (system: object) => triedIn(await (await phaseOf(system)).play());
@@ -22,12 +25,18 @@ const gateways = (MOVES: string, more: object = {}) => ({
 
 test('every fault of the table is tried, and the plan of each run repeats it', async () => {
   const tried = [];
-  for (const system of [gateways('after any error'), { machines: { n: fixture('log-store') }, workload: { type: 'kv' } }]) {
+  for (const system of [
+    gateways('after any error'),
+    { machines: { n: fixture('log-store') }, workload: { type: 'kv' } },
+  ]) {
     const { loaded, play, run } = await phaseOf(system, 'full');
     const outcomes = await play();
     expect(outcomes.at(-1)).toMatchObject({ verdict: 'passed', violations: [] });
     for (const outcome of outcomes)
-      expect(firstDifference(outcome, await run(outcome.seed, planOf(loaded.scenario, outcome))), outcome.seed).toBeUndefined();
+      expect(
+        firstDifference(outcome, await run(outcome.seed, planOf(loaded.scenario, outcome))),
+        outcome.seed,
+      ).toBeUndefined();
     tried.push(...triedIn(outcomes));
   }
   expect(faultsIn(tried)).toEqual(new Set(singleFaultTable.map(({ name }) => name)));
@@ -53,7 +62,10 @@ test('a long fault outlasts the bound of a check', async () => {
 
 test('a client writes until an append crosses a sector, and the power fails during that one', async () => {
   onlyFaults('torn write');
-  const log = (BUG: string) => ({ machines: { n: { run: fixture('log-store'), env: { BUG } } }, workload: { type: 'kv' } });
+  const log = (BUG: string) => ({
+    machines: { n: { run: fixture('log-store'), env: { BUG } } },
+    workload: { type: 'kv' },
+  });
   expect(await resultOf(log('trusts'))).toBe('no-uncaught-error');
   expect(await resultOf(log('none'))).toBe('passed');
 });
@@ -86,7 +98,9 @@ describe('a replica is lost for good', () => {
 
   test('as the leader and as a follower, if they elect one', async () => {
     const machines = { n: { run: other('voting-store'), count: 3, env: { PEERS: '{peers}' } } };
-    expect((await losses({ machines, workload: { type: 'kv' } })).join()).toMatch(/leader is idle.*follower is idle/);
+    expect((await losses({ machines, workload: { type: 'kv' } })).join()).toMatch(
+      /leader is idle.*follower is idle/,
+    );
   });
 
   test.each([
@@ -97,7 +111,11 @@ describe('a replica is lost for good', () => {
       'they are shards',
       {
         machines: { n: { run: other('sharded-store'), count: 3 } },
-        workload: { model: 'kv', target: 'http://n', requests: { get: 'GET /{key}', put: 'PUT /{key} {value}' } },
+        workload: {
+          model: 'kv',
+          target: 'http://n',
+          requests: { get: 'GET /{key}', put: 'PUT /{key} {value}' },
+        },
         nemesis: {},
       },
     ],
@@ -105,16 +123,57 @@ describe('a replica is lost for good', () => {
     expect(await losses(system)).toEqual([]);
   });
 
-  test.each([true, false])('and the failure names the assumption that rules that out (shrunk: %s)', async (shrink) => {
-    const system = gateways('when refused', { nemesis: { faults: ['kill', 'pause'] } });
-    const { failure } = await check(system as ScenarioValue, { seed: '1+single-faults', shrink, jobs: 0 });
-    expect(failure!.outcome.violations[0]!.check).toBe('progress');
-    expect(failure!.excludedBy).toMatchObject({ allServers: true });
-  });
+  test.each([true, false])(
+    'and the failure names the assumption that rules that out (shrunk: %s)',
+    async (shrink) => {
+      const system = gateways('when refused', { nemesis: { faults: ['kill', 'pause'] } });
+      const { failure } = await check(system as ScenarioValue, { seed: '1+single-faults', shrink, jobs: 0 });
+      expect(failure!.outcome.violations[0]!.check).toBe('progress');
+      expect(failure!.excludedBy).toMatchObject({ allServers: true });
+    },
+  );
 });
 
 test('a sweep begins with the phase, and its failure shrinks to the one fault', async () => {
-  const { outcomes, failure } = await check(store('falls back on a copy') as ScenarioValue, { seeds: 8, bail: true, jobs: 0 });
+  const { outcomes, failure } = await check(store('falls back on a copy') as ScenarioValue, {
+    seeds: 8,
+    bail: true,
+    jobs: 0,
+  });
   expect(outcomes[0]!.seed).toBe('1+single-faults');
   expect(failure!.shrunk!.scenario.faults).toHaveLength(1);
+});
+
+test('a torn write, which only does harm by chance, also shrinks to the one fault', async () => {
+  onlyFaults('torn write');
+  const system = {
+    machines: { n: { run: fixture('log-store'), env: { BUG: 'trusts' } } },
+    workload: { type: 'kv' },
+  };
+  const { loaded, run } = await phaseOf(system, 'full');
+  // Each harmless tear moves the later records, so it cannot simply be removed from the plan.
+  let outcome = await run('1+single-faults');
+  for (let seed = 2; seed < 20 && !(outcome.verdict === 'failed' && outcome.faults.kill! > 2); seed += 1)
+    outcome = await run(`${seed}+single-faults`);
+  const options = { catalogue: loaded.catalogue, nowMs: () => 0, budget: { runs: 50 } };
+  const shrunk = await shrink(loaded.scenario, outcome, (scenario, seed) => run(seed, scenario), options);
+  expect(shrunk!.before.faults).toBeGreaterThan(2);
+  expect(shrunk!.after.faults).toBe(1);
+});
+
+test('without a leader, the messages of each machine at rest are steps of their own', async () => {
+  onlyFaults('lost message');
+  const machines = { n: { run: fixture('gossip'), count: 3 } };
+  const tried = await triedOn({ machines, workload: { type: 'kv' }, checks: [] });
+  expect(tried.filter((name) => name.includes(' at rest: '))).toHaveLength(6);
+});
+
+test('a client that has sat out a freeze still trusts the old leader, and reads from it as it wakes', async () => {
+  onlyFaults('freeze');
+  const program = (BUG: string) => ({ run: adapter, env: { PROTOCOL: 'lease', BUG } });
+  const system = (BUG: string) => ({
+    machines: { n: { ...program(BUG), count: 3 } },
+    workload: { type: 'kv', ...program(BUG) },
+  });
+  expect(await resultOf(system('lease-from-reply'))).toBe('linearizable');
 });

@@ -110,39 +110,6 @@ export const conflictingWrites: Attack = {
   },
 };
 
-/** A write at one server must reach the copies that all others have. */
-export const overwrittenCopies: Attack = {
-  name: 'write between reads everywhere',
-  needs: [],
-  suits: hasEqualCopies,
-  *play(attacker) {
-    yield* attacker.readEverywhere();
-    return (yield* attacker.write(1)) && (yield* attacker.readEverywhere()) > 1;
-  },
-};
-
-/** A server is away during a write, and so misses an update or an invalidation. */
-export const missedWrite: Attack = {
-  name: 'missed write',
-  needs: ['partition'],
-  suits: hasEqualCopies,
-  *play(attacker) {
-    const { faults, random } = attacker;
-    const absent = attacker.besides(attacker.leader())[0]!;
-    yield* attacker.readEverywhere();
-    const absence =
-      (random.below(3) === 0 && faults.kill(absent, 'keep')) ||
-      (attacker.haveServersTalked ? faults.isolate(absent) : faults.disconnect(absent));
-    const isWritten = yield* attacker.write(1, attacker.besides(absent));
-    // The update may be sent in the background.
-    if (absence?.tookEffect() === false) yield { us: 4 * attacker.unitUs, until: absence.tookEffect };
-    yield* attacker.readEverywhere();
-    yield* attacker.heal(random.pick([0, 1]));
-    yield* attacker.readEverywhere();
-    return isWritten && absence?.tookEffect() === true;
-  },
-};
-
 /** A read has fetched a value for a cache or a repair, which only arrives after the next write. */
 export const lateFill: Attack = {
   name: 'read held across a write',

@@ -10,7 +10,6 @@ import { allowsFault } from '../../../world/faults/permissions.ts';
 import { mayGoOn, steps } from '../steps/steps.ts';
 import { stoppingKinds } from '../stops.ts';
 import { Attacker, unitUsOf } from './attacker.ts';
-import { cheapSilence } from './calls.ts';
 import { attacksOn } from './table.ts';
 import { type Coroutine, follow } from './waits.ts';
 
@@ -41,7 +40,7 @@ export const attacks: Strategy = {
     if (timescales?.study === undefined || !attacks.appliesTo(given)) return [];
     const { study, startEvents, operationEvents } = timescales;
     const random = choices.stream('draw attacks');
-    const silenceUs = Math.max(cheapSilence.us, ...(study.timeoutsUs ?? []));
+    const silenceUs = Math.max(0, ...(study.timeoutsUs ?? []));
     const durationUs = (study.startUs ?? 0) + unitsMax * unitUsOf(timescales) + passesMax * silenceUs;
     const shortRunEvents = rounded(
       startEvents + Math.max(length.eventsMin, length.operations * operationEvents),

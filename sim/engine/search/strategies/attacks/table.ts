@@ -1,16 +1,8 @@
 /** The textbook attacks on each family of systems. To add one, write an `Attack` (see `attacker.ts`) and list it here. */
 import type { WorkloadSpec } from '../../../scenario/scenario.ts';
 import type { Attack } from './attacker.ts';
-import { crashBetweenSteps, lateRequest, unansweredCall } from './calls.ts';
-import {
-  conflictingWrites,
-  lateFill,
-  missedWrite,
-  overwrittenCopies,
-  partialWrite,
-  powerFailure,
-  stalledDisk,
-} from './copies.ts';
+import { lateRequest } from './calls.ts';
+import { conflictingWrites, lateFill, partialWrite, powerFailure, stalledDisk } from './copies.ts';
 import {
   forgetfulLeader,
   interruptedCatchUp,
@@ -35,11 +27,10 @@ const onLeaders = [
   interruptedCatchUp,
   promotedReplica,
 ];
-const onCopies = [overwrittenCopies, missedWrite, partialWrite, lateFill];
-const onSteps = [unansweredCall, lateRequest, crashBetweenSteps];
+const onCopies = [partialWrite, lateFill];
 const onAll = [
   ...onLeaders,
-  ...onSteps,
+  lateRequest,
   powerFailure,
   stalledDisk,
   conflictingWrites,
@@ -53,5 +44,5 @@ const commitWorkloads = ['transfer', 'book'];
 /** Each attack also asks whether it suits what the study has found. Those on locks are in `strategies/leases.ts`. */
 export const attacksOn = ({ type }: WorkloadSpec): readonly Attack[] => [
   ...onAll,
-  ...(commitWorkloads.includes(type) ? onSteps : onCopies),
+  ...(commitWorkloads.includes(type) ? [lateRequest] : onCopies),
 ];

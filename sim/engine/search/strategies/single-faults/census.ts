@@ -1,12 +1,12 @@
 /** Lists the distinct steps of a system in a calm run. It has a fixed seed, so the result depends on nothing but the scenario and its programs. */
 import { getOrCreate } from '../../../../check/collections.ts';
-import type { Activity, Census, Step } from '../../../run/settings/census.ts';
+import type { Census, ClientActivity, DistinctStep } from '../../../run/settings/census.ts';
 import type { Scenario } from '../../../scenario/scenario.ts';
 import type { Attacker } from '../attacks/attacker.ts';
 import type { Coroutine } from '../attacks/waits.ts';
 import { countDispensable } from './dispensable.ts';
-import { perform, type Round } from './round.ts';
-import { Session } from './session.ts';
+import { perform, type RoundKind } from './round.ts';
+import { RoundSession } from './session.ts';
 import { idleServers, isOfClient, isOpaque, type Occurrence } from './steps.ts';
 
 /** How often each activity is performed. A step that occurs only once is taken for an accident. */
@@ -17,14 +17,14 @@ const settlingMax = 4;
 /** Fills in the census as it goes, since a program may crash at any point. */
 export function* takeCensus(
   attacker: Attacker,
-  round: Round,
+  round: RoundKind,
   given: Scenario,
   note: (found: Partial<Census>) => void,
 ): Coroutine {
   const { world, pacing } = attacker.run;
   const entrances = world.serverMachines.filter(({ id }) => pacing.entrances.has(id));
   note({ entrances: entrances.map(({ id }) => id), drawsKeys: pacing.drawsKeys });
-  const session = new Session(attacker, entrances);
+  const session = new RoundSession(attacker, entrances);
   const isOfLocks = attacker.run.locks !== undefined;
   // What the holder of a lock and its waiter do is listed with their requests.
   const background = (yield* watchAtRest(session, round)).filter(
@@ -54,7 +54,7 @@ export function* takeCensus(
   note({ dispensable: yield* countDispensable(session, round, given) });
 }
 
-const idleStep = (actor: string): Step => ({
+const idleStep = (actor: string): DistinctStep => ({
   activity: 'rest',
   name: `${actor} is idle`,
   type: 'idle',
@@ -63,7 +63,7 @@ const idleStep = (actor: string): Step => ({
 });
 
 /** Whether a step adds nothing to those that are listed: a cold read may be like any other read, and a read may use files as a write does. */
-const isKnown = ({ activity, name, receiver }: Step, steps: readonly Step[]): boolean =>
+const isKnown = ({ activity, name, receiver }: DistinctStep, steps: readonly DistinctStep[]): boolean =>
   steps.some(
     (other) =>
       other.name === name &&
@@ -71,7 +71,7 @@ const isKnown = ({ activity, name, receiver }: Step, steps: readonly Step[]): bo
   );
 
 /** What an idle system does, once it has stopped doing new things. */
-function* watchAtRest(session: Session, round: Round): Coroutine<Occurrence[]> {
+function* watchAtRest(session: RoundSession, round: RoundKind): Coroutine<Occurrence[]> {
   const seen = new Set<string>();
   let found: Occurrence[] = [];
   for (let left = settlingMax; left > 0; left -= 1) {
@@ -85,9 +85,9 @@ function* watchAtRest(session: Session, round: Round): Coroutine<Occurrence[]> {
 
 /** Performs an activity several times, and returns the first occurrence of each step that has occurred at least `least` times. */
 function* recurringIn(
-  session: Session,
-  round: Round,
-  activity: Activity,
+  session: RoundSession,
+  round: RoundKind,
+  activity: ClientActivity,
   times: number,
   least: number,
 ): Coroutine<Occurrence[]> {

@@ -2,10 +2,10 @@
  * The round of every workload that reads and writes: stores, caches, logs, commits and sagas. It reads before it writes, because a write
  * would hide a wrong value. Each of its reads and writes has a planted bug in `test/engine/search/single-faults` that is missed without it.
  */
-import type { Activity } from '../../../run/settings/census.ts';
+import type { ClientActivity } from '../../../run/settings/census.ts';
 import type { Coroutine } from '../attacks/waits.ts';
-import { endOfFault, type Move, type Performance, type Round, type Strike } from './round.ts';
-import type { Reader, Session } from './session.ts';
+import { endOfFault, type Performance, type RoundKind, type RoundMove, type StruckFault } from './round.ts';
+import type { Reader, RoundSession } from './session.ts';
 import { clientRoles } from './steps.ts';
 import type { FaultLength } from './table.ts';
 
@@ -20,7 +20,7 @@ const writesMax = { count: 600, events: 12_000 };
 interface Preparation {
   readonly name: string;
   /** Returns false if the system does not work. */
-  play(session: Session, activity: Activity): Coroutine<boolean>;
+  play(session: RoundSession, activity: ClientActivity): Coroutine<boolean>;
 }
 
 export const preparations: readonly Preparation[] = [
@@ -35,7 +35,7 @@ export const preparations: readonly Preparation[] = [
 ];
 
 /** Writes until the key has a value, since some writes are deletions. */
-function* giveValue(session: Session): Coroutine<boolean> {
+function* giveValue(session: RoundSession): Coroutine<boolean> {
   const { attacker } = session;
   let hasValue = false;
   const stop = attacker.run.world.observers.subscribe({
@@ -52,9 +52,9 @@ function* giveValue(session: Session): Coroutine<boolean> {
 
 const lasting: readonly FaultLength[] = ['long', 'for good'];
 
-const readEverywhere = (session: Session) => session.readEverywhere();
+const readEverywhere = (session: RoundSession) => session.readEverywhere();
 
-const moves: readonly Move[] = [
+const moves: readonly RoundMove[] = [
   // The interrupted write is still in doubt, and the victim has not noticed its fault.
   { name: 'reads at once', after: ['one write', ...lasting], play: readEverywhere },
   {
@@ -70,7 +70,11 @@ const moves: readonly Move[] = [
     after: ['instant', 'one write', ...lasting],
     play: (session, strike) => session.persist('write', patienceAfter(session, strike), avoidedAfter(strike)),
   },
-  { name: 'reads after that write', after: ['instant', ...lasting], play: (session) => session.readEverywhere(session.bystanders.slice(0, 1)) },
+  {
+    name: 'reads after that write',
+    after: ['instant', ...lasting],
+    play: (session) => session.readEverywhere(session.bystanders.slice(0, 1)),
+  },
   { name: 'wait', after: ['long'], play: outlast },
   { name: 'reads after the wait', after: ['long'], play: readEverywhere },
   // The others may only have given up on the victim by now, and have queued the first write for it.
@@ -88,10 +92,13 @@ const moves: readonly Move[] = [
 ];
 
 /** After an instant fault, the victim is as good as any other machine. */
-const avoidedAfter = ({ pair, victim }: Strike) => (pair.fault.lasts === 'instant' ? undefined : victim);
+const avoidedAfter = ({ pair, victim }: StruckFault) => (pair.fault.lasts === 'instant' ? undefined : victim);
 
 /** Returns a test of whether to give up on an answer. */
-function patienceAfter({ attacker, longUs, longestUs }: Session, { pair, atUs }: Strike): () => boolean {
+function patienceAfter(
+  { attacker, longUs, longestUs }: RoundSession,
+  { pair, atUs }: StruckFault,
+): () => boolean {
   if (pair.fault.lasts === 'one write') return attacker.deadline(1);
   const { world } = attacker.run;
   const isDear = attacker.deadline(atUs + longestUs - world.nowUs, cheapEvents.unserved);
@@ -100,14 +107,14 @@ function patienceAfter({ attacker, longUs, longestUs }: Session, { pair, atUs }:
   return () => hasTried() && world.nowUs >= atUs + longUs && isDear();
 }
 
-function* outlast(session: Session, { pair, atUs }: Strike): Coroutine {
+function* outlast(session: RoundSession, { pair, atUs }: StruckFault): Coroutine {
   const { attacker, longUs, longestUs, withinUs } = session;
   yield* session.waitUntil(Math.max(atUs + longUs, attacker.run.world.nowUs + withinUs));
   yield* session.waitUntil(atUs + longestUs, cheapEvents[pair.step.type === 'idle' ? 'whileIdle' : 'atStep']);
 }
 
 /** A machine that wakes up finds these reads waiting, before it has heard any news. */
-function* beginReadsAtVictim(session: Session): Coroutine {
+function* beginReadsAtVictim(session: RoundSession): Coroutine {
   const { attacker, readers, bystanders, operationUs } = session;
   yield { us: 2 * attacker.unitUs, until: () => attacker.clients.free >= 2 * readers.length };
   session.beginReads(bystanders.slice(1));
@@ -115,7 +122,7 @@ function* beginReadsAtVictim(session: Session): Coroutine {
 }
 
 /** The others may take a machine back as soon as they hear from it, and before it has caught up. */
-function* readWhenHeard(session: Session, { victim }: Strike): Coroutine {
+function* readWhenHeard(session: RoundSession, { victim }: StruckFault): Coroutine {
   const { attacker, longestUs, operationUs } = session;
   const { world } = attacker.run;
   if (victim === undefined) return;
@@ -134,7 +141,7 @@ function* readWhenHeard(session: Session, { victim }: Strike): Coroutine {
   }
 }
 
-function begin(session: Session, activity: Activity, reader: Reader): Performance {
+function begin(session: RoundSession, activity: ClientActivity, reader: Reader): Performance {
   const { attacker } = session;
   const access = activity === 'read' || activity === 'cold read' ? 'read' : 'write';
   let call = session.ask(access, reader);
@@ -152,7 +159,7 @@ function begin(session: Session, activity: Activity, reader: Reader): Performanc
   };
 }
 
-export const dataRound: Round = {
+export const dataRound: RoundKind = {
   activities: ['write', 'read', 'cold read'],
   *prepare(session, activity) {
     const { attacker, readers, operationUs } = session;

@@ -8,11 +8,15 @@ import type { Scenario } from '../../../scenario/scenario.ts';
 import type { Machine } from '../../../world/machines/machine.ts';
 import { isInForce } from '../attacks/faults.ts';
 import type { Coroutine } from '../attacks/waits.ts';
-import type { Round } from './round.ts';
-import type { Session } from './session.ts';
+import type { RoundKind } from './round.ts';
+import type { RoundSession } from './session.ts';
 
 /** How many replicas may be lost for good: none without that evidence, a minority if they elect a leader, and otherwise one. */
-export function* countDispensable(session: Session, round: Round, given: Scenario): Coroutine<number> {
+export function* countDispensable(
+  session: RoundSession,
+  round: RoundKind,
+  given: Scenario,
+): Coroutine<number> {
   const { attacker } = session;
   const { replicas, study, electsLeader } = attacker;
   const minority = (replicas.length - 1) >> 1;
@@ -25,7 +29,7 @@ export function* countDispensable(session: Session, round: Round, given: Scenari
 }
 
 /** For each server to which a client sends something during a few writes: one such client. */
-function* usersOfServers(session: Session, round: Round): Coroutine<Map<Machine, Machine>> {
+function* usersOfServers(session: RoundSession, round: RoundKind): Coroutine<Map<Machine, Machine>> {
   const { attacker, readers, longUs } = session;
   const users = new Map<Machine, Machine>();
   yield* round.prepare(session, 'write');
@@ -38,7 +42,11 @@ function* usersOfServers(session: Session, round: Round): Coroutine<Map<Machine,
 }
 
 /** Whether a write and a read succeed once a replica has been down for longer than any lease. If it has a user, that client must be served. */
-function* servesWithout(session: Session, replica: Machine, user: Machine | undefined): Coroutine<boolean> {
+function* servesWithout(
+  session: RoundSession,
+  replica: Machine,
+  user: Machine | undefined,
+): Coroutine<boolean> {
   const { attacker, longUs, longestUs } = session;
   const { clients, faults, run, unitUs } = attacker;
   // A crash is the fault that is easiest to notice, since connections are reset and refused.

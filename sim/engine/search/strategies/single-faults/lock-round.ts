@@ -3,8 +3,8 @@ import type { LockHold } from '../../../../check/index.ts';
 import type { Machine } from '../../../world/machines/machine.ts';
 import type { DirectedCall } from '../attacks/clients.ts';
 import type { Coroutine } from '../attacks/waits.ts';
-import { endOfFault, type Move, type Round, type Strike } from './round.ts';
-import type { Session } from './session.ts';
+import { endOfFault, type RoundKind, type RoundMove, type StruckFault } from './round.ts';
+import type { RoundSession } from './session.ts';
 import { clientRoles } from './steps.ts';
 
 /** With two rivals, one of them is still asking when the other has got the lock. */
@@ -14,10 +14,10 @@ const requestsPerHold = 12;
 /** Rivals wait for so many events for a lease that the scenario has not mentioned. */
 const cheapEvents = 1500;
 
-const holdsOf = ({ attacker }: Session): readonly LockHold[] => attacker.run.locks!.holds;
+const holdsOf = ({ attacker }: RoundSession): readonly LockHold[] => attacker.run.locks!.holds;
 
 /** Returns a function that gives the hold which a call has been granted, if any. */
-function grantOf(session: Session, { client }: DirectedCall): () => LockHold | undefined {
+function grantOf(session: RoundSession, { client }: DirectedCall): () => LockHold | undefined {
   const { length } = holdsOf(session);
   return () =>
     holdsOf(session)
@@ -26,7 +26,7 @@ function grantOf(session: Session, { client }: DirectedCall): () => LockHold | u
 }
 
 /** Asks for the lock until a client has been granted it, and returns that client. */
-function* takeLock(session: Session): Coroutine<Machine | undefined> {
+function* takeLock(session: RoundSession): Coroutine<Machine | undefined> {
   const { attacker, readers, longUs, longestUs } = session;
   const isTimeUp = attacker.deadline(longestUs);
   for (let attempt = 0; !isTimeUp(); attempt += 1) {
@@ -40,7 +40,7 @@ function* takeLock(session: Session): Coroutine<Machine | undefined> {
 }
 
 /** Keeps rivals asking for the lock until `isOver` holds. */
-function* compete(session: Session, { victim, atUs }: Strike, isOver: () => boolean): Coroutine {
+function* compete(session: RoundSession, { victim, atUs }: StruckFault, isOver: () => boolean): Coroutine {
   const { attacker, readers, holdUs, longUs } = session;
   const { clients, random, run } = attacker;
   let calls: DirectedCall[] = [];
@@ -53,7 +53,7 @@ function* compete(session: Session, { victim, atUs }: Strike, isOver: () => bool
   }
 }
 
-const moves: readonly Move[] = [
+const moves: readonly RoundMove[] = [
   {
     name: 'requests during the fault',
     after: ['instant', 'one write', 'long', 'for good'],
@@ -82,7 +82,7 @@ const moves: readonly Move[] = [
   },
 ];
 
-export const lockRound: Round = {
+export const lockRound: RoundKind = {
   activities: ['write', 'contended write'],
   *prepare(session, activity) {
     const { attacker, readers, holdUs, operationUs } = session;

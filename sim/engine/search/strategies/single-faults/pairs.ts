@@ -1,6 +1,6 @@
 /** Crosses the steps of a system with the single faults, and divides the pairs among seeds. */
 import { maxBy } from '../../../../check/collections.ts';
-import type { Census, Step } from '../../../run/settings/census.ts';
+import type { Census, DistinctStep } from '../../../run/settings/census.ts';
 import { runsClientCode } from '../../../scenario/cluster.ts';
 import { serverCount } from '../../../scenario/hosts.ts';
 import type { Scenario } from '../../../scenario/scenario.ts';
@@ -13,7 +13,7 @@ import { longWait, lossForGood, type SingleFault, singleFaultTable } from './tab
 /** A fault, and the step at which it strikes. */
 export interface Pair {
   readonly fault: SingleFault;
-  readonly step: Step;
+  readonly step: DistinctStep;
 }
 
 /** Starting a system costs as much as several rounds, but a run with many rounds is slow to shrink. */

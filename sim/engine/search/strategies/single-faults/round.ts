@@ -1,16 +1,16 @@
 /** Plays one round: prepares a key, strikes at a step, and has clients find out what the fault has done. */
-import type { Activity } from '../../../run/settings/census.ts';
+import type { ClientActivity } from '../../../run/settings/census.ts';
 import type { TurnPoint } from '../../../world/faults/context.ts';
 import type { Machine } from '../../../world/machines/machine.ts';
 import type { AttemptedFault } from '../attacks/faults.ts';
 import type { Coroutine } from '../attacks/waits.ts';
 import type { Pair } from './pairs.ts';
-import type { Reader, Session } from './session.ts';
-import { type Caller, idleServers, type Occurrence, type StepListener, watchSteps } from './steps.ts';
+import type { Reader, RoundSession } from './session.ts';
+import { idleServers, type Occurrence, type StepListener, type WatchedCaller, watchSteps } from './steps.ts';
 import { type FaultLength, longWait } from './table.ts';
 
 /** A fault that has met its step. */
-export interface Strike {
+export interface StruckFault {
   readonly pair: Pair;
   /** The machine that may now be behind the others. Undefined if the fault has struck all servers, or none. */
   readonly victim: Machine | undefined;
@@ -19,14 +19,14 @@ export interface Strike {
 }
 
 /** One thing that happens after a strike, such as a read at every server. */
-export interface Move {
+export interface RoundMove {
   readonly name: string;
   /** The faults after which it is played. */
   readonly after: readonly FaultLength[];
-  play(session: Session, strike: Strike): Coroutine<unknown>;
+  play(session: RoundSession, strike: StruckFault): Coroutine<unknown>;
 }
 
-export const endOfFault: Move = {
+export const endOfFault: RoundMove = {
   name: 'end of the fault',
   after: ['one write', 'long'],
   *play({ attacker }, { fault }) {
@@ -36,22 +36,25 @@ export const endOfFault: Move = {
 };
 
 /** An activity that has begun. */
-export interface Performance extends Caller {
+export interface Performance extends WatchedCaller {
   /** Waits until the activity is over, or `until` holds. */
   finish(until: () => boolean): Coroutine;
 }
 
 /** How the rounds of a kind of workload go. */
-export interface Round {
+export interface RoundKind {
   /** What the census watches, besides `rest`. */
-  readonly activities: readonly Activity[];
+  readonly activities: readonly ClientActivity[];
   /**
    * Brings a fresh key into the state in which an activity begins.
    * @returns the clients that then have a role, by its name; undefined if the system does not work
    */
-  prepare(session: Session, activity: Activity): Coroutine<ReadonlyMap<string, Machine> | undefined>;
-  begin(session: Session, activity: Activity, reader: Reader): Performance;
-  readonly moves: readonly Move[];
+  prepare(
+    session: RoundSession,
+    activity: ClientActivity,
+  ): Coroutine<ReadonlyMap<string, Machine> | undefined>;
+  begin(session: RoundSession, activity: ClientActivity, reader: Reader): Performance;
+  readonly moves: readonly RoundMove[];
 }
 
 /** How often an activity is performed in the hope of a step. Each time, the client is sent to another server. */
@@ -62,9 +65,9 @@ const idleMax = { us: 12_000_000, events: 300 };
 
 /** Performs an activity once, and tells the listener about its steps. */
 export function* perform(
-  session: Session,
-  round: Round,
-  activity: Activity,
+  session: RoundSession,
+  round: RoundKind,
+  activity: ClientActivity,
   attempt: number,
   listener: StepListener,
   until = () => false,
@@ -79,7 +82,7 @@ export function* perform(
   stop();
 }
 
-const rest = ({ attacker }: Session, { client }: Reader): Performance => ({
+const rest = ({ attacker }: RoundSession, { client }: Reader): Performance => ({
   client,
   stage: () => '',
   *finish(until) {
@@ -91,7 +94,7 @@ const rest = ({ attacker }: Session, { client }: Reader): Performance => ({
 /** `stuck`: the system no longer works, which is for the recovery phase to judge. `missed`: the step has not occurred. */
 type RoundResult = 'played' | 'missed' | 'stuck';
 
-export function* playRound(session: Session, round: Round, pair: Pair): Coroutine<RoundResult> {
+export function* playRound(session: RoundSession, round: RoundKind, pair: Pair): Coroutine<RoundResult> {
   const { attacker } = session;
   const first = attacker.random.below(session.readers.length);
   for (let attempt = 0; attempt < (pair.step.activity === 'rest' ? 1 : attemptsMax); attempt += 1) {
@@ -111,28 +114,32 @@ export function* playRound(session: Session, round: Round, pair: Pair): Coroutin
   return 'missed';
 }
 
-function* endAtOnce({ attacker, operationUs }: Session, { fault }: Strike): Coroutine {
+function* endAtOnce({ attacker, operationUs }: RoundSession, { fault }: StruckFault): Coroutine {
   yield { us: 2 * operationUs, until: () => fault!.tookEffect() };
   attacker.faults.end(fault);
   yield { us: 1 };
 }
 
-function strikeIdle(session: Session, pair: Pair, clients: ReadonlyMap<string, Machine>): Strike | undefined {
+function strikeIdle(
+  session: RoundSession,
+  pair: Pair,
+  clients: ReadonlyMap<string, Machine>,
+): StruckFault | undefined {
   const actor = clients.get(pair.step.actor) ?? idleServers(session.attacker).get(pair.step.actor);
   return actor && start(session, pair, { actor });
 }
 
 /** Performs the activity of a pair, and starts its fault right after its step. Undefined if that does not occur. */
 function* strikeAtStep(
-  session: Session,
-  round: Round,
+  session: RoundSession,
+  round: RoundKind,
   pair: Pair,
   attempt: number,
-): Coroutine<Strike | undefined> {
+): Coroutine<StruckFault | undefined> {
   const { fault, step } = pair;
   const isCrash = fault.needs?.[0] === 'kill' && fault.strikes !== 'receiver';
   let occurrence: Occurrence | undefined;
-  let strike: Strike | undefined;
+  let strike: StruckFault | undefined;
   const listener: StepListener = {
     step(each) {
       if (each.step.name === step.name) occurrence ??= each;
@@ -149,11 +156,11 @@ function* strikeAtStep(
 }
 
 function start(
-  { attacker, longUs }: Session,
+  { attacker, longUs }: RoundSession,
   pair: Pair,
   occurrence: Pick<Occurrence, 'actor' | 'message'>,
   point?: TurnPoint,
-): Strike {
+): StruckFault {
   const { actor, message } = occurrence;
   const { world } = attacker.run;
   // Of the two ends of a link, the one that misses a message is behind. But a client that gets no answer has a spare to stand in for it.

@@ -24,7 +24,7 @@ const waitEventsMax = 40_000;
 const margin = 1.25;
 const [readersMax, bystanderCount] = [5, 2];
 
-export class Session {
+export class RoundSession {
   readonly attacker: Attacker;
   readonly readers: readonly Reader[];
   /**
@@ -63,7 +63,10 @@ export class Session {
 
     const servers = entrances.length > 0 ? entrances : replicas;
     const count = Math.min(readersMax, Math.max(servers.length, runsClientCode(run.scenario) ? 2 : 1));
-    const all = run.world.clientMachines.map((client, at) => ({ client, server: servers[at % servers.length]! }));
+    const all = run.world.clientMachines.map((client, at) => ({
+      client,
+      server: servers[at % servers.length]!,
+    }));
     this.readers = all.slice(0, count);
     const hasBystanders = runsClientCode(run.scenario) && run.locks === undefined && all.length >= 2 * count;
     this.bystanders = hasBystanders ? all.slice(count).slice(-bystanderCount) : [];
@@ -78,7 +81,8 @@ export class Session {
   ask(access: ReadOrWrite, { client, server }: Reader): DirectedCall {
     const { clients, run } = this.attacker;
     const isFree = run.pacing.waiting.some((generator) => generator.client === client);
-    const isSpare = (other: Machine) => [...this.readers, ...this.bystanders].every((reader) => reader.client !== other);
+    const isSpare = (other: Machine) =>
+      [...this.readers, ...this.bystanders].every((reader) => reader.client !== other);
     return clients.ask(access, server, isFree ? (other) => other === client : isSpare);
   }
 
@@ -102,7 +106,8 @@ export class Session {
     const all = [...new Set(this.readers.map(({ server }) => server))];
     const others = all.filter((server) => server !== avoided);
     const fromUs = run.world.nowUs;
-    const mayAsk = (client: Machine) => client !== avoided && this.bystanders.every((each) => each.client !== client);
+    const mayAsk = (client: Machine) =>
+      client !== avoided && this.bystanders.every((each) => each.client !== client);
     while (!isTimeUp()) {
       const us = Math.max(unitUs / 4, (run.world.nowUs - fromUs) / 2);
       let turns = 0;

@@ -1,5 +1,5 @@
 /** Names what machines do, so that a step of one run can be recognised in another, whatever language its program is written in. */
-import type { Activity, Step } from '../../../run/settings/census.ts';
+import type { ClientActivity, DistinctStep } from '../../../run/settings/census.ts';
 import type { TurnPoint } from '../../../world/faults/context.ts';
 import type { Machine } from '../../../world/machines/machine.ts';
 import type { Attacker } from '../attacks/attacker.ts';
@@ -10,12 +10,12 @@ export const clientRoles = { caller: 'client', other: 'other client', holder: 'h
 
 export const isClientRole = (role: string | undefined): boolean => Object.values(clientRoles).includes(role!);
 
-export const isOfClient = ({ actor, receiver }: Step): boolean =>
+export const isOfClient = ({ actor, receiver }: DistinctStep): boolean =>
   isClientRole(actor) || isClientRole(receiver);
 
 /** A step as it happens. */
 export interface Occurrence {
-  readonly step: Step;
+  readonly step: DistinctStep;
   /** The name of the step without its number. */
   readonly kind: string;
   readonly actor: Machine;
@@ -29,7 +29,7 @@ export interface StepListener {
 }
 
 /** The client whose operation is watched, and how far that has got. */
-export interface Caller {
+export interface WatchedCaller {
   readonly client: Machine | undefined;
   /** Begins the names of steps, if an operation has several stages. */
   stage(): string;
@@ -64,16 +64,14 @@ export function idleServers(attacker: Attacker): Map<string, Machine> {
     (left, right) => Number(roleOf(right) === 'leader') - Number(roleOf(left) === 'leader'),
   );
   const servers = [...leaderFirst, ...run.world.serverMachines.filter((each) => !replicas.includes(each))];
-  return new Map(
-    servers.map((server) => [nameAtRest(server, roleOf(server)), server]),
-  );
+  return new Map(servers.map((server) => [nameAtRest(server, roleOf(server)), server]));
 }
 
 /** Tells the listener about each step from now on. Returns a function that stops that. */
 export function watchSteps(
   attacker: Attacker,
-  activity: Activity,
-  caller: Caller,
+  activity: ClientActivity,
+  caller: WatchedCaller,
   listener: StepListener,
 ): () => void {
   const { world } = attacker.run;
@@ -88,7 +86,7 @@ export function watchSteps(
   const effectsOf = (machine: Machine) =>
     latest.get(machine)?.atUs === world.nowUs ? latest.get(machine)!.effects : 0;
 
-  function note(type: Step['type'], deed: string, machine: Machine, message?: PeerMessage): void {
+  function note(type: DistinctStep['type'], deed: string, machine: Machine, message?: PeerMessage): void {
     const [actor, receiver] = [roleOf(machine), message && roleOf(message.to)];
     const told = (nameOf: (machine: Machine) => string) =>
       `${caller.stage()}${nameOf(machine)} ${deed}${message ? ` to ${nameOf(message.to)}` : ''}`;

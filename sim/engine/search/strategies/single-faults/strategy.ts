@@ -22,8 +22,8 @@ import { takeCensus } from './census.ts';
 import { dataRound } from './data-round.ts';
 import { lockRound } from './lock-round.ts';
 import { nameOf, type Pair, pairsPerPart, partsOf } from './pairs.ts';
-import { playRound, type Round } from './round.ts';
-import { Session } from './session.ts';
+import { playRound, type RoundKind } from './round.ts';
+import { RoundSession } from './session.ts';
 
 /** The rounds decide when the safety phase ends, so these limits are never reached. */
 const [durationUs, shortRunEvents] = [24 * 3_600_000_000, 1_000_000];
@@ -36,7 +36,7 @@ export const pairLabel = 'pair';
 
 const isOfLocks = ({ workload }: SearchSubject): boolean => workload?.type === 'mutex';
 
-const roundFor = (subject: SearchSubject): Round => (isOfLocks(subject) ? lockRound : dataRound);
+const roundFor = (subject: SearchSubject): RoundKind => (isOfLocks(subject) ? lockRound : dataRound);
 
 /** Some clients wait for a server that is silent, while others keep asking the rest. */
 const clientsFor = (subject: SearchSubject): number => (isOfLocks(subject) ? 5 : 10);
@@ -107,12 +107,13 @@ export const singleFaults: Strategy = {
     Object.assign(run.singleFaults, { total: all.length, parts: parts.length });
     const number = /^[1-9]\d{0,14}$/.test(seed.base) ? Number(seed.base) - 1 : hashText(seed.base) >>> 0;
     const only = seed.changes.get(pairLabel)?.get(0);
-    const pairs = only === undefined ? parts[number % parts.length]!.flatMap(repeated) : [all[only % all.length]!];
+    const pairs =
+      only === undefined ? parts[number % parts.length]!.flatMap(repeated) : [all[only % all.length]!];
     nemesis.isStarted = true;
     phases.atLastMoment(() => pacing.free());
     // The safety phase only ends between two rounds.
     phases.safetyEndUsMin = Number.POSITIVE_INFINITY;
-    const session = new Session(
+    const session = new RoundSession(
       attacker,
       census.entrances.map((id) => world.machine(id)),
     );
@@ -123,17 +124,18 @@ export const singleFaults: Strategy = {
 const repeated = (pair: Pair): Pair[] => Array(pair.fault.rounds ?? 1).fill(pair);
 
 /** @param all the pairs of the whole phase */
-function* playPart(session: Session, round: Round, pairs: readonly Pair[], all: readonly Pair[]): Coroutine {
+function* playPart(
+  session: RoundSession,
+  round: RoundKind,
+  pairs: readonly Pair[],
+  all: readonly Pair[],
+): Coroutine {
   const { phases, world, singleFaults: tally } = session.attacker.run;
   session.takeNextKey();
   if (yield* session.attacker.awaitStart())
     for (const pair of pairs) {
       tally.rounds.push({ place: all.indexOf(pair), atUs: world.nowUs });
-      const e0 = world.loop.event;
       const result = yield* playRound(session, round, pair);
-      (globalThis as any).sfLog?.(
-        `${result} ${nameOf(pair)} ${world.loop.event - e0} at ${world.nowUs / 1e6}`,
-      );
       if (result === 'played' && !tally.tried.includes(nameOf(pair))) tally.tried.push(nameOf(pair));
       if (result === 'stuck') break;
     }

@@ -1,5 +1,5 @@
 /** The single faults. None of them knows anything about a product, a family of systems or a bug. */
-import type { Step } from '../../../run/settings/census.ts';
+import type { DistinctStep } from '../../../run/settings/census.ts';
 import { callsFunctions, runsClientCode } from '../../../scenario/cluster.ts';
 import type { TurnPoint } from '../../../world/faults/context.ts';
 import type { FaultKind } from '../../../world/spec.ts';
@@ -33,20 +33,20 @@ export interface SingleFault {
   readonly strikes: 'actor' | 'receiver' | 'link' | 'all';
   /** How many rounds it gets, if chance decides how much harm it does. Default: 1. */
   readonly rounds?: number;
-  suits(step: Step): boolean;
+  suits(step: DistinctStep): boolean;
   start(aim: Aim): AttemptedFault;
 }
 
-const isMessage = ({ receiver }: Step): boolean => receiver !== undefined;
+const isMessage = ({ receiver }: DistinctStep): boolean => receiver !== undefined;
 
-const isIdle = ({ type }: Step): boolean => type === 'idle';
+const isIdle = ({ type }: DistinctStep): boolean => type === 'idle';
 
-const isOfFiles = ({ type }: Step): boolean => type === 'change' || type === 'sync';
+const isOfFiles = ({ type }: DistinctStep): boolean => type === 'change' || type === 'sync';
 
-const isOrdinary = ({ type }: Step): boolean => type !== 'crossing';
+const isOrdinary = ({ type }: DistinctStep): boolean => type !== 'crossing';
 
 /** A fault that only begins after a turn would be the same for all steps of that turn. */
-const beginsTurn = (step: Step): boolean => isOrdinary(step) && !step.isMidTurn;
+const beginsTurn = (step: DistinctStep): boolean => isOrdinary(step) && !step.isMidTurn;
 
 export const longWait: SingleFault = {
   name: 'long wait',
