@@ -144,7 +144,7 @@ test('a sweep begins with the phase, and its failure shrinks to the one fault', 
   expect(failure!.shrunk!.scenario.faults).toHaveLength(1);
 });
 
-test('a torn write, which only does harm by chance, also shrinks to the one fault', async () => {
+test('a torn write, which only does harm by chance, is repeated alone before it is shrunk', async () => {
   onlyFaults('torn write');
   const system = {
     machines: { n: { run: fixture('log-store'), env: { BUG: 'trusts' } } },
@@ -155,10 +155,15 @@ test('a torn write, which only does harm by chance, also shrinks to the one faul
   let outcome = await run('1+single-faults');
   for (let seed = 2; seed < 20 && !(outcome.verdict === 'failed' && outcome.faults.kill! > 2); seed += 1)
     outcome = await run(`${seed}+single-faults`);
-  const options = { catalogue: loaded.catalogue, nowMs: () => 0, budget: { runs: 50 } };
-  const shrunk = await shrink(loaded.scenario, outcome, (scenario, seed) => run(seed, scenario), options);
+  const counts = new Set<number>();
+  const shrunk = await shrink(loaded.scenario, outcome, (scenario, seed) => run(seed, scenario), {
+    catalogue: loaded.catalogue,
+    nowMs: () => 0,
+    budget: { runs: 40 },
+    onProgress: ({ faults }) => counts.add(faults),
+  });
   expect(shrunk!.before.faults).toBeGreaterThan(2);
-  expect(shrunk!.after.faults).toBe(1);
+  expect([...counts, shrunk!.after.faults]).toEqual([1, 1]);
 });
 
 test('without a leader, the messages of each machine at rest are steps of their own', async () => {

@@ -1,7 +1,9 @@
 /** What a pass advises if it has tried little. */
-import { expect, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { notPromisedLines } from '../../reports/words/promises.ts';
+import { singleFaultsText } from '../../reports/words/single-faults.ts';
 import { fixedTimesLines } from '../../reports/words/treatment.ts';
+import type { Outcome, Sweep } from '../../sim/engine/index.ts';
 import { checkTotalsOf } from '../../sim/engine/search/check-totals.ts';
 import { scenarioOf } from '../engine/run/fixture.ts';
 import { outcome } from '../engine/search/outcomes.ts';
@@ -28,4 +30,19 @@ test('a pass does not advise a check that it has just run', () => {
     'not promised: durability, although these runs showed no violation',
     'not promised: linearizability; a full sweep with checks: [linearizable] shows why',
   ]);
+});
+
+describe('a pass of programs says how many single faults were tried', () => {
+  const textOf = (singleFaults?: Outcome['singleFaults']) => {
+    const outcomes = [outcome(0, { seed: '1+single-faults', ...(singleFaults && { singleFaults }) })];
+    return singleFaultsText({ sweep: { file: 'a.yaml', outcomes } as unknown as Sweep });
+  };
+
+  test.each([
+    [{ total: 2, parts: 1 }, 'tried 2 of 2'],
+    [{ total: 3, parts: 1 }, 'tried 2 of 3; the others could not be started at their steps'],
+    [{ total: 30, parts: 3 }, 'tried 2 of 30; for the rest: skerry run a.yaml --seeds 2..5'],
+  ])('with %j', (counts, text) => expect(textOf({ ...counts, tried: ['a', 'b'], rounds: [] })).toBe(text));
+
+  test('also if there were none', () => expect(textOf()).toMatch(/^none were tried/));
 });
