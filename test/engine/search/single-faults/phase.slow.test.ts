@@ -153,13 +153,13 @@ test('a torn write, which only does harm by chance, is repeated alone before it 
   const { loaded, run } = await phaseOf(system, 'full');
   // Each harmless tear moves the later records, so it cannot simply be removed from the plan.
   let outcome = await run('1+single-faults');
-  for (let seed = 2; seed < 20 && !(outcome.verdict === 'failed' && outcome.faults.kill! > 2); seed += 1)
+  for (let seed = 2; seed < 20 && !(outcome.verdict === 'failed' && outcome.faults.kill! > 3); seed += 1)
     outcome = await run(`${seed}+single-faults`);
   const counts = new Set<number>();
   const shrunk = await shrink(loaded.scenario, outcome, (scenario, seed) => run(seed, scenario), {
     catalogue: loaded.catalogue,
     nowMs: () => 0,
-    budget: { runs: 40 },
+    budget: { runs: 50 },
     onProgress: ({ faults }) => counts.add(faults),
   });
   expect(shrunk!.before.faults).toBeGreaterThan(2);

@@ -18,7 +18,7 @@ import { onUnreplicatedAnswer } from './unreplicated-answers.ts';
  * - `event`: a random kind of event, so that a rare one is as likely as a heartbeat.
  * - `effect`: a random kind of message or file operation. A kill interrupts the turn just before it.
  * - `step`: a turn in which any machine sends something or changes a file.
- * - `answer`: a server answers a client before another server has heard of the request.
+ * - `answer`: a server answers a client before any other server has heard of the request.
  * - `write`: a client learns that a write has succeeded.
  */
 const aims = ['nothing', 'event', 'effect', 'step', 'answer', 'answer', 'answer', 'write'] as const;
