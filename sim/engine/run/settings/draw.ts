@@ -62,6 +62,9 @@ const longSeeds = { protocols: 32, programs: 256 };
 const volume = { seeds: 6, rate: 500, durationUs: 120_000_000, shortRunEvents: 30_000, operationsMin: 2000 };
 /** One seed in so many has the largest cluster, whatever else it draws. Some mistakes with quorums only show if two servers may fail. */
 const largeSeeds = 10;
+/** One seed in so many has more keys than fit into a capacity. A short run could not fill one beyond `capacityMax`. */
+const overflowSeeds = 4;
+const capacityMax = 16;
 /** One seed in so many is slow, if a timeout lasts no more than so many of the system's shortest timers. */
 const slowSeeds = 3;
 const timersPerTimeoutMax = 60;
@@ -151,12 +154,31 @@ class Draws {
       this.#isContended ? [3, 4, 4, 5] : [workload.clients, fewest, 2, 3, 3, 4, 8],
     );
     if (clients !== workload.clients) this.#set('workload.clients', clients, { workload: { clients } });
-    const keys = this.#isContended ? 1 : this.#pick('workload.keys', [workload.keys, 1, 1, 2, 2, 3, 12]);
+    const usualKeys = this.#isContended ? 1 : this.#pick('workload.keys', [workload.keys, 1, 1, 2, 2, 3, 12]);
+    const keys = this.#drawTooManyKeys() ?? usualKeys;
     if (keys !== workload.keys) this.#set('workload.keys', keys, { workload: { keys } });
     const { options } = this.#workload;
     const quarters = this.#pick('workload', this.#isContended ? [0, 0, 2] : [0, 2, 3]);
     this.#drawOptions('workload', options, quarters, (values) => ({ workload: { options: values } }));
     return this.#isOpen('workload.clients') ? clients : workload.clients;
+  }
+
+  /**
+   * More keys than the protocol has room for, so that a cache evicts. No option says that it is a capacity, so any small number may be
+   * one. In a built-in protocol, it must be less than its default, because those of their capacities are large.
+   */
+  #drawTooManyKeys(): number | undefined {
+    if (this.#below('overflow', overflowSeeds) < overflowSeeds - 1) return undefined;
+    const { options } = this.#with({});
+    const isOwn = !isBuiltIn(this.#scenario, this.#options.catalogue);
+    const capacities = Object.entries(this.#system.options).flatMap(([name, option]) => {
+      const value = Number(options[name]);
+      const isSmall = option.type === 'integer' && value > 0 && value <= capacityMax;
+      return isSmall && (isOwn || value < option.default) ? value : [];
+    });
+    if (capacities.length === 0) return undefined;
+    const capacity = this.#pick('capacity', capacities);
+    return capacity + this.#pick('excess keys', [1, capacity]);
   }
 
   /** Only in short runs: a long one would leave hundreds of keys to read back. */

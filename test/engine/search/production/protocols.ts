@@ -316,3 +316,84 @@ export const refusingForever = protocolOf(
   'ids',
   (host) => ({ generate: () => host.call('n1', 'generate', {}, call) }),
 );
+
+const storeClient = (host: AnyHost) => ({
+  get: (key: string) => host.call('n1', 'get', { key }, call),
+  put: (key: string, value: unknown) => host.call('n1', 'put', { key, value }, call),
+});
+
+const capacity = { type: 'integer', default: 12, about: 'How many entries fit into the cache.' } as const;
+const writeBack = protocolOf(
+  {
+    n: [
+      1,
+      (host, hasBug) => {
+        const [cached, stored] = [new Map<string, unknown>(), new Map<string, unknown>()];
+        host.on('get', ({ key }: Untyped) => cached.get(key) ?? stored.get(key) ?? null);
+        host.on('put', ({ key, value }: Untyped) => {
+          cached.set(key, value);
+          if (cached.size <= capacity.default) return;
+          const [oldest] = cached.keys();
+          if (!hasBug) stored.set(oldest!, cached.get(oldest!));
+          cached.delete(oldest!);
+        });
+      },
+    ],
+  },
+  'kv',
+  storeClient,
+);
+
+/** Evicts an entry without writing it back. */
+export const writeBackCache: Protocol = { ...writeBack, options: { ...writeBack.options, capacity } };
+
+/** Frees its memory when nobody has asked for anything for twenty seconds, although that has the only copy. */
+export const idleStore = protocolOf(
+  {
+    n: [
+      1,
+      (host, hasBug) => {
+        const cells = new Map<string, unknown>();
+        let usedMs = 0;
+        const use = () => {
+          if (hasBug && host.clock.elapsed() - usedMs > 20_000) cells.clear();
+          usedMs = host.clock.elapsed();
+          return cells;
+        };
+        host.on('get', ({ key }: Untyped) => use().get(key) ?? null);
+        host.on('put', ({ key, value }: Untyped) => void use().set(key, value));
+      },
+    ],
+  },
+  'kv',
+  storeClient,
+);
+
+/** The copy that serves the reads drops its entry if it gets an update that five others have overtaken. */
+export const shortMemory = protocolOf(
+  {
+    n: [
+      1,
+      (host) => {
+        let version = 0;
+        host.on('put', ({ key, value }: Untyped) =>
+          host.call('r1', 'copy', { key, value, version: ++version }, call),
+        );
+      },
+    ],
+    r: [
+      1,
+      (host, hasBug) => {
+        const cells = new Map<string, { value: unknown; version: number }>();
+        host.on('get', ({ key }: Untyped) => cells.get(key)?.value ?? null);
+        host.on('copy', ({ key, value, version }: Untyped) => {
+          const age = (cells.get(key)?.version ?? 0) - version;
+          if (age < 0) cells.set(key, { value, version });
+          else if (hasBug && age >= 5) cells.delete(key);
+        });
+      },
+    ],
+  },
+  'kv',
+  (host) => ({ ...storeClient(host), get: (key: string) => host.call('r1', 'get', { key }, call) }),
+);

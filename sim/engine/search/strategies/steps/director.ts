@@ -7,6 +7,7 @@
  */
 import type { RandomStream } from '../../../kernel/choices.ts';
 import type { PacedGenerator, ReadOrWrite } from '../../../run/drivers/pacing.ts';
+import { commonTimeoutsUs } from '../../../run/settings/slow.ts';
 import type { RunContext } from '../../../run/strategy.ts';
 import type { Nemesis } from '../../../world/faults/nemesis.ts';
 import type { Machine } from '../../../world/machines/machine.ts';
@@ -25,6 +26,8 @@ interface Wait {
   endsWith?(generator: PacedGenerator, isOk: boolean): boolean;
   /** A condition that is tested after each turn of any machine. */
   until?(): boolean;
+  /** A length of time, which takes the place of the director's patience. */
+  readonly forUs?: number;
 }
 
 /** A wait results in the moment that has ended it, if any. */
@@ -48,8 +51,18 @@ const aimMixes: readonly (readonly Aim[])[] = [
   ['recovery', 'read', 'read', 'overlap', 'overlap', 'write'],
 ];
 
+/** The operations that overtake a held message, one after the other. */
+const overtakers: readonly (readonly ReadOrWrite[])[] = [
+  ['read'],
+  ['write'],
+  ['write', 'read'],
+  ['write', 'write', 'write', 'write', 'write'],
+];
+
 /** A wait ends after so many of the longest timeouts, or once it has cost so many events. */
 const [patience, waitEventsMax] = [2, 1000];
+/** The events that the silences of a run may cost together. A system without heartbeats can therefore have many, and long ones. */
+const silenceEventsMax = 300;
 /** Clients that are slow to start get so many waits to do so. */
 const startWaitsMax = 10;
 /** The silence of the recovery phase ends after so many reads have failed. */
@@ -84,6 +97,7 @@ export class Director {
   readonly #bystander: Machine | undefined;
   /** Whether the messages of the last moment were held back. */
   #hasHeldBack = false;
+  #silenceEventsLeft: number;
   #stepsLeft = 0;
   #steps: Steps | undefined;
   #wait: Wait | undefined;
@@ -106,6 +120,7 @@ export class Director {
     this.#strikesClients = random.below(2) === 0 || this.#lateQuarters > 1;
     this.#bystander = random.below(2) === 0 ? world.clientMachines.at(-1) : undefined;
     this.#endsInSilence = random.below(2) === 0;
+    this.#silenceEventsLeft = random.pick([0, 0, 0, silenceEventsMax]);
     const fates = allowedFates(nemesis).filter((fate) => fate === 'held' || fate === 'copied');
     this.#lateMessages = new MessageFaults(run, nemesis, { fates, spans: [], isolates: false }, label);
     if (random.below(4) === 0) this.#lateMessages.hitRareKinds();
@@ -206,12 +221,36 @@ export class Director {
     while (this.#stepsLeft-- > 0) {
       const moment = yield* this.#step(random.pick(this.#aims));
       // Nobody notices that single messages are late, whereas a strike would make the others react.
-      if (this.#hasHeldBack && random.below(2) === 0) continue;
-      if (this.#lateMessages.receivers.length > 0 && random.below(3) === 0)
+      if (this.#hasHeldBack && random.below(2) === 0) {
+        if (random.below(4) > 0) yield* this.#overtake();
+      } else if (this.#lateMessages.receivers.length > 0 && random.below(3) === 0)
         yield* this.#deliverAfterRestart();
       else this.#strike(moment?.actor);
     }
     yield* this.#finish();
+  }
+
+  /** Lets whole operations overtake the messages that are held. Those then arrive, and clients read before a write can repair the damage. */
+  *#overtake(): Steps {
+    for (const wanted of this.#random.pick(overtakers)) {
+      const generator = this.#release(wanted);
+      if (generator !== undefined) yield { endsWith: (ended) => ended === generator };
+    }
+    this.#lateMessages.releaseAll();
+    yield { forUs: this.#shortUs / 4 };
+    yield* this.#readEverywhere();
+  }
+
+  /** Sometimes starts no operation for longer than a timeout, so that what clients keep fresh expires: a session, a lease or a cached entry. */
+  *#maybeKeepSilent(): Steps {
+    const { world } = this.#run;
+    const random = this.#random;
+    if (this.#silenceEventsLeft <= 0 || random.below(4) > 0) return;
+    const timeoutUs = random.pick(random.pick([commonTimeoutsUs, [this.#longestUs]]));
+    const forUs = Math.min(1.1 * timeoutUs, (this.#nemesis.untilUs - world.nowUs) / 2);
+    const lastEvent = world.loop.event + this.#silenceEventsLeft;
+    yield { forUs, until: () => world.loop.event >= lastEvent };
+    this.#silenceEventsLeft = lastEvent - world.loop.event;
   }
 
   /** Lets old messages meet a machine that has only just restarted, and knows no more than it has stored. */
@@ -260,6 +299,7 @@ export class Director {
   /** Reads until the system answers. */
   *#untilAnswered(): Steps {
     const { world } = this.#run;
+    yield* this.#maybeKeepSilent();
     this.#ensureReader();
     yield {
       endsWith: (_, isOk) => {
@@ -277,6 +317,7 @@ export class Director {
 
   /** Every client reads, each from the server that it trusts. */
   *#readEverywhere(): Steps {
+    yield* this.#maybeKeepSilent();
     for (const generator of this.#run.pacing.waiting) generator.release('read');
     yield { endsWith: () => true };
   }
@@ -345,6 +386,10 @@ export class Director {
     return all[1] ?? all[0] ?? timeoutUsDefault;
   }
 
+  get #longestUs(): number {
+    return this.#timeouts.all.at(-1) ?? timeoutUsDefault;
+  }
+
   #stop(): void {
     this.#steps = this.#wait = undefined;
     this.#moments.stop();
@@ -371,7 +416,9 @@ export class Director {
         (this.#strikesClients && this.#nemesis.permissions.mayStrike(machine));
       this.#moments.choose(wait.oneIn, this.#random, isActor, (chosen) => this.#endWait(chosen));
     }
-    this.#losePatience(wait, { fromUs: world.nowUs, fromEvent: world.loop.event }, this.#shortUs);
+    const start = { fromUs: world.nowUs, fromEvent: world.loop.event };
+    if (wait.forUs === undefined) this.#losePatience(wait, start, this.#shortUs);
+    else world.at(world.nowUs + Math.ceil(wait.forUs), () => wait === this.#wait && this.#endWait());
   }
 
   #losePatience(
@@ -383,7 +430,7 @@ export class Director {
     world.at(world.nowUs + afterUs, () => {
       if (wait !== this.#wait) return;
       const waitedUs = world.nowUs - start.fromUs;
-      const leftUs = patience * (this.#timeouts.all.at(-1) ?? timeoutUsDefault) - waitedUs;
+      const leftUs = patience * this.#longestUs - waitedUs;
       if (leftUs <= 0 || world.loop.event - start.fromEvent > waitEventsMax) this.#endWait();
       else this.#losePatience(wait, start, Math.min(leftUs, waitedUs));
     });

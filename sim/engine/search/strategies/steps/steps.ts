@@ -4,7 +4,7 @@ import { stopAfter } from '../../../run/settings/slow.ts';
 import { weightedTimeouts } from '../../../run/settings/timescales.ts';
 import type { RunContext, SearchSubject, Strategy } from '../../../run/strategy.ts';
 import { writesOption } from '../../../scenario/catalogue/key-writes.ts';
-import { isCluster, isClusterOfPrograms } from '../../../scenario/cluster.ts';
+import { isCluster } from '../../../scenario/cluster.ts';
 import { formatDuration, rounded } from '../../../scenario/notation/units.ts';
 import { writeDistribution } from '../../../scenario/notation/write-values.ts';
 import { fixedPaceOf, isOpen, sparesDefault } from '../../../scenario/open.ts';
@@ -16,7 +16,7 @@ import { Director, type RunKnowledge } from './director.ts';
 import { Moments } from './moments.ts';
 
 /** The safety phase ends after so many timeouts or events, even if steps are left. */
-const [timeoutsMax, eventsMax] = [400, { protocols: 12_000, programs: 4000 }];
+const [timeoutsMax, eventsMax] = [400, 4000];
 
 /** Whether the clients can keep working for as long as a seed wants. */
 export const mayGoOn = (subject: SearchSubject): boolean =>
@@ -46,9 +46,10 @@ export const steps: Strategy = {
     // The default has a bound, which would end a cut before a slow system has reacted to it.
     const lasts = { dist: 'exponential', meanUs: timeoutUs } as const;
     const durationUs = Math.max(given.durationUs, mayGoOn(given) ? timeoutsMax * timeoutUs : 0);
-    const shortRunEvents =
-      timescales.startEvents + eventsMax[isClusterOfPrograms(given) ? 'programs' : 'protocols'];
-    const [clients, keys] = [random.pick([3, 3, 4]), random.pick([1, 1, 2])];
+    const shortRunEvents = timescales.startEvents + eventsMax;
+    const clients = random.pick([3, 3, 4]);
+    // A contended run has drawn several keys only in order to exceed a capacity.
+    const keys = Math.max(scenario.workload.keys, random.pick([1, 1, 2]));
     const writes = random.pick(['chain', 'chain', 'overwrite']);
     // A workload of a user may have an option of the same name.
     const writesKeys = given.workload.options.writes === writesOption.default;
