@@ -176,7 +176,7 @@ export function buildRun(given: Scenario, seed: Seed, catalogue: Catalogue, opti
     world,
     faults,
     nemesis,
-    phases: new Phases(world, nemesis, scenario),
+    phases: new Phases(world, nemesis, scenario, options.timescales?.startEvents),
     timescales: needsTimescales(given) ? options.timescales : undefined,
     pacing: new Pacing(),
     attacks: { effective: {}, tried: [], failovers: 0 },

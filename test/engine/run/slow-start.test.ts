@@ -99,12 +99,18 @@ test('a short run also waits for an election, which takes a fraction of a second
   expect(firstFaultUs(outcome)).toBeGreaterThan(firstGrantUs(outcome.record!.history));
 });
 
-test('a short run counts its events from the first write', async () => {
-  const outcome = (await open.runs('random', 1))[0]!;
+test('a short run counts its events from the first write, apart from those for the start', async () => {
+  const { scenario, catalogue } = open;
+  const timescalesCache = new WeakMap();
+  const outcome = await simulate(scenario, '1', catalogue, await makePump(), {
+    record: 'full',
+    timescalesCache,
+  });
   const { trace, phases, settings } = outcome.record!;
   const eventAt = (us: number) => trace.find(({ atUs }) => atUs >= us)!.event;
   expect(eventAt(phases.durationUs) - eventAt(firstGrantUs(putsOf(outcome)))).toBeGreaterThanOrEqual(
-    settings.find(({ path }) => path === 'duration')!.changes.shortRunEvents!,
+    settings.find(({ path }) => path === 'duration')!.changes.shortRunEvents! -
+      timescalesCache.get(scenario).startEvents,
   );
 });
 

@@ -28,17 +28,22 @@ export class Phases {
   /** Whether a driver needs more time when the safety phase is due to end. Only for runs without random or timed faults. */
   isBusy: (() => boolean) | undefined;
   readonly #shortRunEvents: number | undefined;
+  /** How many events of a warm-up count towards those of a short run. */
+  readonly #warmUpEventsMax: number;
   readonly #recoveryUsMax: number;
   readonly #lastTasks: (() => void)[] = [];
   readonly #world: World;
   readonly #nemesis: Nemesis | undefined;
 
-  constructor(world: World, nemesis: Nemesis | undefined, scenario: Scenario) {
+  /** @param startEvents those of a short run's events that are meant for the start of the system */
+  constructor(world: World, nemesis: Nemesis | undefined, scenario: Scenario, startEvents = 0) {
     const { durationUs, recoveryUs, shortRunEvents } = scenario;
     // Clients that stop at a given time need the whole run, or it would be judged before they have stopped.
     const mayShorten = isClusterOfPrograms(scenario) && !('stopAfter' in scenario.workload.options);
     this.#recoveryUsMax = recoveryUs + (mayShorten ? programsGainUsMax : Number.POSITIVE_INFINITY);
     this.#shortRunEvents = shortRunEvents;
+    // Programs are so expensive to start that longer runs get more done.
+    this.#warmUpEventsMax = isClusterOfPrograms(scenario) ? 0 : startEvents;
     this.#world = world;
     this.#nemesis = nemesis;
     this.safetyEndUs = durationUs;
@@ -61,8 +66,9 @@ export class Phases {
     this.#nemesis?.warmUp.afterwards(() => {
       // The phases give back what the warm-up has not used.
       if (this.#world.nowUs < warmUpUsMax) this.delay(this.#world.nowUs - this.delayUs);
-      const [events, spent] = [this.#shortRunEvents, this.#world.loop.event + 1];
+      const events = this.#shortRunEvents;
       if (events === undefined) return;
+      const spent = Math.max(0, this.#world.loop.event + 1 - this.#warmUpEventsMax);
       this.#afterEvents(spent + events, () => this.finishShortRun());
       this.#afterEvents(spent + 2 * events, () => this.endSafetyAt(this.#world.nowUs + 2));
     });
