@@ -1,4 +1,4 @@
 extends: replication/cap-consistent
 protocol: zoo/cap-forgets-begun-writes
-seeds: [13+clients]
+seeds: [21+majorities]
 expect: { verdict: failed, by: linearizable, within: 200 }
