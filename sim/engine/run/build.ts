@@ -178,7 +178,7 @@ export function buildRun(given: Scenario, seed: Seed, catalogue: Catalogue, opti
     faults,
     script,
     nemesis,
-    phases: new Phases(world, nemesis, scenario),
+    phases: new Phases(world, nemesis, scenario, options.timescales?.startEvents),
     timescales: needsTimescales(given) ? options.timescales : undefined,
     pacing: new Pacing(),
     attacks: { effective: {}, tried: [], failovers: 0 },
