@@ -62,9 +62,11 @@ function undirectedText(scenario: Scenario, outcomes: readonly Outcome[]): strin
   const all = outcomes.flatMap(({ undirected }) => undirected ?? []);
   const [first] = all;
   if (first === undefined || outcomes.length === 1) return '';
-  const needs = isClusterOfPrograms(scenario) ? 'single faults and deep bugs' : 'deep bugs';
+  const lost = isClusterOfPrograms(scenario)
+    ? 'try single faults or direct the clients'
+    : 'direct the clients';
   return first.fixed.length > 0
-    ? `skerry could not direct the clients, as ${needs} require, because the scenario fixes ${listed(first.fixed)}`
+    ? `skerry could not ${lost}, as many bugs require, because the scenario fixes ${listed(first.fixed)}`
     : `skerry could not direct the clients in ${counted(all.length, 'seed')}, because their workload did not call think in time`;
 }
 

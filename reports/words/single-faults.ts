@@ -11,11 +11,19 @@ export function singleFaultsText({ sweep, origin }: Pick<Result, 'sweep' | 'orig
     return sweep.outcomes.some(({ seed }) => isOfSingleFaults(seed))
       ? 'none were tried, because skerry could not direct a client to write in a calm run'
       : '';
-  const { tried, total, rest } = progress;
-  const count = `tried ${grouped(tried)} of ${grouped(total)}`;
+  const { total, tried, missed, skipped, rest } = progress;
   const isPart = origin?.asked.some(({ shard, seeds }) => shard !== undefined || seeds.kind === 'one');
-  if (tried === total || (isPart && rest !== undefined)) return count;
-  if (rest === undefined) return `${count}; the others could not be started at their steps`;
-  const command = ['skerry run', sweep.file, origin?.overrides ?? [], `--seeds ${rest.from}..${rest.to}`];
-  return `${count}; for the rest: ${command.flat().join(' ')}`;
+  const command = ['skerry run', sweep.file, origin?.overrides ?? []].flat().join(' ');
+  return [
+    `tried ${grouped(tried)} of ${grouped(total)}`,
+    missed > 0 && `${grouped(missed)} missed their moment or had no effect`,
+    skipped > 0 && `${grouped(skipped)} were skipped because the system was too slow to recover`,
+    rest !== undefined &&
+      !isPart &&
+      (rest === 'earlier'
+        ? 'lower seeds try the rest'
+        : `for the rest: ${command} --seeds ${rest.from}..${rest.to}`),
+  ]
+    .filter(Boolean)
+    .join('; ');
 }

@@ -40,9 +40,14 @@ describe('a pass of programs says how many single faults were tried', () => {
 
   test.each([
     [{ total: 2, parts: 1 }, 'tried 2 of 2'],
-    [{ total: 3, parts: 1 }, 'tried 2 of 3; the others could not be started at their steps'],
+    [
+      { total: 6, parts: 1, missed: ['a', 'c', 'e'], skipped: ['d', 'f'] },
+      'tried 2 of 6; 2 missed their moment or had no effect; 2 were skipped because the system was too slow to recover',
+    ],
     [{ total: 30, parts: 3 }, 'tried 2 of 30; for the rest: skerry run a.yaml --seeds 2..5'],
-  ])('with %j', (counts, text) => expect(textOf({ ...counts, tried: ['a', 'b'], rounds: [] })).toBe(text));
+  ])('with %j', (counts, text) =>
+    expect(textOf({ tried: ['a', 'b'], missed: [], skipped: [], rounds: [], ...counts })).toBe(text),
+  );
 
   test('also if there were none', () => expect(textOf()).toMatch(/^none were tried/));
 });

@@ -182,7 +182,7 @@ export function buildRun(given: Scenario, seed: Seed, catalogue: Catalogue, opti
     timescales: needsTimescales(given) ? options.timescales : undefined,
     pacing: new Pacing(),
     attacks: { effective: {}, tried: [], failovers: 0 },
-    singleFaults: { total: 0, parts: 0, tried: [], rounds: [] },
+    singleFaults: { total: 0, parts: 0, tried: [], missed: [], skipped: [], rounds: [] },
     nearMisses: new NearMisses(world, checks.facts),
     recovery: new Recovery(world, faults, scenario, given.recoveryUs),
     ending: new RunEnding(),

@@ -406,8 +406,12 @@ export interface SingleFaultTally {
   /** How many pairs of a fault and a step the whole phase has, and how many seeds it takes to play them all. */
   total: number;
   parts: number;
-  /** The pairs in which this run's fault has met its step, such as `freeze at write: leader sends udp/append to follower #1`. */
+  /** The pairs in which this run's fault has met its step and had an effect, such as `freeze at write: the leader sends udp/append to a follower #1`. */
   readonly tried: string[];
+  /** The pairs whose step has not occurred, or whose fault has had no effect. */
+  readonly missed: string[];
+  /** The pairs that got no round, because the system took too long to start, or to recover from an earlier one. */
+  readonly skipped: string[];
   /** The rounds that this run has begun: the place of each one's pair in the whole phase, and when it began, in virtual microseconds. */
   readonly rounds: { readonly place: number; readonly atUs: number }[];
 }

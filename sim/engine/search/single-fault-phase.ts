@@ -24,7 +24,7 @@ interface Request {
   readonly effort?: number | undefined;
 }
 
-type Played = Pick<Outcome, 'seed' | 'events' | 'isAborted' | 'singleFaults'>;
+type Played = Pick<Outcome, 'seed' | 'events' | 'isAborted' | 'isCutShort' | 'singleFaults'>;
 
 export const hasSingleFaultPhase = (scenario: Scenario): boolean =>
   isClusterOfPrograms(scenario) && gainsFromEffort(scenario) && singleFaults.appliesTo(scenario);
@@ -90,13 +90,17 @@ export function partOfEffort(scenario: Scenario, effort: number, outcome: Played
   return (isOfSingleFaults(outcome.seed) ? ofPhase : part) / 2;
 }
 
-/** How far a sweep has got with its single faults. */
+/** How far a sweep has got with its single faults. The counts are of pairs of a fault and a step; see `SingleFaultTally`. */
 export interface SingleFaultProgress {
-  /** The pairs of a fault and a step: those in which the fault has met its step, and all of them. */
-  readonly tried: number;
   readonly total: number;
-  /** A range of seeds whose sweep plays the parts that this one has left out. Absent if there are none. */
-  readonly rest?: { readonly from: number; readonly to: number };
+  readonly tried: number;
+  readonly missed: number;
+  readonly skipped: number;
+  /**
+   * A range of seeds whose sweep plays the parts that this one has left out, or `earlier` if this one has gone on from other seeds until the
+   * end of the phase. Absent if it has played all parts.
+   */
+  readonly rest?: { readonly from: number; readonly to: number } | 'earlier';
 }
 
 /** Undefined if no run has belonged to the phase. */
@@ -104,9 +108,21 @@ export function singleFaultProgress(outcomes: readonly Played[]): SingleFaultPro
   const played = outcomes.filter((outcome) => outcome.singleFaults !== undefined);
   if (played.length === 0) return undefined;
   const { total, parts } = played[0]!.singleFaults!;
-  const tried = new Set(played.flatMap((outcome) => outcome.singleFaults!.tried)).size;
-  const numbers = played.map(({ seed }) => numberOf(seed));
-  const left = parts - new Set(numbers.map((number) => number % parts)).size;
-  const from = Math.max(...numbers) + 1;
-  return { tried, total, ...(left > 0 && { rest: { from, to: from + 2 * left - 1 } }) };
+  // A pair may have had several rounds, and counts with its best result.
+  const counted = new Set<string>();
+  const count = (result: 'tried' | 'missed' | 'skipped') => {
+    const before = counted.size;
+    for (const outcome of played) for (const name of outcome.singleFaults![result]) counted.add(name);
+    return counted.size - before;
+  };
+  const counts = { total, tried: count('tried'), missed: count('missed'), skipped: count('skipped') };
+  const numbers = played.filter(({ isCutShort }) => !isCutShort).map(({ seed }) => numberOf(seed));
+  const first = Math.min(...played.map(({ seed }) => numberOf(seed)));
+  const left = Array.from({ length: parts }, (_, at) => first + at).filter(
+    (number) => !numbers.includes(number),
+  );
+  if (left.length === 0) return counts;
+  if (left[0] === parts + 1) return { ...counts, rest: 'earlier' };
+  const [from, last] = [left[0]!, left.at(-1)!];
+  return { ...counts, rest: { from, to: from + 2 * (last - from) + 1 } };
 }

@@ -353,7 +353,7 @@ export type Trigger = { readonly host?: HostId } /**
   | { readonly state: Readonly<Record<string, string | number | boolean | null>> }
 );
 
-/** A fault in a script. It has at least one of `atUs`, `every` and `when`. */
+/** A fault in a script. */
 export interface TimedFault {
   /** When the fault starts. With `every`: when it first starts. With `when`: the earliest time. Without all three, the seed decides. */
   readonly atUs?: number;

@@ -21,6 +21,7 @@ import {
 import { dueSeeds, finishedAmong } from '../../engine/search/batches.ts';
 import { combinedCoverage } from '../../engine/search/coverage.ts';
 import { seedsOf } from '../../engine/search/seeds.ts';
+import { hasSingleFaultPhase } from '../../engine/search/single-fault-phase.ts';
 import { hasTimings } from '../../engine/search/timings.ts';
 import { fileTrouble, UsageError } from '../../platform/usage-error.ts';
 import { testedRoutes, withRoutes } from '../../web/routes/table.ts';
@@ -154,6 +155,8 @@ class MergedSweep {
     const expected = new Set(
       choices.flatMap((choice) => {
         const seeds = seedsOf(choice, scenario);
+        // In a sweep with an effort, single faults have come on top of these seeds, for as long as the effort allowed.
+        if (hasSingleFaultPhase(scenario) && seeds.every((seed) => this.#outcomes.has(seed))) return seeds;
         return dueSeeds(
           { scenario, catalogue },
           { seeds, whole: choice.kind === 'one' ? undefined : { seeds } },

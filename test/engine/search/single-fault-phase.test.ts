@@ -15,7 +15,14 @@ const { loaded } = await loadInput(store() as ScenarioValue, {});
 /** An outcome of a phase with so many parts, each of which tries two pairs and takes 10,000 events. */
 function outcomeOf(seed: string, parts: number): Outcome {
   const part = Number.parseInt(seed, 10) % parts;
-  const singleFaults = { parts, total: 2 * parts, tried: [`${part} a`, `${part} b`], rounds: [] };
+  const singleFaults = {
+    parts,
+    total: 2 * parts,
+    tried: [`${part} a`, `${part} b`],
+    missed: [],
+    skipped: [],
+    rounds: [],
+  };
   return outcome(0, { seed, events: 9700, ...(isOfSingleFaults(seed) && { singleFaults }) });
 }
 
@@ -67,10 +74,25 @@ describe('with an effort', () => {
     const outcomes = sweep(plan, 200);
     expect(seedsIn(outcomes)).toEqual([...single(1, 160), ...usual(1, 40)]);
     const { rest, ...counts } = singleFaultProgress(outcomes)!;
-    expect(counts).toEqual({ tried: 320, total: 400 });
-    const further = sweep(planOf(usual(rest!.from, rest!.to)), 200);
-    expect(singleFaultProgress([...outcomes, ...further])).toEqual({ tried: 400, total: 400 });
+    expect(counts).toMatchObject({ tried: 320, total: 400 });
+    const { from, to } = rest as { from: number; to: number };
+    const further = sweep(planOf(usual(from, to)), 200);
+    expect(singleFaultProgress(further)).toMatchObject({ tried: 80, rest: 'earlier' });
+    expect(singleFaultProgress([...outcomes, ...further])).toEqual({
+      tried: 400,
+      total: 400,
+      missed: 0,
+      skipped: 0,
+    });
   });
+});
+
+test('the rest begins with the first part that has not finished', () => {
+  const outcomes = single(1, 4).map((seed) => ({
+    ...outcomeOf(seed, 6),
+    ...(seed === '2+single-faults' && { isCutShort: true as const }),
+  }));
+  expect(singleFaultProgress(outcomes)!.rest).toEqual({ from: 2, to: 11 });
 });
 
 test('a list of seeds is run as it is', () => {

@@ -163,8 +163,8 @@ export class Clients {
         if (server === undefined && otherwise !== undefined) onChoice?.(otherwise);
         return server;
       },
-      noteEntrances: (ids) => {
-        for (const id of ids) this.run.pacing.entrances.add(id);
+      noteEntryPoints: (ids) => {
+        for (const id of ids) this.run.pacing.entryPoints.add(id);
       },
       get thinkUs() {
         return Math.max(

@@ -178,6 +178,6 @@ function whyUndirected({ given, catalogue, pacing, recorder }: Run): Pick<Outcom
   if (pacing.hasNeverWaited) return { undirected: { fixed: [] } };
   if (!isOpen(given) || recorder.ok === 0 || given.workload.type === 'mutex' || isBuiltIn(given, catalogue))
     return {};
-  const fixed = fixedPaceOf(given);
+  const fixed = given.nemesis === undefined ? [] : fixedPaceOf(given);
   return fixed.length === 0 ? {} : { undirected: { fixed } };
 }

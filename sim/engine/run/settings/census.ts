@@ -13,7 +13,7 @@ export type ClientActivity = 'rest' | 'write' | 'read' | 'cold read' | 'many wri
 /** Something that a machine does. The same step of two replicas in the same role has one name. */
 export interface DistinctStep {
   readonly activity: ClientActivity;
-  /** Such as `leader sends udp/append to follower #2`. It is unique within the activity. */
+  /** Such as `the leader sends udp/append to a follower #2`. It is unique within the activity. */
   readonly name: string;
   /** `idle` stands for a machine that has nothing to do, and `crossing` for a write that spans two sectors of the disk. */
   readonly type: 'idle' | 'datagram' | 'segment' | 'change' | 'sync' | 'crossing';
@@ -28,7 +28,7 @@ export interface DistinctStep {
 export interface Census {
   readonly steps: readonly DistinctStep[];
   /** The servers to which the search can send a client. Empty if clients choose for themselves. */
-  readonly entrances: readonly HostId[];
+  readonly entryPoints: readonly HostId[];
   /** Whether the search can choose the key of an operation. */
   readonly drawsKeys: boolean;
   /** How many replicas the system has shown that it can do without. */

@@ -32,7 +32,7 @@ export class ServerChoice {
     const firstOn = (name?: HostId) => candidates.find(({ machine }) => name && machine === name);
     // The client draws even if it is overruled, so that a plan makes the same draws as its run.
     const id = this.#ownChoice(candidates);
-    this.#context.noteEntrances?.(candidates.flatMap(({ machine }) => machine ?? []));
+    this.#context.noteEntryPoints?.(candidates.flatMap(({ machine }) => machine ?? []));
     if (candidates.length === 1) return id;
     const { machine } = candidates.find((candidate) => candidate.id === id)!;
     const canBeRecorded = firstOn(machine)?.id === id;

@@ -349,7 +349,7 @@ export interface WorkloadContext<Client = unknown> {
    */
   takeWantedServer?(client: HostId, otherwise?: HostId): HostId | undefined;
   /** Reports the servers among which a client is choosing. Available only in simulations. */
-  noteEntrances?(servers: readonly HostId[]): void;
+  noteEntryPoints?(servers: readonly HostId[]): void;
   /** Whether a fault has changed a clock. Available only in simulations. */
   readonly hadWrongClock?: boolean;
   /** Whether the servers are a cluster, which may have a leader. Available only in simulations. */

@@ -50,8 +50,26 @@ test('only the faults that the scenario allows are tried', async () => {
 
 test('clients are only struck if they run code of the system', async () => {
   onlyFaults('freeze');
-  expect(await triedOn(gateways('never'))).toContain('freeze at rest: client is idle');
-  expect(await triedOn(store())).not.toContain('freeze at rest: client is idle');
+  expect(await triedOn(gateways('never'))).toContain('freeze at rest: the client is idle');
+  expect(await triedOn(store())).not.toContain('freeze at rest: the client is idle');
+});
+
+test('a fault that has had no effect does not count as tried', async () => {
+  onlyFaults('freeze');
+  const { machines, workload } = gateways('never');
+  const outcomes = await (
+    await phaseOf({ machines: { ...machines, unused: fixture('database') }, workload })
+  ).play();
+  expect(outcomes.flatMap(({ singleFaults }) => singleFaults!.missed)).toContain(
+    'freeze at rest: unused is idle',
+  );
+});
+
+test('a system gets twice as long to recover as the longest fault has lasted', async () => {
+  onlyFaults('freeze');
+  const [outcome] = await (await phaseOf(store(), 'full')).play();
+  const { within } = outcome!.record!.checks.find(({ name }) => name === 'progress')!.options;
+  expect(1000 * Number(within)).toBeGreaterThanOrEqual(2 * outcome!.longestFaultsUs!.pause!);
 });
 
 test('a long fault outlasts the bound of a check', async () => {
@@ -96,6 +114,12 @@ describe('a replica is lost for good', () => {
     expect(await losses(gateways('after any error'))).toHaveLength(3);
   });
 
+  test('but no other server, whatever it is called', async () => {
+    const { machines, workload } = gateways('after any error');
+    const system = { machines: { ...machines, leader: { run: fixture('database') } }, workload };
+    expect(await losses(system)).toHaveLength(3);
+  });
+
   test('as the leader and as a follower, if they elect one', async () => {
     const machines = { n: { run: other('voting-store'), count: 3, env: { PEERS: '{peers}' } } };
     expect((await losses({ machines, workload: { type: 'kv' } })).join()).toMatch(
@@ -107,6 +131,13 @@ describe('a replica is lost for good', () => {
     ['a client is tied to one of them', gateways('never')],
     ['the scenario assumes all servers', gateways('after any error', { assumes: { allServers: true } })],
     ['the scenario gives its core', gateways('after any error', { core: 'all' })],
+    [
+      'they are the shards of a log, whose keys the search cannot choose',
+      {
+        machines: { ledger: { run: fixture('ledger'), count: 3 } },
+        workload: { type: 'events', polls: 0, run: fixture('ledger-client'), env: { SHARDS: 3 } },
+      },
+    ],
     [
       'they are shards',
       {

@@ -6,7 +6,7 @@ import type { Attacker } from '../attacks/attacker.ts';
 import type { Coroutine } from '../attacks/waits.ts';
 import { countDispensable } from './dispensable.ts';
 import { perform, type RoundKind } from './round.ts';
-import { RoundSession } from './session.ts';
+import { isOfLocks, RoundSession } from './session.ts';
 import { idleServers, isOfClient, isOpaque, type Occurrence } from './steps.ts';
 
 /** How often each activity is performed. A step that occurs only once is taken for an accident. */
@@ -22,13 +22,12 @@ export function* takeCensus(
   note: (found: Partial<Census>) => void,
 ): Coroutine {
   const { world, pacing } = attacker.run;
-  const entrances = world.serverMachines.filter(({ id }) => pacing.entrances.has(id));
-  note({ entrances: entrances.map(({ id }) => id), drawsKeys: pacing.drawsKeys });
-  const session = new RoundSession(attacker, entrances);
-  const isOfLocks = attacker.run.locks !== undefined;
+  const entryPoints = world.serverMachines.filter(({ id }) => pacing.entryPoints.has(id));
+  note({ entryPoints: entryPoints.map(({ id }) => id), drawsKeys: pacing.drawsKeys });
+  const session = new RoundSession(attacker, entryPoints);
   // What the holder of a lock and its waiter do is listed with their requests.
   const background = (yield* watchAtRest(session, round)).filter(
-    ({ step }) => !(isOfLocks && isOfClient(step)),
+    ({ step }) => !(isOfLocks(given) && isOfClient(step)),
   );
   const clients = yield* round.prepare(session, 'rest');
   if (clients === undefined) return;
@@ -46,7 +45,7 @@ export function* takeCensus(
       ...found.filter((each) => !isBackground(each) && !isKnown(each.step, steps)).map(({ step }) => step),
     );
   }
-  const mayTear = attacker.run.nemesis!.permissions.allowsStorage('torn') && !isOfLocks;
+  const mayTear = attacker.run.nemesis!.permissions.allowsStorage('torn') && !isOfLocks(given);
   if (mayTear && steps.some(({ type }) => type === 'change')) {
     const found = yield* recurringIn(session, round, 'many writes', 1, 1);
     steps.push(...found.map(({ step }) => step).filter(({ type }) => type === 'crossing'));

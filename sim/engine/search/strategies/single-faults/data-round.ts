@@ -10,7 +10,7 @@ import { clientRoles } from './steps.ts';
 import type { FaultLength } from './table.ts';
 
 /** How many events a wait may take once it has outlasted all known timeouts. Few rounds strike an idle machine, so those get more. */
-const cheapEvents = { unserved: 1000, atStep: 300, whileIdle: 5000, untilHeard: 300 };
+const extraEventsMax = { unserved: 1000, atStep: 300, whileIdle: 5000, untilHeard: 300 };
 /** A system gets this long, and this many events, to get over the previous round. */
 const recoveryMax = { us: 80_000_000, events: 6000 };
 /** The limits of the activity `many writes`. */
@@ -101,16 +101,19 @@ function patienceAfter(
 ): () => boolean {
   if (pair.fault.lasts === 'one write') return attacker.deadline(1);
   const { world } = attacker.run;
-  const isDear = attacker.deadline(atUs + longestUs - world.nowUs, cheapEvents.unserved);
+  const isTooCostly = attacker.deadline(atUs + longestUs - world.nowUs, extraEventsMax.unserved);
   // A write gets a chance even if reads have failed for the whole time.
   const hasTried = attacker.deadline(1);
-  return () => hasTried() && world.nowUs >= atUs + longUs && isDear();
+  return () => hasTried() && world.nowUs >= atUs + longUs && isTooCostly();
 }
 
 function* outlast(session: RoundSession, { pair, atUs }: StruckFault): Coroutine {
   const { attacker, longUs, longestUs, withinUs } = session;
   yield* session.waitUntil(Math.max(atUs + longUs, attacker.run.world.nowUs + withinUs));
-  yield* session.waitUntil(atUs + longestUs, cheapEvents[pair.step.type === 'idle' ? 'whileIdle' : 'atStep']);
+  yield* session.waitUntil(
+    atUs + longestUs,
+    extraEventsMax[pair.step.type === 'idle' ? 'whileIdle' : 'atStep'],
+  );
 }
 
 /** A machine that wakes up finds these reads waiting, before it has heard any news. */
@@ -132,8 +135,8 @@ function* readWhenHeard(session: RoundSession, { victim }: StruckFault): Corouti
       isHeard ||= from === victim.index && to < world.serverMachines.length;
     },
   });
-  const isDear = attacker.deadline(longestUs, cheapEvents.untilHeard);
-  if (attacker.haveServersTalked) yield { us: longestUs, until: () => isHeard || isDear() };
+  const isTooCostly = attacker.deadline(longestUs, extraEventsMax.untilHeard);
+  if (attacker.haveServersTalked) yield { us: longestUs, until: () => isHeard || isTooCostly() };
   stop();
   for (const operations of [0.5, 1, 2]) {
     session.beginReads();
@@ -149,10 +152,10 @@ function begin(session: RoundSession, activity: ClientActivity, reader: Reader):
     client: call.client,
     stage: () => '',
     *finish(until) {
-      const isDear = attacker.deadline(Infinity, writesMax.events);
+      const isTooCostly = attacker.deadline(Infinity, writesMax.events);
       for (let left = activity === 'many writes' ? writesMax.count : 1; ; left -= 1) {
         yield { us: 2 * attacker.unitUs, until: () => until() || call.isOver };
-        if (left === 1 || until() || isDear() || !call.isOver) return;
+        if (left === 1 || until() || isTooCostly() || !call.isOver) return;
         call = session.ask(access, reader);
       }
     },

@@ -1,17 +1,20 @@
 /**
  * Finds out whether a system is meant to do without some of its replicas. Shards and the participants of a commit also run one program, and
- * a client may be tied to one server, so only evidence counts: clients must have been served while each replica in turn had crashed.
+ * a client may be tied to one server, so only evidence counts: clients must have been served while the very same replicas had crashed.
  */
-import type { ReadOrWrite } from '../../../run/drivers/pacing.ts';
 import { isOpen } from '../../../scenario/open.ts';
 import type { Scenario } from '../../../scenario/scenario.ts';
 import type { Machine } from '../../../world/machines/machine.ts';
 import { isInForce } from '../attacks/faults.ts';
 import type { Coroutine } from '../attacks/waits.ts';
+import { lostWith } from './lost-replicas.ts';
 import type { RoundKind } from './round.ts';
 import type { RoundSession } from './session.ts';
 
-/** How many replicas may be lost for good: none without that evidence, a minority if they elect a leader, and otherwise one. */
+/** So many writes in a row must be answered. A single one may just have gone to another shard. */
+const streak = 8;
+
+/** How many replicas may be lost for good: a minority if they elect a leader, or else one, or else none. */
 export function* countDispensable(
   session: RoundSession,
   round: RoundKind,
@@ -24,8 +27,13 @@ export function* countDispensable(
   const hasFixedLeader = !['elected', 'none', undefined].includes(study.leader);
   if (minority === 0 || hasFixedLeader || !isOpen(given, 'core')) return 0;
   const users = yield* usersOfServers(session, round);
-  for (const replica of replicas) if (!(yield* servesWithout(session, replica, users.get(replica)))) return 0;
-  return electsLeader ? minority : 1;
+  for (const count of new Set(electsLeader ? [minority, 1] : [1])) {
+    let isServed = true;
+    for (const replica of replicas)
+      isServed &&= yield* servesWithout(session, lostWith(attacker, replica, count), users.get(replica));
+    if (isServed) return count;
+  }
+  return 0;
 }
 
 /** For each server to which a client sends something during a few writes: one such client. */
@@ -41,23 +49,33 @@ function* usersOfServers(session: RoundSession, round: RoundKind): Coroutine<Map
   return users;
 }
 
-/** Whether a write and a read succeed once a replica has been down for longer than any lease. If it has a user, that client must be served. */
+/** Whether clients are served once these replicas have been down for longer than any lease. If they have a user, it must be that client. */
 function* servesWithout(
   session: RoundSession,
-  replica: Machine,
+  lost: readonly Machine[],
   user: Machine | undefined,
 ): Coroutine<boolean> {
   const { attacker, longUs, longestUs } = session;
-  const { clients, faults, run, unitUs } = attacker;
+  const { clients, faults, random, replicas, run, unitUs } = attacker;
   // A crash is the fault that is easiest to notice, since connections are reset and refused.
-  const fault = faults.kill(replica, 'keep') ?? faults.silence(replica);
-  if (fault === undefined) return false;
-  yield* session.waitUntil(run.world.nowUs + longUs);
+  const started = lost.map((replica) => faults.kill(replica, 'keep') ?? faults.silence(replica));
+  const others = random.shuffled(replicas.filter((replica) => !lost.includes(replica)));
   const mayAsk = (client: Machine) => client === (user ?? client);
-  const isTimeUp = attacker.deadline(longestUs);
-  const serves = (access: ReadOrWrite) =>
-    clients.askUntilServed(access, attacker.besides(replica), unitUs / 4, isTimeUp, mayAsk);
-  const isEvidence = (yield* serves('write')) && (yield* serves('read')) && isInForce(fault);
+  function* isServed(): Coroutine<boolean> {
+    yield* session.waitUntil(run.world.nowUs + longUs);
+    const isTimeUp = attacker.deadline(longestUs);
+    for (const access of ['write', 'read'] as const)
+      if (!(yield* clients.askUntilServed(access, others, unitUs / 4, isTimeUp, mayAsk))) return false;
+    yield { us: 2 * longUs, until: () => clients.areIdle };
+    for (let count = 0; count < streak; count += 1) {
+      session.takeNextKey();
+      const call = clients.ask('write', attacker.leader(others), mayAsk);
+      yield { us: 2 * longUs, until: () => call.isOver };
+      if (!call.isAnswered) return false;
+    }
+    return true;
+  }
+  const isEvidence = started.every(isInForce) && (yield* isServed()) && started.every(isInForce);
   yield* attacker.heal(1);
-  return isEvidence && (yield* attacker.awaitRecovery());
+  return (yield* attacker.awaitRecovery()) && isEvidence;
 }

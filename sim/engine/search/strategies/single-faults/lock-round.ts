@@ -11,8 +11,10 @@ import { clientRoles } from './steps.ts';
 const rivals = 2;
 /** How often a rival that is turned away asks again during one hold. */
 const requestsPerHold = 12;
+/** If holds are far shorter than leases, rivals still ask no more often than this during a long fault. */
+const requestsPerFault = 200;
 /** Rivals wait for so many events for a lease that the scenario has not mentioned. */
-const cheapEvents = 1500;
+const extraEventsMax = 1500;
 
 const holdsOf = ({ attacker }: RoundSession): readonly LockHold[] => attacker.run.locks!.holds;
 
@@ -49,7 +51,7 @@ function* compete(session: RoundSession, { victim, atUs }: StruckFault, isOver: 
     if (calls.length < rivals)
       calls.push(clients.ask('write', random.pick(readers).server, (client) => client !== victim));
     const overdueUs = run.world.nowUs - atUs - 2 * longUs;
-    yield { us: Math.max(holdUs / requestsPerHold, overdueUs / 4) };
+    yield { us: Math.max(holdUs / requestsPerHold, longUs / requestsPerFault, overdueUs / 4) };
   }
 }
 
@@ -62,11 +64,11 @@ const moves: readonly RoundMove[] = [
       const { length } = holdsOf(session);
       const isLong = strike.pair.fault.lasts !== 'one write';
       const hasLasted = attacker.deadline(isLong ? longUs : holdUs / 4, Infinity);
-      const isDear = attacker.deadline(longestUs, cheapEvents);
+      const isTooCostly = attacker.deadline(longestUs, extraEventsMax);
       return compete(
         session,
         strike,
-        () => hasLasted() && (!isLong || holdsOf(session).length > length || isDear()),
+        () => hasLasted() && (!isLong || holdsOf(session).length > length || isTooCostly()),
       );
     },
   },

@@ -6,7 +6,14 @@ import type { AttemptedFault } from '../attacks/faults.ts';
 import type { Coroutine } from '../attacks/waits.ts';
 import type { Pair } from './pairs.ts';
 import type { Reader, RoundSession } from './session.ts';
-import { idleServers, type Occurrence, type StepListener, type WatchedCaller, watchSteps } from './steps.ts';
+import {
+  idleServers,
+  isClientRole,
+  type Occurrence,
+  type StepListener,
+  type WatchedCaller,
+  watchSteps,
+} from './steps.ts';
 import { type FaultLength, longWait } from './table.ts';
 
 /** A fault that has met its step. */
@@ -91,15 +98,15 @@ const rest = ({ attacker }: RoundSession, { client }: Reader): Performance => ({
   },
 });
 
-/** `stuck`: the system no longer works, which is for the recovery phase to judge. `missed`: the step has not occurred. */
-type RoundResult = 'played' | 'missed' | 'stuck';
+/** The list of the `SingleFaultTally` to which a pair belongs. If the system no longer works, it is for the recovery phase to judge that. */
+export type RoundResult = 'tried' | 'missed' | 'skipped';
 
 export function* playRound(session: RoundSession, round: RoundKind, pair: Pair): Coroutine<RoundResult> {
   const { attacker } = session;
   const first = attacker.random.below(session.readers.length);
   for (let attempt = 0; attempt < (pair.step.activity === 'rest' ? 1 : attemptsMax); attempt += 1) {
     const clients = yield* round.prepare(session, pair.step.activity);
-    if (clients === undefined) return 'stuck';
+    if (clients === undefined) return 'skipped';
     const strike =
       pair.step.type === 'idle'
         ? strikeIdle(session, pair, clients)
@@ -109,7 +116,7 @@ export function* playRound(session: RoundSession, round: RoundKind, pair: Pair):
     if (pair.fault.lasts === 'instant') yield* endAtOnce(session, strike);
     for (const { after, play } of round.moves)
       if (after.includes(pair.fault.lasts)) yield* play(session, strike);
-    return 'played';
+    return strike.fault?.tookEffect() === false ? 'missed' : 'tried';
   }
   return 'missed';
 }
@@ -137,7 +144,9 @@ function* strikeAtStep(
   attempt: number,
 ): Coroutine<StruckFault | undefined> {
   const { fault, step } = pair;
-  const isCrash = fault.needs?.[0] === 'kill' && fault.strikes !== 'receiver';
+  // A plan can only repeat a crash in the middle of a turn if that is the turn of a victim.
+  const strikesActor = fault.strikes === 'actor' || (fault.strikes === 'all' && !isClientRole(step.actor));
+  const isCrash = fault.needs?.[0] === 'kill' && strikesActor;
   let occurrence: Occurrence | undefined;
   let strike: StruckFault | undefined;
   const listener: StepListener = {
@@ -164,8 +173,8 @@ function start(
   const { actor, message } = occurrence;
   const { world } = attacker.run;
   // Of the two ends of a link, the one that misses a message is behind. But a client that gets no answer has a spare to stand in for it.
-  const isOfClient = message !== undefined && world.clientMachines.includes(message.to);
-  const victims = { actor, receiver: message?.to, link: isOfClient ? actor : message?.to, all: undefined };
+  const isAnswer = message !== undefined && world.clientMachines.includes(message.to);
+  const victims = { actor, receiver: message?.to, link: isAnswer ? actor : message?.to, all: undefined };
   const fault = pair.fault.start({ attacker, point, longUs, ...occurrence });
   return { pair, victim: victims[pair.fault.strikes], fault, atUs: world.nowUs };
 }

@@ -1,10 +1,12 @@
 /** What the census and the rounds of one run work with: clients that keep to their servers, keys, and the lengths of waits. */
 import type { ReadOrWrite } from '../../../run/drivers/pacing.ts';
-import { knownTimeouts } from '../../../run/settings/timescales.ts';
+import { knownTimeouts, type Timescales } from '../../../run/settings/timescales.ts';
+import type { SearchSubject } from '../../../run/strategy.ts';
 import { runsClientCode } from '../../../scenario/cluster.ts';
 import { progressCheck } from '../../../scenario/progress-bound.ts';
+import type { Scenario } from '../../../scenario/scenario.ts';
 import type { Machine } from '../../../world/machines/machine.ts';
-import type { Attacker } from '../attacks/attacker.ts';
+import { type Attacker, unitUsOf } from '../attacks/attacker.ts';
 import type { DirectedCall } from '../attacks/clients.ts';
 import type { Coroutine } from '../attacks/waits.ts';
 
@@ -23,6 +25,35 @@ const waitEventsMax = 40_000;
 /** Waits are this much longer than what they must outlast. */
 const margin = 1.25;
 const [readersMax, bystanderCount] = [5, 2];
+
+export const isOfLocks = ({ workload }: SearchSubject): boolean => workload?.type === 'mutex';
+
+const usOf = (ms: unknown): number => 1000 * (Number(ms) || 0);
+
+/** See the fields of `RoundSession`. */
+export function waitsOf({ workload, checks }: Scenario, timescales: Timescales) {
+  const bounds = checks
+    .filter(({ name }) => name !== progressCheck)
+    .map(({ options }) => usOf(options.within));
+  const { leasesUs, study: { timeoutsUs = [] } = {} } = timescales;
+  const holdUs = usOf(workload.options.hold);
+  const withinUs = margin * Math.max(0, ...bounds);
+  const awaitedUs = [
+    2 * unitUsOf(timescales),
+    holdUs,
+    usOf(workload.options.lease),
+    ...leasesUs,
+    ...timeoutsUs,
+  ];
+  const longUs = Math.max(withinUs, margin * Math.max(...awaitedUs));
+  const timersUs = knownTimeouts(timescales).filter((us) => us <= timerUsMax);
+  return {
+    holdUs,
+    withinUs,
+    longUs,
+    longestUs: Math.max(longUs, hiddenTimeoutUs, margin * Math.max(0, ...timersUs)),
+  };
+}
 
 export class RoundSession {
   readonly attacker: Attacker;
@@ -43,32 +74,22 @@ export class RoundSession {
   readonly longestUs: number;
   #keys = 0;
 
-  /** @param entrances the servers to which clients can be sent, if that is known */
-  constructor(attacker: Attacker, entrances: readonly Machine[]) {
-    const { run, study, unitUs, replicas } = attacker;
-    const { workload, checks } = run.scenario;
-    const usOf = (ms: unknown) => 1000 * (Number(ms) || 0);
-    const bounds = checks
-      .filter(({ name }) => name !== progressCheck)
-      .map(({ options }) => usOf(options.within));
-    const { timescales } = attacker;
+  /** @param entryPoints the servers to which clients can be sent, if that is known */
+  constructor(attacker: Attacker, entryPoints: readonly Machine[]) {
+    const { run, timescales, replicas } = attacker;
+    const { holdUs, withinUs, longUs, longestUs } = waitsOf(run.scenario, timescales);
     this.attacker = attacker;
     this.operationUs = Math.max(1000, timescales.operationUs);
-    this.holdUs = usOf(workload.options.hold);
-    this.withinUs = margin * Math.max(0, ...bounds);
-    const awaitedUs = [2 * unitUs, this.holdUs, usOf(workload.options.lease), ...timescales.leasesUs];
-    this.longUs = Math.max(this.withinUs, margin * Math.max(...awaitedUs, ...(study.timeoutsUs ?? [])));
-    const timersUs = knownTimeouts(timescales).filter((us) => us <= timerUsMax);
-    this.longestUs = Math.max(this.longUs, hiddenTimeoutUs, margin * Math.max(0, ...timersUs));
+    [this.holdUs, this.withinUs, this.longUs, this.longestUs] = [holdUs, withinUs, longUs, longestUs];
 
-    const servers = entrances.length > 0 ? entrances : replicas;
+    const servers = entryPoints.length > 0 ? entryPoints : replicas;
     const count = Math.min(readersMax, Math.max(servers.length, runsClientCode(run.scenario) ? 2 : 1));
     const all = run.world.clientMachines.map((client, at) => ({
       client,
       server: servers[at % servers.length]!,
     }));
     this.readers = all.slice(0, count);
-    const hasBystanders = runsClientCode(run.scenario) && run.locks === undefined && all.length >= 2 * count;
+    const hasBystanders = runsClientCode(run.scenario) && !isOfLocks(run.scenario) && all.length >= 2 * count;
     this.bystanders = hasBystanders ? all.slice(count).slice(-bystanderCount) : [];
   }
 

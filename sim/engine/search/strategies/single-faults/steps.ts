@@ -5,8 +5,15 @@ import type { Machine } from '../../../world/machines/machine.ts';
 import type { Attacker } from '../attacks/attacker.ts';
 import { isStreamed, type PeerMessage } from '../attacks/peers.ts';
 
+// Each name of a role has a space in it, so that it cannot be the name of a machine.
 /** The roles of clients: the one whose operation is watched, any other, and those that hold a lock and wait for it. */
-export const clientRoles = { caller: 'client', other: 'other client', holder: 'holder', waiter: 'waiter' };
+export const clientRoles = {
+  caller: 'the client',
+  other: 'another client',
+  holder: 'the holder',
+  waiter: 'a waiter',
+};
+export const replicaRoles = { leader: 'the leader', follower: 'a follower' };
 
 export const isClientRole = (role: string | undefined): boolean => Object.values(clientRoles).includes(role!);
 
@@ -44,12 +51,12 @@ const ordinalsMax = { named: 2, opaque: 4 };
 export const isOpaque = ({ message }: Occurrence): boolean =>
   /^(tcp|udp)\/data$/.test(message?.packet.kind.name ?? '');
 
-/** Returns the role that each server has at this moment: `leader`, `follower`, or else the name of its group of replicas. */
+/** Returns the role that each server has at this moment: one of `replicaRoles`, or else the name of its group of replicas. */
 function serverRoles({ run, study, replicas }: Attacker): (server: Machine) => string {
   const leader = (study.leader ?? 'none') === 'none' ? undefined : run.faults.leader.among(replicas);
   return (server) => {
     if (leader === undefined || !replicas.includes(server)) return server.group;
-    return server === leader ? 'leader' : 'follower';
+    return server === leader ? replicaRoles.leader : replicaRoles.follower;
   };
 }
 
@@ -61,7 +68,8 @@ export function idleServers(attacker: Attacker): Map<string, Machine> {
   const roleOf = serverRoles(attacker);
   const { replicas, run } = attacker;
   const leaderFirst = replicas.toSorted(
-    (left, right) => Number(roleOf(right) === 'leader') - Number(roleOf(left) === 'leader'),
+    (left, right) =>
+      Number(roleOf(right) === replicaRoles.leader) - Number(roleOf(left) === replicaRoles.leader),
   );
   const servers = [...leaderFirst, ...run.world.serverMachines.filter((each) => !replicas.includes(each))];
   return new Map(servers.map((server) => [nameAtRest(server, roleOf(server)), server]));

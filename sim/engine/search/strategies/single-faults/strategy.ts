@@ -22,8 +22,9 @@ import { takeCensus } from './census.ts';
 import { dataRound } from './data-round.ts';
 import { lockRound } from './lock-round.ts';
 import { nameOf, type Pair, pairsPerPart, partsOf } from './pairs.ts';
-import { playRound, type RoundKind } from './round.ts';
-import { RoundSession } from './session.ts';
+import { playRound, type RoundKind, type RoundResult } from './round.ts';
+import { isOfLocks, RoundSession, waitsOf } from './session.ts';
+import { replicaRoles } from './steps.ts';
 
 /** The rounds decide when the safety phase ends, so these limits are never reached. */
 const [durationUs, shortRunEvents] = [24 * 3_600_000_000, 1_000_000];
@@ -33,8 +34,6 @@ const keysMax = 8 * pairsPerPart;
 
 /** The label with which a seed names the only pair that it plays. */
 export const pairLabel = 'pair';
-
-const isOfLocks = ({ workload }: SearchSubject): boolean => workload?.type === 'mutex';
 
 const roundFor = (subject: SearchSubject): RoundKind => (isOfLocks(subject) ? lockRound : dataRound);
 
@@ -56,7 +55,7 @@ export const singleFaults: Strategy = {
   // It waits for the first write by itself.
   skipsWarmUp: true,
   async takeCensus(scenario, timescales, runAside) {
-    let census: Census = { steps: [], entrances: [], drawsKeys: false, dispensable: 0 };
+    let census: Census = { steps: [], entryPoints: [], drawsKeys: false, dispensable: 0 };
     if (!appliesTo(scenario) || timescales.start === undefined) return census;
     const laboratory = merged(
       laboratoryFor({ ...scenario, study: timescales.study }, 2 * unitUsOf(timescales)),
@@ -77,8 +76,13 @@ export const singleFaults: Strategy = {
     if (!timescales?.census?.steps.length) return [];
     const timeoutUs = rounded(2 * unitUsOf(timescales));
     const [clients, keys] = [clientsFor(given), timescales.census.drawsKeys ? keysMax : 2];
-    // The default has a bound, which would end a fault before a slow system has reacted to it.
-    const lasts = { dist: 'exponential', meanUs: timeoutUs } as const;
+    const { longUs, longestUs } = waitsOf(scenario, timescales);
+    // The rounds end their faults before this bound. The time that the system gets to recover follows from it.
+    const lasts = {
+      dist: 'exponential',
+      meanUs: timeoutUs,
+      maxUs: Math.ceil(longestUs + longUs + 4 * timeoutUs),
+    } as const;
     const timeout = createSetting('workload.timeout', formatDuration(timeoutUs), {
       temporary: { 'workload.timeout': true },
       workload: { options: { timeout: timeoutUs / 1000 } },
@@ -101,7 +105,7 @@ export const singleFaults: Strategy = {
     if (!timescales?.census?.steps.length) return nemesis.start();
     const { census } = timescales;
     const attacker = new Attacker(run, nemesis, timescales);
-    const replicas = ['leader', 'follower', ...attacker.replicas.map(({ id }) => id)];
+    const replicas = [...Object.values(replicaRoles), ...attacker.replicas.map(({ id }) => id)];
     const parts = partsOf(census, given, (role) => replicas.includes(role));
     const all = parts.flat();
     Object.assign(run.singleFaults, { total: all.length, parts: parts.length });
@@ -115,7 +119,7 @@ export const singleFaults: Strategy = {
     phases.safetyEndUsMin = Number.POSITIVE_INFINITY;
     const session = new RoundSession(
       attacker,
-      census.entrances.map((id) => world.machine(id)),
+      census.entryPoints.map((id) => world.machine(id)),
     );
     follow(playPart(session, roundFor(given), pairs, all), world, nemesis);
   },
@@ -132,13 +136,13 @@ function* playPart(
 ): Coroutine {
   const { phases, world, singleFaults: tally } = session.attacker.run;
   session.takeNextKey();
-  if (yield* session.attacker.awaitStart())
-    for (const pair of pairs) {
-      tally.rounds.push({ place: all.indexOf(pair), atUs: world.nowUs });
-      const result = yield* playRound(session, round, pair);
-      if (result === 'played' && !tally.tried.includes(nameOf(pair))) tally.tried.push(nameOf(pair));
-      if (result === 'stuck') break;
-    }
+  let isServing = yield* session.attacker.awaitStart();
+  for (const pair of pairs) {
+    if (isServing) tally.rounds.push({ place: all.indexOf(pair), atUs: world.nowUs });
+    const result: RoundResult = isServing ? yield* playRound(session, round, pair) : 'skipped';
+    if (!tally[result].includes(nameOf(pair))) tally[result].push(nameOf(pair));
+    isServing = result !== 'skipped';
+  }
   // The recovery phase must not overwrite what the last fault has done.
   session.takeNextKey();
   phases.safetyEndUsMin = 0;

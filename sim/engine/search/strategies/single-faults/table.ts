@@ -5,6 +5,7 @@ import type { TurnPoint } from '../../../world/faults/context.ts';
 import type { FaultKind } from '../../../world/spec.ts';
 import type { Attacker } from '../attacks/attacker.ts';
 import type { AttemptedFault } from '../attacks/faults.ts';
+import { lostWith } from './lost-replicas.ts';
 import { isClientRole, isOfClient, type Occurrence } from './steps.ts';
 
 /**
@@ -63,7 +64,7 @@ export const lossForGood: SingleFault = {
   suits: isIdle,
   start({ attacker, actor }) {
     const { faults, run } = attacker;
-    const minority = [actor, ...attacker.besides(actor)].slice(0, attacker.timescales.census!.dispensable);
+    const minority = lostWith(attacker, actor, attacker.timescales.census!.dispensable);
     // A client that calls the functions of a frozen process would be frozen with it.
     const mayFreeze = runsClientCode(run.scenario) || !callsFunctions(run.scenario);
     return (

@@ -118,9 +118,15 @@ export class Aimer {
     else
       this.#events.beforeEffect(random, (point) => {
         // A plan could not repeat a kill during a boot: at the same instant, its fault would come first.
-        if (this.#untimed.fault.kind === 'kill' && !point.isBooting) this.#strike(point.machine, point);
+        if (!point.isBooting && this.#kills(point.machine)) this.#strike(point.machine, point);
         else strikeNext(point.machine);
       });
+  }
+
+  /** Whether the fault is a kill that is sure to strike this machine. A plan can only repeat it in the middle of its victim's turn. */
+  #kills(machine: Machine): boolean {
+    const fault = aimedAt(this.#untimed.fault, machine, this.#run.world);
+    return fault.kind === 'kill' && typeof fault.targets !== 'string' && fault.targets.includes(machine.id);
   }
 
   /** Strikes after the current turn. */
@@ -133,11 +139,11 @@ export class Aimer {
 
   /** Returns whether the fault has started, now or earlier. */
   #strike(actor?: Machine, interrupts?: TurnPoint): boolean {
-    const { world, phases } = this.#run;
+    const { world, scenario, phases } = this.#run;
     if (this.#hasStarted || world.nowUs >= phases.safetyEndUs) return this.#hasStarted;
     const aimed = actor ? aimedAt(this.#untimed.fault, actor, world) : this.#untimed.fault;
     this.#hasStarted = this.#untimed.start(
-      this.#aim === 'answer' && actor ? losingUnsent(aimed, world) : aimed,
+      this.#aim === 'answer' && actor && !scenario.assumes?.synchrony ? losingUnsent(aimed, world) : aimed,
       interrupts,
     );
     if (this.#hasStarted) this.#onStart();
@@ -155,8 +161,12 @@ function losingUnsent(fault: Fault, { servers }: World): Fault {
 }
 
 /** Gives a fault for any one of several machines to the one that has just acted, if it is among them. */
-function aimedAt(fault: Fault, actor: Machine, { clientMachines }: World): Fault {
-  const choices: unknown[] = clientMachines.includes(actor) ? ['one-client'] : ['one', actor.roleName];
+function aimedAt(fault: Fault, actor: Machine, { clientMachines, serverMachines }: World): Fault {
+  // Machines such as balancers and mocks are neither.
+  const choices: unknown[] = [
+    ...(clientMachines.includes(actor) ? ['one-client'] : []),
+    ...(serverMachines.includes(actor) ? ['one', actor.roleName] : []),
+  ];
   const isFree = 'targets' in fault && choices.includes(fault.targets) && fault.kind !== 'members';
   return isFree ? Object.assign({}, fault, { targets: [actor.id] }) : fault;
 }
