@@ -21,9 +21,10 @@ export const serviceReasons: Readonly<Record<ServiceReason, string>> = {
 export function replicasText(scenario: Scenario, outcomes: readonly Pick<Outcome, 'replicas'>[]): string {
   const found = outcomes.find(({ replicas }) => replicas)?.replicas;
   if (found === undefined || scenario.replicas !== undefined) return '';
-  const line = (sets: NonNullable<Outcome['replicas']>) => `replicas: [${sets.map((set) => `[${set.join(', ')}]`).join(', ')}]`;
+  const line = (sets: NonNullable<Outcome['replicas']>) =>
+    `replicas: [${sets.map((set) => `[${set.join(', ')}]`).join(', ')}]`;
   if (found.length > 0)
-    return `${found.map((set) => listed(set)).join('; ')}. If that is wrong, add and correct the line ${line(found)}`;
+    return `${found.map((set) => listed(set)).join('; ')}. If that is wrong, add and correct the line ${line(found)}, or write replicas: []`;
 
   const programs = entriesOf(scenario.machines, 'program');
   const alike = findReplicas(scenario);

@@ -29,15 +29,21 @@ export const callsFunctions = ({ machines = {}, workload }: SystemDescription): 
  */
 export type ServiceReason = 'self-model' | 'store' | 'one-disk' | 'no-replicas';
 
+/** Whether programs offer reads and writes over HTTP, and keep their data in a database, as caches do. */
+function isStoreOnDatabase({ machines = {}, workload }: SystemDescription): boolean {
+  const kinds = new Set(Object.values(machines).map(({ kind }) => kind));
+  return workload?.model === 'kv' && kinds.size === 2 && kinds.has('program') && kinds.has('service');
+}
+
 /**
  * Why a system is a service. Undefined for a cluster, which keeps its own state on several machines: a protocol, a library, copies of a
- * program, or programs that implement a model together. A single server with a model counts as a cluster of one.
+ * program, or programs that implement a model together. A single server with a model counts as a cluster of one, and so does a store on a database.
  */
 export function whyService(subject: SystemDescription): ServiceReason | undefined {
   const { machines = {}, workload = {} } = subject;
   if (soleProtocol(machines) !== undefined) return undefined;
   if (isComparedSerially(workload)) return 'self-model';
-  if (callsFunctions(subject)) return undefined;
+  if (callsFunctions(subject) || isStoreOnDatabase(subject)) return undefined;
   if (Object.values(machines).some(({ kind }) => kind === 'service' || kind === 'protocol')) return 'store';
   const sizes = roleSizesOf(subject);
   if (sizes.some((size) => size > 1)) return undefined;
@@ -49,10 +55,12 @@ export function whyService(subject: SystemDescription): ServiceReason | undefine
 
 export const isCluster = (subject: SystemDescription): boolean => whyService(subject) === undefined;
 
-/** Whether a system is judged as a web service. A single HTTP server is, even if its model has it searched as a cluster. */
+/** Whether a system is judged as a web service. A single HTTP server and a store on a database are, even if their model has them searched as a cluster. */
 export const isJudgedAsService = (scenario: Scenario): boolean =>
   !isCluster(scenario) ||
-  (isClusterOfPrograms(scenario) && !callsFunctions(scenario) && serverCount(scenario) === 1);
+  (isClusterOfPrograms(scenario) &&
+    !callsFunctions(scenario) &&
+    (serverCount(scenario) === 1 || isStoreOnDatabase(scenario)));
 
 /** For each role whose machines have disks of their own: how many machines it has. */
 function roleSizesOf(subject: SystemDescription): number[] {

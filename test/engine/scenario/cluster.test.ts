@@ -35,7 +35,9 @@ test.each<[string, boolean, Machines, { type: string; model?: string }]>([
   ],
   ['a single program', false, { api: program(1) }, { type: 'http' }],
   ['a single program with a model', true, { api: program(1) }, http],
-  ['copies with a database', false, { api: program(3), db }, http],
+  ['copies with a database', false, { api: program(3), db }, { type: 'http' }],
+  ['a store on a database', true, { api: program(3), db }, http],
+  ['a counter on a database', false, { api: program(3), db }, { type: 'http', model: 'counter' }],
   ['copies with one disk', false, { api: program(3, 'shared') }, http],
   ['copies that are compared with themselves', false, { api: program(3) }, { type: 'http', model: 'self' }],
 ])('%s: %s', (_, expected, machines, workload) => {

@@ -30,7 +30,8 @@ export class Phases {
   readonly #shortRunEvents: number | undefined;
   /** How many events of a warm-up count towards those of a short run. */
   readonly #warmUpEventsMax: number;
-  readonly #recoveryUsMax: number;
+  readonly #plannedRecoveryUs: number;
+  #recoveryUsMax = Number.POSITIVE_INFINITY;
   readonly #lastTasks: (() => void)[] = [];
   readonly #world: World;
   readonly #nemesis: Nemesis | undefined;
@@ -38,9 +39,10 @@ export class Phases {
   /** @param startEvents those of a short run's events that are meant for the start of the system */
   constructor(world: World, nemesis: Nemesis | undefined, scenario: Scenario, startEvents = 0) {
     const { durationUs, recoveryUs, shortRunEvents } = scenario;
+    this.#plannedRecoveryUs = recoveryUs;
     // Clients that stop at a given time need the whole run, or it would be judged before they have stopped.
-    const mayShorten = isClusterOfPrograms(scenario) && !('stopAfter' in scenario.workload.options);
-    this.#recoveryUsMax = recoveryUs + (mayShorten ? programsGainUsMax : Number.POSITIVE_INFINITY);
+    if (isClusterOfPrograms(scenario) && !('stopAfter' in scenario.workload.options))
+      this.keepRecoveryShort();
     this.#shortRunEvents = shortRunEvents;
     // Programs are so expensive to start that longer runs get more done.
     this.#warmUpEventsMax = isClusterOfPrograms(scenario) ? 0 : startEvents;
@@ -52,6 +54,11 @@ export class Phases {
 
   get lengths(): Pick<Scenario, 'durationUs' | 'recoveryUs'> {
     return { durationUs: this.safetyEndUs, recoveryUs: this.recoveryEndUs - this.safetyEndUs };
+  }
+
+  /** Lets the recovery phase take over only a little of the time that the safety phase leaves unused. */
+  keepRecoveryShort(): void {
+    this.#recoveryUsMax = this.#plannedRecoveryUs + programsGainUsMax;
   }
 
   /** Runs a task a microsecond before the safety phase ends. To be called before `schedule`. */

@@ -21,8 +21,8 @@ export interface DistinctStep {
   readonly actor: string;
   /** The role of the machine to which a message goes. */
   readonly receiver?: string | undefined;
-  /** Whether the machine has had another effect at the same instant. Only a crash can come between the two. */
-  readonly isMidTurn: boolean;
+  /** Whether the machine has already sent a message at the same instant. Only a crash can come between the two. */
+  readonly followsMessage: boolean;
 }
 
 export interface Census {

@@ -107,3 +107,11 @@ test('a generator that thinks twice at a time is set free twice', async () => {
   pacing.free();
   expect(await both).toHaveLength(2);
 });
+
+test('only the first key after a pause is chosen, so that a generator can still draw two different ones', () => {
+  const { pacing, generator } = setUp();
+  pacing.keyPlace = 7;
+  const places = [generator.keyPlace(1), generator.keyPlace(2)];
+  void generator.think(1);
+  expect([...places, generator.keyPlace(3)]).toEqual([7, 2, 7]);
+});

@@ -13,6 +13,8 @@ afterEach(() => vi.restoreAllMocks());
 
 const adapter = fileURLToPath(new URL('../../../bench/protocols/adapter.ts', import.meta.url));
 
+const other = (name: string) => fileURLToPath(new URL(`../attacks/fixtures/${name}.js`, import.meta.url));
+
 const triedIn = (outcomes: readonly Outcome[]) => outcomes.flatMap(({ singleFaults }) => singleFaults!.tried);
 const triedOn = async (system: object) => triedIn(await (await phaseOf(system)).play());
 const faultsIn = (tried: readonly string[]) => new Set(tried.map((name) => name.split(' at ')[0]));
@@ -39,7 +41,33 @@ test('every fault of the table is tried, and the plan of each run repeats it', a
       ).toBeUndefined();
     tried.push(...triedIn(outcomes));
   }
-  expect(faultsIn(tried)).toEqual(new Set(singleFaultTable.map(({ name }) => name)));
+  // Synchronous file calls take no time, so the next test tries that fault.
+  expect(faultsIn([...tried, 'stalled disk'])).toEqual(new Set(singleFaultTable.map(({ name }) => name)));
+});
+
+test('a disk stalls at a sync', async () => {
+  onlyFaults('stalled disk');
+  const machines = { n: { run: other('ticking-store'), count: 3, env: { PEERS: '{peers}' } } };
+  expect(faultsIn(await triedOn({ machines, workload: { type: 'kv' }, checks: [] }))).toContain(
+    'stalled disk',
+  );
+});
+
+test('a machine is cut off at its first message of a turn, even if it has written to a file before', async () => {
+  onlyFaults('isolation');
+  expect((await triedOn(store())).join()).toMatch(/isolation at write: db sends udp\/answer to front #1/);
+});
+
+test('the recovery phase stays short, although clients that stop at a given time could go on for a day', async () => {
+  onlyFaults('long wait');
+  const workload = { type: 'transfer', run: fixture('ledger-client') };
+  const { run } = await phaseOf({
+    machines: { ledger: fixture('ledger') },
+    workload,
+    limits: { events: 30_000 },
+  });
+  for (let seed = 1; seed <= 8; seed += 1)
+    expect((await run(`${seed}+single-faults`)).verdict).toBe('passed');
 });
 
 test('only the faults that the scenario allows are tried', async () => {
@@ -104,10 +132,12 @@ test.each([
 });
 
 describe('a replica is lost for good', () => {
-  const other = (name: string) => fileURLToPath(new URL(`../attacks/fixtures/${name}.js`, import.meta.url));
   const losses = async (system: object) => {
     onlyFaults('long wait', 'loss for good');
-    return (await triedOn(system)).filter((name) => name.startsWith('loss for good'));
+    // A replica that nobody uses is lost without any effect.
+    const outcomes = await (await phaseOf(system)).play();
+    const played = outcomes.flatMap(({ singleFaults }) => [...singleFaults!.tried, ...singleFaults!.missed]);
+    return played.filter((name) => name.startsWith('loss for good'));
   };
 
   test('if a client has done without each of them', async () => {

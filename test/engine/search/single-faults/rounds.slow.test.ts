@@ -24,8 +24,10 @@ const ofStores = [
   ['reads that fill caches', 'isolation', 'falls back on a copy'],
   ['reads at once', 'isolation', 'serves an unconfirmed write'],
   ['reads as soon as the others answer', 'reboot', 'syncs with the next write'],
+  ['reads when the interrupted write has ended', 'isolation', 'acknowledges a write that has timed out'],
   ['write that the victim misses', 'isolation', 'trusts a lease that nobody honours'],
   ['reads after that write', 'isolation', 'trusts a lease that nobody honours'],
+  ['steady reads while a copy may be stale', 'isolation', 'keeps a copy for as long as it is read'],
   ['wait', 'isolation', 'undoes a write that a front has missed'],
   ['reads after the wait', 'isolation', 'undoes a write that a front has missed'],
   ['write after the wait', 'isolation', 'drops writes without a front'],
@@ -35,11 +37,20 @@ const ofStores = [
   ['last reads', 'isolation', 'reloads old copies after its return'],
 ] as const;
 
+/** What the scenarios of some bugs need besides. */
+const settings: Record<string, object> = {
+  'acknowledges a write that has timed out': { workload: { type: 'kv', timeout: '400ms' } },
+  'keeps a copy for as long as it is read': { checks: [{ 'bounded-staleness': { within: '1s' } }] },
+  // The final reads could stand in for those of the round.
+  'reloads old copies after its return': { readBack: 'none' },
+};
+
 test.each(ofStores)('without the %s, no %s shows a store that %s', async (name, fault, bug) => {
+  const system = { ...store(bug), ...settings[bug] };
   onlyFaults(fault);
-  expect(await resultOf(store(bug))).toBe('linearizable');
+  expect(await resultOf(system)).toMatch(/^(linearizable|bounded-staleness)$/);
   leaveOut(name);
-  expect(await resultOf(store(bug))).toBe('passed');
+  expect(await resultOf(system)).toBe('passed');
 });
 
 const locks = (BUG = 'none') => ({

@@ -75,12 +75,11 @@ export class AttackFaults {
     return this.#start(to, faultFor('lost', from, to, packet.kind));
   }
 
-  /** Resets the connection of a message that is on its way, and that of any other of its kind to or from its receiver. */
-  reset({ to, packet }: PeerMessage): AttemptedFault {
+  /** Resets each connection of a machine as soon as something is sent on it. */
+  reset(machine: Machine): AttemptedFault {
     if (!this.#nemesis.permissions.allows('packet', 'reset')) return undefined;
     const undisturbed = { loss: [0, 1], duplicate: [0, 1], delay: { dist: 'constant', valueUs: 0 } } as const;
-    const message = packet.kind.name;
-    return this.#start(to, { kind: 'packet', targets: [to.id], message, reset: [1, 1], ...undisturbed });
+    return this.#start(machine, { kind: 'packet', targets: [machine.id], reset: [1, 1], ...undisturbed });
   }
 
   /** Delivers a message that is on its way a second time, when the fault ends. */

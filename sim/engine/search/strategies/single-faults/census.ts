@@ -58,7 +58,7 @@ const idleStep = (actor: string): DistinctStep => ({
   name: `${actor} is idle`,
   type: 'idle',
   actor,
-  isMidTurn: false,
+  followsMessage: false,
 });
 
 /** Whether a step adds nothing to those that are listed: a cold read may be like any other read, and a read may use files as a write does. */

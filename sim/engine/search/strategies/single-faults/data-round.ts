@@ -13,6 +13,8 @@ import type { FaultLength } from './table.ts';
 const extraEventsMax = { unserved: 1000, atStep: 300, whileIdle: 5000, untilHeard: 300 };
 /** A system gets this long, and this many events, to get over the previous round. */
 const recoveryMax = { us: 80_000_000, events: 6000 };
+/** How often all readers read within the bound of a check. */
+const steadyReads = 6;
 /** The limits of the activity `many writes`. */
 const writesMax = { count: 600, events: 12_000 };
 
@@ -66,6 +68,16 @@ const moves: readonly RoundMove[] = [
     },
   },
   {
+    // The write may still be acknowledged when a timeout ends the wait for the victim.
+    name: 'reads when the interrupted write has ended',
+    after: lasting,
+    *play(session, { interrupted }) {
+      if (interrupted?.access !== 'write' || interrupted.isOver) return;
+      yield { us: 2 * session.attacker.unitUs, until: () => interrupted.isOver };
+      if (interrupted.isServed) yield* session.readEverywhere();
+    },
+  },
+  {
     name: 'write that the victim misses',
     after: ['instant', 'one write', ...lasting],
     play: (session, strike) => session.persist('write', patienceAfter(session, strike), avoidedAfter(strike)),
@@ -74,6 +86,17 @@ const moves: readonly RoundMove[] = [
     name: 'reads after that write',
     after: ['instant', ...lasting],
     play: (session) => session.readEverywhere(session.bystanders.slice(0, 1)),
+  },
+  {
+    // A copy may only expire once it is no longer read.
+    name: 'steady reads while a copy may be stale',
+    after: ['long'],
+    *play(session) {
+      for (let left = session.withinUs > 0 ? steadyReads : 0; left > 0; left -= 1) {
+        yield* session.waitUntil(session.attacker.run.world.nowUs + session.withinUs / steadyReads);
+        session.beginReads();
+      }
+    },
   },
   { name: 'wait', after: ['long'], play: outlast },
   { name: 'reads after the wait', after: ['long'], play: readEverywhere },
@@ -151,6 +174,7 @@ function begin(session: RoundSession, activity: ClientActivity, reader: Reader):
   return {
     client: call.client,
     stage: () => '',
+    call: () => call,
     *finish(until) {
       const isTooCostly = attacker.deadline(Infinity, writesMax.events);
       for (let left = activity === 'many writes' ? writesMax.count : 1; ; left -= 1) {

@@ -2,6 +2,7 @@
 import type { ClientActivity } from '../../../run/settings/census.ts';
 import type { TurnPoint } from '../../../world/faults/context.ts';
 import type { Machine } from '../../../world/machines/machine.ts';
+import type { DirectedCall } from '../attacks/clients.ts';
 import type { AttemptedFault } from '../attacks/faults.ts';
 import type { Coroutine } from '../attacks/waits.ts';
 import type { Pair } from './pairs.ts';
@@ -23,6 +24,8 @@ export interface StruckFault {
   readonly victim: Machine | undefined;
   readonly fault: AttemptedFault;
   readonly atUs: number;
+  /** The operation during which it has struck, if any. */
+  readonly interrupted?: DirectedCall | undefined;
 }
 
 /** One thing that happens after a strike, such as a read at every server. */
@@ -44,6 +47,8 @@ export const endOfFault: RoundMove = {
 
 /** An activity that has begun. */
 export interface Performance extends WatchedCaller {
+  /** The latest operation of the activity. Absent at rest. */
+  call?(): DirectedCall;
   /** Waits until the activity is over, or `until` holds. */
   finish(until: () => boolean): Coroutine;
 }
@@ -78,7 +83,7 @@ export function* perform(
   attempt: number,
   listener: StepListener,
   until = () => false,
-): Coroutine {
+): Coroutine<Performance> {
   const { attacker, readers, operationUs } = session;
   const reader = readers[attempt % readers.length]!;
   const performance = activity === 'rest' ? rest(session, reader) : round.begin(session, activity, reader);
@@ -87,6 +92,7 @@ export function* perform(
   // Replicas may still be at work after the answer.
   yield { us: 2 * operationUs, until };
   stop();
+  return performance;
 }
 
 const rest = ({ attacker }: RoundSession, { client }: Reader): Performance => ({
@@ -160,8 +166,9 @@ function* strikeAtStep(
   // A crash during a sync is the same as one before it, so this one waits for what the program does next.
   const awaitsEffect = isCrash && step.type === 'sync';
   const isDue = () => (awaitsEffect ? strike : occurrence) !== undefined;
-  yield* perform(session, round, step.activity, attempt, listener, isDue);
-  return strike ?? (occurrence && start(session, pair, occurrence));
+  const performance = yield* perform(session, round, step.activity, attempt, listener, isDue);
+  strike ??= occurrence && start(session, pair, occurrence);
+  return strike && { ...strike, interrupted: performance.call?.() };
 }
 
 function start(

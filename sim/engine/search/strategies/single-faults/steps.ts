@@ -88,6 +88,7 @@ export function watchSteps(
     if (!world.clientMachines.includes(machine)) return roleOfServer(machine);
     return machine === caller.client ? clientRoles.caller : clientRoles.other;
   };
+  const lastSentUs = new Map<Machine, number>();
   const counts = new Map<string, number>();
   /** For each machine, the instant of its latest effect, and how many it has had at that instant. */
   const latest = new Map<Machine, { readonly atUs: number; readonly effects: number }>();
@@ -109,8 +110,9 @@ export function watchSteps(
       type,
       actor,
       receiver,
-      isMidTurn: effectsOf(machine) > 1,
+      followsMessage: lastSentUs.get(machine) === world.nowUs,
     };
+    if (message) lastSentUs.set(machine, world.nowUs);
     const occurrence = { step, kind, actor: machine, ...(message && { message }) };
     const isRepetition = activity === 'rest' || type === 'crossing';
     if (ordinal <= (isRepetition ? 1 : ordinalsMax[isOpaque(occurrence) ? 'opaque' : 'named']))

@@ -117,6 +117,7 @@ export const singleFaults: Strategy = {
     phases.atLastMoment(() => pacing.free());
     // The safety phase only ends between two rounds.
     phases.safetyEndUsMin = Number.POSITIVE_INFINITY;
+    phases.keepRecoveryShort();
     const session = new RoundSession(
       attacker,
       census.entryPoints.map((id) => world.machine(id)),

@@ -46,8 +46,8 @@ const isOfFiles = ({ type }: DistinctStep): boolean => type === 'change' || type
 
 const isOrdinary = ({ type }: DistinctStep): boolean => type !== 'crossing';
 
-/** A fault that only begins after a turn would be the same for all steps of that turn. */
-const beginsTurn = (step: DistinctStep): boolean => isOrdinary(step) && !step.isMidTurn;
+/** A fault that only begins after a turn would be the same for all messages of that turn. */
+const isFirstOfTurn = (step: DistinctStep): boolean => isOrdinary(step) && !step.followsMessage;
 
 export const longWait: SingleFault = {
   name: 'long wait',
@@ -80,7 +80,7 @@ export const singleFaultTable: readonly SingleFault[] = [
     lasts: 'long',
     needs: ['pause'],
     strikes: 'actor',
-    suits: (step) => beginsTurn(step) && step.type !== 'change',
+    suits: (step) => isFirstOfTurn(step) && step.type !== 'change',
     start: ({ attacker, actor }) => attacker.faults.pause(actor),
   },
   {
@@ -88,7 +88,7 @@ export const singleFaultTable: readonly SingleFault[] = [
     lasts: 'long',
     needs: ['partition'],
     strikes: 'actor',
-    suits: (step) => beginsTurn(step) && !isOfFiles(step),
+    suits: (step) => isFirstOfTurn(step) && !isOfFiles(step),
     // If servers never talk to each other, only the loss of its clients means anything to one of them.
     start: ({ attacker, actor }) =>
       attacker.haveServersTalked ? attacker.faults.isolate(actor) : attacker.faults.disconnect(actor),
@@ -196,8 +196,9 @@ export const singleFaultTable: readonly SingleFault[] = [
     lasts: 'instant',
     needs: ['packet', 'reset'],
     strikes: 'link',
-    suits: ({ type }) => type === 'segment',
-    start: ({ attacker, message }) => attacker.faults.reset(message!),
+    // The message still arrives, and the reset meets what its receiver sends next. A client that has its answer sends nothing.
+    suits: ({ type, receiver }) => type === 'segment' && !isClientRole(receiver),
+    start: ({ attacker, message }) => attacker.faults.reset(message!.to),
   },
   {
     name: 'message overtaken by a write',
