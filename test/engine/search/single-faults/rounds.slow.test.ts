@@ -24,7 +24,11 @@ const ofStores = [
   ['reads that fill caches', 'isolation', 'falls back on a copy'],
   ['reads at once', 'isolation', 'serves an unconfirmed write'],
   ['reads as soon as the others answer', 'reboot', 'syncs with the next write'],
-  ['reads when the interrupted write has ended', 'isolation', 'acknowledges a write that has timed out'],
+  [
+    'reads when the interrupted write has ended',
+    'isolation',
+    'acknowledges a write when it finds itself alone',
+  ],
   ['write that the victim misses', 'isolation', 'trusts a lease that nobody honours'],
   ['reads after that write', 'isolation', 'trusts a lease that nobody honours'],
   ['steady reads while a copy may be stale', 'isolation', 'keeps a copy for as long as it is read'],
@@ -33,16 +37,14 @@ const ofStores = [
   ['write after the wait', 'isolation', 'drops writes without a front'],
   ['reads that meet the end of the fault', 'freeze', 'answers before it notices a pause'],
   ['reads when the victim first speaks', 'isolation', 'serves before it has caught up'],
-  ['rest', 'isolation', 'reloads old copies after its return'],
-  ['last reads', 'isolation', 'reloads old copies after its return'],
+  ['rest', 'isolation', 'reloads old copies after its first return'],
+  ['last reads', 'isolation', 'reloads old copies after its first return'],
 ] as const;
 
 /** What the scenarios of some bugs need besides. */
 const settings: Record<string, object> = {
-  'acknowledges a write that has timed out': { workload: { type: 'kv', timeout: '400ms' } },
+  'acknowledges a write when it finds itself alone': { workload: { type: 'kv', timeout: '2s' } },
   'keeps a copy for as long as it is read': { checks: [{ 'bounded-staleness': { within: '1s' } }] },
-  // The final reads could stand in for those of the round.
-  'reloads old copies after its return': { readBack: 'none' },
 };
 
 test.each(ofStores)('without the %s, no %s shows a store that %s', async (name, fault, bug) => {

@@ -72,8 +72,10 @@ const moves: readonly RoundMove[] = [
     name: 'reads when the interrupted write has ended',
     after: lasting,
     *play(session, { interrupted }) {
-      if (interrupted?.access !== 'write' || interrupted.isOver) return;
-      yield { us: 2 * session.attacker.unitUs, until: () => interrupted.isOver };
+      if (interrupted?.access !== 'write') return;
+      const us = session.longestUs;
+      const isTimeUp = session.attacker.deadline(us, extraEventsMax.unserved);
+      if (!interrupted.isOver) yield { us, until: () => interrupted.isOver || isTimeUp() };
       if (interrupted.isServed) yield* session.readEverywhere();
     },
   },
