@@ -52,6 +52,9 @@ async function expectLaw(
   for (const seed of new Set([...seeds, ...(isRelease ? seedsOfStrategies(scenario).slice(1) : [])])) {
     const run = (given: Scenario) => runGuarded(given, seed, catalogue, { record: 'full', timescalesCache });
     const original = await run(scenario);
+    // A fault without an effect makes the run inconclusive, but is only mentioned in its plan.
+    if (scenario.nemesis === undefined && original.reasons.some(({ type }) => type === 'idle-fault'))
+      continue;
     const plan = planOf(scenario, original);
     expect(plan.workload.script, `seed ${seed}`).toBeDefined();
     expect(firstDifference(original, await run(plan)), `seed ${seed}`).toBeUndefined();
@@ -112,7 +115,7 @@ test.each(faultKinds.filter((kind) => kind !== 'clock' && kind !== 'dns'))(
   async (kind) => {
     const { at: _, ...fault } = parse(faultPages.get(kind)!.examples[0]!);
     const subject = await loaded({ protocol: 'raft', spares: 2, duration: '2s', faults: [fault] });
-    await expectLaw(subject, someSeeds(kind === 'kill' ? 12 : 1));
+    await expectLaw(subject, someSeeds(kind === 'kill' ? 12 : 3));
   },
 );
 

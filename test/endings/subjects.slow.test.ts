@@ -22,7 +22,7 @@ test('a time to settle is kept even if it equals the default, and a pass that ha
   const sweepWith = (written: unknown) => {
     const options = { invalidation: 'writers', ttl: '1h' };
     const scenario = { protocol: 'caching', options, nemesis: { faults: ['packet'] }, checks: [written] };
-    return check(scenario as ScenarioValue, { seed: '70+events', shrink: false });
+    return check(scenario as ScenarioValue, { seed: '24+clients', shrink: false });
   };
   expect((await sweepWith({ 'cache-coherent': { settle: '10m' } })).verdict).toBe('failed');
   expect((await sweepWith('cache-coherent')).checks['cache-coherent']!.recoveredUs).toBeGreaterThan(3e9);

@@ -129,17 +129,11 @@ describe('replicas', () => {
   test('get short runs with drawn settings, and every strategy that the nemesis allows', async () => {
     const { outcomes } = await sweep(
       replicas({}, { nemesis: {}, checks: ['requests-answered'], readBack: 'none', recovery: '5s' }),
-      { seeds: 6 },
+      { seeds: 8 },
     );
-    expect(outcomes.slice(0, 6).map(({ seed }) => seed)).toEqual([
-      '1+attacks',
-      '2+attacks',
-      '3',
-      '4+events',
-      '5+steps',
-      '6+attacks',
-    ]);
-    for (const { drawn } of outcomes.slice(2, 4)) {
+    const others = outcomes.filter(({ singleFaults }) => singleFaults === undefined);
+    expect(others.slice(0, 4).map(({ seed }) => seed)).toEqual(['1+attacks', '2+attacks', '3', '4+events']);
+    for (const { drawn } of others.slice(2, 4)) {
       expect(drawn).toMatchObject({
         duration: expect.stringContaining('events'),
         'network.latency': expect.any(String),

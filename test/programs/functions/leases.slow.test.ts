@@ -51,8 +51,9 @@ test('holders that run the lock themselves are stopped, unless the targets leave
 test('a correct lease passes, although its holders lose it', async () => {
   const { verdict, outcomes } = await sweep('none', searched, { seeds: 4 });
   expect(verdict).toBe('passed');
-  expect(outcomes[1]!.figures!['lost leases']).toBeGreaterThan(0);
-  expect(outcomes[1]!.attacks!.effective['holder stopped until it lost its lock']).toBeGreaterThan(0);
+  const stopped = outcomes.find(({ seed }) => seed.endsWith('+leases'))!;
+  expect(stopped.figures!['lost leases']).toBeGreaterThan(0);
+  expect(stopped.attacks!.effective['holder stopped until it lost its lock']).toBeGreaterThan(0);
 });
 
 test('a program that keeps the locks of clients restarts during a hold', async () => {

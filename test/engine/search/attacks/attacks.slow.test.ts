@@ -307,7 +307,6 @@ describe('attacks', () => {
     ['none', undefined],
     ['exits', 'no-uncaught-error'],
     ['late-fill', 'bounded-staleness'],
-    ['best-effort', 'bounded-staleness'],
   ])('on a cache with the bug %s violate %s', async (bug, check) => {
     const { run } = await cache(bug);
     const first = (await run('1+attacks')).violations[0] ?? (await run('2+attacks')).violations[0];

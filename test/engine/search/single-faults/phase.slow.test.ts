@@ -243,3 +243,12 @@ test('a client that has sat out a freeze still trusts the old leader, and reads 
   });
   expect(await resultOf(system('lease-from-reply'))).toBe('linearizable');
 });
+
+test('a cache is found out if it acknowledges a write that one server has missed', async () => {
+  onlyFaults('isolation', 'cut link');
+  const machines = { n: { run: other('ticking-cache'), count: 3, env: { BUG: 'best-effort' } } };
+  const nemesis = { faults: ['partition'] };
+  expect(await resultOf({ machines, nemesis, workload: { type: 'kv' }, checks: ['bounded-staleness'] })).toBe(
+    'bounded-staleness',
+  );
+});
