@@ -4,7 +4,7 @@
  *
  * - To run a scenario with many seeds, use {@link assertHolds}.
  * - To make given requests collide, use {@link collide}.
- * - To run a test body, use {@link assertBody}.
+ * - To test your own objects, or a sequence of steps, use `simulate` from `skerry/sim`.
  * - To extend the simulator, write a module that exports a {@link Protocol} and name it in your scenario. The module can also
  *   export {@link Workload}s, {@link Check}s and {@link Model}s.
  * - To build your own tools, use {@link loadScenario}, {@link sweep}, {@link shrinkFailure} and {@link WorkerPool}. These APIs
@@ -66,10 +66,9 @@ export { type Loaded, loadScenario } from './sweep/load/load.ts';
 export { shrinkFailure } from './sweep/runner/shrink.ts';
 export { type SweepResult, sweep } from './sweep/runner/sweep.ts';
 export { WorkerPool } from './sweep/runner/worker-pool.ts';
-export type { TestWorld } from './sweep/test-body/test-world.ts';
-export { assertBody, type BodyOptions } from './testing/body.ts';
 export { type AssertOptions, assertHolds, SimulationError } from './testing/check.ts';
 export { type CollideOptions, type Collision, collide, type TestRequest } from './testing/collide.ts';
 export { ScenarioError, type ScenarioValue } from './testing/input.ts';
+export type { ArbitraryScenario, CheckName, ProtocolName, WorkloadName } from './testing/names/types.ts';
 export type { Seeds } from './testing/seeds.ts';
 export type { HttpClient } from './web/http/workload/functions.ts';

@@ -1,6 +1,6 @@
 /**
  * `npm run docs`: writes the generated reference. schema.json and docs/reference/scenarios.md describe scenario files,
- * and report.schema.json describes the JSON report.
+ * report.schema.json describes the JSON report, and sim/testing/names/generated.ts has the built-in names as types.
  */
 
 import { execFileSync } from 'node:child_process';
@@ -16,6 +16,7 @@ import {
 import { reference } from '../reports/reference.ts';
 import { catalogue } from '../scenarios/catalogue.ts';
 import { editorJsonSchema, faultPages, scenarioJsonSchema } from '../sim/engine/scenario/index.ts';
+import { namesSource } from './names.ts';
 
 const schema = scenarioJsonSchema(catalogue);
 const config = {
@@ -42,9 +43,11 @@ const write = (file: string, value: unknown) => writeFileSync(file, `${JSON.stri
 write('schema.json', editorJsonSchema(catalogue));
 write('report.schema.json', reportSchema);
 writeFileSync('docs/reference/scenarios.md', reference({ schema, faults: [...faultPages.keys()] }));
+const names = 'sim/testing/names/generated.ts';
+writeFileSync(names, namesSource(catalogue));
 
 const biome = 'node_modules/@biomejs/biome/bin/biome';
-execFileSync(process.execPath, [biome, 'format', '--write', 'schema.json', 'report.schema.json'], {
+execFileSync(process.execPath, [biome, 'format', '--write', 'schema.json', 'report.schema.json', names], {
   stdio: 'inherit',
 });
 

@@ -29,8 +29,8 @@ export interface TestFailure {
   readonly commands: readonly SuggestedCommand[];
   /** What went wrong while the failure was examined or saved. */
   readonly warnings?: readonly string[];
-  /** What to use instead of real time or randomness. Default: the suggestion of the guard. */
-  readonly instead?: string;
+  /** The values of its arbitraries, as text. */
+  readonly values?: readonly string[] | undefined;
   /** Leaves out the violations, which the error of the test has stated already. */
   readonly isStated?: boolean;
 }
@@ -50,11 +50,12 @@ export function testFailureText(failure: TestFailure): string {
   ];
   if (source !== undefined) {
     const where = source.where === undefined ? '' : `, in ${locationText(source.where)}`;
-    lines.push(`  ${source.host} used ${source.what}${where}: ${failure.instead ?? source.instead}`);
+    lines.push(`  ${source.host} used ${source.what}${where}: ${source.instead}`);
   } else if (unsupported !== undefined) {
     lines.push(`  ${unsupportedText(unsupported)}`, `  ${unsupported.instead}`);
   } else {
     if (!isStated) lines.push(...new Set(violations.map((violation) => `  ${violationText(violation)}`)));
+    lines.push(...(failure.values ?? []).map((value) => `  drawn: ${value}`));
     lines.push(...settingLines(finding, plainStyle));
     lines.push(...counterexampleLines(finding, violations[0], plainStyle));
     lines.push(...[...exclusionTexts(finding), ...shrinkingCaveats(shrunk ?? {})].map((text) => `  ${text}`));

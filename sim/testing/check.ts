@@ -1,9 +1,14 @@
 /** Runs a scenario as a test. */
 
-import type { SuggestedCommand } from '../../reports/index.ts';
+import { printableInColor, type SuggestedCommand } from '../../reports/index.ts';
+import { propertiesOf } from '../check/plain.ts';
 import { masked } from '../programs/secrets/secrets.ts';
-import { callingLocation, type TestLocation } from './commands.ts';
+import { callingLocation, foreignFrames, type TestLocation } from './commands.ts';
+import type { Arbitrary, Drawn } from './draws.ts';
+import { GeneratedScenarios, hasArbitraries } from './generated-scenarios.ts';
 import type { InputOptions, ScenarioValue } from './input.ts';
+import { KeptScenarios } from './kept-scenarios.ts';
+import type { ArbitraryScenario, ProtocolChoice, WithArbitraries } from './names/types.ts';
 import { checkOptionNames } from './option-names.ts';
 import { runTest, type TestOptions, type TestResult } from './run-test.ts';
 import { loadForTest } from './test-inputs.ts';
@@ -11,7 +16,7 @@ import { loadForTest } from './test-inputs.ts';
 /** Options for `assertHolds`. */
 export interface AssertOptions extends TestOptions, InputOptions {}
 
-export const optionsOfCheck = Object.keys({
+const optionsOfCheck = Object.keys({
   seeds: true,
   seed: true,
   priorities: true,
@@ -60,33 +65,73 @@ interface Blame {
   readonly frames?: readonly string[];
 }
 
+/** Resembles the error that a test has thrown, so that runners show its line and its diff, and adds a report. */
+export function errorLike(thrown: unknown, text: string, blame: Blame): SimulationError {
+  if (!(thrown instanceof Error)) return new SimulationError(text, blame);
+  const frames = foreignFrames(thrown.stack ?? '');
+  const error = new SimulationError(`${printableInColor(thrown.message)}\n\n${text}`, {
+    ...blame,
+    ...(frames.length > 0 && { frames }),
+  });
+  for (const key of ['actual', 'expected', 'showDiff', 'operator', 'diff'])
+    if (key in thrown) Object.assign(error, { [key]: masked(propertiesOf(thrown)[key]) });
+  return error;
+}
+
 /**
  * Runs a scenario with many seeds, and rejects at the first one that fails. You can pass a file path or a scenario object.
  *
- * The failure is shrunk, which takes a few seconds, and saved in `.skerry/failures` as a failure file and an HTML report.
+ * In an object, any value at any depth may be an arbitrary of fast-check, and so may the whole object. Each seed then decides those values,
+ * and seeds that prove nothing are replaced with further ones.
+ *
+ * The failure is shrunk, which takes a few seconds, and saved in `.skerry/failures` as a failure file and an HTML report. If only the test
+ * can run it, because it passes a `Protocol` object, it is also saved in `__skerry__` beside the test, and runs first from then on.
  *
  * @example
  * import { test } from 'node:test';
+ * import * as fc from 'fast-check';
  * import { assertHolds } from 'skerry';
  *
  * test('the ledger survives crashes', () => assertHolds('ledger.yaml', { seeds: 200 }));
+ * test('Raft works at any size', () => assertHolds({ protocol: 'raft', nodes: fc.constantFrom(3, 5) }));
  *
  * @throws SimulationError if the scenario does not end as expected. For a failing run, the message includes the seed, the
  *   counterexample, the paths to the failure file and HTML report, and a command that reproduces the failure.
  * @throws ScenarioError if the scenario is invalid.
  * @throws RangeError if `seeds` is invalid.
  */
-export function assertHolds(scenario: string | ScenarioValue, options: AssertOptions = {}): Promise<void> {
+export function assertHolds<const Protocol extends ProtocolChoice = string>(
+  scenario: string | ArbitraryScenario<Protocol> | Arbitrary<ScenarioValue>,
+  options?: AssertOptions & { workloads?: never; checks?: never },
+): Promise<void>;
+/** With workloads or checks of your own, the types accept any name. */
+export function assertHolds(
+  scenario: WithArbitraries<ScenarioValue>,
+  options: AssertOptions &
+    (Required<Pick<AssertOptions, 'workloads'>> | Required<Pick<AssertOptions, 'checks'>>),
+): Promise<void>;
+export async function assertHolds(scenario: unknown, options: AssertOptions = {}): Promise<void> {
   const location = callingLocation();
-  return checkAt(location, scenario, { bail: true, ...options }).then((result) =>
-    throwUnlessOk(location, result),
-  );
+  checkOptionNames('options', options, optionsOfCheck);
+  const kept = new KeptScenarios(location, scenario, options.set);
+  const generated = hasArbitraries(scenario)
+    ? new GeneratedScenarios(location, scenario, options)
+    : undefined;
+  const first: Drawn = { seed: '1', paths: [] };
+  const input = await (generated?.load(first) ?? loadForTest(location, scenario as ScenarioValue, options));
+  const { isInMemory } = input.loaded;
+  const kindFor = (drawn: Drawn) => (isInMemory ? kept.kindFor(drawn) : {});
+  const result =
+    (isInMemory && (await kept.replay(async (drawn) => ((await generated?.load(drawn)) ?? input).loaded))) ??
+    (await (generated?.search(kindFor) ??
+      runTest(location, input, { bail: true, ...options }, kindFor(first))));
+  if (result !== undefined) throwUnlessOk(location, result);
 }
 
 /** @throws SimulationError the result is not ok */
 export function throwUnlessOk(
   { frames = [] }: TestLocation,
-  { ok, text, commands, failure }: TestResult,
+  { ok, text, commands, failure }: Pick<TestResult, 'ok' | 'text' | 'commands' | 'failure'>,
 ): void {
   if (ok) return;
   throw new SimulationError(text, { commands, frames, seed: failure?.outcome.seed });

@@ -18,8 +18,7 @@ import { type Flow, planRequests, type RequestPlan } from '../web/http/requests/
 import { Moves } from '../web/races/moves.ts';
 import type { Call } from '../web/races/observation.ts';
 import type { TargetedTest } from '../web/races/targeted-test.ts';
-import { errorFor } from './body.ts';
-import { SimulationError } from './check.ts';
+import { errorLike, SimulationError } from './check.ts';
 import { callingLocation, type TestLocation } from './commands.ts';
 import { ScenarioError } from './input.ts';
 import { checkOptionNames } from './option-names.ts';
@@ -98,11 +97,9 @@ export async function collide(options: CollideOptions): Promise<{ readonly sched
     { seed: '1', jobs: 0, bail: true, signal: options.signal },
     { isStated: ({ message }) => errors.get(message) instanceof Error },
   );
-  if (!result.ok)
-    throw errorFor(
-      { ...result, thrown: errors.get(result.failure?.outcome.violations[0]?.message) },
-      location,
-    );
+  const { ok, text, commands, failure } = result;
+  const blame = { commands, frames: location.frames ?? [], seed: failure?.outcome.seed };
+  if (!ok) throw errorLike(errors.get(failure?.outcome.violations[0]?.message), text, blame);
   const { raceCoverage, notCompared = [] } = result.outcomes[0]!.methodResults ?? {};
   const [thrown] = errors.keys();
   if (thrown !== undefined)

@@ -14,10 +14,6 @@ import { callingThread } from '../sweep/runner/perform.ts';
 export interface TestLocation {
   /** The file of the test, relative to the working directory if it is inside. */
   readonly file?: string;
-  /** The name by which the test runner knows the test. */
-  readonly test?: string;
-  /** Identifies the test within its file. */
-  readonly id?: string;
   /** Stack lines for an error that points there. */
   readonly frames?: readonly string[];
 }
@@ -34,10 +30,10 @@ const runners = globalThis as Record<PropertyKey, unknown>;
 type Expect = { getState?(): { currentTestName?: string } } | undefined;
 
 /** Identifies the running test by its full name or, if the test runner does not tell it, by the line that called skerry. */
-export function identifyTest({ file = '', id, frames = [] }: TestLocation): string {
+export function identifyTest({ file = '', frames = [] }: TestLocation): string {
   const expect = (runners[Symbol.for('expect-global')] ?? runners.expect) as Expect;
   const where = whereIn(framesOf(frames[0] ?? ''));
-  return `${file} > ${id ?? expect?.getState?.().currentTestName ?? (where && locationText(where))}`;
+  return `${file} > ${expect?.getState?.().currentTestName ?? (where && locationText(where))}`;
 }
 
 /** The lines of a stack that belong neither to Node nor to a package. */
@@ -50,13 +46,9 @@ export const foreignFrames = (stack: string): string[] =>
 type Environment = Readonly<Record<string, string | undefined>>;
 
 /** The command that runs a test again. */
-export function testCommand({ file, test }: TestLocation, environment: Environment = process.env): string {
+export function testCommand({ file }: TestLocation, environment: Environment = process.env): string {
   const path = file === undefined ? [] : [shellWord(file)];
-  if (environment.VITEST !== undefined) {
-    // With a hyphen in front, the pattern would be taken for an option.
-    const name = test === undefined ? [] : ['-t', shellWord(test.replace(/^-|[\\^$.*+?()[\]{}|]/g, '\\$&'))];
-    return ['npx vitest run', ...path, ...name].join(' ');
-  }
+  if (environment.VITEST !== undefined) return ['npx vitest run', ...path].join(' ');
   if (environment.JEST_WORKER_ID !== undefined) {
     // jest cannot load skerry without this flag.
     const flag = '--experimental-vm-modules';

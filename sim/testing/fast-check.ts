@@ -1,8 +1,5 @@
 /**
- * `skerry/fast-check` runs scenarios as properties. `scenario` takes the keys of a scenario file, of which any may be an arbitrary, and
- * `holds` searches as `skerry run` does. fast-check chooses the seeds, and each seed decides the values of its scenario.
- *
- * To let fast-check script parts of a scenario, use `faultSchedule`, `topology` and `workload`.
+ * `skerry/fast-check` has arbitraries that script parts of a scenario: `faultSchedule`, `topology` and `workload`. Pass them to `assertHolds`.
  *
  * @module skerry/fast-check
  */
@@ -24,8 +21,6 @@ import type { ScriptLine, WorkloadValue } from './input.ts';
 import { checkOptionNames } from './option-names.ts';
 
 export type { DrawnKind, FaultLine } from './arbitraries/faults.ts';
-export { type GeneratedScenario, scenario, type WithArbitraries } from './arbitraries/scenarios.ts';
-export { type HoldsOptions, holds, type Predicate, type ScenarioCounts } from './holds.ts';
 
 /**
  * Either a list of machine ids or a number of machines. With a number, servers are named `n1`, `n2` and so on, and clients are
@@ -51,11 +46,11 @@ export interface FaultScheduleOptions {
  * Returns an arbitrary that generates a scenario's `faults`, sorted by start time. Every generated fault eventually ends.
  *
  * @example
- * import * as fc from 'fast-check';
- * import { faultSchedule, holds, scenario } from 'skerry/fast-check';
+ * import { assertHolds } from 'skerry';
+ * import { faultSchedule } from 'skerry/fast-check';
  *
  * const faults = faultSchedule({ kinds: ['kill'], duration: '2s' });
- * await fc.assert(fc.asyncProperty(scenario({ protocol: 'raft', duration: '2s', faults }), holds()));
+ * await assertHolds({ protocol: 'raft', duration: '2s', faults });
  *
  * @throws TypeError if a fault kind or the duration is invalid.
  */
@@ -94,11 +89,10 @@ export type Topology = { nodes: number; network: NonNullable<WrittenScenario['ne
  * shrinks towards the fewest servers, a single region and low latency.
  *
  * @example
- * import * as fc from 'fast-check';
- * import { holds, scenario, topology } from 'skerry/fast-check';
+ * import { assertHolds } from 'skerry';
+ * import { topology } from 'skerry/fast-check';
  *
- * const clusters = topology().map((cluster) => ({ protocol: 'raft', checks: ['linearizable'], ...cluster }));
- * await fc.assert(fc.asyncProperty(scenario(clusters), holds()));
+ * await assertHolds(topology().map((cluster) => ({ protocol: 'raft', checks: ['linearizable'], ...cluster })));
  */
 export function topology(options: TopologyOptions = {}): fc.Arbitrary<Topology> {
   checkOptionNames('topology()', options, ['nodes', 'clients', 'lossMax']);
@@ -173,8 +167,8 @@ export interface WorkloadOptions {
 }
 
 /** The `workload` of a scenario as a script of operations. */
-export interface ScriptedWorkload extends WorkloadValue {
-  readonly type: string;
+export interface ScriptedWorkload<Name extends string = string> extends WorkloadValue {
+  readonly type: Name;
   readonly clients: number;
   readonly keys: number;
   readonly script: readonly ScriptLine[];
@@ -187,16 +181,18 @@ export interface ScriptedWorkload extends WorkloadValue {
  * unique value, so a read reveals which write it saw. For any other workload, pass `operations`.
  *
  * @example
- * import * as fc from 'fast-check';
- * import { holds, scenario, workload } from 'skerry/fast-check';
+ * import { assertHolds } from 'skerry';
+ * import { workload } from 'skerry/fast-check';
  *
  * const script = workload('kv', { duration: '2s' });
- * const scenarios = scenario({ protocol: 'raft', duration: '2s', workload: script, checks: ['linearizable'] });
- * await fc.assert(fc.asyncProperty(scenarios, holds()));
+ * await assertHolds({ protocol: 'raft', duration: '2s', workload: script, checks: ['linearizable'] });
  *
  * @throws TypeError if the workload has no generator and you did not pass `operations`.
  */
-export function workload(name: string, options: WorkloadOptions = {}): fc.Arbitrary<ScriptedWorkload> {
+export function workload<const Name extends string>(
+  name: Name,
+  options: WorkloadOptions = {},
+): fc.Arbitrary<ScriptedWorkload<Name>> {
   if (typeof name !== 'string')
     throw new TypeError("workload() takes a name and then options, as in workload('kv', { clients: 3 })");
   checkOptionNames('workload()', options, ['clients', 'keys', 'duration', 'maxOperations', 'operations']);

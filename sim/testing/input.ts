@@ -4,11 +4,11 @@ import { resolve } from 'node:path';
 import type { HostId } from '../../protocols/host.ts';
 import { printableLines } from '../../reports/index.ts';
 import {
+  type Catalogue,
   type Check,
   type Model,
   type Module,
   type Problem,
-  type Programs,
   type Protocol,
   parseDraft,
   programsOf,
@@ -25,7 +25,6 @@ import type { ScenarioExtension } from '../sweep/load/define-scenario.ts';
 import { withBases } from '../sweep/load/drafts.ts';
 import { withEngineOverride } from '../sweep/load/engine-override.ts';
 import { createLoaded, type Loaded, loadScenario } from '../sweep/load/load.ts';
-import { withOwnVariables } from './imported-protocol.ts';
 
 /** One operation of a client, as a scenario file writes it. */
 export interface ScriptLine {
@@ -106,8 +105,20 @@ export class ScenarioError extends TypeError {
   }
 }
 
-/** @throws ScenarioError the scenario is invalid */
-export async function loadInput(given: string | ScenarioValue, options: InputOptions): Promise<Input> {
+/** Rethrows an error, as a `ScenarioError` if it is about a module. */
+export function asScenarioError(error: unknown): never {
+  throw error instanceof ModuleError ? new ScenarioError(error.problems) : error;
+}
+
+/**
+ * @param adapt changes the built-in catalogue, for a scenario that names no module
+ * @throws ScenarioError the scenario is invalid
+ */
+export async function loadInput(
+  given: string | ScenarioValue,
+  options: InputOptions,
+  adapt?: (builtIn: Catalogue) => Catalogue,
+): Promise<Input> {
   const { set = [] } = options;
   if (!Array.isArray(set)) {
     const [message, hint] = ['set must be a list', "for example, set: ['network.loss=5%']"];
@@ -139,15 +150,20 @@ export async function loadInput(given: string | ScenarioValue, options: InputOpt
   const checks = [...new Set([...(options.checks ?? []), ...values])];
   const isOwn = typeof protocol === 'object' || workloads.length + checks.length + models.length > 0;
   const draft = await withBases(readValue(value, name), '.');
-  const isolated = typeof protocol === 'object' ? await withOwnVariables(protocol) : undefined;
-  const sharing = typeof protocol === 'object' && isolated === undefined && { sharesVariables: protocol };
-  const { catalogue } = await loadCatalogue({});
+  const { catalogue: builtIn } = await loadCatalogue({});
+  const catalogue = adapt?.(builtIn) ?? builtIn;
+  // Built-in protocols keep no state in their modules.
+  const sharing = typeof protocol === 'object' &&
+    !builtIn.protocols.has(protocol.name) && { sharesVariables: protocol };
   const assignments = withEngineOverride(set, programsOf(draft, catalogue, set).machines);
-  const resolved = await resolveWith(name, programsOf(draft, catalogue, assignments), isolated ?? protocol, {
-    workloads,
-    checks,
-    models,
-  });
+  const resolved = extended(
+    name,
+    typeof protocol === 'object' || adapt
+      ? { catalogue }
+      : await loadCatalogue(programsOf(draft, catalogue, assignments)).catch(asScenarioError),
+    protocol,
+    { workloads, checks, models },
+  );
   const parsed = parseDraft(draft, { catalogue: resolved.catalogue, set: assignments });
   if (!parsed.ok) {
     if (!isOwn) throw new ScenarioError(parsed.problems);
@@ -180,17 +196,14 @@ function withValueHint(problem: Problem): Problem {
   };
 }
 
-/** @throws ScenarioError the protocol's module, or an entry, is invalid */
-async function resolveWith(
+/** @throws ScenarioError the protocol or an entry is invalid */
+function extended(
   name: string,
-  programs: Programs,
+  resolved: Resolved,
   protocol: string | Protocol | undefined,
   entries: Module,
-): Promise<Resolved> {
+): Resolved {
   const isOwn = typeof protocol === 'object';
-  const resolved = await loadCatalogue(isOwn ? {} : programs).catch((error) => {
-    throw error instanceof ModuleError ? new ScenarioError(error.problems) : error;
-  });
   const { catalogue } = resolved;
   const added = isOwn
     ? withModule(catalogue, protocol.name, { ...entries, protocol })

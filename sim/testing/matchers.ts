@@ -17,7 +17,6 @@ import {
   type Verdict,
   type Violation,
 } from '../engine/index.ts';
-import type { TestWorld } from '../sweep/test-body/test-world.ts';
 import { type AssertOptions, checkAt } from './check.ts';
 import type { TestLocation } from './commands.ts';
 import type { ScenarioValue } from './input.ts';
@@ -58,7 +57,7 @@ function historyIn(received: unknown): History {
   const { operations } = (received ?? {}) as { operations?: unknown };
   if (Array.isArray(operations)) return operations as Operation[];
   throw new TypeError(
-    'expected a history: a list of operations or events (such as world.history), or the text of a history file',
+    'expected a history: a list of operations or events (such as sim.history), or the text of a history file',
   );
 }
 
@@ -66,7 +65,7 @@ const operationLines = ({ about: { operations = [] } }: Violation): string[] =>
   operations.map((operation) => `  ${operationLine(operation)}`);
 
 /**
- * Whether a check has passed so far in the world of a body, in an outcome, or in a scenario. A scenario is run first, so the result
+ * Whether a check has passed so far in the `sim` of a test, in an outcome, or in a scenario. A scenario is run first, so the result
  * is a promise. Without a name, all checks must pass.
  * @throws TypeError there is no such check
  */
@@ -82,14 +81,15 @@ export function matchHolds(
       return match.pass || result.ok ? match : { pass: false, message: () => result.text };
     });
   }
-  if (isWorld(received)) {
-    if (check === undefined) throw new TypeError("toHold needs the name of one of this world's checks");
+  if (isSim(received)) {
+    if (check === undefined)
+      throw new TypeError('toHold needs the name of one of the checks that simulate was given');
     const verdict = received.verdictOf(check);
     if (verdict !== undefined) return match(verdict, name(check));
-    throw new TypeError(`"${check}" is not checked in this world; add it to the checks of the simulation`);
+    throw new TypeError(`"${check}" is not checked; add it to the checks of simulate`);
   }
   if (isOutcome(received)) return match(verdictOf(received, check), name(check));
-  throw new TypeError('toHold expects a world, an outcome or a scenario');
+  throw new TypeError('toHold expects a sim, an outcome or a scenario');
 }
 
 function matchSweep(
@@ -177,5 +177,5 @@ const has = <K extends string>(value: unknown, ...keys: readonly K[]): value is 
 const isScenario = (value: unknown): value is ScenarioValue =>
   ['protocol', 'machines', 'extends'].some((key) => has(value, key));
 const isOutcome = (value: unknown): value is Outcome => has(value, 'violations', 'fingerprint');
-const isWorld = (value: unknown): value is TestWorld & { verdictOf(check: string): Verdict | undefined } =>
+const isSim = (value: unknown): value is { verdictOf(check: string): Verdict | undefined } =>
   has(value, 'verdictOf', 'history');

@@ -1,4 +1,4 @@
-/** Decides which runs of a property count as passed. */
+/** Decides which runs count as passed, if each may have another scenario. */
 import { judgeSweep, type Outcome, type SweepReason } from '../engine/index.ts';
 import type { Searchable } from '../engine/search/method.ts';
 import { reportedIn } from '../engine/search/offers.ts';
@@ -25,8 +25,8 @@ export function endsProperty(outcome: Outcome): boolean {
 }
 
 /**
- * A predicate is not told which run is the last. So a run only counts if all runs so far would pass as one sweep. Otherwise it is
- * discarded, and fast-check generates another, much as `skerry run` adds seeds while it lacks evidence.
+ * A run only counts if all runs so far would pass as one sweep. Otherwise it is discarded, and another seed takes its place, much as
+ * `skerry run` adds seeds while it lacks evidence.
  */
 export class PropertyRuns {
   readonly #outcomes: Outcome[] = [];

@@ -20,17 +20,9 @@ import {
 import { adviceOn } from '../../reports/terminal/advice.ts';
 import { renameText } from '../../reports/terminal/findings.ts';
 import { engineLimits } from '../../reports/words/engines.ts';
-import {
-  type Finding,
-  type Nondeterminism,
-  type Outcome,
-  type Sweep,
-  testHostId,
-  type Violation,
-} from '../engine/index.ts';
+import type { Finding, Nondeterminism, Outcome, Sweep, Violation } from '../engine/index.ts';
 import { withVariable } from '../platform/shell.ts';
 import { masked } from '../programs/secrets/secrets.ts';
-import { ModuleError } from '../sandbox/modules/module-error.ts';
 import { isUnexpected, looksTolerated } from '../sweep/findings/identity.ts';
 import { loadBaseline } from '../sweep/load/baseline.ts';
 import { seedCommand } from '../sweep/runner/examine.ts';
@@ -38,9 +30,9 @@ import { callingThread } from '../sweep/runner/perform.ts';
 import { type Plan, runScenarios } from '../sweep/runner/scenarios.ts';
 import { withWorkerPool } from '../sweep/runner/worker-pool.ts';
 import { identifyTest, showTrace, type TestLocation, testCommand } from './commands.ts';
-import { warnOfSharedVariables } from './imported-protocol.ts';
-import { type Input, ScenarioError } from './input.ts';
+import { asScenarioError, type Input } from './input.ts';
 import { type SeedOptions, seedInFocus, seedsFor, seedsText } from './seeds.ts';
+import { sharedVariablesText, warnOnce } from './warnings.ts';
 
 /** The reasons whose advice also suits a test, whose scenario may have no file. */
 const alwaysAdvised = ['untested-routes', 'hidden-by-finding', 'ended-at-finding', 'stale-baseline'];
@@ -97,27 +89,24 @@ export interface TestResult extends Sweep {
 }
 
 /** How kinds of tests differ. */
-interface TestKind {
+export interface TestKind {
   /** Runs exactly these seeds, whatever the options and the environment say. */
   readonly seeds?: readonly string[];
   /** Whether the test's error states this violation itself. */
   isStated?(violation: Violation): boolean;
+  /** The values of its arbitraries, and further lines for the report of a failure. */
+  readonly values?: readonly string[];
+  readonly notes?: readonly string[];
+  /** Is called before a failure is shrunk. */
+  onFailure?(seed: string): void;
+  /** Is called with the failure that is reported, and returns a line for that report. */
+  onExamined?(finding: Finding): string;
   /** The command that repeats a failure, if that does not follow from the seed of its run. */
   readonly command?: string;
 }
 
 /** Smaller than that of the command line, because tests have timeouts. Events and runs make the result the same on every machine. */
 const shrinkBudget = { runs: 1_000, events: 500_000, wallMs: 30_000 };
-
-const insteadInBody = 'use world.sleep(…), world.now and world.random in the body of a test';
-
-/** A passing test has no report, so it warns instead, once for each text. */
-const warned = new Set<string>();
-
-function warnOfEmbeddedEngines(text: string): void {
-  if (text !== '' && !warned.has(text)) console.warn(text);
-  warned.add(text);
-}
 
 export async function runTest(
   location: TestLocation,
@@ -147,6 +136,10 @@ export async function runTest(
       }),
     }),
     listener: {
+      shrinking: (_, seed) => {
+        kind.onFailure?.(seed);
+        return { show() {}, stop() {} };
+      },
       notRepeated: (_, error) => warnings.push(`it could not be repeated: ${error.message}`),
       notSaved: (_, error) => warnings.push(`it could not be saved: ${(error as Error).message}`),
     },
@@ -171,8 +164,8 @@ export async function runTest(
   };
   const hasCrashed = sweep.outcomes.some(({ faults }) => (faults.kill ?? 0) + (faults.restart ?? 0) > 0);
   if (common.ok && hasCrashed && loaded.sharesVariables !== undefined)
-    warnOfSharedVariables(loaded.sharesVariables);
-  if (common.ok) warnOfEmbeddedEngines(engineLimits(scenario).join('\n'));
+    warnOnce(sharedVariablesText(loaded.sharesVariables));
+  for (const text of common.ok ? engineLimits(scenario) : []) warnOnce(text);
   if (common.ok) return { ...common, text: '', commands: [] };
 
   const range = isFixed || seeds.length < 2 ? undefined : seedsText(seeds, options, scenario);
@@ -191,11 +184,7 @@ export async function runTest(
       commands: [all],
     };
   }
-  const {
-    seed,
-    nondeterminismSource,
-    violations: [violation],
-  } = blamed;
+  const { seed, nondeterminismSource, verdict, violations } = blamed;
   const saved = findings.find(({ outcome }) => outcome.seed === seed);
   const failure = saved ?? { outcome: blamed };
   const outside = saved?.file === undefined ? file && seedCommand(loaded, seed) : saved.replay;
@@ -226,15 +215,17 @@ export async function runTest(
     finding: failure,
     seeds: isFixed ? 1 : seeds.length,
     commands,
+    values: kind.values,
+    isStated: violations[0] !== undefined && kind.isStated?.(violations[0]) === true,
     warnings: [
       ...warnings,
+      ...(kind.notes ?? []),
+      ...(verdict === 'failed' && kind.onExamined ? [kind.onExamined(failure)] : []),
       ...fresh.flatMap(({ renamed }) =>
         renamed ? renameText(renamed.entry.finding, `npx ${renamed.command}`) : [],
       ),
       ...fresh.slice(1).map(({ cause, replay }) => `also found: ${causeText(cause!)} (${replay})`),
     ],
-    isStated: violation !== undefined && kind.isStated?.(violation) === true,
-    ...(nondeterminismSource?.host === testHostId && { instead: insteadInBody }),
   });
   return { ...common, failure, text, commands };
 }
@@ -264,10 +255,6 @@ function sweepSeeds(
     options.signal?.throwIfAborted();
     return masked(value.result);
   });
-}
-
-function asScenarioError(error: unknown): never {
-  throw error instanceof ModuleError ? new ScenarioError(error.problems) : error;
 }
 
 function countWorkers({ loaded, file }: Input, { jobs }: TestOptions): number {

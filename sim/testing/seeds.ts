@@ -21,8 +21,7 @@ export interface SeedOptions {
   readonly seed?: number | string;
   /**
    * Explores rare event orderings in tests that have no random faults. With every second seed, one disk or one group of messages
-   * is as slow as its latency setting allows. This can also fail a test body that expects work to be finished after a fixed
-   * `sleep`. Default: `false`.
+   * is as slow as its latency setting allows. Default: `false`.
    */
   readonly priorities?: boolean;
 }
@@ -46,17 +45,6 @@ export function seedsFor(
   const problem = seeds.map(describeUnknownStrategy).find((message) => message !== undefined);
   if (problem !== undefined) throw new RangeError(problem);
   return seeds;
-}
-
-/**
- * The number of the seed in `SKERRY_SEED`, which is what a property needs.
- * @throws RangeError if it has none
- */
-export function numberInFocus(): number | undefined {
-  const seed = seedInFocus();
-  if (seed === undefined) return undefined;
-  if (/^\d+(\+|$)/.test(seed)) return Number.parseInt(seed, 10);
-  throw new RangeError(`the seed of a property is a number, but SKERRY_SEED is ${JSON.stringify(seed)}`);
 }
 
 function chooseSeeds(options: SeedOptions, scenario: Scenario, environment: Environment): string[] {

@@ -17,14 +17,15 @@ export async function loadForTest(
   { file: caller }: TestLocation,
   given: string | ScenarioValue,
   options: InputOptions,
+  adapt?: Parameters<typeof loadInput>[2],
 ): Promise<Input> {
   try {
-    const input = await loadInput(given, options);
-    record(caller, () => filesOf(input.loaded));
+    const input = await loadInput(given, options, adapt);
+    recordInputs(caller, () => filesOf(input.loaded));
     return input;
   } catch (error) {
     if (error instanceof ScenarioError)
-      record(caller, () => [
+      recordInputs(caller, () => [
         ...(typeof given === 'string' ? [given] : []),
         ...error.problems.map(({ file }) => file),
       ]);
@@ -32,7 +33,7 @@ export async function loadForTest(
   }
 }
 
-function record(caller: string | undefined, files: () => readonly string[]): void {
+export function recordInputs(caller: string | undefined, files: () => readonly string[]): void {
   const folder = process.env[inputsVariable];
   if (folder === undefined || caller === undefined) return;
   const known = readInputs(folder, caller);

@@ -1,11 +1,12 @@
 /**
- * `skerry/vitest-plugin` tells Vitest which files the scenarios of each test load.
+ * `skerry/vitest-plugin` prepares Vitest for simulations, and tells it which files the scenarios of each test load.
  *
  * @module skerry/vitest-plugin
  */
 
 import { resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { runsFromSource } from '../platform/installation.ts';
 import { inputsVariable, listFolder, readInputs } from './input-lists.ts';
 
 /** The parts of Vitest that the plugin uses. They are spelled out here, so that its types fit every version. */
@@ -27,15 +28,20 @@ interface Runner {
 /** A plugin for the list `plugins` of Vitest's configuration. */
 export interface VitestPlugin {
   readonly name: string;
+  config(given: { readonly test?: { readonly testTimeout?: number } }): object;
   configureVitest(context: { readonly vitest: Runner }): void;
   transform(code: string, id: string): undefined;
 }
 
 const ownFolder = fileURLToPath(new URL('.', import.meta.url));
-const importOfSkerry = /["']skerry(\/vitest|\/fast-check)?["']/;
+const wrappers = fileURLToPath(new URL(runsFromSource ? 'wrappers.ts' : 'wrappers.js', import.meta.url));
+const timeoutMs = 60_000;
+const importOfSkerry = /["']skerry(\/sim|\/vitest|\/fast-check)?["']/;
 
 /**
- * Makes watch mode, `vitest related` and `vitest --changed` run a test when a file has changed that one of its scenarios loads: a
+ * Wraps timers, clocks and random numbers before any library can copy them, and raises the timeout of tests to a minute unless you set one.
+ *
+ * It also makes watch mode, `vitest related` and `vitest --changed` run a test when a file has changed that one of its scenarios loads: a
  * scenario file, a protocol, or the source of a program. Needs Vitest 3.1 or later.
  *
  * The files are learnt while tests run, and kept in `.skerry/test-inputs`. Files that a program merely reads, and those that set up a database, are not among them. A test that has not run since it was edited counts as related to every file.
@@ -50,6 +56,7 @@ export function skerry(): VitestPlugin {
   let [runner, folder]: [Runner | undefined, string] = [undefined, ''];
   return {
     name: 'skerry',
+    config: ({ test }) => ({ test: { setupFiles: [wrappers], testTimeout: test?.testTimeout ?? timeoutMs } }),
     configureVitest({ vitest }) {
       runner = vitest;
       folder = listFolder(vitest.config.root, vitest.config.testNamePattern);

@@ -1,26 +1,32 @@
 /** Learns from the scenario and the traffic of a run which machines a lock depends on, and what each of them can lose. */
 import type { PeriodUs } from '../../check/availability.ts';
-import { countWhile, getOrCreate } from '../../check/collections.ts';
+import { countWhile, getOrCreate, groupBy } from '../../check/collections.ts';
 import type { KeyUse, LockLayout, RedisWrite } from '../../check/index.ts';
 import type { Scenario } from '../scenario/index.ts';
+import { holdsObjects } from '../scenario/machines/objects.ts';
 import { type DatabaseSpec, entriesOf } from '../scenario/machines/spec.ts';
 import { replicatedMachinesOf } from '../scenario/replicas/replicas.ts';
-import type { Access, Accesses } from '../world/programs/accesses.ts';
+import type { Access } from '../world/programs/accesses.ts';
 import type { Storage } from '../world/spec.ts';
+import type { World } from '../world/world.ts';
 
 export class ObservedLayout implements LockLayout {
   readonly writes: RedisWrite[] = [];
   readonly expiringReads: KeyUse[] = [];
   readonly #expiringKeys = new Set<string>();
   readonly #databases: ReadonlyMap<string, DatabaseSpec>;
-  readonly #replicaSets: readonly (readonly string[])[];
+  readonly #replicaSets: () => readonly (readonly string[])[];
   /** By machine and peer: when either has sent something to the other, in order. */
   readonly #contactsUs = new Map<string, Map<string, number[]>>();
   readonly #callees = new Map<string, Set<string>>();
 
-  constructor(scenario: Scenario, accesses: Accesses) {
+  constructor(scenario: Scenario, world: World) {
+    const { accesses } = world.programs;
     this.#databases = new Map(entriesOf(scenario.machines, 'service'));
-    this.#replicaSets = replicatedMachinesOf(scenario);
+    const sets = replicatedMachinesOf(scenario);
+    const groups = () => [...groupBy(world.servers, (id) => world.machine(id).group).values()];
+    // The machines of a test's objects only start later.
+    this.#replicaSets = holdsObjects(scenario.machines) ? groups : () => sets;
     if ([...this.#databases.values()].every(({ service }) => service !== 'redis')) return;
     accesses.isFollowing = true;
     accesses.notesParameters = true;
@@ -71,7 +77,7 @@ export class ObservedLayout implements LockLayout {
   }
 
   replicasOf(machine: string): readonly string[] {
-    return this.#replicaSets.find((set) => set.includes(machine)) ?? [machine];
+    return this.#replicaSets().find((set) => set.includes(machine)) ?? [machine];
   }
 
   /** Whether a database has an asynchronous replica, or is one. A failover may lose the latest writes. */

@@ -54,7 +54,7 @@ export class LockRecorder implements LockLog {
     this.hasStore =
       Object.values(scenario.machines).some(({ kind }) => kind === 'service') ||
       world.machines.some(({ sharesDisk }) => sharesDisk);
-    this.layout = new ObservedLayout(scenario, world.programs.accesses);
+    this.layout = new ObservedLayout(scenario, world);
     this.#world = world;
     this.#faults = faults;
     world.observers.subscribe({

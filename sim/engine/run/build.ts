@@ -32,6 +32,7 @@ import { World, type WorldMachine, type WorldObserver, type WorldSpec } from '..
 import type { ActiveDriver, Driver, DriverContext } from './driver.ts';
 import { Pacing } from './drivers/pacing.ts';
 import { scriptDriver } from './drivers/script.ts';
+import { afterSetUp, type SetUp } from './drivers/set-up.ts';
 import { workloadDriver } from './drivers/workload.ts';
 import { Assertions, uncaughtViolation } from './judging/assertions.ts';
 import { CheckRunner } from './judging/check-runner.ts';
@@ -61,6 +62,8 @@ export interface BuildOptions {
   readonly replay?: ChoicesOptions['replay'];
   /** Default: the script of the scenario if it has one, and otherwise its workload. */
   readonly driver?: Driver;
+  /** Starts the machines of a test before the driver, the strategy and the phases begin. */
+  readonly setUp?: SetUp | undefined;
   /** Without them, the times that the scenario leaves open keep their defaults. */
   readonly timescales?: Timescales | undefined;
   /** Is called with each event of a recorded run when it happens. */
@@ -86,7 +89,8 @@ export interface Run extends AnalysedRun {
 
 /** Every machine is about to boot, and no fault is scheduled yet. */
 export function buildRun(given: Scenario, seed: Seed, catalogue: Catalogue, options: BuildOptions): Run {
-  const { record, replay, driver = driverOf(given), watchTrace } = options;
+  const { record, replay, setUp, watchTrace } = options;
+  const driver = afterSetUp(setUp, options.driver ?? driverOf(given));
   const choices = createChoices(seed, { record: record === 'full', ...(replay && { replay }) });
   const chosen = settingsOf(given, seed, catalogue, options, choices);
   const system = systemOf(given, catalogue);
@@ -145,7 +149,13 @@ export function buildRun(given: Scenario, seed: Seed, catalogue: Catalogue, opti
   const { machines, membership } = createMachines(scenario, system, driver, (host: Host<never>) =>
     driving!.boot(host),
   );
-  const world: World = World.build(worldSpec(scenario, catalogue), machines, choices, observer, membership);
+  const world: World = World.build(
+    worldSpec(scenario, catalogue, driver),
+    machines,
+    choices,
+    observer,
+    membership,
+  );
   const followsRequests = driver.followsRequests === true || needsAccesses(scenario);
   world.programs.accesses.isFollowing = world.observers.isTraced || followsRequests;
   world.programs.accesses.judgesRequests = followsRequests;
@@ -376,7 +386,10 @@ function createMachines(
 
 const sitesByMachines = new WeakMap<Machines, HandlerSites>();
 
-function worldSpec(scenario: Scenario, { messageReader }: Catalogue): WorldSpec {
+/** How many machines a test may start. */
+const testMachinesMax = 50;
+
+function worldSpec(scenario: Scenario, { messageReader }: Catalogue, { hasMachine }: Driver): WorldSpec {
   const { machines, network, clocks, date, disk, ties, buggify, limits, assumes } = scenario;
   const handlerSites = sitesByMachines.get(machines) ?? new HandlerSites();
   sitesByMachines.set(machines, handlerSites);
@@ -389,6 +402,7 @@ function worldSpec(scenario: Scenario, { messageReader }: Catalogue): WorldSpec 
     ties,
     handlerSites,
     hasReplicas,
+    room: hasMachine ? testMachinesMax : 0,
     messageReader: hasReplicas ? messageReader : undefined,
     limits: Object.assign({}, limitsDefault, limits),
   };

@@ -30,7 +30,7 @@ export interface Driver {
   readonly isScripted: boolean;
   /** Whether it reads the log of accesses. */
   readonly followsRequests?: boolean;
-  /** Whether it needs a machine of its own, which is called `test` and which no fault affects. */
+  /** Whether it needs a machine of its own, which is called `test` and which no fault affects. It may then add servers to the world. */
   readonly hasMachine?: boolean;
   /** Is called before the first event of a run. */
   start(run: DriverContext): ActiveDriver;
@@ -48,6 +48,8 @@ export interface ActiveDriver {
   add?(operation: ScriptedOperation): void;
   /** What its workload gets, if it uses the scenario's. */
   readonly context?: WorkloadContext;
+  /** Present if it has to start the system first. The task schedules the faults and the phases. */
+  whenReady?(task: () => void): void;
   report(): DriverReport;
 }
 

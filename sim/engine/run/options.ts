@@ -9,7 +9,7 @@ import type { Timescales } from './settings/timescales.ts';
 import type { Observer, RunAside } from './strategy.ts';
 
 /** How far a run goes, and what its outcome contains. A plug-in adds the controls of its search method, by declaration merging. */
-export interface RunControls extends Omit<BuildOptions, 'driver' | 'watchTrace' | 'timescales'> {
+export interface RunControls extends Omit<BuildOptions, 'driver' | 'setUp' | 'watchTrace' | 'timescales'> {
   /** Only sets the system up and tries the requests, without faults. A mistake becomes a reason of the type `set-up`. */
   readonly isTrial?: boolean;
   /** Measures how well clients were served by the operations of this function only. Default: by all. */
@@ -26,7 +26,7 @@ export type StudyProcedure = (
 ) => Promise<Scenario['study']>;
 
 /** Code that takes part in a run. */
-export interface RunHooks extends Pick<BuildOptions, 'driver' | 'watchTrace'>, GuardHooks {
+export interface RunHooks extends Pick<BuildOptions, 'driver' | 'setUp' | 'watchTrace'>, GuardHooks {
   readonly observer?: Observer;
 
   /** Saves the fault-free run that the settings of all seeds are scaled to. It must only be shared by runs of the same programs. */

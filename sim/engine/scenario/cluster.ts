@@ -3,6 +3,7 @@
 import { sharedNameOf } from '../world/sockets/addresses.ts';
 import { calledFunctions } from './called-functions.ts';
 import { serverCount } from './hosts.ts';
+import { holdsObjects } from './machines/objects.ts';
 import { entriesOf, protocolsOf, runsProcesses, soleProtocol } from './machines/spec.ts';
 import {
   addressIn,
@@ -17,9 +18,10 @@ import type { ReplicaSets } from './replicas/sets.ts';
 import type { Scenario } from './scenario.ts';
 import { isComparedSerially } from './self-model.ts';
 
-/** Whether clients call the functions that programs export, instead of sending messages or requests. */
+/** Whether clients call the functions that programs export, or the methods of objects, instead of sending messages or requests. */
 export const callsFunctions = ({ machines = {}, workload }: SystemDescription): boolean =>
-  Object.hasOwn(calledFunctions, workload?.type ?? '') && protocolsOf(machines).length === 0;
+  Object.hasOwn(calledFunctions, workload?.type ?? '') &&
+  (protocolsOf(machines).length === 0 || holdsObjects(machines));
 
 /**
  * - `self-model`: it is compared with itself, by the race finder
@@ -126,6 +128,7 @@ export const runsClientCode = ({
 }: Partial<Pick<Scenario, 'machines' | 'workload'>>): boolean =>
   workload !== undefined &&
   workload.clients > 0 &&
+  !holdsObjects(machines) &&
   (soleProtocol(machines) ?? workload.settings?.run) !== undefined;
 
 /** Whether runs are short and many: those of a cluster, unless they are compared serially or a Maelstrom node may take real time. */

@@ -8,6 +8,7 @@ import { alternativesOf, countsOf } from './alternatives.ts';
 import { type Catalogue, isBuiltIn } from './catalogue/catalogue.ts';
 import { classOf } from './catalogue/obligation.ts';
 import { hasShortRuns, isCluster, isClusterOfPrograms, mayLoseServers, runsClientCode } from './cluster.ts';
+import { holdsObjects } from './machines/objects.ts';
 import { protocolsOf, soleProtocol } from './machines/spec.ts';
 import { systemOf } from './machines/system.ts';
 import type { DataMap } from './notation/source.ts';
@@ -117,13 +118,20 @@ export function drawableSettings(scenario: Scenario, catalogue: Catalogue): stri
     nemesis !== undefined && allowsFault(nemesis, 'clock', variant) && !scenario.without?.includes('clock');
   const { preserving, inBulk = {}, operations, options: workloadOptions } = workloadOf(workload, catalogue);
   const mayBeSlow = !assumes?.synchrony;
-  const [firstName, { count, countMax = Number.POSITIVE_INFINITY }] = Object.entries(roles)[0]!;
-  const mayGrow = (scenario.nodes[firstName] ?? count) + sparesDefault <= countMax;
+  const mayGrow = Object.entries(roles)
+    .slice(0, 1)
+    .some(
+      ([name, { count, countMax = Infinity }]) => (scenario.nodes[name] ?? count) + sparesDefault <= countMax,
+    );
   const hasClients = workload.clients > 0 && operations?.length !== 0;
   const mayOverlap = runsClientCode(scenario) && !assumes?.sequentialClients;
   // The timeouts of a built-in protocol are known. Clients of a lock wait for each other, and their lease sets the pace.
+  // A test of objects may start other machines in each run.
   const isStudied =
-    !isBuiltIn(scenario, catalogue) && hasClients && !['mutex', 'lock'].includes(workload.type);
+    !isBuiltIn(scenario, catalogue) &&
+    !holdsObjects(scenario.machines) &&
+    hasClients &&
+    !['mutex', 'lock'].includes(workload.type);
   const paths = [
     ...(namesMachines(scenario)
       ? []

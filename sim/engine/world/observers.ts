@@ -84,7 +84,7 @@ interface ObservedMachine {
 interface ObservedWorld<M> extends HasActor {
   readonly loop: Loop;
   readonly machines: readonly M[];
-  readonly serverMachines: readonly M[];
+  isServer(index: number): boolean;
 }
 
 /** Machines are given by index. `M` is `Machine`, which this file cannot import because machines report to it. */
@@ -97,6 +97,8 @@ export class Observers<M extends ObservedMachine = ObservedMachine> {
   readonly identities: PacketIdentities | undefined;
   /** Undefined unless the run is traced, on a platform that can read stacks. */
   codeLines: CodeLines | undefined;
+  /** Whether `Subscriber.departure` gets the data of TCP even if the machines are no replicas. */
+  hearsAllData = false;
   /** Whether `print` has taken anything. */
   hasPrinted = false;
   /** An error of an observer in the middle of a turn, where throwing it would pass it to the program. */
@@ -148,7 +150,7 @@ export class Observers<M extends ObservedMachine = ObservedMachine> {
 
   /** A program has set a timer, or made a call with this timeout. */
   waits(index: number, ms: number, isCall: boolean): void {
-    if (!isCall && index >= this.#world.serverMachines.length) return;
+    if (!isCall && !this.#world.isServer(index)) return;
     for (const subscriber of this.#subscribers) subscriber.wait?.(1000 * ms, isCall);
   }
 

@@ -47,6 +47,8 @@ export interface WorldSpec {
   readonly hasReplicas?: boolean;
   /** Without it, all data of a transport are of one kind, and traces have their raw bytes. */
   readonly messageReader?: MessageReader | undefined;
+  /** How many servers `World.addServer` may add. Default: none. */
+  readonly room?: number;
 }
 
 export interface WorldMachine {
@@ -93,12 +95,14 @@ export class World implements WorldContext, NetworkContext {
   readonly handlerSites: HandlerSites;
   readonly undelivered = new Undelivered();
   factReaders: FactReaders | undefined;
-  readonly names: readonly HostId[];
-  readonly servers: readonly HostId[];
+  readonly names: HostId[];
+  readonly servers: HostId[];
+  readonly peers: readonly HostId[];
   /** The machines by index. Wherever a number refers to a machine, it is an index into this list. */
-  readonly machines: readonly Machine[];
+  readonly machines: Machine[] = [];
   /** The machines of all servers, including spare ones. */
-  readonly serverMachines: readonly Machine[];
+  readonly serverMachines: Machine[];
+  readonly machinesMax: number;
   readonly clientMachines: readonly Machine[];
   /** The members of the cluster, if they can change. */
   readonly membership: Membership | undefined;
@@ -116,6 +120,10 @@ export class World implements WorldContext, NetworkContext {
   usesGlobals = false;
 
   readonly #indices = new Map<HostId, number>();
+  readonly #clocks: ClockSpec;
+  /** Servers have the indices below the first of these, and those from the second on. */
+  readonly #othersFrom: number;
+  readonly #addedFrom: number;
 
   private constructor(
     spec: WorldSpec,
@@ -129,7 +137,10 @@ export class World implements WorldContext, NetworkContext {
     this.membership = membership;
     this.choices = choices;
     this.names = machines.map(({ id }) => id);
-    this.servers = Object.freeze(machines.filter(({ role }) => role === 'server').map(({ id }) => id));
+    this.servers = machines.filter(({ role }) => role === 'server').map(({ id }) => id);
+    this.peers = Object.freeze([...this.servers]);
+    this.machinesMax = machines.length + (spec.room ?? 0);
+    this.#clocks = spec.clocks;
     for (const [index, id] of this.names.entries()) {
       if (this.#indices.has(id)) throw new Error(`two machines are called '${id}'`);
       this.#indices.set(id, index);
@@ -150,20 +161,12 @@ export class World implements WorldContext, NetworkContext {
     this.disks = new Disks(spec.disk, this.servers, choices);
     this.network = new Network(spec.network, this);
     const shared = new StoredFiles(this.disks.traits);
-    this.machines = machines.map(
-      ({ id, entry = id, roleName = entry, group = entry, program, sharesDisk }, index) =>
-        new Machine(
-          this,
-          index,
-          { id, entry, roleName, group },
-          program,
-          sharesDisk === true ? shared : undefined,
-        ),
-    );
+    for (const machine of machines) this.#create(machine, machine.sharesDisk === true ? shared : undefined);
     const inRole = (...roles: readonly WorldMachine['role'][]) =>
       this.machines.filter(({ index }) => roles.includes(machines[index]!.role));
     this.serverMachines = inRole('server', 'spare');
     this.clientMachines = inRole('client');
+    [this.#othersFrom, this.#addedFrom] = [this.serverMachines.length, machines.length];
     for (const machine of this.machines) {
       this.#setClock(machine, spec.clocks);
       const program = machines[machine.index]!.program as Partial<AttachedProgram>;
@@ -190,6 +193,36 @@ export class World implements WorldContext, NetworkContext {
     return new World(spec, machines, choices, observer, membership);
   }
 
+  #create({ id, entry = id, roleName = entry, group = entry, program }: WorldMachine, files?: StoredFiles) {
+    const machine = new Machine(this, this.machines.length, { id, entry, roleName, group }, program, files);
+    this.machines.push(machine);
+    return machine;
+  }
+
+  /**
+   * Adds a server to a world that is running, and boots it at this instant. It is not among the `peers` of the others.
+   * @throws RangeError if its name is taken, or `WorldSpec.room` is used up
+   */
+  addServer(id: HostId, group: string, program: AnyProgram): Machine {
+    if (this.#indices.has(id)) throw new RangeError(`there is already a machine called ${id}`);
+    if (this.machines.length === this.machinesMax)
+      throw new RangeError(`a test can start at most ${this.machinesMax - this.#addedFrom} machines`);
+    this.#indices.set(id, this.names.length);
+    this.names.push(id);
+    this.servers.push(id);
+    this.network.addMachine(id);
+    const machine = this.#create({ id, entry: group, program, role: 'server' });
+    this.serverMachines.push(machine);
+    this.#setClock(machine, this.#clocks);
+    this.restart(machine);
+    return machine;
+  }
+
+  /** Whether the machine with this index is among `serverMachines`. */
+  isServer(index: number): boolean {
+    return index < this.#othersFrom || index >= this.#addedFrom;
+  }
+
   #setClock(
     { id, clock }: Machine,
     { skewUs, driftPpm = 0, uncertaintyUs, service, isWallSteady = false }: ClockSpec,
@@ -202,14 +235,14 @@ export class World implements WorldContext, NetworkContext {
     };
     clock.offsetUs = clock.standing.skewUs;
     clock.uncertaintyUs = uncertaintyUs ?? uncertaintyUsDefault;
-    if (driftPpm > 0) clock.drift(0, clock.standing.driftPpm, isWallSteady);
+    if (driftPpm > 0) clock.drift(this.nowUs, clock.standing.driftPpm, isWallSteady);
     if (service === undefined) return;
     const daemon = new TimeService(service, clock, this.choices, id);
     const measure = () => {
       daemon.correct(this.nowUs);
       this.at(this.nowUs + daemon.gapUs(), measure);
     };
-    this.at(daemon.gapUs(), measure);
+    this.at(this.nowUs + daemon.gapUs(), measure);
   }
 
   /** Runs until `loop.stop` is called, a limit is reached, or nothing is left to happen. */

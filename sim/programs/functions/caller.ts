@@ -5,6 +5,7 @@ import type { Answer } from '../../check/index.ts';
 import { loadMsMax, unreadyText } from '../../engine/scenario/called-functions.ts';
 import { ServerChoice } from '../../engine/scenario/catalogue/server-choice.ts';
 import type { SetUpFailure, WorkloadContext } from '../../engine/scenario/catalogue/workload.ts';
+import { clientIds } from '../../engine/scenario/hosts.ts';
 import { signatures } from '../../engine/scenario/signatures.ts';
 import { programmingErrorIn } from '../../engine/verdict/programming-errors.ts';
 import type { Exporter } from '../../engine/world/programs/exported.ts';
@@ -63,7 +64,11 @@ export class FunctionCaller {
 
   /** The machines whose programs have exported a function, whether or not they still run. */
   exporters(name: string): HostId[] {
-    return this.#machines.filter((id) => this.#processOn(id)?.find(name) !== undefined);
+    const { id: client, run } = this.host;
+    const home = run.exported.homeOf?.(Math.max(0, clientIds(this.#context.clients).indexOf(client)), name);
+    return (home === undefined ? this.#machines : [home]).filter(
+      (id) => this.#processOn(id)?.find(name) !== undefined,
+    );
   }
 
   /** The value that the first program has exported under a name, if any has. */
@@ -96,6 +101,7 @@ export class FunctionCaller {
     const missing = needed.find((names) => names.every((name) => this.exporters(name).length === 0));
     if (missing === undefined) return undefined;
     const { id, run } = this.host;
+    if (run.exported.lackOf) return { path: ['workload'], ...run.exported.lackOf(missing) };
     if (this.#machines.includes(id) && this.#processOn(id) === undefined) run.giveUpOnClient(id, unreadyText);
     if (this.#lineClient)
       return {
@@ -117,6 +123,7 @@ export class FunctionCaller {
       hint: this.#lineClient
         ? `add "${name}" to the line with which the client says that it is ready`
         : `write export const ${name} = … beside its functions`,
+      ...this.host.run.exported.lackOf?.([name]),
     };
   }
 

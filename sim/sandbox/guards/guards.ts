@@ -3,7 +3,7 @@
  * a run.
  *
  * Invariants
- * 1. Nothing is guarded outside a slice: globals are restored (but see `keepWrappers`), and wrappers pass calls through.
+ * 1. Nothing is guarded outside a slice: globals are restored (but see `keepWrappers` and `installWrappers`), and wrappers pass calls through.
  * 2. A wrapper reports to `armed`, the guard of the current slice. It is never set after `off`.
  * 3. Afterwards everything is as it was before, including fake timers of a test.
  */
@@ -19,6 +19,7 @@ import {
   stackHere,
   whereIn,
 } from './nondeterminism.ts';
+import { type Platform, platformPlaces } from './platform.ts';
 import type { Guards } from './pump.ts';
 import { running } from './running.ts';
 
@@ -35,6 +36,7 @@ interface Sentry {
   /** Reports the first forbidden call in a slice, even if the program catches the error. Without it, nothing is forbidden. */
   report?(report: NondeterminismReport): void;
   machineInTurn(): GlobalsSource | undefined;
+  readonly platform?: Platform | undefined;
 }
 
 /** The guard of the current slice. */
@@ -53,10 +55,12 @@ let restoreModules = () => {};
  * returns the guards that a pump switches on and off around each slice.
  * @param onNondeterminism hears of the first source of nondeterminism only; what it does itself is not guarded
  * @param machineInTurn the machine whose protocol code is running, if any
+ * @param platform it needs `installWrappers`. Globals then stay as they are, so that the mocks of a test count
  */
 export function holdGuards(
   onNondeterminism: (report: NondeterminismReport) => void,
   machineInTurn: Sentry['machineInTurn'] = () => undefined,
+  platform?: Platform,
 ): HeldGuards {
   // Streams that are created while `fs` is wrapped would keep the wrappers.
   void process.stdout;
@@ -69,6 +73,7 @@ export function holdGuards(
   let isReported = false;
   const sentry: Sentry = {
     machineInTurn,
+    platform,
     report(first) {
       if (isReported) return;
       isReported = true;
@@ -77,7 +82,7 @@ export function holdGuards(
   };
   return {
     on() {
-      swapIn();
+      if (platform === undefined) swapIn();
       onDuty.push(sentry);
       armed = sentry;
     },
@@ -86,7 +91,7 @@ export function holdGuards(
       if (index < 0) return;
       onDuty.splice(index, 1);
       armed = onDuty.at(-1);
-      swapOut();
+      if (platform === undefined) swapOut();
     },
     release() {
       if (!held) return;
@@ -122,11 +127,53 @@ export function keepWrappers(): () => void {
   return swapOut;
 }
 
+let installations = 0;
+let uninstall = () => {};
+
+/**
+ * Puts all wrappers in place until the returned function is called, so that a library which copies `Date.now` while it loads gets one.
+ * Outside a slice, they pass every call through. Unlike with `keepWrappers`, other code may replace them meanwhile.
+ */
+export function installWrappers(): () => void {
+  if (installations++ === 0) {
+    const guards = holdGuards(() => {});
+    swaps ??= prepareSwaps();
+    const further = platformPlaces().flatMap(([owner, key, what]) => {
+      const current = loadedDescriptor(owner, key);
+      return current
+        ? { owner: owner as Owner, key, guarded: forbiddenProperty(current, what, harmless) }
+        : [];
+    });
+    const restore = [swapAll([...swaps, ...further]), swapAll(constructorSwaps([...swaps, ...further]))];
+    syncBuiltinESMExports();
+    uninstall = () => {
+      for (const step of restore) step();
+      guards.release();
+      syncBuiltinESMExports();
+    };
+  }
+  return () => {
+    if (--installations === 0) uninstall();
+  };
+}
+
+/** For a function that only a `Platform` replaces. */
+const harmless: Forbidden = { instead: '', when: () => false };
+
+/** Keeps `new Date().constructor === Date` true. */
+const constructorSwaps = (done: readonly Swap[]): Swap[] =>
+  done.flatMap(({ owner, key }) => {
+    const wrapper = /^[A-Z]/.test(key) ? (owner[key] as AnyFunction | undefined) : undefined;
+    const guarded = { value: wrapper, writable: true, configurable: true };
+    const isClass = wrapper?.prototype?.constructor === originalOf(wrapper);
+    return wrapper && isClass ? { owner: wrapper.prototype, key: 'constructor', guarded } : [];
+  });
+
 /** Like `whileLoading`, for an instance of a program that is created in the middle of a slice. It gets the globals of its machine. */
 export function whileInstantiating<T>(create: () => T): T {
   const sentry = armed;
   swapIn();
-  armed = sentry && { machineInTurn: sentry.machineInTurn };
+  armed = sentry && { machineInTurn: sentry.machineInTurn, platform: sentry.platform };
   try {
     return create();
   } finally {
@@ -171,7 +218,7 @@ function caught(what: string, instead: string): NondeterminismError | undefined 
 }
 
 /** For example, Node calls setImmediate through the public module when it handles an uncaught error, and `assert` reads the line that has failed. */
-function isCalledByNode(): boolean {
+export function isCalledByNode(): boolean {
   const caller = unguarded(() => framesOf(stackHere())).find((frame) => !isOwnFrame(frame));
   return /^node:internal\/(process|assert)\//.test(caller?.file ?? '');
 }
@@ -193,6 +240,9 @@ export const originalOf = <F>(wrapper: F): F =>
 function forbid<F extends AnyFunction>(original: F, what: string, { instead, when }: Forbidden): F {
   const wrapper = new Proxy(original, {
     apply(target, self, args) {
+      const replacement = armed?.platform?.replacementFor(what);
+      if (replacement !== undefined)
+        return replacement({ args, self, real: (...given) => Reflect.apply(target, self, given) });
       if (armed !== undefined && (when === undefined || when(args, false))) {
         const substitute = running()?.substituteFor(what);
         if (substitute !== undefined) return Reflect.apply(substitute, self, args);
@@ -204,6 +254,9 @@ function forbid<F extends AnyFunction>(original: F, what: string, { instead, whe
       return Reflect.apply(target, self, args);
     },
     construct(target, args, newTarget) {
+      const replacement = armed?.platform?.replacementFor(`new ${what}`);
+      const real = (...given: unknown[]) => Reflect.construct(target, given, newTarget);
+      if (replacement !== undefined) return replacement({ args, self: newTarget, real }) as object;
       if (armed !== undefined && (when === undefined || when(args, true))) {
         const substitute = running()?.substituteFor(`new ${what}`);
         if (substitute !== undefined) return Reflect.apply(substitute, undefined, args) as object;
@@ -232,26 +285,31 @@ function prepareSwaps(): Swap[] {
   const prepared: Swap[] = [];
   for (const [path, forbidden] of Object.entries(globals)) {
     const place = placeOf(path);
-    const current = place && findDescriptor(place.owner, place.key);
+    const current = place && loadedDescriptor(place.owner, place.key);
     if (place === undefined || current === undefined) continue;
     prepared.push({ ...place, guarded: forbiddenProperty(current, path, forbidden) });
   }
   for (const path of allowed) {
     const place = placeOf(path);
     if (place !== undefined)
-      prepared.push({ ...place, guarded: () => allowedProperty(place.owner[place.key]) });
+      prepared.push({ ...place, guarded: () => allowedProperty(path, place.owner[place.key]) });
   }
   return prepared;
 }
 
 const allowedProperties = new WeakMap<object, PropertyDescriptor>();
 
-function allowedProperty(original: unknown): PropertyDescriptor | undefined {
-  if (typeof original !== 'function') return undefined;
+function allowedProperty(path: string, original: unknown): PropertyDescriptor | undefined {
+  if (typeof original !== 'function' || originals.has(original)) return undefined;
   if (!allowedProperties.has(original)) {
     const value = new Proxy(original, {
-      apply: (target, self, args) => unguarded(() => Reflect.apply(target, self, args)),
+      apply(target, self, args) {
+        const real = (...given: unknown[]) => unguarded(() => Reflect.apply(target, self, given));
+        const replacement = armed?.platform?.replacementFor(path);
+        return replacement === undefined ? real(...args) : replacement({ args, self, real });
+      },
     });
+    originals.set(value, original);
     allowedProperties.set(original, { value, writable: true, configurable: true, enumerable: true });
   }
   return allowedProperties.get(original);
@@ -270,8 +328,10 @@ function forbiddenProperty(
   return {
     get(this: unknown) {
       const value = Reflect.apply(get, this, []);
-      // `DateTimeFormat.format` is a getter that returns a function; reading `MessageChannel` initializes it.
+      // `DateTimeFormat.format` is a getter that returns a function.
       if (typeof value === 'function') return forbid(value, path.replace('.prototype.', '().'), forbidden);
+      const replacement = armed?.platform?.replacementFor(path);
+      if (replacement !== undefined) return replacement({ args: [], self: this, real: () => value });
       const error = caught(path, forbidden.instead);
       if (error !== undefined) throw error;
       return value;
@@ -287,6 +347,12 @@ function placeOf(path: string): { owner: Owner; key: string } | undefined {
   let owner: unknown = globalThis;
   for (const step of steps) owner = (owner as Owner | undefined)?.[step];
   return owner === undefined ? undefined : { owner: owner as Owner, key };
+}
+
+/** Some globals begin as getters, which replace themselves when they are first read, and would then replace a wrapper. */
+function loadedDescriptor(owner: object, key: string): PropertyDescriptor | undefined {
+  if (owner === globalThis) Reflect.get(owner, key);
+  return findDescriptor(owner, key);
 }
 
 /** The descriptor of an own or inherited property. The search ends before the prototype `end`. */

@@ -17,7 +17,7 @@ export interface GlobalsSource {
 /** Node turns longer delays into 1 ms. */
 const delayMsMax = 2 ** 31 - 1;
 /** An immediate takes a moment, so that time passes for a loop that polls with it. */
-const immediateMs = 0.01;
+export const immediateMs = 0.01;
 /** The ids of Node's real timers are smaller. */
 const firstId = 2 ** 40;
 
@@ -135,7 +135,7 @@ function abortAfter(source: GlobalsSource, ms: unknown): AbortSignal {
 const fills = new WeakMap<GlobalsSource, number>();
 
 /** Shrinking sets random choices to zero. The name and the count keep ids apart even then. */
-function fill<T extends ArrayBufferView>(source: GlobalsSource, view: T): T {
+export function fill<T extends ArrayBufferView>(source: GlobalsSource, view: T): T {
   const count = (fills.get(source) ?? 0) + 1;
   fills.set(source, count);
   const hash = createHash('shake256', { outputLength: view.byteLength });

@@ -6,9 +6,10 @@ import type { Pump } from '../../engine/kernel/loop.ts';
 import { simulate } from '../../engine/search/simulate.ts';
 import { captureCaller } from '../guards/caller.ts';
 import { onPrint, type Print } from '../guards/console.ts';
-import { holdGuards, keepWrappers } from '../guards/guards.ts';
+import { type HeldGuards, holdGuards, keepWrappers } from '../guards/guards.ts';
 import type { GlobalsSource } from '../guards/machine-globals.ts';
 import type { NondeterminismReport } from '../guards/nondeterminism.ts';
+import type { Platform } from '../guards/platform.ts';
 import { type Guards, makePump } from '../guards/pump.ts';
 import { onRestart, type Preparation } from '../guards/restart.ts';
 import { running } from '../guards/running.ts';
@@ -46,9 +47,10 @@ export async function withGuards<Result>(
   attempt: (pump: Pump, hooks: RunOptions) => Promise<Result>,
   heartbeat?: Heartbeat,
   realTime?: RealTime,
+  platform?: Platform,
 ): Promise<Result> {
   for (let restarts = 0; ; restarts++) {
-    const watch = new Watch(heartbeat !== undefined);
+    const watch = new Watch(heartbeat !== undefined, platform);
     try {
       const pump = await makePump({ guards: watch, heartbeat: heartbeat ?? ownHeartbeat });
       const paced = realTime?.paced(pump) ?? pump;
@@ -90,14 +92,7 @@ class Watch implements Guards {
     },
   };
 
-  readonly #guards = holdGuards(
-    (source) => {
-      // A program has its own time and randomness. If it gets to the real ones through Node, that is a gap in the simulation.
-      if (running()?.presence === undefined) this.#report(source);
-      else this.#refuse(refusalHere(source.what, insteadDefault));
-    },
-    () => (running()?.presence === undefined ? this.#machineInTurn() : undefined),
-  );
+  readonly #guards: HeldGuards;
 
   readonly #restart = (prepare: Preparation): void => {
     this.preparations.add(prepare);
@@ -105,8 +100,17 @@ class Watch implements Guards {
   };
 
   /** @param isWorker whether this thread does nothing else between the slices of the run */
-  constructor(isWorker: boolean) {
+  constructor(isWorker: boolean, platform: Platform | undefined) {
     this.#isWorker = isWorker;
+    this.#guards = holdGuards(
+      (source) => {
+        // A program has its own time and randomness. If it gets to the real ones through Node, that is a gap in the simulation.
+        if (running()?.presence === undefined) this.#report(source);
+        else this.#refuse(refusalHere(source.what, insteadDefault));
+      },
+      () => (running()?.presence === undefined ? this.#machineInTurn() : undefined),
+      platform,
+    );
     onRestart(this.#restart);
   }
 

@@ -12,7 +12,6 @@ import {
   programsOf,
   type Scenario,
 } from '../../engine/index.ts';
-import type { Driver } from '../../engine/run/driver.ts';
 import { missingFrom } from '../../engine/scenario/catalogue/catalogue.ts';
 import { isSourcePath } from '../../engine/scenario/machines/command.ts';
 import { pathsOf } from '../../engine/scenario/machines/section.ts';
@@ -69,14 +68,12 @@ export interface Loaded {
   /** The original run, if the shrunk run was loaded from a failure file. */
   readonly original?: Loaded;
   /**
-   * Set if the catalogue or the driver has functions that exist only in this thread, so that neither a worker nor a
+   * Set if the catalogue has functions that exist only in this thread, so that neither a worker nor a
    * command can run the scenario.
    */
   readonly isInMemory?: true;
   /** The protocol, if it was passed as an object. In that case, all machines share any variables declared outside its programs. */
   readonly sharesVariables?: Protocol;
-  /** The test body that runs instead of the workload. */
-  readonly driver?: Driver;
   /** The requests that a test collides instead of an agenda. */
   readonly targeted?: TargetedTest;
 }

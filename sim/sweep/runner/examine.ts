@@ -28,7 +28,6 @@ import { runFully, runUntil } from './one-run.ts';
 import { FailurePreview, type PreviewListener } from './preview.ts';
 import { withReplies } from './recorded-replies.ts';
 import { shrinkFailure } from './shrink.ts';
-import { withLastOperations } from './test-body.ts';
 import type { JobRunner } from './worker-pool.ts';
 
 export interface ExamineOptions extends Pick<TriageOptions, 'baseline' | 'isThorough'> {
@@ -109,17 +108,16 @@ interface Goal {
 }
 
 /** @param goal undefined if the failure is not shrunk */
-async function examine(
+function examine(
   loaded: Loaded,
   outcome: Outcome,
   goal: Goal | undefined,
   options: Examination,
 ): Promise<Finding> {
-  const repeated = await repeat(loaded, outcome, goal, options).catch((error: Error) => {
+  return repeat(loaded, outcome, goal, options).catch((error: Error) => {
     options.listener?.notRepeated?.(outcome.seed, error);
     return { outcome };
   });
-  return loaded.driver === undefined ? repeated : withLastOperations(repeated);
 }
 
 /** Repeats a failed run with everything recorded, unless it is recorded already. */

@@ -26,11 +26,10 @@ import { postGain } from './gains.ts';
 import type { Job, JobResult } from './job-data.ts';
 import { SharedShrinkProgress } from './job-data.ts';
 import { RunMemory } from './run-memory.ts';
-import { shrinkAroundBody } from './test-body.ts';
 import type { JobRunner } from './worker-pool.ts';
 
 /** What the runs of a job have in common. */
-interface Program extends Pick<Loaded, 'driver' | 'targeted'> {
+interface Program extends Pick<Loaded, 'targeted'> {
   readonly scenario: Scenario;
   readonly catalogue: Catalogue;
   readonly realTime?: RealTime | undefined;
@@ -87,7 +86,7 @@ export async function performJob(job: Job, program: Program, heartbeat?: Heartbe
 
 async function shrinkJob(
   { budget, focus, memory, channelName, knownCauses, abortedRuns }: NonNullable<Job['shrink']>,
-  { scenario, catalogue, driver }: Program,
+  { scenario, catalogue }: Program,
   runs: JobRuns,
 ): Promise<JobResult> {
   const progress = new SharedShrinkProgress(memory);
@@ -100,7 +99,7 @@ async function shrinkJob(
     });
     if (knownCauses.some((known) => isSameCause(known, causeOf(run.violations[0]!)))) progress.stop();
   };
-  const shrunk = await (driver === undefined ? shrink : shrinkAroundBody)(
+  const shrunk = await shrink(
     scenario,
     outcome,
     (variant, seed, record, replay) =>
@@ -136,11 +135,11 @@ class JobRuns {
 
   /** Whether the failure of this job is worth remembering, and follows from its scenario and its seed alone. */
   get areRemembered(): boolean {
-    const { scenario, driver } = this.#program;
+    const { scenario } = this.#program;
     const isPlain = Object.keys(this.#job.settings ?? {}).every(
       (key) => key === 'record' || key === 'observe',
     );
-    return isPlain && driver === undefined && runsProcesses(scenario.machines);
+    return isPlain && runsProcesses(scenario.machines);
   }
 
   /** For a job that only wants the record of a script, and no verdict: the run that has confirmed it, if this thread has performed that. */
@@ -169,13 +168,12 @@ class JobRuns {
   }
 
   simulate(scenario: Scenario, seed: string, options: () => RunOptions): Promise<Outcome> {
-    const { catalogue, driver, targeted, realTime } = this.#program;
+    const { catalogue, targeted, realTime } = this.#program;
     const all = () =>
       Object.assign(
         {},
         this.#memory.caches,
         { remember: this.#remember },
-        driver && { driver },
         targeted && { targeted },
         options(),
       );
@@ -184,7 +182,7 @@ class JobRuns {
 }
 
 /**
- * Runs jobs one after the other in the calling thread: test bodies and protocols that are given as values cannot be sent to a worker.
+ * Runs jobs one after the other in the calling thread: protocols that are given as values cannot be sent to a worker.
  * A job that hangs has the outcome of an aborted run, and one that throws an error fails its batch.
  */
 export const callingThread: JobRunner = {

@@ -33,8 +33,7 @@ export async function tryWorkload(
   signal?: AbortSignal,
   warn?: (problem: Problem) => void,
 ): Promise<ListedRoutes | undefined> {
-  const { driver, scenario, catalogue } = loaded;
-  if (driver !== undefined) return undefined;
+  const { scenario, catalogue } = loaded;
   for (const issue of misspeltPlaceholders(scenario.machines)) warn?.(problemOf(issue, loaded));
   const { tryOut, uses } = workloadOf(scenario.workload, catalogue);
   const isOwn = soleProtocol(scenario.machines) !== undefined && !isBuiltIn(scenario, catalogue);

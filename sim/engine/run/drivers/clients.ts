@@ -7,6 +7,7 @@ import { keyNames } from '../../scenario/catalogue/key-writes.ts';
 import type { FinalServers, SetUpFailure, WorkloadContext } from '../../scenario/catalogue/workload.ts';
 import { isCluster } from '../../scenario/cluster.ts';
 import { clientIds, hostsOf, replicasAmong } from '../../scenario/hosts.ts';
+import { holdsObjects } from '../../scenario/machines/objects.ts';
 import { isNeededBy } from '../../scenario/standby-checks.ts';
 import { isUntimed } from '../../world/faults/script.ts';
 import type { Incarnation } from '../../world/machines/incarnation.ts';
@@ -147,7 +148,9 @@ export class Clients {
     const { clients, keys } = scenario.workload;
     const connect = workload.needs.of(system);
     if (connect === undefined) throw new TypeError(`${system.name} has no ${workload.needs.name} client`);
-    const servers = hostsOf(system, scenario).servers.map(({ id }) => id);
+    const servers = holdsObjects(scenario.machines)
+      ? world.servers
+      : hostsOf(system, scenario).servers.map(({ id }) => id);
     const shared = new Map<unknown, unknown>();
     const used =
       scenario.workload.script === undefined ? (workload.uses?.(scenario.workload.options) ?? []) : [];

@@ -12,7 +12,6 @@ const othersIn = (relation: Relation, index: number) => getOrCreate(relation, in
 /** Returns a function that says what the servers have done so far. */
 export function observeBehaviours(world: World): () => Behaviours {
   const { serverMachines, machines, network } = world;
-  const isServer = (index: number) => index < serverMachines.length;
   const callees: Relation = new Map();
   const unprompted: Relation = new Map();
   /** By the entry of the sender, and then by that of the receiver. */
@@ -23,13 +22,13 @@ export function observeBehaviours(world: World): () => Behaviours {
   world.observers.subscribe({
     transit(stage, _, from, to, reverse) {
       // Only an attempt to connect and a datagram have no other direction.
-      if (stage === 'sent' && reverse === undefined && isServer(to)) othersIn(callees, from).add(to);
+      if (stage === 'sent' && reverse === undefined && world.isServer(to)) othersIn(callees, from).add(to);
     },
     departure({ from, to, kind }) {
-      if (isServer(from) && isServer(to) && from !== to)
+      if (world.isServer(from) && world.isServer(to) && from !== to)
         getOrCreate(kindsFrom(machines[from]!.entry), machines[to]!.entry, () => new Set()).add(kind.name);
-      if (!isServer(from)) othersIn(waiting, to).add(from);
-      else if (!isServer(to)) waiting.get(from)?.delete(to);
+      if (!world.isServer(from)) othersIn(waiting, to).add(from);
+      else if (!world.isServer(to)) waiting.get(from)?.delete(to);
       else if (!waiting.get(from)?.size) othersIn(unprompted, from).add(to);
     },
   });

@@ -7,6 +7,7 @@ import { drawable } from '../../kernel/choices.ts';
 import { createSetting } from '../../run/settings/chosen.ts';
 import type { Strategy } from '../../run/strategy.ts';
 import { serverCount } from '../../scenario/hosts.ts';
+import { holdsObjects } from '../../scenario/machines/objects.ts';
 import { isOpen } from '../../scenario/open.ts';
 import { allowsFault } from '../../world/faults/permissions.ts';
 import { someOf, startFavouring } from './aim.ts';
@@ -15,12 +16,12 @@ import { killOf } from './events/kill-moments.ts';
 export const crashes: Strategy = {
   name: 'crashes',
   about: 'Several servers crash at the same moment, right after one of them has sent a message.',
-  appliesTo: ({ nemesis, nodes = {}, varied }) =>
+  appliesTo: ({ nemesis, machines = {}, nodes = {}, varied }) =>
     nemesis !== undefined &&
     allowsFault(nemesis, 'kill') &&
     !nemesis.keepsMajority &&
     isOpen({ varied }, 'nemesis.targets') &&
-    serverCount({ nodes }) > 1,
+    (serverCount({ nodes }) > 1 || holdsObjects(machines)),
   settings({ given }) {
     const targets = ['one', 'minority', 'majority', 'all'] as const;
     const setting = createSetting('nemesis.targets', targets, { nemesis: { targets, down: 'none' } });

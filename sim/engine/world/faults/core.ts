@@ -7,7 +7,10 @@ import type { World } from '../world.ts';
 /** The servers of the core, followed by all clients and the operator. */
 export function chooseCore(world: World, core: Core): Machine[] {
   const servers = world.serverMachines;
-  return [...chooseServers(world, servers, core), ...world.machines.slice(servers.length)];
+  return [
+    ...chooseServers(world, servers, core),
+    ...world.machines.filter(({ index }) => !world.isServer(index)),
+  ];
 }
 
 function chooseServers(world: World, servers: readonly Machine[], core: Core): readonly Machine[] {

@@ -17,13 +17,12 @@ export class LeaderGuess {
   readonly #world: World;
   readonly #leadership: LeaderKind;
   /** A ring of the indices of the machines that have sent or received something. */
-  readonly #latest: Int16Array;
+  #latest = new Int16Array();
   #count = 0;
 
   constructor(world: World, leadership: LeaderKind = 'none') {
     this.#world = world;
     this.#leadership = leadership;
-    this.#latest = new Int16Array(windowPerServer * world.serverMachines.length).fill(-1);
     if (leadership !== 'elected') return;
     world.observers.subscribe({
       departure: (packet) => this.#note(packet, packet.from),
@@ -41,9 +40,11 @@ export class LeaderGuess {
   }
 
   #note({ from, to }: Packet, actor: number): void {
-    const { serverMachines } = this.#world;
-    const group = serverMachines[from]?.group;
-    if (from === to || group === undefined || group !== serverMachines[to]?.group) return;
+    const world = this.#world;
+    const areServers = from !== to && world.isServer(from) && world.isServer(to);
+    if (!areServers || world.machines[from]!.group !== world.machines[to]!.group) return;
+    const length = windowPerServer * world.serverMachines.length;
+    if (this.#latest.length !== length) this.#latest = new Int16Array(length).fill(-1);
     this.#latest[this.#count % this.#latest.length] = actor;
     this.#count += 1;
   }

@@ -133,15 +133,16 @@ function bridge(context: FaultContext): Injection | undefined {
 /** Decides again for every packet, always the same for one link, instead of storing all pairs of machines. */
 function random(fault: Fault, context: FaultContext): Injection | undefined {
   if (context.servers.length < 2) return undefined;
-  const { choices, names, servers } = context.world;
+  const { world } = context;
+  const { choices, names, servers } = world;
   const { label } = context.options;
   const hash = hashText(`${label} cuts`);
   const blocks = (from: number, to: number) => {
-    if (from === to || from >= servers.length || to >= servers.length) return false;
+    if (from === to || !world.isServer(from) || !world.isServer(to)) return false;
     const text = choices.needsLabels ? `${label} cuts ${names[from]}>${names[to]}` : '';
     return choices.draw(combineHashes(combineHashes(hash, from), to), 0, 3, text) === 2;
   };
-  return cut(fault, servers, blocks, context);
+  return cut(fault, [...servers], blocks, context);
 }
 
 function cut(

@@ -64,7 +64,7 @@ export interface WorldContext extends HasActor {
   readonly hasReplicas: boolean;
   readonly names: readonly HostId[];
   /** The `peers` of every machine. */
-  readonly servers: readonly HostId[];
+  readonly peers: readonly HostId[];
   readonly buggify: Buggify | undefined;
   readonly order: EventOrder | undefined;
   /** The index of a machine; undefined if there is no such machine. */

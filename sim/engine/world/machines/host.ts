@@ -20,6 +20,7 @@ import {
   type Wire,
 } from '../../../../protocols/host.ts';
 import { SimulatedDisk } from '../disk/host-disk.ts';
+import { Envelope } from '../network/envelope.ts';
 import type { MessageKind, MessageKinds, NetworkCall, Packet, PacketRole } from '../network/packet.ts';
 import type { OutputStream, ProcessHost } from '../programs/process-host.ts';
 import type { SharedRunState } from '../programs/run-state.ts';
@@ -55,7 +56,7 @@ class SimulatedHost<W extends Wire> implements Host<W>, Omit<ProcessHost, keyof 
     this.#prefix = prefix;
     this.#kinds = machine.world.network.kinds(prefix);
     this.id = machine.id;
-    this.peers = machine.world.servers;
+    this.peers = machine.world.peers;
     this.clock = new SimulatedClock(incarnation);
     this.disk = new SimulatedDisk(incarnation, prefix);
     this.random = new SimulatedRandom(machine.world.choices, `${machine.id} ${prefix}`);
@@ -296,6 +297,7 @@ export function globalsOf(incarnation: Incarnation): MachineGlobals {
 
 /** Passes a message to its handler. Returns false if there is none. */
 export function handleMessage(incarnation: Incarnation, packet: Packet): boolean {
+  if (packet.body instanceof Envelope && incarnation.onEnvelope) return incarnation.onEnvelope(packet);
   const handler = incarnation.handlers[packet.kind.number];
   const { id, world } = incarnation.machine;
   const from = world.names[packet.from]!;

@@ -32,7 +32,7 @@ export class Incarnation {
   readonly bootedUs: number;
   alive = true;
   hasListened = false;
-  /** False for an ordinary process, which has a realm of its own, and for the body of a test. */
+  /** False for an ordinary process, which has a realm of its own. */
   mayUseGlobals = true;
   /** Undefined until the program uses them. */
   globals: MachineGlobals | undefined = undefined;
@@ -51,6 +51,8 @@ export class Incarnation {
   stopping: Stopping | undefined = undefined;
   /** The handlers of messages, by `MessageKind.number`. */
   readonly handlers: (Handler | undefined)[] = [];
+  /** Takes the messages that come in an `Envelope`, whatever their kind. Returns false if no code of the program ran. */
+  onEnvelope: ((packet: Packet) => boolean) | undefined = undefined;
   /** What the program has declared about requests, by `MessageKind.number`. */
   shapes: (Shape<unknown> | undefined)[] | undefined = undefined;
   /** What the program and its mounts expose. */

@@ -79,10 +79,16 @@ export function alarm(
   onSet?: (timer: Timer) => void,
 ): Promise<void> {
   return new Promise((resolve) => {
-    const timer = new RunAlarm(incarnation, resolve);
-    timer.handle = incarnation.machine.schedule(delayUs, eventKind.timer, timer);
+    const timer = inTurnOf(incarnation, delayUs, resolve);
     onSet?.(timer);
   });
+}
+
+/** Like `alarm`, for a task. It never runs if the incarnation has ended by then. */
+export function inTurnOf(incarnation: Incarnation, delayUs: number, task: () => void): Timer {
+  const timer = new RunAlarm(incarnation, task);
+  timer.handle = incarnation.machine.schedule(delayUs, eventKind.timer, timer);
+  return timer;
 }
 
 interface ClientTimerListener {

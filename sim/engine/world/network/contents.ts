@@ -1,4 +1,5 @@
 /** Converts the contents of messages to size-limited JSON for traces. */
+import { Envelope } from './envelope.ts';
 
 const textMax = 500;
 const entriesMax = 40;
@@ -10,6 +11,7 @@ export function contentsOf(message: unknown): unknown {
     return `${message.slice(0, textMax)}… (${message.length} characters)`;
   }
   if (typeof message !== 'object' || message === null) return message;
+  if (message instanceof Envelope) return contentsOf(message.shown);
   if (ArrayBuffer.isView(message)) {
     const bytes = new Uint8Array(message.buffer, message.byteOffset, Math.min(message.byteLength, bytesMax));
     const digits = [...bytes].map((byte) => byte.toString(16).padStart(2, '0')).join('');

@@ -29,7 +29,6 @@ export class Links {
   readonly everywhere: Link | undefined;
 
   readonly #default: CompiledLink;
-  readonly #hosts: number;
   /** The exceptions of single links, by direction. */
   readonly #exceptions = new Map<number, Partial<LinkSpec>>();
   /** The links that have exceptions, by direction. Each is compiled when the first packet needs it. */
@@ -49,7 +48,6 @@ export class Links {
       return index;
     };
     this.#default = compiled(spec);
-    this.#hosts = names.length;
     for (const exception of links) {
       this.#exceptions.set(this.direction(indexOf(exception.from), indexOf(exception.to)), exception);
     }
@@ -77,7 +75,7 @@ export class Links {
 
   /** A number that identifies one direction between two machines. */
   direction(from: number, to: number): number {
-    return from * this.#hosts + to;
+    return (from << 15) | to;
   }
 
   of(from: number, to: number): Link {

@@ -32,7 +32,7 @@ export class NetworkPath {
   /** The indices of machines that have sent altered messages, or may have. */
   readonly wereByzantine = new Set<number>();
 
-  readonly #hosts: number;
+  readonly #names: readonly HostId[];
   readonly #queues = new LinkQueues();
   /** 1 for the index of each machine in the recovery core. */
   #core: Uint8Array | undefined;
@@ -40,12 +40,12 @@ export class NetworkPath {
   constructor(spec: NetworkSpec, names: readonly HostId[], choices: Choices) {
     this.links = new Links(spec, names);
     this.draws = new PacketDraws(choices, names);
-    this.#hosts = names.length;
+    this.#names = names;
   }
 
   /** From now on no fault affects the links among these machines, given by index. */
   heal(core: readonly number[]): void {
-    const mask = new Uint8Array(this.#hosts);
+    const mask = new Uint8Array(this.#names.length);
     for (const index of core) mask[index] = 1;
     this.#core = mask;
   }

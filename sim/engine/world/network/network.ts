@@ -4,12 +4,13 @@
  */
 import type { HostId, Ratio } from '../../../../protocols/host.ts';
 import type { Sockets } from '../sockets/api.ts';
+import { LinkEnds } from '../sockets/link-ends.ts';
 import { Localhost } from '../sockets/localhost.ts';
 import { MessageTransport } from '../sockets/messages.ts';
 import { Ports, type PortsContext } from '../sockets/ports.ts';
 import { Refusals } from '../sockets/refusals.ts';
 import { SegmentPath, type SocketTransport } from '../sockets/segment-path.ts';
-import type { NetworkStack, SocketOwner } from '../sockets/stack.ts';
+import { NetworkStack, type SocketOwner } from '../sockets/stack.ts';
 import type { NetworkSpec } from '../spec.ts';
 import type { Link } from './link.ts';
 import {
@@ -70,6 +71,7 @@ export class Network {
   readonly #released = new Set<Packet>();
   /** The links that have lost their packets, each with the last event whose packets are gone. */
   readonly #emptied: { readonly from: number; readonly to: number; readonly event: number }[] = [];
+  readonly linkEnds: LinkEnds;
   readonly localhost = new Localhost();
   readonly refusals = new Refusals();
 
@@ -81,7 +83,15 @@ export class Network {
     this.#segments = new SegmentPath(this.wire, spec, context, this.kinds('tcp/'), (transport, bytes) =>
       this.#kindOfData(transport, bytes),
     );
+    this.linkEnds = new LinkEnds(this.#segments);
     if (spec.transport === 'stream') this.#streams = new MessageTransport(this.#segments);
+  }
+
+  /** Makes room for the machine with the next index. */
+  addMachine(id: HostId): void {
+    const { stacks } = this.#segments;
+    stacks.push(new NetworkStack(stacks.length));
+    this.path.draws.addMachine(id);
   }
 
   stackOf(machine: number): NetworkStack {
@@ -398,7 +408,7 @@ export class Network {
   #kind(name: string, alias?: string): MessageKind {
     let kind = this.#kinds.get(name);
     if (kind === undefined) {
-      kind = new MessageKind(name, this.#kinds.size, this.#context.names.length, alias);
+      kind = new MessageKind(name, this.#kinds.size, this.#context.machinesMax, alias);
       this.#kinds.set(name, kind);
     }
     return kind;

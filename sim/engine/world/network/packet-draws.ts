@@ -46,12 +46,16 @@ export const labelSuffix = (text: string): LabelSuffix => ({ hash: hashText(text
 export class PacketDraws {
   readonly #choices: Choices;
   readonly #names: readonly HostId[];
-  readonly #hashes: Int32Array;
+  readonly #hashes: number[];
 
   constructor(choices: Choices, names: readonly HostId[]) {
     this.#choices = choices;
     this.#names = names;
-    this.#hashes = Int32Array.from(names, hashText);
+    this.#hashes = names.map(hashText);
+  }
+
+  addMachine(id: HostId): void {
+    this.#hashes.push(hashText(id));
   }
 
   /** Hashes what the labels of a packet have in common: its kind and link. */

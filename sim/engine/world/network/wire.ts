@@ -48,6 +48,8 @@ export interface NetworkCounters {
 export interface NetworkContext {
   readonly names: readonly HostId[];
   readonly machines: readonly NamedMachine[];
+  /** How many machines the world can have, including those that it may still get. */
+  readonly machinesMax: number;
   readonly choices: Choices;
   readonly fingerprint: Fingerprint;
   readonly hasRandomTies: boolean;
@@ -129,7 +131,7 @@ export class Wire {
     const { names, choices } = context;
     this.#context = context;
     this.#names = names;
-    this.#outboxBytes = new Float64Array(names.length);
+    this.#outboxBytes = new Float64Array(context.machinesMax);
     this.hasChecksums = spec.checksums ?? true;
     this.partitionsAtSend = spec.partitions === 'send';
     this.path = new NetworkPath(spec, names, choices);

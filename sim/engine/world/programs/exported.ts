@@ -25,6 +25,10 @@ export class ExportedFunctions {
   areCalled = false;
   /** The latest process of each machine. */
   readonly byMachine = new Map<HostId, Exporter>();
+  /** Set if checks judge the sessions of clients. It returns the only machine on which a client, given by its index, calls a function. */
+  homeOf: ((client: number, name: string) => HostId | undefined) | undefined;
+  /** Set if the functions are not those of programs. It says that all of these names are missing. */
+  lackOf: ((names: readonly string[]) => { readonly message: string; readonly hint: string }) | undefined;
   /** The machines of clients that have started the program of `workload.run`. */
   readonly clients = new Set<HostId>();
   /** Set once the program of a client has broken down. `text` completes a sentence whose subject is that program. */

@@ -11,7 +11,7 @@ import { type ConnectAnswer, Tcp } from './tcp.ts';
 /** Like `protocols/node`, a host waits only a few seconds for a connection. */
 const connectRetries = 1;
 
-class MessageConnection extends Tcp implements CallConnection {
+export class MessageConnection extends Tcp implements CallConnection {
   readonly calls = new Set<NetworkCall>();
   protected readonly windowEnd = Number.POSITIVE_INFINITY;
   /** The messages that wait to be sent, each with the event in which the program sent it. */
@@ -97,8 +97,13 @@ class MessageConnection extends Tcp implements CallConnection {
   protected notify(): boolean {
     if (!this.stack.open.has(this)) return false;
     const packet = this.#unread.shift();
-    if (packet === undefined) return this.#failCalls();
+    if (packet === undefined) return this.#isOver && this.ended();
     if (this.#unread.length > 0 || this.#isOver) this.#wakeForNext();
+    return this.deliver(packet);
+  }
+
+  /** Gives the program a message. Returns false if none of its code ran. */
+  protected deliver(packet: Packet): boolean {
     return this.path.context.dispatcher.receive(packet);
   }
 
@@ -107,7 +112,7 @@ class MessageConnection extends Tcp implements CallConnection {
   }
 
   /** Closes the connection and fails its calls. Returns true if any call was still waiting. */
-  #failCalls(): boolean {
+  protected ended(): boolean {
     this.close();
     return [...this.calls].filter((call) => call.loseConnection(this.peer !== undefined)).length > 0;
   }

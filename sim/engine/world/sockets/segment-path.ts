@@ -51,7 +51,7 @@ export class SegmentPath {
   readonly wire: Wire;
   readonly context: NetworkContext;
   /** The network stack of each machine. */
-  readonly stacks: readonly NetworkStack[];
+  readonly stacks: NetworkStack[];
   readonly kinds: Readonly<Record<SegmentType, MessageKind>>;
   /** The kind of what a program writes to a socket. */
   readonly kindOfData: (transport: SocketTransport, bytes: Uint8Array) => MessageKind;

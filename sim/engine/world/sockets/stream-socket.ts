@@ -328,7 +328,8 @@ export class TcpSocket extends Tcp implements StreamSocket {
       this.#sentBytes += count;
       this.#windowProbes?.stop();
       this.#windowProbes = undefined;
-      if (path.context.hasReplicas && !this.isLocal) path.context.observers.departs(packet);
+      const { hasReplicas, observers } = path.context;
+      if ((hasReplicas || observers.hearsAllData) && !this.isLocal) observers.departs(packet);
       this.send(packet, count, this.#written);
     }
     if (this.maySend && this.#unsent.length === 0 && this.#end === 'due') {

@@ -6,7 +6,7 @@ import { constants, createHash, type KeyObject } from 'node:crypto';
 import { unguarded } from '../../../sandbox/guards/guards.ts';
 import { unsupported } from '../../../sandbox/guards/unsupported.ts';
 import { nodeInternals, type Untyped } from '../../../sandbox/modules/node-internals.ts';
-import type { EventLoop } from '../loop/event-loop.ts';
+import type { ThreadPool } from '../loop/event-loop.ts';
 import { derive, type LibraryPart } from '../node-library.ts';
 import {
   agreementClasses,
@@ -31,7 +31,7 @@ const copies = /^(crypto|internal\/crypto\/(?!(keys|util|x509|webidl|hashnames|c
 const keyArguments = (): number =>
   String(nodeInternals().require('internal/crypto/sig').Sign.prototype.sign).includes('namedCurve') ? 5 : 4;
 
-export const cryptoPart = (loop: EventLoop, sources: RandomSources): LibraryPart => ({
+export const cryptoPart = (loop: ThreadPool, sources: RandomSources): LibraryPart => ({
   copies,
   modules: {
     'internal/crypto/keys'(below) {
@@ -53,7 +53,7 @@ const copyOf = (table: object): object => Object.create(null, Object.getOwnPrope
 
 let jobNames: readonly string[] | undefined;
 
-function createBinding(loop: EventLoop, sources: RandomSources): object {
+function createBinding(loop: ThreadPool, sources: RandomSources): object {
   const real = realBinding();
   clearErrors();
   const randomFillSync = (target: ArrayBufferView, offset: number, size: number) =>

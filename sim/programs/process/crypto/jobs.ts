@@ -4,7 +4,7 @@
  */
 
 import { nodeInternals, type Untyped } from '../../../sandbox/modules/node-internals.ts';
-import type { EventLoop } from '../loop/event-loop.ts';
+import type { ThreadPool } from '../loop/event-loop.ts';
 
 /** An error or a result, as a synchronous job returns it. */
 export type JobOutcome = readonly [error: unknown, result?: Untyped];
@@ -35,7 +35,7 @@ export const mapped = (compute: () => JobOutcome, change: (result: Untyped) => u
   return outcome[0] === undefined ? [undefined, change(outcome[1])] : outcome;
 };
 
-export function jobClass(name: string, prepare: Prepare, loop: EventLoop): unknown {
+export function jobClass(name: string, prepare: Prepare, loop: ThreadPool): unknown {
   const { kCryptoJobSync, kCryptoJobAsync } = realBinding();
   return class Job {
     ondone?: (...outcome: JobOutcome) => void;

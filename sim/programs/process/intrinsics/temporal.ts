@@ -14,13 +14,20 @@ export function withOwnTemporal<Context extends object>(context: Context): Conte
 export function adaptTemporal(global: Global, now: () => number, zoneOf: () => TimeZone): void {
   const { Now, Instant } = (global as Untyped).Temporal ?? {};
   if (Now === undefined) return;
-  const timeZoneId = () => zoneOf().name;
+  Object.assign(
+    Now,
+    temporalNow(Instant, now, () => zoneOf().name),
+  );
+}
+
+/** The functions of `Temporal.Now`. */
+export function temporalNow(Instant: Untyped, now: () => number, timeZoneId: () => string) {
   const instant = () => new Instant(BigInt(Math.floor(now() * 1000)) * 1000n);
   const zonedDateTimeISO = (zone: unknown = timeZoneId()) => instant().toZonedDateTimeISO(zone);
-  Object.assign(Now, {
+  return {
     ...{ timeZoneId, instant, zonedDateTimeISO },
     plainDateTimeISO: (zone?: unknown) => zonedDateTimeISO(zone).toPlainDateTime(),
     plainDateISO: (zone?: unknown) => zonedDateTimeISO(zone).toPlainDate(),
     plainTimeISO: (zone?: unknown) => zonedDateTimeISO(zone).toPlainTime(),
-  });
+  };
 }

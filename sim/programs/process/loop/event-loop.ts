@@ -482,3 +482,6 @@ function asyncContexts() {
   }
   return contexts;
 }
+
+/** The part of a loop that stands in for Node's thread pool. */
+export type ThreadPool = Pick<EventLoop, 'pool'>;

@@ -13,13 +13,15 @@ export const bootMs = 1000;
 
 type Environment = Readonly<Record<string, string | undefined>>;
 
+type NamedHost = Pick<ProcessHost, 'id' | 'sockets'>;
+
 interface Process {
   readonly pid: number;
   readonly env: Environment;
 }
 
 /** The modules `os` and `path`, which reads the working directory of the process. */
-export function osPart(host: ProcessHost, process: Process, elapsedMs: () => number): LibraryPart {
+export function osPart(host: NamedHost, process: Process, elapsedMs: () => number): LibraryPart {
   let priority = 0;
   /** Node's bindings describe an error in their last argument. */
   const isOwn = (pid: number, context: object, syscall: string): boolean => {
@@ -57,7 +59,7 @@ export function osPart(host: ProcessHost, process: Process, elapsedMs: () => num
 }
 
 /** Seven values for each address: interface, address, mask, family, MAC address, whether it is internal, and scope. */
-function interfacesOf({ sockets: { address } }: ProcessHost): unknown[] {
+function interfacesOf({ sockets: { address } }: NamedHost): unknown[] {
   const none = '00:00:00:00:00:00';
   const loopback = [
     ...['lo', '127.0.0.1', '255.0.0.0', 'IPv4', none, true, -1],

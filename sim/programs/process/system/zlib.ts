@@ -1,12 +1,12 @@
 /** The modules `zlib` and `stream/web` of a thread. A chunk is compressed at once, and its result arrives in a later event. */
 
 import { nodeInternals, type Untyped } from '../../../sandbox/modules/node-internals.ts';
-import type { EventLoop } from '../loop/event-loop.ts';
+import type { ThreadPool } from '../loop/event-loop.ts';
 import { derive, type LibraryPart } from '../node-library.ts';
 
 const engines = ['Zlib', 'BrotliEncoder', 'BrotliDecoder', 'ZstdCompress', 'ZstdDecompress'];
 
-export function zlibPart(loop: EventLoop): LibraryPart {
+export function zlibPart(loop: ThreadPool): LibraryPart {
   const zlib = () => {
     const real = nodeInternals().binding('zlib');
     const present = engines.filter((name) => name in real);
@@ -15,7 +15,7 @@ export function zlibPart(loop: EventLoop): LibraryPart {
   return { copies: /^(zlib|stream\/web|internal\/webstreams\/compression)$/, bindings: { zlib } };
 }
 
-const withoutThreads = (Engine: Untyped, loop: EventLoop) =>
+const withoutThreads = (Engine: Untyped, loop: ThreadPool) =>
   class extends Engine {
     #onWritten = () => {};
 

@@ -15,13 +15,11 @@ export const isStreamed = ({ kind, carrier }: Packet): boolean =>
   kind.name.startsWith('tcp/') || carrier instanceof Segment;
 
 /** Calls the listener whenever a message departs. Returns a function that stops that. */
-export const watchPeers = (
-  { observers, serverMachines }: World,
-  listener: (message: PeerMessage) => void,
-): (() => void) =>
-  observers.subscribe({
+export const watchPeers = (world: World, listener: (message: PeerMessage) => void): (() => void) =>
+  world.observers.subscribe({
     departure(packet) {
-      const [from, to] = [serverMachines[packet.from], serverMachines[packet.to]];
-      if (from && to && from !== to) listener({ from, to, packet });
+      const [from, to] = [world.machines[packet.from]!, world.machines[packet.to]!];
+      if (from !== to && world.isServer(from.index) && world.isServer(to.index))
+        listener({ from, to, packet });
     },
   });

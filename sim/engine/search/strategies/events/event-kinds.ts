@@ -56,6 +56,10 @@ export class EventKinds {
 
   constructor(world: World) {
     this.#world = world;
+    const begin = (machine: Machine) =>
+      this.#lives.set(machine, { early: new EarlyAnswers(machine), bootUs: world.nowUs, effectUs: 0, effects: 0 });
+    // The machines of a test have booted during its set-up.
+    for (const machine of world.machines) if (machine.incarnation !== undefined) begin(machine);
     world.observers.subscribe({
       arrival: (packet) => {
         const machine = world.machines[packet.to]!;
@@ -66,13 +70,7 @@ export class EventKinds {
         const machine = world.machines[index];
         if (machine === undefined) return;
         this.#happened(name, machine);
-        if (name === 'boot')
-          this.#lives.set(machine, {
-            early: new EarlyAnswers(machine),
-            bootUs: world.nowUs,
-            effectUs: 0,
-            effects: 0,
-          });
+        if (name === 'boot') begin(machine);
       },
       effect: (machine, kind, request) => this.#beforeEffect(machine, kind, request),
       turn: (machine) => {

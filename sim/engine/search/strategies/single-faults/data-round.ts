@@ -157,7 +157,7 @@ function* readWhenHeard(session: RoundSession, { victim }: StruckFault): Corouti
   let isHeard = false;
   const stop = world.observers.subscribe({
     arrival({ from, to }) {
-      isHeard ||= from === victim.index && to < world.serverMachines.length;
+      isHeard ||= from === victim.index && world.isServer(to);
     },
   });
   const isTooCostly = attacker.deadline(longestUs, extraEventsMax.untilHeard);

@@ -36,11 +36,11 @@ export class Moments {
     this.#world = world;
     this.#causes = new Int32Array(world.machines.length);
     this.#effects = new Int32Array(world.machines.length);
-    const servers = world.serverMachines.length;
     world.observers.subscribe({
       arrival: (packet) => {
         this.#arrival = { event: world.loop.event, packet };
-        if (packet.to >= servers && packet.from < servers) this.answerer = world.machines[packet.from];
+        if (!world.isServer(packet.to) && world.isServer(packet.from))
+          this.answerer = world.machines[packet.from];
       },
       departure: (packet) => {
         this.#sent.push(packet);
@@ -93,7 +93,7 @@ export class Moments {
     const world = this.#world;
     const cause = this.#arrival?.event === world.loop.event ? this.#arrival.packet : undefined;
     if (cause !== undefined) this.#causes[index] = cause.kind.hash;
-    if (cause !== undefined && cause.from !== index && cause.from < world.serverMachines.length)
+    if (cause !== undefined && cause.from !== index && world.isServer(cause.from))
       this.#informants[index] = world.machines[cause.from];
     const packets = this.#sent;
     this.#sent = [];

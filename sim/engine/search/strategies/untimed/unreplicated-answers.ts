@@ -8,7 +8,6 @@ import type { World } from '../../../world/world.ts';
  * is still on its way. If that server fails now, what it has promised may be lost with it.
  */
 export function onUnreplicatedAnswer(world: World, task: (server: Machine) => void): void {
-  const isServer = (index: number) => index < world.serverMachines.length;
   /** By client: the event in which its last message reached a server. */
   const requestEvents = new Map<number, number>();
   /** The event in which each message between servers was sent. */
@@ -20,12 +19,12 @@ export function onUnreplicatedAnswer(world: World, task: (server: Machine) => vo
   world.observers.subscribe({
     arrival(packet) {
       const { from } = packet;
-      if (!isServer(from)) requestEvents.set(from, world.loop.event);
+      if (!world.isServer(from)) requestEvents.set(from, world.loop.event);
       else delivered.set(from, Math.max(delivered.get(from) ?? -1, sendEvents.get(packet) ?? -1));
     },
     departure(packet) {
-      if (!isServer(packet.from)) return;
-      if (isServer(packet.to)) {
+      if (!world.isServer(packet.from)) return;
+      if (world.isServer(packet.to)) {
         sendEvents.set(packet, world.loop.event);
         sent.set(packet.from, world.loop.event);
       } else if (requestEvents.has(packet.to)) answered.push(requestEvents.get(packet.to)!);

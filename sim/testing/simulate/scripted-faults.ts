@@ -7,15 +7,12 @@ import { check } from '../../engine/scenario/notation/issues.ts';
 import { formatPath } from '../../engine/scenario/problem.ts';
 import type { Faults, StartedFault } from '../../engine/world/faults/faults.ts';
 import type { World } from '../../engine/world/world.ts';
-import type { InjectedFault, TestFault, TestTargets } from './test-world.ts';
+import type { InjectedFault, TestFault } from './types.ts';
 
-/** Whether a recorded fault was injected by the body, rather than by its scenario. */
-export const isInjectedByBody = ({ label = '' }: { readonly label?: string }): boolean =>
-  label.endsWith(labelSuffix);
+/** The names of machines, or targets as in scenario files: `leader`, `minority`, `one` and so on. */
+type Targets = string | readonly HostId[];
 
-const labelSuffix = ' of the test';
-
-export class TestFaults {
+export class ScriptedFaults {
   readonly #world: World;
   readonly #faults: Faults;
   #count = 0;
@@ -27,27 +24,24 @@ export class TestFaults {
 
   inject(fault: TestFault): InjectedFault {
     const started = this.#start(fault);
-    return { hosts: started.hosts, faults: [started.line.fault], heal: () => this.#faults.end(started) };
+    return { hosts: started.hosts, heal: () => this.#faults.end(started) };
   }
 
   /** Starts one fault for each machine, so that each can end separately. */
-  injectEach(hosts: TestTargets, fault: (targets: string | readonly HostId[]) => TestFault): InjectedFault {
-    const targets = this.targets(hosts);
+  injectEach(targets: Targets, fault: (targets: Targets) => TestFault): InjectedFault {
     if (typeof targets === 'string') return this.inject(fault(targets));
     const injected = targets.map((id) => this.inject(fault([id])));
     return {
       hosts: targets,
-      faults: injected.flatMap(({ faults }) => faults),
       heal: () => {
         for (const active of injected) active.heal();
       },
     };
   }
 
-  /** A single machine becomes a list. Other words are the targets of scenario files. */
-  targets(hosts: TestTargets): string | HostId[] {
-    if (typeof hosts !== 'string') return [...hosts];
-    return this.#world.find(hosts) === undefined ? hosts : [hosts];
+  /** A single word that names no machine is a target of scenario files. */
+  targets(names: readonly string[]): Targets {
+    return names.length === 1 && this.#world.find(names[0]!) === undefined ? names[0]! : names;
   }
 
   restart(hosts: readonly HostId[]): void {
@@ -77,7 +71,7 @@ export class TestFaults {
     this.#count += 1;
     const { forUs, damage, label = `fault ${this.#count}` } = data;
     const started = this.#faults.start(data.fault, {
-      label: label + labelSuffix,
+      label: `${label} of the test`,
       ...(forUs !== undefined && { forUs }),
       ...(damage !== undefined && { damage }),
     });

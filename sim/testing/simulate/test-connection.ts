@@ -1,5 +1,5 @@
 /** A stream as the body of a test uses it: with promises, which settle in turns of its own machine. */
-import type { TestConnection } from './test-world.ts';
+import type { TestConnection } from './types.ts';
 
 /** @param run runs a task in a turn of the machine with the stream */
 export function connectionOn(

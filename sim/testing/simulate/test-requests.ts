@@ -6,7 +6,7 @@ import type { Interruption } from '../../engine/scenario/interruption.ts';
 
 /** More requests at once are a burst, which is left alone. */
 const roundMax = 4;
-/** The default twenty seeds hold each of two requests after this many of its accesses. Further seeds go on from there, twice. */
+/** Twenty seeds hold each of two requests after this many of its accesses. Further seeds go on from there, twice. */
 const pointsPerCycle = 9;
 /** The others do not wait any longer for the one that begins, which may be waiting for them. */
 const headStartUsMax = 1_000_000;

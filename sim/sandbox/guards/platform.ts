@@ -1,0 +1,45 @@
+/** How the code of a test gets more of Node than a protocol does. `sim/programs/objects/platform` has the replacements. */
+import { createRequire } from 'node:module';
+
+/** A call of a wrapped function or constructor, or a read of a wrapped property. */
+export interface WrappedCall {
+  // biome-ignore lint/suspicious/noExplicitAny: each replacement knows the parameters of its function
+  readonly args: any[];
+  /** `this`, or `new.target` for a constructor. */
+  readonly self: unknown;
+  /** Calls what is wrapped. */
+  real(...args: unknown[]): unknown;
+}
+
+export interface Platform {
+  /**
+   * What takes the place of a function for the code that is running. Undefined leaves it to the rules for protocols.
+   * @param what its name in `forbidden.ts` or in `platformPlaces`, with `new ` in front for a constructor
+   */
+  replacementFor(what: string): ((call: WrappedCall) => unknown) | undefined;
+}
+
+/** The functions that protocols may use, or cannot reach, but that a platform replaces: each with its owner, its key and its name. */
+export function platformPlaces(): [owner: object, key: string, what: string][] {
+  const require = createRequire(import.meta.url);
+  const places = (name: string, owner: object, keys: readonly string[]) =>
+    keys.map((key): [object, string, string] => [owner, key, `${name}${key}`]);
+  const methodsOf = (name: string, object: object) => {
+    const owner = Object.getPrototypeOf(object);
+    const keys = Object.getOwnPropertyNames(owner).filter((key) => key !== 'constructor');
+    return places(name, owner, keys);
+  };
+  const [zlib, crypto] = [require('node:zlib'), require('node:crypto')];
+  const randomized = ['sign', 'verify', 'createSign', 'createECDH', 'publicEncrypt', 'checkPrime'];
+  return [
+    ...places(
+      'zlib.',
+      zlib,
+      Object.keys(zlib).filter((key) => /^(create)?[A-Z]/.test(key) && !/^[A-Z0-9_]+$/.test(key)),
+    ),
+    ...places('crypto.', crypto, randomized),
+    ...methodsOf('crypto.subtle.', crypto.subtle),
+    ...methodsOf('scheduler.', require('node:timers/promises').scheduler),
+    ...places('', globalThis, ['CompressionStream', 'DecompressionStream']),
+  ];
+}

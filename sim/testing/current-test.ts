@@ -1,0 +1,55 @@
+/** What a test runner tells about the test that is running. Only Vitest tells everything, and only while tests do not run concurrently. */
+import { existsSync, readFileSync } from 'node:fs';
+import { framesOf, whereIn } from '../sandbox/guards/nondeterminism.ts';
+import { near } from '../sandbox/modules/module-error.ts';
+import type { Untyped } from '../sandbox/modules/node-internals.ts';
+import type { TestLocation } from './commands.ts';
+
+export interface CurrentTest {
+  /** Relative to the working directory if it is inside. */
+  readonly file: string;
+  /** With those of its suites, if the runner tells them. */
+  readonly name: string;
+  /** Is aborted when the test has timed out, or the user has cancelled it. */
+  readonly signal?: AbortSignal | undefined;
+  /** Whether the test is about to time out. */
+  isLate(): boolean;
+  /** Removes the errors that `expect.soft` has noted since the last call, and returns the first of them. */
+  takeSoftError(): unknown;
+}
+
+const runners = globalThis as Untyped;
+// Captured at load, because the guards of a run replace it.
+const nowMs = Date.now;
+
+/** This share of a timeout is kept for the report. */
+const reservedShare = 0.2;
+
+/** The state of Vitest's worker; undefined in other runners. */
+export const vitestWorker = (): Untyped => runners.__vitest_worker__;
+
+export function currentTest(location: TestLocation): CurrentTest {
+  const { current } = vitestWorker() ?? {};
+  const state = (runners[Symbol.for('expect-global')] ?? runners.expect)?.getState?.() ?? {};
+  const task = current?.type === 'test' && !current.concurrent ? current : undefined;
+  const known = task?.result?.errors?.length ?? 0;
+  const lateMs = task?.timeout > 0 ? task.result?.startTime + (1 - reservedShare) * task.timeout : Infinity;
+  return {
+    file: state.testPath === undefined ? (location.file ?? 'test') : near(state.testPath),
+    name: (current?.concurrent ? undefined : state.currentTestName) ?? nameInSource(location),
+    signal: task?.context?.signal,
+    isLate: () => nowMs() > lateMs,
+    takeSoftError() {
+      const [soft] = task?.result?.errors?.splice(known) ?? [];
+      return soft && Object.assign(new Error(), soft);
+    },
+  };
+}
+
+/** The title of the last `test(…)` or `it(…)` that begins before the call. Unlike a line, it survives edits of the file. */
+function nameInSource({ frames = [] }: TestLocation): string {
+  const where = whereIn(framesOf(frames[0] ?? ''));
+  if (where === undefined || !existsSync(where.file)) return 'a test';
+  const before = readFileSync(where.file, 'utf8').split('\n').slice(0, where.line).join('\n');
+  return [...before.matchAll(/\b(?:test|it)(?:\.\w+)*\(\s*(['"`])(.*?)\1/g)].at(-1)?.[2] ?? 'a test';
+}

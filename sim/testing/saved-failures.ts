@@ -1,0 +1,120 @@
+/** Keeps the failures of a test in `__skerry__` beside its file, for tests that no command can replay. They are meant to be committed. */
+import { existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
+import { basename, dirname, join } from 'node:path';
+import { isMap } from '../check/plain.ts';
+import { withSlashes } from '../platform/paths.ts';
+import { sha256 } from '../platform/program-hash.ts';
+import { masked } from '../programs/secrets/secrets.ts';
+import type { CurrentTest } from './current-test.ts';
+import { type Drawn, isArbitrary } from './draws.ts';
+import { ScenarioError } from './input.ts';
+
+/** All that it takes to repeat a run. */
+export interface Trial<Plan> {
+  readonly seed: string;
+  readonly drawn: Drawn;
+  /** Its faults, as plain data. Without it, the seed chooses them. */
+  readonly plan?: Plan | undefined;
+}
+
+export interface SavedFailure<Plan> extends Trial<Plan> {
+  /** The first line of its error, for whoever reads the file. */
+  readonly error: string;
+  /** A hash of the options that the test had. */
+  readonly options: string;
+}
+
+/** Options as text. A protocol or a check counts by its name, so that a fix in its code does not make it another one. */
+export const identityOf = (options: unknown): string =>
+  JSON.stringify(options, (key, value) => {
+    if (isArbitrary(value)) return 'an arbitrary';
+    return key !== '' && isMap(value) && typeof value.name === 'string' && 'about' in value
+      ? value.name
+      : value;
+  });
+
+/** Older failures of a test are dropped. */
+const failuresMax = 10;
+
+export class SavedFailures<Plan> {
+  readonly file: string;
+  /** Why the latest failure could not be saved. */
+  problem: string | undefined;
+  readonly #name: string;
+  readonly #options: string;
+  #hasAdded = false;
+
+  /** @param options the identity of those of the test. Under others, a failure may have faults that are not allowed */
+  constructor({ file, name }: CurrentTest, options: string) {
+    this.file = withSlashes(join(dirname(file), '__skerry__', `${basename(file)}.json`));
+    this.#name = name;
+    this.#options = sha256(options).slice(0, 12);
+  }
+
+  /**
+   * The failures of this test, the latest first.
+   * @param warn is told of those that had other options, unless any has these
+   * @throws ScenarioError if the file is damaged
+   */
+  read(warn: (text: string) => void): SavedFailure<Plan>[] {
+    const all = this.#readAll()[this.#name] ?? [];
+    const fitting = all.filter(({ options }) => options === this.#options);
+    if (fitting.length === 0 && all.length > 0)
+      warn(this.#outdated('was found with other options, so it is skipped'));
+    return fitting;
+  }
+
+  /** The warning for a failure that has passed without all of its faults. */
+  get disarmedText(): string {
+    return this.#outdated('no longer tests anything, because its faults do not take effect');
+  }
+
+  /** @param replaces whether it takes the place of the latest failure. Default: if that was saved through this object */
+  save({ seed, drawn, plan }: Trial<Plan>, error: string, replaces = false): void {
+    const all = this.#readAll();
+    const others = (all[this.#name] ?? []).slice(replaces || this.#hasAdded ? 1 : 0);
+    const saved = {
+      error: masked(error).split('\n')[0]!.slice(0, 200),
+      options: this.#options,
+      seed,
+      drawn,
+      plan,
+    };
+    all[this.#name] = [saved, ...others].slice(0, failuresMax);
+    try {
+      mkdirSync(dirname(this.file), { recursive: true });
+      // A runner may end the process at any moment.
+      writeFileSync(`${this.file}.${process.pid}`, `${JSON.stringify(all, null, 1)}\n`);
+      renameSync(`${this.file}.${process.pid}`, this.file);
+      this.#hasAdded = true;
+    } catch (cause) {
+      this.problem = `it could not be saved: ${(cause as Error).message}`;
+    }
+  }
+
+  #outdated(why: string): string {
+    return `a saved failure of "${this.#name}" ${why}; delete it from ${this.file}`;
+  }
+
+  #readAll(): Record<string, SavedFailure<Plan>[]> {
+    if (!existsSync(this.file)) return Object.create(null);
+    let all: unknown;
+    try {
+      all = JSON.parse(readFileSync(this.file, 'utf8'));
+    } catch {
+      // It is reported below.
+    }
+    const isFailure = (entry: unknown) =>
+      isMap(entry) &&
+      typeof entry.seed === 'string' &&
+      isMap(entry.drawn) &&
+      Array.isArray(entry.drawn.paths);
+    if (isMap(all) && Object.values(all).every((list) => Array.isArray(list) && list.every(isFailure)))
+      return Object.assign(Object.create(null), all);
+    const [message, hint] = [
+      'it is not a list of saved failures',
+      'restore it from version control, or delete it',
+    ];
+    throw new ScenarioError([{ file: this.file, code: 'invalid-file', message, hint }]);
+  }
+}

@@ -1,0 +1,26 @@
+/**
+ * `skerry/sim` tests your own objects in any test runner. Start with {@link simulate}.
+ *
+ * Importing it wraps the timers, clocks and random numbers of Node, so that a library which copies `Date.now` while it loads is still
+ * simulated. Outside a simulation, they behave as before.
+ *
+ * @module skerry/sim
+ */
+import { installWrappers } from '../sandbox/guards/guards.ts';
+
+export { Refused, TimedOut } from '../../protocols/host.ts';
+export type { Link } from '../programs/objects/links.ts';
+export type { MachineApi as Machine } from '../programs/objects/objects.ts';
+export { Crashed } from './simulate/calls.ts';
+export type { FaultName, Options, ScenarioOptions, WorkloadOptions } from './simulate/options.ts';
+export { simulate } from './simulate/simulate.ts';
+export type {
+  Handle,
+  InjectedFault,
+  ScenarioSim,
+  Sim,
+  TestConnection,
+  VirtualTime,
+} from './simulate/types.ts';
+
+installWrappers();

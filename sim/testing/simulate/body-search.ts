@@ -1,0 +1,219 @@
+/** Searches a test whose body makes the calls. Faults are aimed at its steps, and shrink together with its values. */
+
+import type { Host, HostId } from '../../../protocols/host.ts';
+import { reasonText } from '../../../reports/index.ts';
+import { propertiesOf } from '../../check/plain.ts';
+import { buildFinding, type Finding, judgeSweep, type Outcome } from '../../engine/index.ts';
+import { type Driver, testCheck } from '../../engine/run/driver.ts';
+import { runOnce } from '../../engine/run/run.ts';
+import { plainSeed } from '../../engine/run/strategy.ts';
+import { testHostId } from '../../engine/scenario/hosts.ts';
+import { holdsObjects } from '../../engine/scenario/machines/objects.ts';
+import { minimal } from '../../engine/search/shrink/minimal.ts';
+import { asShrunk } from '../../engine/search/shrink/shrunk.ts';
+import { StepFaults, type StepPlan } from '../../engine/search/step-faults/step-faults.ts';
+import { hasOnlyWarnings } from '../../engine/search/sweep.ts';
+import type { Loaded } from '../../sweep/load/load.ts';
+import { foreignFrames } from '../commands.ts';
+import { type Drawn, Draws } from '../draws.ts';
+import type { Trial } from '../saved-failures.ts';
+import { Crashed } from './calls.ts';
+import type { FaultName } from './options.ts';
+import type { Runner } from './runner.ts';
+import { RunningBody } from './running-body.ts';
+import { type ClientHost, ScenarioClients } from './scenario-clients.ts';
+import type { Search, Shrinking, TestRun } from './search.ts';
+import type { Sim } from './types.ts';
+
+type BodyRun = TestRun<StepPlan>;
+
+interface Parts {
+  draws: Draws;
+  faults?: StepFaults | undefined;
+  body?: RunningBody | undefined;
+}
+
+/** Runs and events make the result the same on every computer. Events of programs count several times. */
+const shrinkBudget = { runs: 250, events: 150_000 };
+const processEventCost = 20;
+/** How many earlier occurrences of their steps the faults try, and how many other seeds do, when a value has become simpler. */
+const [shiftsMax, otherSeeds] = [3, 2];
+/** The counterexample of an error begins from this many of the last calls, since the error does not say which of them matter. */
+const callsMax = 5;
+
+export const isCutShort = ({ thrown }: TestRun<unknown>): boolean => thrown?.error instanceof Crashed;
+
+export class BodySearch implements Search<StepPlan> {
+  readonly #loaded: Loaded;
+  readonly #runner: Runner;
+  readonly #body: (sim: Sim) => unknown;
+  readonly #kinds: readonly FaultName[];
+
+  constructor(loaded: Loaded, runner: Runner, body: (sim: Sim) => unknown, kinds: readonly FaultName[]) {
+    [this.#loaded, this.#runner, this.#body, this.#kinds] = [loaded, runner, body, kinds];
+  }
+
+  seedsBetween(from: number, to: number): string[] {
+    return Array.from({ length: to - from + 1 }, (_, index) => String(from + index));
+  }
+
+  async run(trial: Trial<StepPlan>, record?: 'full'): Promise<BodyRun> {
+    const { scenario, catalogue } = this.#loaded;
+    const parts: Parts = { draws: new Draws(trial.drawn) };
+    const outcome = await this.#runner.run(trial.seed, async (pump, hooks) => {
+      const options = { ...hooks, driver: this.#driverFor(trial, parts), ...(record && { record }) };
+      return (await runOnce(scenario, plainSeed(trial.seed), catalogue, pump, options)).outcome;
+    });
+    const { draws, faults, body } = parts;
+    // A run that has passed must not keep its world alive.
+    [parts.faults, parts.body] = [undefined, undefined];
+    return {
+      trial: { ...trial, plan: faults?.plan },
+      outcome,
+      hasFailed: outcome.verdict === 'failed' && !hasOnlyWarnings(scenario, outcome),
+      draws,
+      thrown: body?.thrown,
+      explain: this.#explain.bind(this, outcome, body?.repeated ?? []),
+    };
+  }
+
+  /** @param parts is filled in when the run starts */
+  #driverFor({ drawn, plan }: Trial<StepPlan>, parts: Parts): Driver {
+    const { scenario, catalogue } = this.#loaded;
+    const hasScenario = !holdsObjects(scenario.machines);
+    const recording = scenario.checks.some(({ name }) => 'fits' in catalogue.checks.get(name)!)
+      ? 'store'
+      : 'all';
+    const start: Driver['start'] = (run) => {
+      const clients = new Map<HostId, ClientHost>();
+      const draws = new Draws(drawn);
+      const faults = run.nemesis && new StepFaults(run, run.nemesis, this.#kinds, plan);
+      Object.assign(parts, { draws, faults, body: undefined });
+      const begin = (host: Host<never>) => {
+        const body = new RunningBody(run, host, { runner: this.#runner, draws, faults, recording });
+        const sim = body.createSim();
+        if (hasScenario) new ScenarioClients(run, host, clients, body.waiting).extend(sim);
+        body.start(
+          () => this.#body.call(undefined, sim),
+          () => run.end(),
+        );
+        return body;
+      };
+      return {
+        boot(host: Host<never>) {
+          // A body that was killed does not start again.
+          if (host.id === testHostId) parts.body ??= begin(host);
+          else clients.set(host.id, { host, clients: new Map() });
+        },
+        report: () => (parts.body?.isFinished === false ? { unfinished: parts.body.stuckText } : {}),
+      };
+    };
+    return { controlsRun: true, isScripted: true, hasMachine: true, followsRequests: hasScenario, start };
+  }
+
+  async shrink(failed: BodyRun, { isStopped, onGain }: Shrinking<StepPlan>): Promise<BodyRun> {
+    let [best, runs, events] = [failed, 0, 0];
+    const isSpent = () => runs >= shrinkBudget.runs || events >= shrinkBudget.events || isStopped();
+    const fails = async (trial: Trial<StepPlan>) => {
+      if (isSpent()) return false;
+      const run = await this.run(trial);
+      runs += 1;
+      events += run.outcome.events * (run.outcome.processes === undefined ? 1 : processEventCost);
+      if (!run.hasFailed || blameOf(run) !== blameOf(failed)) return false;
+      best = run;
+      onGain(run);
+      return true;
+    };
+    const removeFaults = async () => {
+      const { plan, ...rest } = best.trial;
+      if (plan === undefined) return;
+      await minimal(plan.faults, (faults) => fails({ ...rest, plan: { ...plan, faults } }));
+      if (plan.paceUs > 0) await fails({ ...rest, plan: { ...best.trial.plan!, paceUs: 0 } });
+    };
+    const withValues = async (drawn: Drawn) => {
+      for (const variant of this.variantsOf({ ...best.trial, drawn }))
+        if (await fails(variant)) return best.draws;
+      if (!best.trial.plan?.faults.length) return undefined;
+      for (let count = 0; count < otherSeeds; count += 1) {
+        if (!(await fails({ seed: `${failed.trial.seed}.${runs}`, drawn }))) continue;
+        await removeFaults();
+        return best.draws;
+      }
+      return undefined;
+    };
+    await removeFaults();
+    const { drawn } = best.trial;
+    // The last tenth is kept for the faults that the simpler values no longer need.
+    await best.draws.shrink(
+      withValues,
+      () => runs >= 0.9 * shrinkBudget.runs || events >= 0.9 * shrinkBudget.events || isStopped(),
+    );
+    if (best.trial.drawn !== drawn) await removeFaults();
+    return this.run(best.trial, 'full');
+  }
+
+  variantsOf(trial: Trial<StepPlan>): Trial<StepPlan>[] {
+    const { plan } = trial;
+    if (plan === undefined) return [trial];
+    const latest = Math.max(1, ...plan.faults.map(({ nth }) => nth));
+    const shifts = new Set([...Array(Math.min(latest, shiftsMax + 1)).keys(), latest - 1]);
+    const shifted = (by: number) =>
+      plan.faults.map((fault) => ({ ...fault, nth: Math.max(1, fault.nth - by) }));
+    return [...shifts].map((by) => ({ ...trial, plan: { ...plan, faults: shifted(by) } }));
+  }
+
+  isDisarmed(saved: Trial<StepPlan>, { trial }: BodyRun): boolean {
+    return (trial.plan?.faults.length ?? 0) < (saved.plan?.faults.length ?? 0);
+  }
+
+  doubtsAbout(runs: readonly BodyRun[]): string[] {
+    const cutShort = runs.filter(isCutShort);
+    if (2 * cutShort.length > runs.length) {
+      const { message } = cutShort[0]!.thrown!.error as Crashed;
+      return [
+        `${cutShort.length} of ${runs.length} runs ended at a crash, before their last assertion (${message})`,
+        'catch the error Crashed where the test makes that call',
+      ];
+    }
+    // That no fault had an effect is reported with other advice.
+    const { nemesis: _, ...scenario } = this.#loaded.scenario;
+    const outcomes = runs.filter((run) => !isCutShort(run)).map(({ outcome }) => outcome);
+    return judgeSweep({ ...this.#loaded, scenario }, outcomes).reasons.map(reasonText);
+  }
+
+  lacksEvidence(): boolean {
+    return false;
+  }
+
+  /** @param repeated the parts of the history to leave out */
+  #explain(recorded: Outcome, repeated: readonly (readonly [number, number])[]): Finding {
+    const { scenario, catalogue } = this.#loaded;
+    const { history, faults } = recorded.record!;
+    const isShown = ({ call }: { call: number }) => repeated.every(([from, to]) => call < from || call >= to);
+    const operations = history.filter(isShown).slice(-callsMax);
+    const violations = recorded.violations.map((violation) =>
+      violation.check === testCheck ? { ...violation, about: { operations } } : violation,
+    );
+    const outcome = {
+      ...recorded,
+      violations,
+      record: { ...recorded.record!, history: history.filter(isShown) },
+    };
+    const necessity = faults.map((line) => ({ line, isNeeded: true }));
+    const shrunk = { ...asShrunk(scenario, outcome, outcome)!, necessity };
+    const { excludedBy: _, ...finding } = buildFinding(scenario, outcome, catalogue, shrunk);
+    return finding;
+  }
+}
+
+/** Two runs have failed in the same way if this is the same. The message of an assertion changes with the values, but its line does not. */
+function blameOf({ outcome: { violations }, thrown }: BodyRun): string {
+  const [{ check, cause, message }] = violations as [Outcome['violations'][number]];
+  const error = propertiesOf(thrown?.error);
+  const line = foreignFrames(String(error.stack)).at(0);
+  return [
+    check,
+    error.name,
+    line ?? cause?.name ?? (check === testCheck ? message.replace(/\d+/g, '') : ''),
+  ].join(' ');
+}

@@ -1,0 +1,223 @@
+/** Performs the calls that the body of a test makes on handles, and records them as its history. */
+import type { Host } from '../../../protocols/host.ts';
+import { isRefused, Refused } from '../../../protocols/host.ts';
+import { getOrCreate } from '../../check/collections.ts';
+import type { DriverContext } from '../../engine/run/driver.ts';
+import type { Invocation, Reply, Session } from '../../engine/scenario/catalogue/session.ts';
+import type { StepFaults } from '../../engine/search/step-faults/step-faults.ts';
+import { inTurnOf } from '../../engine/world/machines/timers.ts';
+import {
+  type Handles,
+  type HandleTarget,
+  invoke,
+  methodName,
+  resolveTarget,
+} from '../../programs/objects/handles.ts';
+import type { ObjectMachine, RunningObject } from '../../programs/objects/running-object.ts';
+import { asOutcomeOfCaller } from '../../programs/objects/transport.ts';
+import { briefly, shown } from '../../programs/objects/values.ts';
+import type { Waiting } from './waiting.ts';
+
+/**
+ * A call rejects with this error if its machine crashes before it has returned. The call may have had an effect. If the test does not catch
+ * it, the run ends without failing.
+ *
+ * @example
+ * import { Crashed } from 'skerry/sim';
+ *
+ * const unlessCrashed = (error: unknown) => {
+ *   if (!(error instanceof Crashed)) throw error;
+ * };
+ */
+export class Crashed extends Error {
+  override readonly name = 'Crashed';
+}
+
+type Result = { readonly value: unknown } | { readonly error: unknown };
+
+interface Call {
+  readonly target: HandleTarget;
+  readonly name: string;
+  run(running: RunningObject): unknown;
+}
+
+/** The operations of the model `kv`, by the names of the methods that perform them. */
+const storeOperations: Readonly<Record<string, string>> = {
+  get: 'get',
+  put: 'put',
+  set: 'put',
+  delete: 'delete',
+  cas: 'cas',
+};
+
+/**
+ * - `store`: only calls of a store are allowed, because checks judge them
+ * - `none`: the history belongs to a workload
+ */
+export type Recording = 'all' | 'store' | 'none';
+
+export class TestCalls {
+  readonly #run: DriverContext;
+  readonly #host: Host<never>;
+  readonly #handles: Handles;
+  readonly #waiting: Waiting;
+  readonly #recording: Recording;
+  readonly #faults: StepFaults | undefined;
+  readonly #sessions = new Map<ObjectMachine, Session>();
+  /** When the latest call of each machine begins. A pause must not let another one overtake it. */
+  readonly #startsUs = new Map<ObjectMachine, number>();
+  /** For each boot, the functions that end the calls which are waiting for it. */
+  readonly #open = new Map<RunningObject, Set<() => void>>();
+
+  constructor(
+    run: DriverContext,
+    host: Host<never>,
+    handles: Handles,
+    waiting: Waiting,
+    recording: Recording,
+    faults?: StepFaults,
+  ) {
+    [this.#run, this.#host, this.#handles, this.#waiting] = [run, host, handles, waiting];
+    [this.#recording, this.#faults] = [recording, faults];
+  }
+
+  /** @throws TypeError if checks could not judge it */
+  call(target: HandleTarget, args: unknown[]): Promise<unknown> {
+    const name = methodName(target);
+    if (this.#recording === 'store' && !Object.hasOwn(storeOperations, name))
+      throw new TypeError(
+        `the checks only understand calls of get, put, set, delete and cas: rename ${name} in the machine's closure, or call it through sim.on if it neither reads nor writes`,
+      );
+    const run = ({ object }: RunningObject) =>
+      invoke(
+        target,
+        object,
+        args.map((arg) => this.#handles.atHome(arg, target.owner)),
+      );
+    return this.#perform(
+      { target, name, run },
+      this.#recording === 'none' ? undefined : this.#invocationOf(name, args),
+    );
+  }
+
+  /** Runs a task with the object to which a handle leads. */
+  runWith(target: HandleTarget, task: (object: unknown) => unknown): Promise<unknown> {
+    const run = ({ object }: RunningObject) => task(resolveTarget(target, object));
+    const title = this.#run.isRecorded ? briefly(String(task).replace(/\s+/g, ' ')) : undefined;
+    return this.#perform(
+      { target, name: 'a task', run },
+      this.#recording === 'all' ? { f: 'task', ...(title && { title }) } : undefined,
+    );
+  }
+
+  #invocationOf(name: string, args: readonly unknown[]): Invocation {
+    const title = this.#run.isRecorded && {
+      title: `${name}(${args.map((arg) => briefly(JSON.stringify(shown(arg)))).join(', ')})`,
+    };
+    if (!Object.hasOwn(storeOperations, name)) return { f: name, ...title };
+    const [f, [first, second, third]] = [storeOperations[name]!, args];
+    const value = f === 'put' ? shown(second) : f === 'cas' ? shown([second, third]) : undefined;
+    return {
+      f,
+      key: typeof first === 'string' ? first : JSON.stringify(shown(first)),
+      ...(value !== undefined && { value }),
+      ...title,
+    };
+  }
+
+  #perform(call: Call, invocation: Invocation | undefined): Promise<unknown> {
+    const { world } = this.#run;
+    const { owner } = call.target;
+    const { machine } = owner;
+    const stopWaiting = this.#waiting.begin(
+      () =>
+        `${call.name} on ${machine.id}${machine.up ? (machine.paused ? ', which is paused' : '') : ', which is down'}`,
+    );
+    // Its stack must lead to the line of the test.
+    const crashed = this.#run.isRecorded ? new Crashed() : undefined;
+    return new Promise((resolve, reject) => {
+      const begin = () => {
+        this.#faults?.beforeCall(machine, call.name);
+        const record = invocation && this.#record(owner, invocation);
+        this.#onMachine(call, crashed, (result) => {
+          stopWaiting();
+          const settle = () => ('error' in result ? reject(result.error) : resolve(result.value));
+          if (record === undefined) settle();
+          else void record(result).then(settle);
+        });
+      };
+      const earlierUs = this.#startsUs.get(owner) ?? -1;
+      const atUs = Math.max(world.nowUs + (this.#faults?.drawPauseUs() ?? 0), earlierUs + 1);
+      if (atUs === world.nowUs) return begin();
+      this.#startsUs.set(owner, atUs);
+      this.#waiting.after(atUs - world.nowUs, begin);
+    });
+  }
+
+  /** Records that an operation begins, and returns a function that records its end. */
+  #record(owner: ObjectMachine, invocation: Invocation): (result: Result) => Promise<unknown> {
+    const session = getOrCreate(this.#sessions, owner, () => this.#run.recorder.session(this.#host));
+    const by = owner.machine.id;
+    let end!: (result: Result) => void;
+    const run = () =>
+      new Promise<Reply>((resolve, reject) => {
+        end = (result) => {
+          if ('value' in result)
+            return resolve({ ...this.#replyTo(invocation, result.value), answer: { kind: 'success', by } });
+          // The test may expect even a programming error, which the session would report as a bug.
+          const stand = isRefused(asOutcomeOfCaller(result.error)) ? new Refused() : new Error();
+          reject(
+            Object.assign(stand, {
+              answer: { kind: 'error', label: briefly(String(shown(result.error))), by },
+            }),
+          );
+        };
+      });
+    const recorded = session.operate(invocation, run);
+    return (result) => {
+      end(result);
+      return recorded;
+    };
+  }
+
+  #replyTo({ f }: Invocation, value: unknown): Reply {
+    if (f === 'cas') return { ok: Boolean(value) };
+    const isShown =
+      f === 'get' ||
+      (value !== undefined && f !== 'put' && f !== 'delete' && this.#handles.targetOf(value) === undefined);
+    return isShown ? { value: shown(value) } : {};
+  }
+
+  /** Waits for the machine if it is down. `done` is called in a turn of the test. */
+  #onMachine(call: Call, crashed: Crashed | undefined, done: (result: Result) => void): void {
+    const { owner, origin } = call.target;
+    const finish = (result: Result) => void this.#waiting.after(1, () => done(result));
+    const fail = (why: string) =>
+      finish({ error: Object.assign(crashed ?? new Crashed(), { message: `${owner.machine.id} ${why}` }) });
+    const start = (running: RunningObject) => {
+      const open = this.#openOn(running);
+      let hasBegun = false;
+      const onEnd = () => (hasBegun || origin ? fail(`crashed during ${call.name}`) : owner.whenReady(start));
+      const settle = (result: Result) => running.incarnation.alive && open.delete(onEnd) && finish(result);
+      const succeed = (value: unknown) => settle({ value: this.#handles.forResult(running, value) ?? value });
+      open.add(onEnd);
+      inTurnOf(running.incarnation, 1, () => {
+        hasBegun = true;
+        new Promise((resolve) => resolve(call.run(running))).then(succeed, (error) => settle({ error }));
+      });
+    };
+    if (origin === undefined) owner.whenReady(start);
+    else if (origin.running.incarnation.alive) start(origin.running);
+    else fail('has crashed since it returned that object');
+  }
+
+  #openOn(running: RunningObject): Set<() => void> {
+    return getOrCreate(this.#open, running, () => {
+      const open = new Set<() => void>();
+      void running.incarnation.ended.then(() => {
+        for (const onEnd of open) onEnd();
+      });
+      return open;
+    });
+  }
+}

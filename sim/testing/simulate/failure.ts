@@ -1,0 +1,58 @@
+/** The errors with which a test fails. */
+import { isRefused, isTimedOut } from '../../../protocols/host.ts';
+import { type SuggestedCommand, sweepFailureText, testFailureText } from '../../../reports/index.ts';
+import { withVariable } from '../../platform/shell.ts';
+import { masked } from '../../programs/secrets/secrets.ts';
+import { errorLike, SimulationError } from '../check.ts';
+import { type TestLocation, testCommand } from '../commands.ts';
+import type { TestRun } from './search.ts';
+
+const name = 'simulate';
+
+/** How a failure was found, and where it is kept. */
+export interface Circumstances {
+  /** The seed that has failed first. Shrinking may have gone on with another one. */
+  readonly seed: string;
+  readonly notes: readonly string[];
+  readonly savedIn?: string | undefined;
+}
+
+/** For a run that has failed, or that the simulator has refused. */
+export function failureError(
+  location: TestLocation,
+  run: TestRun<unknown>,
+  { seed, notes, savedIn }: Circumstances,
+): SimulationError {
+  const { outcome, draws, hasFailed } = run;
+  const finding = hasFailed && outcome.record !== undefined ? run.explain() : { outcome };
+  const thrown = hasFailed && run.thrown?.error instanceof Error ? run.thrown.error : undefined;
+  const isOfCall = outcome.violations[0]?.check === 'test' && (isTimedOut(thrown) || isRefused(thrown));
+  const commands: SuggestedCommand[] = [
+    savedIn === undefined
+      ? { what: 'this seed again', command: withVariable('SKERRY_SEED', seed, testCommand(location)) }
+      : { what: 'saved in', command: savedIn },
+  ];
+  const text = testFailureText({
+    name,
+    finding: masked({ ...finding, outcome: { ...finding.outcome, seed } }),
+    seeds: 1,
+    commands,
+    values: draws.texts,
+    warnings: [
+      ...(isOfCall
+        ? ['faults make requests fail: if the caller is meant to see that, catch the error in the test']
+        : []),
+      ...notes,
+    ],
+    isStated: thrown !== undefined && outcome.violations[0]?.check === 'test',
+  });
+  return errorLike(thrown, text, {
+    commands: savedIn === undefined ? commands : [],
+    frames: location.frames ?? [],
+    seed,
+  });
+}
+
+/** For runs that have not failed, but prove too little. */
+export const doubtError = ({ frames = [] }: TestLocation, doubts: readonly string[]): SimulationError =>
+  new SimulationError(sweepFailureText(name, 'inconclusive', doubts, []), { frames });

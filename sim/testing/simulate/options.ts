@@ -1,0 +1,245 @@
+/** The options of `simulate`, and the scenario that they describe. */
+import { clientKind } from '../../../protocols/clients.ts';
+import { hintFor } from '../../check/names/nearest.ts';
+import { isMap, propertiesOf } from '../../check/plain.ts';
+import type { Catalogue, Check, Problem } from '../../engine/index.ts';
+import { calledFunctions } from '../../engine/scenario/called-functions.ts';
+import { defineWorkload } from '../../engine/scenario/catalogue/workload.ts';
+import { objectsProtocol } from '../../engine/scenario/machines/objects.ts';
+import { readValue } from '../../engine/scenario/notation/source.ts';
+import { workloadsForPrograms } from '../../programs/functions/workloads.ts';
+import { withContractChecks } from '../../sweep/load/contract-checks.ts';
+import { withBases } from '../../sweep/load/drafts.ts';
+import type { Loaded } from '../../sweep/load/load.ts';
+import type { TestLocation } from '../commands.ts';
+import { type InputOptions, ScenarioError, type ScenarioValue } from '../input.ts';
+import type { CheckEntry, ObjectWorkload, ProtocolChoice, TypedScenario } from '../names/types.ts';
+import { checkOptionNames } from '../option-names.ts';
+import type { Seeds } from '../seeds.ts';
+import { loadForTest } from '../test-inputs.ts';
+
+const faultNames = ['partition', 'packet', 'pause', 'kill', 'clock', 'disk'] as const;
+
+/**
+ * - `partition` cuts the network between machines.
+ * - `packet` loses, delays or duplicates messages, and resets links.
+ * - `pause` freezes a machine.
+ * - `kill` crashes a machine, which later runs its closure again.
+ * - `clock` makes the clock of a machine jump or drift.
+ * - `disk` makes operations of `m.disk` slow, or fail.
+ */
+export type FaultName = (typeof faultNames)[number];
+
+/** Those that lose no state. */
+export const faultsDefault: readonly FaultName[] = ['partition', 'packet', 'pause'];
+
+/** Options for `simulate`. */
+export interface Options {
+  /**
+   * The seeds to run: a count, a range such as `'101..200'`, or a list. Default: 100, or 20 with a `scenario`. The environment variables
+   * `SKERRY_SEEDS` and `SKERRY_SEED` override it.
+   */
+  readonly seeds?: Seeds;
+  /**
+   * The kinds of random faults. Default: `partition`, `packet` and `pause`. The test does not pass unless one of them takes effect in
+   * some run. With `[]`, there are only the faults that the body starts.
+   */
+  readonly faults?: readonly FaultName[];
+  /**
+   * Without a `workload`, these judge the test's calls of `get`, `put` or `set`, `delete` and `cas`, and there are none by default. With
+   * one, they replace its own checks.
+   */
+  readonly checks?: readonly (CheckEntry | Check)[];
+}
+
+/** Options for a test whose objects are driven by the workload of a contract. */
+export interface WorkloadOptions<Workload extends ObjectWorkload = ObjectWorkload> extends Options {
+  /** A name such as `'kv'`, or a `type` with the options of that workload. Its clients call the handles that the body returns. */
+  readonly workload: Workload;
+}
+
+/** The keys of a scenario that say what happens in a run. In a test, the body and the options decide that. */
+const replacedKeys = [
+  ...[
+    'workload',
+    'faults',
+    'nemesis',
+    'checks',
+    'duration',
+    'recovery',
+    'core',
+    'readBack',
+    'probes',
+    'study',
+  ],
+  ...['atLeast', 'expect', 'seeds', 'vary', 'without', 'regression'],
+] as const;
+
+/** Options for a test that also starts a protocol, or programs and databases. */
+export interface ScenarioOptions<Protocol extends ProtocolChoice = ProtocolChoice>
+  extends Omit<Options, 'checks'> {
+  /**
+   * A scenario file, or its keys. Only its system is used, not its workload, faults and checks. `clients` is the number of client
+   * machines, and defaults to 3.
+   */
+  readonly scenario:
+    | string
+    | (Omit<TypedScenario<Protocol>, (typeof replacedKeys)[number]> & { readonly clients?: number });
+  /** Invariants of the protocol, and checks of the history. Default: none. */
+  readonly checks?: TypedScenario<Protocol>['checks'];
+}
+
+/** The options as JavaScript may pass them. */
+export interface AnyOptions extends Omit<Options, 'checks'> {
+  readonly checks?: ScenarioValue['checks'];
+  readonly workload?: string | ScenarioValue['workload'];
+  readonly scenario?: string | (ScenarioValue & { readonly clients?: number });
+}
+
+const caller = 'simulate()';
+
+function refuse(path: string, code: Problem['code'], message: string, hint?: string): never {
+  throw new ScenarioError([{ file: caller, path, code, message, hint } as Problem]);
+}
+
+/** @throws ScenarioError */
+export function checkOptions(options: AnyOptions): void {
+  if (isMap(options) && ('protocol' in options || 'machines' in options))
+    refuse(
+      'options',
+      'unsupported',
+      'the keys of a scenario have an option of their own',
+      "write { scenario: { protocol: 'raft' } }",
+    );
+  checkOptionNames(caller, options, ['seeds', 'faults', 'checks', 'workload', 'scenario']);
+  const { faults = [], workload, scenario } = options;
+  if (!Array.isArray(faults))
+    refuse(
+      'faults',
+      'unsupported',
+      'faults must be a list',
+      "write faults: ['kill'], or faults: [] for none",
+    );
+  for (const name of faults.filter((each) => !faultNames.includes(each)))
+    refuse(
+      'faults',
+      'unsupported',
+      `there is no fault ${JSON.stringify(name)}`,
+      hintFor(String(name), faultNames),
+    );
+  if (workload !== undefined && scenario !== undefined)
+    refuse(
+      'workload',
+      'conflict',
+      'a workload only drives objects',
+      'to run the workload of a scenario, use assertHolds',
+    );
+  const type = String(isMap(workload) ? workload.type : workload);
+  if (workload !== undefined && !Object.hasOwn(calledFunctions, type))
+    refuse(
+      'workload',
+      'unsupported',
+      `there is no workload "${type}" for objects`,
+      hintFor(type, Object.keys(calledFunctions)),
+    );
+  for (const key of replacedKeys.filter((each) => isMap(scenario) && each in scenario)) {
+    const option = key === 'nemesis' ? 'faults' : key;
+    const hint = ['faults', 'checks', 'seeds'].includes(option)
+      ? `use the option ${option} of simulate`
+      : 'remove it';
+    refuse(
+      `scenario.${key}`,
+      'no-effect',
+      `${key} has no effect, because the body decides what happens`,
+      hint,
+    );
+  }
+}
+
+/** The workload of a scenario in which the body takes its place. */
+const bodyWorkload = defineWorkload({
+  name: 'body',
+  about: 'The calls of a test.',
+  // Every protocol has this kind of client, because a body chooses its clients as it goes.
+  needs: { ...clientKind<null>('any'), of: () => () => null },
+  model: 'kv',
+  checks: [],
+  handlers: () => ({}),
+  async generate() {},
+});
+
+/** Objects get every variant but those that change the bytes of a message. */
+const forObjects = (kind: FaultName) =>
+  kind === 'packet'
+    ? { kind, weight: 2, variants: ['loss', 'duplicate', 'delay', 'reorder', 'reset'] }
+    : kind;
+
+function withObjects(catalogue: Catalogue): Catalogue {
+  const protocols = new Map(catalogue.protocols).set(objectsProtocol.name, objectsProtocol);
+  const workloads = new Map(catalogue.workloads);
+  for (const workload of workloadsForPrograms(catalogue.workloads)) workloads.set(workload.name, workload);
+  return { ...catalogue, protocols, workloads };
+}
+
+/** @throws ScenarioError if the options are invalid */
+export async function loadSystem(location: TestLocation, options: AnyOptions): Promise<Loaded> {
+  const { faults, checks, workload, scenario } = options;
+  const kinds = scenario === undefined ? (faults ?? faultsDefault).map(forObjects) : faults;
+  const common = {
+    name: caller,
+    ...(kinds?.length === 0 ? { faults: [] } : { nemesis: kinds ? { faults: kinds } : {} }),
+  };
+  const load = async (value: object, given: InputOptions = {}) => {
+    const adapt = (catalogue: Catalogue) =>
+      workload === undefined
+        ? withObjects(catalogue)
+        : withContractChecks({ catalogue: withObjects(catalogue) }).catalogue;
+    return (await loadForTest(location, value, given, scenario === undefined ? adapt : undefined)).loaded;
+  };
+  if (workload !== undefined) {
+    const section = typeof workload === 'string' ? { type: workload } : workload;
+    return load({
+      ...common,
+      protocol: objectsProtocol.name,
+      workload: section,
+      ...(checks && { checks }),
+      atLeast: { roles: [] },
+    });
+  }
+  const { clients = 3, ...system } =
+    typeof scenario === 'string'
+      ? { extends: scenario }
+      : (scenario ?? { protocol: objectsProtocol.name, clients: 1 });
+  const value = {
+    ...system,
+    ...(await withoutRunOf('extends' in system ? system.extends : undefined, {
+      ...common,
+      ...{ duration: '720h', recovery: '0s', checks: checks ?? [], atLeast: { operations: 0 } },
+      workload: { type: bodyWorkload.name, clients },
+    })),
+  };
+  const loaded = await load(value, { workloads: [bodyWorkload] });
+  for (const { name } of loaded.scenario.checks) {
+    const { kind } = loaded.catalogue.checks.get(name)!;
+    if (kind === 'eventually' || kind === 'finally')
+      refuse(
+        'checks',
+        'unsupported',
+        `${name} is checked after the faults have ended, and only the body knows when that is`,
+        'use sim.eventually, or a workload',
+      );
+  }
+  return loaded;
+}
+
+/** The keys that replace what happens in the scenarios which a test extends. Maps are merged, and null removes a key. */
+async function withoutRunOf(bases: ScenarioValue['extends'], own: Record<string, unknown>): Promise<object> {
+  if (bases === undefined) return own;
+  const inherited = propertiesOf((await withBases(readValue({ extends: bases }, ''), '.')).source.root);
+  const removing = (map: unknown) =>
+    Object.fromEntries(Object.keys(propertiesOf(map)).map((key) => [key, null]));
+  const replaced = replacedKeys
+    .filter((key) => key in inherited)
+    .map((key) => [key, isMap(own[key]) ? { ...removing(inherited[key]), ...own[key] } : (own[key] ?? null)]);
+  return { ...own, ...Object.fromEntries(replaced) };
+}

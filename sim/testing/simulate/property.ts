@@ -1,0 +1,44 @@
+/** Runs `simulate` inside a property of fast-check, which calls it again and again with other values. */
+import { getOrCreate } from '../../check/collections.ts';
+import { stackHere } from '../../sandbox/guards/nondeterminism.ts';
+import type { TestLocation } from '../commands.ts';
+import { vitestWorker } from '../current-test.ts';
+import type { TestRun } from './search.ts';
+
+/** A property fails once it has discarded this many calls in a row. */
+export const discardedMax = 100;
+
+/** What the calls of one property share. */
+export class Property<Plan> {
+  /** How many seeds it has used. */
+  seeds = 0;
+  discardedInRow = 0;
+  /** The runs that have passed. */
+  readonly runs: TestRun<Plan>[] = [];
+  /** Its latest failure. Once there is one, fast-check is trying simpler values. */
+  failure: TestRun<Plan>['trial'] | undefined;
+  /** Set after an error that is no failure of a run. No simpler value can explain that. */
+  isHopeless = false;
+}
+
+const withoutRunner = {};
+const properties = new WeakMap<object, Map<string, Property<never>>>();
+
+/** The property that is calling; undefined if there is none. */
+export function callingProperty<Plan>({ frames = [] }: TestLocation): Property<Plan> | undefined {
+  if (!/\bAsyncProperty\.run\b.*fast-check|\bProperty\w*\.run\b.*fast-check/.test(stackHere()))
+    return undefined;
+  // A test that is run again gets a new result.
+  const ofTest = getOrCreate(
+    properties as Map<object, Map<string, Property<never>>>,
+    vitestWorker()?.current?.result ?? withoutRunner,
+    () => new Map(),
+  );
+  return getOrCreate(ofTest, frames[0] ?? '', () => new Property());
+}
+
+/** Has fast-check generate other values instead, as `fc.pre(false)` does. */
+export function discard(): never {
+  const footprint = Symbol.for('fast-check/PreconditionFailure');
+  throw Object.assign(new Error('this run has proved nothing'), { footprint, interruptExecution: false });
+}

@@ -1,0 +1,46 @@
+/** What the two kinds of tests have in common: those whose body makes the calls, and those with a workload. */
+import type { Finding, Outcome } from '../../engine/index.ts';
+import type { Draws } from '../draws.ts';
+import type { Trial } from '../saved-failures.ts';
+
+export interface TestRun<Plan> {
+  /** What repeats it. */
+  readonly trial: Trial<Plan>;
+  readonly outcome: Outcome;
+  readonly hasFailed: boolean;
+  readonly draws: Draws;
+  /** The error that has ended it, if the body or a machine has thrown one. */
+  readonly thrown: { readonly error: unknown } | undefined;
+  /** Only for a recorded run that has failed. */
+  explain(): Finding;
+}
+
+/** Limits the work of shrinking, and hears of its progress. */
+export interface Shrinking<Plan> {
+  /** Whether it must stop before its budget is spent. */
+  isStopped(): boolean;
+  onGain(run: Pick<TestRun<Plan>, 'trial' | 'outcome'>): void;
+}
+
+export interface Search<Plan> {
+  /** The names of the seeds with these numbers. */
+  seedsBetween(from: number, to: number): string[];
+  /** A run that only finds mistakes in how the test is set up. */
+  tryOut?(): Promise<TestRun<Plan>>;
+  run(trial: Trial<Plan>, record?: 'full'): Promise<TestRun<Plan>>;
+  /** Returns the smallest failure that it finds, recorded. That run passes if the failure cannot be repeated. */
+  shrink(failed: TestRun<Plan>, shrinking: Shrinking<Plan>): Promise<TestRun<Plan>>;
+  /** Similar trials, for a failure that may come at another step once the values of the test have changed. */
+  variantsOf(trial: Trial<Plan>): Trial<Plan>[];
+  /** Whether some faults of a saved failure had no effect when it was run again. */
+  isDisarmed(saved: Trial<Plan>, run: TestRun<Plan>): boolean;
+  /** Why runs without a failure do not amount to a pass. Empty if they do. */
+  doubtsAbout(runs: readonly TestRun<Plan>[]): string[];
+  /** Whether further seeds may dispel those doubts. */
+  lacksEvidence(runs: readonly TestRun<Plan>[]): boolean;
+}
+
+export const trialOf = <Plan>(seed: string): Trial<Plan> => ({
+  seed,
+  drawn: { seed: seed.split('+')[0]!, paths: [] },
+});

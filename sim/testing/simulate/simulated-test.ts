@@ -1,0 +1,213 @@
+/** The course of one call of `simulate`: its saved failures, then its seeds, and then either shrinking or the verdict on all runs. */
+import { printableLines, traceLines } from '../../../reports/index.ts';
+import { engineLimits } from '../../../reports/words/engines.ts';
+import type { Scenario } from '../../engine/index.ts';
+import { wasStruck } from '../../engine/search/unproven.ts';
+import { masked } from '../../programs/secrets/secrets.ts';
+import type { TestLocation } from '../commands.ts';
+import type { SavedFailures, Trial } from '../saved-failures.ts';
+import { seedInFocus } from '../seeds.ts';
+import { isCutShort } from './body-search.ts';
+import { doubtError, failureError } from './failure.ts';
+import { discard, discardedMax, type Property } from './property.ts';
+import type { Runner } from './runner.ts';
+import { type Search, type TestRun, trialOf } from './search.ts';
+
+export interface TestParts<Plan> {
+  readonly location: TestLocation;
+  readonly scenario: Scenario;
+  readonly runner: Runner;
+  readonly search: Search<Plan>;
+  readonly saved: SavedFailures<Plan>;
+  /** Tells the user something that does not fail the test. */
+  warn(text: string): void;
+}
+
+/** A test that shows too little with so many further seeds is taken to be unable to. */
+const furtherSeedsMax = 100;
+/** While fast-check shrinks, each of its values gets this many new seeds. */
+const seedsWhileShrinking = 6;
+/** After this many runs of a property that have passed together, a further one is not worth judging them all again. */
+const settledRuns = 200;
+
+const idleDoubts = [
+  'the test asks for faults, but none had an effect in any run',
+  'faults only strike what sim.machines or a scenario has started, and the messages in between; to ask for none, pass faults: []',
+];
+
+export class SimulatedTest<Plan> {
+  readonly #parts: TestParts<Plan>;
+
+  constructor(parts: TestParts<Plan>) {
+    this.#parts = parts;
+  }
+
+  /**
+   * @param isCompared whether the first seed runs again, to see whether that is the same run
+   * @throws SimulationError
+   */
+  async run(seeds: readonly string[], isCompared = true): Promise<TestRun<Plan>[]> {
+    const { search, saved, scenario, location, warn } = this.#parts;
+    if (seedInFocus() !== undefined) return [await this.#runInFocus(seeds[0]!)];
+    for (const trial of saved.read(warn)) {
+      const run = await this.#replay(trial);
+      if (search.isDisarmed(trial, run)) warn(saved.disarmedText);
+    }
+    await this.#tryOut();
+    const runs: TestRun<Plan>[] = [];
+    for (const seed of seeds) runs.push(await this.#try(trialOf(seed)));
+    const last = Number.parseInt(seeds.at(-1)!, 10) || 0;
+    for (const seed of search.seedsBetween(last + 1, last + furtherSeedsMax)) {
+      if (!this.#lacksFaults(runs) && !search.lacksEvidence(runs)) break;
+      runs.push(await this.#try(trialOf(seed)));
+    }
+    const doubts = this.#doubtsAbout(runs);
+    if (doubts.length > 0) throw doubtError(location, doubts);
+    if (isCompared) await this.#compare(runs[0]!);
+    for (const text of engineLimits(scenario)) warn(text);
+    return runs;
+  }
+
+  /**
+   * One call of a property. It cannot know whether it is the last, so it only counts if all runs so far would pass together.
+   * @throws SimulationError, or the error that has fast-check discard its values
+   */
+  async runIn(property: Property<Plan>, count: number): Promise<void> {
+    const { search, saved, location, warn } = this.#parts;
+    if (property.isHopeless) discard();
+    const { failure } = property;
+    if (property.seeds === 0) await this.#tryOut();
+    const known = failure === undefined ? saved.read(warn) : search.variantsOf(failure);
+    const from = property.seeds + 1;
+    property.seeds += failure === undefined ? count : Math.max(count, seedsWhileShrinking);
+    const runs: TestRun<Plan>[] = [];
+    for (const trial of [...known, ...search.seedsBetween(from, property.seeds).map(trialOf<Plan>)]) {
+      const run = await (failure === undefined
+        ? search.run(trial)
+        : this.#parts.runner.muted(() => search.run(trial)));
+      if (run.hasFailed)
+        throw await this.#shrink(
+          run,
+          (smallest) => (property.failure = smallest),
+          known.includes(trial) || failure !== undefined,
+        );
+      if (isRefused(run) && failure === undefined) {
+        property.isHopeless = true;
+        throw failureError(location, run, { seed: trial.seed, notes: [] });
+      }
+      if (!known.includes(trial)) runs.push(run);
+    }
+    if (failure !== undefined) return;
+    const isSettled = property.runs.length >= settledRuns && property.discardedInRow === 0;
+    if (!isSettled) property.runs.push(...runs);
+    const doubts = isSettled ? [] : this.#doubtsAbout(property.runs);
+    const counts = (run: TestRun<Plan>) =>
+      !this.#lacksFaults([run]) && !isCutShort(run) && run.outcome.verdict !== 'inconclusive';
+    property.discardedInRow = doubts.length === 0 && runs.some(counts) ? 0 : property.discardedInRow + 1;
+    if (property.discardedInRow === 0) return;
+    if (property.discardedInRow < discardedMax) discard();
+    property.isHopeless = true;
+    throw doubtError(
+      location,
+      doubts.length > 0
+        ? doubts
+        : [`${discardedMax} runs in a row had no fault with an effect, or ended at a crash`],
+    );
+  }
+
+  async #tryOut(): Promise<void> {
+    const run = await this.#parts.search.tryOut?.();
+    if (run !== undefined && isRefused(run))
+      throw failureError(this.#parts.location, run, { seed: '1', notes: [] });
+  }
+
+  #lacksFaults(runs: readonly TestRun<Plan>[]): boolean {
+    return this.#parts.scenario.nemesis !== undefined && !runs.some(({ outcome }) => wasStruck(outcome));
+  }
+
+  #doubtsAbout(runs: readonly TestRun<Plan>[]): string[] {
+    const doubts = this.#parts.search.doubtsAbout(runs);
+    return doubts.length === 0 && this.#lacksFaults(runs) ? idleDoubts : doubts;
+  }
+
+  /** Returns a run that has neither failed nor been refused. */
+  async #try(trial: Trial<Plan>): Promise<TestRun<Plan>> {
+    const run = await this.#parts.search.run(trial);
+    if (run.hasFailed) throw await this.#shrink(run);
+    if (isRefused(run)) throw failureError(this.#parts.location, run, { seed: trial.seed, notes: [] });
+    return run;
+  }
+
+  async #replay(trial: Trial<Plan>): Promise<TestRun<Plan>> {
+    const { search, saved, location } = this.#parts;
+    const run = await search.run(trial, 'full');
+    if (!run.hasFailed) return run;
+    throw failureError(location, run, {
+      seed: trial.seed,
+      savedIn: saved.file,
+      notes: ['this failure was saved earlier, and was the only run'],
+    });
+  }
+
+  /** Runs the seed in `SKERRY_SEED`, and prints its events. */
+  async #runInFocus(seed: string): Promise<TestRun<Plan>> {
+    const { search, location } = this.#parts;
+    const run = await search.run(trialOf(seed), 'full');
+    console.log(printableLines([`seed ${seed}: ${run.outcome.verdict}`, ...traceLines(masked(run.outcome))]));
+    if (run.hasFailed || run.outcome.verdict === 'inconclusive')
+      throw failureError(location, run, { seed, notes: [] });
+    return run;
+  }
+
+  /** The first run may have filled a cache in a module, so only a difference between two further ones counts. */
+  async #compare(first: TestRun<Plan>): Promise<void> {
+    const { search, runner, warn } = this.#parts;
+    const again = async () =>
+      (await runner.muted(() => search.run(trialOf(first.trial.seed)))).outcome.fingerprint;
+    const second = await again();
+    if (second !== first.outcome.fingerprint && second !== (await again()))
+      warn(
+        `two runs of one seed of "${runner.test.name}" differed, so a failure might not repeat; ${outsideState}`,
+      );
+  }
+
+  /**
+   * Saves a failure, shrinks it, and returns the error that reports it.
+   * @param replacesSaved whether it takes the place of the latest saved failure
+   */
+  async #shrink(
+    failed: TestRun<Plan>,
+    onShrunk?: (trial: Trial<Plan>) => void,
+    replacesSaved = false,
+  ): Promise<Error> {
+    const { search, saved, runner, location } = this.#parts;
+    const save = ({ trial, outcome }: Pick<TestRun<Plan>, 'trial' | 'outcome'>) =>
+      saved.save(trial, outcome.violations[0]!.message, replacesSaved);
+    const { seed } = failed.trial;
+    // A run that hangs would take seconds each time.
+    if (failed.outcome.isAborted) return failureError(location, failed, { seed, notes: [] });
+    save(failed);
+    let isLate = false;
+    const isStopped = () => (isLate ||= runner.test.isLate());
+    const smallest = await runner.muted(() => search.shrink(failed, { isStopped, onGain: save }));
+    const shown = smallest.hasFailed ? smallest : failed;
+    save(shown);
+    onShrunk?.(shown.trial);
+    const notes = [
+      ...(smallest.hasFailed ? [] : [`it did not fail when it was run again; ${outsideState}`]),
+      ...(isLate ? ['shrinking has stopped early, because the test was about to time out'] : []),
+      ...(saved.problem === undefined ? [] : [saved.problem]),
+    ];
+    return failureError(location, shown, {
+      seed,
+      notes,
+      savedIn: saved.problem === undefined ? saved.file : undefined,
+    });
+  }
+}
+
+const outsideState = 'look for state that outlives a run, such as a variable of a module';
+
+/** Whether a run is inconclusive for a reason that other seeds will not cure. */
+const isRefused = ({ outcome: { unsupported, nondeterminismSource, reasons } }: TestRun<unknown>): boolean =>
+  (unsupported ?? nondeterminismSource) !== undefined || reasons.some(({ type }) => type === 'set-up');

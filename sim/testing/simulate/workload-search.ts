@@ -1,0 +1,191 @@
+/** Searches a test whose body only starts the machines. A contract's workload then calls them, and the search is that of any scenario. */
+import { reasonText } from '../../../reports/index.ts';
+import {
+  buildFinding,
+  type Finding,
+  judgeSweep,
+  type Outcome,
+  type RunOptions,
+  type Scenario,
+  type Shrunk,
+  seedsBetween,
+  shrink,
+} from '../../engine/index.ts';
+import type { SetUp } from '../../engine/run/drivers/set-up.ts';
+import { focusedOn } from '../../engine/run/judging/causes.ts';
+import { asShrunk } from '../../engine/search/shrink/shrunk.ts';
+import { simulate } from '../../engine/search/simulate.ts';
+import { hasOnlyWarnings, lacksEvidence } from '../../engine/search/sweep.ts';
+import { wasStruck } from '../../engine/search/unproven.ts';
+import { exporterOf, homesOf, lackOfMember, type Offer, offersIn } from '../../programs/objects/exporters.ts';
+import type { ObjectMachine, RunningObject } from '../../programs/objects/running-object.ts';
+import type { Loaded } from '../../sweep/load/load.ts';
+import { type Drawn, Draws } from '../draws.ts';
+import type { Trial } from '../saved-failures.ts';
+import type { Runner } from './runner.ts';
+import { RunningBody } from './running-body.ts';
+import { type Search, type Shrinking, type TestRun, trialOf } from './search.ts';
+import type { Sim } from './types.ts';
+
+type WorkloadRun = TestRun<Scenario>;
+
+interface Parts {
+  draws: Draws;
+  body?: RunningBody | undefined;
+}
+
+/** Runs and events make the result the same on every computer. */
+const shrinkBudget = { runs: 300, events: 150_000, wallMs: Infinity };
+const valueRunsMax = 50;
+
+/** These judge what one client sees, which only makes sense if it stays with one object. */
+const sessionChecks = [
+  'sequential',
+  'causal',
+  'read-your-writes',
+  'monotonic-reads',
+  'monotonic-writes',
+  'writes-follow-reads',
+];
+
+export class WorkloadSearch implements Search<Scenario> {
+  readonly #loaded: Loaded;
+  readonly #runner: Runner;
+  readonly #body: (sim: Sim) => unknown;
+  readonly #caches: RunOptions = { timescalesCache: new WeakMap(), endingsCache: new WeakMap() };
+
+  constructor(loaded: Loaded, runner: Runner, body: (sim: Sim) => unknown) {
+    [this.#loaded, this.#runner, this.#body] = [loaded, runner, body];
+  }
+
+  seedsBetween(from: number, to: number): string[] {
+    return seedsBetween(from, to, this.#loaded.scenario);
+  }
+
+  /** Calls each method once, without faults. A mistake in the test then becomes a reason of the type `set-up`. */
+  tryOut(): Promise<WorkloadRun> {
+    return this.#run(trialOf('1'), { isTrial: true });
+  }
+
+  run(trial: Trial<Scenario>, record?: 'full'): Promise<WorkloadRun> {
+    return this.#run(trial, record ? { record } : {});
+  }
+
+  async shrink(failed: WorkloadRun, { isStopped, onGain }: Shrinking<Scenario>): Promise<WorkloadRun> {
+    const { scenario, catalogue } = this.#loaded;
+    const [violation] = failed.outcome.violations;
+    const { drawn } = failed.trial;
+    const recorded = await this.run(failed.trial, 'full');
+    if (!recorded.hasFailed) return recorded;
+    const shrunk = await shrink(
+      failed.trial.plan ?? scenario,
+      focusedOn(recorded.outcome, violation),
+      async (plan, seed, record, replay) =>
+        (await this.#run({ seed, drawn, plan }, { record, ...(replay && { replay }) })).outcome,
+      {
+        catalogue,
+        budget: shrinkBudget,
+        nowMs: () => 0,
+        isStopped,
+        onGain: (plan, outcome) => onGain({ trial: { seed: outcome.seed, drawn, plan }, outcome }),
+      },
+    );
+    if (shrunk === undefined) return recorded;
+    let [best, runs]: [Trial<Scenario>, number] = [{ seed: shrunk.seed, drawn, plan: shrunk.scenario }, 0];
+    const withValues = async (simpler: typeof drawn) => {
+      const run = await this.run({ ...best, drawn: simpler });
+      runs += 1;
+      if (!run.outcome.violations.some(({ check }) => check === violation!.check)) return undefined;
+      best = run.trial;
+      return run.draws;
+    };
+    await recorded.draws.shrink(withValues, () => runs >= valueRunsMax || isStopped());
+    return this.#run(best, { record: 'full' }, shrunk);
+  }
+
+  variantsOf(trial: Trial<Scenario>): Trial<Scenario>[] {
+    return [trial];
+  }
+
+  isDisarmed({ plan }: Trial<Scenario>, { outcome }: WorkloadRun): boolean {
+    return plan !== undefined && plan.faults.length > 0 && !wasStruck(outcome);
+  }
+
+  doubtsAbout(runs: readonly WorkloadRun[]): string[] {
+    // That no fault had an effect is reported with other advice.
+    const { reasons } = judgeSweep(this.#loaded, outcomesOf(runs));
+    return reasons.filter(({ type }) => type !== 'idle-nemesis').map(reasonText);
+  }
+
+  lacksEvidence(runs: readonly WorkloadRun[]): boolean {
+    return lacksEvidence(this.#loaded, outcomesOf(runs));
+  }
+
+  async #run(trial: Trial<Scenario>, controls: RunOptions, shrunk?: Shrunk): Promise<WorkloadRun> {
+    const { seed, drawn, plan: scenario = this.#loaded.scenario } = trial;
+    const parts: Parts = { draws: new Draws(drawn) };
+    const options = { ...this.#caches, ...controls, setUp: this.#setUpFor(drawn, parts) };
+    const outcome = await this.#runner.run(seed, (pump, hooks) =>
+      simulate(scenario, seed, this.#loaded.catalogue, pump, { ...hooks, ...options }),
+    );
+    const { draws, body } = parts;
+    // A run that has passed must not keep its world alive.
+    parts.body = undefined;
+    const hasFailed = outcome.verdict === 'failed' && !hasOnlyWarnings(scenario, outcome);
+    return {
+      trial,
+      outcome,
+      hasFailed,
+      draws,
+      thrown: body?.thrown,
+      explain: this.#explain.bind(this, trial.plan, outcome, shrunk),
+    };
+  }
+
+  /** @param parts is filled in by each world. The seed's own comes last, after those that measure the system */
+  #setUpFor(drawn: Drawn, parts: Parts): SetUp {
+    return (run, host, done) => {
+      const { exported } = run.world.programs;
+      let offers = new Map<ObjectMachine, Offer>();
+      const offer = (running: RunningObject) => {
+        const offered = offers.get(running.owner);
+        if (offered !== undefined) exported.byMachine.set(running.host.id, exporterOf(running, offered));
+      };
+      const draws = new Draws(drawn);
+      const onBoot = ({ owner }: RunningObject) => owner.whenReady(offer);
+      const body = new RunningBody(run, host, { runner: this.#runner, draws, recording: 'none', onBoot });
+      const onReturn = (result: unknown) => {
+        const returned = [result ?? []].flat();
+        offers = offersIn(returned, body.objects.handles);
+        exported.lackOf = lackOfMember;
+        if (this.#hasSessions) exported.homeOf = homesOf(returned, body.objects.handles);
+        for (const { ready } of offers.keys()) if (ready !== undefined) offer(ready);
+        done();
+      };
+      Object.assign(parts, { draws, body });
+      body.start(() => this.#body.call(undefined, body.createSim()), onReturn);
+      return () => ({ unfinished: body.isFinished ? undefined : body.stuckText });
+    };
+  }
+
+  #explain(plan: Scenario | undefined, recorded: Outcome, shrunk: Shrunk | undefined): Finding {
+    const { scenario, catalogue } = this.#loaded;
+    const small = plan && (shrunk ?? asShrunk(plan, recorded, recorded));
+    const outcome = focusedOn(recorded, (small?.outcome ?? recorded).violations[0]);
+    // Its advice is about scenario files.
+    const { excludedBy: _, ...finding } = buildFinding(
+      scenario,
+      outcome,
+      catalogue,
+      small && { ...small, outcome },
+    );
+    return finding;
+  }
+
+  get #hasSessions(): boolean {
+    const { workload, checks } = this.#loaded.scenario;
+    return workload.type === 'cache' || checks.some(({ name }) => sessionChecks.includes(name));
+  }
+}
+
+const outcomesOf = (runs: readonly WorkloadRun[]): Outcome[] => runs.map(({ outcome }) => outcome);
