@@ -89,13 +89,14 @@ export interface KvClient {
 }
 
 /**
- * The client kind for key-value stores. Pass it to `world.use` to get a `KvClient`.
+ * The client kind for key-value stores. Pass it to `sim.use` to get a `KvClient`.
  *
  * @example
- * import { kvClients, type TestWorld } from 'skerry';
+ * import { kvClients } from 'skerry';
+ * import type { ScenarioSim } from 'skerry/sim';
  *
- * export const copy = (world: TestWorld, from: string, to: string) =>
- *   world.use(kvClients, async (kv) => kv.put(to, await kv.get(from)));
+ * export const copy = (sim: ScenarioSim, from: string, to: string) =>
+ *   sim.use(kvClients, async (kv) => kv.put(to, await kv.get(from)));
  */
 export const kvClients = clientKind<KvClient>('kv');
 
@@ -112,13 +113,14 @@ export interface MembersClient {
 }
 
 /**
- * The client kind for protocols that can add and remove servers. Pass it to `world.use` to get a `MembersClient`.
+ * The client kind for protocols that can add and remove servers. Pass it to `sim.use` to get a `MembersClient`.
  *
  * @example
- * import { memberClients, type TestWorld } from 'skerry';
+ * import { memberClients } from 'skerry';
+ * import type { ScenarioSim } from 'skerry/sim';
  *
- * export const replace = (world: TestWorld, old: string, spare: string) =>
- *   world.use(memberClients, async (members) => {
+ * export const replace = (sim: ScenarioSim, old: string, spare: string) =>
+ *   sim.use(memberClients, async (members) => {
  *     await members.add(spare);
  *     await members.remove(old);
  *   });
@@ -135,13 +137,14 @@ export interface LearnersClient extends MembersClient {
 }
 
 /**
- * The client kind for protocols that support learners. Pass it to `world.use` to get a `LearnersClient`.
+ * The client kind for protocols that support learners. Pass it to `sim.use` to get a `LearnersClient`.
  *
  * @example
- * import { learnerClients, type TestWorld } from 'skerry';
+ * import { learnerClients } from 'skerry';
+ * import type { ScenarioSim } from 'skerry/sim';
  *
- * export const prepare = (world: TestWorld, spare: string) =>
- *   world.use(learnerClients, (members) => members.addLearner(spare));
+ * export const prepare = (sim: ScenarioSim, spare: string) =>
+ *   sim.use(learnerClients, (members) => members.addLearner(spare));
  */
 export const learnerClients = clientKind<LearnersClient>('learners');
 

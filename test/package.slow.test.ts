@@ -251,17 +251,18 @@ describe('in an empty project', () => {
     expect(results).toMatchObject(Array(seeds).fill({ verdict: 'passed' }));
   });
 
-  test('a failure under node:test says how to repeat it', async () => {
+  test('a failure under node:test is saved under the name of its test', async () => {
     const source = `
       import { test } from 'node:test';
-      import { assertBody } from 'skerry';
+      import { simulate } from 'skerry/sim';
 
-      test('fails', () => assertBody('a body', { protocol: 'raft', seeds: 2 }, () => Promise.reject(new Error('no'))));
+      test('it fails', () => simulate({ scenario: { protocol: 'raft' } }, () => Promise.reject(new Error('no'))));
     `;
     await project.write('raft.test.mjs', source);
     const { stdout } = await project.run('node --test raft.test.mjs');
     expect(stdout).toMatch(/fail 1\b/);
-    expect(stdout).toMatch(/SKERRY_SEED=\S+ node --test raft.test.mjs/);
+    expect(stdout).toContain('saved in: __skerry__/raft.test.mjs.json');
+    expect(await project.output('cat __skerry__/raft.test.mjs.json')).toContain('"it fails"');
   });
 
   test('commands that need another package say what to install', async () => {
@@ -290,7 +291,8 @@ if (isRelease)
 
     test('in jest, which has its own globals, runs are the same, and guards and failures work', async () => {
       const source = `
-      import { assertBody, loadScenario, sweep } from 'skerry';
+      import { loadScenario, sweep } from 'skerry';
+      import { simulate } from 'skerry/sim';
 
       const running = (task) => ({
         name: 'bad', about: '', guarantee: '', options: {}, clients: {},
@@ -302,13 +304,13 @@ if (isRelease)
         ['process.hrtime', () => process.hrtime()],
         ['did not catch Error: lost', () => void Promise.reject(new Error('lost'))],
       ])('%s', async (what, task) => {
-        const body = assertBody('a body', { protocol: running(task), seeds: 1 }, (world) => world.sleep('1s'));
+        const body = simulate({ scenario: { protocol: running(task) }, faults: [], seeds: 1 }, (sim) => sim.sleep('1s'));
         const { message } = await body.catch((error) => error);
         expect(message).toContain(what);
-        expect(message).toContain('npx jest guards.jest.mjs');
+        expect(message).toContain('guards.jest.mjs');
       });
       test('an endless loop', async () => {
-        const body = assertBody('a loop', { protocol: 'raft', seeds: 1 }, () => { for (;;); });
+        const body = simulate({ faults: [], seeds: 1 }, () => { for (;;); });
         expect((await body.catch((error) => error)).message).toContain('guards.jest.mjs:');
         await new Promise((resolve) => setTimeout(resolve, 10));
       }, 300_000);

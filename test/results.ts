@@ -1,10 +1,15 @@
-/** What `assertHolds` and `assertBody` do, with the result in place of an error, so that tests can look inside it. */
+/** Runs scenarios and bodies as `assertHolds` and `simulate` do, but lets tests look inside the result. Bodies are neither shrunk nor saved. */
+import { test } from 'vitest';
 import { framesOf, whereIn } from '../sim/sandbox/guards/nondeterminism.ts';
-import type { TestWorld } from '../sim/sweep/test-body/test-world.ts';
-import { type BodyOptions, checkBodyAt } from '../sim/testing/body.ts';
 import { type AssertOptions, checkAt } from '../sim/testing/check.ts';
 import { callingLocation, type TestLocation } from '../sim/testing/commands.ts';
+import { currentTest } from '../sim/testing/current-test.ts';
 import type { ScenarioValue } from '../sim/testing/input.ts';
+import { doubtError, failureError } from '../sim/testing/simulate/failure.ts';
+import type { AnyOptions } from '../sim/testing/simulate/options.ts';
+import { type TestRun, trialOf } from '../sim/testing/simulate/search.ts';
+import { prepare } from '../sim/testing/simulate/simulate.ts';
+import type { ScenarioSim } from '../sim/testing/simulate/types.ts';
 
 function callingTest(): TestLocation {
   const frames = callingLocation().frames!.filter((frame) => !frame.includes('test/results.ts'));
@@ -16,5 +21,55 @@ function callingTest(): TestLocation {
 export const check = (scenario: string | ScenarioValue, options: AssertOptions = {}) =>
   checkAt(callingTest(), scenario, options);
 
-export const checkBody = (name: string, options: BodyOptions, body: (world: TestWorld) => unknown) =>
-  checkBodyAt(callingTest(), name, options, body);
+/** The keys of a scenario, together with the options of `simulate`. There are no random faults by default. */
+export type BodyOptions = Omit<ScenarioValue, 'faults' | 'seeds'> &
+  Pick<AnyOptions, 'faults' | 'seeds'> & {
+    readonly clients?: number;
+    /** Whether the first seed runs again, and must be the same run. Default: yes. */
+    readonly twice?: boolean;
+  };
+
+type Body = (sim: ScenarioSim) => unknown;
+
+/** Runs a body on a scenario, until a seed fails. `error` is what `simulate` would throw. */
+export async function checkBody(
+  { seeds, faults = [], checks, twice = true, ...scenario }: BodyOptions,
+  body: Body,
+) {
+  const location = callingTest();
+  const options = { scenario, faults, ...(checks && { checks }), ...(seeds && { seeds }) };
+  const { search, seeds: all } = await prepare(location, currentTest(location), options, body);
+  const runs: TestRun<unknown>[] = [];
+  for (const seed of all) if (!runs.at(-1)?.hasFailed) runs.push(await search.run(trialOf(seed)));
+  const outcomes = runs.map(({ outcome }) => outcome);
+  const blamed = runs.find(
+    ({ hasFailed, outcome }) => hasFailed || outcome.unsupported || outcome.nondeterminismSource,
+  );
+  if (blamed !== undefined) {
+    const run = blamed.outcome.isAborted ? blamed : await search.run(blamed.trial, 'full');
+    const failure = run.hasFailed && run.outcome.record ? run.explain() : undefined;
+    return { outcomes, failure, error: failureError(location, run, { seed: run.trial.seed, notes: [] }) };
+  }
+  const again = twice ? (await search.run(trialOf(all[0]!))).outcome : outcomes[0]!;
+  const doubts = [
+    ...search.doubtsAbout(runs),
+    ...(again.fingerprint === outcomes[0]!.fingerprint ? [] : ['two runs differed']),
+  ];
+  return {
+    outcomes,
+    failure: undefined,
+    error: doubts.length === 0 ? undefined : doubtError(location, doubts),
+  };
+}
+
+export async function assertBody(options: BodyOptions, body: Body): Promise<void> {
+  const { error } = await checkBody(options, body);
+  if (error !== undefined) throw error;
+}
+
+/** Declares a test that consists of `assertBody`. */
+export const simulation = (
+  name: string,
+  { timeout, ...options }: BodyOptions & { readonly timeout?: number },
+  body: Body,
+): void => test(name, { ...(timeout && { timeout }) }, () => assertBody(options, body));

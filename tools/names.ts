@@ -17,7 +17,9 @@ function interfaceOf(name: string, entries: Iterable<Entry>): string {
   const firsts = new Map<string, string>();
   const members = [...entries].map((entry) => {
     const fields = Object.entries(entry.options ?? {}).map(([key, option]) => `'${key}'?: ${typeOf(option)}`);
-    const text = fields.length === 0 ? 'None' : `{ ${fields.join('; ')} }`;
+    // A check of exposed state also takes its fields by themselves.
+    const bare = entry.options?.fields === undefined ? '' : ' | string | readonly string[]';
+    const text = fields.length === 0 ? 'None' : `{ ${fields.join('; ')} }${bare}`;
     const first = firsts.get(text);
     if (fields.length > 2 && first === undefined) firsts.set(text, entry.name);
     return `'${entry.name}': ${first === undefined ? text : `${name}['${first}']`};`;

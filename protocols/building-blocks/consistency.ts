@@ -68,21 +68,23 @@ export interface LeveledClient extends KvClient {
 }
 
 /**
- * The client kind for stores with selectable consistency levels. Use it with `world.use` or in a workload to get a
+ * The client kind for stores with selectable consistency levels. Use it with `sim.use` or in a workload to get a
  * `LeveledClient`.
  *
  * @example
  * import { leveledClients, primarySecondary } from 'skerry/protocols/replication';
- * import { simulate } from 'skerry/vitest';
+ * import { simulate } from 'skerry/sim';
+ * import { test } from 'vitest';
  *
- * simulate('one server is enough for old data', { protocol: primarySecondary }, (world) =>
- *   world.use(leveledClients, async (map) => {
- *     await map.put('cart', 'book');
- *     await world.sleep('1s');
- *     world.kill('majority');
- *     await map.get('cart', { consistency: 'eventual' });
- *   }),
- * );
+ * test('one server is enough for old data', () =>
+ *   simulate({ scenario: { protocol: primarySecondary }, faults: [] }, (sim) =>
+ *     sim.use(leveledClients, async (map) => {
+ *       await map.put('cart', 'book');
+ *       await sim.sleep('1s');
+ *       sim.kill('majority');
+ *       await map.get('cart', { consistency: 'eventual' });
+ *     }),
+ *   ));
  */
 export const leveledClients = clientKind<LeveledClient>('kv');
 
@@ -114,18 +116,20 @@ export interface VersionedClient extends LeveledClient {
 }
 
 /**
- * The client kind for versioned reads and writes on replicated stores. Use it with `world.use` or in a workload to get a
+ * The client kind for versioned reads and writes on replicated stores. Use it with `sim.use` or in a workload to get a
  * `VersionedClient`.
  *
  * @example
  * import { primarySecondary, versionedClients } from 'skerry/protocols/replication';
- * import { simulate } from 'skerry/vitest';
+ * import { simulate } from 'skerry/sim';
+ * import { test } from 'vitest';
  *
- * simulate('a colleague sees the new price at any server', { protocol: primarySecondary, clients: 2 }, async (world) => {
- *   const version = await world.use(versionedClients, (map) => map.write('price', 7), 'c1');
- *   const options = { consistency: 'eventual', atLeast: version } as const;
- *   await world.use(versionedClients, (map) => map.read('price', options), 'c2');
- * });
+ * test('a colleague sees the new price at any server', () =>
+ *   simulate({ scenario: { protocol: primarySecondary, clients: 2 }, faults: [] }, async (sim) => {
+ *     const version = await sim.use(versionedClients, (map) => map.write('price', 7), 'c1');
+ *     const options = { consistency: 'eventual', atLeast: version } as const;
+ *     await sim.use(versionedClients, (map) => map.read('price', options), 'c2');
+ *   }));
  */
 export const versionedClients = clientKind<VersionedClient>('versioned');
 

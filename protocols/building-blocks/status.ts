@@ -31,19 +31,21 @@ export interface StatusClient<S extends ServerReport = ServerReport> {
 }
 
 /**
- * The client kind for querying the status of any replicated store. Use it with `world.use` or in a workload to get a
+ * The client kind for querying the status of any replicated store. Use it with `sim.use` or in a workload to get a
  * `StatusClient`.
  *
  * @example
  * import { multiPrimary, statusClients } from 'skerry/protocols/replication';
- * import { simulate } from 'skerry/vitest';
+ * import { simulate } from 'skerry/sim';
+ * import { test } from 'vitest';
  *
- * simulate('conflicts are counted', { protocol: multiPrimary }, (world) =>
- *   world.use(statusClients, async (store) => {
- *     const { statistics, servers } = await store.status();
- *     console.log(statistics.conflicts, 'conflicts; n1:', servers.n1?.statistics);
- *   }),
- * );
+ * test('conflicts are counted', () =>
+ *   simulate({ scenario: { protocol: multiPrimary }, faults: [] }, (sim) =>
+ *     sim.use(statusClients, async (store) => {
+ *       const { statistics, servers } = await store.status();
+ *       console.log(statistics.conflicts, 'conflicts; n1:', servers.n1?.statistics);
+ *     }),
+ *   ));
  */
 export const statusClients = clientKind<StatusClient>('kv');
 

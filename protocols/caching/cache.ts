@@ -57,7 +57,7 @@ export type EntryInfo = {
   readonly lastAccessedAt: number | null;
 };
 
-/** The client kind for a store behind caches. Use it with `world.use` or in a workload to get a `CacheClient`. */
+/** The client kind for a store behind caches. Use it with `sim.use` or in a workload to get a `CacheClient`. */
 export const cacheClients = clientKind<CacheClient>('cache');
 
 export type Statistics = {

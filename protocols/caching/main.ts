@@ -3,18 +3,21 @@
  *
  * @example
  * import { cacheClients, caching, kvClients } from 'skerry/protocols/caching';
- * import { simulate } from 'skerry/vitest';
+ * import { simulate } from 'skerry/sim';
+ * import { test } from 'vitest';
  *
- * simulate('a client reads what it has written', { protocol: caching }, (world) =>
- *   world.use(cacheClients, async (cache) => {
- *     await cache.set('x', 1);
- *     if ((await cache.get('x')) !== 1) throw new Error('stale');
- *   }),
- * );
+ * test('a client reads what it has written', () =>
+ *   simulate({ scenario: { protocol: caching }, faults: [] }, (sim) =>
+ *     sim.use(cacheClients, async (cache) => {
+ *       await cache.set('x', 1);
+ *       if ((await cache.get('x')) !== 1) throw new Error('stale');
+ *     }),
+ *   ));
  *
- * simulate('the store can be used without the caches', { protocol: caching }, (world) =>
- *   world.use(kvClients, (store) => store.cas('x', null, 1)),
- * );
+ * test('the store can be used without the caches', () =>
+ *   simulate({ scenario: { protocol: caching }, faults: [] }, (sim) =>
+ *     sim.use(kvClients, (store) => store.cas('x', null, 1)),
+ *   ));
  *
  * @module skerry/protocols/caching
  */

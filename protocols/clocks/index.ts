@@ -20,7 +20,7 @@ export interface ClockClient {
   stamp(): Promise<unknown>;
 }
 
-/** The client kind for logical clocks. Use it with `world.use` or in a workload to get a `ClockClient`. */
+/** The client kind for logical clocks. Use it with `sim.use` or in a workload to get a `ClockClient`. */
 export const clockClients = clientKind<ClockClient>('clock');
 
 interface Kind<Timestamp extends Message, Options> {

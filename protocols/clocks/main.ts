@@ -3,12 +3,14 @@
  *
  * @example
  * import { clockClients, hybridClocks, lamportClocks, vectorClocks } from 'skerry/protocols/clocks';
- * import { simulate } from 'skerry/vitest';
+ * import { simulate } from 'skerry/sim';
+ * import { test } from 'vitest';
  *
  * for (const protocol of [lamportClocks, vectorClocks, hybridClocks]) {
- *   simulate(`${protocol.name}: a timestamp`, { protocol }, async (world) => {
- *     console.log(await world.use(clockClients, (clock) => clock.stamp()));
- *   });
+ *   test(`${protocol.name}: a timestamp`, () =>
+ *     simulate({ scenario: { protocol }, faults: [] }, async (sim) => {
+ *       console.log(await sim.use(clockClients, (clock) => clock.stamp()));
+ *     }));
  * }
  *
  * @module skerry/protocols/clocks

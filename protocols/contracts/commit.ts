@@ -20,7 +20,7 @@ export interface BankClient {
   transfer(from: string, to: string, amount: number): Promise<void>;
 }
 
-/** The client kind for transfers between bank accounts. Use it with `world.use` or in a workload to get a `BankClient`. */
+/** The client kind for transfers between bank accounts. Use it with `sim.use` or in a workload to get a `BankClient`. */
 export const bankClients = clientKind<BankClient>('bank');
 
 /** What coordinators and participants report. Repeating a fact is harmless. */

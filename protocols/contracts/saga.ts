@@ -19,7 +19,7 @@ export interface BookingClient {
   booked(service: HostId): Promise<readonly number[]>;
 }
 
-/** The client kind for bookings. Use it with `world.use` or in a workload to get a `BookingClient`. */
+/** The client kind for bookings. Use it with `sim.use` or in a workload to get a `BookingClient`. */
 export const bookingClients = clientKind<BookingClient>('bookings');
 
 /**

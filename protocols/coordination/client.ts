@@ -75,20 +75,22 @@ export interface Coordination extends LeaderClient, StatusClient<RaftStatus> {
 }
 
 /**
- * The client kind for a coordination service. Use it with `world.use` or in a workload to get a `Coordination` client.
+ * The client kind for a coordination service. Use it with `sim.use` or in a workload to get a `Coordination` client.
  *
  * @example
  * import { coordination, coordinationClients } from 'skerry/protocols/coordination';
- * import { simulate } from 'skerry/vitest';
+ * import { simulate } from 'skerry/sim';
+ * import { test } from 'vitest';
  *
- * simulate('a key disappears with its session', { protocol: coordination }, (world) =>
- *   world.use(coordinationClients, async (store) => {
- *     const session = await store.openSession();
- *     await store.put('workers/a', 'idle', session);
- *     await session.close();
- *     if ((await store.get('workers/a')) !== null) throw new Error('it is still there');
- *   }),
- * );
+ * test('a key disappears with its session', () =>
+ *   simulate({ scenario: { protocol: coordination }, faults: [] }, (sim) =>
+ *     sim.use(coordinationClients, async (store) => {
+ *       const session = await store.openSession();
+ *       await store.put('workers/a', 'idle', session);
+ *       await session.close();
+ *       if ((await store.get('workers/a')) !== null) throw new Error('it is still there');
+ *     }),
+ *   ));
  */
 export const coordinationClients = clientKind<Coordination>('coordination');
 

@@ -44,21 +44,23 @@ export interface Configuration {
 }
 
 /**
- * The client kind for a configuration store. Use it with `world.use` or in a workload to get a `Configuration` client.
+ * The client kind for a configuration store. Use it with `sim.use` or in a workload to get a `Configuration` client.
  *
  * @example
  * import { configurationClients, coordination } from 'skerry/protocols/coordination';
- * import { simulate } from 'skerry/vitest';
+ * import { simulate } from 'skerry/sim';
+ * import { test } from 'vitest';
  *
- * simulate('a bad configuration is rolled back', { protocol: coordination }, (world) =>
- *   world.use(configurationClients, async (configuration) => {
- *     const good = await configuration.change({ 'pool/size': 10, 'pool/timeout': 500 });
- *     await configuration.set('pool/size', 0);
- *     await configuration.rollBack(good);
- *     await world.sleep('1s');
- *     if (configuration.get('pool/size') !== 10) throw new Error('the change is still there');
- *   }),
- * );
+ * test('a bad configuration is rolled back', () =>
+ *   simulate({ scenario: { protocol: coordination }, faults: [] }, (sim) =>
+ *     sim.use(configurationClients, async (configuration) => {
+ *       const good = await configuration.change({ 'pool/size': 10, 'pool/timeout': 500 });
+ *       await configuration.set('pool/size', 0);
+ *       await configuration.rollBack(good);
+ *       await sim.sleep('1s');
+ *       if (configuration.get('pool/size') !== 10) throw new Error('the change is still there');
+ *     }),
+ *   ));
  */
 export const configurationClients = clientKind<Configuration>('configuration');
 

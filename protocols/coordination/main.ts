@@ -3,19 +3,21 @@
  *
  * @example
  * import { coordination, coordinationClients } from 'skerry/protocols/coordination';
- * import { simulate } from 'skerry/vitest';
+ * import { simulate } from 'skerry/sim';
+ * import { test } from 'vitest';
  *
- * simulate('a watch continues after the loss of a leader', { protocol: coordination }, async (world) => {
- *   const leader = await world.leader();
- *   await world.use(coordinationClients, async (store) => {
- *     const { revision } = await store.put('colour', 'red');
- *     const watch = store.watch('colour', revision);
- *     world.kill(leader);
- *     await store.put('colour', 'blue');
- *     const [change] = await watch.next();
- *     if (change?.value !== 'blue') throw new Error('the watch missed a change');
- *   });
- * });
+ * test('a watch continues after the loss of a leader', () =>
+ *   simulate({ scenario: { protocol: coordination }, faults: [] }, async (sim) => {
+ *     const leader = await sim.leader();
+ *     await sim.use(coordinationClients, async (store) => {
+ *       const { revision } = await store.put('colour', 'red');
+ *       const watch = store.watch('colour', revision);
+ *       sim.kill(leader);
+ *       await store.put('colour', 'blue');
+ *       const [change] = await watch.next();
+ *       if (change?.value !== 'blue') throw new Error('the watch missed a change');
+ *     });
+ *   }));
  *
  * @module skerry/protocols/coordination
  */

@@ -3,16 +3,18 @@
  *
  * @example
  * import { coordinationDiscovery, discoveryClients, gossipDiscovery } from 'skerry/protocols/discovery';
- * import { simulate } from 'skerry/vitest';
+ * import { simulate } from 'skerry/sim';
+ * import { test } from 'vitest';
  *
  * for (const protocol of [gossipDiscovery, coordinationDiscovery]) {
- *   simulate(`${protocol.name}: an instance that crashes is no longer found`, { protocol }, async (world) => {
- *     await world.sleep('5s');
- *     world.kill('i1');
- *     await world.sleep('3s');
- *     const found = await world.use(discoveryClients, ({ registry }) => registry.discover('shop'));
- *     if (found.some(({ address }) => address === 'i1')) throw new Error('i1 is still listed');
- *   });
+ *   test(`${protocol.name}: an instance that crashes is no longer found`, () =>
+ *     simulate({ scenario: { protocol }, faults: [] }, async (sim) => {
+ *       await sim.sleep('5s');
+ *       sim.kill('i1');
+ *       await sim.sleep('3s');
+ *       const found = await sim.use(discoveryClients, ({ registry }) => registry.discover('shop'));
+ *       if (found.some(({ address }) => address === 'i1')) throw new Error('i1 is still listed');
+ *     }));
  * }
  *
  * @module skerry/protocols/discovery

@@ -80,5 +80,5 @@ export interface DiscoveryClients {
   request(instance: Pick<Instance, 'address'>, value: number): Promise<number>;
 }
 
-/** The client kind for service discovery. Use it with `world.use` or in a workload to get a `DiscoveryClients` object. */
+/** The client kind for service discovery. Use it with `sim.use` or in a workload to get a `DiscoveryClients` object. */
 export const discoveryClients = clientKind<DiscoveryClients>('discovery');

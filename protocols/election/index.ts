@@ -23,7 +23,7 @@ export interface ElectionClient {
   leader(): Promise<{ readonly leader: HostId; readonly term: number } | null>;
 }
 
-/** The client kind for leader election. Use it with `world.use` or in a workload to get an `ElectionClient`. */
+/** The client kind for leader election. Use it with `sim.use` or in a workload to get an `ElectionClient`. */
 export const electionClients = clientKind<ElectionClient>('election');
 
 type ElectionWire = {

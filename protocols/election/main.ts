@@ -3,15 +3,17 @@
  *
  * @example
  * import { election, electionClients } from 'skerry/protocols/election';
- * import { simulate } from 'skerry/vitest';
+ * import { simulate } from 'skerry/sim';
+ * import { test } from 'vitest';
  *
- * simulate('a leader that crashes is replaced', { protocol: election }, async (world) => {
- *   const first = await world.leader();
- *   world.kill(first);
- *   await world.sleep('5s');
- *   const next = await world.use(electionClients, (group) => group.leader());
- *   if (next === null || next.leader === first) throw new Error('there is no new leader');
- * });
+ * test('a leader that crashes is replaced', () =>
+ *   simulate({ scenario: { protocol: election }, faults: [] }, async (sim) => {
+ *     const first = await sim.leader();
+ *     sim.kill(first);
+ *     await sim.sleep('5s');
+ *     const next = await sim.use(electionClients, (group) => group.leader());
+ *     if (next === null || next.leader === first) throw new Error('there is no new leader');
+ *   }));
  *
  * @module skerry/protocols/election
  */

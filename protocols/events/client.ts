@@ -32,7 +32,7 @@ export interface EventClient {
   consumer(topic: string, group: string): Consumer;
 }
 
-/** The client kind for an event log. Use it with `world.use` or in a workload to get an `EventClient`. */
+/** The client kind for an event log. Use it with `sim.use` or in a workload to get an `EventClient`. */
 export const eventClients = clientKind<EventClient>('events');
 
 /** A member of a consumer group. It performs one operation at a time. */

@@ -3,16 +3,18 @@
  *
  * @example
  * import { eventClients, eventLog } from 'skerry/protocols/events';
- * import { simulate } from 'skerry/vitest';
+ * import { simulate } from 'skerry/sim';
+ * import { test } from 'vitest';
  *
- * simulate('an event reaches its consumer', { protocol: eventLog }, (world) =>
- *   world.use(eventClients, async (events) => {
- *     await events.send(events.partitionOf('orders', 'anna'), { product: 7 });
- *     const consumer = events.consumer('orders', 'shipping');
- *     await consumer.join();
- *     for (const [partition, offset, event] of await consumer.poll()) console.log(partition, offset, event);
- *   }),
- * );
+ * test('an event reaches its consumer', () =>
+ *   simulate({ scenario: { protocol: eventLog }, faults: [] }, (sim) =>
+ *     sim.use(eventClients, async (events) => {
+ *       await events.send(events.partitionOf('orders', 'anna'), { product: 7 });
+ *       const consumer = events.consumer('orders', 'shipping');
+ *       await consumer.join();
+ *       for (const [partition, offset, event] of await consumer.poll()) console.log(partition, offset, event);
+ *     }),
+ *   ));
  *
  * @example
  * import type { Host } from 'skerry/host';
@@ -58,11 +60,13 @@
  *
  * @example
  * import { orderClients, shipping } from 'skerry/protocols/events';
- * import { simulate } from 'skerry/vitest';
+ * import { simulate } from 'skerry/sim';
+ * import { test } from 'vitest';
  *
- * simulate('an order is placed', { protocol: shipping }, (world) =>
- *   world.use(orderClients, (shop) => shop.place({ id: 7, hasAddress: true })),
- * );
+ * test('an order is placed', () =>
+ *   simulate({ scenario: { protocol: shipping }, faults: [] }, (sim) =>
+ *     sim.use(orderClients, (shop) => shop.place({ id: 7, hasAddress: true })),
+ *   ));
  *
  * @module skerry/protocols/events
  */

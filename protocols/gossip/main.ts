@@ -3,12 +3,14 @@
  *
  * @example
  * import { gossip, mapClients } from 'skerry/protocols/gossip';
- * import { simulate } from 'skerry/vitest';
+ * import { simulate } from 'skerry/sim';
+ * import { test } from 'vitest';
  *
- * simulate('an entry can be written during a partition', { protocol: gossip }, async (world) => {
- *   world.partition('halves');
- *   await world.use(mapClients, (map) => map.put('x', 1));
- * });
+ * test('an entry can be written during a partition', () =>
+ *   simulate({ scenario: { protocol: gossip }, faults: [] }, async (sim) => {
+ *     sim.partition('halves');
+ *     await sim.use(mapClients, (map) => map.put('x', 1));
+ *   }));
  *
  * @module skerry/protocols/gossip
  */

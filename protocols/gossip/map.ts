@@ -16,7 +16,7 @@ export interface MapClient {
   delete(key: string): Promise<void>;
 }
 
-/** The client kind for an eventually consistent map. Use it with `world.use` or in a workload to get a `MapClient`. */
+/** The client kind for an eventually consistent map. Use it with `sim.use` or in a workload to get a `MapClient`. */
 export const mapClients = clientKind<MapClient>('map');
 
 export function mapClient(

@@ -6,5 +6,5 @@ export interface IdClient {
   generate(): Promise<string>;
 }
 
-/** The client kind for id generators. Use it with `world.use` or in a workload to get an `IdClient`. */
+/** The client kind for id generators. Use it with `sim.use` or in a workload to get an `IdClient`. */
 export const idClients = clientKind<IdClient>('ids');

@@ -3,12 +3,14 @@
  *
  * @example
  * import { counter, idClients, leasedSnowflake, ranges, snowflake, uuid } from 'skerry/protocols/ids';
- * import { simulate } from 'skerry/vitest';
+ * import { simulate } from 'skerry/sim';
+ * import { test } from 'vitest';
  *
  * for (const protocol of [snowflake, leasedSnowflake, uuid, ranges, counter]) {
- *   simulate(`${protocol.name}: an id`, { protocol }, async (world) => {
- *     console.log(await world.use(idClients, (ids) => ids.generate()));
- *   });
+ *   test(`${protocol.name}: an id`, () =>
+ *     simulate({ scenario: { protocol }, faults: [] }, async (sim) => {
+ *       console.log(await sim.use(idClients, (ids) => ids.generate()));
+ *     }));
  * }
  *
  * @module skerry/protocols/ids

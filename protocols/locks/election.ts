@@ -11,16 +11,18 @@ const forever = Number.MAX_SAFE_INTEGER;
  *
  * @example
  * import { elect, leaderOf, lockClients, raftLock } from 'skerry/protocols/locks';
- * import { simulate } from 'skerry/vitest';
+ * import { simulate } from 'skerry/sim';
+ * import { test } from 'vitest';
  *
- * simulate('the leader is known to others', { protocol: raftLock }, (world) =>
- *   world.use(lockClients, ({ locks }) =>
- *     elect(locks, 'schedulers', '10.0.0.7', async (signal, term) => {
- *       const leader = await leaderOf(locks, 'schedulers');
- *       if (leader?.candidate !== '10.0.0.7' || leader.term !== term) throw new Error('there is another leader');
- *     }),
- *   ),
- * );
+ * test('the leader is known to others', () =>
+ *   simulate({ scenario: { protocol: raftLock }, faults: [] }, (sim) =>
+ *     sim.use(lockClients, ({ locks }) =>
+ *       elect(locks, 'schedulers', '10.0.0.7', async (signal, term) => {
+ *         const leader = await leaderOf(locks, 'schedulers');
+ *         if (leader?.candidate !== '10.0.0.7' || leader.term !== term) throw new Error('there is another leader');
+ *       }),
+ *     ),
+ *   ));
  *
  * @param candidate The value that `leaderOf` returns to other clients, such as an address.
  * @param lead The leader's work. It must stop when `signal` aborts, because there may already be a new leader. `term` increases

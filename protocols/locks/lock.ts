@@ -183,7 +183,7 @@ export interface LockClients {
   readonly resource: GuardedResource;
 }
 
-/** The client kind for distributed locks. Use it with `world.use` or in a workload to get a `LockClients` object. */
+/** The client kind for distributed locks. Use it with `sim.use` or in a workload to get a `LockClients` object. */
 export const lockClients = clientKind<LockClients>('lock');
 
 /** A client for a machine whose tasks share counters. */
@@ -198,7 +198,7 @@ export interface SectionClient {
 }
 
 /**
- * The client kind for running critical sections with `localLock`. Use it with `world.use` or in a workload to get a
+ * The client kind for running critical sections with `localLock`. Use it with `sim.use` or in a workload to get a
  * `SectionClient`.
  */
 export const sectionClients = clientKind<SectionClient>('sections');

@@ -14,26 +14,30 @@
  *   singleServerLock,
  * } from 'skerry/protocols/locks';
  * import { bankClients } from 'skerry/protocols/transactions';
- * import { simulate } from 'skerry/vitest';
+ * import { simulate } from 'skerry/sim';
+ * import { test } from 'vitest';
  *
  * for (const protocol of [singleServerLock, redlockLock, replicatedLock, raftLock, coordinationLock]) {
- *   simulate(`${protocol.name}: only the holder writes`, { protocol }, async (world) => {
- *     await world.sleep('10s'); // Servers of Redlock grant no locks for `ttlMax` after they start.
- *     await world.use(lockClients, ({ locks, resource }) =>
- *       locks.using('orders', (signal, lock) => resource.write(lock, 1, { signal })),
- *     );
- *   });
+ *   test(`${protocol.name}: only the holder writes`, () =>
+ *     simulate({ scenario: { protocol }, faults: [] }, async (sim) => {
+ *       await sim.sleep('10s'); // Servers of Redlock grant no locks for `ttlMax` after they start.
+ *       await sim.use(lockClients, ({ locks, resource }) =>
+ *         locks.using('orders', (signal, lock) => resource.write(lock, 1, { signal })),
+ *       );
+ *     }));
  * }
  *
- * simulate('tasks of one machine take turns', { protocol: localLock }, (world) =>
- *   world.use(sectionClients, (tasks) => Promise.all([tasks.enter(['a'], 5), tasks.enter(['a', 'b'], 5)])),
- * );
+ * test('tasks of one machine take turns', () =>
+ *   simulate({ scenario: { protocol: localLock }, faults: [] }, (sim) =>
+ *     sim.use(sectionClients, (tasks) => Promise.all([tasks.enter(['a'], 5), tasks.enter(['a', 'b'], 5)])),
+ *   ));
  *
- * simulate('a deadlock of two transactions ends', { protocol: databaseLock, clients: 2 }, async (world) => {
- *   const transfer = (from: string, to: string, client: string) =>
- *     world.use(bankClients, (bank) => bank.transfer(`account ${from}`, `account ${to}`, 5), client);
- *   await Promise.all([transfer('1', '2', 'c1'), transfer('2', '1', 'c2')]);
- * });
+ * test('a deadlock of two transactions ends', () =>
+ *   simulate({ scenario: { protocol: databaseLock, clients: 2 }, faults: [] }, async (sim) => {
+ *     const transfer = (from: string, to: string, client: string) =>
+ *       sim.use(bankClients, (bank) => bank.transfer(`account ${from}`, `account ${to}`, 5), client);
+ *     await Promise.all([transfer('1', '2', 'c1'), transfer('2', '1', 'c2')]);
+ *   }));
  *
  * @module skerry/protocols/locks
  */

@@ -16,7 +16,7 @@ export interface MembershipClient {
   alive(): Promise<readonly HostId[]>;
 }
 
-/** The client kind for group membership. Use it with `world.use` or in a workload to get a `MembershipClient`. */
+/** The client kind for group membership. Use it with `sim.use` or in a workload to get a `MembershipClient`. */
 export const membershipClients = clientKind<MembershipClient>('membership');
 
 const soundRules: Rules = { overrides, joiningIncarnation, probingRound };

@@ -3,14 +3,16 @@
  *
  * @example
  * import { membershipClients, swim } from 'skerry/protocols/membership';
- * import { simulate } from 'skerry/vitest';
+ * import { simulate } from 'skerry/sim';
+ * import { test } from 'vitest';
  *
- * simulate('a member that is gone is noticed', { protocol: swim }, async (world) => {
- *   world.kill('n5');
- *   await world.sleep('1m');
- *   const alive = await world.use(membershipClients, (group) => group.alive());
- *   if (alive.includes('n5')) throw new Error('n5 is still a member');
- * });
+ * test('a member that is gone is noticed', () =>
+ *   simulate({ scenario: { protocol: swim }, faults: [] }, async (sim) => {
+ *     sim.kill('n5');
+ *     await sim.sleep('1m');
+ *     const alive = await sim.use(membershipClients, (group) => group.alive());
+ *     if (alive.includes('n5')) throw new Error('n5 is still a member');
+ *   }));
  *
  * @module skerry/protocols/membership
  */

@@ -4,13 +4,15 @@
  * @example
  * import { pbft } from 'skerry/protocols/pbft';
  * import { kvClients } from 'skerry';
- * import { simulate } from 'skerry/vitest';
+ * import { simulate } from 'skerry/sim';
+ * import { test } from 'vitest';
  *
- * simulate('one server of four may lie', { protocol: pbft }, async (world) => {
- *   world.fault({ byzantine: { targets: ['n1'] } });
- *   await world.use(kvClients, (kv) => kv.put('x', 1));
- *   if ((await world.use(kvClients, (kv) => kv.get('x'))) !== 1) throw new Error('the value is wrong');
- * });
+ * test('one server of four may lie', () =>
+ *   simulate({ scenario: { protocol: pbft }, faults: [] }, async (sim) => {
+ *     sim.fault({ byzantine: { targets: ['n1'] } });
+ *     await sim.use(kvClients, (kv) => kv.put('x', 1));
+ *     if ((await sim.use(kvClients, (kv) => kv.get('x'))) !== 1) throw new Error('the value is wrong');
+ *   }));
  *
  * @module skerry/protocols/pbft
  */

@@ -4,14 +4,16 @@
  * @example
  * import { memberClients } from 'skerry';
  * import { rendezvousPlacement, ringPlacement } from 'skerry/protocols/placement';
- * import { simulate } from 'skerry/vitest';
+ * import { simulate } from 'skerry/sim';
+ * import { test } from 'vitest';
  *
  * for (const protocol of [ringPlacement, rendezvousPlacement]) {
- *   simulate(`${protocol.name}: a key can move to a new server`, { protocol, spares: 1 }, async (world) => {
- *     await world.client().put('x', 1);
- *     await world.use(memberClients, (members) => members.add(world.nodes.at(-1)!));
- *     await world.client().get('x');
- *   });
+ *   test(`${protocol.name}: a key can move to a new server`, () =>
+ *     simulate({ scenario: { protocol, spares: 1 }, faults: [] }, async (sim) => {
+ *       await sim.client().put('x', 1);
+ *       await sim.use(memberClients, (members) => members.add(sim.nodes.at(-1)!));
+ *       await sim.client().get('x');
+ *     }));
  * }
  *
  * @module skerry/protocols/placement

@@ -3,14 +3,16 @@
  *
  * @example
  * import { type RaftView, raft } from 'skerry/protocols/raft';
- * import { simulate } from 'skerry/vitest';
+ * import { simulate } from 'skerry/sim';
+ * import { test } from 'vitest';
  *
- * simulate('a new leader has a higher term', { protocol: raft }, async (world) => {
- *   const leader = await world.leader();
- *   const term = world.exposed<RaftView>(leader)!.term;
- *   world.kill(leader);
- *   await world.until(() => world.nodes.some((id) => (world.exposed<RaftView>(id)?.term ?? 0) > term));
- * });
+ * test('a new leader has a higher term', () =>
+ *   simulate({ scenario: { protocol: raft }, faults: [] }, async (sim) => {
+ *     const leader = await sim.leader();
+ *     const term = sim.exposed<RaftView>(leader)!.term;
+ *     sim.kill(leader);
+ *     await sim.until(() => sim.nodes.some((id) => (sim.exposed<RaftView>(id)?.term ?? 0) > term));
+ *   }));
  *
  * @module skerry/protocols/raft
  */

@@ -13,7 +13,7 @@ import type { Leader } from './leader.ts';
 import type { Progress } from './progress.ts';
 import type { RaftRole, Statistics } from './status.ts';
 
-/** The state that a Raft server exposes to invariants, reports and `world.exposed`. */
+/** The state that a Raft server exposes to invariants, reports and `sim.exposed`. */
 export interface RaftView extends ReplicaView {
   readonly role: RaftRole;
   /** The latest term that survives a crash. */

@@ -3,35 +3,40 @@
  *
  * @example
  * import { leaderless, primarySecondary, siblingsClients } from 'skerry/protocols/replication';
- * import { simulate } from 'skerry/vitest';
+ * import { simulate } from 'skerry/sim';
+ * import { test } from 'vitest';
  *
- * simulate('a write survives the primary', { protocol: primarySecondary }, async (world) => {
- *   await world.client().put('x', 1);
- *   world.kill('primaries');
- *   await world.client().get('x');
- * });
+ * test('a write survives the primary', () =>
+ *   simulate({ scenario: { protocol: primarySecondary }, faults: [] }, async (sim) => {
+ *     await sim.client().put('x', 1);
+ *     sim.kill('primaries');
+ *     await sim.client().get('x');
+ *   }));
  *
- * simulate('concurrent writes are both kept', { protocol: leaderless, options: { conflict: 'siblings' } }, (world) =>
- *   world.use(siblingsClients, async (client) => {
- *     const { context } = await client.get('cart');
- *     await Promise.all([client.put('cart', 'book', context), client.put('cart', 'pen', context)]);
- *     console.log((await client.get('cart')).values);
- *   }),
- * );
+ * test('concurrent writes are both kept', () =>
+ *   simulate({ scenario: { protocol: leaderless, options: { conflict: 'siblings' } }, faults: [] }, (sim) =>
+ *     sim.use(siblingsClients, async (client) => {
+ *       const { context } = await client.get('cart');
+ *       await Promise.all([client.put('cart', 'book', context), client.put('cart', 'pen', context)]);
+ *       console.log((await client.get('cart')).values);
+ *     }),
+ *   ));
  *
  * @example
  * import { cap, datedClients } from 'skerry/protocols/replication';
- * import { simulate } from 'skerry/vitest';
+ * import { simulate } from 'skerry/sim';
+ * import { test } from 'vitest';
  *
  * const options = { tooFew: 'read-only' };
- * simulate('an old price is better than none', { protocol: cap, options }, async (world) => {
- *   await world.client().put('price', 7);
- *   await world.sleep('1s');
- *   world.kill('majority');
- *   await world.sleep('1s');
- *   const { value, ageMs } = await world.use(datedClients, (store) => store.read('price'));
- *   console.log(`${value}, as of ${ageMs} ms ago`);
- * });
+ * test('an old price is better than none', () =>
+ *   simulate({ scenario: { protocol: cap, options }, faults: [] }, async (sim) => {
+ *     await sim.client().put('price', 7);
+ *     await sim.sleep('1s');
+ *     sim.kill('majority');
+ *     await sim.sleep('1s');
+ *     const { value, ageMs } = await sim.use(datedClients, (store) => store.read('price'));
+ *     console.log(`${value}, as of ${ageMs} ms ago`);
+ *   }));
  *
  * @example
  * import { multiPrimaryWith } from 'skerry/protocols/replication';

@@ -85,23 +85,25 @@ export interface ShardedStore extends KvClient, LeaderClient, StatusClient<Shard
 }
 
 /**
- * The client kind for a store that is sharded across several groups of servers. Use it with `world.use` or in a workload to get a
+ * The client kind for a store that is sharded across several groups of servers. Use it with `sim.use` or in a workload to get a
  * `ShardedStore`.
  *
  * @example
  * import { shardClients, shards } from 'skerry/protocols/shards';
- * import { simulate } from 'skerry/vitest';
+ * import { simulate } from 'skerry/sim';
+ * import { test } from 'vitest';
  *
- * simulate('a transfer between shards', { protocol: shards }, (world) =>
- *   world.use(shardClients, async (store) => {
- *     await store.put('alice', 10);
- *     await store.move('alice', 1);
- *     await store.transact(['alice', 'bob'], (values) => ({
- *       alice: Number(values.get('alice')) - 3,
- *       bob: Number(values.get('bob')) + 3,
- *     }));
- *   }),
- * );
+ * test('a transfer between shards', () =>
+ *   simulate({ scenario: { protocol: shards }, faults: [] }, (sim) =>
+ *     sim.use(shardClients, async (store) => {
+ *       await store.put('alice', 10);
+ *       await store.move('alice', 1);
+ *       await store.transact(['alice', 'bob'], (values) => ({
+ *         alice: Number(values.get('alice')) - 3,
+ *         bob: Number(values.get('bob')) + 3,
+ *       }));
+ *     }),
+ *   ));
  */
 export const shardClients = clientKind<ShardedStore>('shards');
 

@@ -3,16 +3,18 @@
  *
  * @example
  * import { shardClients, shards } from 'skerry/protocols/shards';
- * import { simulate } from 'skerry/vitest';
+ * import { simulate } from 'skerry/sim';
+ * import { test } from 'vitest';
  *
- * simulate('a shard keeps its keys when it moves', { protocol: shards }, (world) =>
- *   world.use(shardClients, async (store) => {
- *     await store.put('x', 1);
- *     await store.move('x', 0);
- *     await store.move('x', 1);
- *     if ((await store.get('x')) !== 1) throw new Error('x was lost');
- *   }),
- * );
+ * test('a shard keeps its keys when it moves', () =>
+ *   simulate({ scenario: { protocol: shards }, faults: [] }, (sim) =>
+ *     sim.use(shardClients, async (store) => {
+ *       await store.put('x', 1);
+ *       await store.move('x', 0);
+ *       await store.move('x', 1);
+ *       if ((await store.get('x')) !== 1) throw new Error('x was lost');
+ *     }),
+ *   ));
  *
  * @module skerry/protocols/shards
  */

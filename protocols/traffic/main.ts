@@ -39,12 +39,14 @@
  *
  * @example
  * import { traffic, workClients } from 'skerry/protocols/traffic';
- * import { simulate } from 'skerry/vitest';
+ * import { simulate } from 'skerry/sim';
+ * import { test } from 'vitest';
  *
- * simulate('a request is retried while a server is down', { protocol: traffic, options: { attempts: 3 } }, async (world) => {
- *   world.kill('n1');
- *   for (let at = 0; at < 20; at++) await world.use(workClients, (service) => service.work('a'));
- * });
+ * test('a request is retried while a server is down', () =>
+ *   simulate({ scenario: { protocol: traffic, options: { attempts: 3 } }, faults: [] }, async (sim) => {
+ *     sim.kill('n1');
+ *     for (let at = 0; at < 20; at++) await sim.use(workClients, (service) => service.work('a'));
+ *   }));
  *
  * @module skerry/protocols/traffic
  */

@@ -27,7 +27,7 @@ export interface WorkClient {
   work(key: string): Promise<void>;
 }
 
-/** The client kind for the `traffic` service. Use it with `world.use` or in a workload to get a `WorkClient`. */
+/** The client kind for the `traffic` service. Use it with `sim.use` or in a workload to get a `WorkClient`. */
 export const workClients = clientKind<WorkClient>('work');
 
 /** The decisions that let a service recover from an overload; known-bad versions replace one. */

@@ -5,26 +5,33 @@
  * @example
  * import { bankClients, bookingClients, order, saga, shop, shopClients } from 'skerry/protocols/transactions';
  * import { threePhaseCommit, tryConfirmCancel, twoPhaseCommit } from 'skerry/protocols/transactions';
- * import { simulate } from 'skerry/vitest';
+ * import { simulate } from 'skerry/sim';
+ * import { test } from 'vitest';
  *
- * simulate('a transfer between two accounts', { protocol: twoPhaseCommit }, (world) =>
- *   world.use(bankClients, ({ accounts: [from, to], transfer }) => transfer(from!, to!, 5)),
- * );
- * simulate('a transfer that does not wait for a coordinator', { protocol: threePhaseCommit }, (world) =>
- *   world.use(bankClients, ({ accounts: [from, to], transfer }) => transfer(from!, to!, 5)),
- * );
- * simulate('a transfer with reservations that expire', { protocol: tryConfirmCancel }, (world) =>
- *   world.use(bankClients, ({ accounts: [from, to], transfer }) => transfer(from!, to!, 5)),
- * );
- * simulate('a journey of two bookings', { protocol: saga }, (world) =>
- *   world.use(bookingClients, ({ services: [train, hotel], book }) => book([[train!, 0], [hotel!, 0]])),
- * );
- * simulate('an order', { protocol: order }, (world) =>
- *   world.use(shopClients, (client) => client.place({ customer: 0, number: 1, product: 0, quantity: 1 })),
- * );
- * simulate('an order that is announced by an event', { protocol: shop }, (world) =>
- *   world.use(shopClients, (client) => client.place({ customer: 0, number: 1, product: 0, quantity: 1 })),
- * );
+ * test('a transfer between two accounts', () =>
+ *   simulate({ scenario: { protocol: twoPhaseCommit }, faults: [] }, (sim) =>
+ *     sim.use(bankClients, ({ accounts: [from, to], transfer }) => transfer(from!, to!, 5)),
+ *   ));
+ * test('a transfer that does not wait for a coordinator', () =>
+ *   simulate({ scenario: { protocol: threePhaseCommit }, faults: [] }, (sim) =>
+ *     sim.use(bankClients, ({ accounts: [from, to], transfer }) => transfer(from!, to!, 5)),
+ *   ));
+ * test('a transfer with reservations that expire', () =>
+ *   simulate({ scenario: { protocol: tryConfirmCancel }, faults: [] }, (sim) =>
+ *     sim.use(bankClients, ({ accounts: [from, to], transfer }) => transfer(from!, to!, 5)),
+ *   ));
+ * test('a journey of two bookings', () =>
+ *   simulate({ scenario: { protocol: saga }, faults: [] }, (sim) =>
+ *     sim.use(bookingClients, ({ services: [train, hotel], book }) => book([[train!, 0], [hotel!, 0]])),
+ *   ));
+ * test('an order', () =>
+ *   simulate({ scenario: { protocol: order }, faults: [] }, (sim) =>
+ *     sim.use(shopClients, (client) => client.place({ customer: 0, number: 1, product: 0, quantity: 1 })),
+ *   ));
+ * test('an order that is announced by an event', () =>
+ *   simulate({ scenario: { protocol: shop }, faults: [] }, (sim) =>
+ *     sim.use(shopClients, (client) => client.place({ customer: 0, number: 1, product: 0, quantity: 1 })),
+ *   ));
  *
  * @module skerry/protocols/transactions
  */

@@ -8,7 +8,7 @@ import type { Arbitrary, Drawn } from './draws.ts';
 import { GeneratedScenarios, hasArbitraries } from './generated-scenarios.ts';
 import type { InputOptions, ScenarioValue } from './input.ts';
 import { KeptScenarios } from './kept-scenarios.ts';
-import type { ArbitraryScenario, ProtocolChoice, WithArbitraries } from './names/types.ts';
+import type { ArbitraryScenario, IfUnknown, ProtocolChoice, WithArbitraries } from './names/types.ts';
 import { checkOptionNames } from './option-names.ts';
 import { runTest, type TestOptions, type TestResult } from './run-test.ts';
 import { loadForTest } from './test-inputs.ts';
@@ -101,7 +101,11 @@ export function errorLike(thrown: unknown, text: string, blame: Blame): Simulati
  * @throws RangeError if `seeds` is invalid.
  */
 export function assertHolds<const Protocol extends ProtocolChoice = string>(
-  scenario: string | ArbitraryScenario<Protocol> | Arbitrary<ScenarioValue>,
+  scenario:
+    | string
+    | ArbitraryScenario<Protocol>
+    | Arbitrary<ScenarioValue>
+    | IfUnknown<Protocol, ScenarioValue>,
   options?: AssertOptions & { workloads?: never; checks?: never },
 ): Promise<void>;
 /** With workloads or checks of your own, the types accept any name. */

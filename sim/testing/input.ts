@@ -154,7 +154,7 @@ export async function loadInput(
   const catalogue = adapt?.(builtIn) ?? builtIn;
   // Built-in protocols keep no state in their modules.
   const sharing = typeof protocol === 'object' &&
-    !builtIn.protocols.has(protocol.name) && { sharesVariables: protocol };
+    !builtIn.builtInProtocols.has(protocol) && { sharesVariables: protocol };
   const assignments = withEngineOverride(set, programsOf(draft, catalogue, set).machines);
   const resolved = extended(
     name,

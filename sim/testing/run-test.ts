@@ -19,7 +19,6 @@ import {
 } from '../../reports/index.ts';
 import { adviceOn } from '../../reports/terminal/advice.ts';
 import { renameText } from '../../reports/terminal/findings.ts';
-import { engineLimits } from '../../reports/words/engines.ts';
 import type { Finding, Nondeterminism, Outcome, Sweep, Violation } from '../engine/index.ts';
 import { withVariable } from '../platform/shell.ts';
 import { masked } from '../programs/secrets/secrets.ts';
@@ -32,7 +31,7 @@ import { withWorkerPool } from '../sweep/runner/worker-pool.ts';
 import { identifyTest, showTrace, type TestLocation, testCommand } from './commands.ts';
 import { asScenarioError, type Input } from './input.ts';
 import { type SeedOptions, seedInFocus, seedsFor, seedsText } from './seeds.ts';
-import { sharedVariablesText, warnOnce } from './warnings.ts';
+import { warningsOfPass, warnOnce } from './warnings.ts';
 
 /** The reasons whose advice also suits a test, whose scenario may have no file. */
 const alwaysAdvised = ['untested-routes', 'hidden-by-finding', 'ended-at-finding', 'stale-baseline'];
@@ -162,10 +161,7 @@ export async function runTest(
     findings: groupFailures([result]),
     nondeterministic,
   };
-  const hasCrashed = sweep.outcomes.some(({ faults }) => (faults.kill ?? 0) + (faults.restart ?? 0) > 0);
-  if (common.ok && hasCrashed && loaded.sharesVariables !== undefined)
-    warnOnce(sharedVariablesText(loaded.sharesVariables));
-  for (const text of common.ok ? engineLimits(scenario) : []) warnOnce(text);
+  for (const text of common.ok ? warningsOfPass(loaded, sweep.outcomes) : []) warnOnce(text);
   if (common.ok) return { ...common, text: '', commands: [] };
 
   const range = isFixed || seeds.length < 2 ? undefined : seedsText(seeds, options, scenario);

@@ -5,7 +5,8 @@ import { join, resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { beforeAll, expect, test } from 'vitest';
 import type { JsonReport } from '../../reports/formats/json.ts';
-import { checkBody } from '../results.ts';
+import { check } from '../results.ts';
+import { forgetfulPair } from '../testing/forgetful.ts';
 import { type Ended, readOnlyStore, scenario, workplace } from './skerry.ts';
 
 const { folder, write, skerry, start } = workplace();
@@ -101,14 +102,10 @@ test('a failure is shown while its sweep is still running', async () => {
   expect((await ended).out).toBe('');
 });
 
-test('the failure file of a test body is shown with the command that repeats it, and never passes', async () => {
-  const { failure, commands } = await checkBody(
-    'a body',
-    { protocol: 'raft', seeds: 1, shrink: false },
-    () => {
-      throw new Error('the bug');
-    },
-  );
+test('the failure file of a protocol that only its test has is shown with the command that repeats it, and never passes', async () => {
+  const program = () => () => Promise.reject(new Error('the bug'));
+  const protocol = { ...forgetfulPair, roles: { node: { prefix: 'n', count: 1, program } } };
+  const { failure, commands } = await check({ protocol }, { seeds: 1, shrink: false });
   const file = resolve(failure!.file!);
   const [replayed, run] = await Promise.all([skerry('replay', file), skerry('run', file)]);
   expect([replayed.code, run.code]).toEqual([2, 64]);

@@ -1,8 +1,8 @@
 /** Anomalies that real servers show under load also occur in simulations, and their fixes hold. The same program runs against both. */
 import { describe, expect, test } from 'vitest';
-import { assertBody } from '../../sim/main.ts';
 import { hasServers, withoutServers } from '../programs/databases/servers.ts';
 import { repetitions } from '../release.ts';
+import { assertBody } from '../results.ts';
 import { hasPackages, inPackages, withoutPackages } from './installed.ts';
 
 const rounds = { broken: 40, fixed: repetitions(40) };
@@ -29,16 +29,12 @@ async function occurrences(service: Service, name: string, variant: 'broken' | '
     env: services[service],
   };
   let count = Number.NaN;
-  await assertBody(
-    name,
-    { machines: { db: { service }, app }, seeds: ['1'], twice: false, shrink: false },
-    async (world) => {
-      await world.until(() => !world.isUp('app'), { within: '5m' });
-      const { stdout, stderr } = world.machine('app');
-      expect(stderr).toEqual([]);
-      count = Number(stdout[0]);
-    },
-  );
+  await assertBody({ machines: { db: { service }, app }, seeds: ['1'], twice: false }, async (sim) => {
+    await sim.until(() => !sim.isUp('app'), { within: '5m' });
+    const { stdout, stderr } = sim.outputOf('app');
+    expect(stderr).toEqual([]);
+    count = Number(stdout[0]);
+  });
   return count;
 }
 

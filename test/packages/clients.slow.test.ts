@@ -3,9 +3,9 @@ import { readFileSync } from 'node:fs';
 import { basename } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { statementText } from '../../reports/words/statements.ts';
-import { assertBody, type TestWorld } from '../../sim/main.ts';
+import type { ScenarioSim } from '../../sim/testing/simulate/types.ts';
 import { hasServers, withoutServers } from '../programs/databases/servers.ts';
-import { checkBody } from '../results.ts';
+import { assertBody, checkBody } from '../results.ts';
 import { hasPackages, hasPrisma, inPackages, withoutPackages, withoutPrisma } from './installed.ts';
 
 const init = inPackages('transfers/schema.sql');
@@ -33,30 +33,30 @@ describe.skipIf(!hasPackages || !hasServers)(`clients (${withoutPackages}; ${wit
   test.for(clients)('%s runs, and repeats exactly', ([name, services, printed], { skip }) => {
     skip(name === 'prisma' && !hasPrisma, withoutPrisma);
     const machines = { ...services, app: inPackages(`clients/${name}.js`) };
-    return assertBody(name, { machines, seeds: 1, twice: true, shrink: false }, async (world) => {
-      await world.sleep('5s');
-      const { stdout, stderr, exitStatus } = world.machine('app');
+    return assertBody({ machines, seeds: 1, twice: true }, async (sim) => {
+      await sim.sleep('5s');
+      const { stdout, stderr, exitStatus } = sim.outputOf('app');
       expect({ stdout, stderr, exitStatus }).toEqual({ stdout: printed, stderr: [], exitStatus: 0 });
     });
   });
 
-  test.for<[string, Parameters<TestWorld['fault']>[0], string]>([
+  test.for<[string, Parameters<ScenarioSim['fault']>[0], string]>([
     ['a slow processor makes a statement time out', { slow: { targets: ['db'], cost: '200ms' } }, '57014'],
     ['a slow disk makes a commit slow', { disk: { targets: ['db'], slow: '400ms' } }, 'slow'],
-  ])('%s', ([name, fault, printed]) => {
+  ])('%s', ([, fault, printed]) => {
     const machines = { db: { service: 'postgres' }, app: inPackages('clients/timed.js') } as const;
-    return assertBody(name, { machines, seeds: 1, shrink: false }, async (world) => {
-      await world.until(() => world.machine('app').stdout.length === 1);
-      world.fault(fault);
-      await world.until(() => world.machine('app').stdout.length === 2, { within: '30s' });
-      expect(world.machine('app').stdout).toEqual(['quick', printed]);
+    return assertBody({ machines, seeds: 1 }, async (sim) => {
+      await sim.until(() => sim.outputOf('app').stdout.length === 1);
+      sim.fault(fault);
+      await sim.until(() => sim.outputOf('app').stdout.length === 2, { within: '30s' });
+      expect(sim.outputOf('app').stdout).toEqual(['quick', printed]);
     });
   });
 
   test('a statement that overlaps a write says since when it has run, and is not said to wait', async () => {
     const machines = { db: { service: 'postgres' }, app: inPackages('clients/overlap.js') } as const;
-    const { failure } = await checkBody('overlap', { machines, seeds: 1, shrink: false }, async (world) => {
-      await world.sleep('1s');
+    const { failure } = await checkBody({ machines, seeds: 1 }, async (sim) => {
+      await sim.sleep('1s');
       throw new Error('only failures are recorded');
     });
     const statements = failure!.run!.outcome.record!.trace.filter((event) => event.type === 'statement');
@@ -71,8 +71,8 @@ describe.skipIf(!hasPackages || !hasServers)(`clients (${withoutPackages}; ${wit
     async (name, { skip }) => {
       skip(name === 'prisma' && !hasPrisma, withoutPrisma);
       const machines = { ...postgres, app: inPackages(`clients/${name}.js`) };
-      const { failure } = await checkBody(name, { machines, seeds: 1, shrink: false }, async (world) => {
-        await world.sleep('5s');
+      const { failure } = await checkBody({ machines, seeds: 1 }, async (sim) => {
+        await sim.sleep('5s');
         throw new Error('only failures are recorded');
       });
       const statements = failure!.run!.outcome.record!.trace.filter((event) => event.type === 'statement');

@@ -1,22 +1,18 @@
 /** Published packages that ask much of the loader. */
 import { describe, expect, test } from 'vitest';
-import { assertBody } from '../../sim/main.ts';
 import { runFully } from '../../sim/sweep/runner/one-run.ts';
 import { callingThread } from '../../sim/sweep/runner/perform.ts';
 import { loadInput } from '../../sim/testing/input.ts';
 import { printedBy } from '../programs/process/projects.ts';
+import { assertBody } from '../results.ts';
 import { hasPackages, inPackages, withoutPackages } from './installed.ts';
 
 describe.runIf(hasPackages)(`packages (${withoutPackages})`, { timeout: 300_000 }, () => {
   test('NestJS and TypeORM read the types of a TypeScript program', () =>
-    assertBody(
-      'nest',
-      { machines: { api: inPackages('nest/main.ts') }, seeds: 1, twice: false },
-      async (world) => {
-        await world.sleep('1s');
-        expect(await (await world.fetch('http://api:8080/columns/text')).json()).toEqual({ type: 'String' });
-      },
-    ));
+    assertBody({ machines: { api: inPackages('nest/main.ts') }, seeds: 1, twice: false }, async (sim) => {
+      await sim.sleep('1s');
+      expect(await (await sim.fetch('http://api:8080/columns/text')).json()).toEqual({ type: 'String' });
+    }));
 
   test('bcrypt and argon2 hash with salts from the seed, and an optional addon looks absent', async () => {
     const program = inPackages('passwords/main.js');

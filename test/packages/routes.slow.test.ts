@@ -2,45 +2,42 @@
 
 import { Session } from 'node:inspector';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
-import type { Driver } from '../../sim/engine/run/driver.ts';
-import { runGuarded } from '../../sim/sandbox/harness/guarded.ts';
-import { loadScenario } from '../../sim/sweep/load/load.ts';
-import { bodyDriver } from '../../sim/sweep/test-body/body-driver.ts';
+import { World } from '../../sim/engine/world/world.ts';
 import { parsed, type Received } from '../../sim/web/http/messages.ts';
 import { RouteFinder } from '../../sim/web/routes/finder.ts';
 import { type ServiceRoute, titleOf } from '../../sim/web/routes/route.ts';
+import { assertBody } from '../results.ts';
 import { hasPackages, inPackages, withoutPackages } from './installed.ts';
+
+const { build } = World;
 
 async function findIn(...command: string[]) {
   const [file, ...args] = command;
-  const set = [`machines.app=${JSON.stringify({ run: file, args })}`];
-  const loading = await loadScenario(inPackages('routes/service.yaml'), { set });
-  if (!loading.ok) throw new Error(loading.problems[0]!.message);
   const finder = new RouteFinder();
   let found!: Awaited<ReturnType<RouteFinder['find']>>;
-  const usual = bodyDriver(
-    async (world) => {
-      await world.sleep('2s');
-      found = await finder.find(async (method, url, json) => {
-        const headers = { 'content-type': 'application/json' };
-        const response = await world.fetch(`http://app:3000${url}`, {
-          method,
-          headers,
-          body: JSON.stringify(json),
-        });
-        return { status: response.status, body: parsed(await response.text()) } as Received;
-      });
-    },
-    () => {},
-  );
-  const start: Driver['start'] = (run) => {
-    run.world.programs.inspectors.push(finder);
-    return usual.start(run);
+  const options = {
+    extends: inPackages('routes/service.yaml'),
+    machines: { app: { run: inPackages(`routes/${file}`), args } },
+    seeds: 1,
+    twice: false,
   };
-  const { scenario, catalogue } = loading.loaded;
-  expect((await runGuarded(scenario, '1', catalogue, { driver: { ...usual, start } })).violations).toEqual(
-    [],
-  );
+  const inspecting = vi.spyOn(World, 'build').mockImplementation((...given) => {
+    const world = build(...given);
+    world.programs.inspectors.push(finder);
+    return world;
+  });
+  await assertBody(options, async (sim) => {
+    await sim.sleep('2s');
+    found = await finder.find(async (method, url, json) => {
+      const headers = { 'content-type': 'application/json' };
+      const response = await sim.fetch(`http://app:3000${url}`, {
+        method,
+        headers,
+        body: JSON.stringify(json),
+      });
+      return { status: response.status, body: parsed(await response.text()) } as Received;
+    });
+  }).finally(() => inspecting.mockRestore());
   const routes: Record<string, ServiceRoute> = Object.fromEntries(
     found.routes.map((route) => [titleOf(route), route]),
   );

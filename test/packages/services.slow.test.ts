@@ -1,10 +1,10 @@
 /** Programs that use real Postgres and Redis through pg and ioredis. */
 
 import { describe, expect, test } from 'vitest';
-import { assertBody, type BodyOptions, type TestWorld } from '../../sim/main.ts';
+import type { ScenarioSim } from '../../sim/testing/simulate/types.ts';
 import { hasServers, withoutServers } from '../programs/databases/servers.ts';
 import { isRelease } from '../release.ts';
-import { check } from '../results.ts';
+import { assertBody, type BodyOptions, check } from '../results.ts';
 import { hasPackages, inPackages, withoutPackages } from './installed.ts';
 
 const file = (name: string) => inPackages(`transfers/${name}`);
@@ -14,15 +14,13 @@ const depositor = (url = 'postgres://postgres@db/postgres') => ({
   env: { DATABASE_URL: url },
 });
 
-const inWorld = (machines: BodyOptions['machines'], body: (world: TestWorld) => Promise<void>) =>
-  assertBody('services', { machines, seeds: ['1'], shrink: false }, body);
+const inWorld = (machines: BodyOptions['machines'], body: (sim: ScenarioSim) => Promise<void>) =>
+  assertBody({ machines, seeds: ['1'] }, body);
 
-const depositsIn = async (world: TestWorld) =>
-  Number(
-    (await world.query('db', 'select balance - 100 as deposits from account where id = 1'))[0]!.deposits,
-  );
-const acknowledgedIn = (world: TestWorld) =>
-  world.machine('app').stdout.filter((line) => line === 'acknowledged').length;
+const depositsIn = async (sim: ScenarioSim) =>
+  Number((await sim.query('db', 'select balance - 100 as deposits from account where id = 1'))[0]!.deposits);
+const acknowledgedIn = (sim: ScenarioSim) =>
+  sim.outputOf('app').stdout.filter((line) => line === 'acknowledged').length;
 
 describe.skipIf(!hasPackages || !hasServers)(
   `programs with services (${withoutPackages}; ${withoutServers})`,
@@ -52,7 +50,6 @@ describe.skipIf(!hasPackages || !hasServers)(
       const { failure } = await check(file('unlocked.yaml'), {
         jobs: 0,
         bail: true,
-        shrink: false,
         set: ['expect={ verdict: passed }'],
       });
       const statements = failure?.counterexample?.steps.flatMap((step) =>
@@ -71,10 +68,10 @@ describe.skipIf(!hasPackages || !hasServers)(
         db: { ...db, init: file('migrate.js'), user: 'app', password: 'p@ss word', database: 'bank' },
       };
       const seen = new Set<string>();
-      await assertBody('a migration', { machines, seeds: 3 }, async (world) => {
+      await assertBody({ machines, seeds: 3 }, async (sim) => {
         seen.add(
           JSON.stringify(
-            await world.query('db', 'select migration.*, balance from migration, account limit 1'),
+            await sim.query('db', 'select migration.*, balance from migration, account limit 1'),
           ),
         );
       });
@@ -94,9 +91,9 @@ describe.skipIf(!hasPackages || !hasServers)(
       );
       return inWorld(
         { db: { ...db, user: 'app', password: 'secret' }, app: app!, intruder: intruder! },
-        async (world) => {
-          await world.sleep('200ms');
-          expect([world.machine('app').stdout[0], world.machine('intruder').stdout[0]]).toEqual([
+        async (sim) => {
+          await sim.sleep('200ms');
+          expect([sim.outputOf('app').stdout[0], sim.outputOf('intruder').stdout[0]]).toEqual([
             'acknowledged',
             '28P01',
           ]);
@@ -114,45 +111,45 @@ describe.skipIf(!hasPackages || !hasServers)(
         },
       ],
     ] as const)('can miss the acknowledgement of a commit: %s', ([, fault]) =>
-      inWorld({ db, app: depositor() }, async (world) => {
+      inWorld({ db, app: depositor() }, async (sim) => {
         const afterNextDeposit = async () => {
-          const before = acknowledgedIn(world);
-          await world.until(() => acknowledgedIn(world) > before);
+          const before = acknowledgedIn(sim);
+          await sim.until(() => acknowledgedIn(sim) > before);
         };
         await afterNextDeposit();
-        world.fault(structuredClone(fault) as never);
-        await world.sleep('5s');
+        sim.fault(structuredClone(fault) as never);
+        await sim.sleep('5s');
         await afterNextDeposit();
-        expect(await depositsIn(world)).toBeGreaterThan(acknowledgedIn(world));
+        expect(await depositsIn(sim)).toBeGreaterThan(acknowledgedIn(sim));
       }),
     );
 
     test.for([{ pause: { targets: ['db'] } }, { slow: { targets: ['db'], cost: '2s' } }])(
       'wait for a server under %j',
       (fault) =>
-        inWorld({ db, app: depositor() }, async (world) => {
-          await world.sleep('300ms');
-          const injected = world.fault(fault);
-          await world.sleep('100ms');
-          const before = acknowledgedIn(world);
-          await world.sleep('1s');
-          expect(acknowledgedIn(world)).toBe(before);
+        inWorld({ db, app: depositor() }, async (sim) => {
+          await sim.sleep('300ms');
+          const injected = sim.fault(fault);
+          await sim.sleep('100ms');
+          const before = acknowledgedIn(sim);
+          await sim.sleep('1s');
+          expect(acknowledgedIn(sim)).toBe(before);
           injected.heal();
-          await world.until(() => acknowledgedIn(world) > before);
+          await sim.until(() => acknowledgedIn(sim) > before);
         }),
     );
 
     test('reach the new primary by the old name after a failover', () => {
       const cache = { service: 'redis', user: 'app', password: 'secret', failoverAfter: '1s' } as const;
       const app = { run: file('counter.js'), env: { REDIS_URL: 'redis://app:secret@cache' } };
-      return inWorld({ cache, standby: { service: 'redis', replicaOf: 'cache' }, app }, async (world) => {
-        const count = () => Number(world.machine('app').stdout.at(-1));
-        await world.sleep('2s');
-        world.kill('cache', { storage: 'keep' });
-        await world.sleep('100ms');
+      return inWorld({ cache, standby: { service: 'redis', replicaOf: 'cache' }, app }, async (sim) => {
+        const count = () => Number(sim.outputOf('app').stdout.at(-1));
+        await sim.sleep('2s');
+        sim.kill('cache', { storage: 'keep' });
+        await sim.sleep('100ms');
         const before = count();
-        await world.until(() => count() > before);
-        expect(await world.query('standby', 'GET count')).toBe(String(count()));
+        await sim.until(() => count() > before);
+        expect(await sim.query('standby', 'GET count')).toBe(String(count()));
       });
     });
   },

@@ -2,14 +2,14 @@
 
 import type { Host, HostId } from '../../protocols/host.ts';
 import type { Protocol } from '../../protocols/protocol.ts';
-import type { InjectedFault, TestWorld } from '../../sim/sweep/test-body/test-world.ts';
-import { assertBody, type BodyOptions } from '../../sim/testing/body.ts';
+import type { InjectedFault, ScenarioSim } from '../../sim/testing/simulate/types.ts';
+import { assertBody, type BodyOptions } from '../results.ts';
 
 /** What a script works with. */
 export interface Part {
   /** The client's machine. */
   readonly host: Host<never>;
-  readonly world: TestWorld;
+  readonly sim: ScenarioSim;
   /** Crashes a machine and restarts it after `ms` milliseconds. */
   crash(id: HostId, ms: number): void;
   /** Pauses a machine for `ms` milliseconds. */
@@ -32,14 +32,14 @@ export async function runScripts<T>(
     protocol.options[name]?.type === 'duration' ? `${value}ms` : value,
   ]);
   // Scripts may note what they see in variables of their test.
-  const setting = { seed: 1, twice: false, ...rest, protocol, options: Object.fromEntries(written) };
+  const setting = { seeds: 1, twice: false, ...rest, protocol, options: Object.fromEntries(written) };
   let results: T[] = [];
-  await assertBody('scripts', { ...setting, clients: scripts.length }, async (world) => {
-    const endAfter = (ms: number, fault: InjectedFault) => void world.sleep(ms).then(() => fault.heal());
-    const crash = (id: HostId, ms: number) => endAfter(ms, world.kill(id));
-    const pause = (id: HostId, ms: number) => endAfter(ms, world.pause(id));
+  await assertBody({ ...setting, clients: scripts.length }, async (sim) => {
+    const endAfter = (ms: number, fault: InjectedFault) => void sim.sleep(ms).then(() => fault.heal());
+    const crash = (id: HostId, ms: number) => endAfter(ms, sim.kill(id));
+    const pause = (id: HostId, ms: number) => endAfter(ms, sim.pause(id));
     results = await Promise.all(
-      scripts.map((script, at) => world.on(`c${at + 1}`, (host) => script({ host, world, crash, pause }))),
+      scripts.map((script, at) => sim.on(`c${at + 1}`, (host) => script({ host, sim, crash, pause }))),
     );
   });
   return results;

@@ -12,5 +12,5 @@ test.each<[() => unknown, string]>([
   [() => expect(events).toBeLinearizable('kw'), 'there is no model "kw"'],
   [() => expect(17).toBeLinearizable('kv'), 'expected a history: a list of operations or events'],
   [() => expect('nonsense').toBeLinearizable('kv'), 'this is not a history: text:1'],
-  [() => expect(17).toHold(), 'toHold expects a world, an outcome or a scenario'],
+  [() => expect(17).toHold(), 'toHold expects a sim, an outcome or a scenario'],
 ])('%s: %s', (judge, message) => expect(judge).toThrow(message));

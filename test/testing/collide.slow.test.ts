@@ -2,11 +2,12 @@
 
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { assertBody, type CollideOptions, collide } from '../../sim/main.ts';
-import { scheduleOf } from '../../sim/sweep/test-body/test-requests.ts';
+import { type CollideOptions, collide } from '../../sim/main.ts';
+import { scheduleOf } from '../../sim/testing/simulate/test-requests.ts';
 import { interleavings } from '../../sim/web/races/kinds/schedules.ts';
 import { hasServers } from '../programs/databases/servers.ts';
 import { projectOf } from '../programs/process/projects.ts';
+import { assertBody } from '../results.ts';
 
 const api = `
   import * as fs from 'node:fs/promises';
@@ -146,17 +147,13 @@ describe('collide', () => {
 
 describe('the requests that a test body sends at once', () => {
   test('collide, on the machines of a scenario whose workload the body replaces', async () => {
-    const running = assertBody(
-      'a sale and a delivery',
-      { extends: scenarioOf(), shrink: false },
-      async (world) => {
-        await world.sleep('1s');
-        const post = (path: string) => world.fetch(`http://api${path}`, { method: 'POST' });
-        await post('/items');
-        await Promise.all([post('/sell/stock'), post('/deliver')]);
-        expect(await (await post('/stock')).json()).not.toEqual({ left: 0 });
-      },
-    );
+    const running = assertBody({ extends: scenarioOf() }, async (sim) => {
+      await sim.sleep('1s');
+      const post = (path: string) => sim.fetch(`http://api${path}`, { method: 'POST' });
+      await post('/items');
+      await Promise.all([post('/sell/stock'), post('/deliver')]);
+      expect(await (await post('/stock')).json()).not.toEqual({ left: 0 });
+    });
     await expect(running).rejects.toThrow(/not deeply equal/);
   });
 

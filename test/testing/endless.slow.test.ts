@@ -17,7 +17,7 @@ test.each<[string, () => unknown]>([
       for (;;) await null;
     },
   ],
-])('an endless loop of %s in a body ends with its place, and spares async hooks', async (name, body) => {
+])('an endless loop of %s in a body ends with its place, and spares async hooks', async (_, body) => {
   // Most looks at a loop of promises then find it in this hook.
   const slow = createHook({
     init() {
@@ -25,11 +25,11 @@ test.each<[string, () => unknown]>([
     },
   }).enable();
   onTestFinished(() => void slow.disable());
-  const { failure } = await checkBody(name, { protocol: 'raft' }, body);
-  expect(failure?.outcome.violations).toMatchObject([
+  const { outcomes } = await checkBody({ protocol: 'raft' }, body);
+  expect(outcomes[0]!.violations).toMatchObject([
     { check: 'no-livelock', message: expect.stringContaining('endless.slow.test.ts:') },
   ]);
-  expect(await checkBody('the next', { protocol: 'raft', seeds: 1 }, () => {})).toMatchObject({ ok: true });
+  expect(await checkBody({ protocol: 'raft', seeds: 1 }, () => {})).toMatchObject({ error: undefined });
   const types: string[] = [];
   const later = createHook({ init: (_, type) => types.push(type) }).enable();
   clearTimeout(setTimeout(() => {}));
@@ -40,8 +40,8 @@ test.each<[string, () => unknown]>([
 test('an endless loop at the top level of a module ends with its place', () => {
   const fixture = (name: string) =>
     JSON.stringify(fileURLToPath(new URL(`fixtures/${name}`, import.meta.url)));
-  const program = `import('skerry').then(({ assertBody }) =>
-    assertBody('loading', { protocol: ${fixture('loops-while-loading.ts')} }, () => {}).catch(({ message }) => console.log(message)))`;
+  const program = `import('skerry/sim').then(({ simulate }) =>
+    simulate({ scenario: { protocol: ${fixture('loops-while-loading.ts')} } }, () => {}).catch(({ message }) => console.log(message)))`;
   const { stdout, stderr } = spawnSync(process.execPath, ['--eval', program], {
     encoding: 'utf8',
     env: { ...process.env, NODE_OPTIONS: `--require ${fixture('fast-clocks.cjs')}` },

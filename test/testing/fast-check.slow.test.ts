@@ -1,27 +1,12 @@
-/** A property searches as `skerry run` does, accepts what a scenario file does, and cannot pass without evidence. */
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+/** A scenario with arbitraries is searched as `skerry run` does, is shrunk with them, and cannot pass without evidence. */
+import { existsSync, rmSync } from 'node:fs';
 import * as fc from 'fast-check';
-import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest';
+import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { catalogue } from '../../scenarios/catalogue.ts';
 import { readScenario } from '../../sim/engine/index.ts';
-import { starterProtocol } from '../../sim/init/protocol/starter.ts';
 import { readFailure } from '../../sim/sweep/findings/failure-file.ts';
-import { loadScenario } from '../../sim/sweep/load/load.ts';
-import type { SimulationError } from '../../sim/testing/check.ts';
-import {
-  type FaultLine,
-  faultSchedule,
-  type GeneratedScenario,
-  type HoldsOptions,
-  holds,
-  scenario,
-  topology,
-  type WithArbitraries,
-  workload,
-} from '../../sim/testing/fast-check.ts';
-import type { ScenarioValue } from '../../sim/testing/input.ts';
+import { type AssertOptions, assertHolds, type SimulationError } from '../../sim/testing/check.ts';
+import { type FaultLine, faultSchedule, topology, workload } from '../../sim/testing/fast-check.ts';
 import { check } from '../results.ts';
 import { forgetfulPair } from './forgetful.ts';
 
@@ -133,60 +118,44 @@ describe('shrinking removes faults', () => {
   });
 });
 
-/** Runs a property, and notes the values that its predicate was given. */
-async function search(
-  written: WithArbitraries<ScenarioValue>,
-  parameters: fc.Parameters<[GeneratedScenario]> = {},
-  options?: HoldsOptions,
-) {
-  const predicate = holds(options);
-  const tried: GeneratedScenario[] = [];
-  const property = fc.asyncProperty(scenario(written), (value) => {
-    tried.push(value);
-    return predicate(value);
-  });
-  const details = await fc.check(property, { seed: 1, ...parameters });
-  return { ...details, error: details.errorInstance as SimulationError, counts: predicate.counts, tried };
+const savedFile = 'test/testing/__skerry__/fast-check.slow.test.ts.json';
+
+/** The error of `assertHolds`; undefined if it passes. */
+function search(written: object, options: AssertOptions = {}): Promise<SimulationError> {
+  onTestFinished(() => rmSync(savedFile, { force: true }));
+  return assertHolds(written, options as object).catch((error) => error);
 }
 
 const failureFileOf = ({ message }: SimulationError): string =>
   `${/\S*\.skerry\/failures\/\S+(?=\.(json|html))/.exec(message)![0]}.json`;
 
-test('Raft without a sync is found in about as many runs as a sweep needs seeds', async () => {
+test('a failure is the very run that the same scenario has for that seed without arbitraries', async () => {
   const written = { protocol: 'zoo/raft-acknowledges-unsynced', checks: ['entries-stay'] };
-  let [runs, seeds] = [0, 0];
-  for (const seed of [1, 2, 3]) {
-    const { error, tried } = await search(written, { seed, endOnFailure: true });
-    const sweep = await check(written, { seeds: `${seed}00..${seed}99`, bail: true, shrink: false });
-    expect([error.name, sweep.verdict]).toEqual(['SimulationError', 'failed']);
-    runs += tried.length;
-    seeds += sweep.outcomes.length;
-  }
-  expect(runs).toBeLessThan(3 * seeds + 20);
+  const error = await search(
+    { ...written, checks: fc.constant(written.checks) },
+    { seeds: 100, shrink: false },
+  );
+  const { failure } = await check(written, { seeds: 100, bail: true, shrink: false });
+  expect(await readFailure(failureFileOf(error))).toMatchObject({
+    seed: failure!.outcome.seed,
+    fingerprint: failure!.outcome.fingerprint,
+  });
+  expect(error.commands[1]!.command).toContain(`npx skerry replay ${failureFileOf(error)}`);
+  expect(existsSync(savedFile)).toBe(false);
 });
 
-describe('the starter without its sync', () => {
-  const folder = mkdtempSync(join(tmpdir(), 'skerry-property-'));
-  afterAll(() => rmSync(folder, { recursive: true }));
-  const protocol = join(folder, 'ledger.ts');
-  writeFileSync(protocol, starterProtocol('ledger').replace("await host.disk.sync('map.next');", ''));
-  // With other faults, or a server that stays down, the starter would also fail with its sync.
-  const ledger: ScenarioValue = { protocol, core: 'all', nemesis: { faults: ['kill', 'partition'] } };
-
-  test('fails in the very run that a scenario file has for that seed, and is shrunk', async () => {
-    const { error, counterexample } = await search({ ...ledger, workload: { type: 'kv', cas: 0, rate: 10 } });
-    const file = join(folder, 'ledger.yaml');
-    writeFileSync(
-      file,
-      'schema: 1\nname: ledger\nprotocol: ./ledger.ts\ncore: all\nnemesis: { faults: [kill, partition] }\nworkload: { type: kv, cas: 0, rate: 10 }\n',
-    );
-    const { seed } = counterexample![0];
-    const { outcomes } = await check(file, { seeds: `${seed}..${seed}`, jobs: 0, shrink: false });
-    const failure = await readFailure(failureFileOf(error));
-    expect(outcomes).toMatchObject([{ seed: failure.seed, fingerprint: failure.fingerprint }]);
-    expect(failure.shrunk!.scenario.workload.script!.length).toBeLessThan(5);
-    expect(error.commands[1]!.command).toBe(`npx skerry replay ${failureFileOf(error)}`);
-  });
+test('fast-check can script the faults and the operations, or generate the whole scenario', async () => {
+  const short = { protocol: 'raft', duration: '2s', recovery: '2s', checks: ['linearizable'] } as const;
+  const faults = faultSchedule({ duration: '2s' });
+  expect(
+    await search({ ...short, faults, workload: workload('kv', { duration: '2s' }) }, { seeds: 3 }),
+  ).toBeUndefined();
+  expect(
+    await search(
+      topology().map((cluster) => ({ ...short, ...cluster })),
+      { seeds: 2 },
+    ),
+  ).toBeUndefined();
 });
 
 /** A store on two servers whose clients turn to the second one when the first does not reply. */
@@ -198,188 +167,81 @@ const pair = {
   workload: { type: 'kv', cas: 0, rate: 20 },
   checks: ['linearizable'],
 };
-const harmless = { ...pair, faults: [] };
 
-describe('a property that fails under a partition', () => {
-  const written = {
-    ...pair,
-    workload: { ...pair.workload, keys: fc.noBias(fc.integer({ min: 1, max: 4 })) },
-    nemesis: { faults: ['partition' as const] },
-  };
-  let found: Awaited<ReturnType<typeof search>>;
-  beforeAll(async () => {
-    found = await search(written, { seed: 2 });
-  });
+describe('a protocol that is a value, and fails under a partition', () => {
+  const fixed = { ...pair, nemesis: { faults: ['partition'] } };
+  const written = { ...fixed, workload: { ...pair.workload, keys: fc.integer({ min: 1, max: 4 }) } };
 
-  test('has its arbitraries shrunk by fast-check, which keeps the seed, and its run shrunk once by skerry', async () => {
-    const { tried, counterexample, error } = found;
-    const failed = tried.findLast(({ shrinking }) => shrinking === undefined)!;
-    expect(failed.workload!.keys).toBeGreaterThan(1);
-    expect(counterexample).toMatchObject([{ workload: { keys: 1 }, seed: failed.seed }]);
-    expect(tried.filter(({ shrinking }) => shrinking === 'run')).toEqual(counterexample);
+  test('has its values shrunk, and then its run', async () => {
+    const error = await search(written, { seeds: 100 });
+    expect(error.message).toContain('drawn: 1\n');
     const { shrunk } = await readFailure(failureFileOf(error));
     expect(shrunk!.scenario.faults).toMatchObject([{ fault: { kind: 'partition' } }]);
-    expect(fc.stringify(counterexample)).toContain('"protocol":"forgetful-pair"');
   });
 
-  test('is reproduced by the seed and the path that fast-check prints', async () => {
-    const { seed, counterexamplePath, counterexample, error } = found;
-    const again = await search(
-      written,
-      { seed, path: counterexamplePath!, endOnFailure: true },
-      { shrink: false },
-    );
-    expect(again.tried).toEqual(counterexample);
-    expect(again.error.seed).toBe(error.seed);
-  });
+  test.each([fixed, written])(
+    'is saved beside its test, and is the only run next time: %#',
+    async (scenario) => {
+      const first = await search(scenario, { seeds: 100 });
+      const second = await search(scenario, { seeds: 100 });
+      expect(first.message).toContain(`saved in ${savedFile}`);
+      expect(second.message).toContain('was the only run');
+      expect(second.message.split('\n')[1]).toBe(first.message.split('\n')[1]);
+    },
+  );
 
-  test('is repeated by the seed in its command, whatever seed fast-check has', async () => {
-    const [{ seed }] = found.counterexample as [GeneratedScenario];
-    expect(found.error.commands[0]!.command).toBe(
-      `SKERRY_SEED=${seed} npx vitest run test/testing/fast-check.slow.test.ts`,
+  test('is repeated by the seed in its command', async () => {
+    const { seed, commands } = await search(written, { seeds: 100, shrink: false });
+    const number = Number.parseInt(seed!, 10);
+    expect(commands[0]!.command).toBe(
+      `SKERRY_SEED=${number} npx vitest run test/testing/fast-check.slow.test.ts`,
     );
-    const log = inFocus(String(seed));
-    const again = await search(written, { seed: 99 });
-    expect([again.numRuns, again.counterexample, again.error.seed]).toEqual([
-      1,
-      found.counterexample,
-      found.error.seed,
-    ]);
+    const log = vi.spyOn(console, 'log').mockImplementation(() => {});
+    vi.stubEnv('SKERRY_SEED', String(number));
+    onTestFinished(() => {
+      vi.unstubAllEnvs();
+      log.mockRestore();
+    });
+    expect((await search(written, { shrink: false })).seed).toBe(seed);
     expect(log).toHaveBeenCalledExactlyOnceWith(expect.stringContaining(`seed ${seed}`));
   });
-
-  test('is run once by that seed after it has been fixed', async () => {
-    const log = inFocus('17');
-    const { failed, tried } = await search(harmless, { numRuns: 5 });
-    expect([failed, new Set(tried.map(({ seed }) => seed))]).toEqual([false, new Set([17])]);
-    expect(log).toHaveBeenCalledExactlyOnceWith(expect.stringMatching(/seed 17\S*: passed/));
-  });
-
-  test('does not hang a property whose filter rejects that seed', () => {
-    inFocus('17');
-    const others = scenario(harmless).filter(({ seed }) => seed !== 17);
-    expect(fc.sample(others, 2)).toHaveLength(2);
-  });
-
-  test('fails in its first run if it pins the seed, and passes if it expects the failure', async () => {
-    const pinned = { ...written, workload: { ...pair.workload, keys: 1 }, seeds: [found.error.seed!] };
-    const { tried, error } = await search(pinned, { endOnFailure: true });
-    expect([tried.length, error.seed]).toEqual([1, found.error.seed]);
-    expect(await search({ ...pinned, expect: { verdict: 'failed' } })).toMatchObject({ failed: false });
-  });
 });
 
-/** Sets `SKERRY_SEED` for one test, and catches the events that are then printed. */
-function inFocus(seed: string) {
-  vi.stubEnv('SKERRY_SEED', seed);
-  const log = vi.spyOn(console, 'log').mockImplementation(() => {});
-  onTestFinished(() => {
-    vi.unstubAllEnvs();
-    log.mockRestore();
-  });
-  return log;
-}
-
-describe('scenario() takes the keys of a scenario file', () => {
-  test('with arbitraries at any depth, and adds nothing but a seed', () => {
-    const scenarios = scenario({
-      protocol: forgetfulPair,
-      options: { electionTimeout: fc.constant('200ms') },
-      faults: [{ at: '1s', kill: { targets: ['n1', fc.constant('n2')] } }],
-      checks: [{ progress: { within: fc.constant('1s') } }],
-    });
-    const [value] = fc.sample(scenarios, 1);
-    expect(value).toEqual({
-      protocol: forgetfulPair,
-      options: { electionTimeout: '200ms' },
-      faults: [{ at: '1s', kill: { targets: ['n1', 'n2'] } }],
-      checks: [{ progress: { within: '1s' } }],
-      seed: expect.any(Number),
-    });
-    expect(value!.protocol).toBe(forgetfulPair);
-  });
-
-  test('including extends, and may itself be an arbitrary', async () => {
-    const written = fc.constantFrom('150ms', '200ms').map((electionTimeout) => ({
-      extends: 'raft/partition',
-      options: { electionTimeout },
-      duration: '1s',
-      checks: ['linearizable'],
-      atLeast: null,
-    }));
-    expect(await search(written, { numRuns: 1 })).toMatchObject({ failed: false });
-  });
-
-  test('and a mistake gets the message that it gets in a file, with a stack that points to the test', async () => {
-    const folder = mkdtempSync(join(tmpdir(), 'skerry-property-'));
-    onTestFinished(() => rmSync(folder, { recursive: true }));
-    const file = join(folder, 'raft.yaml');
-    writeFileSync(file, 'schema: 1\nname: raft\nprotocol: raft\noptions: { electionTimout: 200ms }\n');
-    const loading = await loadScenario(file);
-    const { message, hint } = (loading.ok ? undefined : loading.problems[0])!;
-    const { error, numShrinks } = await search({
-      protocol: 'raft',
-      nodes: fc.integer({ min: 3, max: 9 }),
-      options: { electionTimout: '200ms' },
-    });
-    expect(error).toMatchObject({ name: 'ScenarioError', problems: [{ message, hint }] });
-    expect(error.stack).not.toMatch(/node_modules|sim.testing/);
-    expect(numShrinks).toBe(0);
-  });
-
-  test('and says where a seed belongs', () => {
-    expect(() => scenario({ protocol: 'raft', seed: 1 } as never)).toThrow('fc.assert');
-  });
-});
-
-describe('a property needs evidence', () => {
-  const brief = { ...harmless, duration: '200ms', recovery: '100ms' };
+describe('a scenario with arbitraries needs evidence', () => {
+  const brief = { ...pair, faults: [], duration: '200ms', recovery: fc.constant('100ms') };
   const idleFault = { at: '10ms', for: '10ms', partition: { isolate: ['n2'] } };
 
   test('so it fails if a kind of operation never succeeds, although each run passes', async () => {
-    const { error, counts } = await search({ ...brief, workload: { type: 'kv', rate: 200 } });
-    expect(error.message).toMatch(/inconclusive\n.*cas/);
-    expect(counts.passed).toBe(0);
+    expect((await search({ ...brief, workload: { type: 'kv', rate: 200 } })).message).toMatch(
+      /inconclusive\n.*cas/,
+    );
   });
 
   test('so it fails if none of its faults ever has an effect, but not if only one has none', async () => {
-    const never = await search({ ...brief, faults: fc.subarray([idleFault]) }, { numRuns: 20 });
-    expect(never.error.message).toMatch(/inconclusive\n.*partition/s);
+    expect((await search({ ...brief, faults: fc.subarray([idleFault]) })).message).toMatch(
+      /inconclusive\n.*partition/s,
+    );
     const pause = { at: '130ms', for: '50ms', pause: ['n1'] };
-    const sometimes = await search({ ...brief, faults: fc.subarray([idleFault, pause]) }, { numRuns: 10 });
-    expect(sometimes.failed).toBe(false);
+    expect(
+      await search({ ...brief, faults: fc.subarray([idleFault, pause]) }, { seeds: 10 }),
+    ).toBeUndefined();
   });
 
   test('so even a single run does not count if its random faults have no effect', async () => {
     const { faults: _, ...written } = brief;
-    const { error, counts } = await search({ ...written, nemesis: { faults: ['clock'] } }, { numRuns: 1 });
-    expect([error.message, counts.passed]).toEqual([expect.stringContaining('no fault had an effect'), 0]);
+    const { message } = await search({ ...written, nemesis: { faults: ['clock'] } }, { seeds: 1 });
+    expect(message).toContain('no fault had an effect');
   });
 
-  test('so it fails at the first run that was cut short', async () => {
-    const written = { ...brief, limits: { events: fc.noBias(fc.constantFrom(3, 100_000)) } };
-    const { error, tried } = await search(written, { endOnFailure: true });
-    expect(error.message).toContain('inconclusive');
-    expect(tried.findIndex(({ limits }) => limits!.events === 3)).toBe(tried.length - 1);
-  });
-
-  test('and fails in its first run if the client lacks a method', async () => {
-    const kv = forgetfulPair.clients.kv!;
-    const clients = {
-      kv: (...given: Parameters<typeof kv>) => ({ ...kv(...given), get: undefined as never }),
-    };
-    const { error, tried } = await search(
-      { protocol: { ...forgetfulPair, clients }, duration: '200ms', workload: pair.workload, faults: [] },
-      { endOnFailure: true },
+  test('so it fails at a run that was cut short', async () => {
+    expect((await search({ ...brief, limits: { events: fc.constantFrom(3, 100_000) } })).message).toContain(
+      'inconclusive',
     );
-    expect([error.message, tried.length]).toEqual([expect.stringContaining('needs the method get'), 1]);
   });
 });
 
-test('unsupported options are rejected', async () => {
+test('unsupported options are rejected', () => {
   expect(() => faultSchedule({ kinds: ['members' as never] })).toThrow(/"members".*partition/);
   expect(() => faultSchedule({ duration: '10' })).toThrow('10ms');
   expect(() => workload('transfer')).toThrow(/"transfer".*kv/);
-  expect(() => holds({ seeds: 5 } as never)).toThrow('numRuns');
-  await expect(holds()(harmless as never)).rejects.toThrow('scenario(');
 });

@@ -3,13 +3,13 @@ import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { Host } from '../../protocols/host.ts';
 import { assertHolds } from '../../sim/testing/check.ts';
-import { faultSchedule, holds, scenario, topology, workload } from '../../sim/testing/fast-check.ts';
+import { faultSchedule, topology, workload } from '../../sim/testing/fast-check.ts';
 import { matchLinearizable } from '../../sim/testing/matchers.ts';
+import { simulate } from '../../sim/testing/simulate/simulate.ts';
 import { check, checkBody } from '../results.ts';
 
 const raft = { protocol: 'raft' };
-const body = (options: object) => checkBody('a test', { ...raft, ...options }, () => {});
-const property = (keys: object) => holds()(fc.sample(scenario({ ...raft, ...keys }), 1)[0]!);
+const body = (options: object) => checkBody({ ...raft, ...options }, () => {});
 const server = (host: Host) => host.log('started');
 const withRole = (role: object) =>
   check({
@@ -27,20 +27,24 @@ const withServer = (program: (host: Host<{ ask(request: null): null }>) => unkno
   });
   const roles = { node: { prefix: 'n', count: 1, program: () => program as never } };
   const protocol = { name: 'own', about: '', options: {}, clients: { ids }, roles };
-  return assertHolds({ protocol, duration: '1s', faults: [], checks: [] }, { seeds: 1, shrink: false });
+  return check({ protocol, duration: '1s', faults: [], checks: [] }, { seeds: 1 }).then(({ text }) =>
+    Promise.reject(new Error(text)),
+  );
 };
 
 test.each<[cure: string, call: () => unknown]>([
   ['"seeds"', () => check(raft, { numRuns: 5 } as never)],
   ['in the scenario', () => check(raft, { nodes: 5 } as never)],
   ["set: ['", () => check(raft, { set: { nodes: 5 } } as never)],
-  ['"budgetMs"', () => body({ budget: 5 })],
-  ['clients: 3', () => body({ workload: { clients: 5 } })],
+  ['"seeds"', () => simulate({ seed: 5 } as never, () => {})],
+  ['scenario: { protocol', () => simulate(raft as never, () => {})],
+  ["test('a name'", () => simulate('a name' as never, () => {})],
+  ['"partition"', () => simulate({ faults: ['partiton' as never] }, () => {})],
+  ['"kv"', () => simulate({ workload: 'kw' as never }, async () => [])],
+  ['use assertHolds', () => simulate({ scenario: 'a.yaml', workload: 'kv' } as never, () => {})],
+  ['the option faults', () => body({ nemesis: {} })],
   ["network: { latency: '20ms'", () => body({ latency: '5ms' })],
-  ['"electionTimeout"', () => property({ options: { election_timeout: fc.constant('1s') } })],
-  ['fc.assert', () => holds({ numRuns: 5 } as never)],
-  ["checks: ['linearizable']", () => holds('linearizable' as never)],
-  ['extends', () => scenario('store.yaml' as never)],
+  ['"electionTimeout"', () => assertHolds({ ...raft, options: { election_timeout: fc.constant('1s') } })],
   ['"kill"', () => faultSchedule({ kinds: ['crash' as never] })],
   ['"maxFaults"', () => faultSchedule({ maxLength: 3 } as never)],
   ['"nodes"', () => topology({ servers: 3 } as never)],

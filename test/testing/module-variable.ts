@@ -14,7 +14,7 @@ function server(host: Host<Wire>): void {
   });
 }
 
-export const forgetful = {
+export const protocol = {
   name: 'forgetful',
   about: 'Never writes to disk.',
   options: {},

@@ -29,8 +29,6 @@ const pools =
 test.each(pools)('--pool %s', async (pool) => {
   const file = 'test/testing/fixtures/pool.test.ts';
   const text = await vitest('--pool', pool, '--config', 'test/testing/fixtures/vitest.config.ts', file);
-  expect(text).toMatch(/Tests {2}3 failed \| 5 passed/);
-  expect(text).toMatch(/SKERRY_SEED=2 .* 'a soft assertion fails'/);
-  expect(text).toMatch(/real randomness is reported: seed 1 /);
-  expect(text).toMatch(/Math\.random.*pool\.test\.ts:14:8/);
+  expect(text).toMatch(/Tests {2}2 failed \| 8 passed/);
+  expect(text).toMatch(/the test cannot use fetch, in .*pool\.test\.ts:\d+/);
 });

@@ -18,19 +18,21 @@ export interface LeaderClient {
 
 /**
  * The client kind for stores that have a leader, including Raft, stores built on Raft, and primary-secondary replication. Use it
- * with `world.use` or in a workload to get a `LeaderClient`.
+ * with `sim.use` or in a workload to get a `LeaderClient`.
  *
  * @example
  * import { raft } from 'skerry/protocols/raft';
  * import { leaderClients } from 'skerry/protocols/replication';
- * import { simulate } from 'skerry/vitest';
+ * import { simulate } from 'skerry/sim';
+ * import { test } from 'vitest';
  *
- * simulate('clients hear of a new leader', { protocol: raft }, async (world) => {
- *   const heard: string[] = [];
- *   await world.use(leaderClients, async (map) => map.onLeader((leader) => heard.push(leader)));
- *   world.kill(await world.leader());
- *   await world.until(() => heard.length > 1);
- * });
+ * test('clients hear of a new leader', () =>
+ *   simulate({ scenario: { protocol: raft }, faults: [] }, async (sim) => {
+ *     const heard: string[] = [];
+ *     await sim.use(leaderClients, async (map) => map.onLeader((leader) => heard.push(leader)));
+ *     sim.kill(await sim.leader());
+ *     await sim.until(() => heard.length > 1);
+ *   }));
  */
 export const leaderClients = clientKind<LeaderClient>('kv');
 

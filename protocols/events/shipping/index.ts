@@ -45,7 +45,7 @@ export interface OrderClient {
   orders(): Promise<readonly number[]>;
 }
 
-/** The client kind for the shop in the `shipping` protocol. Use it with `world.use` or in a workload to get an `OrderClient`. */
+/** The client kind for the shop in the `shipping` protocol. Use it with `sim.use` or in a workload to get an `OrderClient`. */
 export const orderClients = clientKind<OrderClient>('orders');
 
 /** A machine's role follows from the prefix of its name. */

@@ -35,7 +35,7 @@ export interface DatedClient extends VersionedClient {
 }
 
 /**
- * The client kind for stores that report how stale a read may be. Use it with `world.use` or in a workload to get a
+ * The client kind for stores that report how stale a read may be. Use it with `sim.use` or in a workload to get a
  * `DatedClient`.
  */
 export const datedClients = clientKind<DatedClient>('dated');

@@ -30,7 +30,7 @@ export interface SiblingsClient {
 }
 
 /**
- * The client kind for stores that keep a key's concurrent values. Use it with `world.use` or in a workload to get a
+ * The client kind for stores that keep a key's concurrent values. Use it with `sim.use` or in a workload to get a
  * `SiblingsClient`.
  */
 export const siblingsClients = clientKind<SiblingsClient>('siblings');

@@ -47,7 +47,7 @@ export interface ObjectsClient {
   fields(map: string): Promise<ReadonlyMap<string, readonly Value[]>>;
 }
 
-/** The client kind for replicated counters, sets and maps. Use it with `world.use` or in a workload to get an `ObjectsClient`. */
+/** The client kind for replicated counters, sets and maps. Use it with `sim.use` or in a workload to get an `ObjectsClient`. */
 export const objectsClients = clientKind<ObjectsClient>('objects');
 
 /**

@@ -37,22 +37,24 @@ export interface PrimaryClient extends VersionedClient, LeaderClient {
 }
 
 /**
- * The client kind for primary-secondary replication. Use it with `world.use` or in a workload to get a `PrimaryClient`.
+ * The client kind for primary-secondary replication. Use it with `sim.use` or in a workload to get a `PrimaryClient`.
  *
  * @example
  * import { primaryClients, primarySecondary } from 'skerry/protocols/replication';
- * import { simulate } from 'skerry/vitest';
+ * import { simulate } from 'skerry/sim';
+ * import { test } from 'vitest';
  *
  * const options = { failover: 'manual' };
- * simulate('an operator replaces the primary', { protocol: primarySecondary, options }, (world) =>
- *   world.use(primaryClients, async (store) => {
- *     store.onLeader((server, epoch) => console.log(`${server} is primary in epoch ${epoch}`));
- *     await store.put('x', 1);
- *     await store.promote('n2');
- *     const { servers } = await store.status();
- *     console.log(servers.n2?.secondaries.n3?.lagMs, 'ms behind');
- *   }),
- * );
+ * test('an operator replaces the primary', () =>
+ *   simulate({ scenario: { protocol: primarySecondary, options }, faults: [] }, (sim) =>
+ *     sim.use(primaryClients, async (store) => {
+ *       store.onLeader((server, epoch) => console.log(`${server} is primary in epoch ${epoch}`));
+ *       await store.put('x', 1);
+ *       await store.promote('n2');
+ *       const { servers } = await store.status();
+ *       console.log(servers.n2?.secondaries.n3?.lagMs, 'ms behind');
+ *     }),
+ *   ));
  */
 export const primaryClients = clientKind<PrimaryClient>('primary');
 

@@ -19,7 +19,7 @@ import type { Statistics } from './statistics.ts';
 
 export type ServerRole = 'primary' | 'secondary';
 
-/** The state that a server of `primarySecondary` exposes to invariants, reports and `world.exposed`. */
+/** The state that a server of `primarySecondary` exposes to invariants, reports and `sim.exposed`. */
 export interface PrimarySecondaryView extends ReplicaView {
   readonly role: ServerRole;
   /** Identifies the incarnation of the server. */

@@ -21,15 +21,15 @@ export interface TransactionClient {
 }
 
 /**
- * The client kind for transactions across several participants. Use it with `world.use` or in a workload to get a
+ * The client kind for transactions across several participants. Use it with `sim.use` or in a workload to get a
  * `TransactionClient`.
  *
  * @example
  * import { transactionClients } from 'skerry/protocols/transactions';
- * import type { TestWorld } from 'skerry';
+ * import type { ScenarioSim } from 'skerry/sim';
  *
- * export const book = (world: TestWorld, seat: number, room: number) =>
- *   world.use(transactionClients, (transactions) =>
+ * export const book = (sim: ScenarioSim, seat: number, room: number) =>
+ *   sim.use(transactionClients, (transactions) =>
  *     transactions.execute({ airline1: { seat }, hotel1: { room } }),
  *   );
  */

@@ -15,7 +15,8 @@ const guarantee =
  * @example
  * import { type ParticipantState, transactionClients, createTwoPhaseCommit } from 'skerry/protocols/transactions';
  * import { Refused, shape } from 'skerry/host';
- * import { simulate } from 'skerry/vitest';
+ * import { simulate } from 'skerry/sim';
+ * import { test } from 'vitest';
  *
  * class Rooms implements ParticipantState<{ room: number }, number[]> {
  *   request = shape.object({ room: shape.count });
@@ -39,9 +40,10 @@ const guarantee =
  *   about: 'A room in each city, or none.',
  *   participants: { rome: { state: () => new Rooms() }, paris: { state: () => new Rooms() } },
  * });
- * simulate('both rooms are booked', { protocol: tour, checks: ['atomic-commitment'] }, (world) =>
- *   world.use(transactionClients, ({ execute }) => execute({ rome1: { room: 7 }, paris1: { room: 3 } })),
- * );
+ * test('both rooms are booked', () =>
+ *   simulate({ scenario: { protocol: tour, checks: ['atomic-commitment'] }, faults: [] }, (sim) =>
+ *     sim.use(transactionClients, ({ execute }) => execute({ rome1: { room: 7 }, paris1: { room: 3 } })),
+ *   ));
  *
  * @param replaced Protocol rules to override, for use in tests and known-bad protocols.
  */

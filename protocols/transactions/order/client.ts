@@ -37,7 +37,7 @@ export interface ShopClient {
   mend(): Promise<number>;
 }
 
-/** The client kind for the `order` and `shop` protocols. Use it with `world.use` or in a workload to get a `ShopClient`. */
+/** The client kind for the `order` and `shop` protocols. Use it with `sim.use` or in a workload to get a `ShopClient`. */
 export const shopClients = clientKind<ShopClient>('shop');
 
 /** The prefixes of the machines that every shop has. */

@@ -17,14 +17,14 @@ export interface SagaClient {
 }
 
 /**
- * The client kind for protocols that execute sagas. Use it with `world.use` or in a workload to get a `SagaClient`.
+ * The client kind for protocols that execute sagas. Use it with `sim.use` or in a workload to get a `SagaClient`.
  *
  * @example
  * import { sagaClients } from 'skerry/protocols/transactions';
- * import type { TestWorld } from 'skerry';
+ * import type { ScenarioSim } from 'skerry/sim';
  *
- * export const travel = (world: TestWorld, guest: string) =>
- *   world.use(sagaClients, (sagas) =>
+ * export const travel = (sim: ScenarioSim, guest: string) =>
+ *   sim.use(sagaClients, (sagas) =>
  *     sagas.run([
  *       { name: 'room', service: 'hotel1', request: { guest } },
  *       { name: 'flight', service: 'airline1', request: { guest }, timeoutMs: 500, attempts: 5, backoffMs: 50 },

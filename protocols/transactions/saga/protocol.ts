@@ -39,7 +39,8 @@ export interface SagasDefinition<
  * @example
  * import { type ServiceState, sagaClients, createSaga } from 'skerry/protocols/transactions';
  * import { Refused, shape } from 'skerry/host';
- * import { simulate } from 'skerry/vitest';
+ * import { simulate } from 'skerry/sim';
+ * import { test } from 'vitest';
  *
  * class Stock implements ServiceState<null, { left: number }, number> {
  *   request = shape.nothing;
@@ -63,14 +64,15 @@ export interface SagasDefinition<
  *   about: 'A gift and its wrapping.',
  *   services: { gifts: { state: () => new Stock() }, paper: { state: () => new Stock() } },
  * });
- * simulate('a gift is wrapped', { protocol: shop, checks: ['saga-order'] }, (world) =>
- *   world.use(sagaClients, ({ run }) =>
- *     run([
- *       { name: 'reserve', service: 'gifts1', request: null },
- *       { name: 'wrap', service: 'paper1', request: null, attempts: 5, backoffMs: 50 },
- *     ]),
- *   ),
- * );
+ * test('a gift is wrapped', () =>
+ *   simulate({ scenario: { protocol: shop, checks: ['saga-order'] }, faults: [] }, (sim) =>
+ *     sim.use(sagaClients, ({ run }) =>
+ *       run([
+ *         { name: 'reserve', service: 'gifts1', request: null },
+ *         { name: 'wrap', service: 'paper1', request: null, attempts: 5, backoffMs: 50 },
+ *       ]),
+ *     ),
+ *   ));
  *
  * @param replaced Protocol rules to override, for use in tests and known-bad protocols.
  */

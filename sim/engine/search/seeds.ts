@@ -7,6 +7,7 @@ import { isOpen } from '../scenario/open.ts';
 import { failsWithinDefault, type Scenario } from '../scenario/scenario.ts';
 import { formatSuffix } from './seed.ts';
 import { attacks } from './strategies/attacks/strategy.ts';
+import { few } from './strategies/few.ts';
 import { rotations, strategies } from './strategies/index.ts';
 
 /** `range` comes after the seeds pinned in the scenario; `pinned` are those alone. */
@@ -47,6 +48,7 @@ function allSeeds(choice: SeedChoice, scenario: Subject): ReadonlySet<string> {
 
 /** The strategies of a scenario, each as often as it has turns. */
 function rotationOf(scenario: SearchSubject): Strategy[] {
+  if (few.appliesTo(scenario)) return rotations.objects.filter((strategy) => strategy.appliesTo(scenario));
   const usual = isOpen(scenario, 'duration') ? rotations.shortRuns : rotations.longRuns;
   const rotation =
     isClusterOfPrograms(scenario) && attacks.appliesTo(scenario) ? rotations.attacksFirst : usual;

@@ -121,18 +121,20 @@ export const starterTest = (
 ): string => `/** Run it: npx vitest run ${name}.test.ts (assertHolds works with any test runner) */
 import { fileURLToPath } from 'node:url';
 import { assertHolds } from 'skerry';
-import { simulate } from 'skerry/vitest';
+import { simulate } from 'skerry/sim';
 import { expect, test } from 'vitest';
-import { protocol } from './${name}.ts';
 
-simulate('a write survives a power failure', { protocol, seeds: 50 }, async (world) => {
-  await world.client().put('x', 1);
-  world.kill('n1', { storage: 'lose-unsynced' });
-  await world.sleep('1s');
-  world.restart('n1');
-  await world.sleep('1s'); // it reads its disk before it answers
-  expect(await world.client().get('x')).toBe(1);
-});
+const scenario = fileURLToPath(new URL('${name}.yaml', import.meta.url));
+
+test('a write survives a power failure', () =>
+  simulate({ scenario, faults: [] }, async (sim) => {
+    await sim.client().put('x', 1);
+    sim.kill('n1', { storage: 'lose-unsynced' });
+    await sim.sleep('1s');
+    sim.restart('n1');
+    await sim.sleep('1s'); // it reads its disk before it answers
+    expect(await sim.client().get('x')).toBe(1);
+  }));
 
 ${scenarioTest(name)}`;
 

@@ -78,7 +78,7 @@ export class RunningObject {
     const { actor } = world;
     if (actor !== incarnation && actor?.onEnvelope !== undefined && incarnation.alive) {
       if (!actor.alive) return false;
-      unsupported(`the ${what} of ${host.id}`, sharingAdvice);
+      unsupported(`${host.id}'s ${what}`, sharingAdvice);
     }
     if (incarnation.effect(kind)) return true;
     this.leaveIfKilled();
@@ -94,4 +94,4 @@ export class RunningObject {
 }
 
 const sharingAdvice =
-  'the two machines share an object, such as a variable of a module: create it inside the closure, or load the module with m.load(path)';
+  'two machines share an object, such as a variable of a module: create it inside the closure, or load the module with m.load(path)';

@@ -62,7 +62,7 @@ export interface Failure {
   readonly events: number;
   /** The smallest failure found for the seed. */
   readonly shrunk?: KeptShrunk;
-  /** Set if only a test can repeat the run, because the protocol or the test body is a value in that test. */
+  /** Set if only a test can repeat the run, because the protocol or a check is a value in that test. */
   readonly test?: {
     /** Runs the test with this failure. */
     readonly command: string;

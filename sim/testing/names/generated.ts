@@ -719,11 +719,14 @@ export interface CheckOptions {
   invariants: None;
   'no-livelock': None;
   'memory-bounded': None;
-  'never-decreases': { fields?: string };
-  'never-decreases-while-up': { fields?: string };
-  durable: { fields?: string };
-  agrees: { fields?: string };
-  converges: { fields?: string; settle?: string; afterReads?: boolean; lossy?: boolean; endsWith?: string };
+  'never-decreases': { fields?: string } | string | readonly string[];
+  'never-decreases-while-up': { fields?: string } | string | readonly string[];
+  durable: { fields?: string } | string | readonly string[];
+  agrees: { fields?: string } | string | readonly string[];
+  converges:
+    | { fields?: string; settle?: string; afterReads?: boolean; lossy?: boolean; endsWith?: string }
+    | string
+    | readonly string[];
   alerts: None;
   'promises-kept': None;
   'all-or-nothing': { settle?: string };

@@ -19,6 +19,9 @@ type OtherName = string & {};
 
 export type ProtocolChoice = string | Protocol;
 
+/** A further type that only applies if the protocol may be anything, as in a variable of the type `ScenarioValue`. */
+export type IfUnknown<Choice, Type> = string extends Choice ? NoInfer<Type> : never;
+
 /** A module, a program, or a protocol with a planted bug. */
 type Elsewhere = `${string}.${string}` | `zoo/${string}` | `maelstrom${string}`;
 
@@ -90,14 +93,12 @@ export type ArbitraryScenario<Choice extends ProtocolChoice = string> = NoInfer<
   readonly protocol?: Known<Choice> | Arbitrary<Known<Choice>>;
 };
 
-type ObjectWorkloadName = keyof ObjectWorkloadOptions;
+export type ObjectWorkloadName = keyof ObjectWorkloadOptions;
 
 /** A workload that can drive objects: its name, or a `type` with options. */
-export type ObjectWorkload =
-  | ObjectWorkloadName
-  | {
-      [Name in ObjectWorkloadName]: { readonly type: Name } & Pace & ObjectWorkloadOptions[Name];
-    }[ObjectWorkloadName];
+export type ObjectWorkload<Name extends ObjectWorkloadName> =
+  | Name
+  | ({ readonly type: Name } & Pace & NoInfer<ObjectWorkloadOptions[Name]>);
 
 type MethodsOf<Name> = Name extends keyof typeof calledFunctions
   ? (typeof calledFunctions)[Name][number] | (Name extends 'kv' ? 'put' | 'cas' : never)
@@ -108,6 +109,4 @@ type WithOneOf<Method> = Method extends string
   : never;
 
 /** A handle that has one of the methods which a workload calls. */
-export type ServerOf<Workload> = WithOneOf<
-  MethodsOf<Workload extends { readonly type: infer Name } ? Name : Workload>
->;
+export type ServerOf<Name> = WithOneOf<MethodsOf<Name>>;

@@ -3,7 +3,7 @@
 import type { Host, HostId } from '../../../protocols/host.ts';
 import { reasonText } from '../../../reports/index.ts';
 import { propertiesOf } from '../../check/plain.ts';
-import { buildFinding, type Finding, judgeSweep, type Outcome } from '../../engine/index.ts';
+import { buildFinding, type Finding, judgeSweep, type Outcome, type TraceEvent } from '../../engine/index.ts';
 import { type Driver, testCheck } from '../../engine/run/driver.ts';
 import { runOnce } from '../../engine/run/run.ts';
 import { plainSeed } from '../../engine/run/strategy.ts';
@@ -40,6 +40,9 @@ const processEventCost = 20;
 const [shiftsMax, otherSeeds] = [3, 2];
 /** The counterexample of an error begins from this many of the last calls, since the error does not say which of them matter. */
 const callsMax = 5;
+
+/** If more of the runs end at a crash, too few are left that show what happens after one. */
+const cutShortShareMax = 2 / 3;
 
 export const isCutShort = ({ thrown }: TestRun<unknown>): boolean => thrown?.error instanceof Crashed;
 
@@ -87,7 +90,8 @@ export class BodySearch implements Search<StepPlan> {
     const start: Driver['start'] = (run) => {
       const clients = new Map<HostId, ClientHost>();
       const draws = new Draws(drawn);
-      const faults = run.nemesis && new StepFaults(run, run.nemesis, this.#kinds, plan);
+      const faults =
+        run.nemesis && new StepFaults(run, run.nemesis, { kinds: this.#kinds, isMidTurn: true, plan });
       Object.assign(parts, { draws, faults, body: undefined });
       const begin = (host: Host<never>) => {
         const body = new RunningBody(run, host, { runner: this.#runner, draws, faults, recording });
@@ -168,7 +172,9 @@ export class BodySearch implements Search<StepPlan> {
 
   doubtsAbout(runs: readonly BodyRun[]): string[] {
     const cutShort = runs.filter(isCutShort);
-    if (2 * cutShort.length > runs.length) {
+    const hasKill = ({ outcome }: BodyRun) => (outcome.faults.kill ?? 0) > 0;
+    const hasNoOtherKill = cutShort.length > 0 && runs.every((run) => isCutShort(run) || !hasKill(run));
+    if (cutShort.length > cutShortShareMax * runs.length || hasNoOtherKill) {
       const { message } = cutShort[0]!.thrown!.error as Crashed;
       return [
         `${cutShort.length} of ${runs.length} runs ended at a crash, before their last assertion (${message})`,
@@ -181,14 +187,14 @@ export class BodySearch implements Search<StepPlan> {
     return judgeSweep({ ...this.#loaded, scenario }, outcomes).reasons.map(reasonText);
   }
 
-  lacksEvidence(): boolean {
-    return false;
+  lacksEvidence(runs: readonly BodyRun[]): boolean {
+    return runs.some(isCutShort) && this.doubtsAbout(runs).length > 0;
   }
 
   /** @param repeated the parts of the history to leave out */
   #explain(recorded: Outcome, repeated: readonly (readonly [number, number])[]): Finding {
     const { scenario, catalogue } = this.#loaded;
-    const { history, faults } = recorded.record!;
+    const { history, faults, trace } = recorded.record!;
     const isShown = ({ call }: { call: number }) => repeated.every(([from, to]) => call < from || call >= to);
     const operations = history.filter(isShown).slice(-callsMax);
     const violations = recorded.violations.map((violation) =>
@@ -197,7 +203,11 @@ export class BodySearch implements Search<StepPlan> {
     const outcome = {
       ...recorded,
       violations,
-      record: { ...recorded.record!, history: history.filter(isShown) },
+      record: {
+        ...recorded.record!,
+        history: history.filter(isShown),
+        trace: trace.filter((event) => !isReset(event)),
+      },
     };
     const necessity = faults.map((line) => ({ line, isNeeded: true }));
     const shrunk = { ...asShrunk(scenario, outcome, outcome)!, necessity };
@@ -205,6 +215,13 @@ export class BodySearch implements Search<StepPlan> {
     return finding;
   }
 }
+
+/** The line of the message that is lost with its connection says all about such a fault. */
+const isReset = (event: TraceEvent): boolean =>
+  (event.type === 'fault' || event.type === 'heal') &&
+  event.fault.kind === 'packet' &&
+  event.fault.message !== undefined &&
+  event.fault.reset?.[0] === 1;
 
 /** Two runs have failed in the same way if this is the same. The message of an assertion changes with the values, but its line does not. */
 function blameOf({ outcome: { violations }, thrown }: BodyRun): string {

@@ -50,6 +50,9 @@ const storeOperations: Readonly<Record<string, string>> = {
   cas: 'cas',
 };
 
+const isOfStore = (name: string, [key]: readonly unknown[]): boolean =>
+  Object.hasOwn(storeOperations, name) && (typeof key === 'string' || typeof key === 'number');
+
 /**
  * - `store`: only calls of a store are allowed, because checks judge them
  * - `none`: the history belongs to a workload
@@ -84,9 +87,9 @@ export class TestCalls {
   /** @throws TypeError if checks could not judge it */
   call(target: HandleTarget, args: unknown[]): Promise<unknown> {
     const name = methodName(target);
-    if (this.#recording === 'store' && !Object.hasOwn(storeOperations, name))
+    if (this.#recording === 'store' && !isOfStore(name, args))
       throw new TypeError(
-        `the checks only understand calls of get, put, set, delete and cas: rename ${name} in the machine's closure, or call it through sim.on if it neither reads nor writes`,
+        `the checks only understand get(key), put(key, value) or set, delete(key) and cas(key, from, to): adapt ${name} in the machine's closure, or call it through sim.on if it neither reads nor writes`,
       );
     const run = ({ object }: RunningObject) =>
       invoke(
@@ -114,12 +117,13 @@ export class TestCalls {
     const title = this.#run.isRecorded && {
       title: `${name}(${args.map((arg) => briefly(JSON.stringify(shown(arg)))).join(', ')})`,
     };
-    if (!Object.hasOwn(storeOperations, name)) return { f: name, ...title };
+    // No model may mistake a method for the operation of the same name.
+    if (!isOfStore(name, args)) return { f: `${name}()`, ...title };
     const [f, [first, second, third]] = [storeOperations[name]!, args];
     const value = f === 'put' ? shown(second) : f === 'cas' ? shown([second, third]) : undefined;
     return {
       f,
-      key: typeof first === 'string' ? first : JSON.stringify(shown(first)),
+      key: String(first),
       ...(value !== undefined && { value }),
       ...title,
     };

@@ -1,6 +1,9 @@
 /** The errors with which a test fails. */
 import { isRefused, isTimedOut } from '../../../protocols/host.ts';
 import { type SuggestedCommand, sweepFailureText, testFailureText } from '../../../reports/index.ts';
+import type { Outcome } from '../../engine/index.ts';
+import { testHostId } from '../../engine/scenario/hosts.ts';
+import { locationText } from '../../engine/source-location.ts';
 import { withVariable } from '../../platform/shell.ts';
 import { masked } from '../../programs/secrets/secrets.ts';
 import { errorLike, SimulationError } from '../check.ts';
@@ -24,6 +27,7 @@ export function failureError(
   { seed, notes, savedIn }: Circumstances,
 ): SimulationError {
   const { outcome, draws, hasFailed } = run;
+  if (outcome.unsupported !== undefined) return refusalError(location, outcome.unsupported);
   const finding = hasFailed && outcome.record !== undefined ? run.explain() : { outcome };
   const thrown = hasFailed && run.thrown?.error instanceof Error ? run.thrown.error : undefined;
   const isOfCall = outcome.violations[0]?.check === 'test' && (isTimedOut(thrown) || isRefused(thrown));
@@ -51,6 +55,19 @@ export function failureError(
     frames: location.frames ?? [],
     seed,
   });
+}
+
+/** For a run in which code has reached for something that is not simulated. */
+function refusalError(
+  { frames = [] }: TestLocation,
+  { host, capability, where, instead }: NonNullable<Outcome['unsupported']>,
+): SimulationError {
+  const user = host === testHostId || host === 'the scenario' ? 'the test' : host;
+  const place = where === undefined ? '' : `, in ${locationText(where)}`;
+  return new SimulationError(
+    sweepFailureText(name, 'inconclusive', [`${user} cannot use ${capability}${place}`, instead], []),
+    { frames },
+  );
 }
 
 /** For runs that have not failed, but prove too little. */

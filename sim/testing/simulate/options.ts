@@ -13,7 +13,13 @@ import { withBases } from '../../sweep/load/drafts.ts';
 import type { Loaded } from '../../sweep/load/load.ts';
 import type { TestLocation } from '../commands.ts';
 import { type InputOptions, ScenarioError, type ScenarioValue } from '../input.ts';
-import type { CheckEntry, ObjectWorkload, ProtocolChoice, TypedScenario } from '../names/types.ts';
+import type {
+  CheckEntry,
+  ObjectWorkload,
+  ObjectWorkloadName,
+  ProtocolChoice,
+  TypedScenario,
+} from '../names/types.ts';
 import { checkOptionNames } from '../option-names.ts';
 import type { Seeds } from '../seeds.ts';
 import { loadForTest } from '../test-inputs.ts';
@@ -53,9 +59,9 @@ export interface Options {
 }
 
 /** Options for a test whose objects are driven by the workload of a contract. */
-export interface WorkloadOptions<Workload extends ObjectWorkload = ObjectWorkload> extends Options {
+export interface WorkloadOptions<Name extends ObjectWorkloadName = ObjectWorkloadName> extends Options {
   /** A name such as `'kv'`, or a `type` with the options of that workload. Its clients call the handles that the body returns. */
-  readonly workload: Workload;
+  readonly workload: ObjectWorkload<Name>;
 }
 
 /** The keys of a scenario that say what happens in a run. In a test, the body and the options decide that. */

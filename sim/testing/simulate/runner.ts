@@ -5,7 +5,7 @@ import type { Outcome, RunOptions } from '../../engine/index.ts';
 import type { Pump } from '../../engine/kernel/loop.ts';
 import { ObjectPlatform } from '../../programs/objects/platform/platform.ts';
 import { LoopError } from '../../sandbox/guards/endless-loop.ts';
-import { unguarded } from '../../sandbox/guards/guards.ts';
+import { installWrappers, unguarded } from '../../sandbox/guards/guards.ts';
 import { restartRun } from '../../sandbox/guards/restart.ts';
 import { unsupported } from '../../sandbox/guards/unsupported.ts';
 import { withGuards } from '../../sandbox/harness/guarded.ts';
@@ -52,6 +52,7 @@ export class Runner {
     const run = async () => {
       this.test.signal?.throwIfAborted();
       [this.isRunning, this.#restarts] = [true, 0];
+      const uninstall = installWrappers();
       try {
         return await withGuards(
           (pump, hooks) => attempt(this.#withPlatform(pump), hooks),
@@ -63,6 +64,7 @@ export class Runner {
         if (!(error instanceof LoopError)) return asScenarioError(error);
         return abortedOutcome(seed, { ...error, cause: 'hang', error }, this.#loaded);
       } finally {
+        uninstall();
         this.isRunning = false;
         this.platform.release();
         // A run that a check has ended may have left some.

@@ -22,8 +22,8 @@ import { microseconds, Waiting } from './waiting.ts';
 
 /** The machines of a scenario boot within the first ten milliseconds. */
 const bootedUs = 10_001;
-/** `eventually` gives the messages that faults have held up this long to arrive, before it looks for the first time. */
-const settleUs = 100_000;
+/** `eventually` gives the messages that are under way this long to meet the faults, and those that were held up as long to arrive. */
+const settleUs = 50_000;
 const [pollUsMin, pollUsMax] = [10_000, 2_000_000];
 const linkUsMax = 5_000_000;
 
@@ -245,8 +245,11 @@ export class RunningBody {
     const { world, faults, recorder } = this.#run;
     const withinUs = microseconds(options.within ?? '30s');
     const endUs = world.nowUs + withinUs;
+    const settle = () =>
+      faults.started.length > 0 && this.waiting.sleep(Math.min(settleUs, Math.floor(withinUs / 2)));
+    await settle();
     faults.endAll();
-    if (faults.started.length > 0) await this.waiting.sleep(Math.min(settleUs, withinUs));
+    await settle();
     for (let pollUs = pollUsMin; ; pollUs = Math.min(2 * pollUs, pollUsMax)) {
       const from = recorder.length;
       try {

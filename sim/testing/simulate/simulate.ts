@@ -1,9 +1,8 @@
 /** The function `simulate`. **Read this file first.** */
-import { installWrappers } from '../../sandbox/guards/guards.ts';
 import { currentHeartbeat } from '../../sandbox/guards/pump.ts';
 import { callingLocation, type TestLocation } from '../commands.ts';
 import { type CurrentTest, currentTest } from '../current-test.ts';
-import type { ObjectWorkload, ProtocolChoice, ServerOf } from '../names/types.ts';
+import type { ObjectWorkloadName, ProtocolChoice, ServerOf } from '../names/types.ts';
 import { identityOf, SavedFailures } from '../saved-failures.ts';
 import { seedsFor } from '../seeds.ts';
 import { warnOnce } from '../warnings.ts';
@@ -17,10 +16,10 @@ import {
   type ScenarioOptions,
   type WorkloadOptions,
 } from './options.ts';
-import { callingProperty, type Property } from './property.ts';
+import { callingProperty } from './property.ts';
 import { Runner } from './runner.ts';
-import type { Search, TestRun } from './search.ts';
-import { SimulatedTest } from './simulated-test.ts';
+import type { Search } from './search.ts';
+import { SimulatedTest, type TestParts } from './simulated-test.ts';
 import type { ScenarioSim, Sim } from './types.ts';
 import { WorkloadSearch } from './workload-search.ts';
 
@@ -48,9 +47,9 @@ import { WorkloadSearch } from './workload-search.ts';
  */
 export function simulate(body: (sim: Sim) => unknown): Promise<void>;
 /** With a `workload`, the body only starts the machines, and returns the handles that the workload's clients call. */
-export function simulate<const Workload extends ObjectWorkload>(
-  options: WorkloadOptions<Workload>,
-  body: (sim: Sim) => Promise<ServerOf<Workload> | readonly ServerOf<Workload>[]>,
+export function simulate<Name extends ObjectWorkloadName>(
+  options: WorkloadOptions<Name>,
+  body: (sim: Sim) => Promise<ServerOf<Name> | readonly ServerOf<Name>[]>,
 ): Promise<void>;
 /** With a `scenario`, the body also gets its protocol, or its programs and databases. */
 export function simulate<const Protocol extends ProtocolChoice = string>(
@@ -68,31 +67,24 @@ export async function simulate(...given: unknown[]): Promise<void> {
       "simulate takes a body, with or without options before it, as in test('a name', () => simulate(async (sim) => { … }))",
     );
   const location = callingLocation();
-  const caller = {
+  const property = callingProperty(location);
+  const parts = await prepare(
     location,
-    test: currentTest(location),
-    property: callingProperty(location),
-    warn: warnOnce,
-  };
-  await simulateFor(caller, options as AnyOptions, body as (sim: Sim) => unknown);
+    currentTest(location),
+    options as AnyOptions,
+    body as (sim: Sim) => unknown,
+  );
+  const test = new SimulatedTest(parts);
+  await (property === undefined ? test.run() : test.runIn(property));
 }
 
-export interface Caller {
-  readonly location: TestLocation;
-  readonly test: CurrentTest;
-  readonly property?: Property<unknown> | undefined;
-  /** Whether the first seed runs again, to see whether that is the same run. Default: yes. */
-  readonly isCompared?: boolean;
-  warn(text: string): void;
-}
-
-/** Returns the runs, which have passed. */
-export async function simulateFor(
-  caller: Caller,
+/** @throws ScenarioError if the options are invalid */
+export async function prepare(
+  location: TestLocation,
+  test: CurrentTest,
   options: AnyOptions,
   body: (sim: never) => unknown,
-): Promise<TestRun<unknown>[]> {
-  const { location, test, property, warn } = caller;
+): Promise<TestParts<unknown>> {
   if (currentHeartbeat() !== undefined)
     throw new TypeError('simulate cannot be called inside another simulation');
   if ('clock' in setTimeout)
@@ -109,21 +101,20 @@ export async function simulateFor(
       ? new BodySearch(loaded, runner, asBody, faults)
       : new WorkloadSearch(loaded, runner, asBody);
   const saved = new SavedFailures(test, identityOf({ ...options, seeds: undefined, faults }));
-  const simulated = new SimulatedTest({ location, scenario, runner, search, saved, warn });
-  const count = property !== undefined ? 1 : options.scenario === undefined ? 100 : 20;
   // Only a workload takes turns with the search strategies.
   const { nemesis: _, ...plain } = scenario;
   const chosen = seedsFor(
-    { seeds: seeds ?? count },
+    { seeds: seeds ?? (options.scenario === undefined ? 100 : 20) },
     workload === undefined ? plain : scenario,
-    property && {},
   );
-  const uninstall = installWrappers();
-  try {
-    if (property === undefined) return await simulated.run(chosen, caller.isCompared);
-    await simulated.runIn(property, chosen.length);
-    return [];
-  } finally {
-    uninstall();
-  }
+  return {
+    location,
+    loaded,
+    runner,
+    search,
+    saved,
+    seeds: chosen,
+    seedsPerCall: typeof seeds === 'number' ? seeds : 1,
+    warn: warnOnce,
+  };
 }

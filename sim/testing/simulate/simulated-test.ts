@@ -1,12 +1,12 @@
 /** The course of one call of `simulate`: its saved failures, then its seeds, and then either shrinking or the verdict on all runs. */
 import { printableLines, traceLines } from '../../../reports/index.ts';
-import { engineLimits } from '../../../reports/words/engines.ts';
-import type { Scenario } from '../../engine/index.ts';
 import { wasStruck } from '../../engine/search/unproven.ts';
 import { masked } from '../../programs/secrets/secrets.ts';
+import type { Loaded } from '../../sweep/load/load.ts';
 import type { TestLocation } from '../commands.ts';
 import type { SavedFailures, Trial } from '../saved-failures.ts';
 import { seedInFocus } from '../seeds.ts';
+import { warningsOfPass } from '../warnings.ts';
 import { isCutShort } from './body-search.ts';
 import { doubtError, failureError } from './failure.ts';
 import { discard, discardedMax, type Property } from './property.ts';
@@ -15,10 +15,13 @@ import { type Search, type TestRun, trialOf } from './search.ts';
 
 export interface TestParts<Plan> {
   readonly location: TestLocation;
-  readonly scenario: Scenario;
+  readonly loaded: Loaded;
   readonly runner: Runner;
   readonly search: Search<Plan>;
   readonly saved: SavedFailures<Plan>;
+  readonly seeds: readonly string[];
+  /** How many seeds each call of a property runs. */
+  readonly seedsPerCall: number;
   /** Tells the user something that does not fail the test. */
   warn(text: string): void;
 }
@@ -42,13 +45,10 @@ export class SimulatedTest<Plan> {
     this.#parts = parts;
   }
 
-  /**
-   * @param isCompared whether the first seed runs again, to see whether that is the same run
-   * @throws SimulationError
-   */
-  async run(seeds: readonly string[], isCompared = true): Promise<TestRun<Plan>[]> {
-    const { search, saved, scenario, location, warn } = this.#parts;
-    if (seedInFocus() !== undefined) return [await this.#runInFocus(seeds[0]!)];
+  /** @throws SimulationError */
+  async run(): Promise<void> {
+    const { search, saved, loaded, location, seeds, warn } = this.#parts;
+    if (seedInFocus() !== undefined) return this.#runInFocus(seeds[0]!);
     for (const trial of saved.read(warn)) {
       const run = await this.#replay(trial);
       if (search.isDisarmed(trial, run)) warn(saved.disarmedText);
@@ -63,17 +63,20 @@ export class SimulatedTest<Plan> {
     }
     const doubts = this.#doubtsAbout(runs);
     if (doubts.length > 0) throw doubtError(location, doubts);
-    if (isCompared) await this.#compare(runs[0]!);
-    for (const text of engineLimits(scenario)) warn(text);
-    return runs;
+    await this.#compare(runs[0]!);
+    for (const text of warningsOfPass(
+      loaded,
+      runs.map(({ outcome }) => outcome),
+    ))
+      warn(text);
   }
 
   /**
    * One call of a property. It cannot know whether it is the last, so it only counts if all runs so far would pass together.
    * @throws SimulationError, or the error that has fast-check discard its values
    */
-  async runIn(property: Property<Plan>, count: number): Promise<void> {
-    const { search, saved, location, warn } = this.#parts;
+  async runIn(property: Property<Plan>): Promise<void> {
+    const { search, saved, location, seedsPerCall: count, warn } = this.#parts;
     if (property.isHopeless) discard();
     const { failure } = property;
     if (property.seeds === 0) await this.#tryOut();
@@ -122,7 +125,10 @@ export class SimulatedTest<Plan> {
   }
 
   #lacksFaults(runs: readonly TestRun<Plan>[]): boolean {
-    return this.#parts.scenario.nemesis !== undefined && !runs.some(({ outcome }) => wasStruck(outcome));
+    return (
+      this.#parts.loaded.scenario.nemesis !== undefined &&
+      !runs.some((run) => wasStruck(run.outcome) && !isCutShort(run))
+    );
   }
 
   #doubtsAbout(runs: readonly TestRun<Plan>[]): string[] {
@@ -150,13 +156,12 @@ export class SimulatedTest<Plan> {
   }
 
   /** Runs the seed in `SKERRY_SEED`, and prints its events. */
-  async #runInFocus(seed: string): Promise<TestRun<Plan>> {
+  async #runInFocus(seed: string): Promise<void> {
     const { search, location } = this.#parts;
     const run = await search.run(trialOf(seed), 'full');
     console.log(printableLines([`seed ${seed}: ${run.outcome.verdict}`, ...traceLines(masked(run.outcome))]));
     if (run.hasFailed || run.outcome.verdict === 'inconclusive')
       throw failureError(location, run, { seed, notes: [] });
-    return run;
   }
 
   /** The first run may have filled a cache in a module, so only a difference between two further ones counts. */

@@ -75,8 +75,9 @@ export class Waiting {
     return inTurnOf(this.#incarnation, us, task);
   }
 
+  /** If a machine calls this, its crash ends the sleep. */
   sleep(us: number): Promise<void> {
-    return alarm(this.#incarnation, us);
+    return alarm(this.#world.actor ?? this.#incarnation, us);
   }
 
   async until(condition: () => boolean, withinUs: number, what: string): Promise<void> {

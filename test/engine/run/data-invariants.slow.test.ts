@@ -1,11 +1,11 @@
 /** Invariants about the data of services and mocks. */
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import type { BodyOptions, TestWorld } from '../../../sim/main.ts';
+import type { ScenarioSim } from '../../../sim/testing/simulate/types.ts';
 import { firstViolation } from '../../first-violation.ts';
 import { hasServers, withoutServers } from '../../programs/databases/servers.ts';
 import { projectOf } from '../../programs/process/projects.ts';
-import { check, checkBody } from '../../results.ts';
+import { type BodyOptions, check, checkBody } from '../../results.ts';
 import { fixture, problemOf, sweepOf } from '../../web/http/servers/scenarios.ts';
 
 const named = (name: string) => `${fixture('invariants.ts')}#${name}`;
@@ -14,35 +14,35 @@ const payments = { routes: { 'POST /charges': {} } };
 describe.skipIf(!hasServers)(`about a database (${withoutServers})`, () => {
   const db = { service: 'postgres', init: fixture('accounts.sql') };
 
-  async function violationIn(scenario: object, body: (world: TestWorld) => Promise<unknown>) {
-    const options = { machines: { db }, seeds: ['1'], shrink: false, ...scenario } as BodyOptions;
-    const { failure } = await checkBody('invariants', options, async (world) => {
-      await world.sleep('10ms');
-      await body(world);
+  async function violationIn(scenario: object, body: (sim: ScenarioSim) => Promise<unknown>) {
+    const options = { machines: { db }, seeds: ['1'], ...scenario } as BodyOptions;
+    const { failure } = await checkBody(options, async (sim) => {
+      await sim.sleep('10ms');
+      await body(sim);
     });
     return failure?.outcome.violations[0];
   }
 
-  const transfer = async (world: TestWorld, isAtomic: boolean) => {
-    await world.query('db', isAtomic ? 'begin' : 'select 1');
-    await world.query('db', 'update account set balance = balance - 11 where id = 1');
-    await world.query('db', 'update account set balance = balance + 11 where id = 2');
-    await world.query('db', 'commit');
+  const transfer = async (sim: ScenarioSim, isAtomic: boolean) => {
+    await sim.query('db', isAtomic ? 'begin' : 'select 1');
+    await sim.query('db', 'update account set balance = balance - 11 where id = 1');
+    await sim.query('db', 'update account set balance = balance + 11 where id = 2');
+    await sim.query('db', 'commit');
   };
   const total = 'select sum(balance) = 20 from account';
 
   test('a query shows the rows that break it', async () => {
     const invariants = { 'no overdraft': 'select * from account where balance < 0' };
-    expect(await violationIn({ invariants }, (world) => transfer(world, true))).toMatchObject({
+    expect(await violationIn({ invariants }, (sim) => transfer(sim, true))).toMatchObject({
       check: 'invariants',
       message: expect.stringContaining('{"id":1,"balance":-1}'),
     });
   });
 
   test('it sees what is committed, however briefly, unless it only applies after recovery', async () => {
-    const torn = (world: TestWorld) => transfer(world, false);
+    const torn = (sim: ScenarioSim) => transfer(sim, false);
     expect(await violationIn({ invariants: { total } }, torn)).toMatchObject({ check: 'invariants' });
-    expect(await violationIn({ invariants: { total } }, (world) => transfer(world, true))).toBeUndefined();
+    expect(await violationIn({ invariants: { total } }, (sim) => transfer(sim, true))).toBeUndefined();
     const later = { invariants: { total: { sql: total, when: 'after-recovery' } } };
     expect(await violationIn(later, torn)).toBeUndefined();
   });
@@ -52,7 +52,7 @@ describe.skipIf(!hasServers)(`about a database (${withoutServers})`, () => {
       machines: { db, cache: { service: 'redis' } },
       invariants: { cache: { run: named('cacheIsCurrent'), when: 'after-recovery' } },
     };
-    const violation = await violationIn(scenario, (world) => world.query('cache', 'SET balance 9'));
+    const violation = await violationIn(scenario, (sim) => sim.query('cache', 'SET balance 9'));
     expect(violation).toMatchObject({ check: 'invariants', about: { hosts: ['db', 'cache'] } });
   });
 

@@ -33,9 +33,7 @@ test('it gets no client machines unless the scenario asks for some', async () =>
 });
 
 test('an unknown protocol is the only problem of a test body', async () => {
-  await expect(
-    checkBody('u', { protocol: 'primary-secondary', seeds: 1 }, async () => {}),
-  ).rejects.toMatchObject({
+  await expect(checkBody({ protocol: 'primary-secondary', seeds: 1 }, async () => {})).rejects.toMatchObject({
     problems: [{ suggestion: 'replication/primary-secondary' }],
   });
 });

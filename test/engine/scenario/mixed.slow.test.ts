@@ -4,8 +4,8 @@ import { describe, expect, test } from 'vitest';
 import { catalogue } from '../../../scenarios/catalogue.ts';
 import { parseScenario } from '../../../sim/engine/index.ts';
 import { strictestOf } from '../../../sim/engine/scenario/assumptions.ts';
-import { assertBody, type ScenarioValue } from '../../../sim/main.ts';
-import { check } from '../../results.ts';
+import type { ScenarioValue } from '../../../sim/main.ts';
+import { assertBody, check } from '../../results.ts';
 
 const fixture = (name: string) => fileURLToPath(new URL(`fixtures/mixed/${name}`, import.meta.url));
 
@@ -25,8 +25,8 @@ describe('protocols under machines', () => {
       cache: { protocol: 'caching', count: { cache: 2 } },
       idle: fixture('idle.mjs'),
     };
-    await assertBody('names', { machines, seeds: ['1'] }, async (world) => {
-      expect(world.nodes).toEqual(['idle', 'kv-n1', 'cache-n1', 'cache-n2', 'cache-s1']);
+    await assertBody({ machines, seeds: ['1'] }, async (sim) => {
+      expect(sim.nodes).toEqual(['idle', 'kv-n1', 'cache-n1', 'cache-n2', 'cache-s1']);
     });
   });
 
@@ -79,13 +79,13 @@ describe('protocols under machines', () => {
 
   test('serve ordinary programs through nodeHost, also after a failover', async () => {
     const machines = { kv: { protocol: 'raft', count: 3 }, api: fixture('gateway.mjs') };
-    await assertBody('gateway', { machines, seeds: 2 }, async (world) => {
-      const leader = await world.leader();
-      await world.sleep('200ms');
-      expect((await world.fetch('http://api:8080/x/7', { method: 'PUT' })).status).toBe(200);
-      world.kill(leader);
-      await world.sleep('2s');
-      expect(await (await world.fetch('http://api:8080/x')).json()).toBe(7);
+    await assertBody({ machines, seeds: 2 }, async (sim) => {
+      const leader = await sim.leader();
+      await sim.sleep('200ms');
+      expect((await sim.fetch('http://api:8080/x/7', { method: 'PUT' })).status).toBe(200);
+      sim.kill(leader);
+      await sim.sleep('2s');
+      expect(await (await sim.fetch('http://api:8080/x')).json()).toBe(7);
     });
   });
 

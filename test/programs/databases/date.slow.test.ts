@@ -1,7 +1,7 @@
 /** The key `date` says when runs begin. */
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { assertBody } from '../../../sim/main.ts';
+import { assertBody } from '../../results.ts';
 import { problemOf } from '../../web/http/servers/scenarios.ts';
 import { projectOf } from '../process/projects.ts';
 import { hasServers } from './servers.ts';
@@ -20,16 +20,16 @@ test.skipIf(!hasServers)(
       db: { service: 'postgres', init: join(folder, 'schema.sql') },
       cache: { service: 'redis', init: join(folder, 'seed.js') },
     } as const;
-    await assertBody('a date', { machines, date: '2031-05-06T12:00:00Z', seeds: 1 }, async (world) => {
-      await world.sleep('1s');
-      const rows = await world.query<{ now: string }[]>(
+    await assertBody({ machines, date: '2031-05-06T12:00:00Z', seeds: 1 }, async (sim) => {
+      await sim.sleep('1s');
+      const rows = await sim.query<{ now: string }[]>(
         'db',
         'select now::text from prepared union all select now()::text',
       );
       const times = [
-        ...[...world.machine('app').stdout, ...rows.map(({ now }) => now)].map((time) => Date.parse(time)),
-        Number(await world.query('cache', 'get seeded')),
-        1000 * Number((await world.query<string[]>('cache', 'time'))[0]),
+        ...[...sim.outputOf('app').stdout, ...rows.map(({ now }) => now)].map((time) => Date.parse(time)),
+        Number(await sim.query('cache', 'get seeded')),
+        1000 * Number((await sim.query<string[]>('cache', 'time'))[0]),
       ];
       expect(times.map((ms) => Math.round(ms / 60_000))).toEqual(
         Array(5).fill(Date.UTC(2031, 4, 6, 12) / 60_000),

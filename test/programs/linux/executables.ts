@@ -4,7 +4,7 @@ import { mkdtempSync, readFileSync, realpathSync, rmSync, writeFileSync } from '
 import { constants, tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { onTestFinished } from 'vitest';
-import { assertBody } from '../../../sim/main.ts';
+import { assertBody } from '../../results.ts';
 
 export const canRunExecutables =
   process.platform === 'linux' && process.arch === 'x64' && spawnSync('cc', ['--version']).status === 0;
@@ -65,10 +65,10 @@ export function runForReal(executable: string, ...args: string[]): Promise<Comma
  */
 export async function simulate(run: string, seed = '1'): Promise<CommandResult> {
   let result: CommandResult = { stdout: [], stderr: [], status: undefined };
-  const options = { machines: { program: { run, mayCrash: true } }, seeds: [seed], duration: '3m' };
-  await assertBody('executable', { ...options, twice: false }, async (world) => {
-    for (const time of ['1s', '10s', '2m']) if (world.isUp('program')) await world.sleep(time);
-    const { stdout, stderr, exitStatus } = world.machine('program');
+  const options = { machines: { program: { run, mayCrash: true } }, seeds: [seed] };
+  await assertBody({ ...options, twice: false }, async (sim) => {
+    for (const time of ['1s', '10s', '2m'] as const) if (sim.isUp('program')) await sim.sleep(time);
+    const { stdout, stderr, exitStatus } = sim.outputOf('program');
     result = { stdout, stderr, status: exitStatus };
   });
   return result;

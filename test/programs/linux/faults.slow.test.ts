@@ -2,22 +2,20 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { assertBody } from '../../../sim/main.ts';
-import type { TestWorld } from '../../../sim/sweep/test-body/test-world.ts';
+import type { ScenarioSim } from '../../../sim/testing/simulate/types.ts';
+import { assertBody } from '../../results.ts';
 import { canRunExecutables, compileText, temporaryFolder, withoutExecutables } from './executables.ts';
 
 /** Runs a body on machines with these commands, and returns what each has printed. */
 async function outputsOf(
   commands: Readonly<Record<string, string>>,
-  body: (world: TestWorld) => Promise<void>,
+  body: (sim: ScenarioSim) => Promise<void>,
 ) {
   const machines = Object.fromEntries(Object.entries(commands).map(([name, run]) => [name, { run }]));
   let outputs: Record<string, readonly string[]> = {};
-  await assertBody('faults', { machines, seeds: ['1'], duration: '2m', twice: false }, async (world) => {
-    await body(world);
-    outputs = Object.fromEntries(
-      Object.keys(commands).map((name) => [name, [...world.machine(name).stdout]]),
-    );
+  await assertBody({ machines, seeds: ['1'], duration: '2m', twice: false }, async (sim) => {
+    await body(sim);
+    outputs = Object.fromEntries(Object.keys(commands).map((name) => [name, [...sim.outputOf(name).stdout]]));
   });
   return outputs;
 }
@@ -54,24 +52,24 @@ describe.skipIf(!canRunExecutables)(`an executable (${withoutExecutables})`, () 
     ['a power failure loses them', 'lose-all', '1s', 0],
     ['unless Linux has written them back by then', 'lose-all', '45s', 1],
   ] as const)('%s', async (_, storage, time, kept) => {
-    const { n } = await outputsOf({ n: compileText('mapper', mapper) }, async (world) => {
-      await world.sleep(time);
-      world.kill('n', { storage });
-      world.restart('n');
-      await world.sleep('1s');
+    const { n } = await outputsOf({ n: compileText('mapper', mapper) }, async (sim) => {
+      await sim.sleep(time);
+      sim.kill('n', { storage });
+      sim.restart('n');
+      await sim.sleep('1s');
     });
     expect(n).toEqual(['synced 0, unsynced 0', `synced 1, unsynced ${kept}`]);
   });
 
   test('starts again on a disk that has been replaced', async () => {
     const run = script('count.sh', 'echo x >>boots; wc -l <boots; exec sleep 100');
-    const { n } = await outputsOf({ n: run }, async (world) => {
+    const { n } = await outputsOf({ n: run }, async (sim) => {
       for (const storage of ['keep', 'wipe'] as const) {
-        await world.sleep('1s');
-        world.kill('n', { storage });
-        world.restart('n');
+        await sim.sleep('1s');
+        sim.kill('n', { storage });
+        sim.restart('n');
       }
-      await world.sleep('1s');
+      await sim.sleep('1s');
     });
     expect(n).toEqual(['1', '2', '1']);
   });
@@ -83,10 +81,10 @@ describe.skipIf(!canRunExecutables)(`an executable (${withoutExecutables})`, () 
     );
     const { n } = await outputsOf(
       { n: run, other: script('idle.sh', 'exec sleep 1000 </dev/null') },
-      async (world) => {
-        await world.sleep('500ms');
-        world.fault({ dns: { targets: ['n'] } });
-        await world.sleep('1s');
+      async (sim) => {
+        await sim.sleep('500ms');
+        sim.fault({ dns: { targets: ['n'] } });
+        await sim.sleep('1s');
       },
     );
     expect(n).toEqual(['10.0.0.2', 'none']);
@@ -105,24 +103,24 @@ while True:
     try: print(socket.create_connection(("127.0.0.1", 7000), 0.2).recv(9).decode())
     except OSError as error: print(error)`,
     );
-    const { n } = await outputsOf({ n: caller, server }, async (world) => {
-      await world.sleep('1500ms');
-      world.isolate('server');
-      await world.sleep('1s');
+    const { n } = await outputsOf({ n: caller, server }, async (sim) => {
+      await sim.sleep('1500ms');
+      sim.isolate('server');
+      await sim.sleep('1s');
     });
     expect(n).toEqual(['hello', 'timed out']);
   });
 
   test('gets SIGTERM at an orderly stop, and runs no code while it is paused', async () => {
     const run = script('polite.sh', 'trap "echo stopping; exit" TERM; sleep 1; date +%S; sleep 100 & wait');
-    const { n } = await outputsOf({ n: run }, async (world) => {
-      await world.sleep('500ms');
-      const pause = world.pause('n');
-      await world.sleep('3s');
+    const { n } = await outputsOf({ n: run }, async (sim) => {
+      await sim.sleep('500ms');
+      const pause = sim.pause('n');
+      await sim.sleep('3s');
       pause.heal();
-      await world.sleep('1s');
-      world.fault({ restart: { targets: ['n'] } });
-      await world.sleep('200ms');
+      await sim.sleep('1s');
+      sim.fault({ restart: { targets: ['n'] } });
+      await sim.sleep('200ms');
     });
     expect(n).toEqual(['03', 'stopping']);
   });
@@ -132,12 +130,12 @@ while True:
       'writer.sh',
       'echo started; while :; do sleep 1; echo more >>/data/log || exit 1; done',
     );
-    const { n } = await outputsOf({ n: run }, async (world) => {
-      await world.sleep('500ms');
-      const full = world.fault({ disk: { targets: ['n'], full: true } });
-      await world.sleep('1s');
+    const { n } = await outputsOf({ n: run }, async (sim) => {
+      await sim.sleep('500ms');
+      const full = sim.fault({ disk: { targets: ['n'], full: true } });
+      await sim.sleep('1s');
       full.heal();
-      await world.sleep('3s');
+      await sim.sleep('3s');
     });
     expect(n).toEqual(['started', 'started']);
   });

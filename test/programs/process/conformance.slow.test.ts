@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { expect, test } from 'vitest';
-import { assertBody } from '../../../sim/main.ts';
+import { assertBody } from '../../results.ts';
 
 const folder = fileURLToPath(new URL('conformance/', import.meta.url));
 const programs = readdirSync(folder, { recursive: true, encoding: 'utf8' })
@@ -34,10 +34,10 @@ function real(path: string): Promise<Result> {
 
 async function simulated(path: string): Promise<Result & { readonly stderr: readonly string[] }> {
   let result = { stdout: [] as string[], stderr: [] as string[], status: 'it does not end' as unknown };
-  const options = { machines: { program: { run: path, mayCrash: true } }, seeds: ['1'], duration: '3m' };
-  await assertBody('conformance', options, async (world) => {
-    for (const time of ['1s', '2m']) if (world.isUp('program')) await world.sleep(time);
-    const { stdout, stderr, exitStatus = result.status } = world.machine('program');
+  const options = { machines: { program: { run: path, mayCrash: true } }, seeds: ['1'] };
+  await assertBody(options, async (sim) => {
+    for (const time of ['1s', '2m'] as const) if (sim.isUp('program')) await sim.sleep(time);
+    const { stdout, stderr, exitStatus = result.status } = sim.outputOf('program');
     result = { stdout, stderr, status: exitStatus };
   });
   return result;

@@ -1,18 +1,19 @@
 /** Ordinary Node programs as machines of a scenario. */
 import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from 'vitest';
-import { assertBody, type BodyOptions, type ScenarioValue, type TestWorld } from '../../../sim/main.ts';
-import { check, checkBody } from '../../results.ts';
+import type { ScenarioValue } from '../../../sim/main.ts';
+import type { ScenarioSim, VirtualTime } from '../../../sim/testing/simulate/types.ts';
+import { assertBody, type BodyOptions, check, checkBody } from '../../results.ts';
 
 const program = (name: string) => fileURLToPath(new URL(`fixtures/machines/${name}`, import.meta.url));
 const ticker = program('ticker.ts');
 const careless = program('careless.mjs');
 
-const outputOf = async (machines: BodyOptions['machines'], host: string, time: string) => {
+const outputOf = async (machines: BodyOptions['machines'], host: string, time: VirtualTime) => {
   let output: unknown;
-  await assertBody('output', { machines, seeds: ['1'] }, async (world) => {
-    await world.sleep(time);
-    output = { ...world.machine(host), isUp: world.isUp(host) };
+  await assertBody({ machines, seeds: ['1'] }, async (sim) => {
+    await sim.sleep(time);
+    output = { ...sim.outputOf(host), isUp: sim.isUp(host) };
   });
   return output;
 };
@@ -38,22 +39,22 @@ describe('a program', () => {
   });
 
   test('on several machines has several names', async () => {
-    await assertBody('names', { machines: { clock: { run: ticker, count: 2 } } }, async (world) => {
-      await world.sleep('1s');
-      expect(world.nodes).toEqual(['clock1', 'clock2']);
-      expect(world.machine('clock2').stdout[0]).toContain('clock2 started');
+    await assertBody({ machines: { clock: { run: ticker, count: 2 } } }, async (sim) => {
+      await sim.sleep('1s');
+      expect(sim.nodes).toEqual(['clock1', 'clock2']);
+      expect(sim.outputOf('clock2').stdout[0]).toContain('clock2 started');
     });
   });
 
   test('is killed, and restarts, like a protocol', async () => {
-    await assertBody('a kill', { machines: { clock: ticker } }, async (world) => {
-      await world.sleep('2500ms');
-      world.kill('clock');
-      await world.sleep('2s');
-      expect(world.machine('clock').stdout.at(-1)).toBe('second 2');
-      world.restart('clock');
-      await world.sleep('1500ms');
-      expect(world.machine('clock').stdout.at(-1)).toBe('second 1');
+    await assertBody({ machines: { clock: ticker } }, async (sim) => {
+      await sim.sleep('2500ms');
+      sim.kill('clock');
+      await sim.sleep('2s');
+      expect(sim.outputOf('clock').stdout.at(-1)).toBe('second 2');
+      sim.restart('clock');
+      await sim.sleep('1500ms');
+      expect(sim.outputOf('clock').stdout.at(-1)).toBe('second 1');
     });
   });
 });
@@ -76,36 +77,28 @@ describe('a process that has nothing left to do', () => {
   test('ends like a real one', async () => {
     const kinds = [...Object.keys(printed), 'input'];
     const machines = Object.fromEntries(kinds.map((kind) => [kind, ending(kind)]));
-    await assertBody(
-      'ends',
-      { machines: { api: program('api.ts'), ...machines }, seeds: 1 },
-      async (world) => {
-        const running = () => kinds.filter((kind) => world.isUp(kind));
-        await world.sleep('50ms');
-        expect(running()).toEqual(expect.arrayContaining(['more', 'timers', 'server', 'socket', 'input']));
-        await world.sleep('2s');
-        expect(running()).toEqual(['input']);
-        expect(
-          Object.fromEntries(Object.keys(printed).map((kind) => [kind, world.machine(kind).stdout])),
-        ).toEqual(printed);
-        expect(world.machine('unsettled').stderr.join()).toContain('ends.mjs');
-      },
-    );
+    await assertBody({ machines: { api: program('api.ts'), ...machines }, seeds: 1 }, async (sim) => {
+      const running = () => kinds.filter((kind) => sim.isUp(kind));
+      await sim.sleep('50ms');
+      expect(running()).toEqual(expect.arrayContaining(['more', 'timers', 'server', 'socket', 'input']));
+      await sim.sleep('2s');
+      expect(running()).toEqual(['input']);
+      expect(
+        Object.fromEntries(Object.keys(printed).map((kind) => [kind, sim.outputOf(kind).stdout])),
+      ).toEqual(printed);
+      expect(sim.outputOf('unsettled').stderr.join()).toContain('ends.mjs');
+    });
   });
 
   test('is started again by a supervisor', () =>
-    assertBody(
-      'again',
-      { machines: { job: { ...ending('timers'), restart: '1s' } }, seeds: 1 },
-      async (world) => {
-        await world.sleep('1500ms');
-        expect(world.machine('job').stdout).toEqual([...end, ...end]);
-      },
-    ));
+    assertBody({ machines: { job: { ...ending('timers'), restart: '1s' } }, seeds: 1 }, async (sim) => {
+      await sim.sleep('1500ms');
+      expect(sim.outputOf('job').stdout).toEqual([...end, ...end]);
+    }));
 
   test('violates a check if it has failed', async () => {
     const failing = { run: program('ends.mjs'), args: ['code'] };
-    const { failure } = await checkBody('fails', { machines: { failing } }, (world) => world.sleep('1s'));
+    const { failure } = await checkBody({ machines: { failing } }, (sim) => sim.sleep('1s'));
     expect(failure?.outcome.violations[0]?.evidence).toMatchObject({
       where: {
         file: expect.stringMatching(/ends\.mjs$/),
@@ -117,12 +110,10 @@ describe('a process that has nothing left to do', () => {
 });
 
 /** For programs that fail with every seed. */
-const once = { seeds: 1, shrink: false };
+const once = { seeds: 1 };
 
 test('a failure of the process violates a check, unless something restarts it', async () => {
-  const { failure } = await checkBody('exits', { machines: { clock: ticker }, ...once }, (world) =>
-    world.sleep('5s'),
-  );
+  const { failure } = await checkBody({ machines: { clock: ticker }, ...once }, (sim) => sim.sleep('5s'));
   const { check, evidence } = failure!.outcome.violations[0]!;
   expect(check).toBe('no-uncaught-error');
   expect(evidence).toMatchObject({ where: { file: expect.stringMatching(/ticker\.ts$/), line: 10 } });
@@ -130,9 +121,7 @@ test('a failure of the process violates a check, unless something restarts it', 
 
 describe('an uncaught error', () => {
   test('violates a check', async () => {
-    const { failure } = await checkBody('careless', { machines: { careless }, ...once }, (world) =>
-      world.sleep('5s'),
-    );
+    const { failure } = await checkBody({ machines: { careless }, ...once }, (sim) => sim.sleep('5s'));
     expect(failure?.outcome.violations[0]).toMatchObject({
       check: 'no-uncaught-error',
       about: { hosts: ['careless'] },
@@ -153,42 +142,39 @@ describe('an uncaught error', () => {
 });
 
 test('a process that prints without an end fails', async () => {
-  const { failure } = await checkBody(
-    'flood',
-    { machines: { printer: program('floods.cjs') }, ...once },
-    (world) => world.sleep('1s'),
+  const { failure } = await checkBody({ machines: { printer: program('floods.cjs') }, ...once }, (sim) =>
+    sim.sleep('1s'),
   );
   expect(failure?.outcome.violations[0]?.message).toMatch(/^printer .*64 MB.*floods\.cjs:3/);
 });
 
 describe('an orderly stop', () => {
-  const stopped = (args: string[], body: (world: TestWorld) => Promise<void>) =>
+  const stopped = (args: string[], body: (sim: ScenarioSim) => Promise<void>) =>
     assertBody(
-      'stop',
       { machines: { server: { run: program('stops.cjs'), args, grace: '2s' } }, seeds: 1 },
-      async (world) => {
-        await world.sleep('1s');
-        world.fault({ restart: { targets: ['server'], down: '2s' } });
-        await body(world);
+      async (sim) => {
+        await sim.sleep('1s');
+        sim.fault({ restart: { targets: ['server'], down: '2s' } });
+        await body(sim);
       },
     );
 
   test('sends SIGTERM, and gives the program time to shut down', () =>
-    stopped([], async (world) => {
-      await world.sleep('400ms');
-      expect(world.isUp('server')).toBe(true);
-      await world.sleep('200ms');
-      expect(world.isUp('server')).toBe(false);
-      await world.sleep('2s');
-      expect(world.machine('server').stdout).toEqual(['started', 'SIGTERM', 'started']);
+    stopped([], async (sim) => {
+      await sim.sleep('400ms');
+      expect(sim.isUp('server')).toBe(true);
+      await sim.sleep('200ms');
+      expect(sim.isUp('server')).toBe(false);
+      await sim.sleep('2s');
+      expect(sim.outputOf('server').stdout).toEqual(['started', 'SIGTERM', 'started']);
     }));
 
   test('kills a program that does not shut down', () =>
-    stopped(['stubborn'], async (world) => {
-      await world.sleep('1900ms');
-      expect(world.machine('server').stdout).toEqual(['started', 'SIGTERM']);
-      await world.sleep('1s');
-      expect(world.machine('server').stdout).toEqual(['started', 'SIGTERM', 'started']);
+    stopped(['stubborn'], async (sim) => {
+      await sim.sleep('1900ms');
+      expect(sim.outputOf('server').stdout).toEqual(['started', 'SIGTERM']);
+      await sim.sleep('1s');
+      expect(sim.outputOf('server').stdout).toEqual(['started', 'SIGTERM', 'started']);
     }));
 });
 

@@ -10,10 +10,10 @@ async function run(files: Record<string, string>, entry = (_folder: string) => (
   const folder = projectOf(files);
   const machines = { app: { run: join(folder, 'main.mjs'), ...entry(folder) } };
   let printed: string[] = [];
-  const { outcomes } = await checkBody('mocks', { machines, seeds: 1, shrink: false }, async (world) => {
-    printed = world.machine('app').stdout;
-    await world.sleep('1s');
-    for (const path of paths) await world.fetch(`http://app${path}`);
+  const { outcomes } = await checkBody({ machines, seeds: 1 }, async (sim) => {
+    printed = sim.outputOf('app').stdout;
+    await sim.sleep('1s');
+    for (const path of paths) await sim.fetch(`http://app${path}`);
   });
   return { ...outcomes[0]!, printed };
 }
@@ -71,9 +71,9 @@ test('after a fault, a missing command is not blamed for a request that fails', 
     faults: [{ at: '10ms', pause: ['app'], for: '10ms' }],
     seeds: 1,
   };
-  const { outcomes } = await checkBody('a fault', options as never, async (world) => {
-    await world.sleep('1s');
-    await world.fetch('http://app/');
+  const { outcomes } = await checkBody(options as never, async (sim) => {
+    await sim.sleep('1s');
+    await sim.fetch('http://app/');
   });
   expect(outcomes[0]!.unsupported).toBeUndefined();
 });

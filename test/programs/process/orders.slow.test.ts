@@ -1,17 +1,17 @@
 /** Where Node allows several orders, the seed picks one. The expected orders are those that real Node shows. */
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { assertBody } from '../../../sim/testing/body.ts';
 import { isRelease } from '../../release.ts';
+import { assertBody } from '../../results.ts';
 import { projectOf } from './projects.ts';
 
 /** What a program prints with different seeds. */
 async function outputs(code: string): Promise<string[]> {
   const app = join(projectOf({ 'package.json': {}, 'app.cjs': code }), 'app.cjs');
   const seen = new Set<string>();
-  await assertBody('orders', { machines: { app }, seeds: 30 }, async (world) => {
-    await world.sleep('1s');
-    seen.add(world.machine('app').stdout.join(' '));
+  await assertBody({ machines: { app }, seeds: 30 }, async (sim) => {
+    await sim.sleep('1s');
+    seen.add(sim.outputOf('app').stdout.join(' '));
   });
   return [...seen].sort();
 }
@@ -52,13 +52,13 @@ async function lease(stall: string, isPaused: boolean): Promise<string[]> {
   const machines = { app: join(folder, 'app.cjs'), user: join(folder, 'client.cjs') };
   const seen = new Set<string>();
   // Only a pause leaves the order to the seed, and a blocking callback is slow to simulate.
-  await assertBody('a lease', { machines, seeds: isPaused || isRelease ? 30 : 3 }, async (world) => {
-    await world.sleep('250ms');
-    const pause = isPaused ? world.pause('app') : undefined;
-    await world.sleep('500ms');
+  await assertBody({ machines, seeds: isPaused || isRelease ? 30 : 3 }, async (sim) => {
+    await sim.sleep('250ms');
+    const pause = isPaused ? sim.pause('app') : undefined;
+    await sim.sleep('500ms');
     pause?.heal();
-    await world.sleep('1s');
-    seen.add(world.machine('app').stdout.join(' '));
+    await sim.sleep('1s');
+    seen.add(sim.outputOf('app').stdout.join(' '));
   });
   return [...seen].sort();
 }

@@ -2,25 +2,25 @@
 import { existsSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { expect, test } from 'vitest';
-import { assertBody, type ScenarioValue } from '../../../sim/main.ts';
-import { check } from '../../results.ts';
+import type { ScenarioValue } from '../../../sim/main.ts';
+import { assertBody, check } from '../../results.ts';
 import { followed } from './followed.ts';
 
 const folder = fileURLToPath(new URL('fixtures/machines/', import.meta.url));
 const machines = { pages: `${folder}forgets.cjs` };
 
 test('a program reads the files of its project, and changes only a copy', async () => {
-  await assertBody('project', { machines, seeds: 1 }, async (world) => {
-    await world.sleep('50ms');
-    const get = async () => (await world.fetch('http://pages:8080/home.html')).text();
+  await assertBody({ machines, seeds: 1 }, async (sim) => {
+    await sim.sleep('50ms');
+    const get = async () => (await sim.fetch('http://pages:8080/home.html')).text();
     expect(await get()).toBe('<h1>Home</h1>\n');
-    world.kill('pages', { storage: 'lose-all' });
-    world.restart('pages');
-    await world.sleep('1s');
+    sim.kill('pages', { storage: 'lose-all' });
+    sim.restart('pages');
+    await sim.sleep('1s');
     expect(await get()).toBe('<h1>Home</h1>\n');
-    void world.fetch('http://pages:8080/home.html', { method: 'DELETE' }).catch(() => {});
-    await world.until(() => world.machine('pages').stdout.length > 0);
-    const [error = '', ...frames] = world.machine('pages').stdout;
+    void sim.fetch('http://pages:8080/home.html', { method: 'DELETE' }).catch(() => {});
+    await sim.until(() => sim.outputOf('pages').stdout.length > 0);
+    const [error = '', ...frames] = sim.outputOf('pages').stdout;
     expect(error).toMatch(/^Error: ENOENT.*machines\/pages\/home.html/);
     expect(frames.join()).toContain('forgets.cjs:10');
   });
@@ -39,12 +39,12 @@ test('the record of a run leaves out the files that a program has only read', as
 });
 
 test('a program that loads a JSON file sees what it has written to it before', () =>
-  assertBody('JSON', { machines: { counter: `${folder}starts.cjs` }, seeds: 1 }, async (world) => {
-    await world.sleep('1s');
-    world.kill('counter', { storage: 'keep' });
-    world.restart('counter');
-    await world.sleep('1s');
-    expect(world.machine('counter').stdout).toEqual(['started 0 times before', 'started 1 times before']);
+  assertBody({ machines: { counter: `${folder}starts.cjs` }, seeds: 1 }, async (sim) => {
+    await sim.sleep('1s');
+    sim.kill('counter', { storage: 'keep' });
+    sim.restart('counter');
+    await sim.sleep('1s');
+    expect(sim.outputOf('counter').stdout).toEqual(['started 0 times before', 'started 1 times before']);
   }));
 
 test('a program that forgets to answer violates a check', async () => {
@@ -54,7 +54,7 @@ test('a program that forgets to answer violates a check', async () => {
     workload: { requests, clients: 2, rate: 4 },
     duration: '3s',
   } as unknown as ScenarioValue;
-  const { outcomes } = await check(scenario, { seeds: 1, shrink: false });
+  const { outcomes } = await check(scenario, { seeds: 1 });
   expect(outcomes[0]?.violations[0]).toMatchObject({
     check: 'requests-answered',
     about: { hosts: ['pages'] },
@@ -63,16 +63,16 @@ test('a program that forgets to answer violates a check', async () => {
 
 test('a program loads modules by computed names, as outside a simulation', async () => {
   const server = `${folder}../plugins/server.cjs`;
-  await assertBody('computed names', { machines: { server }, seeds: 2 }, async (world) => {
-    await world.sleep('50ms');
-    const response = await world.fetch('http://server:8080/late');
+  await assertBody({ machines: { server }, seeds: 2 }, async (sim) => {
+    await sim.sleep('50ms');
+    const response = await sim.fetch('http://server:8080/late');
     expect(await response.text()).toBe('first late\nsecond late\n2');
-    expect(world.machine('server').stdout).toEqual(['MODULE_NOT_FOUND', 'SyntaxError']);
+    expect(sim.outputOf('server').stdout).toEqual(['MODULE_NOT_FOUND', 'SyntaxError']);
   });
 });
 
 test('decorators read the types of parameters, if the project asks for them', () =>
-  assertBody('types', { machines: { api: `${folder}../decorators/api.ts` }, seeds: 1 }, async (world) => {
-    await world.sleep('50ms');
-    expect(world.machine('api').stdout).toEqual(['Api needs Store']);
+  assertBody({ machines: { api: `${folder}../decorators/api.ts` }, seeds: 1 }, async (sim) => {
+    await sim.sleep('50ms');
+    expect(sim.outputOf('api').stdout).toEqual(['Api needs Store']);
   }));

@@ -34,13 +34,13 @@ interface Simulated {
 
 /** Runs a program for some seconds. */
 export async function simulated(run: string, count = 1, seeds = 1): Promise<Simulated> {
-  const printed = new Map<string, string[]>();
-  const options = { machines: { app: { run, count } }, seeds, shrink: false, twice: false };
-  const { outcomes, text } = await checkBody('a program', options, async (world) => {
-    for (const node of world.nodes) printed.set(`${world.seed} ${node}`, world.machine(node).stdout);
-    await world.sleep('5s');
+  const printed: string[][] = [];
+  const options = { machines: { app: { run, count } }, seeds, twice: false };
+  const { outcomes, error } = await checkBody(options, async (sim) => {
+    for (const node of sim.nodes) printed.push(sim.outputOf(node).stdout);
+    await sim.sleep('5s');
   });
-  return { printed: [...printed.values()], outcome: outcomes[0]!, text };
+  return { printed, outcome: outcomes[0]!, text: error?.message ?? '' };
 }
 
 /** @throws Error the run has not passed */

@@ -5,17 +5,16 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { expect, test } from 'vitest';
-import { assertBody, type BodyOptions } from '../../../sim/main.ts';
-import { checkBody } from '../../results.ts';
+import { assertBody, type BodyOptions, checkBody } from '../../results.ts';
 import { printedBy, projectOf } from './projects.ts';
 
 const program = (name: string) => fileURLToPath(new URL(`fixtures/runtime/${name}.mjs`, import.meta.url));
 
 async function printed(machines: BodyOptions['machines'], seed = '1'): Promise<string[][]> {
   let lines: string[][] = [];
-  await assertBody('output', { machines, seeds: [seed] }, async (world) => {
-    await world.sleep('1500ms');
-    lines = world.nodes.map((id) => world.machine(id).stdout);
+  await assertBody({ machines, seeds: [seed] }, async (sim) => {
+    await sim.sleep('1500ms');
+    lines = sim.nodes.map((id) => sim.outputOf(id).stdout);
   });
   return lines;
 }
@@ -37,9 +36,9 @@ test('the time zone and the locale of the real machine do not show', async () =>
   const main = new URL('../../../dist/main.js', import.meta.url);
   const script = `const { assertBody } = await import('${main}');
     let lines;
-    await assertBody('zone', { machines: { m: process.argv[1] }, seeds: 1 }, async (world) => {
-      await world.sleep('1s');
-      lines = world.machine('m').stdout;
+    await assertBody({ machines: { m: process.argv[1] }, seeds: 1 }, async (sim) => {
+      await sim.sleep('1s');
+      lines = sim.outputOf('m').stdout;
     });
     console.log(lines.join('\\n'));`;
   const env = { TZ: 'Asia/Tokyo', LC_ALL: 'sv_SE.UTF-8' };
@@ -61,11 +60,11 @@ test('async hooks see only their own process, and end with the run', async () =>
 });
 
 test('a process that waits for the clock answers nothing meanwhile', () =>
-  assertBody('blocked', { machines: { api: program('blocks') }, seeds: 1 }, async (world) => {
-    await world.sleep('1s');
-    await world.fetch('http://api:8080/block');
-    await world.fetch('http://api:8080/');
-    expect(world.now).toBeGreaterThan(3000);
+  assertBody({ machines: { api: program('blocks') }, seeds: 1 }, async (sim) => {
+    await sim.sleep('1s');
+    await sim.fetch('http://api:8080/block');
+    await sim.fetch('http://api:8080/');
+    expect(sim.now).toBeGreaterThan(3000);
   }));
 
 test.each([
@@ -73,7 +72,7 @@ test.each([
   ['wait', expect.stringContaining('Atomics.wait')],
 ])('what cannot be repeated or suspended is refused by name: %s', async (kind, capability) => {
   const machines = { m: { run: program('refused'), args: [kind] } };
-  const { outcomes } = await checkBody('refused', { machines, seeds: 1 }, (world) => world.sleep('1s'));
+  const { outcomes } = await checkBody({ machines, seeds: 1 }, (sim) => sim.sleep('1s'));
   expect(outcomes[0]?.unsupported).toMatchObject({ capability });
 });
 

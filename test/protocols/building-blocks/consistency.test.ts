@@ -18,7 +18,7 @@ import {
 } from '../../../protocols/replication/main.ts';
 import { catalogue } from '../../../scenarios/catalogue.ts';
 import { parseScenario } from '../../../sim/engine/index.ts';
-import { simulate } from '../../../sim/testing/vitest.ts';
+import { simulation } from '../../results.ts';
 
 const levels = Object.keys(consistencyLevels) as Consistency[];
 const offered = {
@@ -58,14 +58,14 @@ test('a program cannot be created with an unknown level', () => {
 });
 
 describe.each([raft, primarySecondary])('$name', (protocol) => {
-  simulate(
+  simulation(
     'one server is enough for weaker reads, but not for strong ones',
     { protocol, seeds: 3 },
-    (world) =>
-      world.use(leveledClients, async (map) => {
+    (sim) =>
+      sim.use(leveledClients, async (map) => {
         await map.put('x', 1);
-        await world.sleep('1s');
-        world.kill('majority', { storage: 'keep' });
+        await sim.sleep('1s');
+        sim.kill('majority', { storage: 'keep' });
         for (const consistency of ['eventual', 'causal'] as const) {
           expect(await map.get('x', { consistency })).toBe(1);
         }
@@ -73,22 +73,22 @@ describe.each([raft, primarySecondary])('$name', (protocol) => {
       }),
   );
 
-  simulate('an operation cannot choose a level that is not offered', { protocol, seeds: 1 }, (world) =>
-    world.use(leveledClients, async (map) => {
-      const startMs = world.now;
+  simulation('an operation cannot choose a level that is not offered', { protocol, seeds: 1 }, (sim) =>
+    sim.use(leveledClients, async (map) => {
+      const startMs = sim.now;
       const overrides = { consistency: 'quorum' } as const;
       await expect(map.get('x', overrides)).rejects.toMatchObject({ name: 'Refused' });
       await expect(map.put('x', 1, overrides)).rejects.toMatchObject({ name: 'Refused' });
-      expect(world.now).toBe(startMs);
+      expect(sim.now).toBe(startMs);
     }),
   );
 });
 
-simulate(
+simulation(
   'if one server acknowledges writes, no read can promise more',
   { protocol: primarySecondary, options: { consistency: 'one' }, seeds: 1 },
-  (world) =>
-    world.use(leveledClients, async (map) => {
+  (sim) =>
+    sim.use(leveledClients, async (map) => {
       await map.put('x', 1);
       await expect(map.get('x', { consistency: 'strong' })).rejects.toMatchObject({ name: 'Refused' });
     }),
@@ -103,20 +103,20 @@ describe.each<{ protocol: Protocol; options: Record<string, string> }>([
   { protocol: cap, options: { strategy: 'cp', tooFew: 'stale' } },
   { protocol: cap, options: { strategy: 'ap' } },
 ])('$protocol.name $options', ({ protocol, options }) => {
-  simulate(
+  simulation(
     'a read shows at least the version that it asks for',
     { protocol, options, nodes: 3, clients: 2, seeds: 2 },
-    async (world) => {
+    async (sim) => {
       const [writer, reader] = await Promise.all(
-        ['c1', 'c2'].map((id) => world.use(versionedClients, async (map) => map, id)),
+        ['c1', 'c2'].map((id) => sim.use(versionedClients, async (map) => map, id)),
       );
       const { version: none } = await writer!.read('x');
       expect((await reader!.read('x', { atLeast: none })).value).toBeNull();
       await writer!.put('x', 'old');
       // With siblings, a write only replaces what its client has read.
       await writer!.get('x');
-      await world.sleep('1s');
-      const cut = world.partition([
+      await sim.sleep('1s');
+      const cut = sim.partition([
         ['n1', 'n2', 'c1'],
         ['n3', 'c2'],
       ]);
@@ -133,7 +133,7 @@ describe.each<{ protocol: Protocol; options: Record<string, string> }>([
   );
 });
 
-simulate(
+simulation(
   'a version that was deleted and forgotten does not block reads',
   {
     protocol: leaderless,
@@ -141,13 +141,11 @@ simulate(
     seeds: 2,
     options: { tombstoneGrace: '2s', requestTimeout: '1s', antiEntropyInterval: '100ms' },
   },
-  (world) =>
-    world.use(versionedClients, async (map) => {
+  (sim) =>
+    sim.use(versionedClients, async (map) => {
       const atLeast = await map.write('x', 1);
       await map.delete('x');
-      await world.until(() =>
-        world.nodes.every((id) => world.exposed<LeaderlessView>(id)!.versions.size === 0),
-      );
+      await sim.until(() => sim.nodes.every((id) => sim.exposed<LeaderlessView>(id)!.versions.size === 0));
       expect((await map.read('x', { consistency: 'eventual', atLeast })).value).toBeNull();
     }),
 );

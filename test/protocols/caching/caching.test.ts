@@ -6,7 +6,7 @@ import { type Part, play } from './lab.ts';
 
 const strategies = ['cache-aside', 'read-through', 'write-through'] as const;
 const cachesOf = (part: Part, count = 3) =>
-  Array.from({ length: count }, (_, at) => part.world.exposed<CacheServerView>(`n${at + 1}`)!);
+  Array.from({ length: count }, (_, at) => part.sim.exposed<CacheServerView>(`n${at + 1}`)!);
 const cachedIn = (part: Part, count = 3) => cachesOf(part, count).flatMap(({ cached }) => cached);
 
 describe.each(strategies)('%s', (strategy) => {
@@ -125,12 +125,12 @@ test('§3.2.1 in a thundering herd, one client loads the value and the others wa
 test('a client that crashes with a lease delays the others until the lease expires', async () => {
   const [, waited] = await play<number>(
     { options: { leaseTtl: 600, requestTimeout: 3000 } },
-    async ({ cache, host, world, pause }) => {
+    async ({ cache, host, sim, pause }) => {
       await cache.get('b'); // now it knows the caches
       pause('s1', 20);
       void cache.get('a');
       await host.clock.sleep(15); // it has the lease, but not the value
-      world.pause('c1');
+      sim.pause('c1');
       return 0;
     },
     async ({ cache, host }) => {
@@ -179,9 +179,9 @@ test('invalidateAll reaches a cache of which neither the client nor the other ca
       const { cache, host } = part;
       await cache.get('a');
       await host.clock.sleep(1000);
-      expect(part.world.exposed<CacheServerView>('n3')!.cached).toHaveLength(keys.length);
+      expect(part.sim.exposed<CacheServerView>('n3')!.cached).toHaveLength(keys.length);
       expect(await cache.invalidateAll('k*')).toBe(keys.length);
-      expect(part.world.exposed<CacheServerView>('n3')!.cached).toEqual([]);
+      expect(part.sim.exposed<CacheServerView>('n3')!.cached).toEqual([]);
     },
     async ({ cache, host, members }) => {
       await host.clock.sleep(100);
@@ -198,7 +198,7 @@ test('a cache that joins again does not serve its old entries', async () => {
     const keys = Array.from({ length: 30 }, (_, at) => `k${at}`);
     for (const key of keys) await cache.get(key);
     await host.clock.sleep(50);
-    const had = part.world.exposed<CacheServerView>('n2')!.cached.map(([key]) => key);
+    const had = part.sim.exposed<CacheServerView>('n2')!.cached.map(([key]) => key);
     expect(had.length).toBeGreaterThan(5);
     await members.remove('n2');
     for (const key of had) await store.put(key, 7);

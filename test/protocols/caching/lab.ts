@@ -24,14 +24,14 @@ export function play<T>(
   return runScripts(
     { protocol: caching, nodes: { cache: caches, store: 1 }, spares, network, options },
     scripts.map((script) => async (part) => {
-      const { world, host } = part;
+      const { sim, host } = part;
       // Until the caches have booted and follow the feed, requests bypass them.
       await host.clock.sleep(300);
       const withMembers = (cache: CacheClient, store: KvClient) =>
-        world.use(memberClients, (members) => script({ ...part, cache, store, members }), host.id);
+        sim.use(memberClients, (members) => script({ ...part, cache, store, members }), host.id);
       const withStore = (cache: CacheClient) =>
-        world.use(kvClients, (store) => withMembers(cache, store), host.id);
-      return world.use(cacheClients, withStore, host.id);
+        sim.use(kvClients, (store) => withMembers(cache, store), host.id);
+      return sim.use(cacheClients, withStore, host.id);
     }),
   );
 }

@@ -9,14 +9,14 @@ import {
 } from '../../../protocols/coordination/main.ts';
 import { Watch } from '../../../protocols/coordination/watch.ts';
 import { TimedOut } from '../../../protocols/host.ts';
-import { simulate } from '../../../sim/testing/vitest.ts';
+import { simulation } from '../../results.ts';
 
 const setting = { protocol: coordination, seeds: 3 };
 const refused = { name: 'Refused' };
 
-simulate('a watch learns of a change at once', setting, (world) =>
-  world.on('c1', async (host) => {
-    await world.use(coordinationClients, async (store) => {
+simulation('a watch learns of a change at once', setting, (sim) =>
+  sim.on('c1', async (host) => {
+    await sim.use(coordinationClients, async (store) => {
       const { revision } = await store.put('a', 1);
       const watch = store.watch('a', revision);
       const seen = watch.next().then((changes) => [changes[0]?.value, host.clock.elapsed()] as const);
@@ -31,11 +31,11 @@ simulate('a watch learns of a change at once', setting, (world) =>
   }),
 );
 
-simulate(
+simulation(
   'a watch that has fallen too far behind says from where it can start again',
   { ...setting, options: { historyMax: 3 } },
-  (world) =>
-    world.use(coordinationClients, async (store) => {
+  (sim) =>
+    sim.use(coordinationClients, async (store) => {
       for (const value of [1, 2, 3, 4, 5]) await store.put('a', value);
       const error = await store
         .watch('a', 1)
@@ -48,18 +48,18 @@ simulate(
     }),
 );
 
-simulate('a watch continues while every server is replaced', { ...setting, nodes: 4 }, (world) =>
-  world.use(coordinationClients, async (store) => {
+simulation('a watch continues while every server is replaced', { ...setting, nodes: 4 }, (sim) =>
+  sim.use(coordinationClients, async (store) => {
     const replace = async (old: string) => {
-      await world.use(memberClients, (members) => members.remove(old));
-      world.kill(old, { storage: 'wipe' });
-      world.restart(old);
-      await world.use(memberClients, (members) => members.add(old));
+      await sim.use(memberClients, (members) => members.remove(old));
+      sim.kill(old, { storage: 'wipe' });
+      sim.restart(old);
+      await sim.use(memberClients, (members) => members.add(old));
     };
     const { revision } = await store.put('a', 0);
     const watch = store.watch('a', revision);
     const seen = [];
-    for (const [turn, id] of world.nodes.entries()) {
+    for (const [turn, id] of sim.nodes.entries()) {
       await replace(id);
       await store.put('a', turn);
       seen.push(...(await watch.next()));
@@ -68,43 +68,43 @@ simulate('a watch continues while every server is replaced', { ...setting, nodes
   }),
 );
 
-simulate('a client that was paused for too long learns that its session has ended', setting, (world) =>
-  world.use(coordinationClients, async (store) => {
+simulation('a client that was paused for too long learns that its session has ended', setting, (sim) =>
+  sim.use(coordinationClients, async (store) => {
     const session = await store.openSession({ ttl: 500 });
-    await world.sleep('2s');
+    await sim.sleep('2s');
     expect(session.signal.aborted).toBe(false);
-    const pause = world.pause('c1');
-    await world.sleep('1s');
+    const pause = sim.pause('c1');
+    await sim.sleep('1s');
     pause.heal();
-    await world.sleep('10ms');
+    await sim.sleep('10ms');
     expect([session.signal.aborted, session.remaining()]).toEqual([true, 0]);
     await expect(store.put('a', 1, session)).rejects.toMatchObject(refused);
   }),
 );
 
-simulate('a configuration is changed only if it is the one that the client knows', setting, (world) =>
-  world.use(configurationClients, async (configuration) => {
+simulation('a configuration is changed only if it is the one that the client knows', setting, (sim) =>
+  sim.use(configurationClients, async (configuration) => {
     const events: (readonly string[])[] = [];
     configuration.onChange((names) => events.push(names));
     const first = await configuration.change({ a: 1, b: 1 });
     const second = await configuration.change({ a: 2 }, first);
     await expect(configuration.change({ a: 3 }, first)).rejects.toMatchObject(refused);
     await configuration.change({ b: null }, first);
-    await world.until(() => configuration.current().revision > second);
+    await sim.until(() => configuration.current().revision > second);
     expect(configuration.current()).toMatchObject({ revision: second + 1, values: new Map([['a', 2]]) });
     expect(new Set(events.flat())).toEqual(new Set(['a', 'b']));
   }),
 );
 
-simulate(
+simulation(
   'a client whose configuration is too old for a watch gets a new copy',
   { ...setting, clients: 2, options: { historyMax: 2 } },
-  async (world) => {
-    await world.use(configurationClients, async (configuration) => {
+  async (sim) => {
+    await sim.use(configurationClients, async (configuration) => {
       await configuration.change({ a: 1, b: 1 });
-      await world.sleep('500ms');
-      const partition = world.partition([['c1'], world.nodes]);
-      await world.use(
+      await sim.sleep('500ms');
+      const partition = sim.partition([['c1'], sim.nodes]);
+      await sim.use(
         configurationClients,
         async (other) => {
           await other.set('a', null);
@@ -115,49 +115,49 @@ simulate(
       expect(configuration.get('a')).toBe(1);
       expect(configuration.current().ageMs).toBeGreaterThan(10);
       partition.heal();
-      await world.sleep('3s');
+      await sim.sleep('3s');
       expect(configuration.current().values).toEqual(new Map([['b', 4]]));
     });
   },
 );
 
-simulate(
+simulation(
   'a session ends with its client, even if leaders change more often than its ttl and nothing is written',
   { ...setting, clients: 2 },
-  async (world) => {
-    await world.use(coordinationClients, async (store) => {
+  async (sim) => {
+    await sim.use(coordinationClients, async (store) => {
       await store.put('worker', 'c1', await store.openSession({ ttl: 2000 }));
     });
-    world.kill('c1');
+    sim.kill('c1');
     for (let change = 0; change < 6; change++) {
-      const leader = await world.leader();
-      await world.sleep('500ms');
-      world.kill(leader);
-      await world.sleep('500ms');
-      world.restart(leader);
+      const leader = await sim.leader();
+      await sim.sleep('500ms');
+      sim.kill(leader);
+      await sim.sleep('500ms');
+      sim.restart(leader);
     }
-    const contents = await world.use(coordinationClients, (store) => store.list('worker'), 'c2');
+    const contents = await sim.use(coordinationClients, (store) => store.list('worker'), 'c2');
     expect(contents.items).toEqual([]);
   },
 );
 
-simulate(
+simulation(
   'a session outlives its leader, even if that leader did not know how late it was',
   { ...setting, seeds: 8 },
-  async (world) => {
-    const leader = await world.leader();
-    await world.sleep('3s');
-    const [informed, other] = world.nodes.filter((id) => id !== leader);
+  async (sim) => {
+    const leader = await sim.leader();
+    await sim.sleep('3s');
+    const [informed, other] = sim.nodes.filter((id) => id !== leader);
     // Nothing has been written, so the two that restart have no time.
-    const partition = world.partition([[informed!], [leader, other!, 'c1']]);
-    for (const id of [leader, other!]) world.kill(id);
-    for (const id of [leader, other!]) world.restart(id);
-    await world.use(coordinationClients, async (store) => {
+    const partition = sim.partition([[informed!], [leader, other!, 'c1']]);
+    for (const id of [leader, other!]) sim.kill(id);
+    for (const id of [leader, other!]) sim.restart(id);
+    await sim.use(coordinationClients, async (store) => {
       await store.put('worker', 'c1', await store.openSession({ ttl: 2000 }));
       partition.heal();
-      await world.sleep('300ms');
-      world.kill(await world.leader());
-      await world.sleep('1s');
+      await sim.sleep('300ms');
+      sim.kill(await sim.leader());
+      await sim.sleep('1s');
       expect((await store.list('worker')).items).toHaveLength(1);
     });
   },

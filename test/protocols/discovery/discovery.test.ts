@@ -8,7 +8,7 @@ import {
   gossipDiscovery,
   type Instance,
 } from '../../../protocols/discovery/main.ts';
-import { type SimulationOptions, simulate } from '../../../sim/testing/vitest.ts';
+import { type BodyOptions, simulation } from '../../results.ts';
 
 const shop: Instance = { service: 'shop', address: 'i1', port: 80, version: '1.0.0', metadata: {} };
 const options = { ttl: '1s' };
@@ -31,73 +31,73 @@ test('health changes only after several checks in a row', () => {
 });
 
 for (const protocol of [gossipDiscovery, coordinationDiscovery]) {
-  const setting: SimulationOptions = { protocol, options, seeds: 2, clients: 2 };
+  const setting: BodyOptions = { protocol, options, seeds: 2, clients: 2 };
 
-  simulate(
+  simulation(
     `${protocol.name}: an instance that crashed is found for at most a ttl, and again after its restart`,
     setting,
-    async (world) => {
-      await world.sleep('3s');
-      expect(await world.use(discoveryClients, found)).toEqual(['i1', 'i2', 'i3', 'i4']);
-      const crash = world.kill('i2');
-      await world.sleep('1200ms');
-      expect(await world.use(discoveryClients, found)).toEqual(['i1', 'i3', 'i4']);
+    async (sim) => {
+      await sim.sleep('3s');
+      expect(await sim.use(discoveryClients, found)).toEqual(['i1', 'i2', 'i3', 'i4']);
+      const crash = sim.kill('i2');
+      await sim.sleep('1200ms');
+      expect(await sim.use(discoveryClients, found)).toEqual(['i1', 'i3', 'i4']);
       crash.heal();
-      await world.sleep('2s');
-      expect(await world.use(discoveryClients, found)).toEqual(['i1', 'i2', 'i3', 'i4']);
+      await sim.sleep('2s');
+      expect(await sim.use(discoveryClients, found)).toEqual(['i1', 'i2', 'i3', 'i4']);
     },
   );
 
-  simulate(
+  simulation(
     `${protocol.name}: an instance whose disk fails is unhealthy, and not found unless asked for`,
     setting,
-    async (world) => {
-      world.fault({ disk: { targets: ['i3'], 'io-error': { odds: '100%', on: 'sync' } } });
-      await world.sleep('3s');
-      expect(await world.use(discoveryClients, found)).toEqual(['i1', 'i2', 'i4']);
-      const unhealthy = await world.use(discoveryClients, ({ registry }) =>
+    async (sim) => {
+      sim.fault({ disk: { targets: ['i3'], 'io-error': { odds: '100%', on: 'sync' } } });
+      await sim.sleep('3s');
+      expect(await sim.use(discoveryClients, found)).toEqual(['i1', 'i2', 'i4']);
+      const unhealthy = await sim.use(discoveryClients, ({ registry }) =>
         registry.discover('shop', { health: 'unhealthy' }),
       );
       expect(addresses(unhealthy)).toEqual(['i3']);
     },
   );
 
-  simulate(
+  simulation(
     `${protocol.name}: clients register instances of their own, and find them by version`,
     setting,
-    async (world) => {
+    async (sim) => {
       const metadata = { region: 'north' };
-      const registration = await world.use(discoveryClients, ({ registry }) => {
+      const registration = await sim.use(discoveryClients, ({ registry }) => {
         registry.register({ ...shop, address: 'c1', version: '2.0.0', metadata });
         return registry.register({ ...shop, service: 'billing', address: 'c1' });
       });
-      await world.sleep('2s');
-      const newer = await world.use(discoveryClients, ({ registry }) =>
+      await sim.sleep('2s');
+      const newer = await sim.use(discoveryClients, ({ registry }) =>
         registry.discover('shop', { version: '2.0.0' }),
       );
       expect(newer).toMatchObject([{ address: 'c1', port: 80, health: 'healthy', metadata }]);
       await registration.deregister();
-      await world.sleep('500ms');
-      expect(await world.use(discoveryClients, ({ registry }) => registry.discover('billing'))).toEqual([]);
+      await sim.sleep('500ms');
+      expect(await sim.use(discoveryClients, ({ registry }) => registry.discover('billing'))).toEqual([]);
     },
   );
 
-  simulate(
+  simulation(
     `${protocol.name}: a client that is cut off does not use instances whose registration has expired`,
     setting,
-    async (world) => {
-      await world.use(
+    async (sim) => {
+      await sim.use(
         discoveryClients,
         async ({ registry }) => {
           const lists: string[][] = [];
           const watch = registry.watch('shop', {}, (instances) => lists.push(addresses(instances)));
-          await world.sleep('3s');
+          await sim.sleep('3s');
           expect(addresses(watch.instances())).toEqual(['i1', 'i2', 'i3', 'i4']);
-          const cut = world.isolate('c2');
-          await world.sleep('1200ms');
+          const cut = sim.isolate('c2');
+          await sim.sleep('1200ms');
           expect(watch.instances()).toEqual([]);
           cut.heal();
-          await world.sleep('1s');
+          await sim.sleep('1s');
           expect(addresses(watch.instances())).toEqual(['i1', 'i2', 'i3', 'i4']);
           expect(lists.at(-1)).toEqual(['i1', 'i2', 'i3', 'i4']);
           watch.close();
@@ -108,16 +108,16 @@ for (const protocol of [gossipDiscovery, coordinationDiscovery]) {
   );
 }
 
-simulate(
+simulation(
   'a node that has just started does not answer before it knows all instances',
   { protocol: gossipDiscovery, options, seeds: 3 },
-  async (world) => {
-    await world.sleep('3s');
+  async (sim) => {
+    await sim.sleep('3s');
     for (const node of ['n1', 'n2', 'n3']) {
-      world.kill(node);
-      world.restart(node);
+      sim.kill(node);
+      sim.restart(node);
       for (let asked = 0; asked < 5; asked += 1) {
-        expect(await world.use(discoveryClients, found)).toEqual(['i1', 'i2', 'i3', 'i4']);
+        expect(await sim.use(discoveryClients, found)).toEqual(['i1', 'i2', 'i3', 'i4']);
       }
     }
   },

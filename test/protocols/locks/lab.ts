@@ -20,7 +20,7 @@ const protocols = {
   coordination: coordinationLock,
 };
 
-export interface Setting extends Pick<Scripted, 'seed' | 'options' | 'network' | 'disk'> {
+export interface Setting extends Pick<Scripted, 'seeds' | 'options' | 'network' | 'disk'> {
   readonly protocol?: keyof typeof protocols;
 }
 
@@ -32,8 +32,8 @@ export function play<T>(
   return runScripts(
     { ...setting, protocol: protocols[protocol] },
     scripts.map((script) => (part) => {
-      const { world, host } = part;
-      return world.use(lockClients, (clients) => script({ ...part, ...clients }), host.id);
+      const { sim, host } = part;
+      return sim.use(lockClients, (clients) => script({ ...part, ...clients }), host.id);
     }),
   );
 }

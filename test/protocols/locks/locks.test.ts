@@ -157,9 +157,9 @@ describe.each(['single-node', 'redlock', 'replicated', 'raft', 'coordination'] a
   });
 
   test('after a pause, using and renew notice the expired lock before its timer fires', async () => {
-    await play(setting, async ({ locks, host, pause, world }) => {
+    await play(setting, async ({ locks, host, pause, sim }) => {
       const sleep = async () => {
-        void world.sleep(20).then(() => pause('c1', 2000));
+        void sim.sleep(20).then(() => pause('c1', 2000));
         // Due before the lock expires, but run after the pause, when it has expired.
         await host.clock.sleep(50);
       };
@@ -315,9 +315,9 @@ describe.each(['single-node', 'replicated', 'raft'] as const)(
           await expect(acquiring).rejects.toMatchObject(refused);
           return 0;
         },
-        async ({ locks, host, pause, world }) => {
+        async ({ locks, host, pause, sim }) => {
           await host.clock.sleep(1600);
-          void world.sleep(200).then(() => pause('c3', 3000));
+          void sim.sleep(200).then(() => pause('c3', 3000));
           // Paused when its turn comes, so its place or its lock expires.
           await locks.acquire('a', { fair: true }).catch(() => {});
           return 0;
@@ -367,10 +367,10 @@ test('a holder that was paused beyond the end of its lock is refused by the reso
   const written: string[] = [];
   await play<void>(
     { options: { ttl: 300 } },
-    async ({ locks, resource, host, pause, world }) => {
+    async ({ locks, resource, host, pause, sim }) => {
       const lock = await locks.acquire('a');
       await resource.write(lock, 1);
-      void world.sleep(1).then(() => pause('c1', 1000));
+      void sim.sleep(1).then(() => pause('c1', 1000));
       await host.clock.sleep(10);
       await expect(resource.write(lock, 3)).rejects.toMatchObject(refused);
       written.push('first refused');
@@ -395,12 +395,12 @@ test('the resource remembers the newest token after a power failure', async () =
 });
 
 test('Redlock works while a minority of its nodes is down, but not a majority', async () => {
-  await play({ protocol: 'redlock', options: { ttl: 500, ttlMax: 500 } }, async ({ locks, host, world }) => {
+  await play({ protocol: 'redlock', options: { ttl: 500, ttlMax: 500 } }, async ({ locks, host, sim }) => {
     await host.clock.sleep(600);
-    world.kill(['n1', 'n2'], { storage: 'keep' });
+    sim.kill(['n1', 'n2'], { storage: 'keep' });
     const lock = await locks.acquire('a', { acquireTimeout: 2000 });
     await locks.release(lock);
-    world.kill('n3', { storage: 'keep' });
+    sim.kill('n3', { storage: 'keep' });
     await expect(locks.acquire('a', { acquireTimeout: 2000 })).rejects.toMatchObject(refused);
   });
 });
@@ -409,7 +409,7 @@ describe('on Raft', () => {
   test('a lock survives the leader that granted it, and later tokens are greater', async () => {
     await play({ protocol: 'raft', options: { ttl: 3000 } }, async (part) => {
       const lock = await part.locks.acquire('a');
-      part.crash(await part.world.leader(), 5000);
+      part.crash(await part.sim.leader(), 5000);
       await part.host.clock.sleep(1000);
       expect((await part.locks.info('a'))?.owner).toBe(lock.owner);
       expect(await part.locks.renew(lock)).toBe(true);
@@ -422,8 +422,8 @@ describe('on Raft', () => {
     await play({ protocol: 'raft', options: { ttl: 300 } }, async (part) => {
       await part.locks.acquire('a');
       await part.host.clock.sleep(1000);
-      const leader = await part.world.leader();
-      expect(part.world.exposed(leader)).toMatchObject({ machine: { locked: [] } });
+      const leader = await part.sim.leader();
+      expect(part.sim.exposed(leader)).toMatchObject({ machine: { locked: [] } });
     });
   });
 });
@@ -443,11 +443,11 @@ describe('on a primary with replicas', () => {
   });
 
   test('a primary without a majority grants no lock', async () => {
-    await play({ protocol: 'replicated', options }, async ({ locks, host, world }) => {
+    await play({ protocol: 'replicated', options }, async ({ locks, host, sim }) => {
       await locks.release(await locks.acquire('a'));
-      world.kill(['n2', 'n3'], { storage: 'keep' });
+      sim.kill(['n2', 'n3'], { storage: 'keep' });
       await expect(locks.acquire('a', { acquireTimeout: 1000 })).rejects.toMatchObject(refused);
-      world.restart(['n2', 'n3']);
+      sim.restart(['n2', 'n3']);
       await host.clock.sleep(1000);
       expect((await locks.acquire('a')).token).toBeGreaterThan(1);
     });

@@ -8,14 +8,14 @@ import { type Part, play } from './lab.ts';
 /** Holds the key for 100 ms from a given time, and returns when it got it. */
 const holds =
   (atMs: number, options: LockOptions) =>
-  async ({ locks, host, world }: Part): Promise<number> => {
+  async ({ locks, host, sim }: Part): Promise<number> => {
     // Finding the leader and opening a session could change the order of the requests.
     await locks.using(host.id, async () => {});
-    await host.clock.sleep(1000 + atMs - world.now);
+    await host.clock.sleep(1000 + atMs - sim.now);
     return locks.using(
       'a',
       async () => {
-        const gotMs = world.now - 1000;
+        const gotMs = sim.now - 1000;
         await host.clock.sleep(100);
         return Math.floor(gotMs / 100);
       },

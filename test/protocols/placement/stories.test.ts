@@ -17,9 +17,9 @@ const options = { points: 64, viewInterval: 50, callTimeout: 100, attemptTimeout
 /** Runs a client with three servers, a spare server and a directory. */
 async function play(script: (part: Part) => Promise<void>): Promise<void> {
   const act = (part: Client): Promise<void> => {
-    const shown = (id: HostId) => part.world.exposed<ServerView>(id)!;
-    return part.world.use(kvClients, (store) =>
-      part.world.use(memberClients, (members) => script({ ...part, store, members, shown })),
+    const shown = (id: HostId) => part.sim.exposed<ServerView>(id)!;
+    return part.sim.use(kvClients, (store) =>
+      part.sim.use(memberClients, (members) => script({ ...part, store, members, shown })),
     );
   };
   await runScripts({ protocol: ringPlacement, nodes: { server: 3, directory: 1 }, spares: 1, options }, [
@@ -63,7 +63,7 @@ test('a server that leaves hands over all of its keys', async () => {
     await part.members.remove('n2');
     await part.host.clock.sleep(500);
     expect(part.shown('n2').keys).toEqual([]);
-    part.world.kill('n2');
+    part.sim.kill('n2');
     await read(part);
   });
 });
@@ -89,8 +89,8 @@ test('a restarted server does not serve keys that it has handed over', async () 
     await part.host.clock.sleep(500);
     const moved = part.shown('n4').keys;
     for (const id of ['n1', 'n2', 'n3', 'n4']) {
-      part.world.kill(id);
-      part.world.restart(id);
+      part.sim.kill(id);
+      part.sim.restart(id);
     }
     await part.host.clock.sleep(500);
     expect(part.shown('n4').keys.toSorted()).toEqual(moved.toSorted());
@@ -101,7 +101,7 @@ test('a restarted server does not serve keys that it has handed over', async () 
 test('a key that has just moved is unavailable while its previous owner is down', async () => {
   await play(async (part) => {
     await fill(part);
-    part.world.kill('n1');
+    part.sim.kill('n1');
     await part.members.remove('n1');
     const missing = keys.find((key) =>
       part
@@ -110,7 +110,7 @@ test('a key that has just moved is unavailable while its previous owner is down'
         .every(([owned]) => owned !== key),
     )!;
     await expect(part.store.get(missing)).rejects.toSatisfy(isCallError);
-    part.world.restart('n1');
+    part.sim.restart('n1');
     await part.host.clock.sleep(500);
     await read(part);
   });

@@ -14,8 +14,8 @@ import { Log } from '../../../protocols/building-blocks/log/log.ts';
 import type { ReplicatedState } from '../../../protocols/building-blocks/log/state.ts';
 import { learnerClients, memberClients } from '../../../protocols/clients.ts';
 import { type RaftView, raft } from '../../../protocols/raft/index.ts';
-import type { TestWorld } from '../../../sim/sweep/test-body/test-world.ts';
-import { simulate } from '../../../sim/testing/vitest.ts';
+import type { ScenarioSim } from '../../../sim/testing/simulate/types.ts';
+import { simulation } from '../../results.ts';
 
 const three = ['n1', 'n2', 'n3'];
 
@@ -117,115 +117,115 @@ describe('decisions', () => {
 
 const checks = ['election-safety', 'log-matching', 'state-machine-safety', 'linearizable'];
 const stage = { protocol: raft, nodes: 3, seeds: 5, checks };
-const viewOf = (world: TestWorld, id: string) => world.exposed<RaftView>(id);
-const add = (world: TestWorld, server: string) => world.use(memberClients, (members) => members.add(server));
-const remove = (world: TestWorld, server: string) =>
-  world.use(memberClients, (members) => members.remove(server));
+const viewOf = (sim: ScenarioSim, id: string) => sim.exposed<RaftView>(id);
+const add = (sim: ScenarioSim, server: string) => sim.use(memberClients, (members) => members.add(server));
+const remove = (sim: ScenarioSim, server: string) =>
+  sim.use(memberClients, (members) => members.remove(server));
 
 /** The leader of three servers, and then its followers. */
-async function leaderAndFollowers(world: TestWorld): Promise<readonly string[]> {
-  await world.client().put('x', 1);
-  const leader = await world.leader();
-  return [leader, ...world.nodes.filter((id) => id !== leader)];
+async function leaderAndFollowers(sim: ScenarioSim): Promise<readonly string[]> {
+  await sim.client().put('x', 1);
+  const leader = await sim.leader();
+  return [leader, ...sim.nodes.filter((id) => id !== leader)];
 }
 
 describe('a running cluster', () => {
-  simulate(
+  simulation(
     '§4.2.2 a leader that is removed keeps leading until that is committed, and then another one leads',
     stage,
-    async (world) => {
-      const [before] = await leaderAndFollowers(world);
-      await remove(world, before!);
-      await world.client().put('x', 2);
-      await world.sleep('1s');
-      const after = await world.leader();
+    async (sim) => {
+      const [before] = await leaderAndFollowers(sim);
+      await remove(sim, before!);
+      await sim.client().put('x', 2);
+      await sim.sleep('1s');
+      const after = await sim.leader();
       expect(after).not.toBe(before);
-      expect(viewOf(world, after)?.configuration.voters).toHaveLength(2);
-      expect(viewOf(world, after)?.configuration.voters).not.toContain(before);
-      expect(viewOf(world, before!)?.role).toBe('follower');
-      expect(await world.client().get('x')).toBe(2);
+      expect(viewOf(sim, after)?.configuration.voters).toHaveLength(2);
+      expect(viewOf(sim, after)?.configuration.voters).not.toContain(before);
+      expect(viewOf(sim, before!)?.role).toBe('follower');
+      expect(await sim.client().get('x')).toBe(2);
     },
   );
 
-  simulate(
+  simulation(
     '§4.1 after a removal, a majority is a majority of the remaining servers',
     stage,
-    async (world) => {
-      const [, follower, other] = await leaderAndFollowers(world);
-      await remove(world, follower!);
-      await remove(world, follower!);
-      world.kill(follower!, { storage: 'keep' });
-      await world.client().put('x', 2);
-      world.kill(other!, { storage: 'keep' });
-      await expect(world.client().put('x', 3)).rejects.toThrow();
+    async (sim) => {
+      const [, follower, other] = await leaderAndFollowers(sim);
+      await remove(sim, follower!);
+      await remove(sim, follower!);
+      sim.kill(follower!, { storage: 'keep' });
+      await sim.client().put('x', 2);
+      sim.kill(other!, { storage: 'keep' });
+      await expect(sim.client().put('x', 3)).rejects.toThrow();
     },
   );
 
-  simulate(
+  simulation(
     '§4.2.3 a server that was removed while it was down does not disrupt the cluster when it restarts',
     stage,
-    async (world) => {
-      const [leader, follower] = await leaderAndFollowers(world);
-      world.kill(follower!, { storage: 'keep' });
-      await remove(world, follower!);
-      const term = viewOf(world, leader!)?.term;
-      world.restart(follower!);
-      await world.sleep('3s');
-      expect(viewOf(world, leader!)?.term, 'no later term has started').toBe(term);
-      await add(world, follower!);
-      expect(viewOf(world, leader!)?.configuration.voters).toContain(follower);
+    async (sim) => {
+      const [leader, follower] = await leaderAndFollowers(sim);
+      sim.kill(follower!, { storage: 'keep' });
+      await remove(sim, follower!);
+      const term = viewOf(sim, leader!)?.term;
+      sim.restart(follower!);
+      await sim.sleep('3s');
+      expect(viewOf(sim, leader!)?.term, 'no later term has started').toBe(term);
+      await add(sim, follower!);
+      expect(viewOf(sim, leader!)?.configuration.voters).toContain(follower);
     },
   );
 
-  simulate(
+  simulation(
     '§4.2.1 a server that is down is not added, and the cluster continues without it',
     stage,
-    async (world) => {
-      const [leader, follower] = await leaderAndFollowers(world);
-      await remove(world, follower!);
-      world.kill(follower!, { storage: 'keep' });
-      await expect(add(world, follower!)).rejects.toThrow();
-      expect(viewOf(world, leader!)?.configuration.voters).toHaveLength(2);
-      await world.client().put('x', 2);
+    async (sim) => {
+      const [leader, follower] = await leaderAndFollowers(sim);
+      await remove(sim, follower!);
+      sim.kill(follower!, { storage: 'keep' });
+      await expect(add(sim, follower!)).rejects.toThrow();
+      expect(viewOf(sim, leader!)?.configuration.voters).toHaveLength(2);
+      await sim.client().put('x', 2);
     },
   );
 
-  simulate(
+  simulation(
     '§4.2.1 a learner has the data, but does not help to commit before it is promoted',
     stage,
-    async (world) => {
-      const [, follower, other] = await leaderAndFollowers(world);
-      await world.use(learnerClients, (members) => members.addLearner(follower!));
+    async (sim) => {
+      const [, follower, other] = await leaderAndFollowers(sim);
+      await sim.use(learnerClients, (members) => members.addLearner(follower!));
       // A change is complete when a majority has it.
-      const learners = () => viewOf(world, follower!)!.configuration.learners;
-      await world.until(() => learners() !== undefined, {
+      const learners = () => viewOf(sim, follower!)!.configuration.learners;
+      await sim.until(() => learners() !== undefined, {
         what: 'the follower to know that it is a learner',
       });
       expect(learners()).toEqual([follower]);
-      await world.client().put('x', 2);
-      await world.until(() => viewOf(world, follower!)!.commitIndex === viewOf(world, other!)!.commitIndex);
-      world.kill(other!, { storage: 'keep' });
-      await expect(world.client().put('x', 3)).rejects.toThrow();
-      world.restart(other!);
-      await add(world, follower!);
-      await world.until(() => learners() === undefined, { what: 'the learner to know that it votes' });
-      world.kill(other!, { storage: 'keep' });
-      await world.client().put('x', 4);
+      await sim.client().put('x', 2);
+      await sim.until(() => viewOf(sim, follower!)!.commitIndex === viewOf(sim, other!)!.commitIndex);
+      sim.kill(other!, { storage: 'keep' });
+      await expect(sim.client().put('x', 3)).rejects.toThrow();
+      sim.restart(other!);
+      await add(sim, follower!);
+      await sim.until(() => learners() === undefined, { what: 'the learner to know that it votes' });
+      sim.kill(other!, { storage: 'keep' });
+      await sim.client().put('x', 4);
     },
   );
 
   const eventual = { ...stage, options: { consistency: 'eventual' } };
-  simulate('§4.2.1 a learner answers reads, never leads, and can be removed', eventual, async (world) => {
-    const [leader, follower, other] = await leaderAndFollowers(world);
-    await world.use(learnerClients, (members) => members.addLearner(follower!));
-    await world.until(() => viewOf(world, follower!)!.lastApplied > 2);
-    for (const voter of [leader!, other!]) world.kill(voter, { storage: 'keep' });
-    expect(await world.client().get('x')).toBe(1);
-    await world.sleep('2s');
-    expect(viewOf(world, follower!)?.role).toBe('follower');
-    for (const voter of [leader!, other!]) world.restart(voter);
-    await remove(world, follower!);
-    expect(viewOf(world, await world.leader())?.configuration).toMatchObject({ voters: expect.any(Array) });
-    expect(viewOf(world, await world.leader())?.configuration.learners).toBeUndefined();
+  simulation('§4.2.1 a learner answers reads, never leads, and can be removed', eventual, async (sim) => {
+    const [leader, follower, other] = await leaderAndFollowers(sim);
+    await sim.use(learnerClients, (members) => members.addLearner(follower!));
+    await sim.until(() => viewOf(sim, follower!)!.lastApplied > 2);
+    for (const voter of [leader!, other!]) sim.kill(voter, { storage: 'keep' });
+    expect(await sim.client().get('x')).toBe(1);
+    await sim.sleep('2s');
+    expect(viewOf(sim, follower!)?.role).toBe('follower');
+    for (const voter of [leader!, other!]) sim.restart(voter);
+    await remove(sim, follower!);
+    expect(viewOf(sim, await sim.leader())?.configuration).toMatchObject({ voters: expect.any(Array) });
+    expect(viewOf(sim, await sim.leader())?.configuration.learners).toBeUndefined();
   });
 });

@@ -3,12 +3,11 @@
 import { expect, test } from 'vitest';
 import { isRefused, isTimedOut } from '../../../protocols/host.ts';
 import { type RaftView, raft } from '../../../protocols/raft/index.ts';
-import type { TestWorld } from '../../../sim/sweep/test-body/test-world.ts';
 import { assertHolds } from '../../../sim/testing/check.ts';
 import type { ScenarioValue } from '../../../sim/testing/input.ts';
-import { simulate } from '../../../sim/testing/vitest.ts';
+import type { ScenarioSim } from '../../../sim/testing/simulate/types.ts';
 import { repetitions } from '../../release.ts';
-import { check } from '../../results.ts';
+import { check, simulation } from '../../results.ts';
 
 const long = process.env.SKERRY_LONG !== undefined;
 
@@ -18,57 +17,57 @@ const checks = [
 ];
 const three = { protocol: raft, nodes: 3, seeds: 5, checks };
 
-async function keepsLeader(world: TestWorld): Promise<void> {
-  const client = world.client();
-  const leader = await world.leader();
-  const term = world.exposed<RaftView>(leader)?.term;
+async function keepsLeader(sim: ScenarioSim): Promise<void> {
+  const client = sim.client();
+  const leader = await sim.leader();
+  const term = sim.exposed<RaftView>(leader)?.term;
   for (let n = 0; n < 20; n++) {
     await client.put('x', n);
-    await world.sleep(500);
+    await sim.sleep(500);
   }
-  expect(await world.leader()).toBe(leader);
-  expect(world.exposed<RaftView>(leader)?.term).toBe(term);
+  expect(await sim.leader()).toBe(leader);
+  expect(sim.exposed<RaftView>(leader)?.term).toBe(term);
 }
 
-simulate('§5.2 a cluster without faults elects one leader and keeps it', three, keepsLeader);
+simulation('§5.2 a cluster without faults elects one leader and keeps it', three, keepsLeader);
 
-simulate(
+simulation(
   '§5.6 a leader sends heartbeats often enough, even if the interval is longer than the election timeout',
   { ...three, options: { electionTimeout: '60ms', heartbeatInterval: '1s' } },
   keepsLeader,
 );
 
-simulate('§5.3 what was acknowledged survives the crash of every server', three, async (world) => {
-  const client = world.client();
+simulation('§5.3 what was acknowledged survives the crash of every server', three, async (sim) => {
+  const client = sim.client();
   for (let n = 0; n < 20; n++) await client.put(`k${n}`, n);
   await client.delete('k0');
-  world.kill('all');
-  world.heal();
+  sim.kill('all');
+  sim.heal();
   expect(await client.get('k0')).toBeNull();
   for (let n = 1; n < 20; n++) expect(await client.get(`k${n}`)).toBe(n);
 });
 
-simulate(
+simulation(
   '§8 the leader commits nothing without a majority, and continues once there is one',
   three,
-  async (world) => {
-    const client = world.client();
+  async (sim) => {
+    const client = sim.client();
     await client.put('x', 1);
-    world.kill(['n1', 'n2']);
+    sim.kill(['n1', 'n2']);
     await expect(client.put('x', 2)).rejects.toSatisfy(isTimedOut);
-    world.restart('n1');
-    await world.leader();
+    sim.restart('n1');
+    await sim.leader();
     expect(await client.cas('x', 2, 3)).toBeTypeOf('boolean');
   },
 );
 
-simulate(
+simulation(
   'requests are refused, instead of timing out, once no server has led or booted for longer than a request lasts',
   three,
-  async (world) => {
-    const client = world.client();
+  async (sim) => {
+    const client = sim.client();
     await client.put('x', 1);
-    world.isolate(world.nodes);
+    sim.isolate(sim.nodes);
     const refusals: boolean[] = [];
     for (let n = 0; n < 6; n++) {
       await client.put('x', n).catch((error) => refusals.push(isRefused(error)));
@@ -78,56 +77,56 @@ simulate(
   },
 );
 
-simulate('thesis §6.2 a leader that can send but not receive is replaced', three, async (world) => {
-  await world.client().put('x', 1);
-  const before = await world.leader();
-  world.fault({ partition: { 'one-way': { from: 'all', to: [before] } } });
-  await world.sleep('3s');
-  expect(await world.leader()).not.toBe(before);
+simulation('thesis §6.2 a leader that can send but not receive is replaced', three, async (sim) => {
+  await sim.client().put('x', 1);
+  const before = await sim.leader();
+  sim.fault({ partition: { 'one-way': { from: 'all', to: [before] } } });
+  await sim.sleep('3s');
+  expect(await sim.leader()).not.toBe(before);
 });
 
-simulate(
+simulation(
   'thesis §9.6 a server that comes back from isolation does not depose the leader',
   three,
-  async (world) => {
-    await world.client().put('x', 1);
-    const leader = await world.leader();
-    const [cutOff] = world.nodes.filter((id) => id !== leader);
-    const term = world.exposed<RaftView>(leader)?.term;
-    const isolation = world.isolate(cutOff!);
-    await world.sleep('3s');
+  async (sim) => {
+    await sim.client().put('x', 1);
+    const leader = await sim.leader();
+    const [cutOff] = sim.nodes.filter((id) => id !== leader);
+    const term = sim.exposed<RaftView>(leader)?.term;
+    const isolation = sim.isolate(cutOff!);
+    await sim.sleep('3s');
     isolation.heal();
-    await world.sleep('2s');
-    expect(await world.leader()).toBe(leader);
-    expect(world.exposed<RaftView>(leader)?.term).toBe(term);
+    await sim.sleep('2s');
+    expect(await sim.leader()).toBe(leader);
+    expect(sim.exposed<RaftView>(leader)?.term).toBe(term);
   },
 );
 
-simulate('a server whose log is damaged cannot start, and the others continue', three, async (world) => {
-  const client = world.client();
+simulation('a server whose log is damaged cannot start, and the others continue', three, async (sim) => {
+  const client = sim.client();
   for (let n = 0; n < 20; n++) await client.put(`k${n}`, n);
-  const leader = await world.leader();
-  const damaged = world.nodes.find((id) => id !== leader)!;
-  world.kill(damaged);
-  world.fault({ disk: { targets: [damaged], corrupt: { odds: '100%', rot: 'stored' } } });
-  world.restart(damaged);
-  await world.sleep('3s');
-  expect(world.exposed(damaged)).toBeUndefined();
+  const leader = await sim.leader();
+  const damaged = sim.nodes.find((id) => id !== leader)!;
+  sim.kill(damaged);
+  sim.fault({ disk: { targets: [damaged], corrupt: { odds: '100%', rot: 'stored' } } });
+  sim.restart(damaged);
+  await sim.sleep('3s');
+  expect(sim.exposed(damaged)).toBeUndefined();
   await client.put('x', 1);
   expect(await client.get('k7')).toBe(7);
 });
 
-simulate('a server ends when a sync fails, and catches up after a restart', three, async (world) => {
-  const client = world.client();
+simulation('a server ends when a sync fails, and catches up after a restart', three, async (sim) => {
+  const client = sim.client();
   await client.put('x', 1);
-  const leader = await world.leader();
-  const failing = world.nodes.find((id) => id !== leader)!;
-  const fault = world.fault({ disk: { targets: [failing], 'io-error': { odds: '100%', on: 'sync' } } });
+  const leader = await sim.leader();
+  const failing = sim.nodes.find((id) => id !== leader)!;
+  const fault = sim.fault({ disk: { targets: [failing], 'io-error': { odds: '100%', on: 'sync' } } });
   await client.put('x', 2);
-  await world.until(() => world.exposed(failing) === undefined);
+  await sim.until(() => sim.exposed(failing) === undefined);
   fault.heal();
-  const applied = () => world.nodes.map((id) => world.exposed<RaftView>(id)?.stateHash);
-  await world.until(() => new Set(applied()).size === 1);
+  const applied = () => sim.nodes.map((id) => sim.exposed<RaftView>(id)?.stateHash);
+  await sim.until(() => new Set(applied()).size === 1);
 });
 
 /** Few keys, and faults all the time. */

@@ -3,9 +3,8 @@ import { inflateRawSync } from 'node:zlib';
 import { describe, expect, test } from 'vitest';
 import { compress, decompress } from '../../../protocols/replication/compression.ts';
 import { primarySecondary, statusClients } from '../../../protocols/replication/main.ts';
-import { assertBody } from '../../../sim/main.ts';
 import { isRelease } from '../../release.ts';
-import { check } from '../../results.ts';
+import { assertBody, check } from '../../results.ts';
 
 const seeds = isRelease ? 2 : 1;
 
@@ -49,7 +48,7 @@ test('on a narrow link, updates arrive in time only if they are compressed', asy
     (
       await check(
         { extends: 'replication/narrow-link', options: { compress: isOn } },
-        { seeds, shrink: false, twice: isRelease },
+        { seeds, twice: isRelease },
       )
     ).verdict;
   expect([await verdictWith(true), await verdictWith(false)]).toEqual(['passed', 'failed']);
@@ -78,14 +77,14 @@ test.each(['deltas', 'states'])(
 
 test('a secondary catches up from a compressed snapshot', async () => {
   const options = { compress: true, snapshotEntries: 5 };
-  await assertBody('snapshot', { protocol: primarySecondary, nodes: 3, options, seeds }, async (world) => {
-    const primary = await world.leader();
-    const secondary = world.nodes.find((id) => id !== primary)!;
-    const down = world.kill(secondary);
-    for (let at = 0; at < 30; at++) await world.client().put(`key ${at}`, at);
+  await assertBody({ protocol: primarySecondary, nodes: 3, options, seeds }, async (sim) => {
+    const primary = await sim.leader();
+    const secondary = sim.nodes.find((id) => id !== primary)!;
+    const down = sim.kill(secondary);
+    for (let at = 0; at < 30; at++) await sim.client().put(`key ${at}`, at);
     down.heal();
-    await world.sleep('2s');
-    const { servers } = await world.use(statusClients, (store) => store.status());
+    await sim.sleep('2s');
+    const { servers } = await sim.use(statusClients, (store) => store.status());
     expect(servers[secondary]).toMatchObject({
       lastIndex: expect.toSatisfy((index: number) => index > 30),
     });

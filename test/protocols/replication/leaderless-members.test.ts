@@ -11,9 +11,9 @@ import {
 } from '../../../protocols/replication/leaderless/configuration.ts';
 import { handoverQuorum } from '../../../protocols/replication/leaderless/level.ts';
 import { type LeaderlessView, leaderless } from '../../../protocols/replication/main.ts';
-import type { TestWorld } from '../../../sim/sweep/test-body/test-world.ts';
-import { simulate } from '../../../sim/testing/vitest.ts';
+import type { ScenarioSim } from '../../../sim/testing/simulate/types.ts';
 import { nodeLab } from '../../contract/node.ts';
+import { simulation } from '../../results.ts';
 
 const nodes = ['n1', 'n2', 'n3', 'n4', 'n5'];
 const before = initialConfiguration(nodes, 3);
@@ -65,70 +65,70 @@ describe('configurations', () => {
 });
 
 const stage = { protocol: leaderless, nodes: 3, seeds: 5, checks: ['linearizable'] };
-const viewOf = (world: TestWorld, id: string) => world.exposed<LeaderlessView>(id)!;
-const change = (world: TestWorld, kind: 'add' | 'remove', server: string) =>
-  world.use(memberClients, (members) => members[kind](server));
+const viewOf = (sim: ScenarioSim, id: string) => sim.exposed<LeaderlessView>(id)!;
+const change = (sim: ScenarioSim, kind: 'add' | 'remove', server: string) =>
+  sim.use(memberClients, (members) => members[kind](server));
 
 describe('a running store', () => {
-  simulate('a node that was replaced may be lost', { ...stage, nodes: 4 }, async (world) => {
+  simulation('a node that was replaced may be lost', { ...stage, nodes: 4 }, async (sim) => {
     const keys = Array.from({ length: 12 }, (_, at) => `k${at}`);
-    for (const key of keys) await world.client().put(key, key);
-    await change(world, 'remove', 'n1');
-    world.kill('n1', { storage: 'lose-all' });
-    await change(world, 'remove', 'n2');
-    world.kill('n2', { storage: 'lose-all' });
-    for (const key of keys) expect(await world.client().get(key)).toBe(key);
-    expect(viewOf(world, 'n3').members).toEqual(['n3', 'n4']);
+    for (const key of keys) await sim.client().put(key, key);
+    await change(sim, 'remove', 'n1');
+    sim.kill('n1', { storage: 'lose-all' });
+    await change(sim, 'remove', 'n2');
+    sim.kill('n2', { storage: 'lose-all' });
+    for (const key of keys) expect(await sim.client().get(key)).toBe(key);
+    expect(viewOf(sim, 'n3').members).toEqual(['n3', 'n4']);
   });
 
-  simulate('a node is replaced although it is down', { ...stage, nodes: 4 }, async (world) => {
-    await world.client().put('x', 1);
-    world.kill('n2', { storage: 'keep' });
-    await change(world, 'remove', 'n2');
-    await world.client().put('x', 2);
-    world.restart('n2');
-    expect(await world.client().get('x')).toBe(2);
-    await change(world, 'add', 'n2');
-    await world.until(() => world.nodes.every((id) => viewOf(world, id).stage === 4));
-    expect(viewOf(world, 'n2').members).toHaveLength(4);
+  simulation('a node is replaced although it is down', { ...stage, nodes: 4 }, async (sim) => {
+    await sim.client().put('x', 1);
+    sim.kill('n2', { storage: 'keep' });
+    await change(sim, 'remove', 'n2');
+    await sim.client().put('x', 2);
+    sim.restart('n2');
+    expect(await sim.client().get('x')).toBe(2);
+    await change(sim, 'add', 'n2');
+    await sim.until(() => sim.nodes.every((id) => viewOf(sim, id).stage === 4));
+    expect(viewOf(sim, 'n2').members).toHaveLength(4);
   });
 
-  simulate('deleted values do not return with a node that joins again', stage, async (world) => {
-    await world.client().put('x', 1);
-    await world.until(() => world.nodes.every((id) => viewOf(world, id)?.versions.has('x')));
-    world.kill('n3', { storage: 'keep' });
-    await change(world, 'remove', 'n3');
-    await world.client().delete('x');
-    world.restart('n3');
-    await change(world, 'add', 'n3');
-    expect(await world.client().get('x')).toBeNull();
-    expect(viewOf(world, 'n3').deleted.has('x')).toBe(true);
+  simulation('deleted values do not return with a node that joins again', stage, async (sim) => {
+    await sim.client().put('x', 1);
+    await sim.until(() => sim.nodes.every((id) => viewOf(sim, id)?.versions.has('x')));
+    sim.kill('n3', { storage: 'keep' });
+    await change(sim, 'remove', 'n3');
+    await sim.client().delete('x');
+    sim.restart('n3');
+    await change(sim, 'add', 'n3');
+    expect(await sim.client().get('x')).toBeNull();
+    expect(viewOf(sim, 'n3').deleted.has('x')).toBe(true);
   });
 
   const forgetful = { ...stage, nodes: 4, options: { tombstoneGrace: '4s' } };
-  simulate(
+  simulation(
     'a write wins against a deletion that the former replicas have forgotten',
     forgetful,
-    async (world) => {
-      const isForgotten = () => world.nodes.every((id) => !viewOf(world, id).versions.has('x'));
-      for (let n = 0; n < 5; n++) await world.client().put('x', n);
-      await world.client().delete('x');
-      await world.until(isForgotten);
-      for (const id of ['n1', 'n2', 'n3']) await change(world, 'remove', id);
-      for (const id of ['n1', 'n2', 'n3']) await change(world, 'add', id);
-      await world.client().put('x', 6);
-      const times = world.nodes.flatMap((id) => viewOf(world, id).times.get('x') ?? []);
+    async (sim) => {
+      const isForgotten = () => sim.nodes.every((id) => !viewOf(sim, id).versions.has('x'));
+      for (let n = 0; n < 5; n++) await sim.client().put('x', n);
+      await sim.client().delete('x');
+      await sim.until(isForgotten);
+      for (const id of ['n1', 'n2', 'n3']) await change(sim, 'remove', id);
+      for (const id of ['n1', 'n2', 'n3']) await change(sim, 'add', id);
+      await sim.client().put('x', 6);
+      const times = sim.nodes.flatMap((id) => viewOf(sim, id).times.get('x') ?? []);
       expect(Math.min(...times)).toBeGreaterThan(6);
     },
   );
 
-  simulate(
+  simulation(
     'the last node is not removed',
     { ...stage, nodes: 1, options: { replicas: 1 } },
-    async (world) => {
-      await world.client().put('x', 1);
-      await expect(change(world, 'remove', 'n1')).rejects.toThrow();
-      expect(await world.client().get('x')).toBe(1);
+    async (sim) => {
+      await sim.client().put('x', 1);
+      await expect(change(sim, 'remove', 'n1')).rejects.toThrow();
+      expect(await sim.client().get('x')).toBe(1);
     },
   );
 });

@@ -12,19 +12,19 @@ import {
   siblingsClients,
 } from '../../../protocols/replication/main.ts';
 import { partNamed, partText } from '../../../protocols/replication/multi-primary/parts.ts';
-import type { TestWorld } from '../../../sim/sweep/test-body/test-world.ts';
-import { simulate } from '../../../sim/testing/vitest.ts';
+import type { ScenarioSim } from '../../../sim/testing/simulate/types.ts';
 import { until } from '../../contract/lab.ts';
 import { nodeLab } from '../../contract/node.ts';
+import { simulation } from '../../results.ts';
 
 const given = { nodes: 2, clients: 2, seeds: 3 };
 
 /** Runs a task on each side of a partition, one after the other, and waits until the copies are equal again. */
-async function apart(world: TestWorld, ...tasks: ((client: string) => Promise<void>)[]): Promise<void> {
-  const content = (id: string) => world.exposed<MultiPrimaryView>(id)?.content;
-  const untilEqual = () => world.until(() => content('n1') === content('n2'), { what: 'equal copies' });
+async function apart(sim: ScenarioSim, ...tasks: ((client: string) => Promise<void>)[]): Promise<void> {
+  const content = (id: string) => sim.exposed<MultiPrimaryView>(id)?.content;
+  const untilEqual = () => sim.until(() => content('n1') === content('n2'), { what: 'equal copies' });
   await untilEqual();
-  const partition = world.partition([
+  const partition = sim.partition([
     ['n1', 'c1'],
     ['n2', 'c2'],
   ]);
@@ -33,38 +33,38 @@ async function apart(world: TestWorld, ...tasks: ((client: string) => Promise<vo
   await untilEqual();
 }
 
-const put = (world: TestWorld, value: Value) => (client: string) => world.client(client).put('x', value);
+const put = (sim: ScenarioSim, value: Value) => (client: string) => sim.client(client).put('x', value);
 
 const conflicts: readonly (readonly [string, Value])[] = [
   ['last-write-wins', 'second'],
   ['first-write-wins', 'first'],
 ];
 for (const [conflict, expected] of conflicts) {
-  simulate(
+  simulation(
     `with ${conflict}, ${expected} wins`,
     { ...given, protocol: multiPrimary, options: { conflict } },
-    async (world) => {
-      await world.client().put('x', 'old');
-      await apart(world, put(world, 'first'), put(world, 'second'));
-      for (const id of ['c1', 'c2']) expect(await world.client(id).get('x')).toBe(expected);
-      const counts = ['n1', 'n2'].map((id) => world.exposed<MultiPrimaryView>(id)?.statistics.conflicts);
+    async (sim) => {
+      await sim.client().put('x', 'old');
+      await apart(sim, put(sim, 'first'), put(sim, 'second'));
+      for (const id of ['c1', 'c2']) expect(await sim.client(id).get('x')).toBe(expected);
+      const counts = ['n1', 'n2'].map((id) => sim.exposed<MultiPrimaryView>(id)?.statistics.conflicts);
       expect(counts).toEqual([1, 1]);
-      await world.client().put('x', 'new');
-      expect(await world.client().get('x')).toBe('new');
+      await sim.client().put('x', 'new');
+      expect(await sim.client().get('x')).toBe('new');
     },
   );
 }
 
-simulate(
+simulation(
   'siblings stay until a write that has seen them',
   {
     ...given,
     protocol: multiPrimary,
     options: { conflict: 'siblings' },
   },
-  async (world) => {
-    await apart(world, put(world, 'first'), put(world, 'second'));
-    await world.use(siblingsClients, async (store) => {
+  async (sim) => {
+    await apart(sim, put(sim, 'first'), put(sim, 'second'));
+    await sim.use(siblingsClients, async (store) => {
       const { values, context } = await store.get('x');
       expect([...values].sort()).toEqual(['first', 'second']);
       await store.put('x', 'both', context);
@@ -74,25 +74,25 @@ simulate(
 );
 
 const joining = multiPrimaryWith({ merge: (values) => [...values].sort().join(' and ') });
-simulate(
+simulation(
   'a function of the application combines concurrent values',
   { ...given, protocol: joining },
-  async (world) => {
-    await apart(world, put(world, 'eggs'), put(world, 'milk'));
-    expect(await world.use(kvClients, (store) => store.get('x'))).toBe('eggs and milk');
+  async (sim) => {
+    await apart(sim, put(sim, 'eggs'), put(sim, 'milk'));
+    expect(await sim.use(kvClients, (store) => store.get('x'))).toBe('eggs and milk');
   },
 );
 
 for (const send of ['deltas', 'states']) {
-  simulate(
+  simulation(
     `changes on both sides count (${send})`,
     { ...given, protocol: multiPrimary, options: { send } },
-    async (world) => {
-      await world.use(objectsClients, (store) => store.insert('cart', 'pen'));
+    async (sim) => {
+      await sim.use(objectsClients, (store) => store.insert('cart', 'pen'));
       await apart(
-        world,
+        sim,
         (client) =>
-          world.use(
+          sim.use(
             objectsClients,
             async (store) => {
               for (let n = 1; n <= 20; n++) await store.add('likes', n);
@@ -102,7 +102,7 @@ for (const send of ['deltas', 'states']) {
             client,
           ),
         (client) =>
-          world.use(
+          sim.use(
             objectsClients,
             async (store) => {
               await store.add('likes', -10);
@@ -113,7 +113,7 @@ for (const send of ['deltas', 'states']) {
             client,
           ),
       );
-      await world.use(objectsClients, async (store) => {
+      await sim.use(objectsClients, async (store) => {
         expect(await store.sum('likes')).toBe(200);
         expect(await store.elements('cart'), 'an insertion wins over a removal').toEqual(['a/b', 'pen']);
         expect(Object.fromEntries(await store.fields('profile'))).toEqual({
@@ -121,63 +121,63 @@ for (const send of ['deltas', 'states']) {
           city: ['London'],
         });
       });
-      expect(world.exposed<MultiPrimaryView>('n1')?.statistics.summed).toBeGreaterThan(0);
+      expect(sim.exposed<MultiPrimaryView>('n1')?.statistics.summed).toBeGreaterThan(0);
     },
   );
 }
 
-const change = (world: TestWorld, kind: 'add' | 'remove', server: string, client?: string) =>
-  world.use(memberClients, (members) => members[kind](server), client);
+const change = (sim: ScenarioSim, kind: 'add' | 'remove', server: string, client?: string) =>
+  sim.use(memberClients, (members) => members[kind](server), client);
 
-simulate(
+simulation(
   'members: a new server gets all data, and a removed server refuses clients',
   { ...given, nodes: 3, protocol: multiPrimary },
-  async (world) => {
-    await change(world, 'remove', 'n3');
-    await world.client().put('x', 1);
-    const hasWrite = (id: string) => world.exposed<MultiPrimaryView>(id)!.versions.has('register/x');
-    await world.until(() => ['n1', 'n2'].every(hasWrite), { what: 'the write on both members' });
+  async (sim) => {
+    await change(sim, 'remove', 'n3');
+    await sim.client().put('x', 1);
+    const hasWrite = (id: string) => sim.exposed<MultiPrimaryView>(id)!.versions.has('register/x');
+    await sim.until(() => ['n1', 'n2'].every(hasWrite), { what: 'the write on both members' });
     // Clients do not know that it has left.
-    for (const id of ['c1', 'c2']) expect(await world.client(id).get('x')).toBe(1);
-    expect(world.exposed<MultiPrimaryView>('n3')!.versions.size).toBe(0);
-    await change(world, 'add', 'n3');
+    for (const id of ['c1', 'c2']) expect(await sim.client(id).get('x')).toBe(1);
+    expect(sim.exposed<MultiPrimaryView>('n3')!.versions.size).toBe(0);
+    await change(sim, 'add', 'n3');
     for (const gone of ['n1', 'n2']) {
-      await change(world, 'remove', gone);
-      world.kill(gone);
+      await change(sim, 'remove', gone);
+      sim.kill(gone);
     }
-    expect(await world.client().get('x')).toBe(1);
-    await expect(change(world, 'remove', 'n3')).rejects.toThrow();
+    expect(await sim.client().get('x')).toBe(1);
+    await expect(change(sim, 'remove', 'n3')).rejects.toThrow();
   },
 );
 
-simulate(
+simulation(
   'members: the writes of a server that was removed while it was cut off are not lost',
   { ...given, nodes: 3, protocol: multiPrimary },
-  async (world) => {
-    const partition = world.partition([
+  async (sim) => {
+    const partition = sim.partition([
       ['n1', 'c1'],
       ['n2', 'n3', 'c2'],
     ]);
-    await world.client('c1').put('x', 1);
-    await expect(change(world, 'remove', 'n1', 'c2'), 'n1 may have writes').rejects.toThrow();
+    await sim.client('c1').put('x', 1);
+    await expect(change(sim, 'remove', 'n1', 'c2'), 'n1 may have writes').rejects.toThrow();
     partition.heal();
-    const view = (id: string) => world.exposed<MultiPrimaryView>(id);
-    await world.until(() => !view('n1')!.members.includes('n1'), { what: 'n1 to hear that it was removed' });
-    await world.until(() => view('n2')!.versions.has('register/x'), { what: 'the write of n1' });
+    const view = (id: string) => sim.exposed<MultiPrimaryView>(id);
+    await sim.until(() => !view('n1')!.members.includes('n1'), { what: 'n1 to hear that it was removed' });
+    await sim.until(() => view('n2')!.versions.has('register/x'), { what: 'the write of n1' });
   },
 );
 
-simulate(
+simulation(
   'members: if both sides of a partition remove each other, all servers stay members',
   { ...given, protocol: multiPrimary },
-  async (world) => {
+  async (sim) => {
     await apart(
-      world,
-      () => change(world, 'remove', 'n2', 'c1').catch(() => {}),
-      () => change(world, 'remove', 'n1', 'c2').catch(() => {}),
+      sim,
+      () => change(sim, 'remove', 'n2', 'c1').catch(() => {}),
+      () => change(sim, 'remove', 'n1', 'c2').catch(() => {}),
     );
-    for (const id of world.nodes) {
-      expect([...world.exposed<MultiPrimaryView>(id)!.members].sort()).toEqual(['n1', 'n2']);
+    for (const id of sim.nodes) {
+      expect([...sim.exposed<MultiPrimaryView>(id)!.members].sort()).toEqual(['n1', 'n2']);
     }
   },
 );

@@ -9,76 +9,76 @@ import {
   primaryClients,
   primarySecondary,
 } from '../../../protocols/replication/main.ts';
-import type { TestWorld } from '../../../sim/sweep/test-body/test-world.ts';
-import { simulate } from '../../../sim/testing/vitest.ts';
+import type { ScenarioSim } from '../../../sim/testing/simulate/types.ts';
+import { simulation } from '../../results.ts';
 
 const protocol = primarySecondary;
 const manual = { protocol, options: { failover: 'manual' }, seeds: 5 };
-const clientOf = (world: TestWorld): Promise<PrimaryClient> =>
-  world.use(primaryClients, async (client) => client);
-const othersThan = (world: TestWorld, id: HostId | null) => world.nodes.filter((node) => node !== id);
+const clientOf = (sim: ScenarioSim): Promise<PrimaryClient> =>
+  sim.use(primaryClients, async (client) => client);
+const othersThan = (sim: ScenarioSim, id: HostId | null) => sim.nodes.filter((node) => node !== id);
 
 /** Writes a value. Returns the client and the primary. */
-async function started(world: TestWorld) {
-  const store = await clientOf(world);
+async function started(sim: ScenarioSim) {
+  const store = await clientOf(sim);
   await store.put('x', 'old');
   const { primary, epoch } = await store.status();
   return { store, primary: primary!, epoch };
 }
 
-simulate('manual failover: without an operator, no server replaces the primary', manual, async (world) => {
-  const { store, primary, epoch } = await started(world);
-  world.kill(primary);
-  await world.sleep('3s');
+simulation('manual failover: without an operator, no server replaces the primary', manual, async (sim) => {
+  const { store, primary, epoch } = await started(sim);
+  sim.kill(primary);
+  await sim.sleep('3s');
   await expect(store.put('x', 'new')).rejects.toThrow();
   expect((await store.status()).epoch).toBe(epoch);
-  const [successor] = othersThan(world, primary);
+  const [successor] = othersThan(sim, primary);
   await store.promote(successor!);
   expect((await store.status()).primary).toBe(successor);
   expect(await store.get('x')).toBe('old');
   await store.put('x', 'new');
-  world.restart(primary);
-  await world.sleep('1s');
+  sim.restart(primary);
+  await sim.sleep('1s');
   expect((await store.status()).primary, 'the former primary follows the new one').toBe(successor);
 });
 
-simulate('manual failover: a primary that restarts resumes its office', manual, async (world) => {
-  const { store, primary } = await started(world);
-  world.kill(primary, { storage: 'keep' });
-  await world.sleep('1s');
-  world.restart(primary);
+simulation('manual failover: a primary that restarts resumes its office', manual, async (sim) => {
+  const { store, primary } = await started(sim);
+  sim.kill(primary, { storage: 'keep' });
+  await sim.sleep('1s');
+  sim.restart(primary);
   await store.put('x', 'new');
   expect((await store.status()).primary).toBe(primary);
 });
 
-simulate(
+simulation(
   'manual failover: a primary that is cut off for a while remains the primary',
   manual,
-  async (world) => {
-    const { store, primary, epoch } = await started(world);
-    const cut = world.partition([[primary], [...othersThan(world, primary), ...world.clients]]);
-    await world.sleep('3s');
+  async (sim) => {
+    const { store, primary, epoch } = await started(sim);
+    const cut = sim.partition([[primary], [...othersThan(sim, primary), ...sim.clients]]);
+    await sim.sleep('3s');
     cut.heal();
     await store.put('x', 'new');
     expect(await store.status()).toMatchObject({ primary, epoch });
   },
 );
 
-simulate('manual failover: a primary that an operator removes is replaced', manual, async (world) => {
-  const { store, primary } = await started(world);
-  await world.use(memberClients, (members) => members.remove(primary));
+simulation('manual failover: a primary that an operator removes is replaced', manual, async (sim) => {
+  const { store, primary } = await started(sim);
+  await sim.use(memberClients, (members) => members.remove(primary));
   await store.put('x', 'new');
-  expect(othersThan(world, primary)).toContain((await store.status()).primary);
+  expect(othersThan(sim, primary)).toContain((await store.status()).primary);
 });
 
 for (const reads of ['confirmed', 'leased']) {
   const setting = { protocol, options: { reads }, seeds: 5 };
-  simulate(
+  simulation(
     `a primary hands over without losing or refusing writes (reads: ${reads})`,
     setting,
-    async (world) => {
-      const { store, primary, epoch } = await started(world);
-      const [successor] = othersThan(world, primary);
+    async (sim) => {
+      const { store, primary, epoch } = await started(sim);
+      const [successor] = othersThan(sim, primary);
       let isDone = false;
       let written = 0;
       const write = async () => {
@@ -88,11 +88,11 @@ for (const reads of ['confirmed', 'leased']) {
         }
       };
       const writing = write();
-      await world.sleep('100ms');
-      const startMs = world.now;
+      await sim.sleep('100ms');
+      const startMs = sim.now;
       await store.promote(successor!);
-      expect(world.now - startMs, 'no timeout has to pass').toBeLessThan(200);
-      await world.sleep('100ms');
+      expect(sim.now - startMs, 'no timeout has to pass').toBeLessThan(200);
+      await sim.sleep('100ms');
       isDone = true;
       await writing;
       expect(written).toBeGreaterThan(10);
@@ -101,35 +101,35 @@ for (const reads of ['confirmed', 'leased']) {
   );
 }
 
-simulate('clients learn of a new primary without a failed request', { protocol, seeds: 5 }, async (world) => {
-  const { store, primary } = await started(world);
+simulation('clients learn of a new primary without a failed request', { protocol, seeds: 5 }, async (sim) => {
+  const { store, primary } = await started(sim);
   const heard: HostId[] = [];
   const end = store.onLeader((server) => heard.push(server));
-  await world.until(() => heard.length === 1, { what: 'the current primary' });
-  world.kill(primary);
-  await world.until(() => heard.length > 1, { what: 'a new primary' });
+  await sim.until(() => heard.length === 1, { what: 'the current primary' });
+  sim.kill(primary);
+  await sim.until(() => heard.length > 1, { what: 'a new primary' });
   expect(heard[0]).toBe(primary);
   const current = heard.at(-1)!;
-  expect(world.exposed<PrimarySecondaryView>(current)?.role).toBe('primary');
-  const startMs = world.now;
+  expect(sim.exposed<PrimarySecondaryView>(current)?.role).toBe('primary');
+  const startMs = sim.now;
   await store.put('x', 'new');
-  expect(world.now - startMs, 'the old primary is not asked').toBeLessThan(100);
+  expect(sim.now - startMs, 'the old primary is not asked').toBeLessThan(100);
   end();
-  world.kill(current);
-  world.restart(primary);
-  await world.sleep('3s');
+  sim.kill(current);
+  sim.restart(primary);
+  await sim.sleep('3s');
   expect(heard.at(-1)).toBe(current);
 });
 
-simulate('the lag of a secondary is known in entries and in time', { protocol, seeds: 5 }, async (world) => {
-  const { store, primary, epoch } = await started(world);
-  const [slow, fast] = othersThan(world, primary);
+simulation('the lag of a secondary is known in entries and in time', { protocol, seeds: 5 }, async (sim) => {
+  const { store, primary, epoch } = await started(sim);
+  const [slow, fast] = othersThan(sim, primary);
   const lags = async () => (await store.status()).servers[primary]!.secondaries;
-  await world.sleep('200ms');
+  await sim.sleep('200ms');
   expect(await lags()).toEqual({ [slow!]: { lag: 0, lagMs: 0 }, [fast!]: { lag: 0, lagMs: 0 } });
-  const cut = world.partition([[slow!], [primary, fast!, ...world.clients]]);
+  const cut = sim.partition([[slow!], [primary, fast!, ...sim.clients]]);
   for (let n = 0; n < 10; n++) await store.put('x', n);
-  await world.sleep('2s');
+  await sim.sleep('2s');
   const { [slow!]: behind, [fast!]: current } = await lags();
   expect(behind!.lag).toBe(10);
   expect(behind!.lagMs).toBeGreaterThan(1900);
@@ -137,7 +137,7 @@ simulate('the lag of a secondary is known in entries and in time', { protocol, s
   expect(current).toEqual({ lag: 0, lagMs: 0 });
   expect((await store.status()).servers[slow!]).toBeNull();
   cut.heal();
-  await world.sleep('500ms');
+  await sim.sleep('500ms');
   expect((await lags())[slow!]).toEqual({ lag: 0, lagMs: 0 });
   expect((await store.status()).epoch).toBe(epoch);
 });

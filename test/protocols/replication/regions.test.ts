@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import { neededOf, quorumsOf, regionOf } from '../../../protocols/replication/leaderless/regions.ts';
 import { type LeveledClient, leaderless, leveledClients } from '../../../protocols/replication/main.ts';
-import { simulate } from '../../../sim/testing/vitest.ts';
+import { simulation } from '../../results.ts';
 
 const nodes = ['n1', 'n2', 'n3', 'n4', 'n5', 'n6'];
 
@@ -31,34 +31,34 @@ const setting = (writeLevel: string) => ({
 });
 const refusal = { name: expect.stringMatching(/Refused|TimedOut/) };
 
-simulate('a region serves its clients while another one is lost', setting('local-quorum'), (world) =>
-  world.use(leveledClients, async (map: LeveledClient) => {
-    world.kill(lost);
+simulation('a region serves its clients while another one is lost', setting('local-quorum'), (sim) =>
+  sim.use(leveledClients, async (map: LeveledClient) => {
+    sim.kill(lost);
     await map.put('x', 1);
     expect(await map.get('x')).toBe(1);
   }),
 );
 
-simulate('what is written in each region can be read in each', setting('each-quorum'), async (world) => {
-  await world.use(leveledClients, (map) => map.put('x', 1), 'c1');
-  world.partition([
+simulation('what is written in each region can be read in each', setting('each-quorum'), async (sim) => {
+  await sim.use(leveledClients, (map) => map.put('x', 1), 'c1');
+  sim.partition([
     ['n1', 'n3', 'n5', 'c1'],
     [...lost, 'c2'],
   ]);
-  for (const client of world.clients)
-    expect(await world.use(leveledClients, (map) => map.get('x'), client)).toBe(1);
-  await expect(world.use(leveledClients, (map) => map.put('x', 2), 'c1')).rejects.toMatchObject(refusal);
+  for (const client of sim.clients)
+    expect(await sim.use(leveledClients, (map) => map.get('x'), client)).toBe(1);
+  await expect(sim.use(leveledClients, (map) => map.put('x', 2), 'c1')).rejects.toMatchObject(refusal);
 });
 
-simulate(
+simulation(
   'each operation chooses the regions that it involves',
   { ...setting('quorum'), options: { regions: 2, replicas: 6, requestTimeout: '1s' } },
-  async (world) => {
+  async (sim) => {
     const [here, there] = await Promise.all(
-      ['c1', 'c2'].map((id) => world.use(leveledClients, async (map) => map, id)),
+      ['c1', 'c2'].map((id) => sim.use(leveledClients, async (map) => map, id)),
     );
     await here!.put('x', 'everywhere', { consistency: 'each-quorum' });
-    world.partition([
+    sim.partition([
       ['n1', 'n3', 'n5', 'c1'],
       [...lost, 'c2'],
     ]);

@@ -9,9 +9,9 @@ import { isInCharge } from '../../../protocols/transactions/commitment/three-pha
 import type { CommitmentView } from '../../../protocols/transactions/commitment/view.ts';
 import { bankClients, tryConfirmCancel } from '../../../protocols/transactions/main.ts';
 import { shortForm } from '../../../sim/engine/scenario/machines/spec.ts';
-import { simulate } from '../../../sim/testing/vitest.ts';
 import { loadedNamed, outcomeOf } from '../../determinism/runs.ts';
 import { type LooseHost, run, seconds, worldOf } from '../../engine/world/fixture.ts';
+import { simulation } from '../../results.ts';
 
 test('BHG §7.5 the first participant that works decides, unless the coordinator does', () => {
   const participants = ['p1', 'p2', 'p3'];
@@ -46,29 +46,29 @@ const options = {
 };
 const viewOf = (state: unknown) => state as (CommitmentView & AccountsView) | undefined;
 
-simulate('a reservation ends by itself if the coordinator crashes', options, async (world) => {
-  const transfer = world.use(bankClients, (bank) => bank.transfer('p1/1', 'p2/1', 4)).catch(() => 'failed');
-  await world.until(() => viewOf(world.exposed('p1'))?.reserved === 4);
-  const reservedAt = world.now;
-  world.kill('t1');
-  await world.until(() => viewOf(world.exposed('p1'))?.reserved === 0);
-  expect(world.now - reservedAt).toBeLessThan(600);
-  world.restart('t1');
+simulation('a reservation ends by itself if the coordinator crashes', options, async (sim) => {
+  const transfer = sim.use(bankClients, (bank) => bank.transfer('p1/1', 'p2/1', 4)).catch(() => 'failed');
+  await sim.until(() => viewOf(sim.exposed('p1'))?.reserved === 4);
+  const reservedAt = sim.now;
+  sim.kill('t1');
+  await sim.until(() => viewOf(sim.exposed('p1'))?.reserved === 0);
+  expect(sim.now - reservedAt).toBeLessThan(600);
+  sim.restart('t1');
   expect(await transfer).toBe('failed');
 });
 
-simulate('reservations of different transactions do not exclude each other', options, async (world) => {
-  await world.use(bankClients, (bank) =>
+simulation('reservations of different transactions do not exclude each other', options, async (sim) => {
+  await sim.use(bankClients, (bank) =>
     Promise.all([1, 2, 3].map((amount) => bank.transfer('p1/1', 'p2/1', amount))),
   );
-  expect(viewOf(world.exposed('p2'))).toMatchObject({ gained: 6, reserved: 0 });
+  expect(viewOf(sim.exposed('p2'))).toMatchObject({ gained: 6, reserved: 0 });
 });
 
-simulate(
+simulation(
   'a confirmation after the reservation has expired is executed if it still can be',
   options,
-  (world) =>
-    world.on('c1', async (host) => {
+  (sim) =>
+    sim.on('c1', async (host) => {
       const p1 = host as unknown as Host<CommitWire>;
       const call = <K extends 'prepare' | 'decide'>(kind: K, ask: RequestOf<CommitWire, K>) =>
         p1.call('p1', kind, ask, { timeoutMs: 200 });
@@ -85,7 +85,7 @@ simulate(
       }
       expect(await call('decide', { ...transfer('t1-1-1'), decision: 'commit' })).toBeNull();
       expect(await call('decide', { ...transfer('t1-1-2'), decision: 'commit' })).toHaveProperty('failure');
-      expect(viewOf(world.exposed('p1'))).toMatchObject({ gained: -6, reserved: 0 });
+      expect(viewOf(sim.exposed('p1'))).toMatchObject({ gained: -6, reserved: 0 });
     }),
 );
 

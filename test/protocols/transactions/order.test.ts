@@ -9,10 +9,10 @@ import { Holdings } from '../../../protocols/transactions/order/holdings.ts';
 import { stepsOf } from '../../../protocols/transactions/order/order.ts';
 import { admits, rulesOf } from '../../../protocols/transactions/order/services.ts';
 import { sagaClient } from '../../../protocols/transactions/saga/client.ts';
-import { simulate } from '../../../sim/testing/vitest.ts';
 import type { LooseHost } from '../../contract/lab.ts';
 import { noDuplicates, simulatedLab } from '../../contract/simulated.ts';
 import { loadedNamed, recorded } from '../../determinism/runs.ts';
+import { simulation } from '../../results.ts';
 
 const placed: Order = { customer: 1, number: 7, product: 2, quantity: 3 };
 const options = defaultsOf(order.options) as OptionsOf<typeof order.options>;
@@ -136,20 +136,20 @@ test('a client gives up when the remaining time is shorter than any timer', asyn
   await expect(sagaClient(host, ['o1'], options).run([])).rejects.toThrow(TimedOut);
 });
 
-simulate(
+simulation(
   'an event announces each order, and the storefront then shows what is left',
   { protocol: shop, options: { cacheTtl: '60s' }, seeds: 3, checks: ['saga-order'] },
-  async (world) => {
-    await world.use(shopClients, async (client) => {
+  async (sim) => {
+    await sim.use(shopClients, async (client) => {
       const stock = async () => client.stock!(placed.product).catch(() => undefined);
-      while ((await stock()) === undefined) await world.sleep('50ms');
+      while ((await stock()) === undefined) await sim.sleep('50ms');
       expect(await stock()).toBe(100);
       await client.place(placed);
       await expect(client.place(placed)).rejects.toThrow('step 1, validate');
-      while ((await stock()) !== 97) await world.sleep('50ms');
+      while ((await stock()) !== 97) await sim.sleep('50ms');
     });
-    const [log] = world.nodes.filter((id) => world.exposed<RaftView>(id)?.role === 'leader');
-    const { partitions } = world.exposed<RaftView>(log!)!.machine as EventView;
+    const [log] = sim.nodes.filter((id) => sim.exposed<RaftView>(id)?.role === 'leader');
+    const { partitions } = sim.exposed<RaftView>(log!)!.machine as EventView;
     expect([...partitions.values()].flatMap(({ events }) => events)).toEqual([placed]);
   },
 );

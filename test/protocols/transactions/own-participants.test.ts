@@ -12,7 +12,7 @@ import {
   transactionClients,
 } from '../../../protocols/transactions/main.ts';
 import type { OrchestratorView } from '../../../protocols/transactions/saga/orchestrator.ts';
-import { simulate } from '../../../sim/testing/vitest.ts';
+import { simulation } from '../../results.ts';
 
 /** Three seats. */
 class Seats implements ParticipantState<{ seat: number }, number[]> {
@@ -53,44 +53,44 @@ const flights = createTwoPhaseCommit({
 describe('two-phase commit with participants of a user', () => {
   const options = { protocol: flights, seeds: 3, checks: ['atomic-commitment'] };
 
-  simulate('executes all requests or none, and says who voted no, and why', options, async (world) => {
-    await world.use(transactionClients, async ({ execute, participants }) => {
+  simulation('executes all requests or none, and says who voted no, and why', options, async (sim) => {
+    await sim.use(transactionClients, async ({ execute, participants }) => {
       expect(participants).toEqual(['outbound1', 'inbound1']);
       await execute({ outbound1: { seat: 1 }, inbound1: { seat: 2 } });
       const failure = execute({ outbound1: { seat: 0 }, inbound1: { seat: 2 } });
       await expect(failure).rejects.toThrow(/inbound1.*seat 2 is taken/);
     });
     // The client may hear of the abort before the participants do.
-    await world.sleep('200ms');
-    await world.use(transactionClients, ({ execute }) => execute({ outbound1: { seat: 0 } }));
-    await world.until(() => world.exposed('outbound1')!.sold === 2);
-    expect(world.exposed('outbound1')).toMatchObject({ taken: 2 });
-    expect(world.exposed('inbound1')).toMatchObject({ taken: 1, sold: 1 });
+    await sim.sleep('200ms');
+    await sim.use(transactionClients, ({ execute }) => execute({ outbound1: { seat: 0 } }));
+    await sim.until(() => sim.exposed('outbound1')!.sold === 2);
+    expect(sim.exposed('outbound1')).toMatchObject({ taken: 2 });
+    expect(sim.exposed('inbound1')).toMatchObject({ taken: 1, sold: 1 });
   });
 
-  simulate('says who did not answer', options, async (world) => {
-    world.kill('inbound1');
-    await world.use(transactionClients, async ({ execute }) => {
+  simulation('says who did not answer', options, async (sim) => {
+    sim.kill('inbound1');
+    await sim.use(transactionClients, async ({ execute }) => {
       const failure = execute({ outbound1: { seat: 1 }, inbound1: { seat: 2 } });
       await expect(failure).rejects.toThrow(/inbound1 did not vote/);
     });
     // The client may hear of the abort before the other participant has voted.
-    await world.sleep('200ms');
-    await world.until(() => world.exposed('outbound1')!.taken === 0);
+    await sim.sleep('200ms');
+    await sim.until(() => sim.exposed('outbound1')!.taken === 0);
   });
 
-  simulate(
+  simulation(
     'repeats the same calls after a crash, also from a compacted log',
     { ...options, options: { compactionRecords: 2, outcomesKept: 1 } },
-    async (world) => {
-      await world.use(transactionClients, async ({ execute }) => {
+    async (sim) => {
+      await sim.use(transactionClients, async ({ execute }) => {
         for (const seat of [0, 1, 2]) await execute({ outbound1: { seat }, inbound1: { seat } });
       });
-      await world.sleep('1s');
-      world.kill('outbound1', { storage: 'lose-unsynced' });
-      world.restart('outbound1');
-      await world.until(() => world.exposed<CommitmentView>('outbound1')?.role === 'participant');
-      expect(world.exposed('outbound1')).toMatchObject({ taken: 3, sold: 3, inDoubt: [] });
+      await sim.sleep('1s');
+      sim.kill('outbound1', { storage: 'lose-unsynced' });
+      sim.restart('outbound1');
+      await sim.until(() => sim.exposed<CommitmentView>('outbound1')?.role === 'participant');
+      expect(sim.exposed('outbound1')).toMatchObject({ taken: 3, sold: 3, inDoubt: [] });
     },
   );
 });
@@ -130,46 +130,46 @@ describe('a saga with services and steps of a user', () => {
   const near = (name: string, request: Message = {}) => ({ name, service: 'near1', request });
   const far = (name: string, request: Message = {}) => ({ name, service: 'far1', request });
 
-  simulate('passes the results of steps to later ones and to the client', options, async (world) => {
-    const results = await world.use(sagaClients, ({ run }) => run([near('first'), far('second')]));
+  simulation('passes the results of steps to later ones and to the client', options, async (sim) => {
+    const results = await sim.use(sagaClients, ({ run }) => run([near('first'), far('second')]));
     expect(results).toEqual({ first: { number: 10 }, second: { number: 20 } });
-    expect(world.exposed('far1')).toMatchObject({ entries: ['do 2 with {"first":{"number":10}}'] });
+    expect(sim.exposed('far1')).toMatchObject({ entries: ['do 2 with {"first":{"number":10}}'] });
   });
 
-  simulate('says which step failed, and why', options, async (world) => {
+  simulation('says which step failed, and why', options, async (sim) => {
     const steps = [near('quote'), far('reserve', { refuse: 'insufficient stock' })];
-    const failure = world.use(sagaClients, ({ run }) => run(steps));
+    const failure = sim.use(sagaClients, ({ run }) => run(steps));
     await expect(failure).rejects.toThrow('step 2, reserve: insufficient stock');
-    expect(world.exposed('near1')).toMatchObject({ entries: ['do 1 with {}', 'undo 1'] });
+    expect(sim.exposed('near1')).toMatchObject({ entries: ['do 1 with {}', 'undo 1'] });
   });
 
-  simulate('runs parallel steps at the same time, and compensates all of them', options, async (world) => {
+  simulation('runs parallel steps at the same time, and compensates all of them', options, async (sim) => {
     const parallel = { ...far('b'), isParallel: true };
-    await world.use(sagaClients, ({ run }) => run([near('a'), parallel]));
-    expect(world.exposed('far1'), 'it does not know the result of the other').toMatchObject({
+    await sim.use(sagaClients, ({ run }) => run([near('a'), parallel]));
+    expect(sim.exposed('far1'), 'it does not know the result of the other').toMatchObject({
       entries: ['do 2 with {}'],
     });
     const failing = [near('a', { refuse: 'closed' }), parallel];
-    await expect(world.use(sagaClients, ({ run }) => run(failing))).rejects.toThrow('step 1, a: closed');
-    expect(world.exposed('far1')).toMatchObject({ entries: ['do 2 with {}', 'do 2 with {}', 'undo 2'] });
+    await expect(sim.use(sagaClients, ({ run }) => run(failing))).rejects.toThrow('step 1, a: closed');
+    expect(sim.exposed('far1')).toMatchObject({ entries: ['do 2 with {}', 'do 2 with {}', 'undo 2'] });
   });
 
-  simulate('waits longer after each failed attempt, as its step says', options, async (world) => {
-    world.kill('far1');
-    const start = world.now;
+  simulation('waits longer after each failed attempt, as its step says', options, async (sim) => {
+    sim.kill('far1');
+    const start = sim.now;
     const step = { ...far('call'), timeoutMs: 10, attempts: 4, backoffMs: 100 };
-    await world.use(sagaClients, async ({ run }) => {
+    await sim.use(sagaClients, async ({ run }) => {
       const failure = run([step]).catch((error: Error) => error.message);
-      await world.until(() => world.exposed<OrchestratorView>('o1')?.sagas.size === 1);
-      const [saga] = [...world.exposed<OrchestratorView>('o1')!.sagas.values()];
+      await sim.until(() => sim.exposed<OrchestratorView>('o1')?.sagas.size === 1);
+      const [saga] = [...sim.exposed<OrchestratorView>('o1')!.sagas.values()];
       expect(saga).toEqual({ state: 'acting', step: 1, name: 'call' });
-      await world.until(
-        () => [...world.exposed<OrchestratorView>('o1')!.sagas.values()][0]?.state === 'compensating',
+      await sim.until(
+        () => [...sim.exposed<OrchestratorView>('o1')!.sagas.values()][0]?.state === 'compensating',
       );
       // Four attempts, and pauses of 100, 200 and 400 ms.
-      expect(world.now - start).toBeGreaterThanOrEqual(740);
-      expect(world.now - start).toBeLessThan(900);
-      world.restart('far1');
+      expect(sim.now - start).toBeGreaterThanOrEqual(740);
+      expect(sim.now - start).toBeLessThan(900);
+      sim.restart('far1');
       expect(await failure).toMatch(/step 1, call: .*far1/);
       await run([far('call')]);
     });

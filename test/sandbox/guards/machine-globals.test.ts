@@ -184,9 +184,9 @@ test('the outside world stays out of bounds', async () => {
 test('a protocol that is given as a value has the globals, and so do tasks on its clients', async () => {
   const program = () => () => void setInterval(Math.random, 100);
   const protocol = { ...forgetfulPair, roles: { node: { prefix: 'n', count: 2, program } } };
-  const { ok } = await checkBody('globals', { protocol, seeds: 1 }, async (world) => {
-    await world.on('c1', () => new Promise((resolve) => setTimeout(resolve, 1000)));
-    expect(world.now).toBeGreaterThan(900);
+  const { error } = await checkBody({ protocol, seeds: 1 }, async (sim) => {
+    await sim.on('c1', () => new Promise((resolve) => setTimeout(resolve, 1000)));
+    expect(sim.now).toBeGreaterThan(900);
   });
-  expect(ok).toBe(true);
+  expect(error).toBeUndefined();
 });

@@ -5,10 +5,10 @@ import { chooseMigrations } from '../../../sim/init/draft/choose-migrations.ts';
 import type { ServiceProject } from '../../../sim/init/reading/project.ts';
 import { upFiles, upPart } from '../../../sim/programs/databases/sql-migrations.ts';
 import { loadScenario } from '../../../sim/sweep/load/load.ts';
-import { assertBody } from '../../../sim/testing/body.ts';
 import { hasPackages, inPackages } from '../../packages/installed.ts';
 import { hasServers } from '../../programs/databases/servers.ts';
 import { projectOf } from '../../programs/process/projects.ts';
+import { assertBody } from '../../results.ts';
 
 test.each([
   ['-- migrate:up transaction:false', '-- migrate:down'],
@@ -149,9 +149,9 @@ test.skipIf(!hasPackages || !hasServers)(
       stripe: { host: 'api.stripe.com', routes: { 'GET /prices': { status: 200 } } },
       cache: { service: 'redis' },
     } as const;
-    await assertBody('seeds', { machines, seeds: 1 }, async (world) => {
-      expect(await world.query('db', 'select * from note')).toEqual([{ text: 'hello' }]);
-      expect(await world.query('cache', 'get seeded')).toBe('yes');
+    await assertBody({ machines, seeds: 1 }, async (sim) => {
+      expect(await sim.query('db', 'select * from note')).toEqual([{ text: 'hello' }]);
+      expect(await sim.query('cache', 'get seeded')).toBe('yes');
     });
   },
 );
@@ -168,8 +168,8 @@ test.skipIf(!hasServers)(
     const seen: Record<string, string> = {};
     for (const value of ['old', 'new']) {
       writeFileSync(join(folder, 'value'), value);
-      await assertBody('a seed', { machines, seeds: 1 }, async (world) => {
-        seen[value] = await world.query<string>('cache', 'get a');
+      await assertBody({ machines, seeds: 1 }, async (sim) => {
+        seen[value] = await sim.query<string>('cache', 'get a');
       });
     }
     expect(seen.new).toBe(seen.old!.replace('old', 'new'));
@@ -184,7 +184,7 @@ test.skipIf(!hasServers)('a migration whose imports work in only one order gets 
     'post.mjs': `import './user.mjs'; export const post = 1;`,
   });
   const cache = { service: 'redis', init: Array(5).fill(join(folder, 'migrate.mjs')) } as const;
-  return assertBody('a cycle', { machines: { cache }, seeds: 1 }, (world) => world.sleep('1s'));
+  return assertBody({ machines: { cache }, seeds: 1 }, (sim) => sim.sleep('1s'));
 });
 
 test.skipIf(!hasServers)('a seed that only logs that a command is missing has failed', async () => {
@@ -192,7 +192,7 @@ test.skipIf(!hasServers)('a seed that only logs that a command is missing has fa
     'seed.js': `try { require('child_process').execSync('psql -f seed.sql') } catch (error) { console.error(error) }`,
   });
   const cache = { service: 'redis', init: join(folder, 'seed.js') } as const;
-  await expect(
-    assertBody('a seed', { machines: { cache }, seeds: 1 }, (world) => world.sleep('1s')),
-  ).rejects.toThrow('could not run psql');
+  await expect(assertBody({ machines: { cache }, seeds: 1 }, (sim) => sim.sleep('1s'))).rejects.toThrow(
+    'could not run psql',
+  );
 });

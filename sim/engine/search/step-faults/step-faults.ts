@@ -3,26 +3,21 @@
  *
  * A fault is tied to its step rather than to a time. So it still hits when shrinking has removed another fault, and after most edits of the code.
  */
-import type { RandomStream } from '../../kernel/choices.ts';
 import type { RunContext } from '../../run/strategy.ts';
 import type { StartedFault } from '../../world/faults/faults.ts';
 import type { Nemesis } from '../../world/faults/nemesis.ts';
 import type { Machine } from '../../world/machines/machine.ts';
-import { Timeouts } from '../../world/machines/timeouts.ts';
 import { Envelope } from '../../world/network/envelope.ts';
 import { MessageKind, type Packet } from '../../world/network/packet.ts';
-import type { Fault, FaultKind } from '../../world/spec.ts';
-import { type StepFaultKind, stepFaultKinds, type TestStep, type TestStepType } from './table.ts';
+import type { FaultKind } from '../../world/spec.ts';
+import { type ChosenFault, StepFaultChooser } from './chooser.ts';
+import type { TestStep, TestStepType } from './table.ts';
 
-export interface StepFault {
+export interface StepFault extends ChosenFault {
   /** Its step, as in `n1 sends vote to n2`. */
   readonly at: string;
   /** Which occurrence of that step, from 1. */
   readonly nth: number;
-  readonly fault: Fault;
-  readonly forUs: number;
-  /** If given, the fault ends earlier: just before the test makes this many more calls. */
-  readonly forCalls?: number;
 }
 
 /** All that has disturbed a run. */
@@ -32,63 +27,52 @@ export interface StepPlan {
   readonly faults: readonly StepFault[];
 }
 
+interface StepOptions {
+  /** The kinds to choose from, as far as the nemesis has them. */
+  readonly kinds: readonly FaultKind[];
+  /** Whether a fault may come between two effects of one turn. */
+  readonly isMidTurn: boolean;
+  /** The faults to repeat. Without it, the seed chooses them. */
+  readonly plan?: StepPlan | undefined;
+}
+
 const pacesUs = [0, 0, 5_000, 50_000, 300_000];
-/** The first step of a kind gets a fault with odds of one in so many. The odds then fall, so that heartbeats do not take all faults. */
-const firstOdds = [2, 3, 4, 6, 10];
 const [inForceMax, faultsMax] = [3, 16];
-const lengthsUs = [10_000, 100_000, 300_000, 1_000_000, 3_000_000, 5_000_000];
-/** A longer timer is more likely to be a chore than a timeout. */
-const outlastedUsMax = 60_000_000;
-const callsChoices = [1, 2, 3, 4, 5, 6, 8, 12];
-/** An instant fault waits this long for its message. */
-const instantUs = 1_000_000;
+/** A partition drops a message when it arrives, so it must last for a few latencies, however fast the test is. */
+const partitionUsMin = 20_000;
 
 export class StepFaults {
   /** The faults that have started so far. */
   readonly struck: { readonly planned: StepFault; readonly started: StartedFault; readonly call: number }[] =
     [];
-  readonly #paceUs: number;
-  #holds = 0;
   readonly #run: RunContext;
   readonly #nemesis: Nemesis;
   readonly #given: StepPlan | undefined;
-  readonly #random: RandomStream;
-  readonly #kinds: readonly StepFaultKind[];
-  readonly #odds: number;
-  readonly #timeouts = new Timeouts();
-  /** How often each step has occurred, and each kind of step, whatever its machines are. */
+  readonly #chooser: StepFaultChooser;
+  readonly #paceUs: number;
+  /** How often each step has occurred. */
   readonly #steps = new Map<string, number>();
-  readonly #stepKinds = new Map<unknown, number>();
   #calls = 0;
+  #holds = 0;
 
-  /**
-   * @param allowed the kinds to choose from, as far as the nemesis has them
-   * @param plan the faults to repeat. Without it, the seed chooses them
-   */
-  constructor(run: RunContext, nemesis: Nemesis, allowed: readonly FaultKind[], plan?: StepPlan) {
+  constructor(run: RunContext, nemesis: Nemesis, { kinds, isMidTurn, plan }: StepOptions) {
     const { world } = run;
     const random = world.choices.stream('step faults');
-    [this.#run, this.#nemesis, this.#given, this.#random] = [run, nemesis, plan, random];
+    [this.#run, this.#nemesis, this.#given] = [run, nemesis, plan];
     this.#paceUs = plan?.paceUs ?? random.pick(pacesUs);
-    this.#odds = random.pick(firstOdds);
-    const kinds = stepFaultKinds.filter(
-      ({ needs: [kind, variant] }) => allowed.includes(kind) && nemesis.permissions.allows(kind, variant),
-    );
-    // Half of the seeds do without some kinds, which lets the others strike more often (Groce et al., Swarm Testing, 2012).
-    const some = random.below(2) === 0 ? kinds.filter(() => random.below(2) === 0) : [];
-    this.#kinds = (some.length > 0 ? some : kinds).flatMap((kind) =>
-      Array<StepFaultKind>(kind.weight).fill(kind),
-    );
+    this.#chooser = new StepFaultChooser(random, nemesis, kinds);
     world.observers.hearsAllData = true;
     world.observers.subscribe({
-      wait: (us) => us <= outlastedUsMax && this.#timeouts.note(us),
+      wait: (us) => this.#chooser.noteWait(us),
       departure: (packet) => this.#sent(packet),
-      ...(allowed.some((kind) => kind !== 'packet' && kind !== 'partition') && {
-        effect: (machine, kind) => this.#beforeEffect(machine, kind),
-      }),
+      ...(isMidTurn &&
+        kinds.some((kind) => kind !== 'packet' && kind !== 'partition') && {
+          effect: (machine, kind) => this.#beforeEffect(machine, kind),
+        }),
     });
   }
 
+  /** The faults that have had an effect. */
   get plan(): StepPlan {
     const effective = this.struck.filter(({ started }) => started.tookEffect());
     return { paceUs: this.#paceUs, faults: effective.map(({ planned }) => planned) };
@@ -113,10 +97,20 @@ export class StepFaults {
 
   /** To be called right before a call of the test reaches its machine. */
   beforeCall(actor: Machine, method: string): void {
-    this.#calls += 1;
-    for (const { planned, started, call } of this.struck)
-      if (call + (planned.forCalls ?? -Infinity) === this.#calls) this.#run.faults.endNow(started);
+    this.countCall();
     this.#step(`the test calls ${method} on ${actor.id}`, method, { type: 'operation', actor });
+  }
+
+  /** Ends the faults that were to last until this call. */
+  countCall(): void {
+    const { faults, world } = this.#run;
+    this.#calls += 1;
+    for (const { planned, started, call } of this.struck) {
+      if (call + (planned.forCalls ?? -Infinity) !== this.#calls) continue;
+      const earliestUs = started.line.atUs + (planned.fault.kind === 'partition' ? partitionUsMin : 0);
+      if (earliestUs <= world.nowUs) faults.endNow(started);
+      else world.at(earliestUs, () => faults.endNow(started));
+    }
   }
 
   #sent(packet: Packet): void {
@@ -137,39 +131,23 @@ export class StepFaults {
     if (this.#holds > 0) return;
     const nth = (this.#steps.get(at) ?? 0) + 1;
     this.#steps.set(at, nth);
-    const due = this.#given?.faults.filter((fault) => fault.nth === nth && fault.at === at);
-    for (const planned of due ?? this.#draw(at, nth, kind, step)) this.#start(planned, step);
-  }
-
-  #draw(at: string, nth: number, stepKind: unknown, step: TestStep): StepFault[] {
-    const kinds = this.#kinds.filter((kind) => kind.at.includes(step.type));
-    const victims = [step.actor, step.message?.to ?? []]
-      .flat()
-      .filter((machine) => this.#nemesis.permissions.mayStrike(machine));
-    if (kinds.length === 0 || victims.length === 0 || this.struck.length >= faultsMax) return [];
-    const random = this.#random;
-    const seen = this.#stepKinds.get(stepKind) ?? 0;
-    this.#stepKinds.set(stepKind, seen + 1);
-    // Messages and writes reveal more than the calls of the test. Many kinds of steps share the faults that a few would get.
-    const rarity =
-      (step.type === 'operation' || step.type === 'sending' ? 2 : 1) * Math.max(3, this.#stepKinds.size);
-    if (random.below((this.#odds + seen) * rarity) >= 3) return [];
-    if (this.struck.filter(({ started }) => isInForce(started)).length >= inForceMax) return [];
-    const kind = random.pick(kinds);
-    const fault = kind.draw(step, random.pick(victims).id, this.#nemesis);
-    if (kind.isInstant) return [{ at, nth, fault, forUs: step.type === 'link' ? 1 : instantUs }];
-    const outlasting = this.#timeouts.all.map((us) => Math.ceil(1.25 * us));
-    if (random.below(2) === 0) return [{ at, nth, fault, forUs: random.pick([...lengthsUs, ...outlasting]) }];
-    const forUs = Math.max(lengthsUs.at(-1)!, random.pick([0, ...outlasting]));
-    return [{ at, nth, fault, forUs, forCalls: random.pick(callsChoices) }];
+    if (this.#given !== undefined) {
+      for (const planned of this.#given.faults)
+        if (planned.nth === nth && planned.at === at) this.#start(planned, step);
+      return;
+    }
+    const chosen = this.struck.length < faultsMax ? this.#chooser.choose(step, kind) : undefined;
+    if (chosen !== undefined && this.struck.filter(({ started }) => isInForce(started)).length < inForceMax)
+      this.#start({ at, nth, ...chosen }, step);
   }
 
   #start(planned: StepFault, { type }: TestStep): void {
     const { world } = this.#run;
-    const { fault, forUs } = planned;
+    const { at, nth, fault } = planned;
     const inject = () => {
-      const options = { label: `step ${this.struck.length + 1}`, forUs, damage: 'none' } as const;
-      const started = this.#holds > 0 ? undefined : this.#nemesis.inject(fault, options);
+      const forUs = Math.min(planned.forUs, this.#nemesis.untilUs - world.nowUs);
+      const options = { label: `${at} ${nth}`, forUs, damage: 'none' } as const;
+      const started = this.#holds > 0 || forUs <= 0 ? undefined : this.#nemesis.inject(fault, options);
       if (started !== undefined) this.struck.push({ planned, started, call: this.#calls });
     };
     // A fault of the network must catch the message. Only a kill can come between two effects of one turn.

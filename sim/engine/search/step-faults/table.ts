@@ -3,6 +3,7 @@ import type { Nemesis } from '../../world/faults/nemesis.ts';
 import type { Machine } from '../../world/machines/machine.ts';
 import type { Packet } from '../../world/network/packet.ts';
 import type { Fault, FaultKind } from '../../world/spec.ts';
+import type { World } from '../../world/world.ts';
 import { faultFor } from '../strategies/message-faults.ts';
 
 /**
@@ -26,13 +27,19 @@ export interface StepFaultKind {
   readonly at: readonly TestStepType[];
   /** How often it is chosen, relative to the others. */
   readonly weight: number;
-  /** Whether it is over with its one message. */
-  readonly isInstant?: true;
+  /** How long it lasts, unless that is drawn. */
+  readonly forUs?: number;
   /** @param victim one of the machines of the step, in case the fault strikes a single one */
-  draw(step: TestStep, victim: string, nemesis: Nemesis): Fault;
+  draw(step: TestStep, victim: Machine, nemesis: Nemesis): Fault;
 }
 
 const messages: readonly TestStepType[] = ['datagram', 'call', 'link'];
+
+const everywhere: readonly TestStepType[] = [...messages, 'sending', 'write', 'operation'];
+const restartUs = 1_000;
+
+const groupOf = ({ world, group }: Machine): string[] =>
+  (world as World).serverMachines.filter((other) => other.group === group).map(({ id }) => id);
 
 const ofMessage = (fate: 'lost' | 'held' | 'copied', { actor, message }: TestStep) =>
   faultFor(fate, actor, message!.to, message!.packet.kind);
@@ -41,7 +48,7 @@ const ofMessage = (fate: 'lost' | 'held' | 'copied', { actor, message }: TestSte
 const drawn =
   (kind: FaultKind): StepFaultKind['draw'] =>
   (_, victim, nemesis) =>
-    ({ ...nemesis.drawFault(nemesis.draftOf(kind)!), targets: [victim] }) as Fault;
+    ({ ...nemesis.drawFault(nemesis.draftOf(kind)!), targets: [victim.id] }) as Fault;
 
 export const stepFaultKinds: readonly StepFaultKind[] = [
   { needs: ['packet', 'delay'], at: messages, weight: 4, draw: (step) => ofMessage('held', step) },
@@ -50,7 +57,7 @@ export const stepFaultKinds: readonly StepFaultKind[] = [
     needs: ['packet', 'loss'],
     at: ['datagram', 'call'],
     weight: 2,
-    isInstant: true,
+    forUs: 1,
     draw: (step) => ofMessage('lost', step),
   },
   { needs: ['packet', 'duplicate'], at: ['datagram'], weight: 2, draw: (step) => ofMessage('copied', step) },
@@ -58,7 +65,7 @@ export const stepFaultKinds: readonly StepFaultKind[] = [
     needs: ['packet', 'reset'],
     at: ['link'],
     weight: 2,
-    isInstant: true,
+    forUs: 1,
     draw: ({ actor, message }) => ({
       kind: 'packet',
       targets: [actor.id],
@@ -83,10 +90,20 @@ export const stepFaultKinds: readonly StepFaultKind[] = [
     needs: ['partition', 'isolate'],
     at: [...messages, 'operation'],
     weight: 2,
-    draw: (_, victim) => ({ kind: 'partition', shape: 'isolate', targets: [victim] }),
+    draw: (_, victim) => ({ kind: 'partition', shape: 'isolate', targets: [victim.id] }),
   },
   { needs: ['pause'], at: [...messages, 'write', 'operation'], weight: 1, draw: drawn('pause') },
-  { needs: ['kill'], at: [...messages, 'sending', 'write', 'operation'], weight: 2, draw: drawn('kill') },
+  { needs: ['kill'], at: everywhere, weight: 2, draw: drawn('kill') },
+  // A quick restart goes unnoticed, and so shows what was lost in it.
+  { needs: ['kill'], at: everywhere, weight: 3, forUs: restartUs, draw: drawn('kill') },
+  {
+    needs: ['kill'],
+    at: everywhere,
+    weight: 2,
+    forUs: restartUs,
+    draw: (step, victim, nemesis) =>
+      ({ ...drawn('kill')(step, victim, nemesis), targets: groupOf(victim) }) as Fault,
+  },
   { needs: ['clock'], at: [...messages, 'operation'], weight: 1, draw: drawn('clock') },
   { needs: ['disk'], at: ['write'], weight: 1, draw: drawn('disk') },
 ];

@@ -177,7 +177,8 @@ export class ObjectPlatform implements Platform {
 
   /** A test runner may start timers of its own in order to collect the output. */
   #print({ args, real }: WrappedCall): unknown {
-    if (this.isMuted) return true;
+    // A library may log the error that ends the turn of a crashed machine.
+    if (this.isMuted || this.#world?.actor?.alive === false) return true;
     return this.#realWork === undefined ? real(...args) : this.#realWork.ignoring(() => real(...args));
   }
 

@@ -246,7 +246,7 @@ export const modules: Readonly<Record<string, AllowListEntry>> = {
     refused: `test it describe suite skip todo only expectFailure before beforeEach after afterEach run mock snapshot assert
       getTestContext`,
     instead:
-      'run the test outside the simulation, and let it start the simulation with assertBody or assertHolds',
+      'run the test outside the simulation, and let it start the simulation with simulate or assertHolds',
     isAvoided: true,
   },
   'test/reporters': { refused: 'dot junit lcov spec tap', isAvoided: true },

@@ -2,9 +2,10 @@
 
 import { describe, expect, test } from 'vitest';
 import { formatScenario, parseScenario } from '../../../../sim/engine/index.ts';
-import { assertBody, type TestWorld } from '../../../../sim/main.ts';
 import { loadInput } from '../../../../sim/testing/input.ts';
+import type { ScenarioSim } from '../../../../sim/testing/simulate/types.ts';
 import { firstViolation } from '../../../first-violation.ts';
+import { assertBody } from '../../../results.ts';
 import { fixture, problemOf, sweepOf } from './scenarios.ts';
 
 const shop = fixture('shop.js');
@@ -17,18 +18,18 @@ const routes = {
   'GET /rates': { json: { from: '{query.from}' } },
 };
 
-const inWorld = (faults: object, body: (world: TestWorld) => Promise<void>) =>
-  assertBody('a mock', { machines: { shop, payments: { routes, faults } }, seeds: ['1'] }, async (world) => {
-    await world.sleep('100ms');
-    await body(world);
+const inWorld = (faults: object, body: (sim: ScenarioSim) => Promise<void>) =>
+  assertBody({ machines: { shop, payments: { routes, faults } }, seeds: ['1'] }, async (sim) => {
+    await sim.sleep('100ms');
+    await body(sim);
   });
 
-const effectsIn = (world: TestWorld) => world.exposed('payments')!.effects;
+const effectsIn = (sim: ScenarioSim) => sim.exposed('payments')!.effects;
 
 test('answers from its routes, and records each call that takes effect once', () =>
-  inWorld({}, async (world) => {
+  inWorld({}, async (sim) => {
     const json = async (path: string, init?: RequestInit) =>
-      (await world.fetch(`http://payments${path}`, init)).json();
+      (await sim.fetch(`http://payments${path}`, init)).json();
     const charge = {
       method: 'POST',
       headers: { 'idempotency-key': 'a' },
@@ -39,15 +40,15 @@ test('answers from its routes, and records each call that takes effect once', ()
     const card = await json('/users/ann/cards', { method: 'POST', body: '{"limit": 3}' });
     expect(card).toEqual({ id: 'card_2', user: 'ann', limit: 3 });
     expect(await json('/rates?from=EUR')).toEqual({ from: 'EUR' });
-    expect((await world.fetch('http://payments/charges')).status).toBe(404);
-    expect(effectsIn(world)).toEqual([
+    expect((await sim.fetch('http://payments/charges')).status).toBe(404);
+    expect(effectsIn(sim)).toEqual([
       { method: 'POST', path: '/charges', body: { n: '5' } },
       { method: 'POST', path: '/users/ann/cards', body: { limit: 3 } },
     ]);
   }));
 
 test('a route can name its idempotency key, and a call that lacks a part of it always takes effect', () =>
-  inWorld({}, async (world) => {
+  inWorld({}, async (sim) => {
     const calls = [
       '?gid=a&try=1 1',
       '?gid=a&try=2 1',
@@ -59,33 +60,33 @@ test('a route can name its idempotency key, and a call that lacks a part of it a
       '?gid= 1',
     ];
     for (const [query, step] of calls.map((call) => call.split(' ')))
-      await world.fetch(`http://payments/book${query}`, { method: 'POST', body: `{"step": ${step}}` });
-    expect(effectsIn(world)).toHaveLength(7);
+      await sim.fetch(`http://payments/book${query}`, { method: 'POST', body: `{"step": ${step}}` });
+    expect(effectsIn(sim)).toHaveLength(7);
   }));
 
 test.each([
   ['error', 503, 0],
   ['timeout', 504, 1],
 ])('with the fault %s, a call gets %i and takes effect %i times', (fault, status, effects) =>
-  inWorld({ [fault]: '100%' }, async (world) => {
-    expect((await world.fetch('http://payments/charges', { method: 'POST' })).status).toBe(status);
-    expect(effectsIn(world)).toHaveLength(effects);
+  inWorld({ [fault]: '100%' }, async (sim) => {
+    expect((await sim.fetch('http://payments/charges', { method: 'POST' })).status).toBe(status);
+    expect(effectsIn(sim)).toHaveLength(effects);
   }),
 );
 
 test('delivers webhooks twice and out of order, and until they are accepted', () =>
-  inWorld({ late: '100%', twice: '100%' }, async (world) => {
+  inWorld({ late: '100%', twice: '100%' }, async (sim) => {
     const all = Array.from({ length: 10 }, (_, index) => index + 1);
-    for (const plan of all) await world.fetch(`http://payments/plan/${plan}`, { method: 'PUT' });
-    await world.sleep('4s');
-    const received = () => world.machine('shop').stdout.map((line) => JSON.parse(line).sequence);
+    for (const plan of all) await sim.fetch(`http://payments/plan/${plan}`, { method: 'PUT' });
+    await sim.sleep('4s');
+    const received = () => sim.outputOf('shop').stdout.map((line) => JSON.parse(line).sequence);
     expect([...new Set(received())]).not.toEqual(all);
     expect(received().sort((left, right) => left - right)).toEqual(all.flatMap((id) => [id, id]));
-    world.kill('shop', { storage: 'keep' });
-    await world.fetch('http://payments/plan/gold', { method: 'PUT' });
-    await world.sleep('5s');
-    world.restart('shop');
-    await world.sleep('2s');
+    sim.kill('shop', { storage: 'keep' });
+    await sim.fetch('http://payments/plan/gold', { method: 'PUT' });
+    await sim.sleep('5s');
+    sim.restart('shop');
+    await sim.sleep('2s');
     expect(received().at(-1)).toBe(11);
   }));
 

@@ -4,10 +4,10 @@ import { readFileSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { parse } from 'yaml';
-import { assertBody } from '../../../../sim/main.ts';
 import { workplace } from '../../../cli/skerry.ts';
 import { hasPackages, inPackages, withoutPackages } from '../../../packages/installed.ts';
 import { projectOf } from '../../../programs/process/projects.ts';
+import { assertBody } from '../../../results.ts';
 import { collision, runOnly } from '../../races/experiments.ts';
 import { problemOf, sweepOf } from './scenarios.ts';
 
@@ -24,10 +24,10 @@ test('a mock answers under its real name, also over TLS, and records only what i
     for (const url of ['https://api.pay.com/charges', 'http://api.pay.com/charges', 'https://api.pay.com/metrics'])
       console.log(await (await fetch(url, init)).text());`);
   const pay = { host: 'api.pay.com', routes: { 'POST /charges': {} }, faults: {} };
-  return assertBody('outside', { machines: { app, pay }, seeds: 1 }, async (world) => {
-    await world.sleep('1s');
-    expect(world.machine('app').stdout).toEqual(['{"id":1}', '{"id":2}', '{"id":0}']);
-    expect(world.exposed('pay')!.effects).toHaveLength(2);
+  return assertBody({ machines: { app, pay }, seeds: 1 }, async (sim) => {
+    await sim.sleep('1s');
+    expect(sim.outputOf('app').stdout).toEqual(['{"id":1}', '{"id":2}', '{"id":0}']);
+    expect(sim.exposed('pay')!.effects).toHaveLength(2);
   });
 });
 
@@ -73,9 +73,9 @@ describe.skipIf(!hasPackages)(`mail (${withoutPackages})`, () => {
     const app = programOf(`import mailer from 'nodemailer';
       for (const url of ['smtps://a:b@smtp.post.com', 'smtp://a:b@smtp.post.com?requireTLS=true&authMethod=LOGIN', 'smtp://localhost:1025'])
         await mailer.createTransport(url).sendMail(${JSON.stringify(message)});`);
-    return assertBody('mail', { machines: { app, mail }, seeds: 1 }, async (world) => {
-      await world.sleep('2s');
-      expect(world.exposed('mail')!.effects).toEqual(
+    return assertBody({ machines: { app, mail }, seeds: 1 }, async (sim) => {
+      await sim.sleep('2s');
+      expect(sim.exposed('mail')!.effects).toEqual(
         Array(3).fill({ method: 'SMTP', path: 'ann@b.com', body: message }),
       );
     });
@@ -85,11 +85,11 @@ describe.skipIf(!hasPackages)(`mail (${withoutPackages})`, () => {
     const app = programOf(`import mailer from 'nodemailer';
       const send = (subject) => mailer.createTransport('smtp://localhost:1025?ignoreTLS=true').sendMail({ to: 'a@b.com', subject });
       send('first'), setTimeout(send, 1100, 'second');`);
-    return assertBody('mailbox', { machines: { app, mail }, seeds: 1 }, async (world) => {
-      await world.sleep('1s');
+    return assertBody({ machines: { app, mail }, seeds: 1 }, async (sim) => {
+      await sim.sleep('1s');
       for (const subject of ['first', 'second'])
-        expect(await (await world.fetch('http://mail/messages/a@b.com')).json()).toMatchObject({ subject });
-      expect((await world.fetch('http://mail/messages/c@b.com')).status).toBe(404);
+        expect(await (await sim.fetch('http://mail/messages/a@b.com')).json()).toMatchObject({ subject });
+      expect((await sim.fetch('http://mail/messages/c@b.com')).status).toBe(404);
     });
   });
 
@@ -100,12 +100,11 @@ describe.skipIf(!hasPackages)(`mail (${withoutPackages})`, () => {
     const app = programOf(`import mailer from 'nodemailer';
       mailer.createTransport('smtp://localhost:1025?ignoreTLS=true').sendMail({ to: 'a@b.com' }).catch(() => console.log('failed'));`);
     return assertBody(
-      'faults',
       { machines: { app, mail: { ...mail, faults: { [fault]: '100%' } } }, seeds: 1 },
-      async (world) => {
-        await world.sleep('2s');
-        expect(world.machine('app').stdout).toEqual(['failed']);
-        expect(world.exposed('mail')!.effects).toHaveLength(count);
+      async (sim) => {
+        await sim.sleep('2s');
+        expect(sim.outputOf('app').stdout).toEqual(['failed']);
+        expect(sim.exposed('mail')!.effects).toHaveLength(count);
       },
     );
   });

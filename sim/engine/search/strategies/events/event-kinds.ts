@@ -57,7 +57,12 @@ export class EventKinds {
   constructor(world: World) {
     this.#world = world;
     const begin = (machine: Machine) =>
-      this.#lives.set(machine, { early: new EarlyAnswers(machine), bootUs: world.nowUs, effectUs: 0, effects: 0 });
+      this.#lives.set(machine, {
+        early: new EarlyAnswers(machine),
+        bootUs: world.nowUs,
+        effectUs: 0,
+        effects: 0,
+      });
     // The machines of a test have booted during its set-up.
     for (const machine of world.machines) if (machine.incarnation !== undefined) begin(machine);
     world.observers.subscribe({

@@ -1,0 +1,102 @@
+/** Decides at random which steps of a test get a fault, and which one. Each seed has a style of its own. */
+import type { RandomStream } from '../../kernel/choices.ts';
+import type { Nemesis } from '../../world/faults/nemesis.ts';
+import { Timeouts } from '../../world/machines/timeouts.ts';
+import type { Fault, FaultKind } from '../../world/spec.ts';
+import { type StepFaultKind, stepFaultKinds, type TestStep, type TestStepType } from './table.ts';
+
+export interface ChosenFault {
+  readonly fault: Fault;
+  readonly forUs: number;
+  /** If given, the fault ends earlier: just before the test makes this many more calls. */
+  readonly forCalls?: number;
+}
+
+/** The first step of a kind gets a fault with odds of one in so many. */
+const firstOdds = [2, 3, 4, 6, 10];
+/** How fast those odds fall with each further step of that kind. If they did not, heartbeats would take all faults. */
+const slopes = [0, 0.25, 0.25, 1];
+/** How many kinds of faults a seed uses. With few, each can strike often (Groce et al., Swarm Testing, 2012). */
+const kindCounts = [1, 2, 2, 3, Infinity];
+const lengthsUs = [10_000, 100_000, 300_000, 1_000_000, 3_000_000, 5_000_000];
+/** A longer timer is more likely to be a chore than a timeout. */
+const outlastedUsMax = 30_000_000;
+const callCounts = [1, 2, 3, 4, 5, 6, 8, 12];
+
+const weighted = (kinds: readonly StepFaultKind[]): StepFaultKind[] =>
+  kinds.flatMap((kind) => Array<StepFaultKind>(kind.weight).fill(kind));
+
+export class StepFaultChooser {
+  readonly #random: RandomStream;
+  readonly #nemesis: Nemesis;
+  readonly #odds: number;
+  readonly #slope: number;
+  /** All allowed kinds, the favourites of this seed first. */
+  readonly #ranking: StepFaultKind[] = [];
+  readonly #kindCount: number;
+  /** For each type of step that has occurred: the kinds that this seed aims at it, each as often as its weight says. */
+  readonly #kinds = new Map<TestStepType, StepFaultKind[]>();
+  readonly #timeouts = new Timeouts();
+  /** How often each kind of step has occurred, whatever its machines are. */
+  readonly #seen = new Map<unknown, number>();
+
+  /** @param allowed the kinds to choose from, as far as the nemesis has them */
+  constructor(random: RandomStream, nemesis: Nemesis, allowed: readonly FaultKind[]) {
+    [this.#random, this.#nemesis] = [random, nemesis];
+    [this.#odds, this.#slope, this.#kindCount] = [
+      random.pick(firstOdds),
+      random.pick(slopes),
+      random.pick(kindCounts),
+    ];
+    let left = stepFaultKinds.filter(
+      ({ needs: [kind, variant] }) => allowed.includes(kind) && nemesis.permissions.allows(kind, variant),
+    );
+    while (left.length > 0) {
+      this.#ranking.push(random.pick(weighted(left)));
+      left = left.filter((kind) => kind !== this.#ranking.at(-1));
+    }
+  }
+
+  /** A machine has begun to wait for so long. Some faults outlast that. */
+  noteWait(us: number): void {
+    if (us <= outlastedUsMax) this.#timeouts.note(us);
+  }
+
+  /** @param stepKind the same for all steps that only differ in their machines */
+  choose(step: TestStep, stepKind: unknown): ChosenFault | undefined {
+    const random = this.#random;
+    const kinds = this.#kindsFor(step.type);
+    const victims = [step.actor, step.message?.to ?? []]
+      .flat()
+      .filter((machine) => this.#nemesis.permissions.mayStrike(machine));
+    if (kinds.length === 0 || victims.length === 0) return undefined;
+    const seen = this.#seen.get(stepKind) ?? 0;
+    this.#seen.set(stepKind, seen + 1);
+    // Messages and writes reveal more than the calls of the test. Many kinds of steps share the faults that a few would get.
+    const rarity =
+      (step.type === 'operation' || step.type === 'sending' ? 2 : 1) * Math.max(3, this.#seen.size);
+    if (random.below(Math.ceil((this.#odds + this.#slope * seen) * rarity)) >= 3) return undefined;
+    const kind = random.pick(kinds);
+    const fault = kind.draw(step, random.pick(victims), this.#nemesis);
+    if (kind.forUs !== undefined) return { fault, forUs: kind.forUs };
+    const outlasting = this.#timeouts.all.map((us) => Math.ceil(1.25 * us));
+    if (random.below(2) === 0) return { fault, forUs: random.pick([...lengthsUs, ...outlasting]) };
+    return {
+      fault,
+      forUs: Math.max(lengthsUs.at(-1)!, random.pick([0, ...outlasting])),
+      forCalls: random.pick(callCounts),
+    };
+  }
+
+  /** Favourites that suit no step of this test, such as resets without links, make room for others. */
+  #kindsFor(type: TestStepType): StepFaultKind[] {
+    if (!this.#kinds.has(type)) {
+      const types = [...this.#kinds.keys(), type];
+      const used = this.#ranking
+        .filter(({ at }) => types.some((each) => at.includes(each)))
+        .slice(0, this.#kindCount);
+      for (const each of types) this.#kinds.set(each, weighted(used.filter(({ at }) => at.includes(each))));
+    }
+    return this.#kinds.get(type)!;
+  }
+}

@@ -1,0 +1,196 @@
+/** When a test passes, and what happens to a failure. */
+import { existsSync, writeFileSync } from 'node:fs';
+import * as fc from 'fast-check';
+import { describe, expect, onTestFinished, test, vi } from 'vitest';
+import type { Sim } from '../../../sim/testing/simulate/types.ts';
+import { calm, failure, Lab, passes } from './lab.ts';
+import { lateCopy } from './subjects.ts';
+
+/** A counter that counts a repeated datagram twice. */
+const additions = (type: string, isFaulty: boolean, onRun?: () => void) => async (sim: Sim) => {
+  onRun?.();
+  const seen: number[] = [];
+  const [app] = await sim.machines('n', 2, (m) => {
+    m.onMessage(({ id }) => void ((isFaulty || !seen.includes(id)) && seen.push(id)));
+    return { add: (id: number) => m.send('n2', { type, id }) };
+  });
+  for (let id = 0; id < 10; id += 1) await app.add(id);
+  await sim.sleep('1m');
+  expect(seen.length).toBe(new Set(seen).size);
+};
+
+describe('a test that asks for faults', () => {
+  test('gets them although it is over in a moment', async () => {
+    let revealing = 0;
+    await passes({ faults: ['packet'] }, (sim) => additions('add', true)(sim).catch(() => ++revealing));
+    expect(revealing).toBeGreaterThanOrEqual(10);
+  });
+
+  test('does not pass if none has an effect', async () => {
+    const body = async (sim: Sim) => (await sim.machines('n', 2, () => ({ get: () => 1 })))[0].get();
+    expect((await failure({ faults: ['packet'], seeds: 3 }, body)).message).toContain('none had an effect');
+    await passes({ faults: [], seeds: 3 }, body);
+  });
+
+  test('does not pass if its runs end at a crash', async () => {
+    const { message } = await failure(calm, async (sim) => {
+      const [node] = await sim.machines('n', 1, () => ({ wait: () => sim.sleep('1s') }));
+      setTimeout(() => sim.kill(node), 5);
+      await node.wait();
+    });
+    expect(message).toMatch(/runs ended at a crash.*n1 crashed during wait/);
+  });
+
+  test('does not pass if its checks have had nothing to judge', async () => {
+    expect((await failure({ ...calm, checks: ['linearizable'] }, () => {})).message).toContain(
+      'inconclusive',
+    );
+  });
+});
+
+describe('a failure', () => {
+  test('looks like the error of the test, and has its smallest values and faults', async () => {
+    const lab = new Lab();
+    const error = await lab.failure({}, lateCopy.body(true));
+    expect(error).toMatchObject({ name: 'SimulationError', operator: '==' });
+    expect(error.stack).toMatch(/\n +at .*subjects\.ts:\d+/);
+    expect(error.message).toMatch(/drawn: \[ (0, 1|1, 0) \]/);
+    expect(error.message).toMatch(/n1 → n\d: copy .*sent .* earlier/);
+    expect(lab.saved).toMatchObject([{ plan: { faults: [{ fault: { held: true } }] } }]);
+  });
+
+  test('shows the data on a link, and the fault that has struck them', async () => {
+    const { message } = await failure({ faults: ['packet'] }, async (sim) => {
+      const heard: unknown[] = [];
+      const [node] = await sim.machines('n', 2, (m) => {
+        const own = { tell: () => {} };
+        m.links((link) => {
+          own.tell = () => link.send({ type: 'news', item: 7 });
+          link.onMessage((news) => heard.push(news));
+        });
+        return own;
+      });
+      await node.tell();
+      await sim.eventually(() => expect(heard).toHaveLength(1));
+    });
+    expect(message).toMatch(/n1 → n2: news .*item 7.*lost with its connection/);
+  });
+
+  test('shrinks the commands of fast-check', async () => {
+    const { message } = await failure({ faults: [] }, async (sim) => {
+      const [real] = await sim.machines('n', 1, () => ({
+        double: (value: number) => (value > 5 ? 0 : 2 * value),
+      }));
+      const double = fc.nat(9).map((value) => ({
+        check: () => true,
+        run: async () => expect(await real.double(value)).toBe(2 * value),
+        toString: () => `double(${value})`,
+      }));
+      await fc.asyncModelRun(() => ({ model: {}, real }), sim.draw(fc.commands([double])));
+    });
+    expect(message).toMatch(/drawn: double\(6\)( \/\*.*)?\n/);
+  });
+
+  test('is saved before it is shrunk, and shrinking prints nothing', async () => {
+    const lab = new Lab();
+    const log = vi.spyOn(console, 'log').mockImplementation(() => {});
+    onTestFinished(() => log.mockRestore());
+    const wasSaved: boolean[] = [];
+    lab.isLate = () => !wasSaved.push(existsSync(lab.file));
+    const { seed } = await lab.failure(
+      {},
+      additions('add', true, () => console.log('a run')),
+    );
+    expect([wasSaved[0], log.mock.calls.length]).toEqual([true, Number(seed)]);
+  });
+
+  test('is reported as it is if the test is about to time out', async () => {
+    const lab = new Lab();
+    lab.isLate = () => true;
+    expect((await lab.failure({}, additions('add', true))).message).toMatch(/^expected .*about to time out/s);
+  });
+
+  test('is the only run next time, and is still tried first once it is fixed', async () => {
+    const [lab, onRun] = [new Lab(), vi.fn()];
+    const first = await lab.failure({}, additions('add', true));
+    const second = await lab.failure({}, additions('add', true, onRun));
+    expect(second.message.split('\n')[0]).toBe(first.message.split('\n')[0]);
+    expect(onRun).toHaveBeenCalledOnce();
+    await lab.simulate({ seeds: 5 }, additions('add', false));
+    expect([lab.warnings, lab.saved.length]).toEqual([[], 1]);
+  });
+
+  test.each([
+    ['its message has another name', {}, 'plus', 'do not take effect'],
+    ['the test has other faults', { faults: ['partition'] }, 'add', 'other options'],
+  ] as const)('says that it tests nothing any more if %s', async (_, options, type, warning) => {
+    const lab = new Lab();
+    await lab.failure({}, additions('add', true));
+    await lab.simulate({ ...options, seeds: 10 }, additions(type, false));
+    expect(lab.warnings).toEqual([expect.stringContaining(warning)]);
+  });
+
+  test('in a damaged file is not ignored', async () => {
+    const lab = new Lab();
+    await lab.failure({}, additions('add', true));
+    writeFileSync(lab.file, '<<<<<<< ours');
+    await expect(lab.simulate({}, additions('add', false))).rejects.toThrow('not a list of saved failures');
+  });
+
+  test('that does not repeat is still reported', async () => {
+    let runs = 0;
+    const { message } = await failure(calm, () => expect(++runs).not.toBe(2));
+    expect(message).toMatch(/^expected 2 not to be 2.*did not fail when it was run again/s);
+  });
+
+  test('may be a soft assertion', async () => {
+    expect((await failure(calm, () => expect.soft(1).toBe(2))).message).toMatch(/^expected 1 to be 2/);
+  });
+
+  test.each<[string, (sim: Sim) => unknown, string]>([
+    ['a promise that nothing settles', () => new Promise(() => {}), 'a promise that nothing settles'],
+    [
+      'a machine that stays down, while another one is busy',
+      async (sim) => {
+        const [node] = await sim.machines('n', 2, () => ({ timer: setInterval(() => {}, 10), get: () => 1 }));
+        sim.kill(node);
+        await node.get();
+      },
+      'get on n1, which is down',
+    ],
+  ])('may be that the test waits for %s', async (_, body, what) => {
+    expect((await failure(calm, body)).message).toContain(`never ended: it was waiting for ${what}`);
+  });
+});
+
+describe('state that outlives a run', () => {
+  test('does no harm if it is a pool of ids', async () => {
+    const lab = new Lab();
+    const pool: number[] = [];
+    const nextId = () => pool.pop() ?? pool[pool.push(...crypto.getRandomValues(new Uint32Array(16))) - 1];
+    await lab.simulate(calm, async (sim) => {
+      const [node] = await sim.machines('n', 2, (m) => ({
+        tell: () => m.send('n2', { id: nextId(), other: Math.random() }),
+      }));
+      await node.tell();
+      await sim.sleep(100 * Math.random());
+    });
+    expect(lab.warnings).toEqual([]);
+  });
+
+  test('gets a warning if it changes what happens', async () => {
+    const lab = new Lab();
+    let backoffMs = 0;
+    await lab.simulate(calm, (sim) => sim.sleep(++backoffMs));
+    expect(lab.warnings).toEqual([expect.stringContaining('differed')]);
+  });
+});
+
+test('SKERRY_SEED runs one seed, and prints its events', async () => {
+  const [log, onRun] = [vi.spyOn(console, 'log').mockImplementation(() => {}), vi.fn()];
+  vi.stubEnv('SKERRY_SEED', '17');
+  await passes({}, additions('add', false, onRun)).finally(() => vi.unstubAllEnvs());
+  const printed = log.mock.calls;
+  log.mockRestore();
+  expect([onRun.mock.calls.length, printed]).toEqual([1, [[expect.stringMatching(/^seed 17: passed\n/)]]]);
+});

@@ -1,0 +1,155 @@
+/** What libraries expect of Node works on a machine, in virtual time. Everything else is refused by its name. */
+import { AsyncLocalStorage } from 'node:async_hooks';
+import childProcess from 'node:child_process';
+import nodeCrypto from 'node:crypto';
+import { EventEmitter, once } from 'node:events';
+import fs from 'node:fs';
+import net from 'node:net';
+import os from 'node:os';
+import { Readable } from 'node:stream';
+import timers from 'node:timers/promises';
+import { promisify } from 'node:util';
+import zlib from 'node:zlib';
+import { expect, test, vi } from 'vitest';
+import type { Untyped } from '../../../sim/sandbox/modules/node-internals.ts';
+import { calm, failure, Lab, passes } from './lab.ts';
+
+const { WebAssembly } = globalThis as Untyped;
+const emptyModule = Uint8Array.of(0, 97, 115, 109, 1, 0, 0, 0);
+const thisFile = new URL(import.meta.url);
+
+async function passedOn(clock: () => number): Promise<number> {
+  const from = clock();
+  await timers.setTimeout(60_000);
+  return Math.round(clock() - from);
+}
+
+const onMachine = (feature: () => unknown) => async (sim: Parameters<Parameters<typeof passes>[1]>[0]) => {
+  const [node] = await sim.machines('n', 1, () => ({ feature }));
+  return node.feature();
+};
+
+test.each<[string, () => unknown, unknown]>([
+  ['Date', () => passedOn(() => Number(new Date())), 60_000],
+  ['performance.now', () => passedOn(() => performance.now()), 60_000],
+  ['process.hrtime', () => passedOn(() => Number(process.hrtime.bigint()) / 1e6), 60_000],
+  ['process.uptime', () => passedOn(() => 1000 * process.uptime()), 60_000],
+  ['promisify(setTimeout)', () => promisify(setTimeout)(60_000, 'done'), 'done'],
+  [
+    'the promise form of setInterval',
+    async () => (await timers.setInterval(60_000, 'tick')[Symbol.asyncIterator]().next()).value,
+    'tick',
+  ],
+  [
+    'setImmediate and nextTick',
+    () => new Promise((resolve) => setImmediate(() => process.nextTick(resolve, 1))),
+    1,
+  ],
+  [
+    'AbortSignal.timeout',
+    () => once(AbortSignal.timeout(60_000), 'abort').then(([{ type }]) => type),
+    'abort',
+  ],
+  [
+    'events',
+    () => {
+      const events = new EventEmitter();
+      setTimeout(() => events.emit('news', 1), 60_000);
+      return once(events, 'news');
+    },
+    [1],
+  ],
+  ['streams', () => Readable.from([1, 2]).toArray(), [1, 2]],
+  [
+    'web streams',
+    () =>
+      new ReadableStream({ start: (to) => void setTimeout(() => to.enqueue(1), 60_000) }).getReader().read(),
+    { done: false, value: 1 },
+  ],
+  [
+    'AsyncLocalStorage',
+    () => {
+      const local = new AsyncLocalStorage();
+      return local
+        .run(7, () => new Promise((resolve) => setTimeout(() => resolve(local.getStore()), 5)))
+        .finally(() => local.disable());
+    },
+    7,
+  ],
+  ['crypto.subtle', async () => (await crypto.subtle.digest('SHA-256', emptyModule)).byteLength, 32],
+  ['crypto.scrypt', async () => ((await promisify(nodeCrypto.scrypt)('a', 'b', 8)) as Buffer).length, 8],
+  ['WeakRef', () => new WeakRef({ a: 1 }).deref(), { a: 1 }],
+  ['FinalizationRegistry', () => new FinalizationRegistry(() => {}).register({}, 1), undefined],
+  [
+    'MessageChannel',
+    () => {
+      const { port1, port2 } = new MessageChannel();
+      port2.postMessage(1);
+      return once(port1, 'message');
+    },
+    [1],
+  ],
+  [
+    'WebAssembly',
+    async () => Object.keys(await WebAssembly.instantiate(emptyModule)),
+    ['module', 'instance'],
+  ],
+  ['zlib', async () => String(await promisify(zlib.gunzip)(await promisify(zlib.gzip)('text'))), 'text'],
+  ['os', () => os.hostname(), 'n1'],
+  [
+    "the project's files",
+    async () => (await fs.promises.readFile(thisFile)).equals(fs.readFileSync(thisFile)),
+    true,
+  ],
+  ['import()', async () => Object.keys(await import('../fixtures/imported-late.ts')), ['answer']],
+])('%s', async (_, feature, expected) => {
+  const lab = new Lab();
+  await lab.simulate(calm, async (sim) => expect(await onMachine(feature)(sim)).toEqual(expected));
+  expect(lab.warnings).toEqual([]);
+});
+
+test('the seed decides all random numbers', async () => {
+  const drawn = new Set<string>();
+  const draw = () => [
+    Math.random(),
+    crypto.randomUUID(),
+    nodeCrypto.randomBytes(4).toString('hex'),
+    nodeCrypto.randomInt(1e9),
+  ];
+  // The first seed runs twice.
+  await passes(calm, async (sim) => drawn.add(String(await onMachine(draw)(sim))));
+  expect(drawn.size).toBe(2);
+});
+
+test.each<[string, () => unknown, string]>([
+  ['fetch', () => fetch('http://localhost:1').catch(() => {}), 'm.request'],
+  ['net.connect', () => net.connect(1), 'm.request'],
+  ['fs.writeFileSync', () => fs.writeFileSync('never', ''), 'm.storage'],
+  ['fs.readFile of /etc/passwd', () => fs.readFileSync('/etc/passwd'), "project's own"],
+  ['child_process.execSync', () => childProcess.execSync('true'), 'mock it'],
+  [
+    'a real timer',
+    () => vi.waitFor(() => expect(1).toBe(2), { timeout: 20 }).catch(() => {}),
+    'sim.eventually',
+  ],
+])('%s is refused', async (name, feature, advice) => {
+  const { message } = await failure(calm, onMachine(feature));
+  expect(message).toContain(`cannot use ${name}`);
+  expect(message).toContain(advice);
+});
+
+test('fake timers are refused', async () => {
+  vi.useFakeTimers();
+  await expect(passes(calm, () => {}).finally(() => vi.useRealTimers())).rejects.toThrow(
+    'vi.useRealTimers()',
+  );
+});
+
+test.concurrent.for([1, 2])('concurrent tests have their own time: %d', async (seconds, { expect }) => {
+  const { simulate } = await import('../../../sim/testing/simulate/simulate.ts');
+  await simulate({ faults: [], seeds: 5 }, async () => {
+    const from = Date.now();
+    await timers.setTimeout(1000 * seconds);
+    expect(Date.now() - from).toBe(1000 * seconds);
+  });
+});

@@ -1,0 +1,63 @@
+/** `simulate` inside the properties of fast-check. */
+import { fc, test } from '@fast-check/vitest';
+import { expect } from 'vitest';
+import { simulate } from '../../../sim/testing/simulate/simulate.ts';
+import type { Sim } from '../../../sim/testing/simulate/types.ts';
+import { Lab } from './lab.ts';
+import { Store } from './store.ts';
+
+const writes = (values: readonly number[], isFaulty: boolean) => async (sim: Sim) => {
+  const nodes = await sim.machines(
+    'n',
+    3,
+    (m) => new Store(m.peers, { request: m.request, onRequest: m.onMessage }, isFaulty),
+  );
+  for (const value of values) {
+    await nodes[0].put('k', value);
+    for (const node of nodes) expect(await node.get('k')).toBe(value);
+  }
+};
+
+const lists = fc.array(fc.nat(9));
+
+test.prop([lists], { numRuns: 20 })('a correct store passes test.prop', (values) =>
+  simulate(writes(values, false)),
+);
+
+test('a failure shrinks to the fewest values that still meet their fault', async () => {
+  const lab = new Lab();
+  const { counterexample, errorInstance } = await fc.check(
+    fc.asyncProperty(lists, (values) => lab.simulate({}, writes(values, true))),
+  );
+  expect(counterexample![0]).toHaveLength(2);
+  expect((errorInstance as Error).message).toMatch(/^expected .*sent .* earlier/s);
+  expect(lab.saved).toHaveLength(1);
+});
+
+test('each call is one run, and one without a fault is discarded', async () => {
+  const lab = new Lab();
+  let runs = 0;
+  const counted = (values: number[]) => (sim: Sim) => ++runs && writes(values, false)(sim);
+  const details = await fc.check(
+    fc.asyncProperty(lists, (values) => lab.simulate({}, counted(values))),
+    { numRuns: 20 },
+  );
+  expect(details).toMatchObject({ failed: false, numRuns: 20, numSkips: runs - 20 });
+  expect(details.numSkips).toBeGreaterThan(0);
+});
+
+test('a property in which no fault ever has an effect fails, and is not shrunk towards that', async () => {
+  const lab = new Lab();
+  const property = fc.asyncProperty(lists, () => lab.simulate({}, () => {}));
+  const { errorInstance, numShrinks } = await fc.check(property);
+  expect([(errorInstance as Error).message, numShrinks]).toEqual([
+    expect.stringContaining('none had an effect'),
+    0,
+  ]);
+});
+
+test('with faults: [], nothing is discarded', async () => {
+  const lab = new Lab();
+  const property = fc.asyncProperty(lists, (values) => lab.simulate({ faults: [] }, writes(values, true)));
+  expect(await fc.check(property, { numRuns: 10 })).toMatchObject({ failed: false, numSkips: 0 });
+});

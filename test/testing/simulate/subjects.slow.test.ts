@@ -1,0 +1,49 @@
+/** The default effort passes each correct subject, and finds each planted bug. */
+import { describe, expect, test } from 'vitest';
+import { installWrappers } from '../../../sim/sandbox/guards/guards.ts';
+import { callingLocation } from '../../../sim/testing/commands.ts';
+import { currentTest } from '../../../sim/testing/current-test.ts';
+import { trialOf } from '../../../sim/testing/simulate/search.ts';
+import { prepare } from '../../../sim/testing/simulate/simulate.ts';
+import { hasPackages, inPackages, withoutPackages } from '../../packages/installed.ts';
+import { Lab } from './lab.ts';
+import { type Subject, subjects } from './subjects.ts';
+
+function testsOf(load: () => Promise<Subject>): void {
+  test('the correct one passes', async () => {
+    const { options, body } = await load();
+    await expect(new Lab().simulate(options, body(false))).resolves.toBeUndefined();
+  });
+
+  test('the faulty one fails, and does so again from its file', async () => {
+    const [{ options, body }, lab] = [await load(), new Lab()];
+    expect((await lab.failure(options, body(true))).message).toMatch(/simulate: seed \S+ failed\n/);
+    expect((await lab.failure(options, body(true))).message).toContain('was the only run');
+  });
+
+  if (process.env.SKERRY_LONG === '1')
+    test('40 seeds find the bug, from nine of ten starts', async () => {
+      const [{ options, body }, location] = [await load(), callingLocation()];
+      const { search } = await prepare(location, currentTest(location), options, body(true));
+      const isFound = async (from: number) => {
+        for (const seed of search.seedsBetween(from, from + 39))
+          if ((await search.run(trialOf(seed))).hasFailed) return true;
+        return false;
+      };
+      let found = 0;
+      for (let start = 0; start < 10; start += 1) found += Number(await isFound(1 + 1000 * start));
+      expect(found).toBeGreaterThanOrEqual(9);
+    });
+}
+
+describe.each(Object.entries(subjects))('%s', (_, subject) => testsOf(async () => subject));
+
+describe.skipIf(!hasPackages).each(['automerge', 'bentocache', 'redlock'])(
+  `%s (${withoutPackages})`,
+  (name) =>
+    testsOf(() => {
+      // Libraries copy globals while they load.
+      const uninstall = installWrappers();
+      return import(inPackages(`objects/${name}.ts`)).finally(uninstall);
+    }),
+);
