@@ -171,6 +171,13 @@ const layers: readonly Layer[] = [
     ],
     ['sim/engine/kernel', 'sim/engine/world', 'protocols/building-blocks/fact.ts'],
   ),
+  onNode('sim/programs/objects', [
+    ...sandbox,
+    ...engine,
+    'sim/check/plain.ts',
+    'sim/programs/process',
+    ...interfaces,
+  ]),
   onNode(
     'sim/programs/databases',
     [...sandbox, 'sim/engine/world', 'libpg-query', '@ioredis/commands'],
@@ -281,7 +288,6 @@ const layers: readonly Layer[] = [
   },
 
   portable('sim/sweep/extends.ts', ['sim/check/plain.ts', 'sim/engine/scenario']),
-  portable('sim/sweep/test-body', [...engine, 'sim/check', ...interfaces]),
   ...topLayers.map(
     (name, index): Layer => ({
       ...layerAt(name, false, ['*']),

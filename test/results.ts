@@ -7,7 +7,7 @@ import { currentTest } from '../sim/testing/current-test.ts';
 import type { ScenarioValue } from '../sim/testing/input.ts';
 import { doubtError, failureError } from '../sim/testing/simulate/failure.ts';
 import type { AnyOptions } from '../sim/testing/simulate/options.ts';
-import { type TestRun, trialOf } from '../sim/testing/simulate/search.ts';
+import { isHopeless, type TestRun, trialOf } from '../sim/testing/simulate/search.ts';
 import { prepare } from '../sim/testing/simulate/simulate.ts';
 import type { ScenarioSim } from '../sim/testing/simulate/types.ts';
 
@@ -42,9 +42,7 @@ export async function checkBody(
   const runs: TestRun<unknown>[] = [];
   for (const seed of all) if (!runs.at(-1)?.hasFailed) runs.push(await search.run(trialOf(seed)));
   const outcomes = runs.map(({ outcome }) => outcome);
-  const blamed = runs.find(
-    ({ hasFailed, outcome }) => hasFailed || outcome.unsupported || outcome.nondeterminismSource,
-  );
+  const blamed = runs.find((run) => run.hasFailed || isHopeless(run));
   if (blamed !== undefined) {
     const run = blamed.outcome.isAborted ? blamed : await search.run(blamed.trial, 'full');
     const failure = run.hasFailed && run.outcome.record ? run.explain() : undefined;

@@ -41,6 +41,7 @@ export function currentTest(location: TestLocation): CurrentTest {
     isLate: () => nowMs() > lateMs,
     takeSoftError() {
       const [soft] = task?.result?.errors?.splice(known) ?? [];
+      if (soft !== undefined && known === 0) task.result.state = 'run';
       return soft && Object.assign(new Error(), soft);
     },
   };

@@ -75,7 +75,7 @@ export function matchHolds(
   check: string | undefined,
   options: AssertOptions,
 ): MatcherResult | Promise<MatcherResult> {
-  if (typeof received === 'string' || isScenario(received)) {
+  if (typeof received === 'string' || (isScenario(received) && !isSim(received))) {
     return checkAt(location, received, { bail: true, ...options }).then((result) => {
       const match = matchSweep(result, check);
       return match.pass || result.ok ? match : { pass: false, message: () => result.text };

@@ -4,6 +4,7 @@
  */
 import { appendFileSync, existsSync, mkdirSync, statSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
+import type { Catalogue } from '../engine/index.ts';
 import type { Loaded } from '../sweep/load/load.ts';
 import type { TestLocation } from './commands.ts';
 import { type Input, type InputOptions, loadInput, ScenarioError, type ScenarioValue } from './input.ts';
@@ -17,10 +18,10 @@ export async function loadForTest(
   { file: caller }: TestLocation,
   given: string | ScenarioValue,
   options: InputOptions,
-  adapt?: Parameters<typeof loadInput>[2],
+  own?: Catalogue,
 ): Promise<Input> {
   try {
-    const input = await loadInput(given, options, adapt);
+    const input = await loadInput(given, options, own);
     recordInputs(caller, () => filesOf(input.loaded));
     return input;
   } catch (error) {

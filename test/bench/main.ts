@@ -9,6 +9,7 @@
  * `npm run bench -- check` checks histories of `OPERATIONS_MIN` to `OPERATIONS_MAX` operations, once each.
  * `npm run bench -- histories` writes histories of up to `OPERATIONS_MAX` operations to `.skerry/histories`, for other checkers.
  * `npm run bench -- processors` runs sweeps of short, dense runs and of `SEEDS` long ones in 1, 2, 4 … workers.
+ * `npm run bench -- objects` measures `simulate` on a small store, side by side with the scheduler of fast-check.
  * `npm run bench -- processes` measures ordinary Node programs on simulated machines.
  * `npm run bench -- executables` measures `SEEDS` seeds of etcd as an executable, side by side with its WebAssembly build.
  * `npm run bench -- services` measures what a fresh Postgres or Redis costs a seed.
@@ -31,6 +32,7 @@ import { spreading } from './gossip.ts';
 import { exportHistories } from './histories.ts';
 import { measure } from './measure.ts';
 import { messages } from './messages.ts';
+import { objects } from './objects.ts';
 import { peers } from './peers.ts';
 import { placement } from './placement.ts';
 import { processes } from './processes.ts';
@@ -50,6 +52,7 @@ if (words[0] === 'compare') await compare(words[1] ?? 'HEAD', words.slice(2));
 else if (words[0] === 'causes') await causes(words.slice(1));
 else if (words[0] === 'depth') await depth(words.slice(1));
 else if (words[0] === 'executables') await executables(Number(process.env.SEEDS ?? 4));
+else if (words[0] === 'objects') await objects(Number(process.env.ROUNDS ?? 5));
 else if (words[0] === 'published') published(words.slice(1));
 else if (words.includes('check')) {
   judging(Number(process.env.OPERATIONS_MIN ?? 0), Number(process.env.OPERATIONS_MAX ?? 1_000_000));

@@ -115,7 +115,7 @@ describe('check', () => {
   });
 
   test('supports bail and a time budget', async () => {
-    expect((await check(partitioned, { seeds: 5, bail: true })).outcomes).toHaveLength(1);
+    expect((await check(partitioned, { seeds: 5, bail: true, shrink: false })).outcomes).toHaveLength(1);
     expect((await check(split, { seeds: 5_000, budgetMs: 1 })).outcomes.length).toBeLessThan(5_000);
   });
 
@@ -152,6 +152,7 @@ describe('check', () => {
     await writeFile(file, JSON.stringify({ schema: 1, ...portable }));
     const options = {
       seeds: 1,
+      shrink: false,
       checks: [checkOf('mine', () => failed({ check: 'mine', message: 'wrong', about: {} }))],
     };
     await expect(check(file, options)).rejects.toThrow(`{ extends: "${file}" }`);
@@ -201,7 +202,7 @@ describe('assertHolds', () => {
   });
 
   test('the failure file of a protocol that is a value names the test that repeats it', async () => {
-    const { failure, commands } = await check(partitioned, { seeds: '5..6' });
+    const { failure, commands } = await check(partitioned, { seeds: '5..6', shrink: false });
     const { test: saved } = await readFailure(failure!.file!);
     expect(saved!.command).toBe(commands[0]!.command);
     expect(saved!.report).toContain(violationText(failure!.run!.outcome.violations[0]!));
@@ -214,7 +215,7 @@ describe('assertHolds', () => {
       await writeFile(file, JSON.stringify({ ...forgets, schema: 1 }));
     }
     const saved = async (scenario: string | ScenarioValue, ...set: string[]) =>
-      (await check(scenario, { seeds: 50, bail: true, jobs: 0, set })).failure!.file!;
+      (await check(scenario, { seeds: 50, bail: true, jobs: 0, shrink: false, set })).failure!.file!;
     const files = [
       await saved(left!),
       await saved(right!),
@@ -241,6 +242,7 @@ describe('assertHolds', () => {
       seeds: 50,
       bail: true,
       jobs: 0,
+      shrink: false,
       set: ['recovery=2s'],
     });
     expect(failure!.shrunk).toBeUndefined();
@@ -248,20 +250,26 @@ describe('assertHolds', () => {
   });
 
   test('takes turns with the search strategies, as the command line does', async () => {
-    const { outcomes } = await check({ ...split, nodes: 3, nemesis: { faults: ['pause'] } }, { seeds: 3 });
+    const { outcomes } = await check(
+      { ...split, nodes: 3, nemesis: { faults: ['pause'] } },
+      { seeds: 3, shrink: false },
+    );
     expect(outcomes.map(({ seed }) => seed)).toEqual(['1', '2+events', '3+priorities']);
   });
 });
 
 describe('toHold', () => {
   test('accepts an outcome, a scenario object and a file', async () => {
-    const [good, bad] = [await check(split, { seeds: 2 }), await check(partitioned, { seeds: 2 })];
+    const [good, bad] = [
+      await check(split, { seeds: 2 }),
+      await check(partitioned, { seeds: 2, shrink: false }),
+    ];
     expect(good.outcomes[0]).toHold('linearizable');
     expect(bad.outcomes[0]).not.toHold();
     await expect(split).toHold('linearizable', { seeds: 2 });
     await expect({ extends: 'raft/partition' }).toHold('linearizable', { seeds: 2 });
-    await expect(partitioned).not.toHold('linearizable', { seeds: 2 });
-    await expect(expect(partitioned).toHold('linearizable', { seeds: 2 })).rejects.toThrow(
+    await expect(partitioned).not.toHold('linearizable', { seeds: 2, shrink: false });
+    await expect(expect(partitioned).toHold('linearizable', { seeds: 2, shrink: false })).rejects.toThrow(
       /this seed again: SKERRY_SEED=1 npx vitest run test\/testing\/check\.slow\.test\.ts\n/,
     );
     const [violation] = bad.outcomes[0]!.violations;
@@ -279,7 +287,7 @@ describe('toHold', () => {
   });
 
   test('a run that ended early is inconclusive and does not pass', async () => {
-    const [outcome] = (await check(partitioned, { seeds: 1 })).outcomes;
+    const [outcome] = (await check(partitioned, { seeds: 1, shrink: false })).outcomes;
     expect(outcome).not.toHold('progress');
     expect(() => expect(outcome).toHold('progress')).toThrow('linearizable');
   });

@@ -208,7 +208,7 @@ describe('a protocol that is a value, and fails under a partition', () => {
 });
 
 describe('a scenario with arbitraries needs evidence', () => {
-  const brief = { ...pair, faults: [], duration: '200ms', recovery: fc.constant('100ms') };
+  const brief = { ...pair, faults: [], checks: [], duration: '200ms', recovery: fc.constant('100ms') };
   const idleFault = { at: '10ms', for: '10ms', partition: { isolate: ['n2'] } };
 
   test('so it fails if a kind of operation never succeeds, although each run passes', async () => {

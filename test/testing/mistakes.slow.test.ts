@@ -27,8 +27,8 @@ const withServer = (program: (host: Host<{ ask(request: null): null }>) => unkno
   });
   const roles = { node: { prefix: 'n', count: 1, program: () => program as never } };
   const protocol = { name: 'own', about: '', options: {}, clients: { ids }, roles };
-  return check({ protocol, duration: '1s', faults: [], checks: [] }, { seeds: 1 }).then(({ text }) =>
-    Promise.reject(new Error(text)),
+  return check({ protocol, duration: '1s', faults: [], checks: [] }, { seeds: 1, shrink: false }).then(
+    ({ text }) => Promise.reject(new Error(text)),
   );
 };
 

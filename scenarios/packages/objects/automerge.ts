@@ -37,7 +37,11 @@ class Adapter extends NetworkAdapter {
 export const options = {};
 
 export const body = (isFaulty: boolean) => async (sim: Sim) => {
-  const repos = await sim.machines('n', 3, (m) => new Repo({ peerId: m.id as PeerId, network: [new Adapter(m, !isFaulty)] }));
+  const repos = await sim.machines(
+    'n',
+    3,
+    (m) => new Repo({ peerId: m.id as PeerId, network: [new Adapter(m, !isFaulty)] }),
+  );
   const { url } = await repos[0].create({ items: [] });
   const open = (repo: (typeof repos)[0]) => sim.on(repo, (own) => own.find<{ items: number[] }>(url));
   const added: number[] = [];

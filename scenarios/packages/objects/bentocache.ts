@@ -18,7 +18,11 @@ export const options = {};
 
 export const body = (isFaulty: boolean) => async (sim: Sim) => {
   const data = new Map<string, string>();
-  const shared = { type: 'l2', get: (key: string) => data.get(key), set: (key: string, value: string) => !!data.set(key, value) };
+  const shared = {
+    type: 'l2',
+    get: (key: string) => data.get(key),
+    set: (key: string, value: string) => !!data.set(key, value),
+  };
   const apps = await sim.machines('app', 2, (m) => {
     const main = bentostore()
       .useL1Layer(memoryDriver())
@@ -26,6 +30,9 @@ export const body = (isFaulty: boolean) => async (sim: Sim) => {
       .useBus({ options: {}, factory: () => busOf(m, isFaulty ? m.send : m.request) as never });
     return new BentoCache({ default: 'main', ttl: '1h', stores: { main } });
   });
-  for (const [value, at] of sim.draw(fc.array(fc.nat(1))).entries()) await apps[at]!.set({ key: 'k', value }).catch(() => {});
-  await sim.eventually(async () => expect(await apps[0].get({ key: 'k' })).toBe(await apps[1].get({ key: 'k' })));
+  for (const [value, at] of sim.draw(fc.array(fc.nat(1))).entries())
+    await apps[at]!.set({ key: 'k', value }).catch(() => {});
+  await sim.eventually(async () =>
+    expect(await apps[0].get({ key: 'k' })).toBe(await apps[1].get({ key: 'k' })),
+  );
 };

@@ -5,11 +5,13 @@ import { expect } from 'vitest';
 
 /** The two scripts that Redlock needs from Redis. */
 function redis(keys: Map<string, { owner: string; until: number }>) {
-  const ownerOf = (key: string) => ((keys.get(key)?.until ?? 0) > Date.now() ? keys.get(key)!.owner : undefined);
+  const ownerOf = (key: string) =>
+    (keys.get(key)?.until ?? 0) > Date.now() ? keys.get(key)!.owner : undefined;
   return {
     acquireLock: (_: number, key: string, _db: number, owner: string, ms: number) =>
       ownerOf(key) === undefined ? Number(!!keys.set(key, { owner, until: Date.now() + ms })) : 0,
-    releaseLock: (_: number, key: string, _db: number, owner: string) => Number(ownerOf(key) === owner && keys.delete(key)),
+    releaseLock: (_: number, key: string, _db: number, owner: string) =>
+      Number(ownerOf(key) === owner && keys.delete(key)),
   };
 }
 

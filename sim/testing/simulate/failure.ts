@@ -46,6 +46,7 @@ export function failureError(
       ...(isOfCall
         ? ['faults make requests fail: if the caller is meant to see that, catch the error in the test']
         : []),
+      ...outcome.reasons.flatMap((reason) => (reason.type === 'set-up' && reason.failure.hint) || []),
       ...notes,
     ],
     isStated: thrown !== undefined && outcome.violations[0]?.check === 'test',

@@ -2,13 +2,13 @@
 import { clientKind } from '../../../protocols/clients.ts';
 import { hintFor } from '../../check/names/nearest.ts';
 import { isMap, propertiesOf } from '../../check/plain.ts';
-import type { Catalogue, Check, Problem } from '../../engine/index.ts';
+import { type Catalogue, type Check, modelNamed, type Problem } from '../../engine/index.ts';
 import { calledFunctions } from '../../engine/scenario/called-functions.ts';
+import { createCatalogue } from '../../engine/scenario/catalogue/catalogue.ts';
 import { defineWorkload } from '../../engine/scenario/catalogue/workload.ts';
 import { objectsProtocol } from '../../engine/scenario/machines/objects.ts';
 import { readValue } from '../../engine/scenario/notation/source.ts';
-import { workloadsForPrograms } from '../../programs/functions/workloads.ts';
-import { withContractChecks } from '../../sweep/load/contract-checks.ts';
+import { loadCatalogue } from '../../sweep/load/catalogue.ts';
 import { withBases } from '../../sweep/load/drafts.ts';
 import type { Loaded } from '../../sweep/load/load.ts';
 import type { TestLocation } from '../commands.ts';
@@ -180,11 +180,19 @@ const forObjects = (kind: FaultName) =>
     ? { kind, weight: 2, variants: ['loss', 'duplicate', 'delay', 'reorder', 'reset'] }
     : kind;
 
-function withObjects(catalogue: Catalogue): Catalogue {
+/** Each part is imported on first use: loading the built-in catalogue takes longer than a hundred small runs. */
+async function catalogueOfObjects({ workload, checks }: AnyOptions): Promise<Catalogue> {
+  const { catalogue } =
+    (workload ?? checks) === undefined
+      ? { catalogue: createCatalogue({ models: [modelNamed('kv')] }) }
+      : await loadCatalogue({});
   const protocols = new Map(catalogue.protocols).set(objectsProtocol.name, objectsProtocol);
+  if (workload === undefined) return { ...catalogue, protocols };
+  const { workloadsForPrograms } = await import('../../programs/functions/workloads.ts');
+  const { withContractChecks } = await import('../../sweep/load/contract-checks.ts');
   const workloads = new Map(catalogue.workloads);
-  for (const workload of workloadsForPrograms(catalogue.workloads)) workloads.set(workload.name, workload);
-  return { ...catalogue, protocols, workloads };
+  for (const each of workloadsForPrograms(catalogue.workloads)) workloads.set(each.name, each);
+  return withContractChecks({ catalogue: { ...catalogue, protocols, workloads } }).catalogue;
 }
 
 /** @throws ScenarioError if the options are invalid */
@@ -195,13 +203,9 @@ export async function loadSystem(location: TestLocation, options: AnyOptions): P
     name: caller,
     ...(kinds?.length === 0 ? { faults: [] } : { nemesis: kinds ? { faults: kinds } : {} }),
   };
-  const load = async (value: object, given: InputOptions = {}) => {
-    const adapt = (catalogue: Catalogue) =>
-      workload === undefined
-        ? withObjects(catalogue)
-        : withContractChecks({ catalogue: withObjects(catalogue) }).catalogue;
-    return (await loadForTest(location, value, given, scenario === undefined ? adapt : undefined)).loaded;
-  };
+  const catalogue = scenario === undefined ? await catalogueOfObjects(options) : undefined;
+  const load = async (value: object, given: InputOptions = {}) =>
+    (await loadForTest(location, value, given, catalogue)).loaded;
   if (workload !== undefined) {
     const section = typeof workload === 'string' ? { type: workload } : workload;
     return load({

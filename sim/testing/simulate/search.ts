@@ -44,3 +44,9 @@ export const trialOf = <Plan>(seed: string): Trial<Plan> => ({
   seed,
   drawn: { seed: seed.split('+')[0]!, paths: [] },
 });
+
+/** Whether a run is inconclusive for a reason that other seeds will not cure. */
+export const isHopeless = ({
+  outcome: { unsupported, nondeterminismSource, reasons },
+}: TestRun<unknown>): boolean =>
+  (unsupported ?? nondeterminismSource) !== undefined || reasons.some(({ type }) => type === 'set-up');

@@ -11,7 +11,7 @@ import { isCutShort } from './body-search.ts';
 import { doubtError, failureError } from './failure.ts';
 import { discard, discardedMax, type Property } from './property.ts';
 import type { Runner } from './runner.ts';
-import { type Search, type TestRun, trialOf } from './search.ts';
+import { isHopeless, type Search, type TestRun, trialOf } from './search.ts';
 
 export interface TestParts<Plan> {
   readonly location: TestLocation;
@@ -94,7 +94,7 @@ export class SimulatedTest<Plan> {
           (smallest) => (property.failure = smallest),
           known.includes(trial) || failure !== undefined,
         );
-      if (isRefused(run) && failure === undefined) {
+      if (isHopeless(run) && failure === undefined) {
         property.isHopeless = true;
         throw failureError(location, run, { seed: trial.seed, notes: [] });
       }
@@ -120,7 +120,7 @@ export class SimulatedTest<Plan> {
 
   async #tryOut(): Promise<void> {
     const run = await this.#parts.search.tryOut?.();
-    if (run !== undefined && isRefused(run))
+    if (run !== undefined && isHopeless(run))
       throw failureError(this.#parts.location, run, { seed: '1', notes: [] });
   }
 
@@ -140,7 +140,7 @@ export class SimulatedTest<Plan> {
   async #try(trial: Trial<Plan>): Promise<TestRun<Plan>> {
     const run = await this.#parts.search.run(trial);
     if (run.hasFailed) throw await this.#shrink(run);
-    if (isRefused(run)) throw failureError(this.#parts.location, run, { seed: trial.seed, notes: [] });
+    if (isHopeless(run)) throw failureError(this.#parts.location, run, { seed: trial.seed, notes: [] });
     return run;
   }
 
@@ -212,7 +212,3 @@ export class SimulatedTest<Plan> {
 }
 
 const outsideState = 'look for state that outlives a run, such as a variable of a module';
-
-/** Whether a run is inconclusive for a reason that other seeds will not cure. */
-const isRefused = ({ outcome: { unsupported, nondeterminismSource, reasons } }: TestRun<unknown>): boolean =>
-  (unsupported ?? nondeterminismSource) !== undefined || reasons.some(({ type }) => type === 'set-up');

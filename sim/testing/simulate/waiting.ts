@@ -75,9 +75,10 @@ export class Waiting {
     return inTurnOf(this.#incarnation, us, task);
   }
 
-  /** If a machine calls this, its crash ends the sleep. */
+  /** If an object calls this, the crash of its machine ends the sleep. */
   sleep(us: number): Promise<void> {
-    return alarm(this.#world.actor ?? this.#incarnation, us);
+    const { actor } = this.#world;
+    return alarm(actor?.onEnvelope === undefined ? this.#incarnation : actor, us);
   }
 
   async until(condition: () => boolean, withinUs: number, what: string): Promise<void> {

@@ -14,7 +14,7 @@ function layoutAfter(...commands: [text: string, writes: string[], changed?: str
   };
   return new ObservedLayout(
     { machines: { db: { kind: 'service', service: 'redis' } } } as never,
-    { subscribe } as never,
+    { programs: { accesses: { subscribe } } } as never,
   );
 }
 

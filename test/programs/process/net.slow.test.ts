@@ -146,7 +146,7 @@ test('copies of a Yjs document converge, unless they do not catch up', async () 
 
 test('a request that is never answered violates a check', async () => {
   const machines = { api, front: { run: program('waits.mjs') } };
-  const { outcomes } = await check({ machines, duration: '2s' }, { seeds: 1 });
+  const { outcomes } = await check({ machines, duration: '2s' }, { seeds: 1, shrink: false });
   expect(outcomes[0]?.violations[0]).toMatchObject({
     check: 'requests-answered',
     about: { hosts: ['front'] },

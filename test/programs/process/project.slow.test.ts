@@ -54,7 +54,7 @@ test('a program that forgets to answer violates a check', async () => {
     workload: { requests, clients: 2, rate: 4 },
     duration: '3s',
   } as unknown as ScenarioValue;
-  const { outcomes } = await check(scenario, { seeds: 1 });
+  const { outcomes } = await check(scenario, { seeds: 1, shrink: false });
   expect(outcomes[0]?.violations[0]).toMatchObject({
     check: 'requests-answered',
     about: { hosts: ['pages'] },

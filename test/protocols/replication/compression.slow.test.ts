@@ -48,7 +48,7 @@ test('on a narrow link, updates arrive in time only if they are compressed', asy
     (
       await check(
         { extends: 'replication/narrow-link', options: { compress: isOn } },
-        { seeds, twice: isRelease },
+        { seeds, shrink: false, twice: isRelease },
       )
     ).verdict;
   expect([await verdictWith(true), await verdictWith(false)]).toEqual(['passed', 'failed']);
@@ -69,7 +69,7 @@ test.each(['deltas', 'states'])(
         workload: { rate: 40 },
         checks: [{ agrees: 'content per received' }, 'replicas-agree'],
       },
-      { seeds, twice: isRelease },
+      { seeds, shrink: false, twice: isRelease },
     );
     expect(verdict).toBe('passed');
   },

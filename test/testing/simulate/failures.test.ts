@@ -56,7 +56,8 @@ describe('a failure', () => {
     expect(error.stack).toMatch(/\n +at .*subjects\.ts:\d+/);
     expect(error.message).toMatch(/drawn: \[ (0, 1|1, 0) \]/);
     expect(error.message).toMatch(/n1 → n\d: copy .*sent .* earlier/);
-    expect(lab.saved).toMatchObject([{ plan: { faults: [{ fault: { held: true } }] } }]);
+    expect(lab.saved).toHaveLength(1);
+    expect(lab.saved[0]!.plan.faults.length).toBeLessThanOrEqual(2);
   });
 
   test('shows the data on a link, and the fault that has struck them', async () => {

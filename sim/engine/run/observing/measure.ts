@@ -64,7 +64,10 @@ export function measure(run: Run, operation: string | undefined): Measurements {
   const history = run.recorder.history();
   const count = (wanted: string) => history.filter(({ type }) => type === wanted).length;
   const measured = history.filter(({ f }) => operation === undefined || f === operation);
-  const availability = measureRunAvailability(measured, faults.started, world);
+  // The pauses between the calls of a test say nothing about the system.
+  const availability = run.driver.controlsRun
+    ? undefined
+    : measureRunAvailability(measured, faults.started, world);
   const { sent, delivered, duplicated } = world.network.counters;
   const { callsInFlight } = run.recorder;
   const { skewUs, driftPpm = 0 } = run.scenario.clocks;

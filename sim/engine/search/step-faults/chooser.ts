@@ -18,9 +18,12 @@ const firstOdds = [2, 3, 4, 6, 10];
 const slopes = [0, 0.25, 0.25, 1];
 /** How many kinds of faults a seed uses. With few, each can strike often (Groce et al., Swarm Testing, 2012). */
 const kindCounts = [1, 2, 2, 3, Infinity];
-const lengthsUs = [10_000, 100_000, 300_000, 1_000_000, 3_000_000, 5_000_000];
+/** The longest is enough for a link to notice. */
+const lengthsUs = [10_000, 100_000, 300_000, 1_000_000, 3_500_000];
 /** A longer timer is more likely to be a chore than a timeout. */
 const outlastedUsMax = 30_000_000;
+/** A fault that is to last for some calls may keep the test from making them. It then lasts at least this long, and costs many retries. */
+const blockingUsMin = 1_000_000;
 const callCounts = [1, 2, 3, 4, 5, 6, 8, 12];
 
 const weighted = (kinds: readonly StepFaultKind[]): StepFaultKind[] =>
@@ -83,7 +86,7 @@ export class StepFaultChooser {
     if (random.below(2) === 0) return { fault, forUs: random.pick([...lengthsUs, ...outlasting]) };
     return {
       fault,
-      forUs: Math.max(lengthsUs.at(-1)!, random.pick([0, ...outlasting])),
+      forUs: Math.max(blockingUsMin, random.pick([...lengthsUs, ...outlasting])),
       forCalls: random.pick(callCounts),
     };
   }
