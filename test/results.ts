@@ -7,7 +7,7 @@ import { currentTest } from '../sim/testing/current-test.ts';
 import type { ScenarioValue } from '../sim/testing/input.ts';
 import { doubtError, failureError } from '../sim/testing/simulate/failure.ts';
 import type { AnyOptions } from '../sim/testing/simulate/options.ts';
-import { isHopeless, type TestRun, trialOf } from '../sim/testing/simulate/search.ts';
+import { caseOf, isHopeless, type TestRun } from '../sim/testing/simulate/search.ts';
 import { prepare } from '../sim/testing/simulate/simulate.ts';
 import type { ScenarioSim } from '../sim/testing/simulate/types.ts';
 
@@ -40,15 +40,15 @@ export async function checkBody(
   const options = { scenario, faults, ...(checks && { checks }), ...(seeds && { seeds }) };
   const { search, seeds: all } = await prepare(location, currentTest(location), options, body);
   const runs: TestRun<unknown>[] = [];
-  for (const seed of all) if (!runs.at(-1)?.hasFailed) runs.push(await search.run(trialOf(seed)));
+  for (const seed of all) if (!runs.at(-1)?.hasFailed) runs.push(await search.run(caseOf(seed)));
   const outcomes = runs.map(({ outcome }) => outcome);
   const blamed = runs.find((run) => run.hasFailed || isHopeless(run));
   if (blamed !== undefined) {
-    const run = blamed.outcome.isAborted ? blamed : await search.run(blamed.trial, 'full');
+    const run = blamed.outcome.isAborted ? blamed : await search.run(blamed.testCase, 'full');
     const failure = run.hasFailed && run.outcome.record ? run.explain() : undefined;
-    return { outcomes, failure, error: failureError(location, run, { seed: run.trial.seed, notes: [] }) };
+    return { outcomes, failure, error: failureError(location, run, { seed: run.testCase.seed, notes: [] }) };
   }
-  const again = twice ? (await search.run(trialOf(all[0]!))).outcome : outcomes[0]!;
+  const again = twice ? (await search.run(caseOf(all[0]!))).outcome : outcomes[0]!;
   const doubts = [
     ...search.doubtsAbout(runs),
     ...(again.fingerprint === outcomes[0]!.fingerprint ? [] : ['two runs differed']),

@@ -32,10 +32,10 @@ export const namesSource = ({ protocols, workloads, checks }: Catalogue): string
     '/** The built-in names and their options. `npm run docs` generates this file from the catalogue. */\n',
     'type None = Record<string, never>;\n',
     interfaceOf(
-      'ProtocolOptions',
+      'OptionsByProtocol',
       [...protocols].flatMap(([name, { options }]) => (name.startsWith('zoo/') ? [] : { name, options })),
     ),
-    interfaceOf('WorkloadOptions', workloads.values()).replaceAll(': None;', ': object;'),
-    interfaceOf('ObjectWorkloadOptions', workloadsForPrograms(workloads)),
-    interfaceOf('CheckOptions', checks.values()),
+    interfaceOf('OptionsByWorkload', workloads.values()).replaceAll(': None;', ': object;'),
+    interfaceOf('OptionsByObjectWorkload', workloadsForPrograms(workloads)),
+    interfaceOf('OptionsByCheck', checks.values()),
   ].join('\n');

@@ -4,7 +4,7 @@ import { printableInColor, type SuggestedCommand } from '../../reports/index.ts'
 import { propertiesOf } from '../check/plain.ts';
 import { masked } from '../programs/secrets/secrets.ts';
 import { callingLocation, foreignFrames, type TestLocation } from './commands.ts';
-import type { Arbitrary, Drawn } from './draws.ts';
+import type { Arbitrary, DrawnValues } from './draws.ts';
 import { GeneratedScenarios, hasArbitraries } from './generated-scenarios.ts';
 import type { InputOptions, ScenarioValue } from './input.ts';
 import { KeptScenarios } from './kept-scenarios.ts';
@@ -121,10 +121,10 @@ export async function assertHolds(scenario: unknown, options: AssertOptions = {}
   const generated = hasArbitraries(scenario)
     ? new GeneratedScenarios(location, scenario, options)
     : undefined;
-  const first: Drawn = { seed: '1', paths: [] };
+  const first: DrawnValues = { seed: '1', paths: [] };
   const input = await (generated?.load(first) ?? loadForTest(location, scenario as ScenarioValue, options));
   const { isInMemory } = input.loaded;
-  const kindFor = (drawn: Drawn) => (isInMemory ? kept.kindFor(drawn) : {});
+  const kindFor = (drawn: DrawnValues) => (isInMemory ? kept.kindFor(drawn) : {});
   const result =
     (isInMemory && (await kept.replay(async (drawn) => ((await generated?.load(drawn)) ?? input).loaded))) ??
     (await (generated?.search(kindFor) ??
@@ -133,7 +133,7 @@ export async function assertHolds(scenario: unknown, options: AssertOptions = {}
 }
 
 /** @throws SimulationError the result is not ok */
-export function throwUnlessOk(
+function throwUnlessOk(
   { frames = [] }: TestLocation,
   { ok, text, commands, failure }: Pick<TestResult, 'ok' | 'text' | 'commands' | 'failure'>,
 ): void {

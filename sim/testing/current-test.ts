@@ -40,6 +40,8 @@ export function currentTest(location: TestLocation): CurrentTest {
     signal: task?.context?.signal,
     isLate: () => nowMs() > lateMs,
     takeSoftError() {
+      // The error of a timeout is in the same list.
+      if (task?.context?.signal?.aborted || vitestWorker()?.current !== task) return undefined;
       const [soft] = task?.result?.errors?.splice(known) ?? [];
       if (soft !== undefined && known === 0) task.result.state = 'run';
       return soft && Object.assign(new Error(), soft);

@@ -10,7 +10,7 @@ export interface Arbitrary<T> {
 }
 
 /** The values of a run. */
-export interface Drawn {
+export interface DrawnValues {
   readonly seed: string;
   /** For each draw, in order: which of the simpler values was taken, again and again. */
   readonly paths: readonly (readonly number[])[];
@@ -42,7 +42,7 @@ function randomOf(source: Alea): object {
     nextInt,
     nextDouble: () => source.double(),
     nextBoolean: () => source() < 0.5,
-    next: (bits: number) => nextInt(0, 2 ** bits - 1),
+    next: (bits: number) => source.int32() >>> (32 - bits),
     nextBigInt(min: bigint, max: bigint) {
       let wide = 0n;
       for (let left = (max - min + 1n) << 32n; left > 0n; left >>= 32n)
@@ -69,7 +69,11 @@ function simplerThan(arbitrary: Shrinkable, { value_: value, context }: Generate
 }
 
 /** Undefined if the path leads nowhere. */
-function generate(given: Arbitrary<unknown>, { seed, paths }: Drawn, index: number): Generated | undefined {
+function generate(
+  given: Arbitrary<unknown>,
+  { seed, paths }: DrawnValues,
+  index: number,
+): Generated | undefined {
   const arbitrary = given as unknown as Shrinkable;
   const source = seedrandom.alea(`${seed} ${index}`, { state: true });
   let current: Generated | undefined = arbitrary.generate(
@@ -87,11 +91,11 @@ function generate(given: Arbitrary<unknown>, { seed, paths }: Drawn, index: numb
 
 /** The draws of one run. */
 export class Draws {
-  readonly drawn: Drawn;
+  readonly drawn: DrawnValues;
   readonly #arbitraries: Arbitrary<unknown>[] = [];
   readonly #texts: (() => string)[] = [];
 
-  constructor(drawn: Drawn) {
+  constructor(drawn: DrawnValues) {
     this.drawn = drawn;
   }
 
@@ -116,7 +120,10 @@ export class Draws {
    * Takes simpler values for as long as the failure stays.
    * @param fails tries other values, and returns the draws of that run if it has failed in the same way
    */
-  async shrink(fails: (drawn: Drawn) => Promise<Draws | undefined>, isSpent: () => boolean): Promise<void> {
+  async shrink(
+    fails: (drawn: DrawnValues) => Promise<Draws | undefined>,
+    isSpent: () => boolean,
+  ): Promise<void> {
     let best: Draws = this;
     for (let [index, step] = [0, 0]; index < best.#arbitraries.length && !isSpent(); ) {
       const { seed, paths } = best.drawn;

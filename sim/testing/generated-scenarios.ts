@@ -8,14 +8,15 @@ import { withVariable } from '../platform/shell.ts';
 import type { Loaded } from '../sweep/load/load.ts';
 import { runOne } from '../sweep/runner/one-run.ts';
 import { callingThread } from '../sweep/runner/perform.ts';
-import type { AssertOptions } from './check.ts';
 import { identifyTest, showTrace, type TestLocation, testCommand } from './commands.ts';
-import { type Drawn, Draws, isArbitrary } from './draws.ts';
-import { ScenarioError, type ScenarioValue } from './input.ts';
+import { type DrawnValues, Draws, isArbitrary } from './draws.ts';
+import { type InputOptions, ScenarioError, type ScenarioValue } from './input.ts';
 import { endsProperty, PropertyRuns } from './property-runs.ts';
-import { runTest, type TestKind, type TestResult } from './run-test.ts';
+import { runTest, type TestKind, type TestOptions, type TestResult } from './run-test.ts';
 import { seedInFocus, seedsFor } from './seeds.ts';
 import { loadForTest } from './test-inputs.ts';
+
+type AssertOptions = TestOptions & InputOptions;
 
 /** Parts without an arbitrary are not copied, so protocols and checks keep their identity. */
 function withValues(
@@ -58,7 +59,7 @@ export class GeneratedScenarios {
   }
 
   /** @throws ScenarioError */
-  async load(drawn: Drawn): Promise<Generated> {
+  async load(drawn: DrawnValues): Promise<Generated> {
     const draws = new Draws(drawn);
     const value = withValues(this.#written, (arbitrary) => draws.next(arbitrary));
     if (!isDeepStrictEqual(value, this.#previous?.value)) {
@@ -74,7 +75,7 @@ export class GeneratedScenarios {
    * @param kindFor how a failure with these values is treated
    */
   async search(
-    kindFor: (drawn: Drawn) => TestKind,
+    kindFor: (drawn: DrawnValues) => TestKind,
   ): Promise<Pick<TestResult, 'ok' | 'text' | 'commands' | 'failure'> | undefined> {
     const first = (await this.load({ seed: '1', paths: [] })).loaded.scenario;
     const numbers = seedsFor(this.#options, { ...first, seeds: [] }).map((seed) => Number.parseInt(seed, 10));
@@ -96,15 +97,15 @@ export class GeneratedScenarios {
         passed += 1;
         continue;
       }
-      const own = seedsBetween(number, number, loaded.scenario)[0]!;
+      const numbered = seedsBetween(number, number, loaded.scenario)[0]!;
       let result!: TestResult;
-      for (const seed of [...(isNew ? loaded.scenario.seeds : []), own]) {
+      for (const seed of [...(isNew ? loaded.scenario.seeds : []), numbered]) {
         // As in any sweep, only the first seed runs twice.
         result = await this.#sweep(generated, [seed], {
           shrink: false,
           ...(at > 0 && { twice: this.#options.twice ?? false }),
         });
-        if (seed === own && seedInFocus() !== undefined) await showTrace(loaded, seed);
+        if (seed === numbered && seedInFocus() !== undefined) await showTrace(loaded, seed);
         if (result.verdict === 'failed') return this.#shrink(generated, seed, result, kindFor);
         if (result.nondeterministic.length > 0 || result.outcomes.some(endsProperty)) return result;
       }
@@ -126,14 +127,14 @@ export class GeneratedScenarios {
     found: Generated,
     seed: string,
     result: TestResult,
-    kindFor: (drawn: Drawn) => TestKind,
+    kindFor: (drawn: DrawnValues) => TestKind,
   ): Promise<TestResult> {
     const { outcome } = result.failure ?? {};
     // A run that hangs would take seconds each time.
     if (this.#options.shrink === false || outcome === undefined || outcome.isAborted) return result;
     kindFor(found.draws.drawn).onFailure?.(seed);
     let [best, bestSeed, runs] = [found, seed, 0];
-    const fails = async (drawn: Drawn) => {
+    const fails = async (drawn: DrawnValues) => {
       // A simpler value that is invalid must not take the place of the failure.
       const simpler = await this.load(drawn).catch((error) =>
         error instanceof ScenarioError ? undefined : Promise.reject(error),

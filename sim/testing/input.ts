@@ -111,13 +111,13 @@ export function asScenarioError(error: unknown): never {
 }
 
 /**
- * @param own takes the place of the built-in catalogue, for a scenario that names no module
+ * @param replacement takes the place of the built-in catalogue, for a scenario that names no module
  * @throws ScenarioError the scenario is invalid
  */
 export async function loadInput(
   given: string | ScenarioValue,
   options: InputOptions,
-  own?: Catalogue,
+  replacement?: Catalogue,
 ): Promise<Input> {
   const { set = [] } = options;
   if (!Array.isArray(set)) {
@@ -150,14 +150,14 @@ export async function loadInput(
   const checks = [...new Set([...(options.checks ?? []), ...values])];
   const isOwn = typeof protocol === 'object' || workloads.length + checks.length + models.length > 0;
   const draft = await withBases(readValue(value, name), '.');
-  const catalogue = own ?? (await loadCatalogue({})).catalogue;
+  const catalogue = replacement ?? (await loadCatalogue({})).catalogue;
   // Built-in protocols keep no state in their modules.
   const sharing = typeof protocol === 'object' &&
     !catalogue.builtInProtocols.has(protocol) && { sharesVariables: protocol };
   const assignments = withEngineOverride(set, programsOf(draft, catalogue, set).machines);
   const resolved = extended(
     name,
-    typeof protocol === 'object' || own
+    typeof protocol === 'object' || replacement
       ? { catalogue }
       : await loadCatalogue(programsOf(draft, catalogue, assignments)).catch(asScenarioError),
     protocol,

@@ -4,7 +4,7 @@ import { wasStruck } from '../engine/search/unproven.ts';
 import type { Loaded } from '../sweep/load/load.ts';
 import type { TestLocation } from './commands.ts';
 import { currentTest } from './current-test.ts';
-import type { Drawn } from './draws.ts';
+import type { DrawnValues } from './draws.ts';
 import { runTest, type TestKind, type TestResult } from './run-test.ts';
 import { identityOf, SavedFailures } from './saved-failures.ts';
 import { seedInFocus } from './seeds.ts';
@@ -21,7 +21,7 @@ export class KeptScenarios {
   }
 
   /** Runs the saved failures, and returns the result of the first that still fails. */
-  async replay(load: (drawn: Drawn) => Promise<Loaded>): Promise<TestResult | undefined> {
+  async replay(load: (drawn: DrawnValues) => Promise<Loaded>): Promise<TestResult | undefined> {
     for (const { seed, drawn, plan } of seedInFocus() === undefined ? this.#saved.read(warnOnce) : []) {
       const loaded = await load(drawn);
       const input = { loaded: { ...loaded, scenario: plan ?? loaded.scenario } };
@@ -34,7 +34,7 @@ export class KeptScenarios {
   }
 
   /** Has a test save its failure, both before and after shrinking. */
-  kindFor(drawn: Drawn): TestKind {
+  kindFor(drawn: DrawnValues): TestKind {
     const saved = this.#saved;
     return {
       onFailure: (seed) => saved.save({ seed, drawn }, 'it has not been shrunk'),

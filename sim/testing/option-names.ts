@@ -5,7 +5,7 @@ import { scenarioFile } from '../engine/scenario/notation/schema.ts';
 import type { Problem } from '../engine/scenario/problem.ts';
 import { ScenarioError } from './input.ts';
 
-export const scenarioKeys: readonly string[] = Object.keys(scenarioFile.shape);
+const scenarioKeys: readonly string[] = Object.keys(scenarioFile.shape);
 
 /**
  * @param caller what takes the options, for the message

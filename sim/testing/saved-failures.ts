@@ -6,18 +6,18 @@ import { withSlashes } from '../platform/paths.ts';
 import { sha256 } from '../platform/program-hash.ts';
 import { masked } from '../programs/secrets/secrets.ts';
 import type { CurrentTest } from './current-test.ts';
-import { type Drawn, isArbitrary } from './draws.ts';
+import { type DrawnValues, isArbitrary } from './draws.ts';
 import { ScenarioError } from './input.ts';
 
 /** All that it takes to repeat a run. */
-export interface Trial<Plan> {
+export interface TestCase<Plan> {
   readonly seed: string;
-  readonly drawn: Drawn;
+  readonly drawn: DrawnValues;
   /** Its faults, as plain data. Without it, the seed chooses them. */
   readonly plan?: Plan | undefined;
 }
 
-export interface SavedFailure<Plan> extends Trial<Plan> {
+export interface SavedFailure<Plan> extends TestCase<Plan> {
   /** The first line of its error, for whoever reads the file. */
   readonly error: string;
   /** A hash of the options that the test had. */
@@ -70,7 +70,7 @@ export class SavedFailures<Plan> {
   }
 
   /** @param replaces whether it takes the place of the latest failure. Default: if that was saved through this object */
-  save({ seed, drawn, plan }: Trial<Plan>, error: string, replaces = false): void {
+  save({ seed, drawn, plan }: TestCase<Plan>, error: string, replaces = false): void {
     const all = this.#readAll();
     const others = (all[this.#name] ?? []).slice(replaces || this.#hasAdded ? 1 : 0);
     const saved = {

@@ -9,14 +9,20 @@
 import { installWrappers } from '../sandbox/guards/guards.ts';
 
 export { Refused, TimedOut } from '../../protocols/host.ts';
-export type { Link } from '../programs/objects/links.ts';
+export type { PeerLink as Link } from '../programs/objects/links.ts';
 export type { MachineApi as Machine } from '../programs/objects/objects.ts';
 export { Crashed } from './simulate/calls.ts';
-export type { FaultName, Options, ScenarioOptions, WorkloadOptions } from './simulate/options.ts';
+export type {
+  DrivenOptions as WorkloadOptions,
+  FaultName,
+  Options,
+  ScenarioOptions,
+} from './simulate/options.ts';
 export { simulate } from './simulate/simulate.ts';
 export type {
-  Handle,
   InjectedFault,
+  ObjectHandle as Handle,
+  RemoteValue,
   ScenarioSim,
   Sim,
   TestConnection,

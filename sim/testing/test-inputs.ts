@@ -18,10 +18,10 @@ export async function loadForTest(
   { file: caller }: TestLocation,
   given: string | ScenarioValue,
   options: InputOptions,
-  own?: Catalogue,
+  replacement?: Catalogue,
 ): Promise<Input> {
   try {
-    const input = await loadInput(given, options, own);
+    const input = await loadInput(given, options, replacement);
     recordInputs(caller, () => filesOf(input.loaded));
     return input;
   } catch (error) {

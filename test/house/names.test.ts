@@ -71,7 +71,8 @@ describe('nothing is called own or one', () => {
     expect(sources.map(({ path }) => path)).toEqual(
       expect.arrayContaining(['sim/main.ts', 'tools/build.mjs']),
     );
-    expect(sources.flatMap(vagueNames)).toEqual([]);
+    // That file only lists the options that scenarios may write.
+    expect(sources.filter(({ path }) => !path.endsWith('names/generated.ts')).flatMap(vagueNames)).toEqual([]);
   });
 
   test.each([

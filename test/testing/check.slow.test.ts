@@ -17,6 +17,9 @@ import { check } from '../results.ts';
 import '../../sim/testing/vitest.ts';
 import { checkOf } from '../engine/run/fixture.ts';
 import { forgetfulPair } from './forgetful.ts';
+import { saveFailuresElsewhere } from './saved-elsewhere.ts';
+
+saveFailuresElsewhere();
 
 const put = (client: string, at: string, value: number) => ({ client, at, f: 'put', key: 'x', value });
 const get = (client: string, at: string) => ({ client, at, f: 'get', key: 'x' });

@@ -1,5 +1,4 @@
 /** A scenario with arbitraries is searched as `skerry run` does, is shrunk with them, and cannot pass without evidence. */
-import { existsSync, rmSync } from 'node:fs';
 import * as fc from 'fast-check';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { catalogue } from '../../scenarios/catalogue.ts';
@@ -9,6 +8,9 @@ import { type AssertOptions, assertHolds, type SimulationError } from '../../sim
 import { type FaultLine, faultSchedule, topology, workload } from '../../sim/testing/fast-check.ts';
 import { check } from '../results.ts';
 import { forgetfulPair } from './forgetful.ts';
+import { saveFailuresElsewhere } from './saved-elsewhere.ts';
+
+saveFailuresElsewhere();
 
 const problemsOf = (value: unknown) => {
   const parsed = readScenario(value, { file: 'drawn', catalogue });
@@ -118,11 +120,8 @@ describe('shrinking removes faults', () => {
   });
 });
 
-const savedFile = 'test/testing/__skerry__/fast-check.slow.test.ts.json';
-
 /** The error of `assertHolds`; undefined if it passes. */
 function search(written: object, options: AssertOptions = {}): Promise<SimulationError> {
-  onTestFinished(() => rmSync(savedFile, { force: true }));
   return assertHolds(written, options as object).catch((error) => error);
 }
 
@@ -141,7 +140,7 @@ test('a failure is the very run that the same scenario has for that seed without
     fingerprint: failure!.outcome.fingerprint,
   });
   expect(error.commands[1]!.command).toContain(`npx skerry replay ${failureFileOf(error)}`);
-  expect(existsSync(savedFile)).toBe(false);
+  expect(error.message).not.toContain('__skerry__');
 });
 
 test('fast-check can script the faults and the operations, or generate the whole scenario', async () => {
@@ -184,7 +183,7 @@ describe('a protocol that is a value, and fails under a partition', () => {
     async (scenario) => {
       const first = await search(scenario, { seeds: 100 });
       const second = await search(scenario, { seeds: 100 });
-      expect(first.message).toContain(`saved in ${savedFile}`);
+      expect(first.message).toMatch(/saved in .*__skerry__/);
       expect(second.message).toContain('was the only run');
       expect(second.message.split('\n')[1]).toBe(first.message.split('\n')[1]);
     },

@@ -32,7 +32,7 @@ import { World, type WorldMachine, type WorldObserver, type WorldSpec } from '..
 import type { ActiveDriver, Driver, DriverContext } from './driver.ts';
 import { Pacing } from './drivers/pacing.ts';
 import { scriptDriver } from './drivers/script.ts';
-import { afterSetUp, type SetUp } from './drivers/set-up.ts';
+import { afterSetUp, type TestSetUp } from './drivers/set-up.ts';
 import { workloadDriver } from './drivers/workload.ts';
 import { Assertions, uncaughtViolation } from './judging/assertions.ts';
 import { CheckRunner } from './judging/check-runner.ts';
@@ -63,7 +63,7 @@ export interface BuildOptions {
   /** Default: the script of the scenario if it has one, and otherwise its workload. */
   readonly driver?: Driver;
   /** Starts the machines of a test before the driver, the strategy and the phases begin. */
-  readonly setUp?: SetUp | undefined;
+  readonly setUp?: TestSetUp | undefined;
   /** Without them, the times that the scenario leaves open keep their defaults. */
   readonly timescales?: Timescales | undefined;
   /** Is called with each event of a recorded run when it happens. */

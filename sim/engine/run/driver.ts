@@ -57,7 +57,7 @@ export interface ActiveDriver {
 export type Step = () => void | Promise<void>;
 
 /** What a driver has achieved so far. */
-export interface DriverReport {
+interface DriverReport {
   /** Why the clients cannot begin, or have not yet. */
   readonly setUpFailure?: SetUpFailure | undefined;
   readonly doubt?: Doubt | undefined;

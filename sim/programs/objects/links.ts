@@ -2,12 +2,12 @@
 import type { Envelope } from '../../engine/world/network/envelope.ts';
 import type { LinkEnd, LinkEndHandler } from '../../engine/world/sockets/link-ends.ts';
 import type { ObjectMachine, RunningObject } from './running-object.ts';
-import type { Transport } from './transport.ts';
+import type { ObjectTransport } from './transport.ts';
 import { kindOf } from './values.ts';
 
 /** An ordered connection to another machine, like a WebSocket. What arrives is a prefix of what was sent. */
 // biome-ignore lint/suspicious/noExplicitAny: the transport interface of the user supplies the type
-export interface Link<Message = any> {
+export interface PeerLink<Message = any> {
   /** The name of the machine at the other end. */
   readonly peer: string;
   /** Sends a copy of the message. Does nothing once the link has closed. */
@@ -23,18 +23,18 @@ const [pauseMsMin, pauseMsMax] = [1, 1000];
 /** The first pause after a link has ended. */
 const reconnectMs = 200;
 
-export class Links {
+export class PeerLinks {
   readonly #running: RunningObject;
-  readonly #transport: Transport;
+  readonly #transport: ObjectTransport;
   readonly #machines: ReadonlyMap<string, ObjectMachine>;
-  readonly #onOpen: (link: Link) => void;
-  readonly #open = new Map<string, Link>();
+  readonly #onOpen: (link: PeerLink) => void;
+  readonly #open = new Map<string, PeerLink>();
 
   constructor(
     running: RunningObject,
-    transport: Transport,
+    transport: ObjectTransport,
     machines: ReadonlyMap<string, ObjectMachine>,
-    onOpen: (link: Link) => void,
+    onOpen: (link: PeerLink) => void,
   ) {
     [this.#running, this.#transport, this.#machines, this.#onOpen] = [running, transport, machines, onOpen];
   }
@@ -94,7 +94,7 @@ export class Links {
       running.host.log(`lost its link to ${peer}`);
       for (const handler of closeHandlers) handler();
     };
-    const link: Link = {
+    const link: PeerLink = {
       peer,
       close,
       onClose: (handler) => void closeHandlers.push(handler),

@@ -6,10 +6,10 @@ import { isPromise } from '../../engine/world/machines/host.ts';
 import { type Incarnation, neverSettles } from '../../engine/world/machines/incarnation.ts';
 import type { World } from '../../engine/world/world.ts';
 import { Handles, type HandleTarget, invoke } from './handles.ts';
-import { type Link, Links } from './links.ts';
+import { type PeerLink, PeerLinks } from './links.ts';
 import { ObjectMachine, RunningObject } from './running-object.ts';
 import { DurableMap } from './storage.ts';
-import { Transport } from './transport.ts';
+import { ObjectTransport } from './transport.ts';
 
 // biome-ignore lint/suspicious/noExplicitAny: the transport interface of the user supplies the types
 type Anything = any;
@@ -40,7 +40,7 @@ export interface MachineApi<Message = Anything, Reply = Anything> {
    * Keeps a connection to each peer, or to each machine in `to`, and accepts those of others. `onOpen` is called on both machines for
    * every new one. A link that has ended is opened again.
    */
-  links(onOpen: (link: Link<Message>) => void, to?: readonly string[]): void;
+  links(onOpen: (link: PeerLink<Message>) => void, to?: readonly string[]): void;
   /** A `Map` that survives crashes. It stores copies, each change is durable at once, and a crash can come between two changes. */
   readonly storage: Map<string, Anything>;
   /** Files, which lose what has not been synced. */
@@ -77,7 +77,7 @@ export class Objects {
   readonly #context: ObjectsContext;
   readonly #boots = new Map<
     Incarnation,
-    { readonly running: RunningObject; readonly transport: Transport }
+    { readonly running: RunningObject; readonly transport: ObjectTransport }
   >();
 
   constructor(context: ObjectsContext) {
@@ -111,7 +111,7 @@ export class Objects {
     build: (machine: MachineApi) => unknown,
   ): Promise<void> | undefined {
     const { owner, incarnation } = running;
-    const transport = new Transport(running, this.machines, this.handles);
+    const transport = new ObjectTransport(running, this.machines, this.handles);
     owner.running = running;
     this.#boots.set(incarnation, { running, transport });
     this.#context.onBoot(running);
@@ -125,7 +125,7 @@ export class Objects {
     });
   }
 
-  #apiFor(running: RunningObject, transport: Transport, group: readonly string[]): MachineApi {
+  #apiFor(running: RunningObject, transport: ObjectTransport, group: readonly string[]): MachineApi {
     const { host } = running;
     const peers = group.filter((id) => id !== host.id);
     let hasLinks = false;
@@ -142,7 +142,7 @@ export class Objects {
         if (hasLinks)
           throw new TypeError(`${host.id} has called links twice, but one call serves all of its peers`);
         hasLinks = true;
-        new Links(running, transport, this.machines, onOpen).start(to);
+        new PeerLinks(running, transport, this.machines, onOpen).start(to);
       },
       storage: new DurableMap(running) as Map<string, unknown>,
       disk: host.disk,

@@ -44,7 +44,7 @@ class ObjectCall extends PendingCall {
   }
 }
 
-export class Transport {
+export class ObjectTransport {
   readonly #running: RunningObject;
   readonly #machines: ReadonlyMap<string, ObjectMachine>;
   readonly #handles: Handles;

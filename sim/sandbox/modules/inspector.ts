@@ -110,15 +110,3 @@ export function capturedBy(closure: unknown): Record<string, Answer> {
     scopesOf(closure).flatMap((scope) => Object.entries(scope).filter(([name]) => words.has(name))),
   );
 }
-
-/** The URL or the path of the script in which a function is written. Empty if it has none. */
-export const scriptUrlOf = (closure: object): string =>
-  inspect(mainGlobal, closure, (inspection) => {
-    const scriptId = internalProperty(inspection, '[[FunctionLocation]]')?.value.scriptId;
-    let url = '';
-    inspection.session.on('Debugger.scriptParsed', ({ params }) => {
-      if (params.scriptId === scriptId) url = params.url;
-    });
-    inspection.post('Debugger.enable');
-    return url;
-  });

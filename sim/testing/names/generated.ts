@@ -2,7 +2,7 @@
 
 type None = Record<string, never>;
 
-export interface ProtocolOptions {
+export interface OptionsByProtocol {
   raft: {
     consistency?: 'strong' | 'causal' | 'eventual';
     maxAge?: string;
@@ -146,7 +146,7 @@ export interface ProtocolOptions {
     accounts?: number;
     openingBalance?: number;
   };
-  'transactions/three-phase-commit': ProtocolOptions['transactions/two-phase-commit'];
+  'transactions/three-phase-commit': OptionsByProtocol['transactions/two-phase-commit'];
   'transactions/tcc': {
     voteTimeout?: string;
     retryInterval?: string;
@@ -361,7 +361,7 @@ export interface ProtocolOptions {
     callTimeout?: string;
     persistence?: 'none' | 'every-second' | 'always';
   };
-  'locks/redlock': ProtocolOptions['locks/single-node'];
+  'locks/redlock': OptionsByProtocol['locks/single-node'];
   'locks/replicated': {
     ttl?: string;
     ttlMax?: string;
@@ -512,7 +512,7 @@ export interface ProtocolOptions {
   };
 }
 
-export interface WorkloadOptions {
+export interface OptionsByWorkload {
   kv: {
     gets?: number;
     puts?: number;
@@ -569,7 +569,7 @@ export interface WorkloadOptions {
     promoteUntil?: string;
   };
   dated: { reads?: number };
-  'versioned-kv': WorkloadOptions['kv'];
+  'versioned-kv': OptionsByWorkload['kv'];
   cache: {
     gets?: number;
     puts?: number;
@@ -642,7 +642,7 @@ export interface WorkloadOptions {
   };
 }
 
-export interface ObjectWorkloadOptions {
+export interface OptionsByObjectWorkload {
   kv: {
     gets?: number;
     puts?: number;
@@ -702,7 +702,7 @@ export interface ObjectWorkloadOptions {
   events: { polls?: number; writesMax?: number; timeout?: string };
 }
 
-export interface CheckOptions {
+export interface OptionsByCheck {
   linearizable: None;
   'serial-equivalence': None;
   progress: { within?: string };
@@ -764,10 +764,10 @@ export interface CheckOptions {
   'atomic-commitment': { optional?: boolean };
   'in-doubt': { within?: string; from?: string; onlySurvivors?: boolean; optional?: boolean };
   'transactions-end': { settle?: string; afterReads?: boolean; optional?: boolean };
-  'money-conserved': CheckOptions['transactions-end'];
+  'money-conserved': OptionsByCheck['transactions-end'];
   'saga-order': { optional?: boolean };
-  'sagas-end': CheckOptions['transactions-end'];
-  'cache-coherent': CheckOptions['transactions-end'];
+  'sagas-end': OptionsByCheck['transactions-end'];
+  'cache-coherent': OptionsByCheck['transactions-end'];
   'fresh-as-promised': { optional?: boolean };
   'transactions-isolated': {
     level?:

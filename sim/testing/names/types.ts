@@ -5,14 +5,19 @@ import type { calledFunctions } from '../../engine/scenario/called-functions.ts'
 import type { Check } from '../../engine/scenario/catalogue/content.ts';
 import type { Arbitrary } from '../draws.ts';
 import type { ScenarioValue, ScriptLine, WorkloadValue } from '../input.ts';
-import type { CheckOptions, ObjectWorkloadOptions, ProtocolOptions, WorkloadOptions } from './generated.ts';
+import type {
+  OptionsByCheck,
+  OptionsByObjectWorkload,
+  OptionsByProtocol,
+  OptionsByWorkload,
+} from './generated.ts';
 
-export type ProtocolName = keyof ProtocolOptions;
-export type WorkloadName = keyof WorkloadOptions;
-export type CheckName = keyof CheckOptions;
+export type ProtocolName = keyof OptionsByProtocol;
+export type WorkloadName = keyof OptionsByWorkload;
+export type CheckName = keyof OptionsByCheck;
 
 /** The name of a check, or a map from that name to its options. */
-export type CheckEntry = CheckName | { readonly [Name in CheckName]?: CheckOptions[Name] };
+export type CheckEntry = CheckName | { readonly [Name in CheckName]?: OptionsByCheck[Name] };
 
 /** Any text, but the editor still offers the names that come with it. */
 type OtherName = string & {};
@@ -38,7 +43,7 @@ type Written<Given extends Option> = Given['type'] extends 'flag'
     : string | number;
 
 type OptionsFor<Choice> = Choice extends ProtocolName
-  ? ProtocolOptions[Choice]
+  ? OptionsByProtocol[Choice]
   : Choice extends { readonly options: infer Table extends OptionTable }
     ? string extends keyof Table
       ? ScenarioValue['options']
@@ -49,8 +54,8 @@ type OptionsFor<Choice> = Choice extends ProtocolName
 interface Pace extends Pick<WorkloadValue, 'clients' | 'rate' | 'keys'> {}
 
 type TypedWorkload =
-  | { [Name in WorkloadName]: { readonly type: Name } & WorkloadOptions[Name] }[WorkloadName]
-  | ({ readonly type?: undefined } & WorkloadOptions[WorkloadName]);
+  | { [Name in WorkloadName]: { readonly type: Name } & OptionsByWorkload[Name] }[WorkloadName]
+  | ({ readonly type?: undefined } & OptionsByWorkload[WorkloadName]);
 
 /** What the names of a scenario may be. A module can bring workloads and checks of its own. */
 type NamesFor<Choice> = [Choice] extends [ProtocolName | Protocol]
@@ -93,12 +98,12 @@ export type ArbitraryScenario<Choice extends ProtocolChoice = string> = NoInfer<
   readonly protocol?: Known<Choice> | Arbitrary<Known<Choice>>;
 };
 
-export type ObjectWorkloadName = keyof ObjectWorkloadOptions;
+export type ObjectWorkloadName = keyof OptionsByObjectWorkload;
 
 /** A workload that can drive objects: its name, or a `type` with options. */
 export type ObjectWorkload<Name extends ObjectWorkloadName> =
   | Name
-  | ({ readonly type: Name } & Pace & NoInfer<ObjectWorkloadOptions[Name]>);
+  | ({ readonly type: Name } & Pace & NoInfer<OptionsByObjectWorkload[Name]>);
 
 type MethodsOf<Name> = Name extends keyof typeof calledFunctions
   ? (typeof calledFunctions)[Name][number] | (Name extends 'kv' ? 'put' | 'cas' : never)

@@ -15,14 +15,14 @@ import { StepFaults, type StepPlan } from '../../engine/search/step-faults/step-
 import { hasOnlyWarnings } from '../../engine/search/sweep.ts';
 import type { Loaded } from '../../sweep/load/load.ts';
 import { foreignFrames } from '../commands.ts';
-import { type Drawn, Draws } from '../draws.ts';
-import type { Trial } from '../saved-failures.ts';
+import { type DrawnValues, Draws } from '../draws.ts';
+import type { TestCase } from '../saved-failures.ts';
 import { Crashed } from './calls.ts';
 import type { FaultName } from './options.ts';
 import type { Runner } from './runner.ts';
 import { RunningBody } from './running-body.ts';
 import { type ClientHost, ScenarioClients } from './scenario-clients.ts';
-import type { Search, Shrinking, TestRun } from './search.ts';
+import type { Search, ShrinkControl, TestRun } from './search.ts';
 import type { Sim } from './types.ts';
 
 type BodyRun = TestRun<StepPlan>;
@@ -60,18 +60,18 @@ export class BodySearch implements Search<StepPlan> {
     return Array.from({ length: to - from + 1 }, (_, index) => String(from + index));
   }
 
-  async run(trial: Trial<StepPlan>, record?: 'full'): Promise<BodyRun> {
+  async run(testCase: TestCase<StepPlan>, record?: 'full'): Promise<BodyRun> {
     const { scenario, catalogue } = this.#loaded;
-    const parts: Parts = { draws: new Draws(trial.drawn) };
-    const outcome = await this.#runner.run(trial.seed, async (pump, hooks) => {
-      const options = { ...hooks, driver: this.#driverFor(trial, parts), ...(record && { record }) };
-      return (await runOnce(scenario, plainSeed(trial.seed), catalogue, pump, options)).outcome;
+    const parts: Parts = { draws: new Draws(testCase.drawn) };
+    const outcome = await this.#runner.run(testCase.seed, async (pump, hooks) => {
+      const options = { ...hooks, driver: this.#driverFor(testCase, parts), ...(record && { record }) };
+      return (await runOnce(scenario, plainSeed(testCase.seed), catalogue, pump, options)).outcome;
     });
     const { draws, faults, body } = parts;
     // A run that has passed must not keep its world alive.
     [parts.faults, parts.body] = [undefined, undefined];
     return {
-      trial: { ...trial, plan: faults?.plan },
+      testCase: { ...testCase, plan: faults?.plan },
       outcome,
       hasFailed: outcome.verdict === 'failed' && !hasOnlyWarnings(scenario, outcome),
       draws,
@@ -81,7 +81,7 @@ export class BodySearch implements Search<StepPlan> {
   }
 
   /** @param parts is filled in when the run starts */
-  #driverFor({ drawn, plan }: Trial<StepPlan>, parts: Parts): Driver {
+  #driverFor({ drawn, plan }: TestCase<StepPlan>, parts: Parts): Driver {
     const { scenario, catalogue } = this.#loaded;
     const hasScenario = !holdsObjects(scenario.machines);
     const recording = scenario.checks.some(({ name }) => 'fits' in catalogue.checks.get(name)!)
@@ -115,12 +115,12 @@ export class BodySearch implements Search<StepPlan> {
     return { controlsRun: true, isScripted: true, hasMachine: true, followsRequests: hasScenario, start };
   }
 
-  async shrink(failed: BodyRun, { isStopped, onGain }: Shrinking<StepPlan>): Promise<BodyRun> {
+  async shrink(failed: BodyRun, { isStopped, onGain }: ShrinkControl<StepPlan>): Promise<BodyRun> {
     let [best, runs, events] = [failed, 0, 0];
     const isSpent = () => runs >= shrinkBudget.runs || events >= shrinkBudget.events || isStopped();
-    const fails = async (trial: Trial<StepPlan>) => {
+    const fails = async (testCase: TestCase<StepPlan>) => {
       if (isSpent()) return false;
-      const run = await this.run(trial);
+      const run = await this.run(testCase);
       runs += 1;
       events += run.outcome.events * (run.outcome.processes === undefined ? 1 : processEventCost);
       if (!run.hasFailed || blameOf(run) !== blameOf(failed)) return false;
@@ -129,45 +129,45 @@ export class BodySearch implements Search<StepPlan> {
       return true;
     };
     const removeFaults = async () => {
-      const { plan, ...rest } = best.trial;
+      const { plan, ...rest } = best.testCase;
       if (plan === undefined) return;
       await minimal(plan.faults, (faults) => fails({ ...rest, plan: { ...plan, faults } }));
-      if (plan.paceUs > 0) await fails({ ...rest, plan: { ...best.trial.plan!, paceUs: 0 } });
+      if (plan.paceUs > 0) await fails({ ...rest, plan: { ...best.testCase.plan!, paceUs: 0 } });
     };
-    const withValues = async (drawn: Drawn) => {
-      for (const variant of this.variantsOf({ ...best.trial, drawn }))
+    const withValues = async (drawn: DrawnValues) => {
+      for (const variant of this.variantsOf({ ...best.testCase, drawn }))
         if (await fails(variant)) return best.draws;
-      if (!best.trial.plan?.faults.length) return undefined;
+      if (!best.testCase.plan?.faults.length) return undefined;
       for (let count = 0; count < otherSeeds; count += 1) {
-        if (!(await fails({ seed: `${failed.trial.seed}.${runs}`, drawn }))) continue;
+        if (!(await fails({ seed: `${failed.testCase.seed}.${runs}`, drawn }))) continue;
         await removeFaults();
         return best.draws;
       }
       return undefined;
     };
     await removeFaults();
-    const { drawn } = best.trial;
+    const { drawn } = best.testCase;
     // The last tenth is kept for the faults that the simpler values no longer need.
     await best.draws.shrink(
       withValues,
       () => runs >= 0.9 * shrinkBudget.runs || events >= 0.9 * shrinkBudget.events || isStopped(),
     );
-    if (best.trial.drawn !== drawn) await removeFaults();
-    return this.run(best.trial, 'full');
+    if (best.testCase.drawn !== drawn) await removeFaults();
+    return this.run(best.testCase, 'full');
   }
 
-  variantsOf(trial: Trial<StepPlan>): Trial<StepPlan>[] {
-    const { plan } = trial;
-    if (plan === undefined) return [trial];
+  variantsOf(testCase: TestCase<StepPlan>): TestCase<StepPlan>[] {
+    const { plan } = testCase;
+    if (plan === undefined) return [testCase];
     const latest = Math.max(1, ...plan.faults.map(({ nth }) => nth));
     const shifts = new Set([...Array(Math.min(latest, shiftsMax + 1)).keys(), latest - 1]);
     const shifted = (by: number) =>
       plan.faults.map((fault) => ({ ...fault, nth: Math.max(1, fault.nth - by) }));
-    return [...shifts].map((by) => ({ ...trial, plan: { ...plan, faults: shifted(by) } }));
+    return [...shifts].map((by) => ({ ...testCase, plan: { ...plan, faults: shifted(by) } }));
   }
 
-  isDisarmed(saved: Trial<StepPlan>, { trial }: BodyRun): boolean {
-    return (trial.plan?.faults.length ?? 0) < (saved.plan?.faults.length ?? 0);
+  isDisarmed(saved: TestCase<StepPlan>, { testCase }: BodyRun): boolean {
+    return (testCase.plan?.faults.length ?? 0) < (saved.plan?.faults.length ?? 0);
   }
 
   doubtsAbout(runs: readonly BodyRun[]): string[] {

@@ -16,7 +16,7 @@ import {
 import type { ObjectMachine, RunningObject } from '../../programs/objects/running-object.ts';
 import { asOutcomeOfCaller } from '../../programs/objects/transport.ts';
 import { briefly, shown } from '../../programs/objects/values.ts';
-import type { Waiting } from './waiting.ts';
+import type { BodyWaits } from './waiting.ts';
 
 /**
  * A call rejects with this error if its machine crashes before it has returned. The call may have had an effect. If the test does not catch
@@ -57,14 +57,14 @@ const isOfStore = (name: string, [key]: readonly unknown[]): boolean =>
  * - `store`: only calls of a store are allowed, because checks judge them
  * - `none`: the history belongs to a workload
  */
-export type Recording = 'all' | 'store' | 'none';
+export type RecordedCalls = 'all' | 'store' | 'none';
 
 export class TestCalls {
   readonly #run: DriverContext;
   readonly #host: Host<never>;
   readonly #handles: Handles;
-  readonly #waiting: Waiting;
-  readonly #recording: Recording;
+  readonly #waiting: BodyWaits;
+  readonly #recording: RecordedCalls;
   readonly #faults: StepFaults | undefined;
   readonly #sessions = new Map<ObjectMachine, Session>();
   /** When the latest call of each machine begins. A pause must not let another one overtake it. */
@@ -76,8 +76,8 @@ export class TestCalls {
     run: DriverContext,
     host: Host<never>,
     handles: Handles,
-    waiting: Waiting,
-    recording: Recording,
+    waiting: BodyWaits,
+    recording: RecordedCalls,
     faults?: StepFaults,
   ) {
     [this.#run, this.#host, this.#handles, this.#waiting] = [run, host, handles, waiting];

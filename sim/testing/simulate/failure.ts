@@ -13,8 +13,8 @@ import type { TestRun } from './search.ts';
 const name = 'simulate';
 
 /** How a failure was found, and where it is kept. */
-export interface Circumstances {
-  /** The seed that has failed first. Shrinking may have gone on with another one. */
+export interface FailureOrigin {
+  /** The seed that has failed first. ShrinkControl may have gone on with another one. */
   readonly seed: string;
   readonly notes: readonly string[];
   readonly savedIn?: string | undefined;
@@ -24,7 +24,7 @@ export interface Circumstances {
 export function failureError(
   location: TestLocation,
   run: TestRun<unknown>,
-  { seed, notes, savedIn }: Circumstances,
+  { seed, notes, savedIn }: FailureOrigin,
 ): SimulationError {
   const { outcome, draws, hasFailed } = run;
   if (outcome.unsupported !== undefined) return refusalError(location, outcome.unsupported);

@@ -59,7 +59,7 @@ export interface Options {
 }
 
 /** Options for a test whose objects are driven by the workload of a contract. */
-export interface WorkloadOptions<Name extends ObjectWorkloadName = ObjectWorkloadName> extends Options {
+export interface DrivenOptions<Name extends ObjectWorkloadName = ObjectWorkloadName> extends Options {
   /** A name such as `'kv'`, or a `type` with the options of that workload. Its clients call the handles that the body returns. */
   readonly workload: ObjectWorkload<Name>;
 }
@@ -243,13 +243,16 @@ export async function loadSystem(location: TestLocation, options: AnyOptions): P
 }
 
 /** The keys that replace what happens in the scenarios which a test extends. Maps are merged, and null removes a key. */
-async function withoutRunOf(bases: ScenarioValue['extends'], own: Record<string, unknown>): Promise<object> {
-  if (bases === undefined) return own;
+async function withoutRunOf(bases: ScenarioValue['extends'], keys: Record<string, unknown>): Promise<object> {
+  if (bases === undefined) return keys;
   const inherited = propertiesOf((await withBases(readValue({ extends: bases }, ''), '.')).source.root);
   const removing = (map: unknown) =>
     Object.fromEntries(Object.keys(propertiesOf(map)).map((key) => [key, null]));
   const replaced = replacedKeys
     .filter((key) => key in inherited)
-    .map((key) => [key, isMap(own[key]) ? { ...removing(inherited[key]), ...own[key] } : (own[key] ?? null)]);
-  return { ...own, ...Object.fromEntries(replaced) };
+    .map((key) => [
+      key,
+      isMap(keys[key]) ? { ...removing(inherited[key]), ...keys[key] } : (keys[key] ?? null),
+    ]);
+  return { ...keys, ...Object.fromEntries(replaced) };
 }

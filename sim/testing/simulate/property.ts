@@ -16,7 +16,7 @@ export class Property<Plan> {
   /** The runs that have passed. */
   readonly runs: TestRun<Plan>[] = [];
   /** Its latest failure. Once there is one, fast-check is trying simpler values. */
-  failure: TestRun<Plan>['trial'] | undefined;
+  failure: TestRun<Plan>['testCase'] | undefined;
   /** Set after an error that is no failure of a run. No simpler value can explain that. */
   isHopeless = false;
 }

@@ -13,12 +13,12 @@ import { type Incarnation, neverSettles } from '../../engine/world/machines/inca
 import { Objects } from '../../programs/objects/objects.ts';
 import type { RunningObject } from '../../programs/objects/running-object.ts';
 import { type Arbitrary, type Draws, isArbitrary } from '../draws.ts';
-import { Crashed, type Recording, TestCalls } from './calls.ts';
+import { Crashed, type RecordedCalls, TestCalls } from './calls.ts';
 import type { Runner } from './runner.ts';
 import { connectTo, fetchFrom } from './scenario-clients.ts';
 import { ScriptedFaults } from './scripted-faults.ts';
-import type { Machines, Sim, TestFault, VirtualTime } from './types.ts';
-import { microseconds, Waiting } from './waiting.ts';
+import type { Sim, TestFault, Victims, VirtualTime } from './types.ts';
+import { BodyWaits, microseconds } from './waiting.ts';
 
 /** The machines of a scenario boot within the first ten milliseconds. */
 const bootedUs = 10_001;
@@ -30,7 +30,7 @@ const linkUsMax = 5_000_000;
 export interface BodySetting {
   readonly runner: Runner;
   readonly draws: Draws;
-  readonly recording: Recording;
+  readonly recording: RecordedCalls;
   /** Absent unless random faults are aimed at the steps of this body. */
   readonly faults?: StepFaults | undefined;
   /** Is called at each boot of a machine that the body has started. */
@@ -39,7 +39,7 @@ export interface BodySetting {
 
 export class RunningBody {
   readonly objects: Objects;
-  readonly waiting: Waiting;
+  readonly waiting: BodyWaits;
   /** The error that has ended the run, if the body or one of its machines has thrown it. */
   thrown: { readonly error: unknown } | undefined;
   isFinished = false;
@@ -56,13 +56,13 @@ export class RunningBody {
     const { runner } = setting;
     [this.#run, this.#setting, this.#incarnation] = [run, setting, world.machine(host.id).incarnation!];
     const hasPrograms = runsProcesses(run.scenario.machines);
-    const add = (incarnation: Incarnation, own: Host<never>) =>
-      runner.platform.add(incarnation, own, hasPrograms ? fetchFrom(run, own) : undefined);
-    this.waiting = new Waiting(world, this.#incarnation);
+    const add = (incarnation: Incarnation, itsHost: Host<never>) =>
+      runner.platform.add(incarnation, itsHost, hasPrograms ? fetchFrom(run, itsHost) : undefined);
+    this.waiting = new BodyWaits(world, this.#incarnation);
     this.objects = new Objects({
       world,
       load: (path) => runner.load(path),
-      connect: <Client>(kind: ClientKind<Client>, own: Host<never>) => connectTo(run, kind, own),
+      connect: <Client>(kind: ClientKind<Client>, itsHost: Host<never>) => connectTo(run, kind, itsHost),
       callFromTest: (target, args) => (this.#isOver() ? neverSettles() : this.#calls.call(target, args)),
       onBoot: (running) => {
         add(running.incarnation, running.host);
@@ -129,7 +129,7 @@ export class RunningBody {
   createSim(): Sim {
     const { world, recorder, faults, verdictOf } = this.#run;
     const scripted = this.#scripted;
-    const targetsOf = (machines: readonly Machines[]) => scripted.targets(this.#namesOf(machines));
+    const targetsOf = (machines: readonly Victims[]) => scripted.targets(this.#namesOf(machines));
     const sim: Sim & Pick<DriverContext, 'verdictOf'> = {
       get now() {
         return world.nowUs / 1000;
@@ -146,7 +146,7 @@ export class RunningBody {
       until: (condition, { within = '10s', what = 'a condition' } = {}) =>
         this.waiting.until(condition, microseconds(within), what),
       eventually: (assertion, options) => this.#held(() => this.#eventually(assertion, options)),
-      kill: (...given: Machines[]) => {
+      kill: (...given: Victims[]) => {
         const last = propertiesOf(given.at(-1));
         const hasOptions =
           given.length > 1 && this.objects.handles.targetOf(last) === undefined && 'storage' in last;
@@ -193,7 +193,7 @@ export class RunningBody {
     return target;
   }
 
-  #namesOf(machines: readonly Machines[]): HostId[] {
+  #namesOf(machines: readonly Victims[]): HostId[] {
     return machines.flatMap((each) =>
       typeof each === 'string'
         ? each

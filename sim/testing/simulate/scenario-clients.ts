@@ -17,7 +17,7 @@ import { inTurnOf } from '../../engine/world/machines/timers.ts';
 import { connectionOn } from './test-connection.ts';
 import { TestRequests } from './test-requests.ts';
 import type { ScenarioSim, Sim } from './types.ts';
-import type { Waiting } from './waiting.ts';
+import type { BodyWaits } from './waiting.ts';
 
 const leaderRoles: readonly unknown[] = ['leader', 'primary'];
 
@@ -62,7 +62,7 @@ export interface ClientHost {
 export class ScenarioClients {
   readonly #run: DriverContext;
   readonly #hosts: ReadonlyMap<HostId, ClientHost>;
-  readonly #waiting: Waiting;
+  readonly #waiting: BodyWaits;
   readonly #requests: TestRequests;
 
   /** @param test the machine of the body */
@@ -70,7 +70,7 @@ export class ScenarioClients {
     run: DriverContext,
     test: Host<never>,
     hosts: ReadonlyMap<HostId, ClientHost>,
-    waiting: Waiting,
+    waiting: BodyWaits,
   ) {
     [this.#run, this.#hosts, this.#waiting] = [run, hosts, waiting];
     this.#requests = new TestRequests(run, (text) => test.log(text));

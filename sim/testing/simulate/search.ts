@@ -1,11 +1,11 @@
 /** What the two kinds of tests have in common: those whose body makes the calls, and those with a workload. */
 import type { Finding, Outcome } from '../../engine/index.ts';
 import type { Draws } from '../draws.ts';
-import type { Trial } from '../saved-failures.ts';
+import type { TestCase } from '../saved-failures.ts';
 
 export interface TestRun<Plan> {
   /** What repeats it. */
-  readonly trial: Trial<Plan>;
+  readonly testCase: TestCase<Plan>;
   readonly outcome: Outcome;
   readonly hasFailed: boolean;
   readonly draws: Draws;
@@ -16,10 +16,10 @@ export interface TestRun<Plan> {
 }
 
 /** Limits the work of shrinking, and hears of its progress. */
-export interface Shrinking<Plan> {
+export interface ShrinkControl<Plan> {
   /** Whether it must stop before its budget is spent. */
   isStopped(): boolean;
-  onGain(run: Pick<TestRun<Plan>, 'trial' | 'outcome'>): void;
+  onGain(run: Pick<TestRun<Plan>, 'testCase' | 'outcome'>): void;
 }
 
 export interface Search<Plan> {
@@ -27,20 +27,20 @@ export interface Search<Plan> {
   seedsBetween(from: number, to: number): string[];
   /** A run that only finds mistakes in how the test is set up. */
   tryOut?(): Promise<TestRun<Plan>>;
-  run(trial: Trial<Plan>, record?: 'full'): Promise<TestRun<Plan>>;
+  run(testCase: TestCase<Plan>, record?: 'full'): Promise<TestRun<Plan>>;
   /** Returns the smallest failure that it finds, recorded. That run passes if the failure cannot be repeated. */
-  shrink(failed: TestRun<Plan>, shrinking: Shrinking<Plan>): Promise<TestRun<Plan>>;
-  /** Similar trials, for a failure that may come at another step once the values of the test have changed. */
-  variantsOf(trial: Trial<Plan>): Trial<Plan>[];
+  shrink(failed: TestRun<Plan>, shrinking: ShrinkControl<Plan>): Promise<TestRun<Plan>>;
+  /** Similar cases, for a failure that may come at another step once the values of the test have changed. */
+  variantsOf(testCase: TestCase<Plan>): TestCase<Plan>[];
   /** Whether some faults of a saved failure had no effect when it was run again. */
-  isDisarmed(saved: Trial<Plan>, run: TestRun<Plan>): boolean;
+  isDisarmed(saved: TestCase<Plan>, run: TestRun<Plan>): boolean;
   /** Why runs without a failure do not amount to a pass. Empty if they do. */
   doubtsAbout(runs: readonly TestRun<Plan>[]): string[];
   /** Whether further seeds may dispel those doubts. */
   lacksEvidence(runs: readonly TestRun<Plan>[]): boolean;
 }
 
-export const trialOf = <Plan>(seed: string): Trial<Plan> => ({
+export const caseOf = <Plan>(seed: string): TestCase<Plan> => ({
   seed,
   drawn: { seed: seed.split('+')[0]!, paths: [] },
 });

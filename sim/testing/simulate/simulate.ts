@@ -10,11 +10,11 @@ import { BodySearch } from './body-search.ts';
 import {
   type AnyOptions,
   checkOptions,
+  type DrivenOptions,
   faultsDefault,
   loadSystem,
   type Options,
   type ScenarioOptions,
-  type WorkloadOptions,
 } from './options.ts';
 import { callingProperty } from './property.ts';
 import { Runner } from './runner.ts';
@@ -48,7 +48,7 @@ import { WorkloadSearch } from './workload-search.ts';
 export function simulate(body: (sim: Sim) => unknown): Promise<void>;
 /** With a `workload`, the body only starts the machines, and returns the handles that the workload's clients call. */
 export function simulate<Name extends ObjectWorkloadName>(
-  options: WorkloadOptions<Name>,
+  options: DrivenOptions<Name>,
   body: (sim: Sim) => Promise<ServerOf<Name> | readonly ServerOf<Name>[]>,
 ): Promise<void>;
 /** With a `scenario`, the body also gets its protocol, or its programs and databases. */

@@ -4,14 +4,14 @@ import { wasStruck } from '../../engine/search/unproven.ts';
 import { masked } from '../../programs/secrets/secrets.ts';
 import type { Loaded } from '../../sweep/load/load.ts';
 import type { TestLocation } from '../commands.ts';
-import type { SavedFailures, Trial } from '../saved-failures.ts';
+import type { SavedFailures, TestCase } from '../saved-failures.ts';
 import { seedInFocus } from '../seeds.ts';
 import { warningsOfPass } from '../warnings.ts';
 import { isCutShort } from './body-search.ts';
 import { doubtError, failureError } from './failure.ts';
 import { discard, discardedMax, type Property } from './property.ts';
 import type { Runner } from './runner.ts';
-import { isHopeless, type Search, type TestRun, trialOf } from './search.ts';
+import { caseOf, isHopeless, type Search, type TestRun } from './search.ts';
 
 export interface TestParts<Plan> {
   readonly location: TestLocation;
@@ -49,17 +49,17 @@ export class SimulatedTest<Plan> {
   async run(): Promise<void> {
     const { search, saved, loaded, location, seeds, warn } = this.#parts;
     if (seedInFocus() !== undefined) return this.#runInFocus(seeds[0]!);
-    for (const trial of saved.read(warn)) {
-      const run = await this.#replay(trial);
-      if (search.isDisarmed(trial, run)) warn(saved.disarmedText);
+    for (const testCase of saved.read(warn)) {
+      const run = await this.#replay(testCase);
+      if (search.isDisarmed(testCase, run)) warn(saved.disarmedText);
     }
     await this.#tryOut();
     const runs: TestRun<Plan>[] = [];
-    for (const seed of seeds) runs.push(await this.#try(trialOf(seed)));
+    for (const seed of seeds) runs.push(await this.#try(caseOf(seed)));
     const last = Number.parseInt(seeds.at(-1)!, 10) || 0;
     for (const seed of search.seedsBetween(last + 1, last + furtherSeedsMax)) {
       if (!this.#lacksFaults(runs) && !search.lacksEvidence(runs)) break;
-      runs.push(await this.#try(trialOf(seed)));
+      runs.push(await this.#try(caseOf(seed)));
     }
     const doubts = this.#doubtsAbout(runs);
     if (doubts.length > 0) throw doubtError(location, doubts);
@@ -84,21 +84,21 @@ export class SimulatedTest<Plan> {
     const from = property.seeds + 1;
     property.seeds += failure === undefined ? count : Math.max(count, seedsWhileShrinking);
     const runs: TestRun<Plan>[] = [];
-    for (const trial of [...known, ...search.seedsBetween(from, property.seeds).map(trialOf<Plan>)]) {
+    for (const testCase of [...known, ...search.seedsBetween(from, property.seeds).map(caseOf<Plan>)]) {
       const run = await (failure === undefined
-        ? search.run(trial)
-        : this.#parts.runner.muted(() => search.run(trial)));
+        ? search.run(testCase)
+        : this.#parts.runner.muted(() => search.run(testCase)));
       if (run.hasFailed)
         throw await this.#shrink(
           run,
           (smallest) => (property.failure = smallest),
-          known.includes(trial) || failure !== undefined,
+          known.includes(testCase) || failure !== undefined,
         );
       if (isHopeless(run) && failure === undefined) {
         property.isHopeless = true;
-        throw failureError(location, run, { seed: trial.seed, notes: [] });
+        throw failureError(location, run, { seed: testCase.seed, notes: [] });
       }
-      if (!known.includes(trial)) runs.push(run);
+      if (!known.includes(testCase)) runs.push(run);
     }
     if (failure !== undefined) return;
     const isSettled = property.runs.length >= settledRuns && property.discardedInRow === 0;
@@ -137,19 +137,19 @@ export class SimulatedTest<Plan> {
   }
 
   /** Returns a run that has neither failed nor been refused. */
-  async #try(trial: Trial<Plan>): Promise<TestRun<Plan>> {
-    const run = await this.#parts.search.run(trial);
+  async #try(testCase: TestCase<Plan>): Promise<TestRun<Plan>> {
+    const run = await this.#parts.search.run(testCase);
     if (run.hasFailed) throw await this.#shrink(run);
-    if (isHopeless(run)) throw failureError(this.#parts.location, run, { seed: trial.seed, notes: [] });
+    if (isHopeless(run)) throw failureError(this.#parts.location, run, { seed: testCase.seed, notes: [] });
     return run;
   }
 
-  async #replay(trial: Trial<Plan>): Promise<TestRun<Plan>> {
+  async #replay(testCase: TestCase<Plan>): Promise<TestRun<Plan>> {
     const { search, saved, location } = this.#parts;
-    const run = await search.run(trial, 'full');
+    const run = await search.run(testCase, 'full');
     if (!run.hasFailed) return run;
     throw failureError(location, run, {
-      seed: trial.seed,
+      seed: testCase.seed,
       savedIn: saved.file,
       notes: ['this failure was saved earlier, and was the only run'],
     });
@@ -158,7 +158,7 @@ export class SimulatedTest<Plan> {
   /** Runs the seed in `SKERRY_SEED`, and prints its events. */
   async #runInFocus(seed: string): Promise<void> {
     const { search, location } = this.#parts;
-    const run = await search.run(trialOf(seed), 'full');
+    const run = await search.run(caseOf(seed), 'full');
     console.log(printableLines([`seed ${seed}: ${run.outcome.verdict}`, ...traceLines(masked(run.outcome))]));
     if (run.hasFailed || run.outcome.verdict === 'inconclusive')
       throw failureError(location, run, { seed, notes: [] });
@@ -168,7 +168,7 @@ export class SimulatedTest<Plan> {
   async #compare(first: TestRun<Plan>): Promise<void> {
     const { search, runner, warn } = this.#parts;
     const again = async () =>
-      (await runner.muted(() => search.run(trialOf(first.trial.seed)))).outcome.fingerprint;
+      (await runner.muted(() => search.run(caseOf(first.testCase.seed)))).outcome.fingerprint;
     const second = await again();
     if (second !== first.outcome.fingerprint && second !== (await again()))
       warn(
@@ -182,13 +182,13 @@ export class SimulatedTest<Plan> {
    */
   async #shrink(
     failed: TestRun<Plan>,
-    onShrunk?: (trial: Trial<Plan>) => void,
+    onShrunk?: (testCase: TestCase<Plan>) => void,
     replacesSaved = false,
   ): Promise<Error> {
     const { search, saved, runner, location } = this.#parts;
-    const save = ({ trial, outcome }: Pick<TestRun<Plan>, 'trial' | 'outcome'>) =>
-      saved.save(trial, outcome.violations[0]!.message, replacesSaved);
-    const { seed } = failed.trial;
+    const save = ({ testCase, outcome }: Pick<TestRun<Plan>, 'testCase' | 'outcome'>) =>
+      saved.save(testCase, outcome.violations[0]!.message, replacesSaved);
+    const { seed } = failed.testCase;
     // A run that hangs would take seconds each time.
     if (failed.outcome.isAborted) return failureError(location, failed, { seed, notes: [] });
     save(failed);
@@ -197,7 +197,7 @@ export class SimulatedTest<Plan> {
     const smallest = await runner.muted(() => search.shrink(failed, { isStopped, onGain: save }));
     const shown = smallest.hasFailed ? smallest : failed;
     save(shown);
-    onShrunk?.(shown.trial);
+    onShrunk?.(shown.testCase);
     const notes = [
       ...(smallest.hasFailed ? [] : [`it did not fail when it was run again; ${outsideState}`]),
       ...(isLate ? ['shrinking has stopped early, because the test was about to time out'] : []),

@@ -24,14 +24,14 @@ type Data =
   | ReadonlyMap<unknown, unknown>;
 
 /** A value on another machine, as its reader gets it. */
-export type Remote<T> = 0 extends 1 & T
+export type RemoteValue<T> = 0 extends 1 & T
   ? T
   : T extends Data
     ? T
     : T extends (...args: infer Args) => infer Result
-      ? (...args: Args) => Promise<Remote<Awaited<Result>>>
+      ? (...args: Args) => Promise<RemoteValue<Awaited<Result>>>
       : T extends object
-        ? Handle<T>
+        ? ObjectHandle<T>
         : T;
 
 declare const held: unique symbol;
@@ -40,10 +40,10 @@ declare const held: unique symbol;
  * An object that lives on a machine. Its methods run there, and return promises. A call from the test bypasses the network, and one from
  * another machine crosses it. Properties are read directly. A result that has methods is a handle, too.
  */
-export type Handle<T> = { readonly [Key in keyof T]: Remote<T[Key]> } & { readonly [held]?: T };
+export type ObjectHandle<T> = { readonly [Key in keyof T]: RemoteValue<T[Key]> } & { readonly [held]?: T };
 
 /** A handle or the name of a machine, or a list of those. A name may also be a target of scenario files, such as `leader` or `minority`. */
-export type Machines = object | HostId;
+export type Victims = object | HostId;
 
 type Tuple<T, Length extends number, Built extends T[] = []> = number extends Length
   ? T[]
@@ -89,12 +89,12 @@ export interface Sim {
     name: string,
     count: Count,
     build: (machine: MachineApi) => T,
-  ): Promise<Tuple<Remote<Awaited<T>>, Count>>;
+  ): Promise<Tuple<RemoteValue<Awaited<T>>, Count>>;
   /** Runs a task on the machine of a handle, with the object itself. Use it for generic methods, whose types a handle loses. */
   on<T, Result>(
     handle: { readonly [held]?: T },
     task: (object: T) => Result,
-  ): Promise<Remote<Awaited<Result>>>;
+  ): Promise<RemoteValue<Awaited<Result>>>;
   /** Returns a value of a fast-check arbitrary. After a failure, it is shrunk together with the faults. */
   draw<T>(arbitrary: Arbitrary<T>): T;
 
@@ -114,16 +114,16 @@ export interface Sim {
   eventually(assertion: () => unknown, options?: Patience): Promise<void>;
 
   /** Crashes machines. `storage` says what happens to their files, and defaults to `lose-unsynced`. */
-  kill(machines: Machines, options: { readonly storage: Storage }): InjectedFault;
-  kill(...machines: Machines[]): InjectedFault;
+  kill(machines: Victims, options: { readonly storage: Storage }): InjectedFault;
+  kill(...machines: Victims[]): InjectedFault;
   /** Boots machines that are down. */
-  restart(...machines: Machines[]): void;
+  restart(...machines: Victims[]): void;
   /** Freezes machines, as a long garbage collection would. */
-  pause(...machines: Machines[]): InjectedFault;
+  pause(...machines: Victims[]): InjectedFault;
   /** Cuts machines off from all other servers and from each other. */
-  isolate(...machines: Machines[]): InjectedFault;
+  isolate(...machines: Victims[]): InjectedFault;
   /** Partitions the network into groups, or in any shape that a scenario file accepts, such as `'halves'`. */
-  partition(shape: readonly (readonly Machines[])[] | FaultEntry['partition']): InjectedFault;
+  partition(shape: readonly (readonly Victims[])[] | FaultEntry['partition']): InjectedFault;
   /**
    * Starts any fault that you can write in a scenario file.
    *

@@ -23,7 +23,7 @@ export function microseconds(time: VirtualTime): number {
 /** A body is stuck if, for this long and for this many events, it has got nowhere and has had no timer. */
 const patience = { us: 120_000_000, events: 10_000 };
 
-export class Waiting {
+export class BodyWaits {
   readonly #world: World;
   readonly #incarnation: Incarnation;
   readonly #waits = new Set<() => string>();

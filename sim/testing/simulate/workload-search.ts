@@ -11,7 +11,7 @@ import {
   seedsBetween,
   shrink,
 } from '../../engine/index.ts';
-import type { SetUp } from '../../engine/run/drivers/set-up.ts';
+import type { TestSetUp } from '../../engine/run/drivers/set-up.ts';
 import { focusedOn } from '../../engine/run/judging/causes.ts';
 import { asShrunk } from '../../engine/search/shrink/shrunk.ts';
 import { simulate } from '../../engine/search/simulate.ts';
@@ -20,11 +20,11 @@ import { wasStruck } from '../../engine/search/unproven.ts';
 import { exporterOf, homesOf, lackOfMember, type Offer, offersIn } from '../../programs/objects/exporters.ts';
 import type { ObjectMachine, RunningObject } from '../../programs/objects/running-object.ts';
 import type { Loaded } from '../../sweep/load/load.ts';
-import { type Drawn, Draws } from '../draws.ts';
-import type { Trial } from '../saved-failures.ts';
+import { type DrawnValues, Draws } from '../draws.ts';
+import type { TestCase } from '../saved-failures.ts';
 import type { Runner } from './runner.ts';
 import { RunningBody } from './running-body.ts';
-import { type Search, type Shrinking, type TestRun, trialOf } from './search.ts';
+import { caseOf, type Search, type ShrinkControl, type TestRun } from './search.ts';
 import type { Sim } from './types.ts';
 
 type WorkloadRun = TestRun<Scenario>;
@@ -64,21 +64,21 @@ export class WorkloadSearch implements Search<Scenario> {
 
   /** Calls each method once, without faults. A mistake in the test then becomes a reason of the type `set-up`. */
   tryOut(): Promise<WorkloadRun> {
-    return this.#run(trialOf('1'), { isTrial: true });
+    return this.#run(caseOf('1'), { isTrial: true });
   }
 
-  run(trial: Trial<Scenario>, record?: 'full'): Promise<WorkloadRun> {
-    return this.#run(trial, record ? { record } : {});
+  run(testCase: TestCase<Scenario>, record?: 'full'): Promise<WorkloadRun> {
+    return this.#run(testCase, record ? { record } : {});
   }
 
-  async shrink(failed: WorkloadRun, { isStopped, onGain }: Shrinking<Scenario>): Promise<WorkloadRun> {
+  async shrink(failed: WorkloadRun, { isStopped, onGain }: ShrinkControl<Scenario>): Promise<WorkloadRun> {
     const { scenario, catalogue } = this.#loaded;
     const [violation] = failed.outcome.violations;
-    const { drawn } = failed.trial;
-    const recorded = await this.run(failed.trial, 'full');
+    const { drawn } = failed.testCase;
+    const recorded = await this.run(failed.testCase, 'full');
     if (!recorded.hasFailed) return recorded;
     const shrunk = await shrink(
-      failed.trial.plan ?? scenario,
+      failed.testCase.plan ?? scenario,
       focusedOn(recorded.outcome, violation),
       async (plan, seed, record, replay) =>
         (await this.#run({ seed, drawn, plan }, { record, ...(replay && { replay }) })).outcome,
@@ -87,27 +87,27 @@ export class WorkloadSearch implements Search<Scenario> {
         budget: shrinkBudget,
         nowMs: () => 0,
         isStopped,
-        onGain: (plan, outcome) => onGain({ trial: { seed: outcome.seed, drawn, plan }, outcome }),
+        onGain: (plan, outcome) => onGain({ testCase: { seed: outcome.seed, drawn, plan }, outcome }),
       },
     );
     if (shrunk === undefined) return recorded;
-    let [best, runs]: [Trial<Scenario>, number] = [{ seed: shrunk.seed, drawn, plan: shrunk.scenario }, 0];
+    let [best, runs]: [TestCase<Scenario>, number] = [{ seed: shrunk.seed, drawn, plan: shrunk.scenario }, 0];
     const withValues = async (simpler: typeof drawn) => {
       const run = await this.run({ ...best, drawn: simpler });
       runs += 1;
       if (!run.outcome.violations.some(({ check }) => check === violation!.check)) return undefined;
-      best = run.trial;
+      best = run.testCase;
       return run.draws;
     };
     await recorded.draws.shrink(withValues, () => runs >= valueRunsMax || isStopped());
     return this.#run(best, { record: 'full' }, shrunk);
   }
 
-  variantsOf(trial: Trial<Scenario>): Trial<Scenario>[] {
-    return [trial];
+  variantsOf(testCase: TestCase<Scenario>): TestCase<Scenario>[] {
+    return [testCase];
   }
 
-  isDisarmed({ plan }: Trial<Scenario>, { outcome }: WorkloadRun): boolean {
+  isDisarmed({ plan }: TestCase<Scenario>, { outcome }: WorkloadRun): boolean {
     return plan !== undefined && plan.faults.length > 0 && !wasStruck(outcome);
   }
 
@@ -121,8 +121,8 @@ export class WorkloadSearch implements Search<Scenario> {
     return lacksEvidence(this.#loaded, outcomesOf(runs));
   }
 
-  async #run(trial: Trial<Scenario>, controls: RunOptions, shrunk?: Shrunk): Promise<WorkloadRun> {
-    const { seed, drawn, plan: scenario = this.#loaded.scenario } = trial;
+  async #run(testCase: TestCase<Scenario>, controls: RunOptions, shrunk?: Shrunk): Promise<WorkloadRun> {
+    const { seed, drawn, plan: scenario = this.#loaded.scenario } = testCase;
     const parts: Parts = { draws: new Draws(drawn) };
     const options = { ...this.#caches, ...controls, setUp: this.#setUpFor(drawn, parts) };
     const outcome = await this.#runner.run(seed, (pump, hooks) =>
@@ -133,17 +133,17 @@ export class WorkloadSearch implements Search<Scenario> {
     parts.body = undefined;
     const hasFailed = outcome.verdict === 'failed' && !hasOnlyWarnings(scenario, outcome);
     return {
-      trial,
+      testCase,
       outcome,
       hasFailed,
       draws,
       thrown: body?.thrown,
-      explain: this.#explain.bind(this, trial.plan, outcome, shrunk),
+      explain: this.#explain.bind(this, testCase.plan, outcome, shrunk),
     };
   }
 
   /** @param parts is filled in by each world. The seed's own comes last, after those that measure the system */
-  #setUpFor(drawn: Drawn, parts: Parts): SetUp {
+  #setUpFor(drawn: DrawnValues, parts: Parts): TestSetUp {
     return (run, host, done) => {
       const { exported } = run.world.programs;
       let offers = new Map<ObjectMachine, Offer>();

@@ -3,7 +3,7 @@ import { EventEmitter, once } from 'node:events';
 import { describe, expect, test, vi } from 'vitest';
 import { kvClients } from '../../../protocols/clients.ts';
 import { isRefused, isTimedOut } from '../../../protocols/host.ts';
-import type { Link } from '../../../sim/programs/objects/links.ts';
+import type { PeerLink } from '../../../sim/programs/objects/links.ts';
 import { Crashed } from '../../../sim/testing/simulate/calls.ts';
 import { calm, failure, passes } from './lab.ts';
 
@@ -263,7 +263,7 @@ describe('messages', () => {
     await passes({ faults: ['packet', 'partition'], seeds: 40 }, async (sim) => {
       const arrived: number[][] = [];
       const [node] = await sim.machines('n', 2, (m) => {
-        let current: { link: Link; sent: number };
+        let current: { link: PeerLink; sent: number };
         m.links((link) => {
           const items: number[] = [];
           current = { link, sent: 0 };

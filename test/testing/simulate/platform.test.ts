@@ -30,7 +30,7 @@ const onMachine = (feature: () => unknown) => async (sim: Parameters<Parameters<
 };
 
 test.each<[string, () => unknown, unknown]>([
-  ['Date', () => passedOn(() => Number(new Date())), 60_000],
+  ['Date', () => passedOn(() => Date.parse(new Date().toJSON())), 60_000],
   ['performance.now', () => passedOn(() => performance.now()), 60_000],
   ['process.hrtime', () => passedOn(() => Number(process.hrtime.bigint()) / 1e6), 60_000],
   ['process.uptime', () => passedOn(() => 1000 * process.uptime()), 60_000],

@@ -3,7 +3,7 @@ import { describe, expect, test } from 'vitest';
 import { installWrappers } from '../../../sim/sandbox/guards/guards.ts';
 import { callingLocation } from '../../../sim/testing/commands.ts';
 import { currentTest } from '../../../sim/testing/current-test.ts';
-import { trialOf } from '../../../sim/testing/simulate/search.ts';
+import { caseOf } from '../../../sim/testing/simulate/search.ts';
 import { prepare } from '../../../sim/testing/simulate/simulate.ts';
 import { hasPackages, inPackages, withoutPackages } from '../../packages/installed.ts';
 import { Lab } from './lab.ts';
@@ -27,7 +27,7 @@ function testsOf(load: () => Promise<Subject>): void {
       const { search } = await prepare(location, currentTest(location), options, body(true));
       const isFound = async (from: number) => {
         for (const seed of search.seedsBetween(from, from + 39))
-          if ((await search.run(trialOf(seed))).hasFailed) return true;
+          if ((await search.run(caseOf(seed))).hasFailed) return true;
         return false;
       };
       let found = 0;

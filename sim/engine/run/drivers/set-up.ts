@@ -5,16 +5,16 @@ import { alarm } from '../../world/machines/timers.ts';
 import type { ActiveDriver, Driver, DriverContext } from '../driver.ts';
 
 /** Runs on the machine of the test. It calls `done` once the system is ready, or else ends the run. Returns what reports on it. */
-export type SetUp = (run: DriverContext, host: Host<never>, done: () => void) => ActiveDriver['report'];
+export type TestSetUp = (run: DriverContext, host: Host<never>, done: () => void) => ActiveDriver['report'];
 
 /** The driver, which only starts once the set-up is done. Without a set-up, it is returned as it is. */
-export function afterSetUp(setUp: SetUp | undefined, driver: Driver): Driver {
+export function afterSetUp(setUp: TestSetUp | undefined, driver: Driver): Driver {
   return setUp === undefined
     ? driver
     : { ...driver, hasMachine: true, start: (run) => start(setUp, driver, run) };
 }
 
-function start(setUp: SetUp, driver: Driver, run: DriverContext): ActiveDriver {
+function start(setUp: TestSetUp, driver: Driver, run: DriverContext): ActiveDriver {
   const { world, phases, nemesis } = run;
   const clients: Host<never>[] = [];
   let schedule = () => {};

@@ -13,7 +13,7 @@ import type { FaultKind } from '../../world/spec.ts';
 import { type ChosenFault, StepFaultChooser } from './chooser.ts';
 import type { TestStep, TestStepType } from './table.ts';
 
-export interface StepFault extends ChosenFault {
+export interface PlannedStepFault extends ChosenFault {
   /** Its step, as in `n1 sends vote to n2`. */
   readonly at: string;
   /** Which occurrence of that step, from 1. */
@@ -24,7 +24,7 @@ export interface StepFault extends ChosenFault {
 export interface StepPlan {
   /** The longest pause before a call of the test. */
   readonly paceUs: number;
-  readonly faults: readonly StepFault[];
+  readonly faults: readonly PlannedStepFault[];
 }
 
 interface StepOptions {
@@ -43,8 +43,11 @@ const partitionUsMin = 20_000;
 
 export class StepFaults {
   /** The faults that have started so far. */
-  readonly struck: { readonly planned: StepFault; readonly started: StartedFault; readonly call: number }[] =
-    [];
+  readonly struck: {
+    readonly planned: PlannedStepFault;
+    readonly started: StartedFault;
+    readonly call: number;
+  }[] = [];
   readonly #run: RunContext;
   readonly #nemesis: Nemesis;
   readonly #given: StepPlan | undefined;
@@ -141,7 +144,7 @@ export class StepFaults {
       this.#start({ at, nth, ...chosen }, step);
   }
 
-  #start(planned: StepFault, { type }: TestStep): void {
+  #start(planned: PlannedStepFault, { type }: TestStep): void {
     const { world } = this.#run;
     const { at, nth, fault } = planned;
     const inject = () => {
