@@ -1,5 +1,6 @@
 /** What a test runner tells about the test that is running. Only Vitest tells everything, and only while tests do not run concurrently. */
 import { existsSync, readFileSync } from 'node:fs';
+import { getOrCreate } from '../check/collections.ts';
 import { framesOf, whereIn } from '../sandbox/guards/nondeterminism.ts';
 import { near } from '../sandbox/modules/module-error.ts';
 import type { Untyped } from '../sandbox/modules/node-internals.ts';
@@ -8,7 +9,7 @@ import type { TestLocation } from './commands.ts';
 export interface CurrentTest {
   /** Relative to the working directory if it is inside. */
   readonly file: string;
-  /** With those of its suites, if the runner tells them. */
+  /** With those of its suites, if the runner tells them. A test that calls from several lines gets a number for each further one. */
   readonly name: string;
   /** Is aborted when the test has timed out, or the user has cancelled it. */
   readonly signal?: AbortSignal | undefined;
@@ -22,6 +23,9 @@ const runners = globalThis as Untyped;
 // Captured at load, because the guards of a run replace it.
 const nowMs = Date.now;
 
+/** The lines from which each test has called, in order. */
+const callersByTest = new Map<string, Set<string | undefined>>();
+
 /** This share of a timeout is kept for the report. */
 const reservedShare = 0.2;
 
@@ -34,9 +38,13 @@ export function currentTest(location: TestLocation): CurrentTest {
   const task = current?.type === 'test' && !current.concurrent ? current : undefined;
   const known = task?.result?.errors?.length ?? 0;
   const lateMs = task?.timeout > 0 ? task.result?.startTime + (1 - reservedShare) * task.timeout : Infinity;
+  const file = state.testPath === undefined ? (location.file ?? 'test') : near(state.testPath);
+  const name = (current?.concurrent ? undefined : state.currentTestName) ?? nameInSource(location);
+  const callers = getOrCreate(callersByTest, `${file} ${name}`, () => new Set()).add(location.frames?.[0]);
+  const ordinal = [...callers].indexOf(location.frames?.[0]) + 1;
   return {
-    file: state.testPath === undefined ? (location.file ?? 'test') : near(state.testPath),
-    name: (current?.concurrent ? undefined : state.currentTestName) ?? nameInSource(location),
+    file,
+    name: ordinal === 1 ? name : `${name} (${ordinal})`,
     signal: task?.context?.signal,
     isLate: () => nowMs() > lateMs,
     takeSoftError() {

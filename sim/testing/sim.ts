@@ -9,9 +9,9 @@
 import { installWrappers } from '../sandbox/guards/guards.ts';
 
 export { Refused, TimedOut } from '../../protocols/host.ts';
+export { Crashed } from '../programs/objects/crashed.ts';
 export type { PeerLink as Link } from '../programs/objects/links.ts';
 export type { MachineApi as Machine } from '../programs/objects/objects.ts';
-export { Crashed } from './simulate/calls.ts';
 export type {
   DrivenOptions as WorkloadOptions,
   FaultName,

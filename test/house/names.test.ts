@@ -72,7 +72,9 @@ describe('nothing is called own or one', () => {
       expect.arrayContaining(['sim/main.ts', 'tools/build.mjs']),
     );
     // That file only lists the options that scenarios may write.
-    expect(sources.filter(({ path }) => !path.endsWith('names/generated.ts')).flatMap(vagueNames)).toEqual([]);
+    expect(sources.filter(({ path }) => !path.endsWith('names/generated.ts')).flatMap(vagueNames)).toEqual(
+      [],
+    );
   });
 
   test.each([

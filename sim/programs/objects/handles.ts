@@ -1,5 +1,6 @@
 /** Handles stand for objects and functions on another machine. Their properties are read directly, and their methods run on that machine. */
 import { propertiesOf } from '../../check/plain.ts';
+import { Crashed } from './crashed.ts';
 import type { ObjectMachine, RunningObject } from './running-object.ts';
 import { hasMethods, type Referrer } from './values.ts';
 
@@ -10,12 +11,12 @@ type Anything = any;
 export interface HandleTarget {
   readonly owner: ObjectMachine;
   /** The properties to follow. For a function, the object before the last of them is its `this`. */
-  readonly path: readonly string[];
+  readonly path: readonly (string | symbol)[];
   /** Where they begin, if not at the object that the machine has built last. Such a handle ends with that boot. */
   readonly origin?: { readonly running: RunningObject; readonly value: object };
 }
 
-export const methodName = ({ path }: HandleTarget): string => path.at(-1) ?? 'callback';
+export const methodName = ({ path }: HandleTarget): string => String(path.at(-1) ?? 'callback');
 
 /** What a target leads to, given the object that its machine has built. */
 export const resolveTarget = ({ path, origin }: HandleTarget, object: unknown): Anything =>
@@ -29,14 +30,20 @@ export function invoke(target: HandleTarget, object: unknown, args: readonly unk
   return Reflect.apply(resolveTarget(target, object), parent, args);
 }
 
+interface HandleUser {
+  call(target: HandleTarget, args: unknown[]): Promise<unknown>;
+  /** The machine whose code is running; undefined for the test. */
+  current(): ObjectMachine | undefined;
+}
+
 export class Handles {
-  readonly #call: (target: HandleTarget, args: unknown[]) => Promise<unknown>;
+  readonly #user: HandleUser;
   readonly #targets = new WeakMap<object, HandleTarget>();
   /** A value keeps its handle, so that a listener can be removed again. */
   readonly #known = new WeakMap<object, object>();
 
-  constructor(call: (target: HandleTarget, args: unknown[]) => Promise<unknown>) {
-    this.#call = call;
+  constructor(user: HandleUser) {
+    this.#user = user;
   }
 
   targetOf(value: unknown): HandleTarget | undefined {
@@ -97,31 +104,50 @@ export class Handles {
   }
 
   #function(target: HandleTarget, length: number): object {
-    const handle = (...args: unknown[]) => this.#call(target, args);
+    const handle = (...args: unknown[]) => this.#user.call(target, args);
     return length === 0 ? handle : Object.defineProperty(handle, 'length', { value: length });
+  }
+
+  /** `for await` cannot wait for the iterator itself, so each step does. */
+  #iterator(target: HandleTarget): object {
+    const remote: Promise<Anything> = this.#user.call(target, []);
+    const step = (name: string) => async (value?: unknown) =>
+      (await remote)[name]?.(value) ?? { done: true, value };
+    return { next: step('next'), return: step('return') };
   }
 
   #object(target: HandleTarget): object {
     const { owner, path, origin } = target;
     const object = (): Anything => propertiesOf(resolveTarget(target, owner.sample));
-    const methods = new Map<string, object>();
+    /** The handles of its methods, and what other machines have assigned to it. That must not reach the object without a message. */
+    const known = new Map<string | symbol, unknown>();
     const get = (key: string | symbol): unknown => {
       // Otherwise `await` would take the handle for a promise.
       if (key === 'then') return undefined;
+      if (known.has(key)) return known.get(key);
       const value = object()[key];
-      if (key === 'constructor') return value;
+      if (key === 'constructor' || value === undefined) return value;
+      if (key === Symbol.asyncIterator) return () => this.#iterator({ ...target, path: [...path, key] });
       if (typeof key === 'symbol') return typeof value === 'function' ? value.bind(object()) : value;
       if (this.#targets.has(value)) return value;
-      if (!hasMethods(value)) return origin !== undefined || owner.ready !== undefined ? value : undefined;
+      if (!hasMethods(value)) {
+        if (origin === undefined && owner.ready === undefined && this.#user.current() === undefined)
+          throw new Crashed(`${owner.machine.id} is down, so it has no ${key}`);
+        return value;
+      }
       if (typeof value !== 'function') return this.#create({ ...target, path: [...path, key] });
-      if (!methods.has(key)) methods.set(key, this.#create({ ...target, path: [...path, key] }));
-      return methods.get(key);
+      return known.set(key, this.#create({ ...target, path: [...path, key] })).get(key);
+    };
+    const set = (key: string | symbol, value: unknown): boolean => {
+      if ((this.#user.current() ?? owner) !== owner) return known.set(key, value).has(key);
+      known.delete(key);
+      return Reflect.set(object(), key, value);
     };
     return new Proxy(
       {},
       {
         get: (_, key) => get(key),
-        set: (_, key, value) => Reflect.set(object(), key, value),
+        set: (_, key, value) => set(key, value),
         has: (_, key) => key in object(),
         getPrototypeOf: () => Object.getPrototypeOf(object()),
         ownKeys: () => Object.keys(object()),

@@ -73,7 +73,10 @@ const restartMs = 1000;
 
 export class Objects {
   readonly machines = new Map<string, ObjectMachine>();
-  readonly handles = new Handles((target, args) => this.#call(target, args));
+  readonly handles = new Handles({
+    call: (target, args) => this.#call(target, args),
+    current: () => this.#boots.get(this.#context.world.actor!)?.running.owner,
+  });
   readonly #context: ObjectsContext;
   readonly #boots = new Map<
     Incarnation,

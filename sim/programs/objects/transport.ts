@@ -1,6 +1,5 @@
 /** Carries the datagrams and the requests of one boot of a machine, including its calls of handles. */
 import { propertiesOf } from '../../check/plain.ts';
-import { programmingErrorIn } from '../../engine/verdict/programming-errors.ts';
 import { CallRefused, PendingCall } from '../../engine/world/machines/call.ts';
 import { isPromise, replyFailure } from '../../engine/world/machines/host.ts';
 import { neverSettles } from '../../engine/world/machines/incarnation.ts';
@@ -10,7 +9,7 @@ import { type Handles, type HandleTarget, invoke, methodName } from './handles.t
 import type { ObjectMachine, RunningObject } from './running-object.ts';
 import { copy, kindOf, shown } from './values.ts';
 
-/** A request fails after this long without a sign of life from its receiver, and in any case after the second time. */
+/** A request fails after a silence of its receiver, or after the longest wait, whatever the receiver does. */
 const [silenceMs, waitMsMax] = [2_000, 60_000];
 
 /** Without a target, `args` are those of the function that was passed to `onMessage`. */
@@ -178,8 +177,8 @@ export class ObjectTransport {
     const succeeded = (value: unknown) => incarnation.run(() => this.#answer(request, { value }));
     const failed = (error: unknown) => {
       if (!incarnation.alive) return;
-      // The caller may expect errors and ignore them, which must not hide a bug or a failed assertion.
-      if (isBug(error)) world.dispatcher.uncaught(owner.machine.index, error);
+      // The caller may expect errors and ignore them, which must not hide a failed assertion.
+      if (isOfAssertion(error)) world.dispatcher.uncaught(owner.machine.index, error);
       else incarnation.run(() => this.#answer(request, { error }));
     };
     try {
@@ -220,8 +219,8 @@ export class ObjectTransport {
 }
 
 /** jest's assertions throw a plain `Error` with the result of their matcher. */
-const isBug = (error: unknown): boolean =>
-  programmingErrorIn(error) !== undefined || 'matcherResult' in propertiesOf(error);
+const isOfAssertion = (error: unknown): boolean =>
+  propertiesOf(error).name === 'AssertionError' || 'matcherResult' in propertiesOf(error);
 
 /** That a request was refused says nothing about the call that has made it, which may already have had an effect. */
 export const asOutcomeOfCaller = (error: unknown): unknown =>

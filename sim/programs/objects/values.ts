@@ -11,8 +11,19 @@ const isPlain = (value: object): boolean => {
   return prototype === null || Object.getPrototypeOf(prototype) === null;
 };
 
+function inheritsMethods(value: object): boolean {
+  for (
+    let link = Object.getPrototypeOf(value);
+    link !== null && Object.getPrototypeOf(link) !== null;
+    link = Object.getPrototypeOf(link)
+  )
+    if (Reflect.ownKeys(link).some((key) => key !== 'constructor')) return true;
+  return false;
+}
+
 /**
- * Like `structuredClone`, so an instance of a class becomes a plain object. But a `Buffer` stays one, and an error keeps its class and its fields.
+ * Like `structuredClone`, so an instance of a class with methods becomes a plain object. But a `Buffer` stays one, and an error keeps its
+ * class and its fields.
  * @throws TypeError for a promise, or a function that `refer` does not replace
  */
 export function copy<T>(value: T, refer?: Referrer): T {
@@ -58,12 +69,23 @@ function rebuilt(value: object, copyOf: CopyOf, copies: Map<unknown, unknown>): 
       return map;
     }
     if (value instanceof Error || types.isNativeError(value)) return errorLike(value);
+    // Objects of the platform, such as a `Blob` or a `CryptoKey`, hide their contents, and most cannot change.
+    if (Symbol.toStringTag in value) return value instanceof URL ? new URL(value) : value;
   }
-  const fields = begin<Record<string, unknown>>({});
+  const isRecord = !isPlain(value) && !inheritsMethods(value);
+  const fields = begin<Record<string, unknown>>(isRecord ? Object.create(Object.getPrototypeOf(value)) : {});
   for (const [key, field] of Object.entries(value))
     if (key !== '__proto__') fields[key] = copyOf(field, value);
   return fields;
 }
+
+/** A copy of the data in a value. Whatever has methods stays what it is. */
+export const copyOfData = <T>(value: T): T =>
+  copy(value, (part) =>
+    types.isProxy(part) || types.isPromise(part) || part instanceof Error || hasMethods(part)
+      ? part
+      : undefined,
+  );
 
 /** The fields of an error often lead to sockets and clients, so they are shared rather than copied. */
 function errorLike(error: Error): Error {
@@ -113,7 +135,7 @@ export function hasMethods(value: unknown): value is object {
   if (typeof value !== 'object' || value === null) return typeof value === 'function';
   if (Array.isArray(value) || ArrayBuffer.isView(value) || value instanceof Error) return false;
   if (Object.values(value).some((field) => typeof field === 'function')) return true;
-  if (isPlain(value)) return false;
+  if (!inheritsMethods(value)) return false;
   const { isMap, isSet, isDate, isRegExp, isAnyArrayBuffer, isNativeError, isPromise } = types;
   return ![isMap, isSet, isDate, isRegExp, isAnyArrayBuffer, isNativeError, isPromise].some((is) =>
     is(value),

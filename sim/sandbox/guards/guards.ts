@@ -242,7 +242,7 @@ function forbid<F extends AnyFunction>(original: F, what: string, { instead, whe
     apply(target, self, args) {
       const replacement = armed?.platform?.replacementFor(what);
       if (replacement !== undefined)
-        return replacement({ args, self, real: (...given) => Reflect.apply(target, self, given) });
+        return replacement({ args, real: (...given) => Reflect.apply(target, self, given) });
       if (armed !== undefined && (when === undefined || when(args, false))) {
         const substitute = running()?.substituteFor(what);
         if (substitute !== undefined) return Reflect.apply(substitute, self, args);
@@ -256,7 +256,7 @@ function forbid<F extends AnyFunction>(original: F, what: string, { instead, whe
     construct(target, args, newTarget) {
       const replacement = armed?.platform?.replacementFor(`new ${what}`);
       const real = (...given: unknown[]) => Reflect.construct(target, given, newTarget);
-      if (replacement !== undefined) return replacement({ args, self: newTarget, real }) as object;
+      if (replacement !== undefined) return replacement({ args, real }) as object;
       if (armed !== undefined && (when === undefined || when(args, true))) {
         const substitute = running()?.substituteFor(`new ${what}`);
         if (substitute !== undefined) return Reflect.apply(substitute, undefined, args) as object;
@@ -306,7 +306,7 @@ function allowedProperty(path: string, original: unknown): PropertyDescriptor | 
       apply(target, self, args) {
         const real = (...given: unknown[]) => unguarded(() => Reflect.apply(target, self, given));
         const replacement = armed?.platform?.replacementFor(path);
-        return replacement === undefined ? real(...args) : replacement({ args, self, real });
+        return replacement === undefined ? real(...args) : replacement({ args, real });
       },
     });
     originals.set(value, original);
@@ -331,7 +331,7 @@ function forbiddenProperty(
       // `DateTimeFormat.format` is a getter that returns a function.
       if (typeof value === 'function') return forbid(value, path.replace('.prototype.', '().'), forbidden);
       const replacement = armed?.platform?.replacementFor(path);
-      if (replacement !== undefined) return replacement({ args: [], self: this, real: () => value });
+      if (replacement !== undefined) return replacement({ args: [], real: () => value });
       const error = caught(path, forbidden.instead);
       if (error !== undefined) throw error;
       return value;

@@ -5,8 +5,6 @@ import { createRequire } from 'node:module';
 export interface WrappedCall {
   // biome-ignore lint/suspicious/noExplicitAny: each replacement knows the parameters of its function
   readonly args: any[];
-  /** `this`, or `new.target` for a constructor. */
-  readonly self: unknown;
   /** Calls what is wrapped. */
   real(...args: unknown[]): unknown;
 }
@@ -40,6 +38,8 @@ export function platformPlaces(): [owner: object, key: string, what: string][] {
     ...places('crypto.', crypto, randomized),
     ...methodsOf('crypto.subtle.', crypto.subtle),
     ...methodsOf('scheduler.', require('node:timers/promises').scheduler),
+    // The promise forms of `exec` and `execFile` do not go through their wrappers.
+    ...places('child_process.', require('node:child_process').ChildProcess.prototype, ['spawn']),
     ...places('', globalThis, ['CompressionStream', 'DecompressionStream']),
   ];
 }

@@ -13,11 +13,11 @@ import { minimal } from '../../engine/search/shrink/minimal.ts';
 import { asShrunk } from '../../engine/search/shrink/shrunk.ts';
 import { StepFaults, type StepPlan } from '../../engine/search/step-faults/step-faults.ts';
 import { hasOnlyWarnings } from '../../engine/search/sweep.ts';
+import { Crashed } from '../../programs/objects/crashed.ts';
 import type { Loaded } from '../../sweep/load/load.ts';
 import { foreignFrames } from '../commands.ts';
 import { type DrawnValues, Draws } from '../draws.ts';
 import type { TestCase } from '../saved-failures.ts';
-import { Crashed } from './calls.ts';
 import type { FaultName } from './options.ts';
 import type { Runner } from './runner.ts';
 import { RunningBody } from './running-body.ts';
@@ -43,8 +43,6 @@ const callsMax = 5;
 
 /** If more of the runs end at a crash, too few are left that show what happens after one. */
 const cutShortShareMax = 2 / 3;
-
-export const isCutShort = ({ thrown }: TestRun<unknown>): boolean => thrown?.error instanceof Crashed;
 
 export class BodySearch implements Search<StepPlan> {
   readonly #loaded: Loaded;
@@ -74,6 +72,8 @@ export class BodySearch implements Search<StepPlan> {
       testCase: { ...testCase, plan: faults?.plan },
       outcome,
       hasFailed: outcome.verdict === 'failed' && !hasOnlyWarnings(scenario, outcome),
+      isCutShort: body?.isCutShort === true,
+      wasStruck: (faults?.plan.faults.length ?? 0) > 0,
       draws,
       thrown: body?.thrown,
       explain: this.#explain.bind(this, outcome, body?.repeated ?? []),
@@ -171,24 +171,25 @@ export class BodySearch implements Search<StepPlan> {
   }
 
   doubtsAbout(runs: readonly BodyRun[]): string[] {
-    const cutShort = runs.filter(isCutShort);
+    const crashes = runs.flatMap(({ thrown }) => (thrown?.error instanceof Crashed ? thrown.error : []));
     const hasKill = ({ outcome }: BodyRun) => (outcome.faults.kill ?? 0) > 0;
-    const hasNoOtherKill = cutShort.length > 0 && runs.every((run) => isCutShort(run) || !hasKill(run));
-    if (cutShort.length > cutShortShareMax * runs.length || hasNoOtherKill) {
-      const { message } = cutShort[0]!.thrown!.error as Crashed;
+    const hasNoOtherKill = crashes.length > 0 && runs.every((run) => run.isCutShort || !hasKill(run));
+    if (crashes.length > cutShortShareMax * runs.length || hasNoOtherKill) {
+      const { message } = crashes[0]!;
       return [
-        `${cutShort.length} of ${runs.length} runs ended at a crash, before their last assertion (${message})`,
+        `${crashes.length} of ${runs.length} runs ended at a crash, before their last assertion (${message})`,
         'catch the error Crashed where the test makes that call',
       ];
     }
     // That no fault had an effect is reported with other advice.
     const { nemesis: _, ...scenario } = this.#loaded.scenario;
-    const outcomes = runs.filter((run) => !isCutShort(run)).map(({ outcome }) => outcome);
+    const outcomes = runs.filter(({ isCutShort }) => !isCutShort).map(({ outcome }) => outcome);
+    if (outcomes.length === 0) return ['fc.pre has discarded every run'];
     return judgeSweep({ ...this.#loaded, scenario }, outcomes).reasons.map(reasonText);
   }
 
   lacksEvidence(runs: readonly BodyRun[]): boolean {
-    return runs.some(isCutShort) && this.doubtsAbout(runs).length > 0;
+    return runs.some(({ isCutShort }) => isCutShort) && this.doubtsAbout(runs).length > 0;
   }
 
   /** @param repeated the parts of the history to leave out */

@@ -6,6 +6,7 @@ import type { DriverContext } from '../../engine/run/driver.ts';
 import type { Invocation, Reply, Session } from '../../engine/scenario/catalogue/session.ts';
 import type { StepFaults } from '../../engine/search/step-faults/step-faults.ts';
 import { inTurnOf } from '../../engine/world/machines/timers.ts';
+import { Crashed } from '../../programs/objects/crashed.ts';
 import {
   type Handles,
   type HandleTarget,
@@ -15,23 +16,8 @@ import {
 } from '../../programs/objects/handles.ts';
 import type { ObjectMachine, RunningObject } from '../../programs/objects/running-object.ts';
 import { asOutcomeOfCaller } from '../../programs/objects/transport.ts';
-import { briefly, shown } from '../../programs/objects/values.ts';
+import { briefly, copyOfData, shown } from '../../programs/objects/values.ts';
 import type { BodyWaits } from './waiting.ts';
-
-/**
- * A call rejects with this error if its machine crashes before it has returned. The call may have had an effect. If the test does not catch
- * it, the run ends without failing.
- *
- * @example
- * import { Crashed } from 'skerry/sim';
- *
- * const unlessCrashed = (error: unknown) => {
- *   if (!(error instanceof Crashed)) throw error;
- * };
- */
-export class Crashed extends Error {
-  override readonly name = 'Crashed';
-}
 
 type Result = { readonly value: unknown } | { readonly error: unknown };
 
@@ -84,18 +70,24 @@ export class TestCalls {
     [this.#recording, this.#faults] = [recording, faults];
   }
 
-  /** @throws TypeError if checks could not judge it */
+  /** @throws TypeError if checks could not judge it, or nobody can wait for it */
   call(target: HandleTarget, args: unknown[]): Promise<unknown> {
     const name = methodName(target);
+    if (this.#waiting.isInCondition)
+      throw new TypeError(
+        `the condition of sim.until cannot call ${name}, which returns a promise: read a property, or use sim.eventually`,
+      );
     if (this.#recording === 'store' && !isOfStore(name, args))
       throw new TypeError(
         `the checks only understand get(key), put(key, value) or set, delete(key) and cas(key, from, to): adapt ${name} in the machine's closure, or call it through sim.on if it neither reads nor writes`,
       );
+    // Machines that get the same argument must not share it.
+    const copies = copyOfData(args);
     const run = ({ object }: RunningObject) =>
       invoke(
         target,
         object,
-        args.map((arg) => this.#handles.atHome(arg, target.owner)),
+        copies.map((arg) => this.#handles.atHome(arg, target.owner)),
       );
     return this.#perform(
       { target, name, run },
@@ -189,7 +181,8 @@ export class TestCalls {
     const isShown =
       f === 'get' ||
       (value !== undefined && f !== 'put' && f !== 'delete' && this.#handles.targetOf(value) === undefined);
-    return isShown ? { value: shown(value) } : {};
+    const target = this.#handles.targetOf(value);
+    return isShown ? { value: shown(target ? resolveTarget(target, target.owner.sample) : value) } : {};
   }
 
   /** Waits for the machine if it is down. `done` is called in a turn of the test. */
@@ -203,7 +196,8 @@ export class TestCalls {
       let hasBegun = false;
       const onEnd = () => (hasBegun || origin ? fail(`crashed during ${call.name}`) : owner.whenReady(start));
       const settle = (result: Result) => running.incarnation.alive && open.delete(onEnd) && finish(result);
-      const succeed = (value: unknown) => settle({ value: this.#handles.forResult(running, value) ?? value });
+      const succeed = (value: unknown) =>
+        settle({ value: this.#handles.forResult(running, value) ?? copyOfData(value) });
       open.add(onEnd);
       inTurnOf(running.incarnation, 1, () => {
         hasBegun = true;

@@ -1,5 +1,6 @@
 /** Runs `simulate` inside a property of fast-check, which calls it again and again with other values. */
 import { getOrCreate } from '../../check/collections.ts';
+import { propertiesOf } from '../../check/plain.ts';
 import { stackHere } from '../../sandbox/guards/nondeterminism.ts';
 import type { TestLocation } from '../commands.ts';
 import { vitestWorker } from '../current-test.ts';
@@ -19,6 +20,19 @@ export class Property<Plan> {
   failure: TestRun<Plan>['testCase'] | undefined;
   /** Set after an error that is no failure of a run. No simpler value can explain that. */
   isHopeless = false;
+  #calls = 0;
+
+  /** Runs a call. fast-check makes the next one at once, so if none follows, a later one belongs to another property. */
+  async during(call: () => Promise<void>): Promise<void> {
+    const calls = ++this.#calls;
+    try {
+      await call();
+    } finally {
+      setImmediate(() => {
+        if (calls === this.#calls) [this.failure, this.isHopeless] = [undefined, false];
+      });
+    }
+  }
 }
 
 const withoutRunner = {};
@@ -37,8 +51,11 @@ export function callingProperty<Plan>({ frames = [] }: TestLocation): Property<P
   return getOrCreate(ofTest, frames[0] ?? '', () => new Property());
 }
 
+const footprint = Symbol.for('fast-check/PreconditionFailure');
+
+export const isDiscard = (error: unknown): boolean => propertiesOf(error).footprint === footprint;
+
 /** Has fast-check generate other values instead, as `fc.pre(false)` does. */
 export function discard(): never {
-  const footprint = Symbol.for('fast-check/PreconditionFailure');
   throw Object.assign(new Error('this run has proved nothing'), { footprint, interruptExecution: false });
 }

@@ -122,7 +122,10 @@ export class Runner {
   #restartAfterImports(): void {
     if (++this.#restarts > restartsMax) {
       try {
-        unsupported('import() of ever new modules', 'import them before the test calls simulate');
+        unsupported(
+          'import() of a missing module, or of ever new ones',
+          'mock it, or import it before the test calls simulate',
+        );
       } catch {
         return;
       }

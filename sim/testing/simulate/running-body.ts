@@ -10,10 +10,12 @@ import { formatDuration } from '../../engine/scenario/index.ts';
 import { runsProcesses } from '../../engine/scenario/machines/spec.ts';
 import type { StepFaults } from '../../engine/search/step-faults/step-faults.ts';
 import { type Incarnation, neverSettles } from '../../engine/world/machines/incarnation.ts';
+import { Crashed } from '../../programs/objects/crashed.ts';
 import { Objects } from '../../programs/objects/objects.ts';
 import type { RunningObject } from '../../programs/objects/running-object.ts';
 import { type Arbitrary, type Draws, isArbitrary } from '../draws.ts';
-import { Crashed, type RecordedCalls, TestCalls } from './calls.ts';
+import { type RecordedCalls, TestCalls } from './calls.ts';
+import { isDiscard } from './property.ts';
 import type { Runner } from './runner.ts';
 import { connectTo, fetchFrom } from './scenario-clients.ts';
 import { ScriptedFaults } from './scripted-faults.ts';
@@ -26,6 +28,8 @@ const bootedUs = 10_001;
 const settleUs = 50_000;
 const [pollUsMin, pollUsMax] = [10_000, 2_000_000];
 const linkUsMax = 5_000_000;
+/** A body that has been woken so often is taken to poll for ever. */
+const turnsMax = 50_000;
 
 export interface BodySetting {
   readonly runner: Runner;
@@ -43,6 +47,8 @@ export class RunningBody {
   /** The error that has ended the run, if the body or one of its machines has thrown it. */
   thrown: { readonly error: unknown } | undefined;
   isFinished = false;
+  /** Whether it has thrown an error that ends the run without failing it. */
+  isCutShort = false;
   /** The parts of the history that `eventually` has repeated since: from the first position, and before the second. */
   readonly repeated: [number, number][] = [];
   readonly #run: DriverContext;
@@ -50,6 +56,9 @@ export class RunningBody {
   readonly #setting: BodySetting;
   readonly #calls: TestCalls;
   readonly #scripted: ScriptedFaults;
+  #turns = 0;
+  /** How many calls of `eventually` are under way. */
+  #pollers = 0;
 
   constructor(run: DriverContext, host: Host<never>, setting: BodySetting) {
     const { world } = run;
@@ -99,11 +108,14 @@ export class RunningBody {
     this.waiting.watch(isHindered, () => {
       if (!this.isFinished) end({ check: testCheck, message: this.stuckText, about: {}, atUs: world.nowUs });
     });
+    world.observers.subscribe({ turn: ({ incarnation }) => this.#afterTurn(incarnation) });
     this.waiting.after(bootedUs, async () => {
       try {
         const result = await body();
         const soft = runner.test.takeSoftError();
         if (soft !== undefined) throw soft;
+        if (this.#pollers > 0)
+          throw new TypeError('the body has returned before sim.eventually has: await it');
         onReturn(result);
         this.isFinished = true;
       } catch (error) {
@@ -122,7 +134,8 @@ export class RunningBody {
     [this.thrown, this.isFinished] = [{ error }, true];
     const text = error instanceof Error ? error.message : `it threw ${formatThrown(error)}`;
     const message = text === '' ? 'it threw an error without a message' : text;
-    end(error instanceof Crashed ? undefined : { check: testCheck, message, about: {}, atUs: world.nowUs });
+    this.isCutShort = error instanceof Crashed || isDiscard(error);
+    end(this.isCutShort ? undefined : { check: testCheck, message, about: {}, atUs: world.nowUs });
   }
 
   /** What the body gets. No member needs `this`. */
@@ -145,7 +158,10 @@ export class RunningBody {
       sleep: (time) => this.waiting.sleep(microseconds(time)),
       until: (condition, { within = '10s', what = 'a condition' } = {}) =>
         this.waiting.until(condition, microseconds(within), what),
-      eventually: (assertion, options) => this.#held(() => this.#eventually(assertion, options)),
+      eventually: (assertion, options) => {
+        this.#pollers += 1;
+        return this.#held(() => this.#eventually(assertion, options)).finally(() => this.#pollers--);
+      },
       kill: (...given: Victims[]) => {
         const last = propertiesOf(given.at(-1));
         const hasOptions =
@@ -167,6 +183,15 @@ export class RunningBody {
       heal: () => faults.endAll(),
     };
     return sim;
+  }
+
+  #afterTurn(incarnation: Incarnation | undefined): void {
+    const soft = this.#pollers > 0 ? undefined : this.#setting.runner.test.takeSoftError();
+    if (soft !== undefined) this.fail(soft);
+    if (incarnation !== this.#incarnation || this.isFinished || ++this.#turns < turnsMax) return;
+    const { world, end } = this.#run;
+    const message = `the test has not ended after ${turnsMax} steps; if it polls in a loop, use sim.until or sim.eventually`;
+    end({ check: testCheck, message, about: {}, atUs: world.nowUs });
   }
 
   /** @throws Error if a handle has outlived its simulation */
@@ -256,9 +281,9 @@ export class RunningBody {
         const result = await assertion();
         const soft = this.#setting.runner.test.takeSoftError();
         if (soft !== undefined) throw soft;
-        if (result !== false) return;
+        if (result === undefined || result) return;
         throw new Error(
-          `the assertion of sim.eventually still returned false after ${formatDuration(withinUs)}`,
+          `the assertion of sim.eventually still returned ${result} after ${formatDuration(withinUs)}`,
         );
       } catch (error) {
         if (world.nowUs >= endUs) throw error;

@@ -8,6 +8,10 @@ export interface TestRun<Plan> {
   readonly testCase: TestCase<Plan>;
   readonly outcome: Outcome;
   readonly hasFailed: boolean;
+  /** Whether it has ended before the body has, without failing: at a crash, or at `fc.pre`. */
+  readonly isCutShort: boolean;
+  /** Whether a random fault has had an effect. */
+  readonly wasStruck: boolean;
   readonly draws: Draws;
   /** The error that has ended it, if the body or a machine has thrown one. */
   readonly thrown: { readonly error: unknown } | undefined;

@@ -1,13 +1,11 @@
 /** The course of one call of `simulate`: its saved failures, then its seeds, and then either shrinking or the verdict on all runs. */
 import { printableLines, traceLines } from '../../../reports/index.ts';
-import { wasStruck } from '../../engine/search/unproven.ts';
 import { masked } from '../../programs/secrets/secrets.ts';
 import type { Loaded } from '../../sweep/load/load.ts';
 import type { TestLocation } from '../commands.ts';
 import type { SavedFailures, TestCase } from '../saved-failures.ts';
 import { seedInFocus } from '../seeds.ts';
 import { warningsOfPass } from '../warnings.ts';
-import { isCutShort } from './body-search.ts';
 import { doubtError, failureError } from './failure.ts';
 import { discard, discardedMax, type Property } from './property.ts';
 import type { Runner } from './runner.ts';
@@ -75,7 +73,11 @@ export class SimulatedTest<Plan> {
    * One call of a property. It cannot know whether it is the last, so it only counts if all runs so far would pass together.
    * @throws SimulationError, or the error that has fast-check discard its values
    */
-  async runIn(property: Property<Plan>): Promise<void> {
+  runIn(property: Property<Plan>): Promise<void> {
+    return property.during(() => this.#runIn(property));
+  }
+
+  async #runIn(property: Property<Plan>): Promise<void> {
     const { search, saved, location, seedsPerCall: count, warn } = this.#parts;
     if (property.isHopeless) discard();
     const { failure } = property;
@@ -100,12 +102,13 @@ export class SimulatedTest<Plan> {
       }
       if (!known.includes(testCase)) runs.push(run);
     }
-    if (failure !== undefined) return;
+    // For fast-check, that is as good as a pass while it shrinks. At any other time, it must not count as one.
+    if (failure !== undefined) discard();
     const isSettled = property.runs.length >= settledRuns && property.discardedInRow === 0;
     if (!isSettled) property.runs.push(...runs);
     const doubts = isSettled ? [] : this.#doubtsAbout(property.runs);
     const counts = (run: TestRun<Plan>) =>
-      !this.#lacksFaults([run]) && !isCutShort(run) && run.outcome.verdict !== 'inconclusive';
+      !this.#lacksFaults([run]) && !run.isCutShort && run.outcome.verdict !== 'inconclusive';
     property.discardedInRow = doubts.length === 0 && runs.some(counts) ? 0 : property.discardedInRow + 1;
     if (property.discardedInRow === 0) return;
     if (property.discardedInRow < discardedMax) discard();
@@ -127,7 +130,7 @@ export class SimulatedTest<Plan> {
   #lacksFaults(runs: readonly TestRun<Plan>[]): boolean {
     return (
       this.#parts.loaded.scenario.nemesis !== undefined &&
-      !runs.some((run) => wasStruck(run.outcome) && !isCutShort(run))
+      !runs.some(({ wasStruck, isCutShort }) => wasStruck && !isCutShort)
     );
   }
 

@@ -38,18 +38,22 @@ declare const held: unique symbol;
 
 /**
  * An object that lives on a machine. Its methods run there, and return promises. A call from the test bypasses the network, and one from
- * another machine crosses it. Properties are read directly. A result that has methods is a handle, too.
+ * another machine crosses it. Data in arguments and results are copied, and a result that has methods is a handle, too. Properties are
+ * read directly, and throw `Crashed` while the machine is down.
  */
 export type ObjectHandle<T> = { readonly [Key in keyof T]: RemoteValue<T[Key]> } & { readonly [held]?: T };
 
 /** A handle or the name of a machine, or a list of those. A name may also be a target of scenario files, such as `leader` or `minority`. */
 export type Victims = object | HostId;
 
-type Tuple<T, Length extends number, Built extends T[] = []> = number extends Length
+/** What a closure has returned gets a handle even if it is data, such as a `Set`. */
+type Built<T> = T extends Data & object ? ObjectHandle<T> : RemoteValue<T>;
+
+type Tuple<T, Length extends number, Items extends T[] = []> = number extends Length
   ? T[]
-  : Built['length'] extends Length
-    ? Built
-    : Tuple<T, Length, [...Built, T]>;
+  : Items['length'] extends Length
+    ? Items
+    : Tuple<T, Length, [...Items, T]>;
 
 type FaultEntry = NonNullable<WrittenScenario['faults']>[number];
 
@@ -89,7 +93,7 @@ export interface Sim {
     name: string,
     count: Count,
     build: (machine: MachineApi) => T,
-  ): Promise<Tuple<RemoteValue<Awaited<T>>, Count>>;
+  ): Promise<Tuple<Built<Awaited<T>>, Count>>;
   /** Runs a task on the machine of a handle, with the object itself. Use it for generic methods, whose types a handle loses. */
   on<T, Result>(
     handle: { readonly [held]?: T },
@@ -107,7 +111,7 @@ export interface Sim {
    */
   until(condition: () => boolean, options?: Patience & { readonly what?: string }): Promise<void>;
   /**
-   * Ends all faults, and repeats an assertion until it neither throws nor returns `false`. No random fault strikes meanwhile.
+   * Ends all faults, and repeats an assertion until it neither throws nor returns a falsy value other than `undefined`. No random fault strikes meanwhile.
    *
    * @throws the last error of the assertion after `options.within` (default: 30 virtual seconds).
    */

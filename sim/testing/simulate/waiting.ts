@@ -4,6 +4,7 @@ import { formatDuration, parseDuration } from '../../engine/scenario/index.ts';
 import type { Incarnation } from '../../engine/world/machines/incarnation.ts';
 import { alarm, inTurnOf, SimulatedTimer } from '../../engine/world/machines/timers.ts';
 import type { World } from '../../engine/world/world.ts';
+import { Crashed } from '../../programs/objects/crashed.ts';
 import type { VirtualTime } from './types.ts';
 
 /** @throws RangeError if it is no duration */
@@ -24,6 +25,8 @@ export function microseconds(time: VirtualTime): number {
 const patience = { us: 120_000_000, events: 10_000 };
 
 export class BodyWaits {
+  /** Whether a condition of `until` is running. */
+  isInCondition = false;
   readonly #world: World;
   readonly #incarnation: Incarnation;
   readonly #waits = new Set<() => string>();
@@ -83,12 +86,7 @@ export class BodyWaits {
 
   async until(condition: () => boolean, withinUs: number, what: string): Promise<void> {
     const untilUs = this.#world.nowUs + withinUs;
-    for (let isTrue = condition(); isTrue !== true; isTrue = condition()) {
-      if (typeof propertiesOf(isTrue).then === 'function')
-        throw new TypeError(
-          'the condition of sim.until cannot be asynchronous: use sim.eventually, or a loop with sim.sleep',
-        );
-      if (isTrue) return;
+    while (!this.#evaluate(condition)) {
       if (this.#world.nowUs >= untilUs)
         throw new Error(`timed out after ${formatDuration(withinUs)} waiting for ${what}`);
       await this.#trueOrLate(condition, untilUs);
@@ -99,7 +97,7 @@ export class BodyWaits {
    * Calls `onStuck` if the body gets nowhere although the machines are busy. If they are idle, the run soon reaches its end.
    * @param isHindered whether a random fault has been in force since a time
    */
-  watch(isHindered: (sinceUs: number) => boolean, onStuck: (sinceUs: number) => void): void {
+  watch(isHindered: (sinceUs: number) => boolean, onStuck: () => void): void {
     const world = this.#world;
     const isOwnTimer = (payload: unknown) =>
       payload instanceof SimulatedTimer && payload.incarnation === this.#incarnation;
@@ -112,7 +110,7 @@ export class BodyWaits {
         [...world.loop.queue.payloads].some(isOwnTimer)
       )
         last = progress();
-      else if (world.loop.event - last.event > patience.events) return onStuck(last.atUs);
+      else if (world.loop.event - last.event > patience.events) return onStuck();
       world.at(world.nowUs + Math.max(patience.us, Math.floor(world.nowUs / 4)), look);
     };
     world.at(world.nowUs + patience.us, look);
@@ -137,7 +135,7 @@ export class BodyWaits {
       });
       this.#conditions!.push(() => {
         try {
-          if (!isLate && !this.#asTest(condition)) return false;
+          if (!isLate && !this.#evaluate(condition)) return false;
           this.after(0, resolve);
         } catch (error) {
           this.after(0, () => reject(error));
@@ -148,14 +146,19 @@ export class BodyWaits {
     });
   }
 
-  /** Gives a task the clock of the test, whichever machine has its turn. */
-  #asTest<T>(task: () => T): T {
+  /** Evaluates a condition as the test, whichever machine has its turn. It is false if it reads from a machine that is down. */
+  #evaluate(condition: () => boolean): boolean {
     const { actor } = this.#world;
-    this.#world.actor = this.#incarnation;
+    [this.#world.actor, this.isInCondition] = [this.#incarnation, true];
     try {
-      return task();
+      const result = condition();
+      if (typeof propertiesOf(result).then !== 'function') return result;
+      throw new TypeError('the condition of sim.until cannot be asynchronous: use sim.eventually');
+    } catch (error) {
+      if (error instanceof Crashed) return false;
+      throw error;
     } finally {
-      this.#world.actor = actor;
+      [this.#world.actor, this.isInCondition] = [actor, false];
     }
   }
 }

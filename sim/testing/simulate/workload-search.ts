@@ -136,6 +136,8 @@ export class WorkloadSearch implements Search<Scenario> {
       testCase,
       outcome,
       hasFailed,
+      isCutShort: false,
+      wasStruck: wasStruck(outcome),
       draws,
       thrown: body?.thrown,
       explain: this.#explain.bind(this, testCase.plan, outcome, shrunk),

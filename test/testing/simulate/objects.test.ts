@@ -3,8 +3,8 @@ import { EventEmitter, once } from 'node:events';
 import { describe, expect, test, vi } from 'vitest';
 import { kvClients } from '../../../protocols/clients.ts';
 import { isRefused, isTimedOut } from '../../../protocols/host.ts';
+import { Crashed } from '../../../sim/programs/objects/crashed.ts';
 import type { PeerLink } from '../../../sim/programs/objects/links.ts';
-import { Crashed } from '../../../sim/testing/simulate/calls.ts';
 import { calm, failure, passes } from './lab.ts';
 
 const sleep = (ms: number) => new Promise((resolve) => setTimeout(resolve, ms));

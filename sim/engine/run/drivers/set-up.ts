@@ -22,7 +22,7 @@ function start(setUp: TestSetUp, driver: Driver, run: DriverContext): ActiveDriv
     // The run keeps its reference to the same object.
     const { boot } = Object.assign(driving, driver.start(run));
     schedule();
-    // The duration of a plan already includes its set-up.
+    // Random faults get the whole duration. Without a nemesis, this is the plan of a run, whose times already allow for the set-up.
     if (nemesis !== undefined) phases.delay(world.nowUs);
     for (const host of clients) void alarm(world.machine(host.id).incarnation!, 0).then(() => boot(host));
   };

@@ -18,7 +18,7 @@ export interface FaultNotation<K extends FaultKind = FaultKind, W = unknown> {
   readonly examples: readonly string[];
   readonly schema: z.ZodType<FaultOf<K>, W>;
   /** The inverse of `schema`. */
-  write(fault: FaultOf<K>): W;
+  write(fault: FaultOf<K>): NoInfer<W>;
   /** The machines that the fault names, with their places. Default: those of `targets`. */
   mentions?(fault: FaultOf<K>, path: Path): Mention[];
 }

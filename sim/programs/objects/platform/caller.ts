@@ -18,5 +18,8 @@ export interface CallingMachine {
   fetch?: ((url: string, init?: RequestInit) => Promise<Response>) | undefined;
 }
 
+/** For a function that is harmless, or that only calls others which are replaced. */
+export const asItIs = ({ args, real }: WrappedCall): unknown => real(...args);
+
 /** By the name of what each replaces. */
 export type Replacements = Readonly<Record<string, (call: WrappedCall, machine: CallingMachine) => unknown>>;

@@ -1,11 +1,11 @@
-/** Lets objects read the files of their project and its packages, and print. That takes no virtual time, so `import()` works, too. */
+/** Lets objects read the files of their project and its packages. That takes no virtual time, so `import()` works, too. */
 import fs from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { unguarded } from '../../../sandbox/guards/guards.ts';
 import { unsupported } from '../../../sandbox/guards/unsupported.ts';
 import type { Untyped } from '../../../sandbox/modules/node-internals.ts';
-import type { Replacements } from './caller.ts';
+import { asItIs, type Replacements } from './caller.ts';
 import { later } from './time.ts';
 
 export const insteadOfFiles =
@@ -69,5 +69,6 @@ export const files: Replacements = {
         perform(name, args),
   ),
   // It calls `fs.open` and `fs.read`.
-  'fs.createReadStream': ({ args, real }) => real(...args),
+  'fs.createReadStream': asItIs,
+  'fs.promises.open': () => unsupported('fs.promises.open', 'use readFile, or keep the file in m.disk'),
 };

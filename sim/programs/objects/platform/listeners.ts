@@ -1,15 +1,28 @@
-/** Removes the listeners of a machine when it crashes. An emitter that outlives it, such as `process`, would otherwise keep calling them. */
+/**
+ * Removes the listeners of a machine when it crashes, or its run is over. An emitter that outlives it, such as `process` or one in a module,
+ * would otherwise keep calling them.
+ */
 import { EventEmitter } from 'node:events';
 import type { Incarnation } from '../../../engine/world/machines/incarnation.ts';
 
-type Add = (this: EventEmitter, event: string, listener: () => void) => EventEmitter;
+type Method = (this: object, ...args: unknown[]) => unknown;
+type Prototype = Record<string, Method>;
 
-const prototype = EventEmitter.prototype as unknown as Record<string, Add>;
-/** `once` calls the first of these, and `prependOnceListener` the last. */
-const methods = ['on', 'addListener', 'prependListener'];
+const [emitters, targets] = [EventEmitter.prototype, EventTarget.prototype] as unknown as [
+  Prototype,
+  Prototype,
+];
+
+/** The methods that add a listener, and those that take the same arguments to remove it. `once` calls one of them. */
+const methods: readonly [Prototype, add: string, remove: string][] = [
+  [emitters, 'on', 'removeListener'],
+  [emitters, 'addListener', 'removeListener'],
+  [emitters, 'prependListener', 'removeListener'],
+  [targets, 'addEventListener', 'removeEventListener'],
+];
 
 export class MachineListeners {
-  readonly #added = new Map<Incarnation, [EventEmitter, string, () => void][]>();
+  readonly #removals = new Map<Incarnation, (() => void)[]>();
   readonly #current: () => Incarnation | undefined;
 
   /** @param current returns the machine whose code is running, if it is that of an object */
@@ -19,34 +32,37 @@ export class MachineListeners {
 
   /** Notes who adds a listener, until the returned function is called. */
   follow(): () => void {
-    const originals = methods.map((name) => prototype[name]!);
     const note = this.#note.bind(this);
-    for (const [at, name] of methods.entries())
-      prototype[name] = function (event, listener) {
-        note(this, event, listener);
-        return originals[at]!.call(this, event, listener);
+    const restore = methods.map(([prototype, add, remove]) => {
+      const original = prototype[add]!;
+      prototype[add] = function (...args) {
+        const result = original.apply(this, args);
+        note(() => prototype[remove]!.apply(this, args));
+        return result;
       };
+      return () => Object.assign(prototype, { [add]: original });
+    });
     return () => {
-      for (const [at, name] of methods.entries()) prototype[name] = originals[at]!;
+      for (const step of restore) step();
     };
   }
 
-  /** To be called when the run is over. Its objects go with it, so only `process` needs to forget them. */
+  /** To be called when the run is over. */
   release(): void {
-    for (const [emitter, event, listener] of [...this.#added.values()].flat())
-      if (emitter === process) emitter.removeListener(event, listener);
+    for (const owner of this.#removals.keys()) this.#removeAll(owner);
   }
 
-  #note(emitter: EventEmitter, event: string, listener: () => void): void {
+  #note(removal: () => void): void {
     const owner = this.#current();
     if (owner === undefined) return;
-    if (!this.#added.has(owner)) {
-      this.#added.set(owner, []);
-      owner.endTasks.push(() => {
-        for (const [each, name, added] of this.#added.get(owner)!)
-          EventEmitter.prototype.removeListener.call(each, name, added);
-      });
+    if (!this.#removals.has(owner)) {
+      this.#removals.set(owner, []);
+      owner.endTasks.push(() => this.#removeAll(owner));
     }
-    this.#added.get(owner)!.push([emitter, event, listener]);
+    this.#removals.get(owner)!.push(removal);
+  }
+
+  #removeAll(owner: Incarnation): void {
+    for (const removal of this.#removals.get(owner)!.splice(0)) removal();
   }
 }

@@ -17,7 +17,7 @@ import { unsupported } from '../../../sandbox/guards/unsupported.ts';
 import type { Untyped } from '../../../sandbox/modules/node-internals.ts';
 import { sourcesOf } from '../../process/crypto/randomness.ts';
 import { followPromises } from '../promise-owners.ts';
-import type { CallingMachine, Replacements } from './caller.ts';
+import { asItIs, type CallingMachine, type Replacements } from './caller.ts';
 import { files, insteadOfFiles } from './files.ts';
 import { MachineListeners } from './listeners.ts';
 import { createChannel } from './message-channel.ts';
@@ -29,8 +29,6 @@ const insteadOfNetwork =
   'give the code a transport that uses m.send, m.request or m.links, or test it as a program';
 
 const { WebAssembly } = globalThis as Untyped;
-
-const asItIs: Replacements[string] = ({ args, real }) => real(...args);
 
 const replacements: Replacements = {
   ...time,
@@ -152,7 +150,7 @@ export class ObjectPlatform implements Platform {
 
   replacementFor(what: string): ((call: WrappedCall) => unknown) | undefined {
     if (what === 'Error.prepareStackTrace') return undefined;
-    if (allowed.includes(what)) return (call) => this.#print(call);
+    if (allowed.includes(what)) return (call) => this.#print(what, call);
     const machine = this.#current();
     if (machine === undefined) return undefined;
     if (this.#isAbandoned && !(what in time || what in machineGlobals))
@@ -176,9 +174,14 @@ export class ObjectPlatform implements Platform {
   }
 
   /** A test runner may start timers of its own in order to collect the output. */
-  #print({ args, real }: WrappedCall): unknown {
+  #print(what: string, { args, real }: WrappedCall): unknown {
     // A library may log the error that ends the turn of a crashed machine.
-    if (this.isMuted || this.#world?.actor?.alive === false) return true;
+    const isSilent = this.isMuted || this.#world?.actor?.alive === false;
+    const machine = this.#current();
+    const callback =
+      machine && what.endsWith('.write') && typeof args.at(-1) === 'function' ? args.pop() : undefined;
+    if (callback !== undefined) later(machine!, callback);
+    if (isSilent) return true;
     return this.#realWork === undefined ? real(...args) : this.#realWork.ignoring(() => real(...args));
   }
 

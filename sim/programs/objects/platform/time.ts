@@ -4,7 +4,7 @@ import { isCalledByNode, originalOf } from '../../../sandbox/guards/guards.ts';
 import { immediateMs, machineGlobals } from '../../../sandbox/guards/machine-globals.ts';
 import type { Untyped } from '../../../sandbox/modules/node-internals.ts';
 import { temporalNow } from '../../process/intrinsics/temporal.ts';
-import type { CallingMachine, Replacements } from './caller.ts';
+import { asItIs, type CallingMachine, type Replacements } from './caller.ts';
 
 /** Lets a callback see the values of `AsyncLocalStorage` that its caller sees. */
 function inContext(callback: unknown): unknown {
@@ -62,8 +62,6 @@ const temporal = [
 
 const formatting: Replacements[string] = ({ args: [date], real }, { globals }) =>
   real(date ?? globals.clock.now());
-/** These only read the clock through `process.hrtime`, or print. */
-const unchanged: Replacements[string] = ({ args, real }) => real(...args);
 
 export const time: Replacements = {
   ...Object.fromEntries([...timers, ...temporal]),
@@ -88,7 +86,8 @@ export const time: Replacements = {
   },
   'Intl.DateTimeFormat().format': formatting,
   'Intl.DateTimeFormat.prototype.formatToParts': formatting,
-  'console.time': unchanged,
-  'console.timeLog': unchanged,
-  'console.timeEnd': unchanged,
+  // These only read the clock through `process.hrtime`.
+  'console.time': asItIs,
+  'console.timeLog': asItIs,
+  'console.timeEnd': asItIs,
 };
