@@ -1,6 +1,8 @@
 /** What a test runner tells about the test that is running. Only Vitest tells everything, and only while tests do not run concurrently. */
+
 import { existsSync, readFileSync } from 'node:fs';
 import { getOrCreate } from '../check/collections.ts';
+import { originalOf } from '../sandbox/guards/guards.ts';
 import { framesOf, whereIn } from '../sandbox/guards/nondeterminism.ts';
 import { near } from '../sandbox/modules/module-error.ts';
 import type { Untyped } from '../sandbox/modules/node-internals.ts';
@@ -21,7 +23,7 @@ export interface CurrentTest {
 
 const runners = globalThis as Untyped;
 // Captured at load, because the guards of a run replace it.
-const nowMs = Date.now;
+const nowMs = originalOf(Date.now);
 
 /** The lines from which each test has called, in order. */
 const callersByTest = new Map<string, Set<string | undefined>>();

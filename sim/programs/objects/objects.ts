@@ -48,7 +48,7 @@ export interface MachineApi<Message = Anything, Reply = Anything> {
   /**
    * Loads a module and its imports afresh, so that their variables are lost in a crash and shared with no other machine. Mocks do not
    * apply to it.
-   * @param path relative to the file that calls `simulate`
+   * @param path the name of a package, or a path relative to the file that calls `simulate`
    */
   load<Module = Anything>(path: string | URL): Module;
   /**

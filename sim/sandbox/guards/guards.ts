@@ -144,7 +144,10 @@ export function installWrappers(): () => void {
         ? { owner: owner as Owner, key, guarded: forbiddenProperty(current, what, harmless) }
         : [];
     });
-    const restore = [swapAll([...swaps, ...further]), swapAll(constructorSwaps([...swaps, ...further]))];
+    const restore = [
+      swapAll([...swaps, ...further]),
+      swapAll(constructorSwaps([...swaps, ...further, ...modulePlaces()])),
+    ];
     syncBuiltinESMExports();
     uninstall = () => {
       for (const step of restore) step();
@@ -161,7 +164,7 @@ export function installWrappers(): () => void {
 const harmless: Forbidden = { instead: '', when: () => false };
 
 /** Keeps `new Date().constructor === Date` true. */
-const constructorSwaps = (done: readonly Swap[]): Swap[] =>
+const constructorSwaps = (done: readonly Pick<Swap, 'owner' | 'key'>[]): Swap[] =>
   done.flatMap(({ owner, key }) => {
     const wrapper = /^[A-Z]/.test(key) ? (owner[key] as AnyFunction | undefined) : undefined;
     const guarded = { value: wrapper, writable: true, configurable: true };
@@ -232,7 +235,7 @@ function machineFor(what: string): GlobalsSource | undefined {
 
 const originals = new WeakMap<object, unknown>();
 
-/** The function behind a wrapper, for code that simulates what it replaces. */
+/** The function behind a wrapper. A module that copies a function while it loads needs this, since `installWrappers` may have come first. */
 export const originalOf = <F>(wrapper: F): F =>
   typeof wrapper === 'function' ? ((originals.get(wrapper) as F | undefined) ?? wrapper) : wrapper;
 
@@ -386,9 +389,25 @@ function swap({ owner, key, guarded }: Swap): () => void {
   };
 }
 
+/** The forbidden functions of Node's modules. */
+function modulePlaces(): { owner: Owner; key: string; what: string; forbidden: Forbidden }[] {
+  const require = createRequire(import.meta.url);
+  return Object.entries(modules).flatMap(([name, forbidden]) => {
+    const owner = require(`node:${name}`) as Owner;
+    return (forbidden.only ?? Object.keys(owner))
+      .filter((key) => typeof Object.getOwnPropertyDescriptor(owner, key)?.value === 'function')
+      .map((key) => ({
+        owner,
+        key,
+        what: `${name.replace('/', '.')}.${key}`,
+        // A function that is also a global variable follows the same rule.
+        forbidden: (name === 'timers' && globals[key]) || forbidden,
+      }));
+  });
+}
+
 /** Wraps the functions of Node's modules, and returns a function that restores them. */
 function wrapModules(): () => void {
-  const require = createRequire(import.meta.url);
   const undo: (() => void)[] = [];
   const wrap = (owner: Owner, key: string, what: string, forbidden: Forbidden) => {
     const before = Object.getOwnPropertyDescriptor(owner, key);
@@ -401,14 +420,7 @@ function wrapModules(): () => void {
       if (owner[key] === wrapped) owner[key] = before.value;
     });
   };
-  for (const [name, forbidden] of Object.entries(modules)) {
-    const owner = require(`node:${name}`) as Owner;
-    const prefix = name.replace('/', '.');
-    for (const key of forbidden.only ?? Object.keys(owner)) {
-      // A function that is also a global variable follows the same rule.
-      wrap(owner, key, `${prefix}.${key}`, (name === 'timers' && globals[key]) || forbidden);
-    }
-  }
+  for (const { owner, key, what, forbidden } of modulePlaces()) wrap(owner, key, what, forbidden);
   wrap(process.hrtime as unknown as Owner, 'bigint', 'process.hrtime.bigint', processFunctions.hrtime!);
   for (const [key, forbidden] of Object.entries(processFunctions)) {
     wrap(process as unknown as Owner, key, `process.${key}`, forbidden);

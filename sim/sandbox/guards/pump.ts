@@ -8,8 +8,10 @@
  * Unhandled rejections, and errors thrown in microtasks and next-ticks, belong to the simulated program during a slice.
  * They go to the slice's `onUnhandled`, and neither end the process nor reach other listeners.
  */
+
 import { Heartbeat } from '../../engine/kernel/heartbeat.ts';
 import type { Pump } from '../../engine/kernel/loop.ts';
+import { originalOf } from './guards.ts';
 import { mainProcess } from './main-realm.ts';
 import { endSlice, running } from './running.ts';
 
@@ -30,10 +32,11 @@ export interface PumpOptions {
 type OnUnhandled = (reason: unknown) => void;
 
 // Captured at load, because guards replace them during a slice.
-const { setImmediate, queueMicrotask } = globalThis;
+const setImmediate = originalOf(globalThis.setImmediate);
+const { queueMicrotask } = globalThis;
 const { nextTick } = process;
-const nowMs = performance.now.bind(performance);
-const { memoryUsage } = process;
+const nowMs = originalOf(performance.now).bind(performance);
+const memoryUsage = originalOf(process.memoryUsage);
 
 /** Measuring the memory takes as long as a tenth of a small run. */
 const memoryEveryMs = 50;

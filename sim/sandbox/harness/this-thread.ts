@@ -10,7 +10,7 @@ import { Heartbeat } from '../../engine/kernel/heartbeat.ts';
 import type { Pump } from '../../engine/kernel/loop.ts';
 import { runsFromSource } from '../../platform/installation.ts';
 import { LoopError, looksMax, whereItLoops } from '../guards/endless-loop.ts';
-import { unguarded } from '../guards/guards.ts';
+import { originalOf, unguarded } from '../guards/guards.ts';
 import { mainProcess } from '../guards/main-realm.ts';
 import { stackHere } from '../guards/nondeterminism.ts';
 import { setRunning } from '../guards/running.ts';
@@ -21,7 +21,9 @@ import type { WatchdogSetup, WorkerSetup } from '../threads/job.ts';
 import { importable } from '../threads/workers.ts';
 
 // Captured at load, because guards and fake timers replace them.
-const { setImmediate, setInterval, clearInterval } = timers;
+const setImmediate = originalOf(timers.setImmediate);
+const setInterval = originalOf(timers.setInterval);
+const clearInterval = originalOf(timers.clearInterval);
 
 const memory = new SharedArrayBuffer(Heartbeat.bytes);
 /** Its `job` is -1 while nothing is watched. Otherwise it keeps changing for as long as Node's event loop is turning. */

@@ -1,4 +1,5 @@
 /** Takes a live run further. Between its jobs, the run waits in this thread. */
+
 import type { RecordMark } from '../../../reports/page/live/messages.ts';
 import {
   buildFinding,
@@ -12,6 +13,7 @@ import {
 import type { Heartbeat } from '../../engine/kernel/heartbeat.ts';
 import { LiveRun } from '../../engine/run/live/live-run.ts';
 import { simulate } from '../../engine/search/simulate.ts';
+import { originalOf } from '../../sandbox/guards/guards.ts';
 import { withGuards } from '../../sandbox/harness/guarded.ts';
 
 export interface LiveJob {
@@ -44,7 +46,7 @@ interface Waiting {
 }
 
 // Captured at load, because the guards of a run replace it.
-const nowMs = performance.now.bind(performance);
+const nowMs = originalOf(performance.now).bind(performance);
 
 /** The live run of one thread. */
 export class LiveSlot {

@@ -54,7 +54,9 @@ export class TestCalls {
   readonly #faults: StepFaults | undefined;
   readonly #sessions = new Map<ObjectMachine, Session>();
   /** When the latest call of each machine begins. A pause must not let another one overtake it. */
-  readonly #startsUs = new Map<ObjectMachine, number>();
+  readonly #latestStartsUs = new Map<ObjectMachine, number>();
+  /** No two calls begin at the same time, because reports tell the operations of a client apart by that. */
+  readonly #startsUs = new Set<number>();
   /** For each boot, the functions that end the calls which are waiting for it. */
   readonly #open = new Map<RunningObject, Set<() => void>>();
 
@@ -142,12 +144,19 @@ export class TestCalls {
           else void record(result).then(settle);
         });
       };
-      const earlierUs = this.#startsUs.get(owner) ?? -1;
-      const atUs = Math.max(world.nowUs + (this.#faults?.drawPauseUs() ?? 0), earlierUs + 1);
-      if (atUs === world.nowUs) return begin();
-      this.#startsUs.set(owner, atUs);
-      this.#waiting.after(atUs - world.nowUs, begin);
+      const atUs = this.#startOfCallOn(owner);
+      if (atUs === world.nowUs) begin();
+      else this.#waiting.after(atUs - world.nowUs, begin);
     });
+  }
+
+  #startOfCallOn(owner: ObjectMachine): number {
+    const earliestUs = this.#run.world.nowUs + (this.#faults?.drawPauseUs() ?? 0);
+    let atUs = Math.max(earliestUs, this.#latestStartsUs.get(owner) ?? 0);
+    while (this.#startsUs.has(atUs)) atUs += 1;
+    this.#startsUs.add(atUs);
+    this.#latestStartsUs.set(owner, atUs);
+    return atUs;
   }
 
   /** Records that an operation begins, and returns a function that records its end. */

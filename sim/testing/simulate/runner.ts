@@ -5,7 +5,7 @@ import type { Outcome, RunOptions } from '../../engine/index.ts';
 import type { Pump } from '../../engine/kernel/loop.ts';
 import { ObjectPlatform } from '../../programs/objects/platform/platform.ts';
 import { LoopError } from '../../sandbox/guards/endless-loop.ts';
-import { installWrappers, unguarded } from '../../sandbox/guards/guards.ts';
+import { installWrappers, originalOf, unguarded } from '../../sandbox/guards/guards.ts';
 import { restartRun } from '../../sandbox/guards/restart.ts';
 import { unsupported } from '../../sandbox/guards/unsupported.ts';
 import { withGuards } from '../../sandbox/harness/guarded.ts';
@@ -19,7 +19,7 @@ import { asScenarioError } from '../input.ts';
 import { recordInputs } from '../test-inputs.ts';
 
 // Captured at load, because the guards of a run replace it.
-const { setTimeout } = globalThis;
+const setTimeout = originalOf(globalThis.setTimeout);
 
 /** A run starts again at most this often, to wait for modules. */
 const restartsMax = 50;
@@ -90,13 +90,16 @@ export class Runner {
   /** A fresh instance of a module. The first time, the run has to start again. */
   load<Module>(path: string | URL): Module {
     const given = String(path).startsWith('file:') ? fileURLToPath(path) : String(path);
-    const file = resolve(dirname(this.#location.file ?? '.'), given);
-    const known = this.#modules.get(file);
+    const known = this.#modules.get(given);
     if (known !== undefined) return known.instance!() as Module;
     restartRun(async () => {
       const { loadModule } = await import('../../sandbox/modules/modules.ts');
+      const { Resolver } = await import('../../sandbox/modules/resolver.ts');
+      const folder = resolve(dirname(this.#location.file ?? '.'));
+      const found = new Resolver().resolve(given, folder, 'import');
+      const file = typeof found === 'string' ? found : resolve(folder, given);
       const module = await loadModule(file, { watch: watchLoading });
-      this.#modules.set(file, module);
+      this.#modules.set(given, module);
       recordInputs(this.#location.file, () => module.modules.map((name) => resolve(dirname(file), name)));
     });
     throw new Error(`${given} has yet to be loaded`);

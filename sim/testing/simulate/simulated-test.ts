@@ -53,11 +53,11 @@ export class SimulatedTest<Plan> {
     }
     await this.#tryOut();
     const runs: TestRun<Plan>[] = [];
-    for (const seed of seeds) runs.push(await this.#try(caseOf(seed)));
+    for (const seed of seeds) runs.push(await this.#try(caseOf(seed), runs[0]));
     const last = Number.parseInt(seeds.at(-1)!, 10) || 0;
     for (const seed of search.seedsBetween(last + 1, last + furtherSeedsMax)) {
       if (!this.#lacksFaults(runs) && !search.lacksEvidence(runs)) break;
-      runs.push(await this.#try(caseOf(seed)));
+      runs.push(await this.#try(caseOf(seed), runs[0]));
     }
     const doubts = this.#doubtsAbout(runs);
     if (doubts.length > 0) throw doubtError(location, doubts);
@@ -139,11 +139,24 @@ export class SimulatedTest<Plan> {
     return doubts.length === 0 && this.#lacksFaults(runs) ? idleDoubts : doubts;
   }
 
-  /** Returns a run that has neither failed nor been refused. */
-  async #try(testCase: TestCase<Plan>): Promise<TestRun<Plan>> {
-    const run = await this.#parts.search.run(testCase);
+  /**
+   * Returns a run that has neither failed nor been refused.
+   * @param passed an earlier run. If it fails now, a failure says nothing about the seed that has met it
+   */
+  async #try(testCase: TestCase<Plan>, passed: TestRun<Plan> | undefined): Promise<TestRun<Plan>> {
+    const { search, runner, location } = this.#parts;
+    const run = await search.run(testCase);
+    if (run.hasFailed && passed !== undefined) {
+      const { seed } = passed.testCase;
+      const again = await runner.muted(() => search.run(caseOf(seed)));
+      if (again.hasFailed)
+        throw doubtError(location, [
+          `seed ${seed} passed at first, but now fails: ${again.outcome.violations[0]!.message}`,
+          outsideState,
+        ]);
+    }
     if (run.hasFailed) throw await this.#shrink(run);
-    if (isHopeless(run)) throw failureError(this.#parts.location, run, { seed: testCase.seed, notes: [] });
+    if (isHopeless(run)) throw failureError(location, run, { seed: testCase.seed, notes: [] });
     return run;
   }
 
@@ -214,4 +227,5 @@ export class SimulatedTest<Plan> {
   }
 }
 
-const outsideState = 'look for state that outlives a run, such as a variable of a module';
+const outsideState =
+  'look for state that outlives a run, such as a variable or a queue in a module, and load that module with m.load';

@@ -3,7 +3,7 @@
  * secrets are then replaced.
  */
 import { createECDH, createPrivateKey, generateKeyPairSync, type KeyObject } from 'node:crypto';
-import { unguarded } from '../../../sandbox/guards/guards.ts';
+import { originalOf, unguarded } from '../../../sandbox/guards/guards.ts';
 import { unsupported } from '../../../sandbox/guards/unsupported.ts';
 import { elementsIn, encode, encodeInteger, encodeIntegers, integersIn, membersOf, tags } from './der.ts';
 import { bitLength, bytesOf, integerOf, inverse, power } from './integers.ts';
@@ -12,7 +12,7 @@ import { findPrime } from './primes.ts';
 import type { ByteStream } from './randomness.ts';
 
 // Captured at load, because guards replace them during a run.
-const [realECDH, realGenerate] = [createECDH, generateKeyPairSync];
+const [realECDH, realGenerate] = [originalOf(createECDH), originalOf(generateKeyPairSync)];
 
 /** The parts of a key in PKCS #8 (RFC 5208, §5). */
 export function partsOf(key: KeyObject): { readonly algorithm: Buffer; readonly secret: Buffer } {

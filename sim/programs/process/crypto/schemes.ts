@@ -1,4 +1,5 @@
 /** The signatures and paddings for which OpenSSL draws random numbers, computed with numbers from a stream of bytes instead. */
+
 import {
   constants,
   createHash,
@@ -7,6 +8,7 @@ import {
   privateEncrypt,
   publicEncrypt,
 } from 'node:crypto';
+import { originalOf } from '../../../sandbox/guards/guards.ts';
 import { unsupported } from '../../../sandbox/guards/unsupported.ts';
 import { elementsIn, encodeIntegers, integersIn } from './der.ts';
 import { bitLength, bytesOf, integerOf, inverse, power } from './integers.ts';
@@ -14,7 +16,7 @@ import { groupOf, orderOf, partsOf, pointOf, scalarOf } from './keys.ts';
 import type { ByteStream } from './randomness.ts';
 
 // Captured at load, because guards replace it during a run.
-const realEncrypt = publicEncrypt;
+const realEncrypt = originalOf(publicEncrypt);
 const padding = constants.RSA_NO_PADDING;
 
 export interface Signing {

@@ -1,4 +1,5 @@
 /** `Date` with the clock and the time zone of a simulated process. */
+import { originalOf } from '../../../sandbox/guards/guards.ts';
 import { mainGlobal } from '../../../sandbox/guards/main-realm.ts';
 import { running } from '../../../sandbox/guards/running.ts';
 import type { Untyped } from '../../../sandbox/modules/node-internals.ts';
@@ -6,7 +7,7 @@ import type { Global } from '../realm/intrinsics.ts';
 import { type TimeZone, timeZoneOf } from './time-zone.ts';
 
 // Captured at load, because guards and this module replace them.
-const RealDate = Date;
+const RealDate = originalOf(Date);
 const { parse, UTC } = Date;
 const real: Untyped = Object.fromEntries(
   Object.getOwnPropertyNames(Date.prototype).map((name) => [name, Reflect.get(Date.prototype, name)]),

@@ -1,10 +1,11 @@
 /** What Node's shared modules get instead of a guarded function while a simulated thread runs: `console.time` calls `process.hrtime`. */
+import { originalOf } from '../../../sandbox/guards/guards.ts';
 import { type RunningThread, running } from '../../../sandbox/guards/running.ts';
 import { nodeInternals, type Untyped } from '../../../sandbox/modules/node-internals.ts';
 import type { EventLoop } from '../loop/event-loop.ts';
 
 // Captured at load, because guards replace it during a run.
-const RealDate = Date;
+const RealDate = originalOf(Date);
 
 type Forwarder = (process: Untyped, loop: EventLoop) => (...args: never[]) => unknown;
 

@@ -2,12 +2,14 @@
  * Waiting for shared memory. All threads of a simulation take turns on one real thread, so one that blocks cannot be suspended.
  * Instead, `Atomics.wait` runs the workers of its process until one of them notifies it.
  */
+import { originalOf } from '../../../sandbox/guards/guards.ts';
 import { unsupported } from '../../../sandbox/guards/unsupported.ts';
 import type { Untyped } from '../../../sandbox/modules/node-internals.ts';
 import type { EventLoop } from '../loop/event-loop.ts';
 
 // Captured at load, because guards replace them during a run.
-const { load, store, wait, notify } = Atomics as Untyped;
+const { load, store, notify } = Atomics as Untyped;
+const wait: Untyped = originalOf(Atomics.wait);
 
 /** An element of an `Int32Array` or a `BigInt64Array`. */
 type Cell = readonly [array: Untyped, index: number];
