@@ -1,7 +1,8 @@
 /** The machines that the sections of a scenario name. */
 import type { HostId } from '../../../protocols/host.ts';
 import type { Fault } from '../world/spec.ts';
-import { hostsOf } from './hosts.ts';
+import { hostsOf, isClient } from './hosts.ts';
+import { holdsObjects } from './machines/objects.ts';
 import type { System } from './machines/system.ts';
 import type { Scenario } from './scenario.ts';
 
@@ -14,7 +15,8 @@ export function hostsIn(scenario: Scenario, system: System): ReadonlySet<HostId>
 /** Removes the names of machines that do not exist from all sections. */
 export function withExistingHosts(scenario: Scenario, system: System): Scenario {
   const ids = hostsIn(scenario, system);
-  const exists = (id: HostId): boolean => ids.has(id);
+  // The servers of a test only come into being during its runs.
+  const exists = (id: HostId): boolean => ids.has(id) || (holdsObjects(scenario.machines) && !isClient(id));
   const { network, faults, workload, study } = scenario;
   const core = typeof scenario.core === 'string' ? scenario.core : scenario.core.filter(exists);
   const regions = Object.entries(network.regions ?? {}).map(([name, hosts]) => [name, hosts.filter(exists)]);

@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { logContract, report } from '../../../protocols/contracts/index.ts';
 import { Refused } from '../../../protocols/host.ts';
 import type { Sim } from '../../../sim/testing/simulate/types.ts';
-import { failure, passes } from './lab.ts';
+import { failure, Lab, passes } from './lab.ts';
 
 const few = { seeds: 20 };
 
@@ -50,6 +50,14 @@ test.each([
 ] as const)('%s', async (workload, options, body) => {
   await passes({ workload, ...options, ...few }, body(false));
   expect((await failure({ workload, ...options }, body(true))).message).toMatch(/seed \S+ failed/);
+});
+
+test('a failure that needs a fault is shrunk, and saved with that fault', async () => {
+  const lab = new Lab();
+  await lab.failure({ workload: 'book', faults: ['kill'] }, agency(true));
+  const [{ plan }] = lab.saved as [(typeof lab.saved)[number]];
+  expect(plan.faults).toMatchObject([{ fault: { kind: 'kill', targets: ['agency1'] } }]);
+  expect(plan.workload.script.length).toBeLessThanOrEqual(2);
 });
 
 test('what objects report to a contract is checked', async () => {
