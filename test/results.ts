@@ -22,7 +22,10 @@ export const check = (scenario: string | ScenarioValue, options: AssertOptions =
   checkAt(callingTest(), scenario, options);
 
 /** The keys of a scenario, together with the options of `simulate`. There are no random faults by default. */
-export type BodyOptions = Omit<ScenarioValue, 'faults' | 'seeds'> &
+export type BodyOptions = Omit<
+  ScenarioValue,
+  'faults' | 'seeds' | 'duration' | 'recovery' | 'workload' | 'nemesis'
+> &
   Pick<AnyOptions, 'faults' | 'seeds'> & {
     readonly clients?: number;
     /** Whether the first seed runs again, and must be the same run. Default: yes. */

@@ -28,7 +28,7 @@ describe.skipIf(!hasPackages)(`published packages (${withoutPackages})`, () => {
 
   test('socket.io notices a partition, and connects again after it', () => {
     const machines = { chat: program('chat.js'), ada: program('chat.js', 'Ada') };
-    return assertBody({ machines, seeds: 1, duration: '5m' }, async (sim) => {
+    return assertBody({ machines, seeds: 1 }, async (sim) => {
       await sim.sleep('10s');
       const partition = sim.partition([['chat'], ['ada']]);
       await sim.sleep('1m');

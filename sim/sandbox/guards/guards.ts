@@ -168,8 +168,9 @@ const constructorSwaps = (done: readonly Pick<Swap, 'owner' | 'key'>[]): Swap[] 
   done.flatMap(({ owner, key }) => {
     const wrapper = /^[A-Z]/.test(key) ? (owner[key] as AnyFunction | undefined) : undefined;
     const guarded = { value: wrapper, writable: true, configurable: true };
-    const isClass = wrapper?.prototype?.constructor === originalOf(wrapper);
-    return wrapper && isClass ? { owner: wrapper.prototype, key: 'constructor', guarded } : [];
+    // A class may be exported under a second name, too.
+    const isClass = wrapper?.name === key && wrapper.prototype?.constructor === originalOf(wrapper);
+    return isClass ? { owner: wrapper.prototype, key: 'constructor', guarded } : [];
   });
 
 /** Like `whileLoading`, for an instance of a program that is created in the middle of a slice. It gets the globals of its machine. */

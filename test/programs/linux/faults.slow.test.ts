@@ -13,7 +13,7 @@ async function outputsOf(
 ) {
   const machines = Object.fromEntries(Object.entries(commands).map(([name, run]) => [name, { run }]));
   let outputs: Record<string, readonly string[]> = {};
-  await assertBody({ machines, seeds: ['1'], duration: '2m', twice: false }, async (sim) => {
+  await assertBody({ machines, seeds: ['1'], twice: false }, async (sim) => {
     await body(sim);
     outputs = Object.fromEntries(Object.keys(commands).map((name) => [name, [...sim.outputOf(name).stdout]]));
   });

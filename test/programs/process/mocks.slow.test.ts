@@ -66,15 +66,14 @@ test('after a fault, a missing command is not blamed for a request that fails', 
       `createServer((_, response) => exec('convert', () => response.writeHead(500).end())).listen(80);`,
     ),
   );
-  const options = {
-    machines: { app: join(folder, 'main.mjs') },
-    faults: [{ at: '10ms', pause: ['app'], for: '10ms' }],
-    seeds: 1,
-  };
-  const { outcomes } = await checkBody(options as never, async (sim) => {
-    await sim.sleep('1s');
-    await sim.fetch('http://app/');
-  });
+  const { outcomes } = await checkBody(
+    { machines: { app: join(folder, 'main.mjs') }, seeds: 1 },
+    async (sim) => {
+      sim.fault({ pause: ['app'], for: '10ms' });
+      await sim.sleep('1s');
+      await sim.fetch('http://app/');
+    },
+  );
   expect(outcomes[0]!.unsupported).toBeUndefined();
 });
 

@@ -89,7 +89,7 @@ describe('a socket', () => {
     }));
 
   test('times out if nothing gets through for a quarter of an hour', () =>
-    assertBody({ machines: { echo }, seeds: 1, duration: '20m' }, async (sim) => {
+    assertBody({ machines: { echo }, seeds: 1 }, async (sim) => {
       await sim.sleep('50ms');
       const connection = await sim.connect(7, 'echo');
       sim.partition([['echo'], ['c1']]);

@@ -10,7 +10,7 @@ const program = (name: string) => fileURLToPath(new URL(`fixtures/machines/${nam
 const handshakes = program('tls/handshakes.mjs');
 
 const simulated = (machines: BodyOptions['machines'], body: (sim: ScenarioSim) => Promise<void>) =>
-  assertBody({ machines, seeds: 1, duration: '10m' }, async (sim) => {
+  assertBody({ machines, seeds: 1 }, async (sim) => {
     await sim.sleep('100ms');
     await body(sim);
   });

@@ -32,6 +32,17 @@ describe('a test that asks for faults', () => {
     await passes({ faults: [], seeds: 3 }, body);
   });
 
+  test('does not pass with only the faults of its own body', async () => {
+    const { message } = await failure({ faults: ['packet'], seeds: 2 }, async (sim) => {
+      sim.kill(await sim.machines('n', 1, () => ({}))).heal();
+    });
+    expect(message).toContain('none had an effect');
+  });
+
+  test('does not pass if fc.pre discards every run', async () => {
+    expect((await failure({ seeds: 2 }, () => fc.pre(false))).message).toContain('discarded every run');
+  });
+
   test('does not pass if its runs end at a crash', async () => {
     const { message } = await failure(calm, async (sim) => {
       const [node] = await sim.machines('n', 1, () => ({ wait: () => sim.sleep('1s') }));
@@ -144,6 +155,13 @@ describe('a failure', () => {
     expect(message).toMatch(/^expected 2 not to be 2.*did not fail when it was run again/s);
   });
 
+  test('may be that the test polls for ever', async () => {
+    const { message } = await failure({ faults: [], seeds: 1 }, async (sim) => {
+      for (;;) await sim.sleep(1);
+    });
+    expect(message).toContain('if it polls in a loop');
+  });
+
   test('may be a soft assertion', async () => {
     expect((await failure(calm, () => expect.soft(1).toBe(2))).message).toMatch(/^expected 1 to be 2/);
   });
@@ -177,6 +195,14 @@ describe('state that outlives a run', () => {
       await sim.sleep(100 * Math.random());
     });
     expect(lab.warnings).toEqual([]);
+  });
+
+  test('is blamed, and no failure is saved, if it makes a seed fail that has passed', async () => {
+    const lab = new Lab();
+    let runs = 0;
+    const { message } = await lab.failure(calm, () => expect(++runs).toBe(1));
+    expect(message).toMatch(/seed 1 passed at first, but now fails.*m\.load/s);
+    expect(existsSync(lab.file)).toBe(false);
   });
 
   test('gets a warning if it changes what happens', async () => {

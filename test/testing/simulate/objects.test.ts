@@ -98,6 +98,13 @@ describe('a machine', () => {
       expect(await first.next()).toBe(1);
     }));
 
+  test('can load a package afresh by its name', () =>
+    passes(calm, async (sim) => {
+      const loaded = new Set();
+      await sim.machines('n', 2, (m) => void loaded.add(m.load('seedrandom').default));
+      expect([...loaded]).toEqual([expect.any(Function), expect.any(Function)]);
+    }));
+
   test('can be a client of the protocol of a scenario', () =>
     passes({ ...calm, scenario: { protocol: 'raft' } }, async (sim) => {
       const [app] = await sim.machines('app', 1, (m) => m.connect(kvClients));
@@ -152,6 +159,64 @@ describe('a handle', () => {
       expect(await server.echo(1)).toBe(1);
       await expect(app.ask(1)).rejects.toSatisfy(isTimedOut);
     }));
+
+  test('copies the arguments and results of the test, so that machines share nothing', () =>
+    passes(calm, async (sim) => {
+      const [first, second] = await sim.machines('n', 2, () => {
+        const kept: number[][] = [];
+        return {
+          keep: (list: number[]) => kept.push(list),
+          add: () => kept[0]!.push(1),
+          read: () => kept[0],
+        };
+      });
+      const list: number[] = [];
+      await Promise.all([first.keep(list), second.keep(list)]);
+      const before = await first.read();
+      await first.add();
+      expect([list, before, await first.read(), await second.read()]).toEqual([[], [], [1], []]);
+    }));
+
+  test('has no properties while its machine is down, and lets no other machine set one', () =>
+    passes(calm, async (sim) => {
+      const [node] = await sim.machines('n', 1, () => ({ size: 3, grow() {} }));
+      await sim.machines('other', 1, () => void Object.assign(node, { size: 4 }));
+      expect(await sim.on(node, ({ size }) => size)).toBe(3);
+      const [plain] = await sim.machines('plain', 1, () => ({ size: 3, grow() {} }));
+      sim.kill(plain);
+      expect(() => plain.size).toThrow(Crashed);
+    }));
+
+  test('can be iterated with for await', () =>
+    passes(calm, async (sim) => {
+      const [log] = await sim.machines('n', 1, () => ({
+        async *[Symbol.asyncIterator]() {
+          yield* [1, 2];
+        },
+      }));
+      const items = [];
+      for await (const item of log as unknown as AsyncIterable<number>) items.push(item);
+      expect(items).toEqual([1, 2]);
+    }));
+
+  test('passes a TypeError on to the machine that has called', () =>
+    passes(calm, async (sim) => {
+      const [server] = await sim.machines('server', 1, () => ({
+        parse: (text: string) => new URL(text).host,
+      }));
+      const [app] = await sim.machines('app', 1, () => ({
+        ask: () => server.parse('').catch(({ name }) => name),
+      }));
+      expect(await app.ask()).toBe('TypeError');
+    }));
+
+  test('shows calls that the test makes together as what they are', async () => {
+    const { message } = await failure(calm, async (sim) => {
+      const nodes = await sim.machines('n', 2, (m) => ({ who: () => m.id }));
+      expect(await Promise.all(nodes.map((node) => node.who()))).toEqual([]);
+    });
+    expect(message).toMatch(/who\(\) on n1 → "n1".*who\(\) on n2 → "n2"/s);
+  });
 
   test('carries callbacks, which run on the machine that has sent them', () =>
     passes(calm, async (sim) => {
@@ -286,6 +351,14 @@ describe('messages', () => {
   });
 });
 
+test('the condition of sim.until cannot call a method, whose promise would count as true', async () => {
+  const { message } = await failure(calm, async (sim) => {
+    const [node] = await sim.machines('n', 1, () => ({ isReady: () => false }));
+    await sim.until(() => Boolean(node.isReady()));
+  });
+  expect(message).toContain('cannot call isReady');
+});
+
 describe('sim.eventually', () => {
   test('ends the faults, and repeats its assertion', () =>
     passes(calm, async (sim) => {
@@ -306,9 +379,13 @@ describe('sim.eventually', () => {
     expect(message.match(/count\(\) on n1/g)).toHaveLength(1);
   });
 
-  test('does not take false for a pass', async () => {
-    expect((await failure(calm, (sim) => sim.eventually(() => false))).message).toContain(
-      'still returned false',
-    );
+  test.each([false, 0, null])('does not take %s for a pass', async (result) => {
+    const { message } = await failure(calm, (sim) => sim.eventually(() => result));
+    expect(message).toContain(`still returned ${result}`);
+  });
+
+  test('must be awaited', async () => {
+    const { message } = await failure(calm, (sim) => void sim.eventually(() => false));
+    expect(message).toContain('await it');
   });
 });
