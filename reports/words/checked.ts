@@ -1,6 +1,7 @@
 /** The line "checked:" of a pass: what each check has judged, and what was left out. */
 import type { CheckTotals, Scenario, Sweep } from '../../sim/engine/index.ts';
-import { lapsesFigure, progressCheck } from '../../sim/engine/scenario/progress-bound.ts';
+import { progressCheck } from '../../sim/engine/scenario/progress-bound.ts';
+import { type Omission, omissions } from '../../sim/engine/verdict/excuses.ts';
 import { counted, duration } from '../numbers.ts';
 import { listed } from './faults.ts';
 
@@ -36,13 +37,9 @@ function evidenceOf(
   if (judged === undefined || name in sweep.sometimes) return [];
   if (name === progressCheck) {
     const probes = sweep.outcomes.reduce((sum, { exercised }) => sum + (exercised?.probes ?? 0), 0);
-    const failures = sweep.outcomes.reduce((sum, { figures }) => sum + (figures?.[lapsesFigure] ?? 0), 0);
     return [
       probes > 0 ? counted(probes, 'probe') : `${counted(judged.count, judged.unit)}, no probes`,
       ...(recoveredUs ? [`recovery took up to ${duration(recoveredUs / 1000)}`] : []),
-      ...(failures > 0
-        ? [`not judged: ${counted(failures, 'failure')} between successes after the faults`]
-        : []),
     ];
   }
   const level =
@@ -55,8 +52,15 @@ function evidenceOf(
 }
 
 /** In a sweep that has passed, a violation is a warning or an accepted finding. */
-const exceptionsOf = ({ seeds: { violated, undecided }, excuses = {} }: CheckTotals): string[] => [
-  ...Object.entries(excuses).map(([by, seeds]) => `excused by a ${by} in ${counted(seeds, 'seed')}`),
+const exceptionsOf = ({ seeds: { violated, undecided }, excuses = {}, unjudged = {} }: CheckTotals): string[] => [
+  ...Object.entries(excuses).map(([by, seeds]) => `excused by ${/^[aeiou]/.test(by) ? 'an' : 'a'} ${by} in ${counted(seeds, 'seed')}`),
   ...(violated ? [`violated in ${counted(violated, 'seed')}`] : []),
   ...(undecided ? [`undecided in ${counted(undecided, 'seed')}`] : []),
+  ...Object.entries(unjudged).map(([reason, count]) => `not judged: ${omissionText(reason, count)}`),
 ];
+
+/** A user's check brings its own reasons. */
+function omissionText(reason: string, count: number): string {
+  const [one, many] = omissions[reason as Omission] ?? [reason, reason];
+  return counted(count, one, many);
+}

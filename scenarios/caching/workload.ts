@@ -50,8 +50,12 @@ export const cache = defineWorkload({
     'progress',
   ],
   readBack: readingKeys('get'),
-  probe: (operations, key, context) =>
-    probeKey(operations, key, context.options.puts > 0 ? 'put' : undefined, context),
+  async probe(operations, key, context) {
+    const { puts, invalidations } = context.options;
+    const isDue = invalidations > 0 && !context.succeeded.has('invalidate');
+    if (isDue && !(await operations.attempt({ f: 'invalidate', value: `${key}*` }))) return false;
+    return probeKey(operations, key, puts > 0 ? 'put' : undefined, context);
+  },
   handlers: ({ client, operate, host, options: { ttlMax } }) => ({
     get: ({ f, key = '' }) => operate({ f, key }, async () => ({ value: await client.get(key) })),
     put({ f, key = '', value }) {

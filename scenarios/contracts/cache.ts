@@ -9,9 +9,10 @@ import {
 } from '../../sim/check/index.ts';
 import type { Check } from '../../sim/engine/index.ts';
 import { throughout } from '../../sim/engine/scenario/catalogue/obligation.ts';
+import { staleWarningMs } from '../general/outdated.ts';
 import { cacheDangers } from './dangers/cache.ts';
 import { fromFacts, latestFacts, mayBeIdle, ofType, reading } from './reading.ts';
-import { atRest } from './settling.ts';
+import { atRest, settlingObligation } from './settling.ts';
 
 type Promised = Extract<CacheFact, { readonly type: 'promises' }>;
 
@@ -34,6 +35,12 @@ const coherent = cacheCoherent(
   }),
 );
 
+const coherentAtRest: Check = {
+  // A time to live is often minutes long.
+  ...atRest(coherent, { settleMs: 600_000, afterReads: false }),
+  obligation: (options) => ({ ...settlingObligation(options), warnsAfterMs: staleWarningMs }),
+};
+
 /** The weakest promise so far. A read may go to any cache, also to that of another protocol in the scenario. */
 const weakestPromise = reading({
   kinds: [promises],
@@ -51,6 +58,7 @@ const freshAsPromised: Check = {
   about: 'No read returns a value that was overwritten longer ago than the cache has promised.',
   kind: 'history',
   obligation: throughout,
+  staleMs: (_, reported) => weakestPromise.state(reported) ?? 0,
   judge({ history }, _, reported) {
     // An invalidation neither reads nor writes.
     const operations = history.filter(({ f }) => f !== 'invalidate');
@@ -62,9 +70,6 @@ const freshAsPromised: Check = {
 };
 
 export const cacheChecks: readonly Check[] = [
-  // A time to live is often minutes long.
-  mayBeIdle(
-    fromFacts(atRest(coherent, { settleMs: 600_000, afterReads: false }), contents, [stores, caches]),
-  ),
+  mayBeIdle(fromFacts(coherentAtRest, contents, [stores, caches])),
   fromFacts(freshAsPromised, weakestPromise, [promises]),
 ];

@@ -5,7 +5,7 @@ import type { History } from '../../sim/check/index.ts';
 import { show } from '../../sim/check/plain.ts';
 import type { FinalOperations, ReaderContext } from '../../sim/engine/index.ts';
 import { isImplemented } from '../../sim/engine/scenario/catalogue/implemented.ts';
-import { defineWorkload } from '../../sim/engine/scenario/catalogue/workload.ts';
+import { defineWorkload, type ProbeContext } from '../../sim/engine/scenario/catalogue/workload.ts';
 import { percentage } from '../general/workload.ts';
 import { changingKeys, writesMax } from './changing-keys.ts';
 import {
@@ -127,8 +127,33 @@ export const events = defineWorkload({
     await drain(reads, partitions, awaited([...acknowledged, ...stored]), sleep);
   },
   probedKeys: (history, { view: fixed }) => partitionsIn(history, fixed),
-  probe: ({ attempt }, partition, { fresh }) => attempt({ f: 'send', value: [['send', partition, fresh()]] }),
+  async probe(operations, partition, context) {
+    const { attempt, history } = operations;
+    const { options, view: fixed, succeeded, isMeasuring } = context;
+    if (!(await sendAndRead(operations, partition, context))) return false;
+    // The final reads have shown that the consumer gets its events. This only shows whether it is served each time.
+    if (!isMeasuring || options.polls === 0) return true;
+    const partitions = partitionsIn(history, fixed);
+    const hasJoined = succeeded.has('assign') || (await attempt({ f: 'assign', value: partitions }));
+    return hasJoined && attempt(poll);
+  },
 });
+
+async function sendAndRead({ attempt }: Reads, key: string, context: Omit<ProbeContext, 'view'>): Promise<boolean> {
+  const { fresh, earlier, isMeasuring, lacks } = context;
+  const event = fresh();
+  if (!(await attempt({ f: 'send', value: [['send', key, event]] }))) return false;
+  const sent = [event, ...earlier.flatMap(({ f, value }) => (f === 'send' ? (value as Sending)[0][2] : []))];
+  for (let reached = -1; ; ) {
+    const reply = await attempt({ key, ...poll });
+    if (reply === undefined) return false;
+    const entries = polledIn(reply.value)[key] ?? [];
+    if (isMeasuring || entries.some(([, found]) => sent.includes(found as number))) return true;
+    const [last = reached] = entries.at(-1) ?? [];
+    if (last <= reached) return lacks(`a client sent ${event} to "${key}", but did not find it there`);
+    reached = last;
+  }
+}
 
 /** The partitions that the client lists, and those to which events were sent. */
 const partitionsIn = (history: History, fixed: readonly string[] = []): string[] =>

@@ -10,6 +10,7 @@ import {
 import { Refused } from '../../protocols/host.ts';
 import { integer, type OptionValues } from '../../protocols/options.ts';
 import type { History } from '../../sim/check/index.ts';
+import { show } from '../../sim/check/plain.ts';
 import { isImplemented } from '../../sim/engine/scenario/catalogue/implemented.ts';
 import { writtenValue } from '../../sim/engine/scenario/catalogue/key-writes.ts';
 import { defineWorkload } from '../../sim/engine/scenario/catalogue/workload.ts';
@@ -89,14 +90,17 @@ export const txn = defineWorkload({
     for (const key of keysOfSteps(history)) await ask({ f: 'txn', key, value: [['r', key, null]] });
   },
   probedKeys: keysOfSteps,
-  probe: ({ attempt }, key, { options, fresh }) =>
-    attempt({
-      f: 'txn',
-      value: [
-        ['r', key, null],
-        [hasLists(options) ? 'append' : 'w', key, fresh()],
-      ],
-    }),
+  async probe({ attempt }, key, { options, fresh, earlier, isMeasuring, lacks }) {
+    const read: TransactionStep = ['r', key, null];
+    const write: TransactionStep = [hasLists(options) ? 'append' : 'w', key, fresh()];
+    if (!(await attempt({ f: 'txn', value: [read, write] }))) return false;
+    const reply = await attempt({ f: 'txn', value: [read] });
+    if (reply === undefined || isMeasuring) return reply;
+    const [[, , found] = read] = reply.value as TransactionStep[];
+    const steps = [...earlier.flatMap(({ value }) => value as TransactionStep[]), write];
+    const isOwn = (value: unknown) => steps.some(([f, , written]) => f !== 'r' && written === value);
+    return [found].flat().some(isOwn) || lacks(`a client committed ${write[2]} to "${key}", but read ${show(found)}`);
+  },
 });
 
 function keysOfSteps(history: History): string[] {

@@ -16,6 +16,8 @@ interface Definition {
   readonly about: string;
   /** The default of the option `settle`. */
   readonly settleMs: number;
+  /** See `Obligation`. */
+  readonly warnsAfterMs?: number;
   fits(workload: Workload): boolean;
   /** The keys that must have been read before the check can judge. */
   keysOf(history: History, workload: Workload): Iterable<string>;
@@ -28,7 +30,7 @@ interface Definition {
 }
 
 /** A check that fails if the final reads are still wrong after the time of its option `settle`. They are repeated until then. */
-export const atRest = ({ name, about, settleMs, fits, keysOf, leftoverIn }: Definition): Check => ({
+export const atRest = ({ name, about, settleMs, warnsAfterMs, fits, keysOf, leftoverIn }: Definition): Check => ({
   name,
   about,
   kind: 'history',
@@ -39,7 +41,7 @@ export const atRest = ({ name, about, settleMs, fits, keysOf, leftoverIn }: Defi
     ),
   },
   fits,
-  obligation: onceRead,
+  obligation: (options) => ({ ...onceRead(options), ...(warnsAfterMs && { warnsAfterMs }) }),
   hasSubject(run) {
     const reads = lastReads(run);
     return reads.size > 0 && [...keysOf(run.history, run.workload!)].every((key) => reads.has(key));

@@ -14,6 +14,7 @@ const refinements: Readonly<Record<string, (check: HistoryCheck) => HistoryCheck
   convergence: (check) => ({ ...check, ...convergenceOfRuns }),
   'bounded-staleness': (check) => ({
     ...check,
+    staleMs: ({ within }) => Number(within),
     judge(run, values) {
       const verdict = check.judge(run, values);
       return run.isScripted ? verdict : unlessTooShort(verdict, readsAndWritesIn(run.history), values);

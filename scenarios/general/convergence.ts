@@ -18,6 +18,7 @@ import type { Check, FinishedRun } from '../../sim/engine/index.ts';
 import { startOf } from '../../sim/engine/scenario/catalogue/content.ts';
 import { onceRead } from '../../sim/engine/scenario/catalogue/obligation.ts';
 import { restartsAll } from '../../sim/engine/scenario/catalogue/stall.ts';
+import { omitted } from '../../sim/engine/verdict/excuses.ts';
 
 const check = 'convergence';
 
@@ -81,24 +82,26 @@ const changesSince = (history: History, atUs: number) =>
     later.some(({ output }) => !same(output, agreed.output)),
   );
 
-/** A write that follows all others must show in the end, unless a wrong clock makes it look older. */
+/** A write that follows all others must show in the end. */
 function afterProbes(run: FinishedRun, options: OptionValues, probesUs: number): Verdict {
-  const isTelling = !run.hadWrongClocks && run.stall === undefined && startOf(run, 'reads') !== undefined;
+  let overruled = 0;
+  const isTelling = run.stall === undefined && startOf(run, 'reads') !== undefined;
   for (const { agreed, last, operations } of isTelling ? readsAround(run.history, probesUs) : []) {
     const write = operations.findLast(
       ({ f, type, callUs = 0 }) => f === 'put' && type === 'ok' && callUs > probesUs,
     );
-    if (
-      write === undefined ||
-      (agreed.output === null && operations.some(({ f }) => f === 'delete')) ||
-      !same(last.output, agreed.output)
-    )
+    if (write === undefined || !same(last.output, agreed.output)) continue;
+    // The value that all had agreed on was written before the probes, and may have got a later timestamp.
+    if (2 * (run.clockErrorUs ?? 0) >= write.callUs! - (run.stages?.[1]?.fromUs ?? 0)) {
+      overruled += 1;
       continue;
+    }
     const message = `${namedWithKey(write)} was acknowledged after all copies had agreed, but ${named(last)}, called at ${calledAt(last)}, still returned the old value`;
     return failed({ check, message, ...shownByOperations([write, last]) });
   }
   // What the final restart may undo is measured against what has settled.
-  return isRestartAhead(run) ? agreement(run, options, probesUs) : { verdict: 'passed', judged: 0 };
+  const verdict = isRestartAhead(run) ? agreement(run, options, probesUs) : ({ verdict: 'passed', judged: 0 } as const);
+  return verdict.verdict === 'passed' ? { ...verdict, ...omitted({ 'overruled writes': overruled }) } : verdict;
 }
 
 const isRestartAhead = (run: FinishedRun): boolean =>

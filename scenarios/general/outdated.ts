@@ -38,8 +38,12 @@ function readsIn(history: History): { readonly read: Operation; readonly missed:
   });
 }
 
+/** An invalidation that has been held up arrives sooner than this. A cached value that stays stale for longer is waiting for its expiry. */
+export const staleWarningMs = 5000;
+
 /** A cache may serve an old value for a while. How long is up to it, so only the end of the run is judged; see `bounded-staleness`. */
 export const freshAtRest: Check = atRest({
+  warnsAfterMs: staleWarningMs,
   name: 'fresh-at-rest',
   about: 'Once writes have stopped, reads do not keep returning a value that was overwritten.',
   settleMs: 600_000,

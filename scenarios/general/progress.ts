@@ -16,7 +16,7 @@ import {
   type Verdict,
   type Violation,
 } from '../../sim/check/index.ts';
-import { recentFailures, staysRecovered } from '../../sim/check/lapses.ts';
+import { showUs } from '../../sim/check/plain.ts';
 import {
   isLate,
   isNarrow,
@@ -37,22 +37,27 @@ import { startOf } from '../../sim/engine/scenario/catalogue/content.ts';
 import { type FinalStall, stallText, witnessesOf } from '../../sim/engine/scenario/catalogue/stall.ts';
 import {
   finalDownUs,
-  lapsesFigure,
   progressCheck,
   progressMsDefault,
 } from '../../sim/engine/scenario/progress-bound.ts';
 import { isComparedSerially } from '../../sim/engine/scenario/self-model.ts';
+import { omitted } from '../../sim/engine/verdict/excuses.ts';
 
 export const progress = {
   name: progressCheck,
   about:
-    "Once faults are over, operations end within a bound and do not keep failing, and one client gets the workload's work done on every key.",
+    "Once faults are over, operations end within a bound and do not keep failing, and a client that is alone sees its work take effect on every key, and gets all of it served.",
   kind: 'eventually',
   options: {
     within: duration(
       progressMsDefault,
       'The longest time for which an operation may wait, or operations may keep failing. Unless you give it, it is at least a minute, except for a built-in protocol under random faults. Those also raise it to suit the timeouts of the system.',
     ),
+    share: {
+      type: 'share',
+      default: 1,
+      about: 'The proportion of its operations that a client which is alone must get served in the end, if no packets are lost.',
+    },
   },
   obligation: ({ within }) => ({
     class: 'liveness',
@@ -67,20 +72,12 @@ export const progress = {
       ? verdict
       : withOperationHint(givenDoubt(verdict, run), run);
   },
-  figures({ history, recoveryUs }): Record<string, number> {
-    if (recoveryUs === undefined) return {};
-    const { from: fromUs, to: nowUs } = recoveryUs;
-    // The clients of a protocol do not say how they were refused, or by whom.
-    const requests = history.filter(({ answer, callUs = 0 }) => answer !== undefined && callUs <= nowUs);
-    const failures = recentFailures(requests, { fromUs, nowUs, withinUs: 0 });
-    return failures > 0 ? { [lapsesFigure]: failures } : {};
-  },
 } satisfies Check;
 
 function judgeStall(stall: FinalStall, run: FinishedRun): Verdict {
   const witnesses = witnessesOf(stall);
   const working = workingKindsOf(run);
-  if (working && witnesses.length > 0 && witnesses.every(({ f }) => !working.has(f)))
+  if (stall.symptom.type === 'unserved' && working && witnesses.length > 0 && witnesses.every(({ f }) => !working.has(f)))
     return inconclusive(stallText(stall));
   const message = `${stallText(stall)}${run.wallClocks === 'wrong' ? ' (the wall clocks stayed wrong)' : ''}`;
   return failedForGood({
@@ -131,9 +128,10 @@ interface CalmPeriod {
 
 function calmPeriod(run: FinishedRun, withinUs: number, sinceUs: number, untilUs = Infinity): CalmPeriod {
   const { history, retransmittedUs = 0, faultTimeline, wallClocks, orphanedLocks, isLossy } = run;
+  const deleted = new Set(run.areDeletesFinal ? history.flatMap(({ f, key }) => (f === 'delete' ? key : [])) : []);
+  const isOwed = ({ f, key }: Operation) => !orphanedLocks?.has(key) && (f === 'get' || !deleted.has(key));
   const operations = history.filter(
-    ({ key, callUs = 0, returnUs }) =>
-      (returnUs ?? sinceUs) >= sinceUs && callUs <= untilUs && !orphanedLocks?.has(key),
+    (each) => (each.returnUs ?? sinceUs) >= sinceUs && (each.callUs ?? 0) <= untilUs && isOwed(each),
   );
   const ended = operations.filter((operation) => operation.return !== null);
   const fromUs = Math.max(sinceUs, retransmittedUs);
@@ -182,11 +180,7 @@ function judgeOperations(run: FinishedRun, withinUs: number): Verdict {
     : [first];
 
   const missed = distinctBy(periods.flatMap(missedBoundsIn), ({ about }) => about.key ?? '');
-  const share = run.isService
-    ? judgeService(run, first.terms)
-    : isRecovering
-      ? judgeShares(run, first)
-      : passed;
+  const share = judgeShare(run, first, isRecovering);
   if (missed.length > 0)
     return failedForGood(...(run.isService && share.verdict === 'failed' ? share.violations : missed));
   if (share.verdict === 'failed') return share;
@@ -201,11 +195,42 @@ function judgeOperations(run: FinishedRun, withinUs: number): Verdict {
   const doubt =
     lackOfEvidence(run, first) ?? (share.verdict === 'inconclusive' ? pending(share.reason) : undefined);
   if (doubt !== undefined && !run.probed) return isRecovering ? doubt : { ...doubt, isPending: false };
+  const hadFaults = Boolean(run.faultTimeline.faults?.length);
+  const warning = hadFaults && !isRecovering ? slowRecovery(run, first) : undefined;
+  if (warning !== undefined) return failedForGood(warning);
   return {
     verdict: 'passed',
     judged: periods.reduce((sum, { operations }) => sum + operations.length, 0) || (run.probed ?? 0),
-    recoveredUs: run.faultTimeline.faults?.length ? Math.max(...periods.map(recoveryUsIn)) : 0,
+    recoveredUs: hadFaults ? Math.max(...periods.map(recoveryUsIn)) : 0,
+    ...omitted({
+      'explained failures': run.explainedFailures ?? 0,
+      'made-up values': first.ended.filter((each) => hasMadeUpValues(run, each) && isBreakdown(each)).length,
+    }),
   };
+}
+
+/** A recovery is worth a warning if it takes this many times as long as a failover or a first start, and is long enough to matter. */
+const [slowFactor, slowUsMin] = [10, 10_000_000];
+
+function slowRecovery({ study = {} }: FinishedRun, period: CalmPeriod): Violation | undefined {
+  const { failoverUs, startUs = 0 } = study;
+  const tookUs = recoveryUsIn(period);
+  if (failoverUs === undefined || tookUs < Math.max(slowUsMin, slowFactor * failoverUs, 2 * startUs)) return undefined;
+  const { operations, terms } = period;
+  const waited = operations.filter((each) => isUnserved(each) || waitOf(each, terms) === tookUs);
+  return {
+    check: progressCheck,
+    message: `clients had to wait for ${showUs(tookUs)} after the faults were over, although a failover only takes ${showUs(failoverUs)}`,
+    ...shownByOperations(waited.slice(0, 1)),
+    cause: { name: 'recovery that is much slower than a failover', severity: 'warning' },
+  };
+}
+
+/** Judges the failures that form no streak, because successes come between them. With probes, the last client measures those instead. */
+function judgeShare(run: FinishedRun, { ended, terms }: CalmPeriod, isRecovering: boolean): Verdict {
+  if (run.hasProbes) return passed;
+  if (run.isService) return judgeService(run, terms);
+  return isRecovering ? mostlyAnswered(ended, terms) : passed;
 }
 
 /** Nobody waits for such a lock, or probes it. The scenario has declared an excuse for it, which the report then names. */
@@ -222,6 +247,11 @@ const isTooLong = (streak: Streak, terms: ProgressTerms): boolean =>
 const breakdowns: readonly AnswerKind[] = ['none', 'error', 'disconnected'];
 const refusals: readonly AnswerKind[] = ['unavailable', 'rejected', 'failed', 'busy'];
 
+const isBreakdown = (operation: Operation): boolean => breakdowns.includes(answerOf(operation));
+
+const hasMadeUpValues = ({ workload }: FinishedRun, { request }: Operation): boolean =>
+  isComparedSerially(workload ?? {}) && request?.method !== 'GET';
+
 const isUnserved = (operation: Operation): boolean =>
   operation.type !== 'ok' || refusals.includes(answerOf(operation));
 
@@ -230,16 +260,14 @@ function failureRuleOf(run: FinishedRun): (operation: Operation, scope: StreakSc
   const { workload, isService } = run;
   const mustGrant = workload?.probe !== undefined && !workload.mayRunDry;
   const working = workingKindsOf(run);
-  // A write with made-up values may get errors for good, as when every user name is taken.
-  const hasMadeUpValues = isComparedSerially(workload ?? {});
   return (operation, scope) => {
     const answer = answerOf(operation);
     if (scope === 'all' ? working?.size === 0 : working?.has(operation.f) === false) return false;
-    if (hasMadeUpValues && scope !== 'all' && (scope !== 'kind' || operation.request?.method !== 'GET'))
+    if (scope === 'kind' ? hasMadeUpValues(run, operation) : scope !== 'all' && isComparedSerially(workload ?? {}))
       return false;
     // One client may lose every race for a lock, or be tied to a server that takes no writes.
     if (scope === 'client') return answer === 'none';
-    if (breakdowns.includes(answer)) return true;
+    if (isBreakdown(operation)) return true;
     return mustGrant
       ? isUnserved(operation)
       : answer === 'unavailable' && (scope === 'all' || isService === true);
@@ -279,18 +307,10 @@ function lackOfEvidence(run: FinishedRun, { ended, streaks, terms }: CalmPeriod)
 const firstFaultUsOf = ({ faultTimeline }: FinishedRun): number =>
   faultTimeline.faults?.[0]?.fromUs ?? Number.POSITIVE_INFINITY;
 
-/** Judges the failures of a cluster that form no streak, because successes come between them. */
-function judgeShares(run: FinishedRun, { ended, terms }: CalmPeriod): Verdict {
-  const answered = mostlyAnswered(ended, terms);
-  return answered.verdict === 'passed'
-    ? staysRecovered(run.history, firstFaultUsOf(run), terms, run.workload?.hidesServers)
-    : answered;
-}
-
 /** The requests of a service are judged from this long after the faults, and only in this last part of the recovery phase. */
 const [warmUpUs, lastPartUs] = [3_000_000, 10_000_000];
 
-/** A service can also be broken for a share of its requests, as when one connection of a pool is, which no probe would show. */
+/** A service can also be broken for a share of its requests, as when one connection of a pool is. */
 function judgeService(
   run: FinishedRun,
   { fromUs, withinUs, areClocksWrong = false }: ProgressTerms,
@@ -310,7 +330,6 @@ function judgeService(
       recoveryUs,
       dueUs: Math.max(fromUs + (to > fromUs + withinUs ? withinUs : warmUpUs), to - lastPartUs),
       firstFaultUs: firstFaultUsOf(run),
-      isStore: workload?.model === 'kv',
       areClocksWrong,
     },
   );

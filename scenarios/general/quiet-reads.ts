@@ -1,9 +1,12 @@
 import { duration, type OptionValues } from '../../protocols/options.ts';
 import type { History, Operation } from '../../sim/check/index.ts';
+import { show } from '../../sim/check/plain.ts';
 import { pending, type Verdict } from '../../sim/check/verdict.ts';
 import { type FinishedRun, startOf } from '../../sim/engine/scenario/catalogue/content.ts';
 import { type Obligation, usualObligations } from '../../sim/engine/scenario/catalogue/obligation.ts';
+import { keysIn } from '../../sim/engine/scenario/catalogue/workload.ts';
 import { patientProgressMs } from '../../sim/engine/scenario/progress-bound.ts';
+import { omitted } from '../../sim/engine/verdict/excuses.ts';
 
 export const settleOption = duration(
   0,
@@ -22,7 +25,14 @@ function withQuietReads(
   return history.filter((operation) => !isRead(operation) || (operation.callUs ?? 0) > quietUs);
 }
 
-/** The obligation and the `judge` of a check of such reads. The final reads are repeated until some are late enough, and it holds. */
+/** The keys that have an acknowledged write, but no read that has succeeded. */
+function unreadKeysIn(history: History, isRead: (operation: Operation) => boolean): string[] {
+  const served = history.filter(({ type }) => type === 'ok');
+  const read = new Set(keysIn(served.filter(isRead)));
+  return keysIn(served).filter((key) => !read.has(key));
+}
+
+/** The obligation and the `judge` of a check of such reads. The final reads are repeated until every key has one that is late enough. */
 export const ofQuietReads = (
   isRead: (operation: Operation) => boolean,
   judge: (history: History) => Verdict,
@@ -32,9 +42,15 @@ export const ofQuietReads = (
       ? usualObligations.history
       : { class: 'liveness', due: ['reads', 'final-faults'], patienceMs: Number(settle) + patientProgressMs },
   judge(run: FinishedRun, { settle }: OptionValues): Verdict {
-    const verdict = judge(withQuietReads(run.history, isRead, Number(settle)));
-    return verdict.verdict === 'inconclusive' && startOf(run, 'reads') !== undefined
-      ? pending(verdict.reason)
-      : verdict;
+    const history = withQuietReads(run.history, isRead, Number(settle));
+    const verdict = judge(history);
+    const isReading = startOf(run, 'reads') !== undefined;
+    if (verdict.verdict === 'failed') return verdict;
+    if (verdict.verdict === 'inconclusive') return isReading ? pending(verdict.reason) : verdict;
+    const unread = unreadKeysIn(history, isRead);
+    if (unread.length === 0) return verdict;
+    if (isReading && run.stall === undefined && settle !== 0)
+      return { ...pending(`no read of ${show(unread[0])} succeeded long enough after the last write`), mayHideViolation: true };
+    return { ...verdict, ...omitted({ 'unread keys': unread.length }) };
   },
 });

@@ -4,7 +4,7 @@ import { viewKind } from '../../protocols/building-blocks/view-kind.ts';
 import { lockContract } from '../../protocols/contracts/index.ts';
 import type { Host, Random } from '../../protocols/host.ts';
 import { notFair } from '../../protocols/locks/lock.ts';
-import { type Lock, type LockOptions, lockClients } from '../../protocols/locks/main.ts';
+import { type Lock, type LockClient, type LockOptions, lockClients } from '../../protocols/locks/main.ts';
 import { duration, flag, integer, type OptionTable } from '../../protocols/options.ts';
 import { getOrCreate } from '../../sim/check/collections.ts';
 import type {
@@ -15,8 +15,8 @@ import type {
   Reply,
 } from '../../sim/engine/index.ts';
 import { isImplemented, missingMethod } from '../../sim/engine/scenario/catalogue/implemented.ts';
-import { expires } from '../../sim/engine/scenario/catalogue/lock-options.ts';
-import { defineWorkload, keysIn } from '../../sim/engine/scenario/catalogue/workload.ts';
+import { expires, releases } from '../../sim/engine/scenario/catalogue/lock-options.ts';
+import { defineWorkload, keysIn, type ProbeContext } from '../../sim/engine/scenario/catalogue/workload.ts';
 import { inUse, percentage } from '../general/workload.ts';
 
 /** The state that a client exposes: its locks, and its work under them. */
@@ -96,6 +96,7 @@ export const lock = defineWorkload({
       'How many clients may hold a key at the same time, without writing. With 0, only one client may.',
     ),
     expires,
+    releases,
     fair: flag(false, 'Clients get a lock in the order of their requests.'),
     asking: flag(false, 'Holders of a lock ask the service who has it.'),
     force: flag(
@@ -122,7 +123,8 @@ export const lock = defineWorkload({
   view: (context) => ({
     unreleased: () => [...heldLocksOf(context).keys()],
     canRenew: isImplemented(context.client.locks.renew),
-    leaseMs: (key: string) => leaseMs(context.client.locks.held().find((lock) => lock.key === key)),
+    leaseMs: (key: string) => leaseMs(heldOn(context, key)),
+    remainingMs: (key: string) => heldOn(context, key)?.remaining() ?? 0,
   }),
   // The reader holds its locks during the final faults. A crashed client may still have some, so one attempt has to do.
   async readBack(operations, context) {
@@ -130,20 +132,7 @@ export const lock = defineWorkload({
     for (const key of keysIn(operations.history)) await operations.attempt({ f: 'acquire', key });
   },
   windDown: (operations, context) => releaseAll(operations, context),
-  async probe(operations, key, context) {
-    const { attempt } = operations;
-    if (context.options.using) return attempt({ f: 'use', key, value: context.fresh() });
-    await attempt({ f: 'release', key });
-    if (!(await attempt({ f: 'acquire', key }))) return false;
-    const { tried, succeeded, fresh } = context;
-    const isDue = (f: string) => tried.has(f) && !succeeded.has(f);
-    const hasWorked =
-      (!isDue('renew') || (await attempt({ f: 'renew', key })) !== undefined) &&
-      (!isDue('write') ||
-        context.options.readers > 0 ||
-        (await attempt({ f: 'write', key, value: fresh() })));
-    return (await releaseAll(operations, context, [key])) && hasWorked;
-  },
+  probe: (operations, key, context) => probeLock(operations, key, context),
   handlers(context) {
     const {
       client: { locks, resource },
@@ -310,6 +299,55 @@ const locksByClient = () => new Map<Host<never>, Map<string, Lock>>();
 /** The locks that a client has been granted and has not released, by key. */
 const heldLocksOf = ({ run, host }: Pick<HandlerContext, 'run' | 'host'>): Map<string, Lock> =>
   getOrCreate(run.shared?.(locksByClient) ?? locksByClient(), host, () => new Map());
+
+const heldOn = ({ client }: { readonly client: { readonly locks: Pick<LockClient, 'held'> } }, key: string): Lock | undefined =>
+  client.locks.held().find((lock) => lock.key === key);
+
+type Probing = ProbeContext<OptionTable, { unreleased(): string[]; remainingMs(key: string): number }>;
+
+/** A client holds the lock for its work and releases it, and another one gets it well before the lease would have ended. */
+async function probeLock(operations: FinalOperations, key: string, context: Probing): Promise<unknown> {
+  const { attempt } = operations;
+  const { options, view, fresh, attemptByAnother, lacks, elapsedMs } = context;
+  const [acquire, release] = [{ f: 'acquire', key }, { f: 'release', key }];
+  if (options.using) {
+    const use = { f: 'use', key, value: fresh() };
+    return (await attempt(use)) && attemptByAnother({ ...use, value: fresh() });
+  }
+  // An earlier attempt may have left either of them with the lock.
+  await attempt(release);
+  await attemptByAnother(release);
+  if (!(await attempt(acquire))) return false;
+  const hasWorked = await workUnder(operations, key, context);
+  const [leftMs, releasedMs] = [view.remainingMs(key), elapsedMs()];
+  const released = await attempt(release);
+  if (released === undefined) return (await releaseAll(operations, context, [key])) && false;
+  if (!hasWorked) return false;
+  if (!options.releases) {
+    if (context.isMeasuring) await context.sleep(1.1 * leftMs);
+    return true;
+  }
+  if (released.ok !== true) return lacks(`the release of "${key}" by its holder did not return true`);
+  if (!(await attemptByAnother(acquire))) return false;
+  const waitedMs = elapsedMs() - releasedMs;
+  const isReleased = await attemptByAnother(release);
+  if (waitedMs <= 0.75 * leftMs) return isReleased;
+  return lacks(
+    `"${key}" was released, but stayed taken for ${Math.round(waitedMs)} ms, with ${Math.round(leftMs)} ms left of its lease; if the lock is only meant to expire, write workload: { releases: false }`,
+  );
+}
+
+/** Renews a lock and writes under it, if clients have tried those. Resolves with whether that has worked, and the client still has the lock. */
+async function workUnder({ attempt }: FinalOperations, key: string, context: Probing): Promise<boolean> {
+  const { options, view, tried, succeeded, fresh, lacks } = context;
+  const isDue = (f: string) => tried.has(f) && !succeeded.has(f);
+  const isHeld = () => view.remainingMs(key) > 0 || lacks(`a client got "${key}", but no longer held it during its work`);
+  if (!isHeld()) return false;
+  const renewed = tried.has('renew') ? await attempt({ f: 'renew', key }) : { ok: true };
+  if (renewed?.ok !== true) return renewed !== undefined && lacks(`the renewal of "${key}" by its holder did not return true`);
+  const writes = isDue('write') && options.readers === 0 && options.limit === 0;
+  return (!writes || (await attempt({ f: 'write', key, value: fresh() })) !== undefined) && isHeld();
+}
 
 type Releasing = Pick<ReaderContext<OptionTable, { unreleased(): string[] }>, 'view' | 'sleep'>;
 

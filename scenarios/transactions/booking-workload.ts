@@ -58,7 +58,7 @@ export const book = withLedger(
     },
     // One booking involves all services. It can only be demanded while each of them has an item left.
     probedKeys: () => ['all services'],
-    async probe({ attempt }, _, { view: { services, items }, fresh }) {
+    async probe({ attempt }, _, { view: { services, items }, fresh, earlier, isMeasuring, lacks }) {
       const steps: Step[] = [];
       const turn = fresh();
       for (const service of services) {
@@ -72,7 +72,15 @@ export const book = withLedger(
         if (free === undefined) return true;
         steps.push([service, free]);
       }
-      return attempt({ f: 'book', value: steps });
+      if (!(await attempt({ f: 'book', value: steps }))) return false;
+      const asked = [...earlier.filter(({ f }) => f === 'book').flatMap(stepsOf), ...steps];
+      for (const [service, item] of isMeasuring ? [] : steps) {
+        const booked = (await attempt({ f: 'booked', key: service }))?.value as number[] | undefined;
+        if (booked === undefined) return false;
+        if (!asked.some(([at, each]) => at === service && booked.includes(each)))
+          return lacks(`a booking of item ${item} succeeded, but ${service} did not list it`);
+      }
+      return true;
     },
     handlers: ({ client, operate }) => ({
       booked: ({ f, key = '' }) => operate({ f, key }, async () => ({ value: await client.booked(key) })),

@@ -56,15 +56,22 @@ export const transfer = withLedger(
     },
     probedKeys: (_, { view }) => view.accounts,
     // A correct bank may refuse to overdraw an account, so the money comes from one that has some.
-    async probe({ attempt }, to, { view: { accounts, openingBalance } }) {
+    async probe({ attempt }, to, { view: { accounts, openingBalance }, earlier, isMeasuring, lacks }) {
+      const read = () => attempt({ f: 'gained', key: to });
+      const pay = async (from: string) => {
+        const first = earlier.find(({ key, type }) => key === to && type === 'ok');
+        const before = isMeasuring || first ? { value: first?.output } : await read();
+        const after = before && (await attempt({ f: 'transfer', value: [from, to, 1] })) && (await read());
+        if (after === undefined) return false;
+        return after.value !== before!.value || lacks(`a transfer to "${to}" succeeded, but its balance stayed the same`);
+      };
       const place = accounts.indexOf(to);
       for (const from of [...accounts.slice(place + 1), ...accounts.slice(0, place)]) {
         const gained = await attempt({ f: 'gained', key: from });
         if (gained === undefined) return false;
-        if (openingBalance + Number(gained.value) >= 1)
-          return attempt({ f: 'transfer', value: [from, to, 1] });
+        if (openingBalance + Number(gained.value) >= 1) return pay(from);
       }
-      return attempt({ f: 'gained', key: to });
+      return read();
     },
     handlers: ({ client, operate }) => ({
       // Reports name the client's own method, and say how its result has been changed.

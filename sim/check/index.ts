@@ -135,7 +135,7 @@ export {
 } from './leases/holds.ts';
 export { leasesKept, lostLeases } from './leases/leases.ts';
 export { isGoingOn, isLong, shouldGoOn } from './leases/overtime.ts';
-export { isFreedOnlyByExpiry, orphanedLocks } from './leases/stuck.ts';
+export { orphanedLocks } from './leases/stuck.ts';
 export { linearizable } from './linearizable/linearizable.ts';
 export { casRegister, illegal, kv, type Model, modelNamed, models, register } from './models/index.ts';
 export { isolated } from './transactions/isolated.ts';

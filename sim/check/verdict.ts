@@ -70,6 +70,8 @@ export interface Passed {
   readonly judged?: number;
   /** How long the system took to recover from its faults, in virtual microseconds, if the check measures that. */
   readonly recoveredUs?: number;
+  /** How much it has left out, by reason. Reports show these counts. */
+  readonly unjudged?: Readonly<Record<string, number>>;
 }
 
 /** The check found a violation. A larger budget would not change that. */

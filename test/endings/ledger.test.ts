@@ -77,7 +77,7 @@ describe('excuses', () => {
     checkClass: 'safety' | 'liveness',
     more: Partial<Circumstances>,
   ) =>
-    afterExcuses(violations, checkClass, { history: [], orphanedLocks: new Set(), isDamaged: false, ...more })
+    afterExcuses(violations, checkClass, { orphanedLocks: new Set(), isDamaged: false, ...more })
       .result;
 
   test('nothing excuses wrong data', () => {
@@ -121,22 +121,29 @@ describe('excuses', () => {
     expect(resultOf([lost], 'safety', {}).is).toBe(expected);
   });
 
-  test.each<[string, string, number, number | undefined, 'wrong' | undefined, number?]>([
-    ['only its lease has ever freed', 'excused', 2, second, 'wrong'],
-    ['a release has freed', 'violated', 1.2, second, 'wrong'],
-    ['nobody has wanted within a lease', 'violated', 2, second, 'wrong', 2],
-    ['has no lease', 'violated', 2, undefined, 'wrong'],
-    ['has had the right time', 'violated', 2, second, undefined],
-  ])('a stuck lock that %s is %s', (_, expected, nextGrant, leaseUs, wallClocks, asked = 1.2) => {
-    const holds = [1, nextGrant].map((at) => ({
-      key: 'a',
-      askedUs: at * second,
-      fromUs: at * second,
-      release: { toUs: (at + 0.1) * second },
-    }));
-    const locks = { holds, terms: { leaseUs, marginUs: 0 } } as never;
-    const history = [operation('acquire', 'ok', asked, nextGrant)];
-    expect(resultOf([stallOf('a')], 'liveness', { history, locks, wallClocks }).is).toBe(expected);
+  test.each<[string, string, boolean, 'wrong' | undefined]>([
+    ['is only meant to expire, by a clock that is behind,', 'excused', false, 'wrong'],
+    ['a release should free', 'violated', true, 'wrong'],
+    ['has had the right time', 'violated', false, undefined],
+  ])('a stuck lock that %s is %s', (_, expected, areLocksReleased, wallClocks) => {
+    const locks = { holds: [{ key: 'a' }] } as never;
+    expect(resultOf([stallOf('a')], 'liveness', { locks, areLocksReleased, wallClocks }).is).toBe(expected);
+  });
+
+  test('a crashed holder does not excuse a stall that also affects another key', () => {
+    const operations = [stallOf('a'), stallOf('b')].flatMap(({ about }) => about.operations!);
+    const both = { ...stallOf('a'), about: { operations } };
+    expect(resultOf([both], 'liveness', { orphanedLocks: new Set('a') })).toEqual({ is: 'violated' });
+  });
+
+  test.each([
+    ['a read', 'get', 'no-effect', 30, 'excused'],
+    ['a read, but for longer than any clock has been wrong', 'get', 'no-effect', 29, 'violated'],
+    ['a lock', 'acquire', 'no-effect', 30, 'violated'],
+    ['nothing, since it is refused', 'get', 'unserved', 30, 'violated'],
+  ])('a probe whose effect does not show in %s', (_, f, type, errorSeconds, expected) => {
+    const stall = { symptom: { type }, failures: [operation(f, 'ok', 11)], sinceUs: 0, untilUs: 60 * second } as never;
+    expect(resultOf([stallOf('a')], 'liveness', { stall, clockErrorUs: errorSeconds * second }).is).toBe(expected);
   });
 });
 

@@ -2,7 +2,7 @@
 
 import { describe, expect, test } from 'vitest';
 import type { Operation } from '../../sim/check/index.ts';
-import { recentFailures } from '../../sim/check/lapses.ts';
+import { failuresAllowed, shareLostTo } from '../../sim/check/served-share.ts';
 import { judgeProgress, operation, second, series } from './histories.ts';
 
 function standingOf(history: Operation[], more?: object): string {
@@ -155,66 +155,35 @@ describe('a service that is compared with itself', () => {
   });
 });
 
-describe('a cluster whose writes get a server error now and then', () => {
-  const flaky = (from: number, to: number, ofErrors: Partial<Operation> = {}, odds = 3) =>
-    series('put', 'ok', from, to).map((each, at) =>
-      at % odds === 1 ? { ...operation('put', 500, from + at / 5), ...ofErrors } : each,
-    );
-  const at40 = { faultTimeline: { faults: [{ fromUs: 5 * second }], endUs: 40 * second } };
-  const ofFollower = { answer: { kind: 'error', by: 'n2' } } as const;
-
-  test.each<[string, Operation[], number, string]>([
-    ['fails if that outlasts the bound', flaky(10, 40), 5, 'failed'],
-    ['is waited for until then', flaky(10, 40), 60, 'inconclusive'],
-    ['passes if that ends', [...flaky(10, 14), ...series('put', 'ok', 14, 40)], 5, 'passed'],
-    ['passes if that is rare', flaky(10, 40, {}, 50), 5, 'passed'],
-    ['passes if it did so before the faults', [...flaky(1, 4), ...flaky(10, 40)], 5, 'passed'],
-    ['passes if they all come from a follower', flaky(10, 40, ofFollower), 5, 'passed'],
-    ['passes if each had a rival', [...flaky(10, 40), ...series('cas', 'ok', 10.005, 40)], 5, 'passed'],
-  ])('%s', (_, history, within, verdict) => {
-    expect(judgeProgress(history, within, at40).verdict).toBe(verdict);
-  });
+test('with probes, the last client measures the share that is served, and no rule guesses it', () => {
+  const history = [...writes, ...series('put', 'timeout', 10, 20), ...series('put', 'timeout', 10.1, 20)];
+  expect([standingOf(history), standingOf(history, { hasProbes: true })]).toEqual(['failed', 'passed']);
 });
 
-describe('a cluster that breaks down every ten seconds', () => {
-  const endingAt = (to: number) => ({
-    faultTimeline: { faults: [{ fromUs: 5 * second }], endUs: to * second },
-  });
-  const flapping = (to: number, status: 500 | 'refused' | 'failed' = 500) =>
-    series('put', 'ok', 10, to).map((each, at) => {
-      if (each.callUs! % (10 * second) >= 4 * second) return each;
-      const failure = operation('put', status === 'failed' ? 500 : status, 10 + at / 5);
-      return status === 'failed' ? ({ ...failure, answer: { kind: status } } as const) : failure;
-    });
+test.each([
+  [0, 4, 0],
+  [0.01, 1, 4],
+  [0.01, 8, 9],
+  [0.1, 8, 42],
+])('a loss of %d with %d messages for each operation explains %d failures among 60', (loss, messages, allowed) => {
+  expect(failuresAllowed(60, shareLostTo(loss, messages))).toBe(allowed);
+});
 
-  test.each<[string, Operation[], number, string]>([
-    ['is watched for a while after its first errors', flapping(16), 16, 'inconclusive'],
-    ['passes if those are the last', [...flapping(16), ...series('put', 'ok', 16, 31)], 31, 'passed'],
-    ['is waited for until the bound', flapping(36), 36, 'inconclusive'],
-    ['fails after that', flapping(76), 76, 'failed'],
-    ['fails if its errors have the status 200', flapping(76, 'failed'), 76, 'failed'],
-  ])('%s', (_, history, end, verdict) => {
-    expect(judgeProgress(history, 60, endingAt(end)).verdict).toBe(verdict);
-  });
+test('writes to a deleted key may keep failing if the workload says that deletions are final', () => {
+  const history = [operation('delete', 'ok', 1), ...reads, ...series('put', 'refused', 10, 20)];
+  expect([standingOf(history), standingOf(history, { areDeletesFinal: true })]).toEqual(['failed', 'passed']);
+});
 
-  test('passes if only an error that is no lapse comes after the bound', () => {
-    const history = [...flapping(66), ...series('put', 'ok', 66, 76), operation('cas', 500, 75.1)];
-    expect(judgeProgress(history, 60, endingAt(76)).verdict).not.toBe('failed');
-  });
-
-  test('is only blamed through a client of its own if that has worked before the faults', () => {
-    const hidden = { ...endingAt(76), workload: { probe() {}, hidesServers: true } };
-    expect(judgeProgress(flapping(76), 60, hidden).verdict).toBe('passed');
-    expect(judgeProgress([...series('put', 'ok', 1, 4), ...flapping(76)], 60, hidden).verdict).toBe('failed');
-  });
-
-  test('has its refusals counted, but not those that never end', () => {
-    const terms = { fromUs: 10 * second, nowUs: 76 * second, withinUs: 0 };
-    const inOrder = (history: Operation[]) =>
-      history.map((each, at) => ({ ...each, call: 2 * at, return: 2 * at + 1 }));
-    expect(recentFailures(inOrder(flapping(76, 'refused')), terms)).toBe(80);
-    expect(
-      recentFailures(inOrder([...series('put', 'ok', 10, 50), ...series('put', 'refused', 50, 76)]), terms),
-    ).toBe(0);
-  });
+test.each([
+  [{ failoverUs: second }, 'clients had to wait for 19.82s after the faults were over, although a failover only takes 1s'],
+  [{ failoverUs: 3 * second }, undefined],
+  [{ failoverUs: second, startUs: 15 * second }, undefined],
+  [{}, undefined],
+])('a recovery of twenty seconds, after the study %j', (study, message) => {
+  const history = [...series('put', 'refused', 10, 30), ...series('put', 'ok', 30, 31)];
+  const stages = ['recovery', 'quiet'].map((name, at) => ({ name, fromUs: (10 + 21 * at) * second }));
+  const faultTimeline = { faults: [{ fromUs: 5 * second }], endUs: 31 * second };
+  expect(judgeProgress(history, 60, { study, stages, faultTimeline })).toMatchObject(
+    message ? { violations: [{ message, cause: { severity: 'warning' } }] } : { verdict: 'passed' },
+  );
 });

@@ -14,10 +14,12 @@ const scripted = { workload: { ...workload, script: [put] } };
 const progress = { checks: [{ progress: { within: '3s' } }] };
 
 describe('probes', () => {
+  const twelveOperations = ', put a, get a'.repeat(6);
+
   test.each([
     ['none', 'get a, get a'],
-    ['last', 'get a, get a, put a, get a'],
-    ['twice', 'get a, put a, get a, get a, put a, get a'],
+    ['last', `get a, get a${twelveOperations}`],
+    ['twice', `get a${twelveOperations}, get a${twelveOperations}`],
   ])('with probes: %s, the last operations are %s', async (probes, expected) => {
     const outcome = await runOf(healthy, { ...progress, ...scripted, readBack: 'restart', probes });
     expect([outcome.verdict, finalOperations(outcome).join(', ')]).toEqual(['passed', expected]);
@@ -79,10 +81,45 @@ describe('probes', () => {
     );
   });
 
-  test('do not need all of their steps to succeed in one go', async () => {
-    let count = 0;
-    const flaky: Ailment = ({ restarts }) => restarts > 0 && ++count % 2 === 0 && 'refuse';
-    expect((await runOf(flaky, { ...progress, readBack: 'restart' })).verdict).toBe('passed');
+  test('try cas as well', async () => {
+    const file = { ...progress, workload: { ...workload, cas: 2 }, readBack: 'restart' };
+    const { violations } = await runOf(({ f, restarts }) => f === 'cas' && restarts > 0 && 'refuse', file);
+    expect(violations[0]!.about.operations).toMatchObject([{ f: 'cas' }, { f: 'cas' }]);
+  });
+
+  test('must read back what they have written', async () => {
+    const { violations } = await runOf((moment) => readOnly(moment) && 'ignore', { ...progress, readBack: 'restart' });
+    expect(violations[0]!.message).toMatch(/a client wrote \d+ to "\w", but read \d+$/);
+  });
+
+  test.each([
+    [[], 'failed'],
+    [[{ 'bounded-staleness': { within: '10s' } }], 'passed'],
+  ])('wait for their effect for as long as the checks %j allow', async (checks, verdict) => {
+    const lagging: Ailment = (moment) => moment.upMs < 8000 && readOnly(moment) && 'ignore';
+    const file = { ...scripted, checks: [...progress.checks, ...checks], readBack: 'restart' };
+    expect((await runOf(lagging, file)).verdict).toBe(verdict);
+  });
+
+  test.each([
+    [false, 'failed'],
+    [true, 'passed'],
+  ])('write a key that was deleted, unless finalDeletes is %s', async (finalDeletes, verdict) => {
+    const script = [put, { client: 'c1', at: '200ms', f: 'delete', key: 'a' }];
+    const file = { ...progress, workload: { ...workload, script, finalDeletes }, readBack: 'reads' };
+    const final: Ailment = ({ f, key, upMs }) => f === 'put' && key === 'a' && upMs > 200 && 'ignore';
+    expect((await runOf(final, file)).verdict).toBe(verdict);
+  });
+
+  test.each([
+    ['one key', ['b'], 'held'],
+    ['all keys', ['a', 'b'], 'violated'],
+  ])('may miss %s if the checks allow misses', async (_, keys, result) => {
+    const checks = [...progress.checks, { 'bounded-staleness': { misses: true } }];
+    const script = [put, { ...put, key: 'b', value: 2 }, { client: 'c1', at: '200ms', f: 'get', key: 'a' }];
+    const missing: Ailment = ({ f, key, upMs }) => f === 'get' && upMs > 500 && keys.includes(key) && 'forget';
+    const outcome = await runOf(missing, { checks, workload: { ...workload, script }, readBack: 'reads' });
+    expect(outcome.checks.progress!.is).toBe(result);
   });
 
   test('share one bound with the reads after the final restart', async () => {
@@ -125,6 +162,86 @@ describe('probes', () => {
       { check: 'writes-kept' },
     ]);
   });
+});
+
+describe('once the probes have succeeded', () => {
+  const file = { ...progress, readBack: 'restart', probes: 'last' };
+  const every = (odds: number, symptom: ReturnType<Ailment> = 'refuse', lastsMs = Infinity): Ailment => {
+    let count = 0;
+    return ({ restarts, upMs }) => restarts > 0 && upMs < lastsMs && ++count % odds === 0 && symptom;
+  };
+
+  test.each([2, 3, 10])('a system fails if it keeps refusing one operation in %d', async (odds) => {
+    const { violations } = await runOf(every(odds), file);
+    const [, unserved, all] = /^(\d+) of (\d+) operations .* were not served/.exec(violations[0]!.message)!;
+    expect(Number(all) / Number(unserved)).toBeCloseTo(odds, -0.3);
+  });
+
+  test('it fails if one of them hangs', async () => {
+    expect((await runOf(every(7, 'hang'), file)).checks.progress).toEqual({ is: 'violated' });
+  });
+
+  test('it passes if that ends within the bound', async () => {
+    expect((await runOf(every(3, 'refuse', 2000), file)).verdict).toBe('passed');
+  });
+
+  test.each([
+    [10, 'passed'],
+    [3, 'failed'],
+  ])('a share of 90%% allows for the refusal of one in %d: %s', async (odds, verdict) => {
+    const outcome = await runOf(every(odds), { ...file, checks: [{ progress: { within: '3s', share: '90%' } }] });
+    expect(outcome.verdict).toBe(verdict);
+    if (verdict === 'passed') expect(outcome.checks.progress!.unjudged!['explained failures']).toBeGreaterThan(0);
+  });
+
+  test('some seeds, and every saved failure of progress, go on for long enough to see it die later', async () => {
+    const dying: Ailment = ({ restarts, upMs }) => restarts > 0 && upMs > 20_000 && 'refuse';
+    const verdicts = new Set<string>();
+    for (let seed = 1; seed <= 12; seed += 1) verdicts.add((await runOf(dying, file, String(seed))).verdict);
+    expect(verdicts).toEqual(new Set(['passed', 'failed']));
+    for (const seed of ['1', '2', '3'])
+      expect((await runOf(dying, { ...file, regression: 'progress' }, seed)).verdict).toBe('failed');
+  });
+});
+
+test('a disk fault only excuses a stall if the nemesis allows any damage', async () => {
+  const resultWith = async (damage: string) => {
+    const nemesis = { faults: [{ disk: ['io-error'] }], every: '100ms', damage };
+    const outcome = await runOf(({ upMs }) => upMs > 900 && 'refuse', { ...progress, nemesis }, '1', { varied: [] });
+    return [outcome.faults.disk! > 0, outcome.checks.progress!.is];
+  };
+  expect([await resultWith('recoverable'), await resultWith('any')]).toEqual([
+    [true, 'violated'],
+    [true, 'excused'],
+  ]);
+});
+
+describe('writes-kept', () => {
+  const script = [put, { ...put, at: '3900ms', key: 'b', value: 2 }];
+  const file = { checks: ['writes-kept'], workload: { ...workload, script } };
+
+  test('has the final reads go on until every key has one that is late enough', async () => {
+    const slow: Ailment = ({ f, key }) => f === 'get' && key === 'b' && 'forget';
+    const checks = [{ 'writes-kept': { settle: '103ms' } }];
+    expect((await runOf(slow, { ...file, checks, readBack: 'reads' })).verdict).toBe('failed');
+  });
+
+  test('counts the keys that nobody has read', async () => {
+    const reading = [...script.slice(0, 1), { ...put, key: 'b', value: 2 }, { client: 'c1', at: '3s', f: 'get', key: 'a' }];
+    const { checks } = await runOf(healthy, { ...file, workload: { ...workload, script: reading } });
+    expect(checks['writes-kept']).toMatchObject({ is: 'held', unjudged: { 'unread keys': 1 } });
+  });
+});
+
+test.each([
+  [2000, 'held'],
+  [20_000, 'violated'],
+])('a value that is stale for %d ms after the last write leaves fresh-at-rest %s', async (ms, result) => {
+  const stale: Ailment = ({ f, upMs }) => f === 'get' && upMs > 4000 && upMs < 4000 + ms && 'forget';
+  const { checks, violations } = await runOf(stale, { checks: ['fresh-at-rest'], ...scripted, readBack: 'reads' });
+  expect(checks['fresh-at-rest']!.is).toBe(result);
+  if (result === 'violated')
+    expect(violations).toMatchObject([{ message: expect.stringMatching(/at least 1\d\.\d+s/), cause: { severity: 'warning' } }]);
 });
 
 test('a protocol of a user gets a minute to recover, like a program', async () => {
@@ -178,10 +295,10 @@ test('copies may live in memory, unless the scenario asks for a restart of all s
   const endings = [];
   for (const seed of ['1', '2', '3', '4']) {
     const file = { checks: ['convergence'], nemesis: { faults: ['kill'], every: '1000s' } };
-    const { verdict, record } = await runOf(({ f }) => f === 'put' && 'forget', file, seed, { varied: [] });
-    endings.push(`${record!.ending.readBack} ${verdict}`);
+    const { verdict, record, checks } = await runOf(({ f }) => f === 'put' && 'forget', file, seed, { varied: [] });
+    endings.push([record!.ending.readBack, verdict, checks.convergence!.unjudged]);
   }
-  expect(endings).toContain('power-failure passed');
+  expect(endings).toContainEqual(['power-failure', 'passed', { 'volatile data': 1 }]);
 });
 
 test.each([

@@ -27,10 +27,14 @@ import { workloadDriver } from '../../sim/engine/run/drivers/workload.ts';
 import { inTime, type Stage } from '../../sim/engine/scenario/catalogue/obligation.ts';
 import { makePump } from '../../sim/sandbox/guards/pump.ts';
 
-type Wire = { get(ask: { key: string }): Value; put(ask: { key: string; value: Value }): null };
+type Wire = {
+  get(ask: { key: string }): Value;
+  put(ask: { key: string; value: Value }): null;
+  cas(ask: { key: string; from: Value; to: Value }): boolean;
+};
 
 interface Moment {
-  readonly f: 'get' | 'put' | 'delete';
+  readonly f: 'get' | 'put' | 'cas' | 'delete';
   readonly key: string;
   /** How often the server has been restarted, and how long ago it last was. */
   readonly restarts: number;
@@ -68,6 +72,12 @@ function protocolOf(ailment: Ailment): Protocol {
       if (symptom !== 'ignore') memory.set(key, value);
       return null;
     });
+    host.on('cas', async ({ key, from, to }) => {
+      await symptomOf('cas', key);
+      if ((memory.get(key) ?? null) !== from) return false;
+      for (const copy of [disk, memory]) copy.set(key, to);
+      return true;
+    });
     const tickets = ['first'];
     host.expose(() => ({ tickets }));
     while (clock.now() < bootMs + 2500) await clock.sleep(250);
@@ -75,6 +85,7 @@ function protocolOf(ailment: Ailment): Protocol {
   };
   const client = (host: Host<Wire>) => ({
     get: (key: string) => host.call('n1', 'get', { key }, { timeoutMs: 3_600_000 }),
+    cas: (key: string, from: Value, to: Value) => host.call('n1', 'cas', { key, from, to }, { timeoutMs: 3_600_000 }),
     delete: (key: string) => host.call('n1', 'put', { key, value: null }, { timeoutMs: 3_600_000 }),
     put: (key: string, value: Value) => host.call('n1', 'put', { key, value }, { timeoutMs: 3_600_000 }),
   });

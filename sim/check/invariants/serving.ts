@@ -14,8 +14,6 @@ export interface ServingTimes {
   readonly dueUs: number;
   /** Infinite if there was no fault. */
   readonly firstFaultUs: number;
-  /** Whether the service is a key-value store. Its followers may always reject requests, but its data is never a reason to. */
-  readonly isStore?: boolean;
   /** Whether wall clocks have stayed wrong in the recovery phase. */
   readonly areClocksWrong?: boolean;
 }
@@ -29,7 +27,6 @@ const foundMin = 10;
  * Judges the requests that were sent from `dueUs` on, for each kind and key by itself. It is a violation if
  * - a tenth of them get a server error or lose their connection, or most find the service unavailable;
  * - none succeeds although some did before, and they get no answer, find the service busy, or meet a rejection that came only with the faults.
- *   In a store, any rejection counts.
  *
  * A request that never worked is no violation, since the mistake may be in the scenario: a sweep is inconclusive then. Nor is one
  * that the service declines because of its data, such as a booking when everything is sold out.
@@ -61,7 +58,7 @@ function lastingFailures(
   due: History,
   all: History,
   kind: History,
-  { firstFaultUs, isStore }: ServingTimes,
+  { firstFaultUs }: ServingTimes,
 ): Operation[] {
   const errors = having(due, 'error', 'disconnected');
   if (errors.length > 0 && errors.length * 10 >= due.length) return errors;
@@ -71,7 +68,7 @@ function lastingFailures(
   const before = kind.filter(({ returnUs }) => returnUs! < firstFaultUs);
   const abnormal: AnswerKind[] = ['error', 'disconnected', 'unavailable', 'none'];
   const rejections = ['rejected', 'failed', 'busy'] as const;
-  if ((isStore && all === kind) || having(before, ...rejections).length === 0) abnormal.push(...rejections);
+  if (having(before, ...rejections).length === 0) abnormal.push(...rejections);
   if (having(before, 'missing').length === 0 && before.length >= foundMin) abnormal.push('missing');
   // "Try again soon" is normal now and then, but not for ever. The few requests for a single key may all meet it by chance.
   if (all === kind) abnormal.push('busy');

@@ -21,8 +21,8 @@ export interface LockHold {
   /** When the client stopped: it was done, it was told, or its process ended. */
   untilUs?: number;
   wasTold?: boolean;
-  /** When `release` was called, and when it ended. */
-  release?: { readonly fromUs: number; toUs?: number };
+  /** When `release` was called, when it ended, and how it has failed if it has. */
+  release?: { readonly fromUs: number; toUs?: number; error?: string | undefined };
 }
 
 /** Something that has happened to a machine, and may have cost it a lock. One that is not over has an infinite `toUs`. */

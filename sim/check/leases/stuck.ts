@@ -38,29 +38,3 @@ export function orphanedLocks(
   }
   return orphaned;
 }
-
-/**
- * Whether a lock has been seen to stay taken after its release, and has never changed hands before the end of its lease. A wall clock
- * that is behind delays that end.
- */
-export function isFreedOnlyByExpiry(
-  { holds, terms: { leaseUs, marginUs } }: LockLog,
-  history: History,
-): boolean {
-  if (leaseUs === undefined) return false;
-  const handovers = [...groupBy(holds, ({ key }) => key).values()].flatMap((turns) =>
-    turns.slice(1).map((next, at) => ({ previous: turns[at]!, next })),
-  );
-  return (
-    handovers.every(({ previous, next }) => next.fromUs >= previous.askedUs + leaseUs - marginUs) &&
-    handovers.some(({ previous, next }) => {
-      const releasedUs = previous.release?.toUs ?? Number.POSITIVE_INFINITY;
-      return history.some(
-        ({ key, callUs, returnUs }) =>
-          key === next.key &&
-          returnUs! > releasedUs &&
-          Math.max(callUs!, releasedUs) + marginUs < next.fromUs,
-      );
-    })
-  );
-}

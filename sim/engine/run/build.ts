@@ -39,6 +39,7 @@ import { CheckRunner } from './judging/check-runner.ts';
 import { DataInvariants } from './judging/data-invariants.ts';
 import { orphanedLocksOf } from './judging/orphans.ts';
 import { createFaultTimeline } from './observing/availability.ts';
+import { largestClockErrorUs } from './observing/clock-error.ts';
 import { NearMisses } from './observing/near-misses.ts';
 import { Recorder } from './observing/recorder.ts';
 import { Recording } from './observing/recording.ts';
@@ -200,6 +201,7 @@ export function buildRun(given: Scenario, seed: Seed, catalogue: Catalogue, opti
     isRecorded: recording !== undefined,
     locks: scenario.workload.type === 'mutex' ? new LockRecorder(scenario, world, faults) : undefined,
     verdictOf,
+    staleUs: () => checks.staleUs,
     end,
   };
   driving = driver.start(context);
@@ -301,9 +303,14 @@ export function finishedRun(run: Run): FinishedRun {
     stages: ending.begun,
     readBack: ending.readBack,
     isLossy: [network, ...network.links].some(({ loss }) => loss?.[0]),
-    hadWrongClocks: run.driving.context?.hadWrongClock || clocks.skewUs > 0 || Boolean(clocks.driftPpm),
+    clockErrorUs: largestClockErrorUs(run.faults.started, clocks, run.world.nowUs),
     stall: ending.stall,
+    hasProbes: ending.probes !== 'none',
     probed: ending.probed,
+    explainedFailures: ending.explainedFailures,
+    areDeletesFinal: run.scenario.workload.options.finalDeletes === true,
+    areLocksReleased: run.scenario.workload.options.releases !== false,
+    study: run.scenario.study,
     hasDiverged: unexpectedReplies > 0,
     isService: run.driving.context !== undefined && isJudgedAsService(run.scenario),
     wallClocks: run.recovery.wallClocks,

@@ -95,6 +95,8 @@ export interface DriverContext extends RunContext {
   readonly ending: RunEnding;
   /** The verdict of a check so far; undefined if the scenario does not apply it. */
   verdictOf(check: string): Verdict | undefined;
+  /** For how long the checks let reads return a value that has been overwritten, in microseconds. */
+  staleUs(): number;
   /** Ends the run. */
   end(violation?: Violation): void;
 }

@@ -21,6 +21,3 @@ export function progressBoundUs(checks: readonly CheckSpec[]): number | undefine
 
 /** For how long the final restart keeps the servers down. The bound counts from then. */
 export const finalDownUs = 10_000;
-
-/** The figure in which `progress` counts the failures that it has not judged. */
-export const lapsesFigure = 'failures between successes';

@@ -11,20 +11,24 @@ export interface CheckTotals {
   readonly judged?: { readonly count: number; readonly unit: 'operation' | 'state' };
   /** The longest time that the system took to recover, in virtual microseconds, if the check measures that. */
   readonly recoveredUs?: number;
+  /** What it has left out in all runs, by reason. Absent if there is nothing. */
+  readonly unjudged?: Readonly<Record<string, number>>;
   /** The number of runs in which it was excused, by excuse. Absent if there are none. */
   readonly excuses?: Readonly<Partial<Record<RunExcuse, number>>>;
 }
 
 export function checkTotalsOf(outcomes: readonly Pick<Outcome, 'checks'>[]): Record<string, CheckTotals> {
   const totals: Record<string, { -readonly [Field in keyof CheckTotals]: CheckTotals[Field] }> = {};
-  const counted = <Name extends string>(counts: Partial<Record<Name, number>>, name: Name) =>
-    Object.assign(counts, { [name]: (counts[name] ?? 0) + 1 });
+  const counted = <Name extends string>(counts: Partial<Record<Name, number>>, name: Name, by = 1) =>
+    Object.assign(counts, { [name]: (counts[name] ?? 0) + by });
   for (const { checks } of outcomes) {
     for (const [name, result] of Object.entries(checks)) {
       totals[name] ??= { seeds: {} };
       const total = totals[name];
       counted(total.seeds, result.is);
       if (result.is === 'excused') total.excuses = counted(total.excuses ?? {}, result.by);
+      for (const [reason, count] of Object.entries(result.unjudged ?? {}))
+        total.unjudged = counted({ ...total.unjudged }, reason, count);
       if ('recoveredUs' in result && result.recoveredUs)
         total.recoveredUs = Math.max(total.recoveredUs ?? 0, result.recoveredUs);
       if (result.is !== 'held') continue;

@@ -1,14 +1,19 @@
-/** Everything that can excuse a violation: what comes late, and a lease that a fault took from its holder. Nothing excuses lost or wrong data. */
-import { isFreedOnlyByExpiry, type Violation } from '../../check/index.ts';
+/**
+ * Every exemption from a check. An *excuse* covers a violation: what comes late, and a lease that a fault took from its holder. Nothing
+ * excuses lost or wrong data. An *omission* is something that a check does not judge, and that its result counts.
+ */
+import type { Violation } from '../../check/index.ts';
 import { isWarning } from '../../check/verdict.ts';
 import type { FinishedRun } from '../scenario/catalogue/content.ts';
-import type { Obligation } from '../scenario/catalogue/obligation.ts';
+import type { Obligation, Stage } from '../scenario/catalogue/obligation.ts';
+import { restartsAll } from '../scenario/catalogue/stall.ts';
 import { progressCheck } from '../scenario/progress-bound.ts';
+import type { ReadBackKind } from '../scenario/scenario.ts';
 import { type LedgerEntry, type RunExcuse, violated } from './ledger.ts';
 
 /** The evidence on which an excuse may rest. */
 export interface Circumstances
-  extends Pick<FinishedRun, 'history' | 'locks' | 'orphanedLocks' | 'wallClocks'> {
+  extends Pick<FinishedRun, 'stall' | 'locks' | 'orphanedLocks' | 'wallClocks' | 'clockErrorUs' | 'areLocksReleased'> {
   /** What the check still found once the wall clocks had been corrected. Undefined if it was not decided then. */
   readonly withRightClocks?: readonly Violation[] | undefined;
   /** Whether the scenario allows any damage, and a disk has had a fault. */
@@ -48,12 +53,21 @@ const excuses: readonly Excuse[] = [
   {
     name: 'late expiry',
     class: 'liveness',
-    covers: (violation, { wallClocks, locks, history }) =>
+    covers: (violation, { wallClocks, locks, areLocksReleased }) =>
       wallClocks !== undefined &&
-      locks !== undefined &&
-      isStallOf(violation, (key) => locks.holds.some((hold) => hold.key === key)) &&
-      isFreedOnlyByExpiry(locks, history),
+      areLocksReleased === false &&
+      isStallOf(violation, (key) => locks?.holds.some((hold) => hold.key === key) === true),
     warning: (violation) => asLateExpiry(violation, 'This lock is only freed when its lease ends'),
+  },
+  // If the latest timestamp wins, a write stays invisible for as long as another clock has been ahead of its own.
+  {
+    name: 'overruled write',
+    class: 'liveness',
+    covers: (violation, { stall, clockErrorUs = 0 }) =>
+      stall?.symptom.type === 'no-effect' &&
+      isStallOf(violation, () => true) &&
+      stall.failures.at(-1)!.f === 'get' &&
+      2 * clockErrorUs >= stall.untilUs - stall.sinceUs,
   },
   {
     name: 'crashed holder',
@@ -67,6 +81,37 @@ const excuses: readonly Excuse[] = [
     covers: ({ check }, { isDamaged }) => check === progressCheck && isDamaged,
   },
 ];
+
+/** What checks leave out, each with the words for its count in a report. */
+export const omissions = {
+  /** Copies may live in memory, and the scenario has not asked for the restart of all servers that its seed has drawn. */
+  'volatile data': ['restart of all servers', 'restarts of all servers'],
+  /** No stage corrects the clocks after the probes, so what comes late then could not be told from what is lost. */
+  'wrong clocks': ['round of probes under a wrong clock', 'rounds of probes under a wrong clock'],
+  /** A clock has been wrong, so another copy may rightly take the write of a probe for an old one. */
+  'overruled writes': ['write that a wrong clock may have overruled', 'writes that a wrong clock may have overruled'],
+  /** The run has no final reads, or they have stalled. */
+  'unread keys': ['key that nobody read in the end', 'keys that nobody read in the end'],
+  /** The network loses packets for good, or `progress` has been given a `share`. */
+  'explained failures': ['failure that packet loss or `share` explains', 'failures that packet loss or `share` explains'],
+  /** With `model: self`, a write may get errors for good, as when every user name is taken. */
+  'made-up values': ['failed write with made-up values', 'failed writes with made-up values'],
+} as const;
+
+export type Omission = keyof typeof omissions;
+
+/** For the field `unjudged` of a verdict. */
+export const omitted = (counts: Readonly<Partial<Record<Omission, number>>>) => ({ unjudged: counts });
+
+/** Why a check that is due at a stage is not judged there, if that is so. */
+export function omissionAt(
+  stage: Stage,
+  { due, mayBeVolatile }: Obligation,
+  run: { readonly drawnFaults: ReadBackKind | undefined; readonly hasWrongClocks: boolean },
+): Omission | undefined {
+  if (mayBeVolatile && restartsAll(run.drawnFaults)) return 'volatile data';
+  return stage === 'probes' && run.hasWrongClocks && due.includes('right-clocks') ? 'wrong clocks' : undefined;
+}
 
 const isOtherBug = ({ cause: left }: Violation, { cause: right }: Violation): boolean =>
   left !== undefined && right !== undefined && left.name !== right.name;

@@ -6,10 +6,12 @@ import { invariant } from '../kernel/invariant.ts';
 import { mayHideViolation, type RunReason } from './reason.ts';
 
 /** What can excuse a violation. `excuses.ts` says when. */
-export type RunExcuse = 'lost lease' | 'late expiry' | 'crashed holder' | 'damaged disk';
+export type RunExcuse = 'lost lease' | 'late expiry' | 'overruled write' | 'crashed holder' | 'damaged disk';
 
-/** What a run has shown about one check. */
-export type CheckResult =
+/** What a run has shown about one check. `unjudged` counts what it has left out, by the reasons in `excuses.ts`. */
+export type CheckResult = CheckFinding & { readonly unjudged?: Readonly<Record<string, number>> };
+
+type CheckFinding =
   | {
       readonly is: 'held';
       /** How many operations or states it has judged, which is at least one. */
@@ -44,6 +46,12 @@ export const violated = (violations: readonly Violation[]): LedgerEntry => ({
   violations,
 });
 
+/** Counts of 0 are dropped. */
+export function withUnjudged(entry: LedgerEntry, counts: CheckResult['unjudged'] = {}): LedgerEntry {
+  const some = Object.entries(counts).filter(([, count]) => count > 0);
+  return some.length === 0 ? entry : { ...entry, result: { ...entry.result, unjudged: Object.fromEntries(some) } };
+}
+
 export const isError = (result: CheckResult): boolean => result.is === 'violated' && !result.isWarning;
 
 /** Of two results for one check, the heavier one stands, or else the later. So nothing makes up for a complaint. */
@@ -65,7 +73,9 @@ function weightOf(result: CheckResult): number {
 
 /** The result of a check that was judged twice. */
 function mergedResult(earlier: CheckResult, later: CheckResult): CheckResult {
-  const result = weightOf(later) >= weightOf(earlier) ? later : earlier;
+  const heavier = weightOf(later) >= weightOf(earlier) ? later : earlier;
+  const unjudged = (earlier.unjudged ?? later.unjudged) && { ...earlier.unjudged, ...later.unjudged };
+  const result = unjudged ? { ...heavier, unjudged } : heavier;
   const isTimed = 'recoveredUs' in earlier && (result.is === 'held' || result.is === 'undecided');
   return isTimed ? { recoveredUs: earlier.recoveredUs!, ...result } : result;
 }

@@ -1,6 +1,6 @@
 /** Turns what a check says at one moment into an entry for the ledger. */
 import type { Verdict, Violation } from '../../check/verdict.ts';
-import { type LedgerEntry, noSubject, undecided, violated } from './ledger.ts';
+import { type LedgerEntry, noSubject, undecided, violated, withUnjudged } from './ledger.ts';
 
 /** The entry that a check gets if the run waits no longer for it. */
 export interface CheckLook extends LedgerEntry {
@@ -25,11 +25,11 @@ export function lookOf(
     case undefined:
       return noSubject;
     case 'passed': {
-      const { judged = seen.judged, recoveredUs } = verdict;
+      const { judged = seen.judged, recoveredUs, unjudged } = verdict;
       const result = { is: 'held', judged, unit: seen.unit } as const;
-      return judged === 0
-        ? noSubject
-        : { result: recoveredUs ? { recoveredUs, ...result } : result, violations: [] };
+      const entry =
+        judged === 0 ? noSubject : { result: recoveredUs ? { recoveredUs, ...result } : result, violations: [] };
+      return withUnjudged(entry, unjudged);
     }
     case 'failed': {
       const violations = verdict.violations.map((violation) => asViolationOf(check, violation));

@@ -106,7 +106,7 @@ export class MutexClient {
   /** Resolves with whether the release was answered in time. It may take effect long after that. */
   async #release({ machine, key, release }: LockHold, lock: unknown): Promise<boolean> {
     const caller = this.#caller;
-    release!.toUs = undefined;
+    Object.assign(release!, { toUs: undefined, error: undefined });
     const released = caller.callOn(machine, 'release', [key, lock]).finally(() => {
       release!.toUs = caller.host.run.nowUs;
     });
@@ -116,7 +116,8 @@ export class MutexClient {
         // A release is no operation of the session, which would report a bug.
         const bug = programmingErrorIn(error);
         if (bug !== undefined) throw bug;
-        caller.host.log('cannot release the lock', { key, error: error.output ?? 'no answer in time' });
+        release!.error = error.output ?? 'no answer in time';
+        caller.host.log('cannot release the lock', { key, error: release!.error });
         return false;
       },
     );

@@ -6,11 +6,10 @@ import type { Answer, Operation } from '../../check/index.ts';
 import { calledFunctions } from '../../engine/scenario/called-functions.ts';
 import { zeroWeights } from '../../engine/scenario/catalogue/implemented.ts';
 import { writtenValue } from '../../engine/scenario/catalogue/key-writes.ts';
-import { expires } from '../../engine/scenario/catalogue/lock-options.ts';
+import { expires, releases } from '../../engine/scenario/catalogue/lock-options.ts';
 import {
   type ConfiguredWorkload,
   defineWorkload,
-  type FinalOperations,
   type HandlerContext,
   keysIn,
   type Workload,
@@ -27,6 +26,7 @@ import { timeoutOption } from '../../engine/scenario/temporary.ts';
 import { deepCopyOf } from '../../engine/world/machines/copy.ts';
 import { type FunctionCall, FunctionCaller, type StartClient } from './caller.ts';
 import { MutexClient } from './mutex-client.ts';
+import { briefHoldMs, probeMutex } from './mutex-probe.ts';
 import { eventLogClientOf, transactionalClientOf } from './sessions.ts';
 import { tryUnwrittenKey } from './unwritten-key.ts';
 
@@ -69,25 +69,23 @@ function forPrograms(workload: Omit<ConfiguredWorkload, 'needs'>): Workload {
     options: { ...workload.options, timeout: timeoutOption },
   });
   // A lock may be held for that long after the faults.
-  const configure = ({ options: { hold = 0, lease = 0, notice = 0 }, settings = {} }: WorkloadSpec) => ({
+  const configure = ({ options: { hold = 0, lease = 0, notice = 0 } }: WorkloadSpec) => ({
     ...listed,
     isWrite,
-    hidesServers: 'run' in settings,
     checkOptions: { progress: { within: patientProgressMs + Number(hold) + Number(lease) + Number(notice) } },
   });
-  const check = ({ settings = {} }: WorkloadSpec): Issue[] =>
-    'env' in settings && !('run' in settings)
-      ? [
-          {
-            path: ['workload', 'env'],
-            at: 'key',
-            code: 'no-effect',
-            message: 'env has no effect without run',
-            hint: 'move it to an entry of machines',
-          },
-        ]
-      : [];
-  return { ...listed, notation: { keys, check, configure } };
+  return { ...listed, notation: { keys, check: issuesOf, configure } };
+}
+
+function issuesOf({ settings = {}, options }: WorkloadSpec): Issue[] {
+  const issues: Issue[] = [];
+  const reject = (key: string, message: string, hint: string) =>
+    issues.push({ path: ['workload', key], at: 'key', code: 'no-effect', message, hint });
+  if ('env' in settings && !('run' in settings))
+    reject('env', 'env has no effect without run', 'move it to an entry of machines');
+  if (options.releases === false && !options.lease)
+    reject('releases', 'a lock that is not released needs a lease', 'say when it expires, as in lease: 10s');
+  return issues;
 }
 
 /** @param kv the workload of that name for protocols, which does all the work */
@@ -217,12 +215,6 @@ function withClient(
   };
 }
 
-/** How long a lock is held once the faults are over, so that all clients soon get their turn. */
-const briefHoldMs = 10;
-
-const holdBriefly = ({ attempt }: FinalOperations, key: string) =>
-  attempt({ f: 'acquire', key, value: briefHoldMs });
-
 export function createMutexWorkload(startClient?: StartClient): Workload {
   const callerOn = (context: WorkloadContext, host: Host<never>) => {
     // Clients wait for `acquire` without a limit. If they picked machines at random, one that is paused would soon have caught them all.
@@ -243,6 +235,7 @@ export function createMutexWorkload(startClient?: StartClient): Workload {
         'The lease belongs to a session, as in etcd or ZooKeeper, so it may have begun before the lock was granted.',
       ),
       expires,
+      releases,
       notice: duration(
         0,
         'The time within which a holder must be told that it has lost the lock, once no fault hinders it. Unless you give it, that is 10 s more than `lease`, or than twice `hold`.',
@@ -252,9 +245,10 @@ export function createMutexWorkload(startClient?: StartClient): Workload {
     checks: ['lease', 'progress'],
     // A crashed holder may still have a lock, so one attempt has to do.
     async readBack(operations) {
-      for (const key of keysIn(operations.history)) await holdBriefly(operations, key);
+      for (const key of keysIn(operations.history)) await operations.attempt({ f: 'acquire', key, value: briefHoldMs });
     },
-    probe: holdBriefly,
+    view: ({ run }) => run.locks,
+    probe: probeMutex,
     tryOut: (context, host) => callerOn(context, host).tryOut([['acquire'], ['release']]),
     async handlers(context) {
       const caller = callerOn(context.run, context.host);

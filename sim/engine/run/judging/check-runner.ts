@@ -213,6 +213,13 @@ export class CheckRunner implements FactReaders {
     return isIdle && options.optional ? noSubject : look;
   }
 
+  /** The longest time for which a check lets reads return a value that has been overwritten, in microseconds. */
+  get staleUs(): number {
+    const staleMsOf = ({ check, options, source }: AppliedCheck) =>
+      check.staleMs?.(options, source?.latest) ?? Number(options.settle ?? 0);
+    return Math.ceil(1000 * Math.max(0, ...this.applied.map(staleMsOf)));
+  }
+
   /** The verdict of one check so far, for the body of a test. Undefined if the scenario does not apply it. */
   verdictOf(name: string, run: FinishedRun): Verdict | undefined {
     const applied = this.applied.find((check) => check.name === name);

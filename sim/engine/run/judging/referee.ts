@@ -3,10 +3,9 @@ import type { Violation } from '../../../check/index.ts';
 import { showUs } from '../../../check/plain.ts';
 import type { FinishedRun } from '../../scenario/catalogue/content.ts';
 import type { Stage } from '../../scenario/catalogue/obligation.ts';
-import { restartsAll } from '../../scenario/catalogue/stall.ts';
 import { progressCheck } from '../../scenario/progress-bound.ts';
 import { drawsReadBack } from '../../scenario/scenario.ts';
-import { afterExcuses } from '../../verdict/excuses.ts';
+import { afterExcuses, type Omission, omissionAt } from '../../verdict/excuses.ts';
 import {
   type CheckResult,
   isError,
@@ -15,6 +14,7 @@ import {
   noSubject,
   undecided,
   violated,
+  withUnjudged,
 } from '../../verdict/ledger.ts';
 import type { CheckLook } from '../../verdict/look.ts';
 import type { DueCheck } from '../../verdict/waiting.ts';
@@ -44,6 +44,14 @@ function withLongWait(entry: LedgerEntry, { obligation }: Judged, waitedUs: numb
     ? { ...entry, result: { ...result, recoveredUs: waitedUs } }
     : entry;
 }
+
+const asLongLasting = ({ check, message, ...violation }: Violation, lastedUs: number): Violation => ({
+  ...violation,
+  check,
+  message: `${message}. That ended by itself, as with an expiry, but only after at least ${showUs(lastedUs)} without faults or writes`,
+  cause: { name: `${check} only holds after a long wait`, severity: 'warning' },
+  variant: 'long-lasting',
+});
 
 export class Referee {
   readonly #run: Run;
@@ -116,32 +124,59 @@ export class Referee {
 
   /** The checks for which the present stage waits. */
   due(): DueCheck[] {
-    const { ending, invariants, world } = this.#run;
+    const { ending, invariants, world, recovery } = this.#run;
     invariants.reopen();
     const msMin = ending.stage === 'right-clocks' ? expiryMsMin : 0;
     const fromUs = world.nowUs;
-    return this.#awaited().map((check) => ({
-      patienceUs: Math.round(1000 * Math.max(check.obligation.patienceMs ?? 0, msMin)),
-      look: () => this.#look(check),
-      conclude: (entry) => this.#conclude(check, withLongWait(entry, check, world.nowUs - fromUs)),
-    }));
+    for (const check of ending.stage === 'right-clocks' ? [] : this.#owed()) {
+      const omission = this.#omissionOf(check);
+      if (omission !== undefined)
+        this.#ledger.record(check.name, withUnjudged(this.#ledger.entryOf(check.name), { [omission]: 1 }));
+    }
+    return this.#awaited().map((check) => {
+      const { patienceMs = 0, warnsAfterMs = Infinity } = check.obligation;
+      let warning: Violation | undefined;
+      return {
+        patienceUs: Math.round(1000 * Math.max(patienceMs, msMin)),
+        look: () => {
+          const look = this.#look(check);
+          const lastedUs = world.nowUs - Math.max(fromUs, recovery.settledUs);
+          if (isError(look.result) && lastedUs > 1000 * warnsAfterMs && ending.stage !== 'right-clocks')
+            warning = asLongLasting(look.violations[0]!, lastedUs);
+          return look;
+        },
+        conclude: (entry) =>
+          this.#conclude(
+            check,
+            warning && !isError(entry.result) ? violated([warning]) : withLongWait(entry, check, world.nowUs - fromUs),
+          ),
+      };
+    });
   }
 
   #awaited(): Judged[] {
-    const { ending, driver, invariants, recovery, scenario } = this.#run;
-    if (ending.stage === 'right-clocks') return [...this.#overdue.keys()];
-    // No stage corrects the clocks after the probes, so what comes late then could not be told from what is lost.
-    const isTooLate = ending.stage === 'probes' && recovery.wallClocks !== undefined;
-    const isUnaskedRestart = restartsAll(ending.lastFaults) && drawsReadBack(scenario);
+    if (this.#run.ending.stage === 'right-clocks') return [...this.#overdue.keys()];
+    return this.#owed().filter((check) => this.#omissionOf(check) === undefined);
+  }
+
+  /** The liveness checks that are due at the present stage. */
+  #owed(): Judged[] {
+    const { ending, driver, invariants } = this.#run;
     return this.#all.filter(
       (check) =>
         !isError(this.#ledger.entryOf(check.name).result) &&
-        !(isUnaskedRestart && check.obligation.mayBeVolatile) &&
         check.obligation.class !== 'safety' &&
         this.#isDue(check, ending.stage!) &&
-        (!driver.controlsRun || check === invariants) &&
-        !(isTooLate && check.obligation.due.includes('right-clocks')),
+        (!driver.controlsRun || check === invariants),
     );
+  }
+
+  #omissionOf({ obligation }: Judged): Omission | undefined {
+    const { ending, recovery, scenario } = this.#run;
+    return omissionAt(ending.stage!, obligation, {
+      drawnFaults: drawsReadBack(scenario) ? ending.lastFaults : undefined,
+      hasWrongClocks: recovery.wallClocks !== undefined,
+    });
   }
 
   #isDue({ obligation: { due } }: Judged, stage: Stage): boolean {

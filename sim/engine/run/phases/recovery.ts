@@ -14,7 +14,7 @@ const [successesMin, slowThinkUsMax] = [12, 1_000_000];
 
 /** Programs that keep failing for longer than the first time only get one operation in the second, which is evidence enough. */
 const [busyUsMax, waitingGapUs] = [5_000_000, 50_000];
-/** One short run of programs in so many has its whole recovery phase, since a system may only break down a while after its faults. */
+/** Without probes, one short run of programs in so many has its whole recovery phase, since a system may only break down after a while. */
 const wholePhaseOdds = 5;
 
 export class Recovery {
@@ -78,8 +78,8 @@ export class Recovery {
   }
 
   /** Whether the phase may end as soon as clients are served and the checks are satisfied. To be called once. */
-  drawsEarlyEnd(): boolean {
-    return !this.#savesRequests || this.#world.choices.stream('whole recovery').below(wholePhaseOdds) > 0;
+  drawsEarlyEnd(hasProbes: boolean): boolean {
+    return hasProbes || !this.#savesRequests || this.#world.choices.stream('whole recovery').below(wholePhaseOdds) > 0;
   }
 
   get #savesRequests(): boolean {

@@ -142,7 +142,7 @@ function whileClientsWork(run: Run, hasChecks: boolean): Wait<Step> {
   const isShort = scenario.shortRunEvents !== undefined;
   let pauseUs = isShort ? recoveringUsMin : recovery.isPatient ? recovery.usualUs : Number.POSITIVE_INFINITY;
   let hasReachedEnd = false;
-  const mayEndEarly = recovery.drawsEarlyEnd();
+  const mayEndEarly = recovery.drawsEarlyEnd(run.ending.probes !== 'none');
   return {
     // The phase counts from when TCP has retransmitted what the faults made it lose.
     overdueUs: () =>

@@ -13,7 +13,7 @@ import type { ChosenSetting } from './chosen.ts';
 import { stopAfter } from './slow.ts';
 import { knownTimeouts, type Timescales, weightedTimeouts } from './timescales.ts';
 
-/** Longer timers are more likely to be chores, such as a daily compaction, than something that clients wait for. */
+/** Nobody means a client to wait for longer. */
 const timeoutUsMax = 300_000_000;
 /** A lease that was granted while one clock was a minute ahead and another a minute behind lasts this much longer. */
 const clockErrorUsMax = 120_000_000;
@@ -36,8 +36,11 @@ export function withTimeToRecover(
   catalogue: Catalogue,
 ): Scenario {
   if (!isOpen(given, 'recovery')) return drawn;
-  const ms = Math.round(patienceUs(drawn, given, timescales, isBuiltIn(given, catalogue)) / 1000);
-  const settleMs = Math.max(ms, (2 * longestUs(timescales, expiryUsMax)) / 1000);
+  const isKnown = isBuiltIn(given, catalogue);
+  // Nothing says that a client depends on a timer of a user's system. It may be a chore, such as a daily compaction.
+  const waits = isKnown ? timescales : { ...timescales, timersUs: [] };
+  const ms = Math.round(patienceUs(drawn, given, waits, isKnown) / 1000);
+  const settleMs = Math.max(ms, (2 * longestUs(waits, expiryUsMax)) / 1000);
   const patient = (spec: CheckSpec): CheckSpec => {
     const { name, options, keepsDefault } = spec;
     const check = catalogue.checks.get(name)!;
@@ -78,7 +81,7 @@ const longestUs = (timescales: Timescales, usMax: number): number =>
 function patienceUs(drawn: Scenario, given: Scenario, timescales: Timescales, isKnown: boolean): number {
   const { callTimeoutsUs, leasesUs } = timescales;
   const awaitedUs = callTimeoutsUs.filter((us) => us <= timeoutUsMax);
-  const usualUs = 3 * Math.max(...awaitedUs, ...leasesUs, ...weightedTimeouts(timescales, given));
+  const usualUs = 3 * Math.max(0, ...awaitedUs, ...leasesUs, ...(isKnown ? weightedTimeouts(timescales, given) : []));
   // A client that doubles its pauses may sleep for as long again as an outage has lasted.
   const lasts = drawn.nemesis?.lasts;
   const isDrawn = isOpen(given, 'nemesis.lasts') && lasts !== given.nemesis?.lasts;

@@ -14,6 +14,7 @@ import type {
 import type { Shutdown } from '../../world/machines/shutdown.ts';
 import type { KeptConnection } from '../../world/programs/accesses.ts';
 import type { ReadBackKind } from '../scenario.ts';
+import type { ClusterStudy } from '../study.ts';
 import type { FactUse } from './facts.ts';
 import type { Obligation, Stage } from './obligation.ts';
 import type { FinalStall } from './stall.ts';
@@ -47,6 +48,11 @@ interface CheckInfo {
   readonly everywhere?: boolean;
   /** Whether the final reads of a cluster of programs go to each of its servers in turn. */
   readonly comparesServers?: boolean;
+  /**
+   * For how many milliseconds it lets reads return a value that has been overwritten. Probes wait that much longer for their effect.
+   * Default: its option `settle`, or else 0.
+   */
+  staleMs?(options: OptionValues, reported?: unknown): number;
   /** Set if it observes the facts of a contract, instead of exposed state. It then has the option `optional`. */
   readonly facts?: FactUse;
   /** Set if it reads what only these built-in protocols expose. */
@@ -111,12 +117,22 @@ export interface FinishedRun {
   readonly readBack?: ReadBackKind;
   /** Whether links lose packets even when the faults are over. */
   readonly isLossy?: boolean;
-  /** Whether a clock has ever been wrong, through a fault or a standing error. */
-  readonly hadWrongClocks?: boolean;
+  /** By how much a wall clock has ever been wrong, through a fault or a standing error. */
+  readonly clockErrorUs?: number;
   /** Set once a final read or a probe has gone unserved for too long. */
   readonly stall?: FinalStall | undefined;
+  /** Whether the run is going to have probes, or has had them. */
+  readonly hasProbes?: boolean;
   /** The number of probes that have succeeded. */
   readonly probed?: number;
+  /** How many operations have failed after those, and were put down to lost packets or to the option `share` of `progress`. */
+  readonly explainedFailures?: number;
+  /** Whether the workload says that a key which has been deleted cannot be written again. */
+  readonly areDeletesFinal?: boolean;
+  /** Whether the workload says that a release frees a lock, which otherwise has to expire. */
+  readonly areLocksReleased?: boolean;
+  /** What experiments with a cluster of programs have measured. */
+  readonly study?: ClusterStudy | undefined;
   /** Set if wall clocks have stayed wrong in the recovery phase. It says whether they still are. */
   readonly wallClocks?: 'wrong' | 'corrected' | undefined;
   /** When the recovery phase ends, unless a check that is pending extends it. */

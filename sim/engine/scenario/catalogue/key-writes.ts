@@ -1,5 +1,8 @@
 /** Chooses the keys and values of the operations on a key-value store, whichever way they reach it. */
 import type { Option } from '../../../../protocols/options.ts';
+import { writtenBy } from '../../../check/consistency/registers.ts';
+import { show } from '../../../check/plain.ts';
+import type { Reply } from './session.ts';
 import type { Ask, FinalOperations, GeneratorContext, ProbeContext } from './workload.ts';
 
 export const writesOption = {
@@ -8,6 +11,12 @@ export const writesOption = {
   default: 'overwrite',
   about:
     'How to keep later writes from hiding a lost one. `retire`: once a write is acknowledged, a new key takes the place of its key. `chain`: every write is a cas that builds on the one before; without cas, keys are retired instead.',
+} as const satisfies Option;
+
+export const finalDeletesOption = {
+  type: 'flag',
+  default: false,
+  about: 'A key that has been deleted cannot be written again, as in a two-phase set.',
 } as const satisfies Option;
 
 /** A chain leaves fewer keys to read back, and has found more. */
@@ -91,24 +100,40 @@ export const keyName = (index: number): string =>
   index < 26 ? String.fromCharCode(97 + index) : `k${index + 1}`;
 
 /**
- * The probe of a key-value store: it writes a key in each way that clients have, and then reads it.
+ * The probe of a key-value store: it writes a key in each way that clients have, and then reads back what it has written.
  * @param write the way to use even if no client has; undefined for a workload that only reads
  */
 export async function probeKey(
   { attempt }: FinalOperations,
-  key: string,
+  usedKey: string,
   write: 'put' | 'cas' | undefined,
-  { fresh, tried, succeeded }: Pick<ProbeContext, 'fresh' | 'tried' | 'succeeded'>,
+  context: Omit<ProbeContext, 'view'>,
 ): Promise<unknown> {
+  const { options, fresh, tried, succeeded, earlier, isMeasuring, mayMiss, lacks } = context;
+  const isGone = options.finalDeletes === true && tried.has('delete');
+  const key = isGone ? `${usedKey}-new` : usedKey;
+  const written: unknown[] = earlier.flatMap((operation) => writtenBy(operation)?.value ?? []);
   const read = () => attempt({ f: 'get', key });
-  const isDue = (f: string) => (tried.has(f) || f === write) && !succeeded.has(f);
-  if (isDue('delete') && !(await attempt({ f: 'delete', key }))) return false;
-  // The put comes before the cas, which a store may refuse for a key without a value.
-  if (isDue('put') && !(await attempt({ f: 'put', key, value: fresh() }))) return false;
-  if (isDue('cas')) {
+  const nextValue = () => written[written.push(fresh()) - 1];
+  const steps = {
+    delete: () => attempt({ f: 'delete', key: usedKey }),
+    // The put comes before the cas, which a store may refuse for a key without a value.
+    put: () => attempt({ f: 'put', key, value: nextValue() }),
     // The read may be stale, so the comparison need not hold.
-    const old = await read();
-    if (!(old && (await attempt({ f: 'cas', key, value: [old.value ?? null, fresh()] })))) return false;
-  }
-  return read();
+    cas: () => read().then((old) => old && attempt({ f: 'cas', key, value: [old.value ?? null, nextValue()] })),
+  };
+  for (const [f, step] of Object.entries(steps))
+    if ((tried.has(f) || f === write) && !succeeded.has(f) && !(await step())) return false;
+  // A store with siblings returns a list.
+  const isOwn = ({ value = null }: Reply) =>
+    (value === null && mayMiss) || [value].flat().some((each) => written.includes(each));
+  let reply = await read();
+  if (write === undefined || isMeasuring || reply === undefined || isOwn(reply)) return reply;
+  // A write whose outcome was unknown may have come late, and have replaced ours.
+  reply = (await steps[write]()) && (await read());
+  if (reply === undefined || isOwn(reply)) return reply;
+  const hint = tried.has('delete') && !isGone && reply.value == null ? finalDeletesHint : '';
+  return lacks(`a client wrote ${written.at(-1)} to ${show(key)}, but read ${show(reply.value ?? null)}${hint}`);
 }
+
+const finalDeletesHint = '; if a key that was deleted is meant to stay so, write workload: { finalDeletes: true }';

@@ -29,6 +29,8 @@ export interface Obligation {
   readonly due: readonly Stage[];
   /** How long each of those stages waits for it to hold, in virtual milliseconds. Default: 0. */
   readonly patienceMs?: number;
+  /** A violation that ends in time still leaves a warning if it has lasted longer than this, in virtual milliseconds. */
+  readonly warnsAfterMs?: number;
   /** Whether a violation is reported as wrong data or as an error. Default: `error` for a rate, and otherwise `data`. */
   readonly severity?: 'data' | 'error';
   /** Set if the system may keep its data in memory. The check then only judges a restart of all servers if the scenario asks for one. */

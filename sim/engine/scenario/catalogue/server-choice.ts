@@ -37,7 +37,9 @@ export class ServerChoice {
     const { machine } = candidates.find((candidate) => candidate.id === id)!;
     const canBeRecorded = firstOn(machine)?.id === id;
     const wanted = this.#context.takeWantedServer?.(this.#host.id, canBeRecorded ? machine : undefined);
-    return firstOn(wanted)?.id ?? id;
+    const chosen = firstOn(wanted)?.id ?? id;
+    if (this.#context.finalServers) this.#context.finalServers.chosen = chosen;
+    return chosen;
   }
 
   #ownChoice(candidates: readonly Candidate[]): string {

@@ -1,11 +1,20 @@
-/** A final read or a probe that the system has not served in time. */
+/** A final read or a probe that the system has not served in time, or only in part. */
 import type { Operation } from '../../../check/index.ts';
-import { showUs } from '../../../check/plain.ts';
-import { namedWithKey } from '../../../check/wording.ts';
+import { counted, showUs } from '../../../check/plain.ts';
+import { namedWithKey, wayOf } from '../../../check/wording.ts';
 import type { ReadBackKind } from '../scenario.ts';
 import type { Stage } from './obligation.ts';
 
+export type StallSymptom =
+  /** An operation has kept failing, or has never ended. */
+  | { readonly type: 'unserved' }
+  /** The operations of a probe have succeeded, but their effect has not shown. The text is that of the probe. */
+  | { readonly type: 'no-effect'; readonly text: string; readonly operations: readonly Operation[] }
+  /** Of so many operations, some have kept failing between the others. The text says how, unless they show that. */
+  | { readonly type: 'partly-served'; readonly performed: number; readonly text: string | undefined };
+
 export interface FinalStall {
+  readonly symptom: StallSymptom;
   readonly stage: Stage;
   /** The final faults that came before it, if any did. */
   readonly after: ReadBackKind;
@@ -33,14 +42,19 @@ export function witnessesOf({ failures }: FinalStall): Operation[] {
 }
 
 export function stallText(stall: FinalStall): string {
-  const { stage, after, sinceUs, untilUs } = stall;
+  const { symptom, stage, after, sinceUs, untilUs, failures } = stall;
   const last = witnessesOf(stall).at(-1);
+  const period = `from ${showUs(sinceUs)} until ${showUs(untilUs)}`;
+  const although = `although ${occasions[after]}${stage === 'probes' ? ' and no other client was active' : ''}`;
+  if (symptom.type === 'no-effect') return `every attempt ${period} went wrong, ${although}: ${symptom.text}`;
+  if (symptom.type === 'partly-served') {
+    const how = symptom.text ?? [...new Set(failures.map(wayOf))].slice(0, 3).join(', ');
+    return `${failures.length} of ${counted(symptom.performed, 'operation')} ${period} were not served (${how}), ${although}`;
+  }
   const subject =
     last === undefined ? (stage === 'probes' ? 'a probe' : 'the final reads') : namedWithKey(last);
   const label = last?.answer?.label ?? (last?.type === 'fail' ? 'refused' : undefined);
-  const answer = label === undefined ? '' : ` (last answer: ${label})`;
-  const alone = stage === 'probes' ? ' and no other client was active' : '';
-  return `${subject} did not succeed from ${showUs(sinceUs)} until ${showUs(untilUs)}${answer}, although ${occasions[after]}${alone}`;
+  return `${subject} did not succeed ${period}${label === undefined ? '' : ` (last answer: ${label})`}, ${although}`;
 }
 
 export const restartsAll = (kind: ReadBackKind | undefined): boolean =>

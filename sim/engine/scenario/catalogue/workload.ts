@@ -93,9 +93,10 @@ export interface WorkloadDefinition<Client, Table extends OptionTable, Name exte
     context: ReaderContext<NoInfer<Table>, NoInfer<View>>,
   ): Promise<unknown>;
   /**
-   * Does the workload's real work once on one key. It has succeeded if it resolves with a truthy value, other than a reply with `ok: false`.
-   * It is called at the end of a run, when no other client is active, and must only ask for what a correct system has to grant. It is
-   * repeated until it succeeds, or the time of the check `progress` is up, which then fails.
+   * Does the workload's real work once on one key, and looks for its effect. It has succeeded if it resolves with a truthy value, other
+   * than a reply with `ok: false`. It is called at the end of a run, when no other client is active, and must only ask for what a correct
+   * system has to grant. It is repeated until it succeeds, or the time of the check `progress` is up, which then fails. After that, that
+   * check calls it again to measure how much of the work is served.
    */
   probe?(
     operations: FinalOperations<NoInfer<Name>>,
@@ -206,6 +207,16 @@ export interface ProbeContext<Table extends OptionTable = OptionTable, View = un
   readonly tried: ReadonlySet<string>;
   /** Those that have succeeded in earlier attempts of this probe. On a lossy network, several steps rarely all succeed in one go. */
   readonly succeeded: ReadonlySet<string>;
+  /** The operations of those attempts. An effect of any of them will do. */
+  readonly earlier: History;
+  /** Whether the effect has been seen, and this call only measures what is served. It then need not wait for copies that lag behind. */
+  readonly isMeasuring: boolean;
+  /** Whether a read may find nothing: the checks allow misses, and a read of another key has hit. */
+  readonly mayMiss: boolean;
+  /** Like `attempt`, on another client if there is one. It is the same one throughout a call of the probe. */
+  attemptByAnother(command: ClientCommand): Promise<Reply | undefined>;
+  /** Says which effect has not shown, as in `c1 did not read back what it had written`, for the report. Return its result. */
+  lacks(text: string): false;
 }
 
 /** What `generate` works with. */
@@ -267,8 +278,6 @@ export interface ConfiguredWorkload<Client = unknown> extends Workload<Client> {
   readonly requiredOperations?: readonly string[];
   /** Whether a sweep must show that written data is read back, for a workload that has no model to check this. */
   readonly mustReadBack?: boolean;
-  /** Whether the user's own client chooses the server for each operation, so that the history does not say who has answered. */
-  readonly hidesServers?: boolean;
   /** Prepares a client. It is called for one client at a time, and no fault begins until all are done. */
   setUp?(context: WorkloadContext<Client>, host: Host<never>): Promise<SetUpFailure | undefined>;
   /** Renews what may have expired while the set-up has waited. It is called for each client once all are prepared, if there was a wait. */
@@ -341,7 +350,7 @@ export interface WorkloadContext<Client = unknown> {
   /** The largest group of servers that run the same program. Available only in simulations. */
   readonly replicas?: readonly HostId[];
   /** Available only in simulations. */
-  readonly finalServers?: Readonly<FinalServers>;
+  readonly finalServers?: FinalServers;
   /**
    * The server that a strategy or a script has chosen for the operation which a client has just begun. Only the first call returns it.
    * Available only in simulations.
@@ -375,4 +384,6 @@ export interface FinalServers {
   position?: number | undefined;
   /** The servers that a final failover has cut off. A client that waited for one of them would miss the failover. */
   cutOff: readonly HostId[];
+  /** The server that a client has turned to last, if it had a choice. */
+  chosen?: string | undefined;
 }

@@ -1,0 +1,105 @@
+/**
+ * Measures whether a system serves all of its work again, once the probes have shown that it serves some. One client does that work on
+ * every key, and repeats nothing. A failure may still be an effect of the faults, such as a connection that has died in its pool. The
+ * client then begins again with more work, until the bound of `progress` has passed since the first.
+ */
+import { isThrottled } from '../../../check/answers.ts';
+import type { Operation } from '../../../check/index.ts';
+import { failuresAllowed, shareLostTo } from '../../../check/served-share.ts';
+import { progressCheck } from '../../scenario/progress-bound.ts';
+import type { DriverContext } from '../driver.ts';
+import type { LoneClient } from './lone-client.ts';
+import type { Probes } from './probes.ts';
+
+/** The number of operations, including those of the probes, if none of them fails. */
+const fewOperations = 12;
+/** After a failure: three times as many as so far, within these limits. A system that keeps failing now and then rarely gets through those. */
+const [growth, operationsMin, operationsMax] = [3, 60, 600];
+
+/** A system may die a while after its faults, so some runs spread the work over this time, with these pauses. */
+const [spreadUs, spreadGapUs] = [30_000_000, 2_000_000];
+/** One run in so many does. Servers that have peers keep busy in the pauses, which makes those expensive. */
+const spreadOdds = { alone: 4, withPeers: 24 };
+
+/** A client that is told to slow down doubles the pauses between its operations, within these limits. */
+const [throttledUsMin, throttledUsMax] = [250_000, 8_000_000];
+
+interface Sample {
+  performed: number;
+  /** The operations that show each failure. */
+  readonly failures: Operation[];
+  /** Set once there are too many failures: the key of the last, and the effect that it has lacked. */
+  excess?: { readonly key: string; readonly lack: string | undefined };
+}
+
+/** Resolves when the work has been served, or the client has given up. */
+export async function measureService(probes: Probes, client: LoneClient): Promise<void> {
+  if (probes.smooth.operations === 0 && !probes.hasMetFailure) return;
+  const { world, ending, recorder } = client.run;
+  const isSpread = drawsSpread(client.run);
+  const [sinceUs, position] = [world.nowUs, recorder.length];
+  const failedCalls = new Set<number>();
+  let size = probes.hasMetFailure ? operationsMin : fewOperations - probes.smooth.operations;
+  let deadlineUs: number | undefined;
+  for (let restarts = 0; ; restarts += 1) {
+    const { failures, excess } = await takeSample(probes, client, size, isSpread);
+    if (excess === undefined) {
+      ending.explainedFailures += failures.length;
+      return;
+    }
+    for (const { call } of failures) failedCalls.add(call);
+    const performed = recorder.since(position);
+    const last = failures.at(-1);
+    if (last !== undefined && isThrottled(last) && probes.gapUs < throttledUsMax)
+      probes.gapUs = Math.max(throttledUsMin, 2 * probes.gapUs);
+    else if (deadlineUs === undefined) {
+      await probes.endAllFaults();
+      deadlineUs = world.nowUs + client.patienceUs;
+    } else if ((last?.callUs ?? world.nowUs) > deadlineUs) {
+      const symptom = { type: 'partly-served', performed: performed.length, text: excess.lack } as const;
+      const unserved = performed.filter(({ type, call }) => type !== 'ok' || failedCalls.has(call));
+      return client.giveUp(symptom, sinceUs, unserved);
+    }
+    await probes.repeatUntilEffect(excess.key);
+    await client.rest(client.pauseUsAfter(restarts));
+    size = Math.min(operationsMax, Math.max(operationsMin, growth * performed.length));
+  }
+}
+
+/** A saved failure of `progress` must not pass because its seed has changed. */
+function drawsSpread({ scenario, world }: DriverContext): boolean {
+  const odds = world.servers.length > 1 ? spreadOdds.withPeers : spreadOdds.alone;
+  return scenario.regression === progressCheck || world.choices.chance([1, odds], 'spread work');
+}
+
+/** Works until so many operations have been performed, or too many have failed. After any failure, that includes every key. */
+async function takeSample(probes: Probes, client: LoneClient, size: number, isSpread: boolean): Promise<Sample> {
+  const { world } = client.run;
+  const { keys } = probes;
+  const untilUs = isSpread ? world.nowUs + spreadUs : 0;
+  const share = explainedShare(client.run, probes);
+  const sample: Sample = { performed: 0, failures: [] };
+  const callsMin = probes.hasMetFailure ? keys.length : 0;
+  for (let calls = 0; calls < callsMin || sample.performed < size || world.nowUs < untilUs; calls += 1) {
+    if (world.nowUs < untilUs) await client.rest(spreadGapUs);
+    const key = keys[calls % keys.length]!;
+    const { hasSucceeded, operations, lack } = await probes.tryOnce(key);
+    // A probe may have nothing left to do, as when a stock has run out.
+    sample.performed += Math.max(1, operations.length);
+    if (hasSucceeded) continue;
+    const shown = operations.findLast(({ type }) => type !== 'ok') ?? operations.at(-1);
+    if (shown !== undefined) sample.failures.push(shown);
+    if (sample.failures.length > failuresAllowed(Math.max(size, sample.performed), share) || shown === undefined)
+      return { ...sample, excess: { key, lack } };
+  }
+  return sample;
+}
+
+/** The share of the operations that may fail: those that the scenario allows to, and those that the network loses. */
+function explainedShare({ scenario, recovery }: DriverContext, { smooth }: Probes): number {
+  const { network } = recovery.settings;
+  const losses = [network, ...network.links].map(({ loss: [hits, of] = [0, 1] }) => hits / of);
+  const lost = shareLostTo(Math.max(...losses), smooth.messages / Math.max(1, smooth.operations));
+  const { share = 1 } = scenario.checks.find(({ name }) => name === progressCheck)!.options;
+  return 1 - Number(share) * (1 - lost);
+}

@@ -1,0 +1,151 @@
+/** Calls the probe of a workload, which does its real work once on one key. */
+import { groupBy } from '../../../check/collections.ts';
+import type { History } from '../../../check/index.ts';
+import type { ClientCommand, Reply } from '../../scenario/catalogue/session.ts';
+import { type FinalServers, keysIn } from '../../scenario/catalogue/workload.ts';
+import { orphanedLocksOf } from '../judging/orphans.ts';
+import type { LoneClient } from './lone-client.ts';
+
+/** After so many failures of a probe, the next client takes over, because a client may be tied to a server that takes no writes. */
+const attemptsPerClient = 3;
+
+/** One call of the probe. */
+export interface ProbeAttempt {
+  readonly hasSucceeded: boolean;
+  readonly operations: History;
+  /** The effect that has not shown, in the words of the probe. */
+  readonly lack: string | undefined;
+  /** The server that has failed it, if the client had a choice, and that server has never done this step. It may be a follower. */
+  readonly wrongServer: string | undefined;
+}
+
+/** What the calls of the probe for one key have in common. */
+interface Series {
+  readonly key: string;
+  readonly isMeasuring: boolean;
+  /** Where they begin in the history. */
+  readonly position: number;
+  readonly succeeded: Set<string>;
+  /** The operations that have been granted, each with its key. */
+  readonly steps: Set<string>;
+}
+
+export class Probes {
+  readonly keys: readonly string[];
+  /** Whether a call has failed, or has needed an operation that has. */
+  hasMetFailure = false;
+  /** The operations of the other calls, and the messages that have arrived anywhere during them. */
+  readonly smooth = { operations: 0, messages: 0 };
+  /** The pause before each operation, in microseconds. */
+  gapUs = 0;
+  readonly #client: LoneClient;
+  readonly #servers: FinalServers;
+  /** By key: the operations that clients have tried. */
+  readonly #tried: ReadonlyMap<string | undefined, History>;
+  /** Each step that has been served, with its server. */
+  readonly #served = new Set<string>();
+
+  constructor(client: LoneClient, servers: FinalServers) {
+    const { recorder, workload } = client.run;
+    const [history, { context }] = [recorder.history(), client];
+    const named = keysIn(history);
+    const keys = workload.probedKeys?.(history, context) ?? (named.length > 0 ? named : context.keys.slice(0, 1));
+    const orphaned = orphanedLocksOf(client.run);
+    this.keys = keys.filter((key) => !orphaned.has(key));
+    [this.#client, this.#servers, this.#tried] = [client, servers, groupBy(history, ({ key }) => key)];
+  }
+
+  /** Resolves once the probe has shown its effect on a key. Otherwise the client gives up at its deadline. */
+  async repeatUntilEffect(key: string): Promise<void> {
+    const client = this.#client;
+    const series = this.#begin(key, false);
+    let lacks = 0;
+    await client.retry(async (failures) => {
+      if (failures > 0 && failures % attemptsPerClient === 0) await client.handOver();
+      const { hasSucceeded, lack, operations } = await this.#attempt(series);
+      if (lack === undefined) return hasSucceeded;
+      client.waitFor({ type: 'no-effect', text: lack, operations }, client.run.staleUs());
+      // The client may be reading from a server that is still cut off from the others.
+      if (++lacks === attemptsPerClient) await this.endAllFaults();
+      return false;
+    });
+  }
+
+  /** Does the work once. The client may turn to other servers, but repeats nothing else. */
+  async tryOnce(key: string): Promise<ProbeAttempt> {
+    const series = this.#begin(key, true);
+    for (const left = new Set<string>(); ; ) {
+      const attempt = await this.#attempt(series);
+      const { hasSucceeded, wrongServer } = attempt;
+      if (hasSucceeded || wrongServer === undefined || left.has(wrongServer)) return attempt;
+      left.add(wrongServer);
+    }
+  }
+
+  /** Until now, the servers outside the core have kept their faults. */
+  endAllFaults(): Promise<void> {
+    const { world, faults } = this.#client.run;
+    world.at(world.nowUs, () => {
+      world.network.path.healTheRest();
+      faults.endAll();
+    });
+    return this.#client.rest(1);
+  }
+
+  #begin(key: string, isMeasuring: boolean): Series {
+    this.#client.waitAnew();
+    const position = this.#client.run.recorder.length;
+    return { key, isMeasuring, position, succeeded: new Set(), steps: new Set() };
+  }
+
+  async #attempt({ key, isMeasuring, position, succeeded, steps }: Series): Promise<ProbeAttempt> {
+    const client = this.#client;
+    const { workload, recorder, scenario, ending } = client.run;
+    const [from, arrivals] = [recorder.length, client.arrivals];
+    let lack: string | undefined;
+    let wrongServer: string | undefined;
+    const counting = (perform: LoneClient['attempt']) => async (command: ClientCommand) => {
+      if (this.gapUs > 0) await client.rest(this.gapUs);
+      this.#servers.chosen = undefined;
+      const reply = await perform(command);
+      const [step, server] = [`${command.f} ${command.key ?? key}`, this.#servers.chosen];
+      if (reply === undefined) {
+        wrongServer = this.#served.delete(`${step} ${server}`) ? undefined : server;
+        return undefined;
+      }
+      // Each step has the whole bound, but repeating one that has worked before gains no time.
+      if (reply.ok !== false && !steps.has(step)) client.waitAnew();
+      steps.add(step);
+      succeeded.add(command.f);
+      this.#served.add(`${step} ${server}`);
+      return reply;
+    };
+    const result = await workload.probe!(
+      client.operationsFor(counting((command) => client.attempt(command))),
+      key,
+      {
+        tried: new Set(this.#tried.get(key)?.map(({ f }) => f)),
+        succeeded,
+        earlier: recorder.since(position),
+        isMeasuring,
+        mayMiss: ending.probed > 0 && scenario.checks.some(({ options }) => options.misses === true),
+        attemptByAnother: counting((command) => client.attemptByAnother(command)),
+        lacks(text) {
+          lack = text;
+          return false;
+        },
+        ...client.context,
+      },
+    );
+    const operations = recorder.since(from);
+    const hasSucceeded = Boolean(result) && (result as Reply).ok !== false;
+    const isSmooth = hasSucceeded && operations.every(({ type }) => type === 'ok');
+    // A copy that lags behind says nothing about how many operations are served.
+    this.hasMetFailure ||= !isSmooth && (lack === undefined || client.run.staleUs() === 0);
+    if (isSmooth) {
+      this.smooth.operations += operations.length;
+      this.smooth.messages += client.arrivals - arrivals;
+    }
+    return { hasSucceeded: isMeasuring ? isSmooth : hasSucceeded, operations, lack, wrongServer };
+  }
+}
