@@ -52,8 +52,14 @@ function evidenceOf(
 }
 
 /** In a sweep that has passed, a violation is a warning or an accepted finding. */
-const exceptionsOf = ({ seeds: { violated, undecided }, excuses = {}, unjudged = {} }: CheckTotals): string[] => [
-  ...Object.entries(excuses).map(([by, seeds]) => `excused by ${/^[aeiou]/.test(by) ? 'an' : 'a'} ${by} in ${counted(seeds, 'seed')}`),
+const exceptionsOf = ({
+  seeds: { violated, undecided },
+  excuses = {},
+  unjudged = {},
+}: CheckTotals): string[] => [
+  ...Object.entries(excuses).map(
+    ([by, seeds]) => `excused by ${/^[aeiou]/.test(by) ? 'an' : 'a'} ${by} in ${counted(seeds, 'seed')}`,
+  ),
   ...(violated ? [`violated in ${counted(violated, 'seed')}`] : []),
   ...(undecided ? [`undecided in ${counted(undecided, 'seed')}`] : []),
   ...Object.entries(unjudged).map(([reason, count]) => `not judged: ${omissionText(reason, count)}`),

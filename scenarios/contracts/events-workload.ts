@@ -139,7 +139,11 @@ export const events = defineWorkload({
   },
 });
 
-async function sendAndRead({ attempt }: Reads, key: string, context: Omit<ProbeContext, 'view'>): Promise<boolean> {
+async function sendAndRead(
+  { attempt }: Reads,
+  key: string,
+  context: Omit<ProbeContext, 'view'>,
+): Promise<boolean> {
   const { fresh, earlier, isMeasuring, lacks } = context;
   const event = fresh();
   if (!(await attempt({ f: 'send', value: [['send', key, event]] }))) return false;

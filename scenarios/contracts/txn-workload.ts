@@ -99,7 +99,10 @@ export const txn = defineWorkload({
     const [[, , found] = read] = reply.value as TransactionStep[];
     const steps = [...earlier.flatMap(({ value }) => value as TransactionStep[]), write];
     const isOwn = (value: unknown) => steps.some(([f, , written]) => f !== 'r' && written === value);
-    return [found].flat().some(isOwn) || lacks(`a client committed ${write[2]} to "${key}", but read ${show(found)}`);
+    return (
+      [found].flat().some(isOwn) ||
+      lacks(`a client committed ${write[2]} to "${key}", but read ${show(found)}`)
+    );
   },
 });
 

@@ -30,7 +30,15 @@ interface Definition {
 }
 
 /** A check that fails if the final reads are still wrong after the time of its option `settle`. They are repeated until then. */
-export const atRest = ({ name, about, settleMs, warnsAfterMs, fits, keysOf, leftoverIn }: Definition): Check => ({
+export const atRest = ({
+  name,
+  about,
+  settleMs,
+  warnsAfterMs,
+  fits,
+  keysOf,
+  leftoverIn,
+}: Definition): Check => ({
   name,
   about,
   kind: 'history',

@@ -100,8 +100,12 @@ function afterProbes(run: FinishedRun, options: OptionValues, probesUs: number):
     return failed({ check, message, ...shownByOperations([write, last]) });
   }
   // What the final restart may undo is measured against what has settled.
-  const verdict = isRestartAhead(run) ? agreement(run, options, probesUs) : ({ verdict: 'passed', judged: 0 } as const);
-  return verdict.verdict === 'passed' ? { ...verdict, ...omitted({ 'overruled writes': overruled }) } : verdict;
+  const verdict = isRestartAhead(run)
+    ? agreement(run, options, probesUs)
+    : ({ verdict: 'passed', judged: 0 } as const);
+  return verdict.verdict === 'passed'
+    ? { ...verdict, ...omitted({ 'overruled writes': overruled }) }
+    : verdict;
 }
 
 const isRestartAhead = (run: FinishedRun): boolean =>

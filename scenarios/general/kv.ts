@@ -5,7 +5,7 @@ import { duration, integer } from '../../protocols/options.ts';
 import type { HandlerContext, Perform } from '../../sim/engine/index.ts';
 import { isImplemented, zeroWeights } from '../../sim/engine/scenario/catalogue/implemented.ts';
 import {
-  finalDeletesOption,
+  finalOption,
   type KeyOperation,
   operateOnKeys,
   preservingWrites,
@@ -57,7 +57,7 @@ export const kv = defineWorkload({
       'Writes come in bursts of this length, with pauses of the same length. Later writes may hide that a copy is wrong. Use 0 for no pauses.',
     ),
     writes: writesOption,
-    finalDeletes: finalDeletesOption,
+    final: finalOption,
     concurrency,
   },
   preserving: preservingWrites,

@@ -34,19 +34,16 @@ import {
 import { failedForGood, type Inconclusive, pending } from '../../sim/check/verdict.ts';
 import type { Check, FinishedRun } from '../../sim/engine/index.ts';
 import { startOf } from '../../sim/engine/scenario/catalogue/content.ts';
+import { isFinal } from '../../sim/engine/scenario/catalogue/key-writes.ts';
 import { type FinalStall, stallText, witnessesOf } from '../../sim/engine/scenario/catalogue/stall.ts';
-import {
-  finalDownUs,
-  progressCheck,
-  progressMsDefault,
-} from '../../sim/engine/scenario/progress-bound.ts';
+import { finalDownUs, progressCheck, progressMsDefault } from '../../sim/engine/scenario/progress-bound.ts';
 import { isComparedSerially } from '../../sim/engine/scenario/self-model.ts';
 import { omitted } from '../../sim/engine/verdict/excuses.ts';
 
 export const progress = {
   name: progressCheck,
   about:
-    "Once faults are over, operations end within a bound and do not keep failing, and a client that is alone sees its work take effect on every key, and gets all of it served.",
+    'Once faults are over, operations end within a bound and do not keep failing, and a client that is alone sees its work take effect on every key, and gets all of it served.',
   kind: 'eventually',
   options: {
     within: duration(
@@ -56,7 +53,7 @@ export const progress = {
     share: {
       type: 'share',
       default: 1,
-      about: 'The proportion of its operations that a client which is alone must get served in the end, if no packets are lost.',
+      about: 'The proportion of its operations that a client which is alone must get served in the end.',
     },
   },
   obligation: ({ within }) => ({
@@ -77,7 +74,12 @@ export const progress = {
 function judgeStall(stall: FinalStall, run: FinishedRun): Verdict {
   const witnesses = witnessesOf(stall);
   const working = workingKindsOf(run);
-  if (stall.symptom.type === 'unserved' && working && witnesses.length > 0 && witnesses.every(({ f }) => !working.has(f)))
+  if (
+    stall.symptom.type === 'unserved' &&
+    working &&
+    witnesses.length > 0 &&
+    witnesses.every(({ f }) => !working.has(f))
+  )
     return inconclusive(stallText(stall));
   const message = `${stallText(stall)}${run.wallClocks === 'wrong' ? ' (the wall clocks stayed wrong)' : ''}`;
   return failedForGood({
@@ -128,8 +130,8 @@ interface CalmPeriod {
 
 function calmPeriod(run: FinishedRun, withinUs: number, sinceUs: number, untilUs = Infinity): CalmPeriod {
   const { history, retransmittedUs = 0, faultTimeline, wallClocks, orphanedLocks, isLossy } = run;
-  const deleted = new Set(run.areDeletesFinal ? history.flatMap(({ f, key }) => (f === 'delete' ? key : [])) : []);
-  const isOwed = ({ f, key }: Operation) => !orphanedLocks?.has(key) && (f === 'get' || !deleted.has(key));
+  const fixed = new Set(history.flatMap(({ f, key }) => (isFinal(f, run.workloadOptions?.final) ? key : [])));
+  const isOwed = ({ f, key }: Operation) => !orphanedLocks?.has(key) && (f === 'get' || !fixed.has(key));
   const operations = history.filter(
     (each) => (each.returnUs ?? sinceUs) >= sinceUs && (each.callUs ?? 0) <= untilUs && isOwed(each),
   );
@@ -203,7 +205,7 @@ function judgeOperations(run: FinishedRun, withinUs: number): Verdict {
     judged: periods.reduce((sum, { operations }) => sum + operations.length, 0) || (run.probed ?? 0),
     recoveredUs: hadFaults ? Math.max(...periods.map(recoveryUsIn)) : 0,
     ...omitted({
-      'explained failures': run.explainedFailures ?? 0,
+      'tolerated failures': run.toleratedFailures ?? 0,
       'made-up values': first.ended.filter((each) => hasMadeUpValues(run, each) && isBreakdown(each)).length,
     }),
   };
@@ -215,7 +217,8 @@ const [slowFactor, slowUsMin] = [10, 10_000_000];
 function slowRecovery({ study = {} }: FinishedRun, period: CalmPeriod): Violation | undefined {
   const { failoverUs, startUs = 0 } = study;
   const tookUs = recoveryUsIn(period);
-  if (failoverUs === undefined || tookUs < Math.max(slowUsMin, slowFactor * failoverUs, 2 * startUs)) return undefined;
+  if (failoverUs === undefined || tookUs < Math.max(slowUsMin, slowFactor * failoverUs, 2 * startUs))
+    return undefined;
   const { operations, terms } = period;
   const waited = operations.filter((each) => isUnserved(each) || waitOf(each, terms) === tookUs);
   return {
@@ -263,7 +266,11 @@ function failureRuleOf(run: FinishedRun): (operation: Operation, scope: StreakSc
   return (operation, scope) => {
     const answer = answerOf(operation);
     if (scope === 'all' ? working?.size === 0 : working?.has(operation.f) === false) return false;
-    if (scope === 'kind' ? hasMadeUpValues(run, operation) : scope !== 'all' && isComparedSerially(workload ?? {}))
+    if (
+      scope === 'kind'
+        ? hasMadeUpValues(run, operation)
+        : scope !== 'all' && isComparedSerially(workload ?? {})
+    )
       return false;
     // One client may lose every race for a lock, or be tied to a server that takes no writes.
     if (scope === 'client') return answer === 'none';

@@ -50,7 +50,10 @@ export const ofQuietReads = (
     const unread = unreadKeysIn(history, isRead);
     if (unread.length === 0) return verdict;
     if (isReading && run.stall === undefined && settle !== 0)
-      return { ...pending(`no read of ${show(unread[0])} succeeded long enough after the last write`), mayHideViolation: true };
+      return {
+        ...pending(`no read of ${show(unread[0])} succeeded long enough after the last write`),
+        mayHideViolation: true,
+      };
     return { ...verdict, ...omitted({ 'unread keys': unread.length }) };
   },
 });

@@ -300,8 +300,10 @@ const locksByClient = () => new Map<Host<never>, Map<string, Lock>>();
 const heldLocksOf = ({ run, host }: Pick<HandlerContext, 'run' | 'host'>): Map<string, Lock> =>
   getOrCreate(run.shared?.(locksByClient) ?? locksByClient(), host, () => new Map());
 
-const heldOn = ({ client }: { readonly client: { readonly locks: Pick<LockClient, 'held'> } }, key: string): Lock | undefined =>
-  client.locks.held().find((lock) => lock.key === key);
+const heldOn = (
+  { client }: { readonly client: { readonly locks: Pick<LockClient, 'held'> } },
+  key: string,
+): Lock | undefined => client.locks.held().find((lock) => lock.key === key);
 
 type Probing = ProbeContext<OptionTable, { unreleased(): string[]; remainingMs(key: string): number }>;
 
@@ -309,7 +311,10 @@ type Probing = ProbeContext<OptionTable, { unreleased(): string[]; remainingMs(k
 async function probeLock(operations: FinalOperations, key: string, context: Probing): Promise<unknown> {
   const { attempt } = operations;
   const { options, view, fresh, attemptByAnother, lacks, elapsedMs } = context;
-  const [acquire, release] = [{ f: 'acquire', key }, { f: 'release', key }];
+  const [acquire, release] = [
+    { f: 'acquire', key },
+    { f: 'release', key },
+  ];
   if (options.using) {
     const use = { f: 'use', key, value: fresh() };
     return (await attempt(use)) && attemptByAnother({ ...use, value: fresh() });
@@ -341,10 +346,12 @@ async function probeLock(operations: FinalOperations, key: string, context: Prob
 async function workUnder({ attempt }: FinalOperations, key: string, context: Probing): Promise<boolean> {
   const { options, view, tried, succeeded, fresh, lacks } = context;
   const isDue = (f: string) => tried.has(f) && !succeeded.has(f);
-  const isHeld = () => view.remainingMs(key) > 0 || lacks(`a client got "${key}", but no longer held it during its work`);
+  const isHeld = () =>
+    view.remainingMs(key) > 0 || lacks(`a client got "${key}", but no longer held it during its work`);
   if (!isHeld()) return false;
   const renewed = tried.has('renew') ? await attempt({ f: 'renew', key }) : { ok: true };
-  if (renewed?.ok !== true) return renewed !== undefined && lacks(`the renewal of "${key}" by its holder did not return true`);
+  if (renewed?.ok !== true)
+    return renewed !== undefined && lacks(`the renewal of "${key}" by its holder did not return true`);
   const writes = isDue('write') && options.readers === 0 && options.limit === 0;
   return (!writes || (await attempt({ f: 'write', key, value: fresh() })) !== undefined) && isHeld();
 }

@@ -63,7 +63,10 @@ export const transfer = withLedger(
         const before = isMeasuring || first ? { value: first?.output } : await read();
         const after = before && (await attempt({ f: 'transfer', value: [from, to, 1] })) && (await read());
         if (after === undefined) return false;
-        return after.value !== before!.value || lacks(`a transfer to "${to}" succeeded, but its balance stayed the same`);
+        return (
+          after.value !== before!.value ||
+          lacks(`a transfer to "${to}" succeeded, but its balance stayed the same`)
+        );
       };
       const place = accounts.indexOf(to);
       for (const from of [...accounts.slice(place + 1), ...accounts.slice(0, place)]) {

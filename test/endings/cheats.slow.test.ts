@@ -34,7 +34,10 @@ async function verdictOf(loaded: Loaded, cheating: Cheating | undefined) {
   const { scenario } = loaded;
   const honest = loaded.catalogue.workloads.get(scenario.workload.type)!;
   let cheater: Cheater | undefined;
-  const cheated = (context: HandlerContext) => ({ ...context, client: cheater?.wrap(context.client) ?? context.client });
+  const cheated = (context: HandlerContext) => ({
+    ...context,
+    client: cheater?.wrap(context.client) ?? context.client,
+  });
   const workload: Workload = {
     ...honest,
     handlers: (context) => honest.handlers(cheated(context)),
@@ -46,7 +49,13 @@ async function verdictOf(loaded: Loaded, cheating: Cheating | undefined) {
   const options = { watch, timescalesCache: new WeakMap(), endingsCache: new WeakMap() };
   const outcomes: Outcome[] = [];
   for (const seed of seedsBetween(1, seeds, scenario)) {
-    const outcome = await simulate(scenario, seed, { ...loaded.catalogue, workloads }, await makePump(), options);
+    const outcome = await simulate(
+      scenario,
+      seed,
+      { ...loaded.catalogue, workloads },
+      await makePump(),
+      options,
+    );
     if (outcome.verdict === 'failed' && !hasOnlyWarnings(scenario, outcome)) return 'failed';
     outcomes.push(outcome);
   }
@@ -80,6 +89,11 @@ describe.each(starterContracts)('%s', (contract) => {
 });
 
 test('the page on contracts has each sentence that allows a cheat', () => {
-  const page = readFileSync(new URL('../../docs/reference/contracts.md', import.meta.url), 'utf8').replaceAll(/\s+/g, ' ');
-  expect(allowed.map(([, , , sentence]) => sentence).filter((sentence) => !page.includes(sentence))).toEqual([]);
+  const page = readFileSync(new URL('../../docs/reference/contracts.md', import.meta.url), 'utf8').replaceAll(
+    /\s+/g,
+    ' ',
+  );
+  expect(allowed.map(([, , , sentence]) => sentence).filter((sentence) => !page.includes(sentence))).toEqual(
+    [],
+  );
 });

@@ -17,11 +17,7 @@ export interface Method {
 const isA = (_: unknown, key: unknown) => key === 'a';
 const isLeaseOfA = (_: unknown, { key }: Any) => key === 'a';
 const get = { path: 'get', pretence: () => null, isOfFirstKey: isA };
-const store = [
-  get,
-  { path: 'put', isOfFirstKey: isA },
-  { path: 'delete', isOfFirstKey: isA },
-];
+const store = [get, { path: 'put', isOfFirstKey: isA }, { path: 'delete', isOfFirstKey: isA }];
 /** These workloads move on from `a` to `a-2`, and so on. */
 const beginsWithA = (_: unknown, key: string) => key.startsWith('a');
 
@@ -75,7 +71,12 @@ export const cheats = {
     real().then((result) => (first.result ??= Promise.resolve(result))),
 } as const;
 
-export const occasions = ['from the start', 'after a restart', 'on one key', 'for a quarter of the calls'] as const;
+export const occasions = [
+  'from the start',
+  'after a restart',
+  'on one key',
+  'for a quarter of the calls',
+] as const;
 
 export interface Cheating {
   readonly method: Method;
@@ -130,6 +131,10 @@ export class Cheater {
       'for a quarter of the calls': () => ++this.#calls % 4 === 0,
     }[occasion];
     if (!isDue()) return real();
-    return cheats[cheat]({ real: async () => real(), pretence: () => method.pretence?.(...args), first: this.#first });
+    return cheats[cheat]({
+      real: async () => real(),
+      pretence: () => method.pretence?.(...args),
+      first: this.#first,
+    });
   }
 }

@@ -76,9 +76,7 @@ describe('excuses', () => {
     violations: readonly Violation[],
     checkClass: 'safety' | 'liveness',
     more: Partial<Circumstances>,
-  ) =>
-    afterExcuses(violations, checkClass, { orphanedLocks: new Set(), isDamaged: false, ...more })
-      .result;
+  ) => afterExcuses(violations, checkClass, { orphanedLocks: new Set(), isDamaged: false, ...more }).result;
 
   test('nothing excuses wrong data', () => {
     const everything = {
@@ -125,9 +123,11 @@ describe('excuses', () => {
     ['is only meant to expire, by a clock that is behind,', 'excused', false, 'wrong'],
     ['a release should free', 'violated', true, 'wrong'],
     ['has had the right time', 'violated', false, undefined],
-  ])('a stuck lock that %s is %s', (_, expected, areLocksReleased, wallClocks) => {
+  ])('a stuck lock that %s is %s', (_, expected, releases, wallClocks) => {
     const locks = { holds: [{ key: 'a' }] } as never;
-    expect(resultOf([stallOf('a')], 'liveness', { locks, areLocksReleased, wallClocks }).is).toBe(expected);
+    expect(
+      resultOf([stallOf('a')], 'liveness', { locks, workloadOptions: { releases }, wallClocks }).is,
+    ).toBe(expected);
   });
 
   test('a crashed holder does not excuse a stall that also affects another key', () => {
@@ -142,8 +142,15 @@ describe('excuses', () => {
     ['a lock', 'acquire', 'no-effect', 30, 'violated'],
     ['nothing, since it is refused', 'get', 'unserved', 30, 'violated'],
   ])('a probe whose effect does not show in %s', (_, f, type, errorSeconds, expected) => {
-    const stall = { symptom: { type }, failures: [operation(f, 'ok', 11)], sinceUs: 0, untilUs: 60 * second } as never;
-    expect(resultOf([stallOf('a')], 'liveness', { stall, clockErrorUs: errorSeconds * second }).is).toBe(expected);
+    const stall = {
+      symptom: { type },
+      failures: [operation(f, 'ok', 11)],
+      sinceUs: 0,
+      untilUs: 60 * second,
+    } as never;
+    expect(resultOf([stallOf('a')], 'liveness', { stall, clockErrorUs: errorSeconds * second }).is).toBe(
+      expected,
+    );
   });
 });
 

@@ -1,14 +1,24 @@
 /** An ailment of a store or a lock gets the same verdict, whichever way skerry reaches the system. */
+import { existsSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from 'vitest';
 import type { ScenarioValue } from '../../sim/main.ts';
 import { violationsOf } from '../first-violation.ts';
 import { hasGo, withoutGo } from '../programs/go/installed.ts';
+import { canRunExecutables } from '../programs/linux/executables.ts';
 import { check } from '../results.ts';
 
 const fixture = (name: string) => fileURLToPath(new URL(`./fixtures/${name}`, import.meta.url));
 
-const files = { protocol: 'protocols.js', functions: 'functions.js', HTTP: 'http.js', Go: 'main.go' };
+const python = '/usr/bin/python3';
+
+const files = {
+  protocol: 'protocols.js',
+  functions: 'functions.js',
+  HTTP: 'http.js',
+  Go: 'main.go',
+  executable: 'server.py',
+};
 type Way = keyof typeof files;
 type System = 'store' | 'lock';
 
@@ -18,7 +28,7 @@ const requests = {
 };
 
 function scenarioOf(system: System, way: Way, ailment: string, expires = true) {
-  const run = fixture(files[way]);
+  const run = `${way === 'executable' ? `${python} -S ` : ''}${fixture(files[way])}`;
   const env = { AILMENT: ailment, EXPIRES: String(expires) };
   const mutex = { type: 'mutex', hold: '100ms', ...(expires && { lease: '1s' }) };
   const overHttp = {
@@ -30,6 +40,7 @@ function scenarioOf(system: System, way: Way, ailment: string, expires = true) {
     functions: { store: { type: 'kv' }, lock: mutex },
     HTTP: overHttp,
     Go: overHttp,
+    executable: overHttp,
   };
   return {
     ...(way === 'protocol'
@@ -63,8 +74,14 @@ const checksFailedBy = async (scenario: object) => [
   ...new Set((await violationsOf(scenario)).map((violation) => violation.check)),
 ];
 
-for (const way of Object.keys(files) as Way[])
-  describe.skipIf(way === 'Go' && !hasGo)(way === 'Go' ? `Go (${withoutGo})` : way, () => {
+const requirements: Partial<Record<Way, [isMet: boolean, what: string]>> = {
+  Go: [hasGo, withoutGo],
+  executable: [canRunExecutables && existsSync(python), 'needs Python, and Linux on x86-64'],
+};
+
+for (const way of Object.keys(files) as Way[]) {
+  const [isMet, what] = requirements[way] ?? [true];
+  describe.skipIf(!isMet)(what ? `${way} (${what})` : way, () => {
     for (const system of ['store', 'lock'] as const)
       for (const [when, restart] of Object.entries(restarts)) {
         if ('readBack' in restart && !allowsReadBack(system, way)) continue;
@@ -81,17 +98,26 @@ for (const way of Object.keys(files) as Way[])
             expect((await expectPass(ailing(ailment))).progress).toMatchObject({ is: 'held' });
           });
 
-          test.each(['read-only', 'stuck', 'hanging'])('fails progress if it is %s', async (ailment) => {
-            const scenario = ailing(ailment);
-            // Programs get a minute to recover, which is cheaper with few requests.
-            scenario.workload.rate = 2;
-            // In a Node server, skerry also sees the requests that hang.
-            const seesRequests = way === 'HTTP' && ailment === 'hanging';
-            const checks = await checksFailedBy(scenario);
-            expect(checks.filter((name) => !(seesRequests && name === 'requests-answered'))).toEqual([
-              'progress',
-            ]);
-          });
+          const partial =
+            'readBack' in restart ? [] : ['third-errors', 'third-hangs', 'most-refused', 'dies-later'];
+          test.each(['read-only', 'stuck', 'hanging', ...partial])(
+            'fails progress with the ailment %s',
+            async (ailment) => {
+              // Of the seeds of other scenarios, only some watch the system for long enough.
+              const scenario = {
+                ...ailing(ailment),
+                ...(ailment === 'dies-later' && { regression: 'progress', seeds: [1] }),
+              };
+              // Programs get a minute to recover, which is cheaper with few requests.
+              scenario.workload.rate = 2;
+              // In a Node server, skerry also sees the requests that hang.
+              const seesRequests = way === 'HTTP' && ailment.includes('hang');
+              const checks = await checksFailedBy(scenario);
+              expect(checks.filter((name) => !(seesRequests && name === 'requests-answered'))).toEqual([
+                'progress',
+              ]);
+            },
+          );
 
           test('misses a tight bound only if it is slow', async () => {
             const checks = [...safety, { progress: { within: '1500ms' } }];
@@ -105,6 +131,7 @@ for (const way of Object.keys(files) as Way[])
         });
       }
   });
+}
 
 describe.each(['protocol', 'functions', 'HTTP'] as const)(
   '%s: a lock without expiry whose holder is killed',

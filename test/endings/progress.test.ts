@@ -2,7 +2,6 @@
 
 import { describe, expect, test } from 'vitest';
 import type { Operation } from '../../sim/check/index.ts';
-import { failuresAllowed, shareLostTo } from '../../sim/check/served-share.ts';
 import { judgeProgress, operation, second, series } from './histories.ts';
 
 function standingOf(history: Operation[], more?: object): string {
@@ -160,22 +159,19 @@ test('with probes, the last client measures the share that is served, and no rul
   expect([standingOf(history), standingOf(history, { hasProbes: true })]).toEqual(['failed', 'passed']);
 });
 
-test.each([
-  [0, 4, 0],
-  [0.01, 1, 4],
-  [0.01, 8, 9],
-  [0.1, 8, 42],
-])('a loss of %d with %d messages for each operation explains %d failures among 60', (loss, messages, allowed) => {
-  expect(failuresAllowed(60, shareLostTo(loss, messages))).toBe(allowed);
-});
-
 test('writes to a deleted key may keep failing if the workload says that deletions are final', () => {
   const history = [operation('delete', 'ok', 1), ...reads, ...series('put', 'refused', 10, 20)];
-  expect([standingOf(history), standingOf(history, { areDeletesFinal: true })]).toEqual(['failed', 'passed']);
+  expect([standingOf(history), standingOf(history, { workloadOptions: { final: 'deletes' } })]).toEqual([
+    'failed',
+    'passed',
+  ]);
 });
 
 test.each([
-  [{ failoverUs: second }, 'clients had to wait for 19.82s after the faults were over, although a failover only takes 1s'],
+  [
+    { failoverUs: second },
+    'clients had to wait for 19.82s after the faults were over, although a failover only takes 1s',
+  ],
   [{ failoverUs: 3 * second }, undefined],
   [{ failoverUs: second, startUs: 15 * second }, undefined],
   [{}, undefined],

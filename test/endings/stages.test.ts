@@ -1,8 +1,10 @@
 /** The stages at the end of a run, in whole runs of a small store. */
 import { describe, expect, test } from 'vitest';
+import { convergenceOfRuns } from '../../scenarios/general/convergence.ts';
 import { createCatalogue, type Outcome } from '../../sim/engine/index.ts';
 import { withAskedReadBack } from '../../sim/engine/scenario/notation/stages.ts';
 import { writeScenario } from '../../sim/engine/scenario/notation/write.ts';
+import { operation, second } from './histories.ts';
 import { type Ailment, crash, healthy, parsed, runOf, shortRunOf, stepBack, workload } from './store.ts';
 
 const resultsOf = ({ checks }: Outcome) => Object.values(checks).map(({ is }) => is);
@@ -88,7 +90,10 @@ describe('probes', () => {
   });
 
   test('must read back what they have written', async () => {
-    const { violations } = await runOf((moment) => readOnly(moment) && 'ignore', { ...progress, readBack: 'restart' });
+    const { violations } = await runOf((moment) => readOnly(moment) && 'ignore', {
+      ...progress,
+      readBack: 'restart',
+    });
     expect(violations[0]!.message).toMatch(/a client wrote \d+ to "\w", but read \d+$/);
   });
 
@@ -102,13 +107,13 @@ describe('probes', () => {
   });
 
   test.each([
-    [false, 'failed'],
-    [true, 'passed'],
-  ])('write a key that was deleted, unless finalDeletes is %s', async (finalDeletes, verdict) => {
+    ['nothing', 'failed'],
+    ['deletes', 'passed'],
+  ])('write a key that was deleted, which is not taken if %s are final: %s', async (final, verdict) => {
     const script = [put, { client: 'c1', at: '200ms', f: 'delete', key: 'a' }];
-    const file = { ...progress, workload: { ...workload, script, finalDeletes }, readBack: 'reads' };
-    const final: Ailment = ({ f, key, upMs }) => f === 'put' && key === 'a' && upMs > 200 && 'ignore';
-    expect((await runOf(final, file)).verdict).toBe(verdict);
+    const file = { ...progress, workload: { ...workload, script, final }, readBack: 'reads' };
+    const ignoring: Ailment = ({ f, key, upMs }) => f === 'put' && key === 'a' && upMs > 200 && 'ignore';
+    expect((await runOf(ignoring, file)).verdict).toBe(verdict);
   });
 
   test.each([
@@ -117,7 +122,8 @@ describe('probes', () => {
   ])('may miss %s if the checks allow misses', async (_, keys, result) => {
     const checks = [...progress.checks, { 'bounded-staleness': { misses: true } }];
     const script = [put, { ...put, key: 'b', value: 2 }, { client: 'c1', at: '200ms', f: 'get', key: 'a' }];
-    const missing: Ailment = ({ f, key, upMs }) => f === 'get' && upMs > 500 && keys.includes(key) && 'forget';
+    const missing: Ailment = ({ f, key, upMs }) =>
+      f === 'get' && upMs > 500 && keys.includes(key) && 'forget';
     const outcome = await runOf(missing, { checks, workload: { ...workload, script }, readBack: 'reads' });
     expect(outcome.checks.progress!.is).toBe(result);
   });
@@ -128,12 +134,29 @@ describe('probes', () => {
     expect((await runOf(staggered, { ...progress, readBack: 'restart' })).verdict).toBe('failed');
   });
 
-  test.each(['convergence', 'fresh-at-rest', 'linearizable'])(
-    'must take effect, according to %s',
-    async (check) => {
-      const ignoring: Ailment = (moment) => readOnly(moment) && 'ignore';
-      const { violations } = await runOf(ignoring, { checks: [check, 'progress'], readBack: 'restart' });
-      expect(violations[0]).toMatchObject({ check });
+  test('are judged by the checks of data like any other write', async () => {
+    const ignoring: Ailment = (moment) => readOnly(moment) && 'ignore';
+    const { violations } = await runOf(ignoring, {
+      checks: ['linearizable', 'progress'],
+      readBack: 'restart',
+    });
+    expect(violations.map(({ check }) => check)).toContain('linearizable');
+  });
+
+  test.each([
+    [0, { verdict: 'failed' }],
+    [5, { verdict: 'passed', unjudged: { 'overruled writes': 1 } }],
+  ])(
+    'must not be undone on another copy, according to convergence, with a clock that was wrong by %d s',
+    (seconds, verdict) => {
+      const read = (at: number) => operation('get', 'ok', at, undefined, { output: 1 });
+      const history = [read(12), operation('put', 'ok', 14, undefined, { value: 2 }), read(15)];
+      const stages = ['recovery', 'quiet', 'reads', 'probes'].map((name, at) => ({
+        name,
+        fromUs: (10 + at) * second,
+      }));
+      const run = { history, stages, clockErrorUs: seconds * second } as never;
+      expect(convergenceOfRuns.judge(run, { settle: 0 })).toMatchObject(verdict);
     },
   );
 
@@ -181,6 +204,14 @@ describe('once the probes have succeeded', () => {
     expect((await runOf(every(7, 'hang'), file)).checks.progress).toEqual({ is: 'violated' });
   });
 
+  test('lost packets do not fail a system, and do not hide that it keeps refusing', async () => {
+    const lossy = { ...file, network: { latency: '1ms', loss: '2%', transport: 'stream' } };
+    expect([(await runOf(healthy, lossy)).verdict, (await runOf(every(10), lossy)).verdict]).toEqual([
+      'passed',
+      'failed',
+    ]);
+  });
+
   test('it passes if that ends within the bound', async () => {
     expect((await runOf(every(3, 'refuse', 2000), file)).verdict).toBe('passed');
   });
@@ -189,9 +220,13 @@ describe('once the probes have succeeded', () => {
     [10, 'passed'],
     [3, 'failed'],
   ])('a share of 90%% allows for the refusal of one in %d: %s', async (odds, verdict) => {
-    const outcome = await runOf(every(odds), { ...file, checks: [{ progress: { within: '3s', share: '90%' } }] });
+    const outcome = await runOf(every(odds), {
+      ...file,
+      checks: [{ progress: { within: '3s', share: '90%' } }],
+    });
     expect(outcome.verdict).toBe(verdict);
-    if (verdict === 'passed') expect(outcome.checks.progress!.unjudged!['explained failures']).toBeGreaterThan(0);
+    if (verdict === 'passed')
+      expect(outcome.checks.progress!.unjudged!['tolerated failures']).toBeGreaterThan(0);
   });
 
   test('some seeds, and every saved failure of progress, go on for long enough to see it die later', async () => {
@@ -206,8 +241,10 @@ describe('once the probes have succeeded', () => {
 
 test('a disk fault only excuses a stall if the nemesis allows any damage', async () => {
   const resultWith = async (damage: string) => {
-    const nemesis = { faults: [{ disk: ['io-error'] }], every: '100ms', damage };
-    const outcome = await runOf(({ upMs }) => upMs > 900 && 'refuse', { ...progress, nemesis }, '1', { varied: [] });
+    const nemesis = { faults: ['disk'], every: '100ms', budget: { damage } };
+    const outcome = await runOf(({ upMs }) => upMs > 900 && 'refuse', { ...progress, nemesis }, '1', {
+      varied: [],
+    });
     return [outcome.faults.disk! > 0, outcome.checks.progress!.is];
   };
   expect([await resultWith('recoverable'), await resultWith('any')]).toEqual([
@@ -227,7 +264,11 @@ describe('writes-kept', () => {
   });
 
   test('counts the keys that nobody has read', async () => {
-    const reading = [...script.slice(0, 1), { ...put, key: 'b', value: 2 }, { client: 'c1', at: '3s', f: 'get', key: 'a' }];
+    const reading = [
+      ...script.slice(0, 1),
+      { ...put, key: 'b', value: 2 },
+      { client: 'c1', at: '3s', f: 'get', key: 'a' },
+    ];
     const { checks } = await runOf(healthy, { ...file, workload: { ...workload, script: reading } });
     expect(checks['writes-kept']).toMatchObject({ is: 'held', unjudged: { 'unread keys': 1 } });
   });
@@ -238,10 +279,16 @@ test.each([
   [20_000, 'violated'],
 ])('a value that is stale for %d ms after the last write leaves fresh-at-rest %s', async (ms, result) => {
   const stale: Ailment = ({ f, upMs }) => f === 'get' && upMs > 4000 && upMs < 4000 + ms && 'forget';
-  const { checks, violations } = await runOf(stale, { checks: ['fresh-at-rest'], ...scripted, readBack: 'reads' });
+  const { checks, violations } = await runOf(stale, {
+    checks: ['fresh-at-rest'],
+    ...scripted,
+    readBack: 'reads',
+  });
   expect(checks['fresh-at-rest']!.is).toBe(result);
   if (result === 'violated')
-    expect(violations).toMatchObject([{ message: expect.stringMatching(/at least 1\d\.\d+s/), cause: { severity: 'warning' } }]);
+    expect(violations).toMatchObject([
+      { message: expect.stringMatching(/at least 1\d\.\d+s/), cause: { severity: 'warning' } },
+    ]);
 });
 
 test('a protocol of a user gets a minute to recover, like a program', async () => {
@@ -295,7 +342,9 @@ test('copies may live in memory, unless the scenario asks for a restart of all s
   const endings = [];
   for (const seed of ['1', '2', '3', '4']) {
     const file = { checks: ['convergence'], nemesis: { faults: ['kill'], every: '1000s' } };
-    const { verdict, record, checks } = await runOf(({ f }) => f === 'put' && 'forget', file, seed, { varied: [] });
+    const { verdict, record, checks } = await runOf(({ f }) => f === 'put' && 'forget', file, seed, {
+      varied: [],
+    });
     endings.push([record!.ending.readBack, verdict, checks.convergence!.unjudged]);
   }
   expect(endings).toContainEqual(['power-failure', 'passed', { 'volatile data': 1 }]);

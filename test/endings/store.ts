@@ -85,7 +85,8 @@ function protocolOf(ailment: Ailment): Protocol {
   };
   const client = (host: Host<Wire>) => ({
     get: (key: string) => host.call('n1', 'get', { key }, { timeoutMs: 3_600_000 }),
-    cas: (key: string, from: Value, to: Value) => host.call('n1', 'cas', { key, from, to }, { timeoutMs: 3_600_000 }),
+    cas: (key: string, from: Value, to: Value) =>
+      host.call('n1', 'cas', { key, from, to }, { timeoutMs: 3_600_000 }),
     delete: (key: string) => host.call('n1', 'put', { key, value: null }, { timeoutMs: 3_600_000 }),
     put: (key: string, value: Value) => host.call('n1', 'put', { key, value }, { timeoutMs: 3_600_000 }),
   });

@@ -45,6 +45,7 @@ export function leaderlessPromises(given: LeaderlessOptions): Promises {
   // If the first write wins, a later one never shows, which `convergence` would take for a replica that is stuck.
   const agreement = conflict === 'first-write-wins' ? 'replicas-agree' : 'convergence';
   return {
+    ...(conflict === 'first-write-wins' && { workload: { type: 'kv', final: 'writes' } }),
     operations,
     checks: [
       ...(antiEntropy ? [{ [agreement]: { settle } }] : []),

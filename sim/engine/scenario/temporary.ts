@@ -3,6 +3,8 @@
  * progress once they are moderate (Dwork, Lynch and Stockmeyer, *Consensus in the Presence of Partial Synchrony*, JACM 1988).
  */
 import { duration } from '../../../protocols/options.ts';
+import { medianUs } from '../world/distribution.ts';
+import type { Distribution, LinkSpec } from '../world/spec.ts';
 import { scenarioFile } from './notation/schema.ts';
 import type { Scenario } from './scenario.ts';
 
@@ -36,4 +38,39 @@ export function recoverySettings(scenario: Scenario): Pick<Scenario, 'network' |
       }),
     },
   };
+}
+
+/** Links that neither lose, repeat, damage nor hold up a message, and disks that are never slower than usual. */
+export function flawlessSettings({
+  network,
+  disk,
+}: Pick<Scenario, 'network' | 'disk'>): Pick<Scenario, 'network' | 'disk'> {
+  const { loss, duplicate, reorder } = defaults.network;
+  const flawless = <Link extends Partial<LinkSpec>>(link: Link): Link => ({
+    ...link,
+    ...(link.latency && { latency: atMostUsual(link.latency) }),
+    loss,
+    duplicate,
+    reorder,
+    corrupt: loss,
+  });
+  return {
+    network: {
+      ...flawless(network),
+      links: network.links.map(flawless),
+      ...(network.between && { between: network.between.map(flawless) }),
+    },
+    disk: {
+      ...disk,
+      read: atMostUsual(disk.read),
+      write: atMostUsual(disk.write),
+      sync: atMostUsual(disk.sync),
+    },
+  };
+}
+
+/** Times still vary, since rivals may need that to get out of step. */
+function atMostUsual(times: Distribution): Distribution {
+  const maxUs = Math.round(medianUs(times));
+  return { dist: 'uniform', minUs: Math.ceil(maxUs / 2), maxUs };
 }

@@ -13,7 +13,10 @@ import { type LedgerEntry, type RunExcuse, violated } from './ledger.ts';
 
 /** The evidence on which an excuse may rest. */
 export interface Circumstances
-  extends Pick<FinishedRun, 'stall' | 'locks' | 'orphanedLocks' | 'wallClocks' | 'clockErrorUs' | 'areLocksReleased'> {
+  extends Pick<
+    FinishedRun,
+    'stall' | 'locks' | 'orphanedLocks' | 'wallClocks' | 'clockErrorUs' | 'workloadOptions'
+  > {
   /** What the check still found once the wall clocks had been corrected. Undefined if it was not decided then. */
   readonly withRightClocks?: readonly Violation[] | undefined;
   /** Whether the scenario allows any damage, and a disk has had a fault. */
@@ -53,9 +56,9 @@ const excuses: readonly Excuse[] = [
   {
     name: 'late expiry',
     class: 'liveness',
-    covers: (violation, { wallClocks, locks, areLocksReleased }) =>
+    covers: (violation, { wallClocks, locks, workloadOptions }) =>
       wallClocks !== undefined &&
-      areLocksReleased === false &&
+      workloadOptions?.releases === false &&
       isStallOf(violation, (key) => locks?.holds.some((hold) => hold.key === key) === true),
     warning: (violation) => asLateExpiry(violation, 'This lock is only freed when its lease ends'),
   },
@@ -89,11 +92,17 @@ export const omissions = {
   /** No stage corrects the clocks after the probes, so what comes late then could not be told from what is lost. */
   'wrong clocks': ['round of probes under a wrong clock', 'rounds of probes under a wrong clock'],
   /** A clock has been wrong, so another copy may rightly take the write of a probe for an old one. */
-  'overruled writes': ['write that a wrong clock may have overruled', 'writes that a wrong clock may have overruled'],
+  'overruled writes': [
+    'write that a wrong clock may have overruled',
+    'writes that a wrong clock may have overruled',
+  ],
   /** The run has no final reads, or they have stalled. */
   'unread keys': ['key that nobody read in the end', 'keys that nobody read in the end'],
-  /** The network loses packets for good, or `progress` has been given a `share`. */
-  'explained failures': ['failure that packet loss or `share` explains', 'failures that packet loss or `share` explains'],
+  /** They have ceased within the bound once nothing was lost or slow any more, or `progress` has been given a `share`. */
+  'tolerated failures': [
+    'late failure that ceased or was allowed',
+    'late failures that ceased or were allowed',
+  ],
   /** With `model: self`, a write may get errors for good, as when every user name is taken. */
   'made-up values': ['failed write with made-up values', 'failed writes with made-up values'],
 } as const;
@@ -110,7 +119,9 @@ export function omissionAt(
   run: { readonly drawnFaults: ReadBackKind | undefined; readonly hasWrongClocks: boolean },
 ): Omission | undefined {
   if (mayBeVolatile && restartsAll(run.drawnFaults)) return 'volatile data';
-  return stage === 'probes' && run.hasWrongClocks && due.includes('right-clocks') ? 'wrong clocks' : undefined;
+  return stage === 'probes' && run.hasWrongClocks && due.includes('right-clocks')
+    ? 'wrong clocks'
+    : undefined;
 }
 
 const isOtherBug = ({ cause: left }: Violation, { cause: right }: Violation): boolean =>

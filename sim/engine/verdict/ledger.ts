@@ -49,7 +49,9 @@ export const violated = (violations: readonly Violation[]): LedgerEntry => ({
 /** Counts of 0 are dropped. */
 export function withUnjudged(entry: LedgerEntry, counts: CheckResult['unjudged'] = {}): LedgerEntry {
   const some = Object.entries(counts).filter(([, count]) => count > 0);
-  return some.length === 0 ? entry : { ...entry, result: { ...entry.result, unjudged: Object.fromEntries(some) } };
+  return some.length === 0
+    ? entry
+    : { ...entry, result: { ...entry.result, unjudged: Object.fromEntries(some) } };
 }
 
 export const isError = (result: CheckResult): boolean => result.is === 'violated' && !result.isWarning;

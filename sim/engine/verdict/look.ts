@@ -28,7 +28,9 @@ export function lookOf(
       const { judged = seen.judged, recoveredUs, unjudged } = verdict;
       const result = { is: 'held', judged, unit: seen.unit } as const;
       const entry =
-        judged === 0 ? noSubject : { result: recoveredUs ? { recoveredUs, ...result } : result, violations: [] };
+        judged === 0
+          ? noSubject
+          : { result: recoveredUs ? { recoveredUs, ...result } : result, violations: [] };
       return withUnjudged(entry, unjudged);
     }
     case 'failed': {

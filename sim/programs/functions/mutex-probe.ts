@@ -27,7 +27,10 @@ export async function probeMutex(
   };
   // A lease that is not renewed may be shorter than `hold`.
   const workUs = leaseUs === undefined ? holdUs / 10 : Math.min(holdUs, leaseUs / 4);
-  const first = await holdFor(attempt, Math.ceil(Math.min(workUs / 1000, isMeasuring ? briefHoldMs : Infinity)));
+  const first = await holdFor(
+    attempt,
+    Math.ceil(Math.min(workUs / 1000, isMeasuring ? briefHoldMs : Infinity)),
+  );
   if (first === undefined || first === 'taken') return false;
   const flaw = flawOf(first, options.releases === true);
   if (flaw !== undefined) return lacks(flaw);
@@ -35,7 +38,8 @@ export async function probeMutex(
     if (isMeasuring) await sleep((1.1 * leaseUs!) / 1000);
     return true;
   }
-  const dueUs = first.fromUs + (leaseUs === undefined ? workUs + Math.max(holdUs, handOverUsMin) : 0.75 * leaseUs);
+  const dueUs =
+    first.fromUs + (leaseUs === undefined ? workUs + Math.max(holdUs, handOverUsMin) : 0.75 * leaseUs);
   const pauseMs = Math.max(0, dueUs / 1000 - elapsedMs()) / asksMax;
   let next = await holdFor(attemptByAnother, 1);
   for (let asks = 1; next === 'taken' && asks < asksMax; asks += 1) {
@@ -56,5 +60,7 @@ export async function probeMutex(
 function flawOf({ client, key, wasTold, release }: LockHold, mustRelease: boolean): string | undefined {
   if (release === undefined) return `the process ended while ${client} held ${show(key)}`;
   if (wasTold) return `${client} was told that it had lost ${show(key)} before its work was done`;
-  return mustRelease && release.error !== undefined ? `${client} could not release ${show(key)}: ${release.error}` : undefined;
+  return mustRelease && release.error !== undefined
+    ? `${client} could not release ${show(key)}: ${release.error}`
+    : undefined;
 }

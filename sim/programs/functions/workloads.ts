@@ -245,7 +245,8 @@ export function createMutexWorkload(startClient?: StartClient): Workload {
     checks: ['lease', 'progress'],
     // A crashed holder may still have a lock, so one attempt has to do.
     async readBack(operations) {
-      for (const key of keysIn(operations.history)) await operations.attempt({ f: 'acquire', key, value: briefHoldMs });
+      for (const key of keysIn(operations.history))
+        await operations.attempt({ f: 'acquire', key, value: briefHoldMs });
     },
     view: ({ run }) => run.locks,
     probe: probeMutex,

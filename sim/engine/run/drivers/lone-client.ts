@@ -39,8 +39,6 @@ export class LoneClient {
   hinderedUntilUs = 0;
   /** The machine that has last sent it a message. */
   lastServer = '';
-  /** How many messages have arrived anywhere since the clients were stopped. */
-  arrivals = 0;
   readonly #clients: Clients;
   #machine: Machine | undefined;
   /** The clients that have yet to release what they hold. Undefined until they are told to. */
@@ -51,7 +49,8 @@ export class LoneClient {
     this.run = clients.run;
     this.#clients = clients;
     const { checks, regression, probes } = clients.run.scenario;
-    this.patienceUs = progressBoundUs(checks) ?? (regression && probes ? regressionPatienceUs : unknownTimeoutUs);
+    this.patienceUs =
+      progressBoundUs(checks) ?? (regression && probes ? regressionPatienceUs : unknownTimeoutUs);
   }
 
   /** Has all clients stop, and release what they hold. */
@@ -61,7 +60,6 @@ export class LoneClient {
     recorder.close();
     world.observers.subscribe({
       arrival: ({ from, to }) => {
-        this.arrivals += 1;
         if (to === this.#machine?.index) this.lastServer = world.names[from]!;
       },
     });
@@ -77,7 +75,10 @@ export class LoneClient {
 
   async windDown(machine = this.#machine!): Promise<void> {
     const operations = this.operationsFor((command) => this.attempt(command, machine), machine);
-    await this.run.workload.windDown?.(operations, this.#clients.generators.finalContext(this.#started(machine)!));
+    await this.run.workload.windDown?.(
+      operations,
+      this.#clients.generators.finalContext(this.#started(machine)!),
+    );
   }
 
   /** Runs a task in a turn of the client. Pauses the loop when that has ended, or has stalled. */

@@ -1,11 +1,13 @@
 /**
  * Measures whether a system serves all of its work again, once the probes have shown that it serves some. One client does that work on
- * every key, and repeats nothing. A failure may still be an effect of the faults, such as a connection that has died in its pool. The
- * client then begins again with more work, until the bound of `progress` has passed since the first.
+ * every key, and repeats nothing.
+ *
+ * The first failure may be due to a lost packet, a slow disk, or a server that is still down, so all of those end. Further ones may be
+ * what the faults have left, such as connections that have died in a pool. After each, the client begins again with more work. The
+ * system fails if that still happens once the bound of `progress` has passed since the first.
  */
 import { isThrottled } from '../../../check/answers.ts';
 import type { Operation } from '../../../check/index.ts';
-import { failuresAllowed, shareLostTo } from '../../../check/served-share.ts';
 import { progressCheck } from '../../scenario/progress-bound.ts';
 import type { DriverContext } from '../driver.ts';
 import type { LoneClient } from './lone-client.ts';
@@ -34,26 +36,26 @@ interface Sample {
 
 /** Resolves when the work has been served, or the client has given up. */
 export async function measureService(probes: Probes, client: LoneClient): Promise<void> {
-  if (probes.smooth.operations === 0 && !probes.hasMetFailure) return;
+  if (probes.smoothOperations === 0 && !probes.hasMetFailure) return;
   const { world, ending, recorder } = client.run;
   const isSpread = drawsSpread(client.run);
   const [sinceUs, position] = [world.nowUs, recorder.length];
   const failedCalls = new Set<number>();
-  let size = probes.hasMetFailure ? operationsMin : fewOperations - probes.smooth.operations;
+  let size = probes.hasMetFailure ? operationsMin : fewOperations - probes.smoothOperations;
   let deadlineUs: number | undefined;
   for (let restarts = 0; ; restarts += 1) {
     const { failures, excess } = await takeSample(probes, client, size, isSpread);
+    for (const { call } of failures) failedCalls.add(call);
     if (excess === undefined) {
-      ending.explainedFailures += failures.length;
+      ending.toleratedFailures += failedCalls.size;
       return;
     }
-    for (const { call } of failures) failedCalls.add(call);
     const performed = recorder.since(position);
     const last = failures.at(-1);
     if (last !== undefined && isThrottled(last) && probes.gapUs < throttledUsMax)
       probes.gapUs = Math.max(throttledUsMin, 2 * probes.gapUs);
     else if (deadlineUs === undefined) {
-      await probes.endAllFaults();
+      await probes.calmDown();
       deadlineUs = world.nowUs + client.patienceUs;
     } else if ((last?.callUs ?? world.nowUs) > deadlineUs) {
       const symptom = { type: 'partly-served', performed: performed.length, text: excess.lack } as const;
@@ -73,11 +75,15 @@ function drawsSpread({ scenario, world }: DriverContext): boolean {
 }
 
 /** Works until so many operations have been performed, or too many have failed. After any failure, that includes every key. */
-async function takeSample(probes: Probes, client: LoneClient, size: number, isSpread: boolean): Promise<Sample> {
+async function takeSample(
+  probes: Probes,
+  client: LoneClient,
+  size: number,
+  isSpread: boolean,
+): Promise<Sample> {
   const { world } = client.run;
   const { keys } = probes;
   const untilUs = isSpread ? world.nowUs + spreadUs : 0;
-  const share = explainedShare(client.run, probes);
   const sample: Sample = { performed: 0, failures: [] };
   const callsMin = probes.hasMetFailure ? keys.length : 0;
   for (let calls = 0; calls < callsMin || sample.performed < size || world.nowUs < untilUs; calls += 1) {
@@ -89,17 +95,18 @@ async function takeSample(probes: Probes, client: LoneClient, size: number, isSp
     if (hasSucceeded) continue;
     const shown = operations.findLast(({ type }) => type !== 'ok') ?? operations.at(-1);
     if (shown !== undefined) sample.failures.push(shown);
-    if (sample.failures.length > failuresAllowed(Math.max(size, sample.performed), share) || shown === undefined)
+    if (
+      sample.failures.length > failuresAllowed(Math.max(size, sample.performed), client.run) ||
+      shown === undefined
+    )
       return { ...sample, excess: { key, lack } };
   }
   return sample;
 }
 
-/** The share of the operations that may fail: those that the scenario allows to, and those that the network loses. */
-function explainedShare({ scenario, recovery }: DriverContext, { smooth }: Probes): number {
-  const { network } = recovery.settings;
-  const losses = [network, ...network.links].map(({ loss: [hits, of] = [0, 1] }) => hits / of);
-  const lost = shareLostTo(Math.max(...losses), smooth.messages / Math.max(1, smooth.operations));
-  const { share = 1 } = scenario.checks.find(({ name }) => name === progressCheck)!.options;
-  return 1 - Number(share) * (1 - lost);
+/** The mean number of failures that the option `share` allows among some operations, plus two standard deviations. */
+function failuresAllowed(operations: number, { scenario }: DriverContext): number {
+  const served = Number(scenario.checks.find(({ name }) => name === progressCheck)!.options.share ?? 1);
+  const mean = operations * (1 - served);
+  return Math.ceil(mean + 2 * Math.sqrt(mean * served));
 }

@@ -34,8 +34,8 @@ export class Probes {
   readonly keys: readonly string[];
   /** Whether a call has failed, or has needed an operation that has. */
   hasMetFailure = false;
-  /** The operations of the other calls, and the messages that have arrived anywhere during them. */
-  readonly smooth = { operations: 0, messages: 0 };
+  /** The number of operations in the other calls. */
+  smoothOperations = 0;
   /** The pause before each operation, in microseconds. */
   gapUs = 0;
   readonly #client: LoneClient;
@@ -49,7 +49,8 @@ export class Probes {
     const { recorder, workload } = client.run;
     const [history, { context }] = [recorder.history(), client];
     const named = keysIn(history);
-    const keys = workload.probedKeys?.(history, context) ?? (named.length > 0 ? named : context.keys.slice(0, 1));
+    const keys =
+      workload.probedKeys?.(history, context) ?? (named.length > 0 ? named : context.keys.slice(0, 1));
     const orphaned = orphanedLocksOf(client.run);
     this.keys = keys.filter((key) => !orphaned.has(key));
     [this.#client, this.#servers, this.#tried] = [client, servers, groupBy(history, ({ key }) => key)];
@@ -66,7 +67,7 @@ export class Probes {
       if (lack === undefined) return hasSucceeded;
       client.waitFor({ type: 'no-effect', text: lack, operations }, client.run.staleUs());
       // The client may be reading from a server that is still cut off from the others.
-      if (++lacks === attemptsPerClient) await this.endAllFaults();
+      if (++lacks === attemptsPerClient) await this.calmDown();
       return false;
     });
   }
@@ -82,13 +83,10 @@ export class Probes {
     }
   }
 
-  /** Until now, the servers outside the core have kept their faults. */
-  endAllFaults(): Promise<void> {
-    const { world, faults } = this.#client.run;
-    world.at(world.nowUs, () => {
-      world.network.path.healTheRest();
-      faults.endAll();
-    });
+  /** Removes whatever could explain a failure, other than the system itself. */
+  calmDown(): Promise<void> {
+    const { world, recovery } = this.#client.run;
+    world.at(world.nowUs, () => recovery.calmDown());
     return this.#client.rest(1);
   }
 
@@ -101,7 +99,7 @@ export class Probes {
   async #attempt({ key, isMeasuring, position, succeeded, steps }: Series): Promise<ProbeAttempt> {
     const client = this.#client;
     const { workload, recorder, scenario, ending } = client.run;
-    const [from, arrivals] = [recorder.length, client.arrivals];
+    const from = recorder.length;
     let lack: string | undefined;
     let wrongServer: string | undefined;
     const counting = (perform: LoneClient['attempt']) => async (command: ClientCommand) => {
@@ -142,10 +140,7 @@ export class Probes {
     const isSmooth = hasSucceeded && operations.every(({ type }) => type === 'ok');
     // A copy that lags behind says nothing about how many operations are served.
     this.hasMetFailure ||= !isSmooth && (lack === undefined || client.run.staleUs() === 0);
-    if (isSmooth) {
-      this.smooth.operations += operations.length;
-      this.smooth.messages += client.arrivals - arrivals;
-    }
+    if (isSmooth) this.smoothOperations += operations.length;
     return { hasSucceeded: isMeasuring ? isSmooth : hasSucceeded, operations, lack, wrongServer };
   }
 }

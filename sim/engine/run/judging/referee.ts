@@ -148,7 +148,9 @@ export class Referee {
         conclude: (entry) =>
           this.#conclude(
             check,
-            warning && !isError(entry.result) ? violated([warning]) : withLongWait(entry, check, world.nowUs - fromUs),
+            warning && !isError(entry.result)
+              ? violated([warning])
+              : withLongWait(entry, check, world.nowUs - fromUs),
           ),
       };
     });

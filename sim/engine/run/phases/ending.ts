@@ -16,8 +16,8 @@ export class RunEnding {
   stall: FinalStall | undefined;
   /** The number of probes that have succeeded. */
   probed = 0;
-  /** The failures after those that were put down to lost packets, or to a share that the scenario allows. */
-  explainedFailures = 0;
+  /** The failures after those that have ceased in time, or that the scenario allows. */
+  toleratedFailures = 0;
 
   /** Undefined in the safety phase. */
   get stage(): Stage | undefined {

@@ -1,7 +1,7 @@
 /** The recovery phase: all faults end for a core of the machines, which must then make progress without the others. */
 import type { RecoveryUs } from '../../../check/index.ts';
 import type { Scenario } from '../../scenario/index.ts';
-import { recoverySettings } from '../../scenario/temporary.ts';
+import { flawlessSettings, recoverySettings } from '../../scenario/temporary.ts';
 import { chooseCore } from '../../world/faults/core.ts';
 import type { Faults } from '../../world/faults/faults.ts';
 import type { Machine } from '../../world/machines/machine.ts';
@@ -79,7 +79,11 @@ export class Recovery {
 
   /** Whether the phase may end as soon as clients are served and the checks are satisfied. To be called once. */
   drawsEarlyEnd(hasProbes: boolean): boolean {
-    return hasProbes || !this.#savesRequests || this.#world.choices.stream('whole recovery').below(wholePhaseOdds) > 0;
+    return (
+      hasProbes ||
+      !this.#savesRequests ||
+      this.#world.choices.stream('whole recovery').below(wholePhaseOdds) > 0
+    );
   }
 
   get #savesRequests(): boolean {
@@ -106,6 +110,13 @@ export class Recovery {
     if (this.#faults.lasting.length > 0) this.wallClocks = 'wrong';
     this.settledUs = world.network.retransmitsAtUs(core.map(({ index }) => index)) ?? 0;
     world.observers.traceWorld('recovery', () => ({ core: core.map(({ id }) => id) }));
+  }
+
+  /** Also ends the faults outside the core, and whatever links and disks still do to make an operation fail. */
+  calmDown(): void {
+    this.#world.network.path.healTheRest();
+    this.#faults.endAll();
+    this.#world.reconfigure(flawlessSettings(this.settings));
   }
 
   /** Requests to programs are expensive, and show little once they succeed. If one fails after that, the checks need all that they can get. */

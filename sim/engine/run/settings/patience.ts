@@ -81,7 +81,8 @@ const longestUs = (timescales: Timescales, usMax: number): number =>
 function patienceUs(drawn: Scenario, given: Scenario, timescales: Timescales, isKnown: boolean): number {
   const { callTimeoutsUs, leasesUs } = timescales;
   const awaitedUs = callTimeoutsUs.filter((us) => us <= timeoutUsMax);
-  const usualUs = 3 * Math.max(0, ...awaitedUs, ...leasesUs, ...(isKnown ? weightedTimeouts(timescales, given) : []));
+  const usualUs =
+    3 * Math.max(0, ...awaitedUs, ...leasesUs, ...(isKnown ? weightedTimeouts(timescales, given) : []));
   // A client that doubles its pauses may sleep for as long again as an outage has lasted.
   const lasts = drawn.nemesis?.lasts;
   const isDrawn = isOpen(given, 'nemesis.lasts') && lasts !== given.nemesis?.lasts;

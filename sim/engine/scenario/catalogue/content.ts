@@ -125,12 +125,10 @@ export interface FinishedRun {
   readonly hasProbes?: boolean;
   /** The number of probes that have succeeded. */
   readonly probed?: number;
-  /** How many operations have failed after those, and were put down to lost packets or to the option `share` of `progress`. */
-  readonly explainedFailures?: number;
-  /** Whether the workload says that a key which has been deleted cannot be written again. */
-  readonly areDeletesFinal?: boolean;
-  /** Whether the workload says that a release frees a lock, which otherwise has to expire. */
-  readonly areLocksReleased?: boolean;
+  /** How many operations have failed after those, although that has ceased in time, or the option `share` of `progress` allows it. */
+  readonly toleratedFailures?: number;
+  /** The values of the workload's options. */
+  readonly workloadOptions?: OptionValues;
   /** What experiments with a cluster of programs have measured. */
   readonly study?: ClusterStudy | undefined;
   /** Set if wall clocks have stayed wrong in the recovery phase. It says whether they still are. */

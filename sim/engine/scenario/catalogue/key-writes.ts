@@ -13,11 +13,17 @@ export const writesOption = {
     'How to keep later writes from hiding a lost one. `retire`: once a write is acknowledged, a new key takes the place of its key. `chain`: every write is a cas that builds on the one before; without cas, keys are retired instead.',
 } as const satisfies Option;
 
-export const finalDeletesOption = {
-  type: 'flag',
-  default: false,
-  about: 'A key that has been deleted cannot be written again, as in a two-phase set.',
+export const finalOption = {
+  type: 'choice',
+  of: ['nothing', 'deletes', 'writes'],
+  default: 'nothing',
+  about:
+    'What later writes to a key cannot undo: `deletes` as in a two-phase set, or all `writes` if the first one wins.',
 } as const satisfies Option;
+
+/** Whether an operation keeps later ones from changing its key, given the option `final`. */
+export const isFinal = (f: string, final: unknown): boolean =>
+  final === 'writes' ? f !== 'get' : final === 'deletes' && f === 'delete';
 
 /** A chain leaves fewer keys to read back, and has found more. */
 export const preservingWrites = { option: 'writes', values: ['retire', 'chain', 'chain'] };
@@ -110,8 +116,8 @@ export async function probeKey(
   context: Omit<ProbeContext, 'view'>,
 ): Promise<unknown> {
   const { options, fresh, tried, succeeded, earlier, isMeasuring, mayMiss, lacks } = context;
-  const isGone = options.finalDeletes === true && tried.has('delete');
-  const key = isGone ? `${usedKey}-new` : usedKey;
+  const isFixed = [...tried].some((f) => isFinal(f, options.final));
+  const key = isFixed ? (earlier.find(({ f }) => f !== 'delete')?.key ?? `${usedKey}-${fresh()}`) : usedKey;
   const written: unknown[] = earlier.flatMap((operation) => writtenBy(operation)?.value ?? []);
   const read = () => attempt({ f: 'get', key });
   const nextValue = () => written[written.push(fresh()) - 1];
@@ -120,7 +126,8 @@ export async function probeKey(
     // The put comes before the cas, which a store may refuse for a key without a value.
     put: () => attempt({ f: 'put', key, value: nextValue() }),
     // The read may be stale, so the comparison need not hold.
-    cas: () => read().then((old) => old && attempt({ f: 'cas', key, value: [old.value ?? null, nextValue()] })),
+    cas: () =>
+      read().then((old) => old && attempt({ f: 'cas', key, value: [old.value ?? null, nextValue()] })),
   };
   for (const [f, step] of Object.entries(steps))
     if ((tried.has(f) || f === write) && !succeeded.has(f) && !(await step())) return false;
@@ -132,8 +139,11 @@ export async function probeKey(
   // A write whose outcome was unknown may have come late, and have replaced ours.
   reply = (await steps[write]()) && (await read());
   if (reply === undefined || isOwn(reply)) return reply;
-  const hint = tried.has('delete') && !isGone && reply.value == null ? finalDeletesHint : '';
-  return lacks(`a client wrote ${written.at(-1)} to ${show(key)}, but read ${show(reply.value ?? null)}${hint}`);
+  const hint = tried.has('delete') && !isFixed && reply.value == null ? finalDeletesHint : '';
+  return lacks(
+    `a client wrote ${written.at(-1)} to ${show(key)}, but read ${show(reply.value ?? null)}${hint}`,
+  );
 }
 
-const finalDeletesHint = '; if a key that was deleted is meant to stay so, write workload: { finalDeletes: true }';
+const finalDeletesHint =
+  '; if a key that was deleted is meant to stay so, write workload: { final: deletes }';

@@ -2,7 +2,11 @@
 
 import { type ProgramClient, programClients } from '../../../../protocols/clients.ts';
 import type { Host } from '../../../../protocols/host.ts';
-import { finalDeletesOption, preservingWrites, writesOption } from '../../../engine/scenario/catalogue/key-writes.ts';
+import {
+  finalOption,
+  preservingWrites,
+  writesOption,
+} from '../../../engine/scenario/catalogue/key-writes.ts';
 import {
   type ConfiguredWorkload,
   defineWorkload,
@@ -53,7 +57,7 @@ const unconfigured: Workload<ProgramClient> = defineWorkload({
     },
     timeout: timeoutOption,
     writes: writesOption,
-    finalDeletes: finalDeletesOption,
+    final: finalOption,
   },
   checks: ['connections-returned', 'requests-answered', 'progress', 'graceful-shutdown'],
   checkOptions: { ...patientAnswers, progress: { within: patientProgressMs } },
