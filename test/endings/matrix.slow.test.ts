@@ -1,14 +1,22 @@
 /** An ailment of a store or a lock gets the same verdict, whichever way skerry reaches the system. */
-import { existsSync } from 'node:fs';
+import { copyFileSync, existsSync } from 'node:fs';
+import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from 'vitest';
 import type { ScenarioValue } from '../../sim/main.ts';
 import { violationsOf } from '../first-violation.ts';
 import { hasGo, withoutGo } from '../programs/go/installed.ts';
-import { canRunExecutables } from '../programs/linux/executables.ts';
+import { canRunExecutables, temporaryFolder } from '../programs/linux/executables.ts';
 import { check } from '../results.ts';
 
 const fixture = (name: string) => fileURLToPath(new URL(`./fixtures/${name}`, import.meta.url));
+
+/** Executables do not see the tests of a project. */
+function outsideProject(name: string): string {
+  const copy = join(temporaryFolder(), name);
+  copyFileSync(fixture(name), copy);
+  return copy;
+}
 
 const python = '/usr/bin/python3';
 
@@ -28,7 +36,7 @@ const requests = {
 };
 
 function scenarioOf(system: System, way: Way, ailment: string, expires = true) {
-  const run = `${way === 'executable' ? `${python} -S ` : ''}${fixture(files[way])}`;
+  const run = way === 'executable' ? `${python} -S ${outsideProject(files[way])}` : fixture(files[way]);
   const env = { AILMENT: ailment, EXPIRES: String(expires) };
   const mutex = { type: 'mutex', hold: '100ms', ...(expires && { lease: '1s' }) };
   const overHttp = {
@@ -65,8 +73,8 @@ const allowsReadBack = (system: System, way: Way) =>
 
 async function expectPass(scenario: object) {
   const options = { seeds: 1, jobs: 0, twice: false, shrink: false };
-  const { verdict, outcomes } = await check(scenario as ScenarioValue, options);
-  expect({ verdict, violations: outcomes[0]!.violations }).toEqual({ verdict: 'passed', violations: [] });
+  const { verdict, reasons, outcomes } = await check(scenario as ScenarioValue, options);
+  expect([verdict, reasons, outcomes[0]!.violations]).toEqual(['passed', [], []]);
   return outcomes[0]!.checks;
 }
 
@@ -113,9 +121,8 @@ for (const way of Object.keys(files) as Way[]) {
               // In a Node server, skerry also sees the requests that hang.
               const seesRequests = way === 'HTTP' && ailment.includes('hang');
               const checks = await checksFailedBy(scenario);
-              expect(checks.filter((name) => !(seesRequests && name === 'requests-answered'))).toEqual([
-                'progress',
-              ]);
+              const named = checks.map((name) => (seesRequests && name === 'requests-answered' ? 'progress' : name));
+              expect(new Set(named)).toEqual(new Set(['progress']));
             },
           );
 

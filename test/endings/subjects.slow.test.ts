@@ -18,14 +18,18 @@ test('a sweep is inconclusive if none of its checks has a subject', async () => 
   expect((await sweepWith('fencing-tokens', 'progress')).verdict).toBe('passed');
 });
 
-test('a time to settle is kept even if it equals the default, and a pass that has needed more says so', async () => {
+test('a time to settle is kept even if it equals the default, and a longer wait leaves a warning with its length', async () => {
   const sweepWith = (written: unknown) => {
     const options = { invalidation: 'writers', ttl: '1h' };
     const scenario = { protocol: 'caching', options, nemesis: { faults: ['packet'] }, checks: [written] };
     return check(scenario as ScenarioValue, { seed: '24+clients', shrink: false });
   };
   expect((await sweepWith({ 'cache-coherent': { settle: '10m' } })).verdict).toBe('failed');
-  expect((await sweepWith('cache-coherent')).checks['cache-coherent']!.recoveredUs).toBeGreaterThan(3e9);
+  const { verdict, outcomes } = await sweepWith('cache-coherent');
+  expect([verdict, outcomes[0]!.violations]).toMatchObject([
+    'passed',
+    [{ message: expect.stringMatching(/after at least 3\d{3}\./), cause: { severity: 'warning' } }],
+  ]);
 });
 
 test('some seeds keep watching a cluster that has recovered, and see it break down again', async () => {
@@ -43,5 +47,5 @@ test('some seeds keep watching a cluster that has recovered, and see it break do
     },
     12,
   );
-  expect(violation?.message).toMatch(/since .* failed \(answer 500\)/);
+  expect(violation?.message).toMatch(/were not served \(answer 500\)/);
 });

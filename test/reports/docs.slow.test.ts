@@ -241,7 +241,7 @@ describe('the examples of all pages and docstrings', () => {
   folders.set('examples', folder);
   beforeAll(() => {
     for (const [index, code] of [...examples].entries()) {
-      const ending = code.includes("from 'skerry/vitest'") ? 'test.ts' : 'ts';
+      const ending = /from '(skerry\/)?vitest'/.test(code) ? 'test.ts' : 'ts';
       writeFileSync(join(folder, `example-${index}.${ending}`), code);
     }
   });

@@ -41,7 +41,7 @@ const guarantee =
  *   participants: { rome: { state: () => new Rooms() }, paris: { state: () => new Rooms() } },
  * });
  * test('both rooms are booked', () =>
- *   simulate({ scenario: { protocol: tour, checks: ['atomic-commitment'] }, faults: [] }, (sim) =>
+ *   simulate({ scenario: { protocol: tour }, checks: ['atomic-commitment'], faults: [] }, (sim) =>
  *     sim.use(transactionClients, ({ execute }) => execute({ rome1: { room: 7 }, paris1: { room: 3 } })),
  *   ));
  *

@@ -65,7 +65,7 @@ export interface SagasDefinition<
  *   services: { gifts: { state: () => new Stock() }, paper: { state: () => new Stock() } },
  * });
  * test('a gift is wrapped', () =>
- *   simulate({ scenario: { protocol: shop, checks: ['saga-order'] }, faults: [] }, (sim) =>
+ *   simulate({ scenario: { protocol: shop }, checks: ['saga-order'], faults: [] }, (sim) =>
  *     sim.use(sagaClients, ({ run }) =>
  *       run([
  *         { name: 'reserve', service: 'gifts1', request: null },

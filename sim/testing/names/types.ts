@@ -36,6 +36,9 @@ type Known<Choice> = string extends Choice
     ? Choice
     : ProtocolName;
 
+/** Of a variable that may hold several protocols, TypeScript only infers one. */
+type AnyIfObject<Choice> = NoInfer<Choice extends Protocol ? Protocol : never>;
+
 type Written<Given extends Option> = Given['type'] extends 'flag'
   ? boolean
   : Given['type'] extends 'integer'
@@ -78,7 +81,7 @@ type KeysFor<Choice> = Omit<ScenarioValue, 'protocol' | 'options' | 'workload' |
 /** A scenario as an object, with the keys of a scenario file. Paths are relative to the working directory. */
 export type TypedScenario<Choice extends ProtocolChoice = string> = NoInfer<KeysFor<Choice>> & {
   /** The name of a built-in protocol, the path of a module, or a `Protocol` object. */
-  readonly protocol?: Known<Choice>;
+  readonly protocol?: Known<Choice> | AnyIfObject<Choice>;
 };
 
 /** A value in which anything, at any depth, may be replaced with an arbitrary of fast-check. */
@@ -95,7 +98,7 @@ type WithArbitraryParts<T> = T extends string | Check | ((...parameters: never[]
 export type ArbitraryScenario<Choice extends ProtocolChoice = string> = NoInfer<
   WithArbitraryParts<KeysFor<Choice>>
 > & {
-  readonly protocol?: Known<Choice> | Arbitrary<Known<Choice>>;
+  readonly protocol?: Known<Choice> | AnyIfObject<Choice> | Arbitrary<Known<Choice>>;
 };
 
 export type ObjectWorkloadName = keyof OptionsByObjectWorkload;
