@@ -18,11 +18,12 @@ export function notPromisedLines({
 export function knownBugLines({
   scenario: { expect },
   sweep: { knownBugs = [], verdict },
+  findings,
   replay,
 }: Result): string[] {
   if (expect.verdict !== 'passed' || replay !== undefined) return [];
   return knownBugs.map(({ protocol, about, scenario }) =>
-    verdict === 'failed'
+    verdict === 'failed' || findings.length > 0
       ? `${protocol} is wrong by design: ${about}`
       : `${protocol} has a known bug that these seeds did not show: ${about}${scenario ? ` To see it: skerry run ${scenario}` : ''}`,
   );

@@ -20,8 +20,13 @@ import {
   whereIn,
 } from './nondeterminism.ts';
 import { type Platform, platformPlaces } from './platform.ts';
-import type { Guards } from './pump.ts';
 import { running } from './running.ts';
+
+/** Switched on while virtual time runs, and off while Node's event loop has its turn. */
+export interface Guards {
+  on(): void;
+  off(): void;
+}
 
 /** Guards for one run, or for several runs in sequence. */
 export interface HeldGuards extends Guards {

@@ -11,15 +11,9 @@
 
 import { Heartbeat } from '../../engine/kernel/heartbeat.ts';
 import type { Pump } from '../../engine/kernel/loop.ts';
-import { originalOf } from './guards.ts';
+import { type Guards, originalOf } from './guards.ts';
 import { mainProcess } from './main-realm.ts';
 import { endSlice, running } from './running.ts';
-
-/** Switched on while virtual time runs, and off while Node's event loop has its turn. */
-export interface Guards {
-  on(): void;
-  off(): void;
-}
 
 export interface PumpOptions {
   readonly guards?: Guards;

@@ -73,6 +73,7 @@ export class BodySearch implements Search<StepPlan> {
       outcome,
       hasFailed: outcome.verdict === 'failed' && !hasOnlyWarnings(scenario, outcome),
       isCutShort: body?.isCutShort === true,
+      isStuck: outcome.violations[0]?.check === testCheck && body?.isFinished === false,
       wasStruck: (faults?.plan.faults.length ?? 0) > 0,
       draws,
       thrown: body?.thrown,

@@ -8,7 +8,6 @@ import { withVariable } from '../../platform/shell.ts';
 import { masked } from '../../programs/secrets/secrets.ts';
 import { errorLike, SimulationError } from '../check.ts';
 import { type TestLocation, testCommand } from '../commands.ts';
-import { neverEnded } from './running-body.ts';
 import type { TestRun } from './search.ts';
 
 const name = 'simulate';
@@ -47,7 +46,7 @@ export function failureError(
       ...(isOfCall
         ? ['faults make requests fail: if the caller is meant to see that, catch the error in the test']
         : []),
-      ...(isStuckWithoutFaults(outcome)
+      ...(run.isStuck && Object.keys(outcome.faults).length === 0
         ? [
             'if a library has a queue in its module, an earlier run may have left it stuck: load it with m.load',
           ]
@@ -63,9 +62,6 @@ export function failureError(
     seed,
   });
 }
-
-const isStuckWithoutFaults = ({ violations, faults }: Outcome): boolean =>
-  violations[0]?.message.startsWith(neverEnded) === true && Object.keys(faults).length === 0;
 
 /** For a run in which code has reached for something that is not simulated. */
 function refusalError(

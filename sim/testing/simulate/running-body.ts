@@ -31,8 +31,6 @@ const linkUsMax = 5_000_000;
 /** A body that has been woken so often is taken to poll for ever. */
 const turnsMax = 50_000;
 
-export const neverEnded = 'the test never ended';
-
 export interface BodySetting {
   readonly runner: Runner;
   readonly draws: Draws;
@@ -127,7 +125,7 @@ export class RunningBody {
   }
 
   get stuckText(): string {
-    return `${neverEnded}: it was waiting for ${this.waiting.text}`;
+    return `the test never ended: it was waiting for ${this.waiting.text}`;
   }
 
   fail(error: unknown): void {

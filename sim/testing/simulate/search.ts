@@ -10,6 +10,8 @@ export interface TestRun<Plan> {
   readonly hasFailed: boolean;
   /** Whether it has ended before the body has, without failing: at a crash, or at `fc.pre`. */
   readonly isCutShort: boolean;
+  /** Whether it has failed because the body never ended. */
+  readonly isStuck: boolean;
   /** Whether a random fault has had an effect. */
   readonly wasStruck: boolean;
   readonly draws: Draws;

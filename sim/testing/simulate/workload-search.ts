@@ -137,6 +137,7 @@ export class WorkloadSearch implements Search<Scenario> {
       outcome,
       hasFailed,
       isCutShort: false,
+      isStuck: false,
       wasStruck: wasStruck(outcome),
       draws,
       thrown: body?.thrown,
