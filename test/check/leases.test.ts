@@ -10,6 +10,7 @@ import {
   shouldGoOn,
   termsOf,
 } from '../../sim/check/index.ts';
+import type { ClockError } from '../../sim/check/leases/holds.ts';
 
 /** Client `cN` runs on machine `wN`. */
 const hold = (
@@ -99,8 +100,11 @@ describe('two holders', () => {
     ['a late message', at('delay', 'w1', 1700, 2050, { peer: 'db' })],
     ['a crash of its store', at('crash', 'w1', 2000, 2001, { peer: 'db' })],
     ['a broken connection', at('reset', 'w1', 2000, 2000, { peer: 'db' })],
-    ['a jump of the clock of its store', at('clock', 'w1', 2000, 3000, { peer: 'db', errorUs: 500_000 })],
-    ['a jump of the clock of its rival', at('clock', 'w2', 2000, 3000, { errorUs: 500_000 })],
+    [
+      'a jump of the clock of its store',
+      at('clock', 'w1', 2000, 3000, { peer: 'db', error: { jumpUs: 500_000 } }),
+    ],
+    ['a jump of the clock of its rival', at('clock', 'w2', 2000, 3000, { error: { jumpUs: 500_000 } })],
   ])('are explained by %s, and accepted once the lease is given', (_, hindrance) => {
     expect(judged(logOf(overlapping, [hindrance]))).toBe('lost lease');
     expect(judged(logOf(overlapping, [hindrance], { lease: 1000 }))).toBe('passed');
@@ -114,10 +118,10 @@ describe('two holders', () => {
     ['a pause after the overlap has begun', [at('stall', 'w1', 2200, 2400)]],
     ['a pause of a few milliseconds', [at('stall', 'w1', 2090, 2110)]],
     ['a crash of the store before the hold', [at('crash', 'w1', 100, 999, { peer: 'db' })]],
-    ['a clock that is hardly wrong', [at('clock', 'w1', 1500, 3000, { errorUs: 5000 })]],
+    ['a clock that is hardly wrong', [at('clock', 'w1', 1500, 3000, { error: { jumpUs: 5000 } })]],
     [
       'the clock of a machine that never has the lock',
-      [at('clock', 'w3', 1500, 3000, { errorUs: 5_000_000 })],
+      [at('clock', 'w3', 1500, 3000, { error: { jumpUs: 5_000_000 } })],
     ],
   ])('are not explained by %s', (_, hindrances) => {
     expect(judged(logOf(overlapping, hindrances))).toBe('two holders');
@@ -144,8 +148,8 @@ describe('two holders', () => {
     expect([judged(log), judged(log, [refusal as Operation])]).toEqual(['passed', 'two holders']);
   });
 
-  test('are not explained by a pause while the holder was still waiting for the lock', () => {
-    const holds = [hold(1, 3000, 4500, { askedUs: 0 }), hold(2, 4000, 4100)];
+  test('are not explained by a pause while the holder was still waiting for another to release the lock', () => {
+    const holds = [hold(3, 10, 2990), hold(1, 3000, 4500, { askedUs: 0 }), hold(2, 4000, 4100)];
     expect(judged(logOf(holds, [pause]))).toBe('two holders');
   });
 
@@ -215,7 +219,7 @@ describe('the fault that excuses a lost lease', () => {
     options = {},
   ) => judged(withLayout(logOf(overlapping, hindrances, { lease, ...options }), layout));
   const during = (kind: Hindrance['kind'], peer?: string, machine = 'w1') =>
-    at(kind, machine, 11_200, 12_000, { peer, ...(kind === 'clock' && { errorUs: 60_000_000 }) });
+    at(kind, machine, 11_200, 12_000, { peer, ...(kind === 'clock' && { error: { jumpUs: 60_000_000 } }) });
 
   test('is no crash of a store that is still down', () => {
     expect(judgedWith([during('crash', 'db')], 5000)).toBe('passed');
@@ -257,6 +261,7 @@ describe('the fault that excuses a lost lease', () => {
     write('w1', 'db1', 'a', 10_999, false),
     ...unanimous.slice(1),
   ];
+  const slow = { ...during('clock', 'db3'), error: { driftPpm: -200_000, isPermanent: true } };
   const sharded = stores.map((store) => write('w1', store, `key of ${store}`, 10_999));
 
   test.each([
@@ -266,6 +271,7 @@ describe('the fault that excuses a lost lease', () => {
     ['two that are down', [during('outage', 'db2'), during('outage', 'db3')], unanimous, 'passed'],
     ['one that forgets what all have granted', [during('crash', 'db3')], unanimous, 'two holders'],
     ['one that expires what all have granted', [during('clock', 'db3')], unanimous, 'two holders'],
+    ['one that is down, and one that is slow', [during('outage', 'db2'), slow], unanimous, 'two holders'],
     ['one that forgets what two have granted', [during('crash', 'db3')], contested, 'passed'],
     ['one that expires what two have granted', [during('clock', 'db3')], contested, 'passed'],
     ['a shard that is down', [during('outage', 'db3')], sharded, 'passed'],
@@ -318,6 +324,137 @@ describe('the fault that excuses a lost lease', () => {
   test('is still needed if the scenario declares a session', () => {
     expect(judgedWith([during('stall')], 5000, {}, { session: true })).toBe('passed');
     expect(judgedWith([], 5000, {}, { session: true })).toBe('two holders');
+  });
+});
+
+describe('a wrong clock', () => {
+  /** The lease of 1s has lasted for 500ms, or for 1100ms, when the second client gets the lock. */
+  const [early, late] = [11_500, 12_100];
+  const ofStore = (fromMs: number, toMs: number, error: ClockError, peer = 'db') =>
+    at('clock', 'w1', fromMs, toMs, { peer, error });
+  const of = (machine: string, fromMs: number, toMs: number, error: ClockError) =>
+    at('clock', machine, fromMs, toMs, { error });
+  const [ahead, behind, frozen] = [{ jumpUs: 5_000_000 }, { jumpUs: -5_000_000 }, { driftPpm: -1_000_000 }];
+  const drift = (percent: number) => ({ driftPpm: 10_000 * percent, isPermanent: true });
+  const skip = { ...ahead, isPermanent: true, isMonotonicOnly: true };
+  const judgedAt = (ms: number, ...clocks: Hindrance[]) =>
+    judged(logOf([hold(1, 11_000, 12_600), hold(2, ms, 12_900)], clocks, { lease: 1000 }));
+
+  test.each([
+    ['the store jumps forward', early, ofStore(11_200, 20_000, ahead)],
+    ['the store was behind, and is corrected', early, ofStore(0, 11_200, behind)],
+    ['the store stood still, and catches up', early, ofStore(5000, 11_200, frozen)],
+    ['the store runs fast', late, ofStore(0, Infinity, drift(20))],
+    ['the holder runs slow', late, of('w1', 11_000, Infinity, drift(-20))],
+    ['the holder stands still', late, of('w1', 11_200, Infinity, frozen)],
+    ['the holder is behind', early, of('w1', 0, Infinity, behind)],
+    ['the holder has stayed behind', early, of('w1', 0, 5000, drift(-20))],
+    ['the holder was ahead, and is corrected', late, of('w1', 0, 11_200, ahead)],
+    ['the rival is ahead', early, of('w2', 0, Infinity, ahead)],
+    ['the rival has stayed ahead', early, of('w2', 0, 5000, drift(20))],
+    ['the timers of the rival fire early', early, of('w2', 11_200, 11_200, skip)],
+  ])('excuses a loss if %s', (_, ms, clock) => {
+    expect(judgedAt(ms, clock)).toBe('passed');
+  });
+
+  test.each([
+    ['the store ran slow long ago', late, ofStore(0, 5000, drift(-20))],
+    ['the store ran fast long ago', late, ofStore(0, 5000, drift(20))],
+    [
+      'the store has run fast for long, but gains too little in that time',
+      early,
+      ofStore(0, 20_000, drift(20)),
+    ],
+    ['the store runs slow', late, ofStore(0, Infinity, drift(-20))],
+    ['the store jumps back', late, ofStore(11_200, 20_000, behind)],
+    ['the store is ahead all along', late, ofStore(0, 20_000, ahead)],
+    ['the store stands still', late, ofStore(5000, 20_000, frozen)],
+    ['the store only gains much after the loss', late, ofStore(12_000, 50_000, drift(20))],
+    ['the holder runs fast', late, of('w1', 0, Infinity, drift(20))],
+    ['the holder jumps forward', late, of('w1', 11_200, Infinity, ahead)],
+    ['the holder was behind long ago', late, of('w1', 0, 5000, behind)],
+    ['the holder is corrected before its lease can have run out', early, of('w1', 0, 11_200, ahead)],
+    ['the rival is behind', late, of('w2', 0, Infinity, behind)],
+    ['the rival runs slow', late, of('w2', 0, Infinity, drift(-20))],
+    ['the rival stands still', late, of('w2', 5000, Infinity, frozen)],
+    ['the timers of the rival fired early long ago', late, of('w2', 5000, Infinity, skip)],
+  ])('is no excuse if %s', (_, ms, clock) => {
+    expect(judgedAt(ms, clock)).toBe('two holders');
+  });
+
+  test('of the holder adds to that of a server, but those of two servers do not add up', () => {
+    const fast = ofStore(11_000, Infinity, drift(6));
+    expect(judgedAt(late, fast, of('w1', 11_000, Infinity, drift(-6)))).toBe('passed');
+    expect(judgedAt(late, fast, { ...fast, peer: 'db2' })).toBe('two holders');
+  });
+
+  test('only gains for the length of one lease, however often that is renewed', () => {
+    const holds = [hold(1, 1000, 30_000), hold(2, 20_000, 21_000)];
+    expect(judged(logOf(holds, [ofStore(0, Infinity, drift(1))], { lease: 1000 }))).toBe('two holders');
+  });
+
+  test('of the holder may also jump forward if its machine runs or serves the rival', () => {
+    const logWith = (machine: string) =>
+      logOf(
+        [hold(1, 11_000, 12_600), hold(2, early, 12_900, { machine })],
+        [of('w1', 11_200, Infinity, ahead)],
+        { lease: 1000 },
+      );
+    expect(judged(logWith('w1'))).toBe('passed');
+    expect(judged(withLayout(logWith('w2'), { calleesOf: () => ['w1'] }))).toBe('passed');
+  });
+
+  test('only keeps a holder from learning of its loss if it loses time', () => {
+    const judgedWith = (clock: Hindrance) =>
+      judged(
+        logOf([hold(1, 1000, 9000), hold(2, 2100, 2900)], [pause, clock], { lease: 1000, notice: 3000 }),
+      );
+    expect(judgedWith(of('w1', 2500, 8000, frozen))).toBe('passed');
+    expect(judgedWith(of('w1', 2500, 8000, drift(20)))).toBe('unnoticed loss');
+    expect(judgedWith(ofStore(2500, 8000, behind))).toBe('unnoticed loss');
+  });
+});
+
+describe('a lease', () => {
+  const lease = { lease: 1000 };
+
+  test('may begin as soon as acquire is called, however long that takes', () => {
+    const holds = (askedUs: number) => [hold(1, 1400, 2600, { askedUs }), hold(2, 2020, 2900)];
+    const stall = at('stall', 'w1', 1500, 2500);
+    expect(judged(logOf(holds(1_000_000), [stall], lease))).toBe('passed');
+    expect(judged(logOf(holds(1_300_000), [stall], lease))).toBe('two holders');
+  });
+
+  const waiting = [hold(3, 500, 3000), hold(1, 3100, 4000, { askedUs: 600_000 }), hold(2, 3300, 3400)];
+  const delay = at('delay', 'w1', 600, 3100, { peer: 'db' });
+
+  test('does not begin while another client certainly holds the lock', () => {
+    expect(judged(logOf(waiting, [delay], lease))).toBe('two holders');
+  });
+
+  test('may begin once the other client may have lost the lock', () => {
+    expect(judged(logOf(waiting, [delay, at('stall', 'w3', 600, 3000)], lease))).toBe('passed');
+    expect(judged(logOf(waiting, [delay, at('stall', 'w3', 2800, 3000)], lease))).toBe('two holders');
+  });
+
+  test('of a session may begin while another client holds the lock', () => {
+    expect(judged(logOf(waiting, [delay], { ...lease, session: true }))).toBe('passed');
+  });
+
+  test('may begin and be lost before a slow acquire returns', () => {
+    const holds = [hold(2, 1250, 2000, { token: 5 }), hold(1, 1400, 1500, { askedUs: 1_000_000, token: 4 })];
+    expect(judged(logOf(holds, [at('crash', 'w1', 1100, 1101, { peer: 'db' })], lease))).toBe('passed');
+    expect(judged(logOf(holds, [], lease))).toBe('two holders, stale token');
+  });
+
+  test('on a majority of stores rests on the last attempt of acquire', () => {
+    const stores = ['db1', 'db2', 'db3'];
+    const writes = [10_000, 10_999].flatMap((ms) =>
+      stores.map((store) => write('w1', store, 'a', ms, ms > 10_000)),
+    );
+    const holds = [hold(1, 11_000, 12_600, { askedUs: 9_999_000 }), hold(2, 12_100, 12_900)];
+    const log = logOf(holds, [at('outage', 'w1', 11_200, 12_000, { peer: 'db3' })], lease);
+    expect(judged(withLayout(log, { writes }))).toBe('two holders');
   });
 });
 

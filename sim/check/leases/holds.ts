@@ -35,25 +35,25 @@ export interface Hindrance extends PeriodUs {
    * - `reset`: a connection to `peer` broke, and the lock may have ended with it.
    * - `outage`: it lost its connection to `peer`, and so perhaps a renewal. After a crash, that lasts until it next sends something there.
    * - `crash`: `peer`, a database, went down and may have forgotten its locks. That ends when it is back, or a replica can take over.
-   * - `clock`: its clock, or that of `peer`, was wrong by up to `errorUs`.
-   * - `skew`: such a clock has stayed wrong after a fault.
+   * - `clock`: its clock, or that of `peer`, had an `error`.
    */
-  readonly kind:
-    | 'stall'
-    | 'delay'
-    | 'wait'
-    | 'disk'
-    | 'dns'
-    | 'reset'
-    | 'outage'
-    | 'crash'
-    | 'clock'
-    | 'skew';
+  readonly kind: 'stall' | 'delay' | 'wait' | 'disk' | 'dns' | 'reset' | 'outage' | 'crash' | 'clock';
   readonly machine: string;
   readonly peer?: string | undefined;
-  readonly errorUs?: number;
+  readonly error?: ClockError;
   /** For a stall: when something last arrived during it. */
   readonly lastArrivalUs?: number | undefined;
+}
+
+/** What a fault does to a clock. Positive numbers put it forward. */
+export interface ClockError {
+  /** When the fault begins. */
+  readonly jumpUs?: number;
+  /** For as long as the fault lasts. */
+  readonly driftPpm?: number;
+  /** Whether the clock stays wrong when the fault ends. Otherwise it jumps to the right time. */
+  readonly isPermanent?: boolean;
+  readonly isMonotonicOnly?: boolean;
 }
 
 /** Whether a hindrance keeps its machine from acting for as long as it lasts. */

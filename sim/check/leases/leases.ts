@@ -13,7 +13,7 @@ import { risingIds } from '../models/ids.ts';
 import { show, showUs } from '../plain.ts';
 import { failed, inconclusive, passed, type Verdict, type Violation } from '../verdict.ts';
 import { Excuses } from './excuses.ts';
-import { endsLease, type Hindrance, type LockHold, type LockLog } from './holds.ts';
+import { type ClockError, endsLease, type Hindrance, type LockHold, type LockLog } from './holds.ts';
 import { isGoingOn } from './overtime.ts';
 
 const check = 'lease';
@@ -301,7 +301,7 @@ class Judge {
 
 const moment = (us: number): string => showUs(1000 * Math.round(us / 1000));
 
-function excuseText({ kind, machine, peer, fromUs, toUs, errorUs = 0 }: Hindrance, atUs: number): string {
+function excuseText({ kind, machine, peer, fromUs, toUs, error = {} }: Hindrance, atUs: number): string {
   const period = toUs > atUs ? `since ${moment(fromUs)}` : `from ${moment(fromUs)} to ${moment(toUs)}`;
   return {
     stall: `${machine} had been paused or too slow ${period}`,
@@ -312,7 +312,11 @@ function excuseText({ kind, machine, peer, fromUs, toUs, errorUs = 0 }: Hindranc
     reset: `a connection between ${machine} and ${peer} had broken at ${moment(fromUs)}`,
     outage: `${machine} had lost its connection to ${peer} at ${moment(fromUs)}`,
     crash: `${peer} had gone down at ${moment(fromUs)}, and may have forgotten the lock`,
-    clock: `the clock of ${peer ?? machine} had been wrong by up to ${moment(errorUs)}`,
-    skew: `a fault had left the clock of ${peer ?? machine} wrong by ${moment(errorUs)}`,
+    clock: `the clock of ${peer ?? machine} had ${errorText(error)} ${period}`,
   }[kind];
+}
+
+function errorText({ jumpUs = 0, driftPpm = 0 }: ClockError): string {
+  if (jumpUs !== 0) return `been ${moment(Math.abs(jumpUs))} ${jumpUs > 0 ? 'ahead' : 'behind'}`;
+  return driftPpm === -1_000_000 ? 'stood still' : `run ${driftPpm > 0 ? 'fast' : 'slow'}`;
 }

@@ -39,7 +39,10 @@ export function survivable(
   // A machine that never holds a lock may be the holder's gateway.
   const rivals = new Set(log.holds.map(({ machine }) => machine).filter((other) => other !== hold.machine));
   const writes = log.layout.writes.filter(({ machine, atUs }) => !rivals.has(machine) && atUs >= grantedUs);
-  const requests = writes.filter(({ atUs }) => atUs <= hold.fromUs + log.terms.lateUs);
+  const { lateUs } = log.terms;
+  const attempts = writes.filter(({ atUs }) => atUs <= hold.fromUs + lateUs);
+  const sinceUs = lastAttemptUs(attempts, stores) - lateUs;
+  const requests = attempts.filter(({ atUs }) => atUs >= sinceUs);
   const refusing = storesIn(requests.filter(({ hasChanged }) => !hasChanged));
   const granting = storesIn(requests).filter((store) => stores.includes(store) && !refusing.includes(store));
   const renewals = writes.filter(
@@ -51,14 +54,24 @@ export function survivable(
   return absences.every(({ fromUs }) => 2 * unaffectedAt(fromUs).length > stores.length) ? ofStores : [];
 }
 
+/** An `acquire` may try many times. The attempt that succeeded reaches back until a majority of the stores has accepted a write. */
+function lastAttemptUs(attempts: readonly RedisWrite[], stores: readonly string[]): number {
+  const accepting = new Set<string>();
+  for (const { store, hasChanged, atUs } of attempts.toReversed()) {
+    if (hasChanged && stores.includes(store)) accepting.add(store);
+    if (2 * accepting.size > stores.length) return atUs;
+  }
+  return 0;
+}
+
 /** A store counts again one lease after a brief hindrance, if it still accepts renewals. One that may have lost the lock never does. */
 function affectedUntilUs(
   hindrance: Hindrance,
   renewals: readonly RedisWrite[],
   { leaseUs = Infinity }: LeaseTerms,
 ): number {
-  const { peer, fromUs, toUs, errorUs } = hindrance;
-  const mayHaveLost = endsLease(hindrance) || errorUs !== undefined || toUs - fromUs >= leaseUs / 2;
+  const { kind, peer, fromUs, toUs } = hindrance;
+  const mayHaveLost = endsLease(hindrance) || kind === 'clock' || toUs - fromUs >= leaseUs / 2;
   const isRenewed = renewals.some(
     ({ store, atUs }) => store === peer && atUs >= toUs && atUs <= toUs + leaseUs,
   );

@@ -43,18 +43,21 @@ export class Reach {
     return [...this.#hindrances.filter(isOfHolder), ...blocked];
   }
 
-  /** The wrong clocks of all who ask for the same lock, and of their gateways. Some locks expire by the clock of whoever asks. */
-  clocksOfRivals({ key }: LockHold, period: PeriodUs): Hindrance[] {
-    const rivals = [...new Set(this.#holds.flatMap((other) => (other.key === key ? other.machine : [])))];
-    const gateways = rivals
+  /**
+   * The wrong clocks of the others who ask for the same lock, and of their gateways. Some locks expire by the clock of whoever asks.
+   * The holder's own machine counts if it runs a rival or serves one.
+   */
+  clocksOfRivals({ key, client, machine: own }: LockHold, period: PeriodUs): Hindrance[] {
+    const clocks = this.#hindrances.filter(({ kind, peer }) => kind === 'clock' && peer === undefined);
+    if (clocks.length === 0) return [];
+    const rivals = new Set(
+      this.#holds.flatMap((other) => (other.key === key && other.client !== client ? other.machine : [])),
+    );
+    const gateways = [...rivals]
       .flatMap((rival) => this.#serversOf(rival, period))
       .filter((server) => this.#backendsOf(server).length > 0);
-    return this.#hindrances.filter(
-      ({ machine, peer, errorUs }) =>
-        errorUs !== undefined &&
-        peer === undefined &&
-        (rivals.includes(machine) || gateways.includes(machine)),
-    );
+    if ([...rivals].some((rival) => this.#layout.calleesOf(rival).includes(own))) rivals.add(own);
+    return clocks.filter(({ machine }) => rivals.has(machine) || gateways.includes(machine));
   }
 
   /** The programs that a machine has used in a period, directly or through others. */
@@ -79,11 +82,9 @@ export class Reach {
    * Whether a hindrance of a server also hinders its clients. Trouble with another client does not. Replicas must cope with trouble
    * between them, but the clock of any one may decide when a lease ends.
    */
-  #isPassedOn({ machine, peer, errorUs }: Hindrance): boolean {
+  #isPassedOn({ kind, machine, peer }: Hindrance): boolean {
     const backends = this.#backendsOf(machine);
     if (peer === undefined) return backends.length > 0;
-    return (
-      backends.includes(peer) || (errorUs !== undefined && this.#layout.replicasOf(machine).includes(peer))
-    );
+    return backends.includes(peer) || (kind === 'clock' && this.#layout.replicasOf(machine).includes(peer));
   }
 }

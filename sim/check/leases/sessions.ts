@@ -1,23 +1,26 @@
 /** A lease may belong to a *session*, which a process renews whether or not it holds a lock (Burrows, *The Chubby lock service*, §2.8). */
 import { groupBy } from '../collections.ts';
-import type { KeyUse, LockHold, LockLog, RedisWrite } from './holds.ts';
+import type { KeyUse, LeaseTerms, LockLog, RedisWrite } from './holds.ts';
+
+/** The renewals of a session, in order. */
+export type Session = readonly RedisWrite[];
 
 /**
  * The earliest time from which the lease of a hold may count: the last renewal of its session before the grant, or else the grant. If
  * the scenario declares a session, all but a moment of its lease may have passed.
  */
-export function leaseStartUs(hold: LockHold, grantedUs: number, log: LockLog): number {
-  const { hasSession, leaseUs = 0 } = log.terms;
+export function leaseStartUs(grantedUs: number, sessions: readonly Session[], terms: LeaseTerms): number {
+  const { hasSession, leaseUs = 0 } = terms;
   if (hasSession) return grantedUs - leaseUs;
   // A session that is never renewed again has been given up once its lease is over.
-  const renewalsUs = sessionsOf(hold.machine, log)
+  const renewalsUs = sessions
     .filter((renewals) => renewals.at(-1)!.atUs >= grantedUs - leaseUs)
     .flatMap((renewals) => renewals.findLast(({ atUs }) => atUs <= grantedUs)?.atUs ?? []);
   return renewalsUs.length > 0 ? Math.max(...renewalsUs) : grantedUs;
 }
 
-/** The renewals of each session of a machine: a key with a time to live that `acquire` reads, and that it alone renews, even without a lock. */
-function sessionsOf(machine: string, { layout, holds, terms }: LockLog): RedisWrite[][] {
+/** The sessions of a machine. Each is a key with a time to live that `acquire` reads, and that it alone renews, even without a lock. */
+export function sessionsOf(machine: string, { layout, holds, terms }: LockLog): Session[] {
   const isOwn = (write: RedisWrite) => write.machine === machine;
   const isDuringHold = ({ atUs }: RedisWrite) =>
     holds.some(

@@ -1,8 +1,8 @@
 /** Connects the faults of a run with what has hindered the holders of its locks. */
 import type { Hindrance } from '../../check/index.ts';
-import { touches } from '../../check/leases/holds.ts';
+import { type ClockError, touches } from '../../check/leases/holds.ts';
 import type { StartedFault } from '../world/faults/faults.ts';
-import type { FaultKind } from '../world/spec.ts';
+import type { FaultKind, FaultOf } from '../world/spec.ts';
 
 type Effect = Omit<Hindrance, 'machine'>;
 
@@ -12,7 +12,6 @@ type Effect = Omit<Hindrance, 'machine'>;
  */
 export function unmeasuredEffectsOf(
   { line: { fault, atUs: fromUs }, hosts, endedUs: toUs = Infinity, tookEffect }: StartedFault,
-  nowUs: number,
   usersOf: (host: string) => readonly string[],
 ): Hindrance[] {
   const spread = (ofHost: readonly Effect[], ofUsers = ofHost) =>
@@ -22,17 +21,14 @@ export function unmeasuredEffectsOf(
     ]);
   if (fault.kind === 'disk' && tookEffect()) return spread([{ kind: 'disk', fromUs, toUs }]);
   if (fault.kind === 'dns' && tookEffect()) return spread([{ kind: 'dns', fromUs, toUs }], []);
-  if (fault.kind !== 'clock') return [];
-  const wrongBy = (us: number): Effect => ({ kind: 'clock', fromUs, toUs, errorUs: Math.abs(us) });
-  if ('offsetUs' in fault) {
-    // A store whose clock is wrong by a constant only ends leases early when that clock jumps forward.
-    const [offset, jumpUs] = [wrongBy(fault.offsetUs), fault.offsetUs > 0 ? fromUs : toUs];
-    return spread([offset], jumpUs === Infinity ? [] : [{ ...offset, fromUs: jumpUs, toUs: jumpUs }]);
-  }
-  const lastedUs = Math.min(toUs, nowUs) - fromUs;
-  if (!('driftPpm' in fault)) return spread([wrongBy('skipUs' in fault ? fault.skipUs : lastedUs)]);
-  const drift = wrongBy((lastedUs * fault.driftPpm) / 1_000_000);
-  return spread([drift, { ...drift, kind: 'skew', fromUs: toUs, toUs: Infinity }]);
+  return fault.kind === 'clock' ? spread([{ kind: 'clock', fromUs, toUs, error: errorOf(fault) }]) : [];
+}
+
+function errorOf(fault: FaultOf<'clock'>): ClockError {
+  if ('offsetUs' in fault) return { jumpUs: fault.offsetUs };
+  if ('skipUs' in fault) return { jumpUs: fault.skipUs, isPermanent: true, isMonotonicOnly: true };
+  if ('freeze' in fault) return { driftPpm: -1_000_000 };
+  return { driftPpm: fault.driftPpm, isPermanent: true, isMonotonicOnly: fault.monotonicOnly === true };
 }
 
 interface Culprit {
@@ -52,7 +48,7 @@ const culprits: readonly Culprit[] = [
   { kind: 'packet', name: 'a faulty link of', causes: ['outage', 'reset', 'delay'] },
   { kind: 'bandwidth', name: 'a slow link of', causes: ['delay'] },
   { kind: 'slow', name: 'a slowdown of', causes: ['stall', 'delay', 'wait'] },
-  { kind: 'clock', name: 'a wrong clock on', causes: ['clock', 'skew'] },
+  { kind: 'clock', name: 'a wrong clock on', causes: ['clock'] },
   { kind: 'disk', name: 'a faulty disk of', causes: ['disk', 'stall'] },
   { kind: 'dns', name: 'a DNS failure on', causes: ['dns'] },
 ];

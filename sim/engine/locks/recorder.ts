@@ -84,7 +84,7 @@ export class LockRecorder implements LockLog {
         between('delay', from, to, fromUs, never).filter(({ machine }) => machine !== to.id || !to.stalled),
       ),
       ...this.#faults.started.flatMap((started) =>
-        unmeasuredEffectsOf(started, nowUs, (host) => this.#usersOf(this.#world.machine(host))),
+        unmeasuredEffectsOf(started, (host) => this.#usersOf(this.#world.machine(host))),
       ),
     ];
   }

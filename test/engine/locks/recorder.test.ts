@@ -107,13 +107,18 @@ test('a broken connection does not end a lock in Redis', () => {
   expect(ofWorker()).toMatchObject([{ kind: 'outage' }]);
 });
 
-test('the clock of a store only hinders its users when it jumps forward', () => {
-  const line = { fault: { kind: 'clock', offsetUs: -5000 }, atUs: 100 };
+test.each([
+  [{ offsetUs: -5000 }, { jumpUs: -5000 }],
+  [{ freeze: true }, { driftPpm: -1_000_000 }],
+  [{ driftPpm: -200 }, { driftPpm: -200, isPermanent: true, isMonotonicOnly: false }],
+  [{ skipUs: 5000 }, { jumpUs: 5000, isPermanent: true, isMonotonicOnly: true }],
+])('the fault %o of the clock of a store reaches its users with its direction', (fault, error) => {
+  const line = { fault: { kind: 'clock', ...fault }, atUs: 100 };
   const { request, ofWorker, recorder } = recording(undefined, [
     { line, hosts: ['db'], down: [], endedUs: 900 },
   ]);
   request(0);
-  expect(ofWorker()).toMatchObject([{ kind: 'clock', fromUs: 900, toUs: 900 }]);
+  expect(ofWorker()).toEqual([{ kind: 'clock', machine: 'w1', peer: 'db', fromUs: 100, toUs: 900, error }]);
   expect(recorder.faultBehind(ofWorker()[0]!)).toMatch(/clock.*db/);
 });
 
