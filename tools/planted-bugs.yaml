@@ -74,7 +74,7 @@
   source: tikv 1127, 964
   protocols: [replication/primary-secondary]
   edits:
-    - file: protocols/replication/primary-secondary/lease.ts
+    - file: protocols/building-blocks/log/lease.ts
       replace: '(million - driftPpm)) / (million + driftPpm)'
       with: '(million + driftPpm)) / (million - driftPpm)'
 
@@ -407,7 +407,7 @@
       with: "import { isRemoved } from '../building-blocks/log/configuration.ts';\nimport { majority } from '../building-blocks/quorum.ts';"
 
 - name: primary-synchronous-acknowledges-alone
-  about: "A synchronous primary waits only for the secondaries that are in sync, even if none is left."
+  about: "A primary waits only for the secondaries that are in sync, even if none is left."
   source: cloudnative-pg/cloudnative-pg 5784
   protocols: [replication/primary-secondary]
   edits:

@@ -50,7 +50,8 @@ export interface CacheClient {
  */
 export type EntryInfo = {
   readonly createdAt: number;
-  readonly expiresAt: number;
+  /** `null` if the entry has no time to live. */
+  readonly expiresAt: number | null;
   /** The number of times that the entry has been served. */
   readonly accessCount: number;
   /** When the entry was last served, or `null` if it has never been served. */

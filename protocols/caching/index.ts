@@ -37,7 +37,7 @@ export function cachingWith(replaced: Partial<CachingRules>) {
     about: 'Caches on a ring in front of a store: cache-aside, read-through or write-through, with leases.',
     guarantee:
       'The store is linearizable and durable, as long as its disk keeps what was synced and no write is repeated after ' +
-      '1,024 other sessions have written. Caches never serve a value for longer than its ttl, by their own clocks, which may drift by 0.1%. A ' +
+      '1,024 other sessions have written. Caches never serve a value for longer than its ttl, if it has one, by their own clocks, which may drift by 0.1%. A ' +
       'session, which is one run of a client, never sees an older value of a key than it has read or written before. ' +
       'After invalidateAll no member serves what was cached before; a cache that has left may do so, for up to the ' +
       'ttl, to clients that do not know that it has left. With invalidation: feed, caches converge to the content of ' +

@@ -31,7 +31,11 @@ export const cachingOptions = {
       "writers, the writer tells them, but the message may be lost. With feed, they also follow the store's change " +
       'feed, which never misses a write.',
   },
-  ttl: duration(10_000, 'How long an entry is served, unless it was set with a time to live of its own.'),
+  ttl: duration(
+    10_000,
+    'How long an entry is served, unless it was set with a time to live of its own. Use 0 for no limit.',
+    { min: 0 },
+  ),
   size: integer(1000, 'How many entries a cache has room for.'),
   sessionKeys: integer(
     10_000,

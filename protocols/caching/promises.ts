@@ -12,8 +12,8 @@ export function cachingPromises({ invalidation, ttl, copies }: CachingOptions): 
     checks: [
       'read-your-writes',
       'monotonic-reads',
-      'fresh-as-promised',
-      { 'fresh-at-rest': { settle: asDuration(2 * ttl + 10_000) } },
+      ...(ttl > 0 ? ['fresh-as-promised'] : []),
+      ...(ttl > 0 || hasFeed ? [{ 'fresh-at-rest': { settle: asDuration(2 * ttl + 10_000) } }] : []),
       ...(hasFeed ? ['cache-coherent', 'feed-durable', 'feed-applied'] : []),
       ...(copies === 1 ? ['single-flight'] : []),
       'cache-hit',
@@ -21,12 +21,14 @@ export function cachingPromises({ invalidation, ttl, copies }: CachingOptions): 
     ],
     notPromised: {
       'that a read returns the latest write': 'checks: [bounded-staleness]',
-      ...(!hasFeed && {
-        'that a stale entry goes away before its ttl is over':
-          ttl > runMsMax
-            ? `checks: [cache-coherent: { settle: ${asDuration(ttl / 10)} }]`
-            : `checks: [bounded-staleness: { within: ${asDuration(ttl / 10)} }]`,
-      }),
+      ...(!hasFeed && ttl === 0 && { 'that a stale entry ever goes away': 'checks: [cache-coherent]' }),
+      ...(!hasFeed &&
+        ttl > 0 && {
+          'that a stale entry goes away before its ttl is over':
+            ttl > runMsMax
+              ? `checks: [cache-coherent: { settle: ${asDuration(ttl / 10)} }]`
+              : `checks: [bounded-staleness: { within: ${asDuration(ttl / 10)} }]`,
+        }),
     },
   };
 }

@@ -90,7 +90,7 @@ class CacheServer {
     this.#leases = new Leases(host.random.below(2 ** 32, 'first token'), rules.mayLoad);
     host.expose((): CacheServerView => this.#expose());
     host.report(cacheContract, () => ({ type: 'caches', entries: this.#expose().cached }));
-    this.#promise(options.ttl);
+    if (options.ttl > 0) this.#promise(options.ttl);
   }
 
   async run(): Promise<void> {
@@ -147,9 +147,13 @@ class CacheServer {
       this.#host.log('outdated value refused', { key, value, version });
       return;
     }
-    if (ttl > this.#promisedTtlMs) this.#promise(ttl);
+    if (this.#options.ttl > 0 && ttl > this.#promisedTtlMs) this.#promise(ttl);
     const bornMs = lease === undefined ? now : this.#rules.bornMs(lease, now);
-    this.#entries.put(key, { value, version, untilMs: bornMs + ttl }, now);
+    this.#entries.put(
+      key,
+      { value, version, untilMs: ttl > 0 ? bornMs + ttl : Number.POSITIVE_INFINITY },
+      now,
+    );
     this.#host.log('cached', { key, value, version });
   }
 
@@ -197,7 +201,8 @@ class CacheServer {
     const { createdMs, untilMs, accessCount, accessedMs } = entry;
     const offset = this.#host.clock.now() - now;
     const lastAccessedAt = accessedMs === null ? null : accessedMs + offset;
-    return { createdAt: createdMs + offset, expiresAt: untilMs + offset, accessCount, lastAccessedAt };
+    const expiresAt = Number.isFinite(untilMs) ? untilMs + offset : null;
+    return { createdAt: createdMs + offset, expiresAt, accessCount, lastAccessedAt };
   }
 
   statistics(): Statistics {

@@ -1,9 +1,9 @@
-/** Raft, as in the extended paper and the thesis: with pre-vote, membership changes, snapshots, client sessions and ReadIndex reads. */
+/** Raft, as in the extended paper and the thesis: with pre-vote, membership changes, snapshots, client sessions and ReadIndex or lease reads. */
 import { learnersClient, membersClient } from '../building-blocks/log/members.ts';
 import { withReplaced } from '../building-blocks/replaced-rules.ts';
 import type { Protocol } from '../protocol.ts';
 import { raftClient } from './client.ts';
-import { type RaftOptions, raftMapOptions } from './options.ts';
+import { raftMapOptions, type ServerOptions } from './options.ts';
 import { raftAssumptions, raftConflict, raftPromises } from './promises.ts';
 import { paperRules, type Rules } from './rules.ts';
 import { raftServer } from './server.ts';
@@ -16,7 +16,7 @@ export function raftWith(rules: Partial<Rules>) {
       'A replicated map with an elected leader, a replicated log, snapshots, exactly-once operations, linearizable reads, ' +
       'learners, and membership changes of one server at a time.',
     guarantee:
-      'Linearizable, and durable as long as disks keep what was synced. Available while a majority of the servers is up ' +
+      'Linearizable (leased reads rely on driftPpm), and durable as long as disks keep what was synced. Available while a majority of the servers is up ' +
       'and connected. A leader that is slow, but not silent, is not replaced. Ongaro and Ousterhout, In Search of an ' +
       'Understandable Consensus Algorithm (extended version), §5, §7 and §8; Ongaro, Consensus: Bridging Theory and ' +
       'Practice, §4.1, §4.2, §5, §6 and §9.6.',
@@ -28,7 +28,7 @@ export function raftWith(rules: Partial<Rules>) {
       node: {
         prefix: 'n',
         count: 3,
-        program: (options: RaftOptions) => raftServer(options, withReplaced(paperRules, rules)),
+        program: (options: ServerOptions) => raftServer(options, withReplaced(paperRules, rules)),
       },
     },
     clients: { kv: raftClient, versioned: raftClient, members: membersClient, learners: learnersClient },

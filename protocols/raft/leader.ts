@@ -3,7 +3,7 @@ import { inBackground } from '../building-blocks/background.ts';
 import { answerOf } from '../building-blocks/calls.ts';
 import { type ChangeReply, MemberChanges } from '../building-blocks/log/changes.ts';
 import type { WriteRequest } from '../building-blocks/log/client.ts';
-import { isRemoved, reachedByQuorum } from '../building-blocks/log/configuration.ts';
+import { isQuorum, isRemoved, reachedByQuorum } from '../building-blocks/log/configuration.ts';
 import type { Command, Entry, Query } from '../building-blocks/log/entry.ts';
 import type { Lag } from '../building-blocks/log/lag.ts';
 import type { Replica } from '../building-blocks/log/replica.ts';
@@ -15,14 +15,14 @@ import { WaitingQueries } from '../building-blocks/log/waiting.ts';
 import type { Host, HostId, Message, RequestOf } from '../host.ts';
 import { ClusterClock, type HeardTime, lastTimeMs } from './cluster-time.ts';
 import type { AppendReply, AppendRequest, RaftWire } from './messages.ts';
-import type { RaftOptions } from './options.ts';
+import type { ServerOptions } from './options.ts';
 import { Progress } from './progress.ts';
 import type { Rules } from './rules.ts';
 
 /** What a leader needs from its server. */
 export interface LeaderContext {
   readonly host: Host<RaftWire>;
-  readonly options: RaftOptions;
+  readonly options: ServerOptions;
   readonly rules: Rules;
   readonly replica: Replica;
   readonly heardTime: HeardTime;
@@ -143,7 +143,7 @@ export class Leader {
 
   /** The reply of the state machine at some moment during this call; undefined if the leadership ends first. */
   async read(query: Query): Promise<Message | undefined> {
-    if (!(await this.#requests.confirmed())) return undefined;
+    if (!this.#isLeased() && !(await this.#requests.confirmed())) return undefined;
     const { machine } = this.#context.replica.state;
     const waitMs = machine.waitMs?.(query) ?? 0;
     if (waitMs > 0) await this.#waiting.wait(query, waitMs);
@@ -278,7 +278,7 @@ export class Leader {
     }
     if (carries) progress.landed(flight);
     // Not when the reply arrived: a leader whose links take too long must step down, too.
-    if (sentAt > progress.heardAt) progress.heardAt = sentAt;
+    if (sentAt > progress.answeredFrom) progress.answeredFrom = sentAt;
     this.#context.onAppendReply(progress.id, request, reply, round);
   }
 
@@ -342,6 +342,19 @@ export class Leader {
     const { host, replica } = this.#context;
     return reachedByQuorum(replica.configuration, (voter) =>
       voter === host.id ? this.#requests.round : this.followers.get(voter)!.confirmedRound,
+    );
+  }
+
+  /** Whether there can be no other leader yet, and this one knows what earlier leaders have committed (thesis §6.4.1). */
+  #isLeased(): boolean {
+    const { host, options, replica, rules } = this.#context;
+    const { commitIndex, configuration, log } = replica;
+    if (options.reads !== 'leased') return false;
+    if (rules.readIndex(commitIndex, log.termAt(commitIndex), this.term) === null) return false;
+    const since = host.clock.elapsed() - rules.leaseMs(options.electionTimeout, options.driftPpm ?? 0);
+    return isQuorum(
+      configuration,
+      (voter) => voter === host.id || this.followers.get(voter)!.answeredFrom > since,
     );
   }
 

@@ -11,12 +11,14 @@ import type { HostId } from '../host.ts';
  */
 export class Progress {
   readonly id: HostId;
+  /** `elapsed` time from which it has been a follower of this leader. */
+  readonly #since: number;
   /** The next entry to send. */
   nextIndex: number;
   /** The last entry that the follower is known to store. */
   matchIndex = 0;
-  /** `elapsed` time of the last reply. */
-  heardAt: number;
+  /** `elapsed` time at which the latest message that it has answered was sent. A lease counts from then. */
+  answeredFrom = Number.NEGATIVE_INFINITY;
   /** The latest round of messages to which it has replied; see `ClientRequests`. */
   confirmedRound = 0;
   readonly lag = new LagMeter();
@@ -31,7 +33,12 @@ export class Progress {
   constructor(id: HostId, nextIndex: number, now: number) {
     this.id = id;
     this.nextIndex = nextIndex;
-    this.heardAt = now;
+    this.#since = now;
+  }
+
+  /** A new follower gets time for its first reply. */
+  get heardAt(): number {
+    return Math.max(this.#since, this.answeredFrom);
   }
 
   /** What operators see: without what changes with every message. */

@@ -16,9 +16,11 @@ export const raftPromises = (options: MapOptions): Promises =>
     boundsAge(options) ? [{ 'bounded-staleness': { within: asDuration(options.maxAge + 1) } }] : [],
   );
 
-/** A server measures the age of its data by its own clock. */
-export const raftAssumptions = (options: MapOptions): Assumptions | undefined =>
-  boundsAge(options) ? { steadyClocks: true } : undefined;
+/** A server measures the age of its data, and a leader its lease, by its own clock. */
+export function raftAssumptions(options: MapOptions): Assumptions | undefined {
+  if (boundsAge(options)) return { steadyClocks: true };
+  return options.reads === 'leased' ? { maxDrift: `${options.driftPpm}ppm` } : undefined;
+}
 
 export function raftConflict({ consistency, maxAge }: MapOptions): OptionConflict | undefined {
   if (consistency !== 'strong' || maxAge === 0) return undefined;

@@ -5,6 +5,7 @@
 import type { AtomicFile } from '../building-blocks/atomic-file.ts';
 import { writeJson } from '../building-blocks/durable-value.ts';
 import { isQuorum, mayChange, reachedByQuorum } from '../building-blocks/log/configuration.ts';
+import { leaseMs } from '../building-blocks/log/lease.ts';
 import type { Log, LogEnd } from '../building-blocks/log/log.ts';
 import type { Replica } from '../building-blocks/log/replica.ts';
 import { committedIndex, followerCommit, keptTo } from '../building-blocks/log/replication.ts';
@@ -38,6 +39,8 @@ export interface Rules extends LogRules {
   readonly needsSnapshot: (log: Log, nextIndex: number) => boolean;
   /** Whether a follower replaces its log and state by a snapshot (§7, figure 13). */
   readonly supersedes: typeof supersedes;
+  /** For how long a leader may answer reads alone (thesis §6.4.1). */
+  readonly leaseMs: typeof leaseMs;
   /** From when on a follower's state is current, if it asked the leader and got the reply at these times. */
   readonly currentSince: (askedMs: number, answeredMs: number) => number;
   /** The time that a leader writes into the log (thesis §6.3). */
@@ -69,6 +72,7 @@ export const paperRules: Rules = {
   mayChange,
   needsSnapshot: ({ firstIndex }, nextIndex) => nextIndex < firstIndex,
   supersedes,
+  leaseMs,
   currentSince: (askedMs) => askedMs,
   clusterTime,
 };

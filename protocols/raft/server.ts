@@ -30,7 +30,7 @@ import {
   type VoteReply,
   type VoteRequest,
 } from './messages.ts';
-import type { RaftOptions } from './options.ts';
+import type { ServerOptions } from './options.ts';
 import type { Rules } from './rules.ts';
 import { type RaftRole, type RaftStatus, Statistics } from './status.ts';
 import { exposeView } from './view.ts';
@@ -40,7 +40,7 @@ type Reply<K extends keyof RaftWire> = Promise<ReplyOf<RaftWire, K>>;
 
 /** The program of a Raft server. By default it replicates a map. */
 export function raftServer(
-  options: RaftOptions,
+  options: ServerOptions,
   rules: Rules,
   service: Service = keyValues,
 ): Program<RaftWire> {
@@ -64,7 +64,7 @@ const noLags = Object.freeze({});
 
 class Server implements LeaderContext {
   readonly host: Host<RaftWire>;
-  readonly options: RaftOptions;
+  readonly options: ServerOptions;
   readonly rules: Rules;
   readonly replica: Replica;
   role: RaftRole = 'follower';
@@ -85,12 +85,14 @@ class Server implements LeaderContext {
   readonly #leaderWatch = new LeaderWatch();
   /** `elapsed` time of the last message from a leader, or of anything else that postpones an election. */
   #quietSince: number;
+  /** `elapsed` time of the last message from a leader, or of the start, since a crash must not end a leader's lease. */
+  #leaseSince: number;
   /** The reply to most messages of a term. */
   #success: AppendReply = { term: 0, success: true, ...noConflict };
 
   private constructor(
     host: Host<RaftWire>,
-    options: RaftOptions,
+    options: ServerOptions,
     rules: Rules,
     service: Service,
     vote: DurableValue<Vote>,
@@ -105,6 +107,7 @@ class Server implements LeaderContext {
     this.#redirection = new Redirection(host, options);
     this.heardTime = new HeardTime(host.clock);
     this.#quietSince = host.clock.elapsed();
+    this.#leaseSince = this.#quietSince;
     exposeView(this);
     host.onStop(() => this.#stop());
     this.#awaitElection();
@@ -112,7 +115,7 @@ class Server implements LeaderContext {
 
   static async open(
     host: Host<RaftWire>,
-    options: RaftOptions,
+    options: ServerOptions,
     rules: Rules,
     service: Service,
   ): Promise<Server> {
@@ -231,10 +234,15 @@ class Server implements LeaderContext {
     const { clock } = host;
     const hearsLeader =
       this.leaderId !== null && clock.elapsed() - this.#quietSince < options.electionTimeout;
+    // A leader may rely on this even if this server has since learnt of a later term.
+    const isBoundByLease =
+      options.reads === 'leased' && clock.elapsed() - this.#leaseSince < options.electionTimeout;
     const voter: Voter = {
       log: replica.log,
       ...this.#vote.latest,
-      hasLeader: (options.checkQuorum || request.preVote) && (this.role === 'leader' || hearsLeader),
+      hasLeader:
+        isBoundByLease ||
+        ((options.checkQuorum || request.preVote) && (this.role === 'leader' || hearsLeader)),
     };
     const { granted, term, votedFor } = rules.decideVote(voter, from, request);
     if (request.preVote) return { term, granted };
@@ -317,6 +325,7 @@ class Server implements LeaderContext {
       this.#leaderWatch.heard(term, leader);
     }
     this.#quietSince = this.host.clock.elapsed();
+    this.#leaseSince = this.#quietSince;
     return true;
   }
 

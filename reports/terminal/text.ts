@@ -108,14 +108,12 @@ function passed(result: Result, style: Style): string {
     `${style.palette.good('✓')} ${summary(result, style, shown.length === 0)}`,
     ...shown.map((line) => indented(line, style, style.palette.faint)),
     ...(shown.length === 0 ? [] : notPromisedLines(sweep)).map((line) => indented(line, style)),
-    ...(shown.length === 0
-      ? []
-      : [
-          ...noFailoverLines(sweep.outcomes, scenario.study),
-          ...fixedTimesLines(result),
-          ...thinPassLines(result),
-        ]
-    ).map((line) => indented(line, style, style.palette.doubt)),
+    ...[
+      ...(shown.length === 0 ? [] : noFailoverLines(sweep.outcomes, scenario.study)),
+      // Even a brief ✓ must not be taken for the answer to a more general question.
+      ...(replay !== undefined || isOwnAccount ? [] : fixedTimesLines(result)),
+      ...(shown.length === 0 ? [] : thinPassLines(result)),
+    ].map((line) => indented(line, style, style.palette.doubt)),
     ...undelivered(result, style),
     protocolsOf(result.scenario.machines).some(isMaelstromNode)
       ? indented(gradingText(result.sweep.outcomes), style)

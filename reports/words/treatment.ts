@@ -65,7 +65,7 @@ export function fixedTimesLines({ scenario }: Pick<Result, 'scenario'>): string[
   if (faults.length === 0 || !areFixed || nemesis !== undefined || workload.script !== undefined) return [];
   const [struck, aimed] = faults.length === 1 ? ['the fault', 'it'] : ['each fault', 'them'];
   return [
-    `one moment tried: ${struck} struck at the same time in every seed. Remove "at" to let each seed aim ${aimed}`,
+    `one moment tried: ${struck} struck at the same time in every seed, and may do harm at another. Remove "at" to let each seed aim ${aimed}`,
   ];
 }
 

@@ -21,6 +21,12 @@ export const knownBad = [
     { options: { attemptTimeout: 60, checkQuorum: false } },
   ),
   variant(
+    'zoo/raft-lease-ignores-drift',
+    'A Raft leader whose lease lasts for a whole election timeout, although clocks drift (thesis §6.4.1).',
+    raftWith({ leaseMs: (electionTimeout) => electionTimeout }),
+    { options: { reads: 'leased', driftPpm: 400_000, attemptTimeout: 20, requestTimeout: 60 } },
+  ),
+  variant(
     'zoo/raft-acknowledges-unsynced',
     'Raft servers that acknowledge entries before they are durable (figure 2: persistent state).',
     raftWith({ persistEntries: async (journal) => void journal.sync() }),

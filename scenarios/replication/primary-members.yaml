@@ -36,7 +36,7 @@ nemesis:
   swarm: true
 vary:
   workload.writesUntil: [9s]
-  options: [{ mode: synchronous, failoverTimeout: 120ms, heartbeatInterval: 30ms, attemptTimeout: 80ms, requestTimeout: 500ms, snapshotEntries: 10 }]
+  options: [{ mode: in-sync, failoverTimeout: 120ms, heartbeatInterval: 30ms, attemptTimeout: 80ms, requestTimeout: 500ms, snapshotEntries: 10 }]
 checks:
   - same-members
   - quorums-intersect

@@ -12,7 +12,7 @@ const linesFor = (...lines: string[]) => fixedTimesLines({ scenario: scenarioOf(
 
 test('a pass with only timed faults says that one moment was tried, and how to try others', () => {
   expect(linesFor('faults: [{ at: 1s, kill: one }]')).toEqual([
-    'one moment tried: the fault struck at the same time in every seed. Remove "at" to let each seed aim it',
+    'one moment tried: the fault struck at the same time in every seed, and may do harm at another. Remove "at" to let each seed aim it',
   ]);
 });
 

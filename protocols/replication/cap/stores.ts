@@ -84,7 +84,7 @@ export function createStore({
     ? replicatedLog(raft, { ...defaultsOf(raft.options), ...timeouts }, majority)
     : replicatedLog(
         primarySecondary,
-        { ...defaultsOf(primarySecondary.options), ...timeouts, mode: 'synchronous', reads: 'leased' },
+        { ...defaultsOf(primarySecondary.options), ...timeouts, mode: 'in-sync', reads: 'leased' },
         (servers) => servers,
       );
 }

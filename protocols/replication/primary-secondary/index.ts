@@ -26,13 +26,13 @@ export function primarySecondaryWith(replaced: Partial<Rules>) {
       'secondary takes over when enough of them lose contact with the primary.',
     guarantee:
       'At most one primary serves an epoch, and no server follows a primary from an earlier epoch than it has ' +
-      'promised. In synchronous and semi-synchronous mode, every acknowledged write is in the log of every later ' +
+      'promised. In every mode but asynchronous, every acknowledged write is in the log of every later ' +
       'primary, or in the snapshot before it, as long as disks keep what was synced, and the map is linearizable ' +
       '(leased reads rely on driftPpm). If any server may answer reads (the causal level), the map is not ' +
       'linearizable, but each session reads its own writes, its reads never go back, and clients that see an effect ' +
       'see its causes. In asynchronous mode, a failover may lose acknowledged writes; once there are no more faults, ' +
-      'the servers converge. Writes continue while enough servers are up and connected; a synchronous primary waits ' +
-      'for all secondaries except those that do not reply. Servers can be added and removed, one at a time. Alsberg ' +
+      'the servers converge. Writes continue while enough servers are up and connected; a synchronous primary needs ' +
+      'all of them. Servers can be added and removed, one at a time. Alsberg ' +
       'and Day, A Principle for Resilient Sharing of Distributed Resources (ICSE 1976); Oki and Liskov, Viewstamped ' +
       'Replication (PODC 1988); Liskov and Cowling, Viewstamped Replication Revisited (2012), §4 and §5; MySQL ' +
       'Reference Manual, Semisynchronous Replication; Redis Sentinel.',
@@ -58,8 +58,7 @@ export function primarySecondaryWith(replaced: Partial<Rules>) {
 
 /**
  * `replication/primary-secondary` is a map on one primary that is copied to secondaries, with automatic failover. With
- * synchronous or semi-synchronous replication and reads at the primary, it is linearizable. With asynchronous replication, a
- * failover may lose acknowledged writes.
+ * reads at the primary, it is linearizable, unless replication is asynchronous: then a failover may lose acknowledged writes.
  *
  * Source: Liskov & Cowling, *Viewstamped Replication Revisited*, 2012, §4 and §5.
  */

@@ -12,10 +12,15 @@ export const primarySecondaryOptions = {
   mode: {
     type: 'choice',
     default: 'semi-synchronous',
-    of: ['synchronous', 'semi-synchronous', 'asynchronous'],
-    about:
-      'Which secondaries must store a write before it is acknowledged: all that reply within the failover timeout, the ' +
-      'number set by the acknowledgements option, or none. Must be the same on all servers.',
+    of: ['synchronous', 'in-sync', 'semi-synchronous', 'asynchronous'],
+    about: 'Which secondaries must store a write before it is acknowledged. Must be the same on all servers.',
+    meanings: {
+      synchronous: 'All of them, so writes wait while any server is out of reach.',
+      'in-sync':
+        'All that reply within the failover timeout and have caught up, like the in-sync replicas of Kafka.',
+      'semi-synchronous': 'As many as the option acknowledgements says.',
+      asynchronous: 'None, so a failover may lose acknowledged writes.',
+    },
   },
   acknowledgements: integer(
     0,

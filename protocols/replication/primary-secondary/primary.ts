@@ -351,12 +351,12 @@ export class Primary {
     const { voters } = replica.configuration;
     const others = this.#others(voters);
     const { acknowledgements, confirmations } = rules.quorums(options, voters.length);
-    const awaited = options.mode === 'synchronous' ? this.#inSync(others) : others;
+    const awaited = options.mode === 'in-sync' ? this.#inSync(others) : others;
     const stored = awaited.map(({ storedTo }) => storedTo);
     // The copy of a primary that is removed does not count.
     const ownVote = voters.includes(host.id) ? 1 : 0;
     const least =
-      options.mode === 'synchronous'
+      options.mode === 'in-sync'
         ? Math.max(confirmations - ownVote, stored.length)
         : acknowledgements + 1 - ownVote;
     let reached = acknowledgedTo(replica.savedTo, stored, least);
@@ -372,7 +372,7 @@ export class Primary {
       this.#context.stepDown('removed');
   }
 
-  /** The secondaries that a synchronous primary waits for: not those that are silent, or are still catching up. */
+  /** The secondaries that a primary waits for in the mode `in-sync`: not those that are silent, or are still catching up. */
   #inSync(secondaries: readonly Progress[]): Progress[] {
     const { host, replica, options } = this.#context;
     const since = host.clock.elapsed() - options.failoverTimeout;

@@ -34,9 +34,9 @@ export function primaryPromises(given: PrimarySecondaryOptions): Promises {
 }
 
 export function primaryAssumptions(given: PrimarySecondaryOptions): Assumptions | undefined {
-  const { reads, driftPpm, acknowledgements, failover } = effective(given);
+  const { mode, reads, driftPpm, acknowledgements, failover } = effective(given);
   // With few acknowledgements, a failover needs more than a majority. With many, a write does.
-  const allServers = acknowledgements > 0 || failover === 'manual';
+  const allServers = mode === 'synchronous' || acknowledgements > 0 || failover === 'manual';
   if (reads === 'leased') return { allServers, maxDrift: `${driftPpm}ppm` };
   return allServers ? { allServers } : undefined;
 }

@@ -36,7 +36,7 @@ export function quorumsOf(
 
 function acknowledgementsOf(mode: string, asked: number, servers: number): number {
   if (mode === 'asynchronous') return 0;
-  if (mode === 'synchronous') return servers - 1;
+  if (mode === 'synchronous' || mode === 'in-sync') return servers - 1;
   return Math.min(servers - 1, asked > 0 ? asked : majority(servers) - 1);
 }
 

@@ -6,11 +6,11 @@ import type { AtomicFile } from '../../building-blocks/atomic-file.ts';
 import { writeJson } from '../../building-blocks/durable-value.ts';
 import { configurationsInForce, mayChange } from '../../building-blocks/log/configuration.ts';
 import type { Configuration } from '../../building-blocks/log/entry.ts';
+import { leaseMs } from '../../building-blocks/log/lease.ts';
 import type { Replica } from '../../building-blocks/log/replica.ts';
 import { type LogRules, logRules } from '../../building-blocks/log/rules.ts';
 import { tokenAfter } from '../../building-blocks/log/token.ts';
 import { electorate, freshest, isStale, type Pledge } from './failover.ts';
-import { leaseMs } from './lease.ts';
 import { quorumsOf } from './quorums.ts';
 
 export interface Rules extends LogRules {

@@ -174,8 +174,8 @@ class Server implements Candidate, Post {
   quorumSizes(): QuorumSizes {
     const { length } = this.replica.configuration.voters;
     const { acknowledgements, promises, confirmations } = this.rules.quorums(this.options, length);
-    // A synchronous primary does not wait for silent secondaries.
-    const read = this.options.mode === 'synchronous' ? confirmations : acknowledgements + 1;
+    // In that mode, a primary does not wait for silent secondaries.
+    const read = this.options.mode === 'in-sync' ? confirmations : acknowledgements + 1;
     return { replicas: length, read, write: promises };
   }
 

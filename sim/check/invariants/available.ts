@@ -76,7 +76,7 @@ function tooSeldom(
   const whose = client === undefined ? '' : ` of ${client}`;
   const message =
     `operations${whose} succeeded within ${showUs(withinUs)} for ${percent(servedShare(service))} of the time${periods[during]}, ` +
-    `but at least ${percent(share)} is required` +
+    `but the option share requires ${percent(share)}` +
     (servedShare(service) > 0 ? courseText(service, attempts, faultTimeline, withinUs) : '');
   return [
     buildViolation(
@@ -114,7 +114,7 @@ function courseText(
   const disturbed = attempts.filter(({ isDisturbed, result }) => isDisturbed && result !== 'open');
   const hint =
     2 * weightUsOf(late) <= weightUsOf(disturbed)
-      ? '; to allow for a failover or for contention, write available: { during: faults, share: 50% }'
+      ? '; to allow for a failover or for contention, make the fault long and write available: { during: faults, share: 50% }'
       : '';
   return `; the system did recover by ${showUs(lastUs)}, while the fault lasted${hint}`;
 }

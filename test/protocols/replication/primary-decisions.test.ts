@@ -1,5 +1,6 @@
 /** The decisions of a primary and its secondaries, by the sentences of the papers. */
 import { describe, expect, test } from 'vitest';
+import { leaseMs } from '../../../protocols/building-blocks/log/lease.ts';
 import { tokenAfter } from '../../../protocols/building-blocks/log/token.ts';
 import {
   agreesToFailover,
@@ -11,7 +12,6 @@ import {
   type Pledge,
   promised,
 } from '../../../protocols/replication/primary-secondary/failover.ts';
-import { leaseMs } from '../../../protocols/replication/primary-secondary/lease.ts';
 import type { ReplicateReply } from '../../../protocols/replication/primary-secondary/messages.ts';
 import { Progress } from '../../../protocols/replication/primary-secondary/progress.ts';
 import { acknowledgedTo, quorumsOf } from '../../../protocols/replication/primary-secondary/quorums.ts';

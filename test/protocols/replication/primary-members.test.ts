@@ -53,17 +53,29 @@ describe('members', () => {
   });
 });
 
-describe('a synchronous primary', () => {
-  const synchronous = { ...stage, options: { mode: 'synchronous' } };
+simulation(
+  'a synchronous primary acknowledges no write while a secondary is down',
+  { ...stage, options: { mode: 'synchronous' } },
+  async (sim) => {
+    const [, secondary] = await primaryAndSecondaries(sim);
+    sim.kill(secondary!, { storage: 'keep' });
+    await expect(sim.client().put('x', 2)).rejects.toThrow();
+    sim.restart(secondary!);
+    await sim.client().put('x', 3);
+  },
+);
 
-  simulation('waits for every secondary that replies', synchronous, async (sim) => {
+describe('a primary in the mode in-sync', () => {
+  const inSync = { ...stage, options: { mode: 'in-sync' } };
+
+  simulation('waits for every secondary that replies', inSync, async (sim) => {
     const [primary, ...secondaries] = await primaryAndSecondaries(sim);
     await sim.client().put('x', 2);
     const stored = viewOf(sim, primary!)!.commitIndex;
     for (const id of secondaries) expect(viewOf(sim, id)!.log.lastIndex).toBeGreaterThanOrEqual(stored);
   });
 
-  simulation('goes on without a dead one, also after a failover', synchronous, async (sim) => {
+  simulation('goes on without a dead one, also after a failover', inSync, async (sim) => {
     const [primary] = await primaryAndSecondaries(sim);
     sim.kill(primary!, { storage: 'keep' });
     // A request during the failover may time out, waiting for the dead primary both directly and through relays.

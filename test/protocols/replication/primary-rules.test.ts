@@ -446,7 +446,7 @@ test('a write that is retried while it waits is in the log only once', () =>
     await until(c1, 'the office', () => view().role === 'primary');
     const { session } = await c1.call('n1', 'register', { relay: false }, { timeoutMs });
     const before = view().log.lastIndex;
-    // It is up, but stores nothing. A synchronous primary would go on without it.
+    // It is up, but stores nothing. In the mode in-sync, the primary would go on without it.
     n3.onReplicate = (request) => ({
       ...accept(request),
       accepted: false,

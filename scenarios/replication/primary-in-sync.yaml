@@ -1,12 +1,12 @@
 schema: 1
-name: synchronous replication
+name: replication to the secondaries that are in sync
 about: >
   A write is acknowledged when both secondaries have it, or after the failover timeout without the one that does not reply. Any two of
   the three servers can choose a new primary. During its lease the primary answers reads alone; clocks drift by less than it allows for.
 protocol: replication/primary-secondary
 nodes: 3
 options:
-  mode: synchronous
+  mode: in-sync
   reads: leased
   driftPpm: 2000
   failoverTimeout: 150ms
