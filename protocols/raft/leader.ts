@@ -143,7 +143,7 @@ export class Leader {
 
   /** The reply of the state machine at some moment during this call; undefined if the leadership ends first. */
   async read(query: Query): Promise<Message | undefined> {
-    if (!this.#isLeased() && !(await this.#requests.confirmed())) return undefined;
+    if (!this.isLeased && !(await this.#requests.confirmed())) return undefined;
     const { machine } = this.#context.replica.state;
     const waitMs = machine.waitMs?.(query) ?? 0;
     if (waitMs > 0) await this.#waiting.wait(query, waitMs);
@@ -346,10 +346,10 @@ export class Leader {
   }
 
   /** Whether there can be no other leader yet, and this one knows what earlier leaders have committed (thesis §6.4.1). */
-  #isLeased(): boolean {
+  get isLeased(): boolean {
     const { host, options, replica, rules } = this.#context;
-    const { commitIndex, configuration, log } = replica;
     if (options.reads !== 'leased') return false;
+    const { commitIndex, configuration, log } = replica;
     if (rules.readIndex(commitIndex, log.termAt(commitIndex), this.term) === null) return false;
     const since = host.clock.elapsed() - rules.leaseMs(options.electionTimeout, options.driftPpm ?? 0);
     return isQuorum(

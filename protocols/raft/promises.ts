@@ -11,10 +11,10 @@ type MapOptions = OptionsOf<typeof raftMapOptions>;
 const boundsAge = ({ consistency, maxAge }: MapOptions): boolean => consistency !== 'strong' && maxAge > 0;
 
 export const raftPromises = (options: MapOptions): Promises =>
-  mapPromises(
-    options.consistency,
-    boundsAge(options) ? [{ 'bounded-staleness': { within: asDuration(options.maxAge + 1) } }] : [],
-  );
+  mapPromises(options.consistency, [
+    ...(boundsAge(options) ? [{ 'bounded-staleness': { within: asDuration(options.maxAge + 1) } }] : []),
+    ...(options.reads === 'leased' ? ['lease-exclusive'] : []),
+  ]);
 
 /** A server measures the age of its data, and a leader its lease, by its own clock. */
 export function raftAssumptions(options: MapOptions): Assumptions | undefined {

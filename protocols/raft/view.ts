@@ -10,6 +10,7 @@ import { viewKind } from '../building-blocks/view-kind.ts';
 import type { Host, HostId, Sketch } from '../host.ts';
 import type { Vote } from './election.ts';
 import type { Leader } from './leader.ts';
+import type { ServerOptions } from './options.ts';
 import type { Progress } from './progress.ts';
 import type { RaftRole, Statistics } from './status.ts';
 
@@ -28,6 +29,8 @@ export interface RaftView extends ReplicaView {
   readonly followers: ReadonlyMap<HostId, Readonly<Progress>> | null;
   /** On a leader, the latest round of messages that confirms reads. */
   readonly reads: { readonly round: number } | null;
+  /** With leased reads, whether the server would answer a read alone. */
+  readonly isLeased?: boolean;
   /** On a leader, how far behind each follower is. */
   readonly lags: Readonly<Record<HostId, Lag>>;
   readonly statistics: Readonly<Statistics>;
@@ -40,11 +43,12 @@ export const raftView = viewKind<RaftView>('raft');
 /** The server as the view sees it. */
 interface Seen {
   readonly host: Pick<Host, 'expose' | 'report'>;
+  readonly options: ServerOptions;
   readonly role: RaftRole;
   readonly durableVote: Vote;
   readonly isTermDurable: boolean;
   readonly leaderId: HostId | null;
-  readonly leader: Pick<Leader, 'followers' | 'reads'> | null;
+  readonly leader: Pick<Leader, 'followers' | 'reads' | 'isLeased'> | null;
   readonly lags: RaftView['lags'];
   readonly statistics: Statistics;
   readonly replica: Replica;
@@ -84,6 +88,7 @@ export function exposeView(server: Seen): void {
     view.configuration = replica.configuration;
     view.followers = server.leader?.followers ?? null;
     view.reads = server.leader?.reads ?? null;
+    if (server.options.reads === 'leased') view.isLeased = server.leader?.isLeased ?? false;
     view.lags = server.lags;
     const { machine } = replica.state;
     if (machine.view !== undefined) view.machine = machine.view();

@@ -5,7 +5,7 @@ import type { Check } from '../../sim/engine/index.ts';
 import { builtOnRaft, raftServer } from '../building-blocks/log-servers.ts';
 import { madeFor } from '../general/made-for.ts';
 
-import { readsConfirmed, repliesCurrent } from './replies.ts';
+import { leaseExclusive, readsConfirmed, repliesCurrent } from './replies.ts';
 
 const termsWithoutLeaderMax = 10;
 
@@ -37,6 +37,7 @@ const termsBounded = defineInvariant(
 export const raftChecks: readonly Check[] = madeFor(
   builtOnRaft,
   repliesCurrent,
+  leaseExclusive,
   readsConfirmed,
   termsBounded,
   defineCoveragePoint(

@@ -15,6 +15,7 @@ nemesis:
   targets: [leader, one]
 checks:
   - election-safety
+  - lease-exclusive
   - linearizable
   - leader-replaced
   - progress: { within: 3s }

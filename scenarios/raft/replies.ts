@@ -87,6 +87,27 @@ export const readsConfirmed = defineInvariant(
   },
 );
 
+/**
+ * A lease must end before the next election does (thesis §6.4.1). Clients hardly ever notice if it ends late, because they take longer
+ * than that to find the next leader.
+ */
+export const leaseExclusive = defineInvariant(
+  'lease-exclusive',
+  'No leader would answer reads alone after a later one has been elected, since they could be stale.',
+  raftServer,
+  () => {
+    let latest = { host: '', sinceUs: 0, shows: { term: 0 } };
+    return ({ host, state: { role, term, isLeased }, atUs }) => {
+      if (role === 'leader' && term > latest.shows.term) latest = { host, sinceUs: atUs, shows: { term } };
+      if (!isLeased || term >= latest.shows.term) return undefined;
+      return {
+        message: `${host} would still answer reads alone in term ${term}, although ${latest.host} leads term ${latest.shows.term}`,
+        ...shownByStates([latest, { host, sinceUs: atUs, shows: { term, isLeased } }], { epoch: term }),
+      };
+    };
+  },
+);
+
 interface Members {
   readonly configuration: RaftView['configuration'];
   readonly followers: NonNullable<RaftView['followers']>;

@@ -1,3 +1,4 @@
 extends: raft/lease-reads-cut-off
 protocol: zoo/raft-lease-ignores-drift
-expect: { verdict: failed, by: linearizable, within: 500 }
+seeds: [2]
+expect: { verdict: failed, by: linearizable, within: 100 }

@@ -177,7 +177,11 @@ describe('the check', () => {
 
   test.each([
     ['a failover', 12_000, /did recover by 9s.*during: faults, share: 50%/],
-    ['an outage that lasts as long as its fault', 8900, /option share requires 99.9%; none succeeded from 7s to 9.005s$/],
+    [
+      'an outage that lasts as long as its fault',
+      8900,
+      /option share requires 99.9%; none succeeded from 7s to 9.005s$/,
+    ],
   ])('recognises %s', (_, endMs, message) => {
     const history = [...steady(0), call(7000, 9000, 'fail'), ...steady(9000)];
     const faults = [{ fromUs: 7000 * ms, toUs: endMs * ms }];

@@ -461,3 +461,15 @@ describe('reads-confirmed', () => {
     breaks(invariant, 'n1', leader(1, 0, 'n4'), leader(2, 1, 'n4'));
   });
 });
+
+describe('lease-exclusive', () => {
+  const invariant = invariantNamed('lease-exclusive');
+  const leased = (host: string, term: number) => lead(host, term, '', { isLeased: true });
+
+  test('a leader whose lease has ended, but that has not heard of its successor', () => {
+    holds(invariant, leased('n1', 1), leased('n2', 2), lead('n1', 1));
+  });
+  test('a lease that outlasts the next election', () => {
+    breaks(invariant, 'n1 n2', leased('n1', 1), lead('n2', 2), leased('n1', 1));
+  });
+});

@@ -43,6 +43,7 @@ export interface Shown {
   /** On a leader, the latest round of reads, and the latest one that its followers have confirmed. */
   round?: number;
   confirmedRound?: number;
+  isLeased?: boolean;
 }
 
 const entriesOf = ({ log = '' }: Shown) => log.split(' ').filter((entry) => entry !== '');
@@ -90,6 +91,7 @@ function viewOf(shown: Shown): RaftView {
     term: shown.term ?? 1,
     leader: shown.leader ?? null,
     reads: { round: shown.round ?? 0 },
+    isLeased: shown.isLeased ?? false,
     durableVote: { term: shown.term ?? 1, votedFor: null },
     commitIndex: shown.commit ?? 0,
     savedTo: entries.length,

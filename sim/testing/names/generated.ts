@@ -6,6 +6,8 @@ export interface OptionsByProtocol {
   raft: {
     consistency?: 'strong' | 'causal' | 'eventual';
     maxAge?: string;
+    reads?: 'confirmed' | 'leased';
+    driftPpm?: number;
     electionTimeout?: string;
     heartbeatInterval?: string;
     preVote?: boolean;
@@ -29,7 +31,7 @@ export interface OptionsByProtocol {
   };
   'replication/primary-secondary': {
     consistency?: 'custom' | 'strong' | 'causal' | 'eventual' | 'one';
-    mode?: 'synchronous' | 'semi-synchronous' | 'asynchronous';
+    mode?: 'synchronous' | 'in-sync' | 'semi-synchronous' | 'asynchronous';
     acknowledgements?: number;
     reads?: 'confirmed' | 'leased' | 'any';
     heartbeatInterval?: string;
@@ -794,6 +796,7 @@ export interface OptionsByCheck {
   'log-bounded': { records?: number };
   'log-rewritten': None;
   'replies-current': None;
+  'lease-exclusive': None;
   'reads-confirmed': None;
   'terms-bounded': None;
   'learner-follows': None;

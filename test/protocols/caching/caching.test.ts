@@ -30,6 +30,17 @@ describe.each(strategies)('%s', (strategy) => {
     expect(read).toEqual([null, 1, null]);
   });
 
+  test('an entry without a time to live stays', async () => {
+    const [statistics] = await play({ options: { strategy, ttl: '0s' } }, async ({ cache, host }) => {
+      await cache.get('a');
+      await host.clock.sleep(12_000);
+      await cache.get('a');
+      expect(await cache.info('a')).toMatchObject({ expiresAt: null });
+      return cache.statistics();
+    });
+    expect(statistics).toMatchObject({ hits: 1, expirations: 0 });
+  });
+
   test('the second request is a cache hit, even for a missing value', async () => {
     const [statistics] = await play({ options: { strategy } }, async ({ cache, host }) => {
       await cache.get('a');

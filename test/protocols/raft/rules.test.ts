@@ -6,7 +6,6 @@ import { defaultsOf } from '../../../protocols/options.ts';
 import {
   type Entry,
   paperRules,
-  type RaftOptions,
   type RaftView,
   type RaftWire,
   type Rules,
@@ -14,6 +13,7 @@ import {
   raftServer,
 } from '../../../protocols/raft/index.ts';
 import type { AppendReply, AppendRequest, InstallRequest } from '../../../protocols/raft/messages.ts';
+import type { ServerOptions } from '../../../protocols/raft/options.ts';
 import { type Control, type LooseHost, until } from '../../contract/lab.ts';
 import { noDuplicates, simulatedLab } from '../../contract/simulated.ts';
 import { snapshotAfter } from '../building-blocks/log/logs.ts';
@@ -46,7 +46,7 @@ const accept = (request: AppendRequest): AppendReply => ({
 
 function stage<T>(
   rules: Partial<Rules>,
-  options: Partial<RaftOptions>,
+  options: Partial<ServerOptions>,
   act: Act<T>,
   seed = 'stage',
 ): Promise<T> {
@@ -139,6 +139,51 @@ describe('figure 2: the vote is durable before it is granted', () => {
   };
   test('as in the paper', async () => expect(await votedTwice({})).toBe(false));
   test('with the rule replaced', async () => expect(await votedTwice(votesInMemory)).toBe(true));
+});
+
+describe('thesis §6.4.1 with leased reads', () => {
+  const leased = { reads: 'leased', driftPpm: 100_000 } as const;
+  const isAnswered = ({ c1 }: Stage) =>
+    c1.call('n1', 'read', { key: 'x', relay: false }, { timeoutMs: 30 }).then(
+      (reply) => (reply as { status: string }).status === 'value',
+      () => false,
+    );
+  const answersAfter = (silenceMs: number, options: Partial<ServerOptions>) =>
+    stage({}, { heartbeatInterval: 5, ...options }, async (stage) => {
+      await until(stage.c1, 'the first commit', () => stage.view().commitIndex > 0);
+      for (const puppet of [stage.n2, stage.n3]) puppet.onAppend = () => silence;
+      await stage.c1.clock.sleep(silenceMs);
+      return isAnswered(stage);
+    });
+
+  test('a leader answers alone for an election timeout, less what clocks may drift', async () => {
+    expect(await answersAfter(50, {})).toBe(false);
+    expect(await answersAfter(50, leased)).toBe(true);
+    expect(await answersAfter(130, leased)).toBe(false);
+  });
+
+  test('a leader has no lease before it has committed an entry', () =>
+    stage({}, leased, async (stage) => {
+      for (const puppet of [stage.n2, stage.n3])
+        puppet.onAppend = (request) => (request.entries.length > 0 ? silence : accept(request));
+      await until(stage.c1, 'the leadership', () => stage.view().role === 'leader');
+      await stage.c1.clock.sleep(100);
+      expect(await isAnswered(stage)).toBe(false);
+    }));
+
+  test('a server refuses its vote just after a start, since it may have granted a lease before', () =>
+    stage({}, { ...leased, ...noElections }, async ({ n2 }) => {
+      expect((await askVote(n2, 5)).granted).toBe(false);
+    }));
+
+  test('a follower refuses its vote during the lease, even without checkQuorum', () =>
+    stage({ asksFirst: () => false }, { ...leased, checkQuorum: false }, async ({ c1, n2, n3 }) => {
+      for (let beat = 0; beat < 5; beat++) {
+        await c1.clock.sleep(50);
+        await append(n2, {});
+      }
+      expect((await askVote(n3, 5)).granted).toBe(false);
+    }));
 });
 
 describe('figure 2: entries are durable before they are acknowledged', () => {
