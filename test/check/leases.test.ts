@@ -10,7 +10,7 @@ import {
   shouldGoOn,
   termsOf,
 } from '../../sim/check/index.ts';
-import type { ClockError } from '../../sim/check/leases/holds.ts';
+import type { ClockDeviation } from '../../sim/check/leases/holds.ts';
 
 /** Client `cN` runs on machine `wN`. */
 const hold = (
@@ -330,9 +330,9 @@ describe('the fault that excuses a lost lease', () => {
 describe('a wrong clock', () => {
   /** The lease of 1s has lasted for 500ms, or for 1100ms, when the second client gets the lock. */
   const [early, late] = [11_500, 12_100];
-  const ofStore = (fromMs: number, toMs: number, error: ClockError, peer = 'db') =>
+  const ofStore = (fromMs: number, toMs: number, error: ClockDeviation, peer = 'db') =>
     at('clock', 'w1', fromMs, toMs, { peer, error });
-  const of = (machine: string, fromMs: number, toMs: number, error: ClockError) =>
+  const of = (machine: string, fromMs: number, toMs: number, error: ClockDeviation) =>
     at('clock', machine, fromMs, toMs, { error });
   const [ahead, behind, frozen] = [{ jumpUs: 5_000_000 }, { jumpUs: -5_000_000 }, { driftPpm: -1_000_000 }];
   const drift = (percent: number) => ({ driftPpm: 10_000 * percent, isPermanent: true });

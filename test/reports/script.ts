@@ -20,6 +20,7 @@ type Draft = {
   about: string;
   expect: Scenario['expect'];
   atLeast: Scenario['atLeast'];
+  faults?: object[];
   outcomes: Outcome[];
   counterexamples: Map<string, CounterexampleStep[]>;
   nondeterministic: Nondeterminism[];
@@ -118,6 +119,9 @@ function fact(to: Draft, word: string, rest: readonly string[], value: string): 
     case 'differs':
       to.nondeterministic.push({ seed: rest[0]!, fingerprints: [rest[1]!, rest[2]!] });
       return;
+    case 'kill-at-ms':
+      to.faults = [{ atUs: 1000 * Number(rest[0]), fault: { kind: 'kill', targets: 'one' } }];
+      return;
     case 'wall-ms':
       to.wallMs = Number(rest[0]);
       return;
@@ -195,7 +199,7 @@ function resultOf(from: Draft): Result {
     atLeast,
     workload: { type: 'kv', clients: 5, rate: 60, keys: 2, options: {} },
     checks: [{ name: 'linearizable', options: {} }],
-    faults: [],
+    faults: from.faults ?? [],
   } as unknown as Scenario;
   const first = new Map<string, Outcome>();
   for (const outcome of from.outcomes) {

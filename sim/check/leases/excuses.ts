@@ -14,7 +14,7 @@ import {
 } from './holds.ts';
 import { quorumOf, survivable } from './quorum.ts';
 import { Reach } from './reach.ts';
-import { leaseStartUs, type Session, sessionsOf } from './sessions.ts';
+import { leaseStartUs, type SessionRenewals, sessionsOf } from './sessions.ts';
 
 /** A lease may seem this much shorter than it is, since stores round times and clocks differ. */
 const leaseShareMin = 0.9;
@@ -24,7 +24,7 @@ export class Excuses {
   readonly #log: LockLog;
   readonly #reach: Reach;
   readonly #grants: Grants;
-  readonly #sessions = new Map<string, Session[]>();
+  readonly #sessions = new Map<string, SessionRenewals[]>();
   #quorum: readonly string[] | undefined;
 
   constructor(log: LockLog) {

@@ -40,13 +40,13 @@ export interface Hindrance extends PeriodUs {
   readonly kind: 'stall' | 'delay' | 'wait' | 'disk' | 'dns' | 'reset' | 'outage' | 'crash' | 'clock';
   readonly machine: string;
   readonly peer?: string | undefined;
-  readonly error?: ClockError;
+  readonly error?: ClockDeviation;
   /** For a stall: when something last arrived during it. */
   readonly lastArrivalUs?: number | undefined;
 }
 
 /** What a fault does to a clock. Positive numbers put it forward. */
-export interface ClockError {
+export interface ClockDeviation {
   /** When the fault begins. */
   readonly jumpUs?: number;
   /** For as long as the fault lasts. */

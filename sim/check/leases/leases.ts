@@ -13,7 +13,7 @@ import { risingIds } from '../models/ids.ts';
 import { show, showUs } from '../plain.ts';
 import { failed, inconclusive, passed, type Verdict, type Violation } from '../verdict.ts';
 import { Excuses } from './excuses.ts';
-import { type ClockError, endsLease, type Hindrance, type LockHold, type LockLog } from './holds.ts';
+import { type ClockDeviation, endsLease, type Hindrance, type LockHold, type LockLog } from './holds.ts';
 import { isGoingOn } from './overtime.ts';
 
 const check = 'lease';
@@ -316,7 +316,7 @@ function excuseText({ kind, machine, peer, fromUs, toUs, error = {} }: Hindrance
   }[kind];
 }
 
-function errorText({ jumpUs = 0, driftPpm = 0 }: ClockError): string {
+function errorText({ jumpUs = 0, driftPpm = 0 }: ClockDeviation): string {
   if (jumpUs !== 0) return `been ${moment(Math.abs(jumpUs))} ${jumpUs > 0 ? 'ahead' : 'behind'}`;
   return driftPpm === -1_000_000 ? 'stood still' : `run ${driftPpm > 0 ? 'fast' : 'slow'}`;
 }

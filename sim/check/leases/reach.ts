@@ -47,7 +47,7 @@ export class Reach {
    * The wrong clocks of the others who ask for the same lock, and of their gateways. Some locks expire by the clock of whoever asks.
    * The holder's own machine counts if it runs a rival or serves one.
    */
-  clocksOfRivals({ key, client, machine: own }: LockHold, period: PeriodUs): Hindrance[] {
+  clocksOfRivals({ key, client, machine: holder }: LockHold, period: PeriodUs): Hindrance[] {
     const clocks = this.#hindrances.filter(({ kind, peer }) => kind === 'clock' && peer === undefined);
     if (clocks.length === 0) return [];
     const rivals = new Set(
@@ -56,7 +56,7 @@ export class Reach {
     const gateways = [...rivals]
       .flatMap((rival) => this.#serversOf(rival, period))
       .filter((server) => this.#backendsOf(server).length > 0);
-    if ([...rivals].some((rival) => this.#layout.calleesOf(rival).includes(own))) rivals.add(own);
+    if ([...rivals].some((rival) => this.#layout.calleesOf(rival).includes(holder))) rivals.add(holder);
     return clocks.filter(({ machine }) => rivals.has(machine) || gateways.includes(machine));
   }
 

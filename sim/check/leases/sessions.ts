@@ -3,13 +3,17 @@ import { groupBy } from '../collections.ts';
 import type { KeyUse, LeaseTerms, LockLog, RedisWrite } from './holds.ts';
 
 /** The renewals of a session, in order. */
-export type Session = readonly RedisWrite[];
+export type SessionRenewals = readonly RedisWrite[];
 
 /**
  * The earliest time from which the lease of a hold may count: the last renewal of its session before the grant, or else the grant. If
  * the scenario declares a session, all but a moment of its lease may have passed.
  */
-export function leaseStartUs(grantedUs: number, sessions: readonly Session[], terms: LeaseTerms): number {
+export function leaseStartUs(
+  grantedUs: number,
+  sessions: readonly SessionRenewals[],
+  terms: LeaseTerms,
+): number {
   const { hasSession, leaseUs = 0 } = terms;
   if (hasSession) return grantedUs - leaseUs;
   // A session that is never renewed again has been given up once its lease is over.
@@ -20,7 +24,7 @@ export function leaseStartUs(grantedUs: number, sessions: readonly Session[], te
 }
 
 /** The sessions of a machine. Each is a key with a time to live that `acquire` reads, and that it alone renews, even without a lock. */
-export function sessionsOf(machine: string, { layout, holds, terms }: LockLog): Session[] {
+export function sessionsOf(machine: string, { layout, holds, terms }: LockLog): SessionRenewals[] {
   const isOwn = (write: RedisWrite) => write.machine === machine;
   const isDuringHold = ({ atUs }: RedisWrite) =>
     holds.some(

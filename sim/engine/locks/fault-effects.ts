@@ -1,6 +1,6 @@
 /** Connects the faults of a run with what has hindered the holders of its locks. */
 import type { Hindrance } from '../../check/index.ts';
-import { type ClockError, touches } from '../../check/leases/holds.ts';
+import { type ClockDeviation, touches } from '../../check/leases/holds.ts';
 import type { StartedFault } from '../world/faults/faults.ts';
 import type { FaultKind, FaultOf } from '../world/spec.ts';
 
@@ -24,7 +24,7 @@ export function unmeasuredEffectsOf(
   return fault.kind === 'clock' ? spread([{ kind: 'clock', fromUs, toUs, error: errorOf(fault) }]) : [];
 }
 
-function errorOf(fault: FaultOf<'clock'>): ClockError {
+function errorOf(fault: FaultOf<'clock'>): ClockDeviation {
   if ('offsetUs' in fault) return { jumpUs: fault.offsetUs };
   if ('skipUs' in fault) return { jumpUs: fault.skipUs, isPermanent: true, isMonotonicOnly: true };
   if ('freeze' in fault) return { driftPpm: -1_000_000 };

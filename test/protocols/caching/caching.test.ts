@@ -31,7 +31,7 @@ describe.each(strategies)('%s', (strategy) => {
   });
 
   test('an entry without a time to live stays', async () => {
-    const [statistics] = await play({ options: { strategy, ttl: '0s' } }, async ({ cache, host }) => {
+    const [statistics] = await play({ options: { strategy, ttl: 0 } }, async ({ cache, host }) => {
       await cache.get('a');
       await host.clock.sleep(12_000);
       await cache.get('a');
@@ -295,7 +295,7 @@ describe.each(['cache-aside', 'read-through', 'write-through'])('the entries of 
       const info = (await cache.info('a'))!;
       expect(info.accessCount).toBe(2);
       expect(Math.abs(info.createdAt - loadedAt)).toBeLessThan(30);
-      expect(Math.abs(info.expiresAt - loadedAt - 5000)).toBeLessThan(30);
+      expect(Math.abs(info.expiresAt! - loadedAt - 5000)).toBeLessThan(30);
       expect(Math.abs(info.lastAccessedAt! - accessedAt)).toBeLessThan(30);
     });
   });

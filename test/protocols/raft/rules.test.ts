@@ -165,7 +165,8 @@ describe('thesis §6.4.1 with leased reads', () => {
   test('a leader has no lease before it has committed an entry', () =>
     stage({}, leased, async (stage) => {
       for (const puppet of [stage.n2, stage.n3])
-        puppet.onAppend = (request) => (request.entries.length > 0 ? silence : accept(request));
+        puppet.onAppend = (request) =>
+          request.prevIndex + request.entries.length > 0 ? silence : accept(request);
       await until(stage.c1, 'the leadership', () => stage.view().role === 'leader');
       await stage.c1.clock.sleep(100);
       expect(await isAnswered(stage)).toBe(false);
