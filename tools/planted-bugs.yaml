@@ -403,8 +403,8 @@
       replace: "const { host, replica } = this.#context;\n    return reachedByQuorum(replica.configuration, (voter) =>\n      voter === host.id ? this.#requests.round : this.followers.get(voter)!.confirmedRound,\n    );"
       with: "const { voters } = this.#context.replica.configuration;\n    const rounds = [this.#requests.round, ...[...this.followers.values()].map((one) => one.confirmedRound)];\n    return rounds.sort((left, right) => right - left)[majority(voters.length) - 1]!;"
     - file: protocols/raft/leader.ts
-      replace: "import { isRemoved, reachedByQuorum } from '../building-blocks/log/configuration.ts';"
-      with: "import { isRemoved } from '../building-blocks/log/configuration.ts';\nimport { majority } from '../building-blocks/quorum.ts';"
+      replace: "import { isQuorum, isRemoved, reachedByQuorum } from '../building-blocks/log/configuration.ts';"
+      with: "import { isQuorum, isRemoved } from '../building-blocks/log/configuration.ts';\nimport { majority } from '../building-blocks/quorum.ts';"
 
 - name: primary-synchronous-acknowledges-alone
   about: "A primary waits only for the secondaries that are in sync, even if none is left."
