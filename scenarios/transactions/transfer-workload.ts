@@ -22,6 +22,9 @@ const ledger: Ledger = {
   },
 };
 
+/** A coordinator may answer before the participants have heard its decision. This usually saves the probe a second attempt. */
+const secondPhaseMs = 25;
+
 export const transfer = withLedger(
   ledger,
   defineWorkload({
@@ -56,15 +59,17 @@ export const transfer = withLedger(
     },
     probedKeys: (_, { view }) => view.accounts,
     // A correct bank may refuse to overdraw an account, so the money comes from one that has some.
-    async probe({ attempt }, to, { view: { accounts, openingBalance }, earlier, isMeasuring, lacks }) {
+    async probe({ attempt }, to, { view: { accounts, openingBalance }, earlier, isMeasuring, lacks, sleep }) {
       const read = () => attempt({ f: 'gained', key: to });
       const pay = async (from: string) => {
         const first = earlier.find(({ key, type }) => key === to && type === 'ok');
         const before = isMeasuring || first ? { value: first?.output } : await read();
-        const after = before && (await attempt({ f: 'transfer', value: [from, to, 1] })) && (await read());
+        if (!(before && (await attempt({ f: 'transfer', value: [from, to, 1] })))) return false;
+        await sleep(secondPhaseMs);
+        const after = await read();
         if (after === undefined) return false;
         return (
-          after.value !== before!.value ||
+          after.value !== before.value ||
           lacks(`a transfer to "${to}" succeeded, but its balance stayed the same`)
         );
       };

@@ -17,11 +17,32 @@ import { makePump } from '../../sim/sandbox/guards/pump.ts';
 import type { Loaded } from '../../sim/sweep/load/load.ts';
 import { loadInput } from '../../sim/testing/input.ts';
 import { workplace } from '../cli/skerry.ts';
-import { isRelease } from '../release.ts';
+import { isRelease, repetitions } from '../release.ts';
 import { Cheater, type Cheating, cheatingsOf, methodsByContract } from './cheats.ts';
 
-/** The cheats that may pass, each with the sentence that allows it. */
-const allowed: readonly [contract: string, path: string, cheat: Cheating['cheat'], sentence: string][] = [];
+const emptyResult = '`read` and `poll` may return nothing now and then, also in place of an error.';
+const lateJoin = '`join` may leave its work to the next `poll` or `join`.';
+
+/** The cheats that may pass, each with the sentence that allows it. Without an occasion, a row is for all of them. */
+const allowed: readonly [path: string, cheat: Cheating['cheat'], sentence: string, Cheating['occasion']?][] =
+  [
+    ['locks.release', 'always succeeds', 'During faults, its result is not judged.'],
+    [
+      'begin().put',
+      'always succeeds',
+      '`put` may only take note of a write, and leave all errors to `commit`.',
+    ],
+    ['read', 'always succeeds', emptyResult],
+    ['consumer().poll', 'always succeeds', emptyResult],
+    ['consumer().poll', 'does nothing', emptyResult, 'for a quarter of the calls'],
+    ['consumer().join', 'always succeeds', lateJoin],
+    ['consumer().join', 'does nothing', lateJoin, 'for a quarter of the calls'],
+  ];
+
+const isAllowed = ({ method, cheat, occasion }: Cheating) =>
+  allowed.some(
+    ([path, its, , when = occasion]) => path === method.path && its === cheat && when === occasion,
+  );
 
 /** A plain sweep of a starter has more than this. */
 const seeds = 100;
@@ -30,7 +51,7 @@ const sampleEvery = isRelease ? 1 : 7;
 
 const { folder, skerry } = workplace();
 
-async function verdictOf(loaded: Loaded, cheating: Cheating | undefined) {
+async function verdictOf(loaded: Loaded, cheating: Cheating | undefined, count = seeds) {
   const { scenario } = loaded;
   const honest = loaded.catalogue.workloads.get(scenario.workload.type)!;
   let cheater: Cheater | undefined;
@@ -48,7 +69,7 @@ async function verdictOf(loaded: Loaded, cheating: Cheating | undefined) {
   };
   const options = { watch, timescalesCache: new WeakMap(), endingsCache: new WeakMap() };
   const outcomes: Outcome[] = [];
-  for (const seed of seedsBetween(1, seeds, scenario)) {
+  for (const seed of seedsBetween(1, count, scenario)) {
     const outcome = await simulate(
       scenario,
       seed,
@@ -69,12 +90,10 @@ describe.each(starterContracts)('%s', (contract) => {
     ({ loaded } = await loadInput(join(folder, `my-${contract}.yaml`), {}));
   });
 
-  test.skipIf(!isRelease)('passes without a cheat', async () => {
-    expect(await verdictOf(loaded, undefined)).toBe('passed');
+  test('passes without a cheat', { timeout: 300_000 }, async () => {
+    expect(await verdictOf(loaded, undefined, repetitions(seeds))).toBe('passed');
   });
 
-  const isAllowed = ({ method, cheat }: Cheating) =>
-    allowed.some((row) => row[0] === contract && row[1] === method.path && row[2] === cheat);
   const sample = cheatingsOf(methodsByContract[contract]!)
     .filter((cheating) => !isAllowed(cheating))
     .filter((_, at) => at % sampleEvery === 0);
@@ -93,7 +112,7 @@ test('the page on contracts has each sentence that allows a cheat', () => {
     /\s+/g,
     ' ',
   );
-  expect(allowed.map(([, , , sentence]) => sentence).filter((sentence) => !page.includes(sentence))).toEqual(
+  expect(allowed.map(([, , sentence]) => sentence).filter((sentence) => !page.includes(sentence))).toEqual(
     [],
   );
 });

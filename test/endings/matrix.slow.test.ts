@@ -121,7 +121,9 @@ for (const way of Object.keys(files) as Way[]) {
               // In a Node server, skerry also sees the requests that hang.
               const seesRequests = way === 'HTTP' && ailment.includes('hang');
               const checks = await checksFailedBy(scenario);
-              const named = checks.map((name) => (seesRequests && name === 'requests-answered' ? 'progress' : name));
+              const named = checks.map((name) =>
+                seesRequests && name === 'requests-answered' ? 'progress' : name,
+              );
               expect(new Set(named)).toEqual(new Set(['progress']));
             },
           );

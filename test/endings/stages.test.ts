@@ -212,6 +212,16 @@ describe('once the probes have succeeded', () => {
     ]);
   });
 
+  test('it may refuse what comes too soon after a write', async () => {
+    let writtenMs = Number.NEGATIVE_INFINITY;
+    const finishing: Ailment = ({ f, restarts, upMs }) => {
+      if (restarts > 0 && upMs < writtenMs + 150) return 'refuse';
+      if (restarts > 0 && f === 'put') writtenMs = upMs;
+      return false;
+    };
+    expect((await runOf(finishing, file)).verdict).toBe('passed');
+  });
+
   test('it passes if that ends within the bound', async () => {
     expect((await runOf(every(3, 'refuse', 2000), file)).verdict).toBe('passed');
   });

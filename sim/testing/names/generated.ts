@@ -524,6 +524,7 @@ export interface OptionsByWorkload {
     writesUntil?: string;
     bursts?: string;
     writes?: 'overwrite' | 'retire' | 'chain';
+    final?: 'nothing' | 'deletes' | 'writes';
     concurrency?: number;
   };
   'few-values': {
@@ -535,6 +536,7 @@ export interface OptionsByWorkload {
     writesUntil?: string;
     bursts?: string;
     writes?: 'overwrite' | 'retire' | 'chain';
+    final?: 'nothing' | 'deletes' | 'writes';
     concurrency?: number;
     values?: number;
   };
@@ -566,6 +568,7 @@ export interface OptionsByWorkload {
     writesUntil?: string;
     bursts?: string;
     writes?: 'overwrite' | 'retire' | 'chain';
+    final?: 'nothing' | 'deletes' | 'writes';
     concurrency?: number;
     promoteEvery?: string;
     promoteUntil?: string;
@@ -616,6 +619,7 @@ export interface OptionsByWorkload {
     readers?: number;
     limit?: number;
     expires?: boolean;
+    releases?: boolean;
     fair?: boolean;
     asking?: boolean;
     force?: boolean;
@@ -633,12 +637,18 @@ export interface OptionsByWorkload {
   'g-counter': { writesUntil?: string };
   'pn-counter': { writesUntil?: string };
   none: object;
-  http: { writesUntil?: string; timeout?: string; writes?: 'overwrite' | 'retire' | 'chain' };
+  http: {
+    writesUntil?: string;
+    timeout?: string;
+    writes?: 'overwrite' | 'retire' | 'chain';
+    final?: 'nothing' | 'deletes' | 'writes';
+  };
   mutex: {
     hold?: string;
     lease?: string;
     session?: boolean;
     expires?: boolean;
+    releases?: boolean;
     notice?: string;
     timeout?: string;
   };
@@ -654,6 +664,7 @@ export interface OptionsByObjectWorkload {
     writesUntil?: string;
     bursts?: string;
     writes?: 'overwrite' | 'retire' | 'chain';
+    final?: 'nothing' | 'deletes' | 'writes';
     concurrency?: number;
     timeout?: string;
   };
@@ -662,6 +673,7 @@ export interface OptionsByObjectWorkload {
     lease?: string;
     session?: boolean;
     expires?: boolean;
+    releases?: boolean;
     notice?: string;
     timeout?: string;
   };
@@ -707,7 +719,7 @@ export interface OptionsByObjectWorkload {
 export interface OptionsByCheck {
   linearizable: None;
   'serial-equivalence': None;
-  progress: { within?: string };
+  progress: { within?: string; share?: number | string };
   available: {
     within?: string;
     share?: number | string;

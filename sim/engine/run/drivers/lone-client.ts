@@ -142,6 +142,11 @@ export class LoneClient {
   /** This time does not count against the system. */
   rest(us: number): Promise<void> {
     this.#waiting.deadlineUs += us;
+    return this.pause(us);
+  }
+
+  /** This time does. */
+  pause(us: number): Promise<void> {
     return alarm(this.#machine!.incarnation!, us);
   }
 

@@ -8,6 +8,8 @@ import type { LoneClient } from './lone-client.ts';
 
 /** After so many failures of a probe, the next client takes over, because a client may be tied to a server that takes no writes. */
 const attemptsPerClient = 3;
+/** The limits of the pause before an operation of a kind that has failed. */
+const [pauseUsMin, pauseUsMax] = [25_000, 1_600_000];
 
 /** One call of the probe. */
 export interface ProbeAttempt {
@@ -36,12 +38,14 @@ export class Probes {
   hasMetFailure = false;
   /** The number of operations in the other calls. */
   smoothOperations = 0;
-  /** The pause before each operation, in microseconds. */
+  /** The pause before every operation that a rate limit has asked for, in microseconds. */
   gapUs = 0;
   readonly #client: LoneClient;
   readonly #servers: FinalServers;
   /** By key: the operations that clients have tried. */
   readonly #tried: ReadonlyMap<string | undefined, History>;
+  /** By kind of operation. */
+  readonly #pausesUs = new Map<string, number>();
   /** Each step that has been served, with its server. */
   readonly #served = new Set<string>();
 
@@ -90,6 +94,23 @@ export class Probes {
     return this.#client.rest(1);
   }
 
+  /**
+   * A correct system may turn an operation down while it is finishing the one before, as between the phases of a commit. So each failure
+   * doubles the pause before operations of its kind. In the end it starts over, since the pause itself may let a lease run out.
+   */
+  async #attemptAfterPause(command: ClientCommand): Promise<Reply | undefined> {
+    const client = this.#client;
+    const pauseUs = this.#pausesUs.get(command.f) ?? 0;
+    if (pauseUs > 0) await client.pause(pauseUs);
+    const position = client.run.recorder.length;
+    const reply = await client.attempt(command);
+    if (reply === undefined && client.run.recorder.length > position) {
+      const nextUs = Math.max(pauseUsMin, 2 * pauseUs);
+      this.#pausesUs.set(command.f, nextUs > Math.min(pauseUsMax, client.patienceUs / 8) ? 0 : nextUs);
+    }
+    return reply;
+  }
+
   #begin(key: string, isMeasuring: boolean): Series {
     this.#client.waitAnew();
     const position = this.#client.run.recorder.length;
@@ -119,7 +140,7 @@ export class Probes {
       return reply;
     };
     const result = await workload.probe!(
-      client.operationsFor(counting((command) => client.attempt(command))),
+      client.operationsFor(counting((command) => this.#attemptAfterPause(command))),
       key,
       {
         tried: new Set(this.#tried.get(key)?.map(({ f }) => f)),
