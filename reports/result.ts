@@ -40,8 +40,8 @@ export interface Replay {
   readonly fate?: FailureFate;
 }
 
-/** The runs with which a saved failure is looked for: its shrunk run, other timings of that, and the run in which it was found. */
-export type RepeatedRun = 'shrunk' | 'timing' | 'original';
+/** The runs with which a saved failure is looked for: its shrunk run, other timings of that, the run in which it was found, and other seeds of its scenario. */
+export type RepeatedRun = 'shrunk' | 'timing' | 'original' | 'search';
 
 /** What such a run shows of the saved failure. */
 export type FailureSighting =
@@ -69,6 +69,8 @@ export interface FailureFate {
   readonly run: RepeatedRun;
   /** How many other timings have not shown it. Without any, a failure that is not seen does not count as gone. */
   readonly timings: number;
+  /** How many seeds of its scenario have passed. Absent if that was not searched. */
+  readonly seeds?: number;
   /** Why that run is undecided, unless the reasons of the result say so. */
   readonly reason?: RunReason | SweepReason;
 }

@@ -144,6 +144,10 @@ export function reasonText(reason: RunReason | SweepReason): string {
       return 'all requests of the test succeed one at a time, and it has no premise that says whether they did when it was kept';
     case 'one-timing':
       return 'the failure has no shrunk script that could be tried with other timings';
+    case 'no-longer-succeeds':
+      return `"${reason.f}" succeeded in the saved failure, but now never does, even without the faults, so the script may not reach the bug`;
+    case 'idle-script':
+      return `none of the faults of the saved failure (${reason.kinds.join(', ')}) has an effect any more, so the script may not reach the bug`;
     case 'missing-env-file':
       return `the failure was recorded with ${reason.file}, which is missing here`;
     case 'kept-apart':

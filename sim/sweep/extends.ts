@@ -11,7 +11,7 @@ import { withModulePath } from '../engine/scenario/module-path.ts';
 import type { DataMap, Draft, SourceData } from '../engine/scenario/notation/source.ts';
 
 /** These keys describe the results of one particular scenario, and would be wrong for any other. */
-const notInherited = ['seeds', 'expect', 'regression', 'premise'];
+const notInherited = ['seeds', 'expect', 'regression', 'saved', 'premise'];
 
 export const testedSections = ['machines', 'protocol', 'invariants', 'workload'];
 

@@ -2,12 +2,15 @@
 
 import { logLines, printable, type ReportedFinding, stateText, statusOf } from '../../../reports/index.ts';
 import { buildFinding, judgeSweep, operationLine, type Sweep } from '../../engine/index.ts';
+import { effortDefault } from '../../engine/search/effort.ts';
 import { fileTrouble, UsageError } from '../../platform/usage-error.ts';
 import { masked } from '../../programs/secrets/secrets.ts';
 import { readFailure, saveFailure } from '../../sweep/findings/failure-file.ts';
 import { identify } from '../../sweep/findings/identity.ts';
 import { sourcesOf } from '../../sweep/findings/sources.ts';
+import { loadBaseline } from '../../sweep/load/baseline.ts';
 import type { Loaded } from '../../sweep/load/load.ts';
+import { asOwnRun } from '../../sweep/runner/attempts.ts';
 import { withReplies } from '../../sweep/runner/recorded-replies.ts';
 import {
   type NamedRun,
@@ -18,7 +21,7 @@ import {
   sourceOf,
 } from '../../sweep/runner/reproduce.ts';
 import { withWorkerPool } from '../../sweep/runner/worker-pool.ts';
-import { milliseconds, shellWord } from '../arguments.ts';
+import { milliseconds, seedsDefault, shellWord } from '../arguments.ts';
 import type { Command, CommandContext, ParsedArgs } from '../command.ts';
 import { codeOf, type ExitCode, exitCodes } from '../exit.ts';
 import { checkSeed } from '../seed.ts';
@@ -88,7 +91,7 @@ export const replay: Command = {
     ],
   ],
   details: `Runs your current code, and shows the shrunk failure with its diagram. A failure file only counts as fixed if its shrunk \
-run, other timings of that run, and its original run all pass. A different failure gets a file of its own. --until, --log, --inspect, --trace and --history never start shrinking: they look at the shrunk run of a failure \
+run, other timings of that run, its original run and a search of its scenario all pass. A different failure gets a file of its own. --until, --log, --inspect, --trace and --history never start shrinking: they look at the shrunk run of a failure \
 file, and otherwise at the original run.
 Exit codes: 0 passed, 1 failed (even if the scenario expects that), 2 inconclusive, 3 the run differs although nothing has changed, \
 64 bad arguments. With --until, no checks run and the exit code is 0.`,
@@ -119,8 +122,8 @@ async function replayCommand(given: ParsedArgs, context: CommandContext): Promis
     const options = { shrunk, watchdogMs, ...shrinkingVisibly(budget, pool, context) };
     if (debugging !== undefined) {
       const stored = shrunk === 'none' ? undefined : subject.failure?.shrunk;
-      const { seed } = stored ?? subject;
-      const loaded = { ...subject.loaded, ...(stored && { scenario: stored.scenario }) };
+      const named = { ...subject.loaded, ...(stored && { scenario: stored.scenario }) };
+      const [loaded, seed] = await withFinalTimes(named, (stored ?? subject).seed, options);
       const place = given.text('pause-at');
       const rehearse = () => runOnce(loaded, seed, options);
       const isReached = place === undefined ? undefined : await debugging.placeToPause(place, rehearse);
@@ -130,6 +133,17 @@ async function replayCommand(given: ParsedArgs, context: CommandContext): Promis
       ? showResult(subject, options, given, context)
       : showState(subject, { ...options, untilUs: Math.round(untilMs * 1000) }, given, context);
   });
+}
+
+/** A saved failure first measures when its system is ready. That happens in a worker, or a debugger would stop in the wrong run. */
+async function withFinalTimes(
+  loaded: Loaded,
+  seed: string,
+  options: ReproduceOptions,
+): Promise<[Loaded, string]> {
+  if (loaded.scenario.saved === undefined) return [loaded, seed];
+  const [scenario, own] = asOwnRun({ loaded, outcome: await runOnce(loaded, seed, options) });
+  return [{ ...loaded, scenario }, own];
 }
 
 const isInspected = (given: ParsedArgs): boolean => given.flag('inspect') || given.flag('pause-at');
@@ -176,8 +190,11 @@ async function showResult(
 ): Promise<ExitCode> {
   const startMs = performance.now();
   const output = new ResultPrinter(given, context.terminal, [subject.loaded]);
+  // The other timings have about as much effort again.
+  const effort = (context.effort ?? effortDefault) / 2;
+  const search = { seeds: seedsDefault, effort, baseline: await loadBaseline() };
   const reproduction = await withProgress('replaying the run', context.terminal, (stop) =>
-    reproduce(subject, makingWayForShrinking(previewing(options, subject, context), stop)),
+    reproduce(subject, makingWayForShrinking(previewing({ ...options, search }, subject, context), stop)),
   );
   const { loaded, outcome, shrunkRun, fate, nondeterministic } = reproduction;
   const hasFailed = outcome.verdict === 'failed';
@@ -251,7 +268,10 @@ async function wordsToRepeat(
 ): Promise<string> {
   const { failure, words } = subject;
   const { seed, verdict } = finding.outcome;
-  if (newlyShrunk === undefined && !(isOther && failure !== undefined)) {
+  if (
+    newlyShrunk === undefined &&
+    !(isOther && (failure !== undefined || loaded.file !== subject.loaded.file))
+  ) {
     if (finding.shrunk !== undefined || verdict !== 'failed') return words;
     const isOtherTiming = seed !== subject.seed;
     if (isOtherTiming) return failure ? words : words.replace(/(?<= --seed )\S+/, seed);

@@ -33,6 +33,8 @@ export interface RunHooks extends Pick<BuildOptions, 'driver' | 'setUp' | 'watch
   readonly timescalesCache?: TimescalesCache;
   /** Saves each scenario with what its checks have learnt from fault-free runs. Only runs of the same programs may share it. */
   readonly endingsCache?: WeakMap<Scenario, Scenario>;
+  /** Saves when the system of a regression test is ready. Only runs of the same programs may share it. */
+  readonly readinessCache?: WeakMap<Scenario, number | undefined>;
   /** Gets the parts of the seed's own world before its first event. */
   readonly watch?: (run: Run) => void;
   /** For a trial. */

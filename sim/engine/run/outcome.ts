@@ -33,6 +33,8 @@ export interface Outcome extends Judgement, Measurements, Diagnostics {
   readonly virtualUs: number;
   /** The real time that the run took, in milliseconds. */
   readonly wallMs: number;
+  /** For a saved failure: when its system is ready if nothing goes wrong, in virtual microseconds. */
+  readonly readyUs?: number;
   /** The data requested by `RunSettings.observe`. A search uses it to choose further seeds. */
   readonly observed?: unknown;
   /**

@@ -27,7 +27,7 @@ export function withoutRandomFaults(scenario: Scenario): Scenario {
 
 /** The scenario without faults, checks and varied settings. */
 export function faultFreeScenario(scenario: Scenario): Scenario {
-  const { regression, invariants, probes, ...rest } = withoutRandomFaults(scenario);
+  const { regression, saved, invariants, probes, ...rest } = withoutRandomFaults(scenario);
   const { script, ...workload } = scenario.workload;
   return {
     ...rest,

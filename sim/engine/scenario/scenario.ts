@@ -17,6 +17,7 @@ import type { AssumedSpec } from './assumptions.ts';
 import type { Interruption } from './interruption.ts';
 import type { Machines } from './machines/spec.ts';
 import type { ReplicaSets } from './replicas/sets.ts';
+import type { SavedRun } from './saved-run.ts';
 import type { ClusterStudy } from './study.ts';
 
 export interface Scenario {
@@ -93,6 +94,8 @@ export interface Scenario {
    * serves its clients. The other checks need not have anything to judge.
    */
   readonly regression?: string;
+  /** What worked when a regression test was made. */
+  readonly saved?: SavedRun;
   /** Set if a failure file has made this a regression test only for its verdict, and the run must be the recorded one. No file has this. */
   readonly isOriginalRun?: true;
 }

@@ -10,11 +10,12 @@ import type { Scenario } from '../scenario/index.ts';
 import { isUntimed } from '../world/faults/script.ts';
 import { observeNearMisses } from './branches.ts';
 import { methodOf } from './method.ts';
+import { measureReadyUs } from './readiness.ts';
 import { parseSeed } from './seed.ts';
 import { studySystem } from './strategies/attacks/study.ts';
 import { observeAlternatives } from './strategies/fault-free.ts';
 import { aimingUntimedFaults } from './strategies/untimed/untimed.ts';
-import { retimed, timing } from './timings.ts';
+import { asPlayed, faultless } from './timings.ts';
 
 /** The observers by name. Settings refer to them by name, because a function cannot be sent to a worker. */
 const observers = { alternatives: observeAlternatives, 'near-misses': observeNearMisses };
@@ -56,9 +57,10 @@ export async function simulate(
   { observe, ...options }: RunOptions = {},
 ): Promise<Outcome> {
   const parsed = parseSeed(seed);
+  const isTimedFromReady = scenario.saved?.readyUs !== undefined || parsed.strategy === faultless;
+  const readyUs = isTimedFromReady ? await measureReadyUs(scenario, catalogue, pump, options) : undefined;
   const runWorld = (watch?: (run: Run) => void) => {
-    const [played, chosen] =
-      parsed.strategy === timing ? retimed(scenario, parsed, catalogue) : [scenario, parsed];
+    const [played, chosen] = asPlayed(scenario, parsed, catalogue, readyUs);
     const observer = observe && { observer: observers[observe] };
     return runScenario(
       played,
@@ -70,5 +72,12 @@ export async function simulate(
         whileDoing('studying the cluster before the first seed', pump, () => studySystem(...given)),
     );
   };
-  return methodOf({ scenario, catalogue }).run({ seed: parsed, catalogue, pump, options, runWorld });
+  const outcome = await methodOf({ scenario, catalogue }).run({
+    seed: parsed,
+    catalogue,
+    pump,
+    options,
+    runWorld,
+  });
+  return readyUs === undefined ? outcome : { readyUs, ...outcome };
 }

@@ -178,6 +178,10 @@ type EngineReason =
   | ({ readonly type: 'stale-baseline' } & StaleEntries)
   /** The run of a failure file passes, but there is no script to try with other timings. */
   | { readonly type: 'one-timing' }
+  /** An operation that succeeded in a saved failure now never does, even without the faults. */
+  | { readonly type: 'no-longer-succeeds'; readonly f: string }
+  /** None of the faults of a regression test has had an effect, with any timing. */
+  | { readonly type: 'idle-script'; readonly kinds: readonly FaultKind[] }
   /** A failure was recorded with an env file that is not here. */
   | { readonly type: 'missing-env-file'; readonly file: string }
   /** In no run was anything requested, sent or asserted. */

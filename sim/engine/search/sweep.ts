@@ -15,6 +15,7 @@ import { methodOf } from './method.ts';
 import { neverJudged, reportedIn, unsentOperations, unusedChecks } from './offers.ts';
 import { combinedAvailability, median, metricsOf } from './statistics.ts';
 import type { Medians, Sweep, SweepFacts, SweepReason } from './sweep-result.ts';
+import { isFaultless } from './timings.ts';
 import { unproven, wasStruck } from './unproven.ts';
 
 /** So many seeds are enough to expect that everything rare has happened at least once. */
@@ -175,7 +176,7 @@ function inconclusiveReasons(
     (outcome) => isUnjudged(outcome, reported) || method.isShare(outcome.seed),
   );
   const isFew = seeds < rareSeedsMin;
-  if (unjudged !== undefined || haveSeenTooLittle(inconclusive, seeds, scenario)) {
+  if (unjudged !== undefined || haveSeenTooLittle(inconclusive, outcomes, scenario)) {
     const { seed, reasons } = unjudged ?? inconclusive[0]!;
     return [
       { type: 'inconclusive-seeds', inconclusive: inconclusive.length, seeds, first: { seed, reasons } },
@@ -226,9 +227,19 @@ function busyRunsMin(scenario: Scenario, seeds: number): number {
  * Whether too few runs had anything to judge. Uneventful runs are normal, as long as another one has passed. A check may have seen too
  * little in a tenth of the runs, or in half of them if their length is drawn, since most are then short on purpose.
  */
-function haveSeenTooLittle(inconclusive: readonly Outcome[], seeds: number, scenario: Scenario): boolean {
-  // Many timings of a regression test miss the moment at which its check has something to judge.
-  if (scenario.regression !== undefined) return inconclusive.length === seeds;
+function haveSeenTooLittle(
+  inconclusive: readonly Outcome[],
+  all: readonly Outcome[],
+  scenario: Scenario,
+): boolean {
+  const seeds = all.length;
+  // Many timings of a regression test miss the moment at which its check has something to judge. A run without its faults shows nothing of its bug.
+  if (scenario.regression !== undefined) {
+    const judged =
+      all.filter((outcome) => !isFaultless(outcome)).length -
+      inconclusive.filter((outcome) => !isFaultless(outcome)).length;
+    return inconclusive.length > 0 && judged === 0;
+  }
   const eventful = inconclusive.filter((outcome) => !isUneventful(outcome));
   return inconclusive.length === seeds || eventful.length * (isOpen(scenario, 'duration') ? 2 : 10) > seeds;
 }

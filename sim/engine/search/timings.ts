@@ -13,6 +13,7 @@ import { runsProcesses } from '../scenario/machines/spec.ts';
 import { hasRandomFaults } from '../scenario/scenario.ts';
 import type { Searchable } from './method.ts';
 import { methodOf } from './method.ts';
+import { latenessUsOf, pinnedBaseOf, postponed, type Waits, waitsFor } from './readiness.ts';
 
 export const timing: Strategy = {
   name: 'timing',
@@ -20,6 +21,20 @@ export const timing: Strategy = {
   appliesTo: () => false,
   install: ({ nemesis }) => nemesis?.start(),
 };
+
+export const isOtherTiming = ({ seed }: Pick<Outcome, 'seed'>): boolean => seed.endsWith(`+${timing.name}`);
+
+/** A true fix may make an operation fail during a fault. Without the faults, it must still succeed. */
+export const faultless: Strategy = {
+  ...timing,
+  name: 'faultless',
+  about: 'The operations of a script happen without its faults.',
+};
+
+/** The first has the saved timing. The others give an operation that is unlucky with that a few more chances. */
+export const faultlessSeeds = [1, 2, 3, 4].map((number) => `${number}+${faultless.name}`);
+
+export const isFaultless = ({ seed }: Pick<Outcome, 'seed'>): boolean => faultlessSeeds.includes(seed);
 
 /** How many timings are tried for programs. */
 const ofPrograms = 40;
@@ -41,10 +56,55 @@ export function timingSeeds(searched: Searchable, outcomes: readonly Outcome[]):
   const fitting = runsProcesses(searched.scenario.machines)
     ? ofPrograms
     : Math.min(max, Math.max(min, Math.floor(events / outcomes[0]!.events)));
-  return Array.from(
+  const timings = Array.from(
     { length: methodOf(searched).isMinimal ? 1 : fitting },
     (_, index) => `${index + 1}+${timing.name}`,
   );
+  return searched.scenario.saved?.succeeded.length ? [...timings, ...faultlessSeeds] : timings;
+}
+
+/**
+ * The scenario and the random choices that any seed of a scenario stands for.
+ * @param readyUs when the system is ready now, if the scenario says when it was
+ */
+export function asPlayed(
+  scenario: Scenario,
+  seed: Seed,
+  catalogue: Catalogue,
+  readyUs: number | undefined,
+): [Scenario, Seed] {
+  const isRate = () => classOf(scenario.regression ?? '', catalogue) === 'rate';
+  const isSaved = scenario.saved !== undefined && !isRate();
+  const lateUs = isSaved ? latenessUsOf(scenario, readyUs) : 0;
+  const onTime = scenario.saved ? postponed(scenario, waitsFor(lateUs)) : scenario;
+  const pinned = () => ({ ...seed, base: pinnedBaseOf(scenario) ?? seed.base });
+  if (seed.strategy === faultless) {
+    const [timed, chosen] =
+      seed.text === faultlessSeeds[0] ? [onTime, pinned()] : retimed(onTime, seed, catalogue);
+    // Final reads and probes would succeed in place of the script's own operations.
+    return [{ ...timed, faults: [], readBack: 'none', probes: 'none' }, chosen];
+  }
+  if (seed.strategy !== timing) return [onTime, seed];
+  if (!isSaved) return retimed(onTime, seed, catalogue);
+  const number = Number(seed.base) || 1;
+  // The bug may not care when the system is ready.
+  if (number === 1 && lateUs !== 0) return [postponed(scenario, waitsFor(0)), pinned()];
+  return retimed(postponed(scenario, waitsOfTiming(number, lateUs)), seed, catalogue);
+}
+
+/** Only the first start is measured, and only roughly, so the timings differ in how long they wait. */
+function waitsOfTiming(number: number, lateUs: number): Waits {
+  const { startUs, restartUs } = waitsFor(lateUs);
+  // A restart alone may have become slower, as when a log is now recovered.
+  if (number % 7 === 0)
+    return {
+      startUs: startUs && startUs + 1_000_000,
+      restartUs: restartUs + (1_000_000 << ((number / 7) % 4)),
+    };
+  // A bug of the start itself may happen as early as before.
+  if (number % 9 === 0) return waitsFor(0);
+  // A slower election does not delay a follower that restarts.
+  return { startUs, restartUs: number % 3 === 0 ? 0 : restartUs };
 }
 
 /** The scenario and the random choices that a seed `N+timing` stands for. */
@@ -55,7 +115,7 @@ export function retimed(scenario: Scenario, seed: Seed, catalogue: Catalogue): [
   // A check of rates says nothing about faults of other lengths.
   if (classOf(scenario.regression ?? '', catalogue) === 'rate') return [scenario, seed];
   // With the pinned seed, the same server is likely to lead, so that the faults strike the right one.
-  const base = (number % 2 === 0 && /^\d+/.exec(scenario.seeds[0] ?? '')?.[0]) || seed.base;
+  const base = (number % 2 === 0 && pinnedBaseOf(scenario)) || seed.base;
   // The probes show that a fix has not merely stopped the system from serving.
   const probed: Scenario = { probes: 'last', ...scenario };
   // Every other one of the timings with the pinned seed is aimed at syncs that nobody waits for.

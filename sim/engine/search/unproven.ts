@@ -1,12 +1,13 @@
 /** What the runs of a sweep must have shown, all together, before it can pass. */
 
-import { groupBy } from '../../check/collections.ts';
+import { distinctBy, groupBy } from '../../check/collections.ts';
 import type { KindCounts, Outcome } from '../run/outcome.ts';
 import { hasRandomFaults, type Scenario, type ScriptedOperation } from '../scenario/scenario.ts';
 import type { Searchable } from './method.ts';
 import { methodOf } from './method.ts';
 import { unobserved } from './offers.ts';
 import type { SweepReason } from './sweep-result.ts';
+import { isFaultless, isOtherTiming } from './timings.ts';
 import { neverDelivered } from './undelivered.ts';
 
 /**
@@ -19,7 +20,12 @@ export function unproven(searched: Searchable, outcomes: readonly Outcome[]): Sw
   const method = methodOf(searched);
   const { workload, regression, atLeast } = scenario;
   if (regression !== undefined) {
-    const gone = [...unobserved(searched, regression, outcomes), ...outdated(searched, outcomes)];
+    const stopped = noLongerSucceeding(scenario, outcomes);
+    const gone = [
+      ...unobserved(searched, regression, outcomes),
+      ...(stopped.length > 0 ? stopped : outdated(searched, outcomes)),
+      ...idleScript(searched, outcomes),
+    ];
     return gone.length > 0 ? gone : method.unproven(outcomes);
   }
   const omitted = omittedIn(scenario);
@@ -94,6 +100,25 @@ function unreached(outcomes: readonly Outcome[]): SweepReason[] | undefined {
   const [address, other] = reached;
   const isAlone = other === undefined && !contacts.some(({ arePeersConnected }) => arePeersConnected);
   return address !== undefined && isAlone ? [{ type: 'lone-server', address }] : undefined;
+}
+
+/** The kinds of operation that succeeded in a saved failure, and now never do, even without its faults. */
+function noLongerSucceeding({ saved }: Scenario, outcomes: readonly Outcome[]): SweepReason[] {
+  const calm = outcomes.filter(isFaultless);
+  if (saved === undefined || calm.length === 0) return [];
+  return saved.succeeded
+    .filter((f) => !calm.some(({ exercised }) => exercised?.kinds[f]?.succeeded))
+    .map((f) => ({ type: 'no-longer-succeeds', f }));
+}
+
+/** A regression test has not met its bug if no timing lets any of its faults take effect, as when the message that it drops was renamed. */
+function idleScript(searched: Searchable, outcomes: readonly Outcome[]): SweepReason[] {
+  const { faults, without = [] } = searched.scenario;
+  const kinds = distinctBy(faults.map(({ fault }) => fault.kind)).filter((kind) => !without.includes(kind));
+  // A clock is wrong whether or not anybody reads it, and not to read it is the usual fix.
+  if (kinds.length === 0 || kinds.includes('clock') || methodOf(searched).isMinimal) return [];
+  const hasStruck = (outcome: Outcome) => kinds.some((kind) => outcome.faults[kind]);
+  return outcomes.some(isOtherTiming) && !outcomes.some(hasStruck) ? [{ type: 'idle-script', kinds }] : [];
 }
 
 /** A regression test without faults tests nothing once an operation that its bug needs can no longer succeed, as when it was renamed. */

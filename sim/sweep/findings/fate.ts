@@ -11,7 +11,7 @@ import { isSettled } from './identity.ts';
 /** What each run has shown. One that was not performed is absent. */
 export type Sightings = Readonly<Partial<Record<RepeatedRun, FailureSighting | undefined>>>;
 
-const runs: readonly RepeatedRun[] = ['shrunk', 'timing', 'original'];
+const runs: readonly RepeatedRun[] = ['shrunk', 'timing', 'original', 'search'];
 
 /** A sighting outweighs all later ones: nothing is called gone while any run may still show it. */
 const byWeight: readonly FailureSighting[] = [
@@ -27,10 +27,13 @@ const byWeight: readonly FailureSighting[] = [
 
 /** @param timings how many other timings have not shown the saved failure */
 export function fateOf(seen: Sightings, timings = 0): FailureFate {
-  // Once the shrunk run and its timings have ruled the failure out, it does not matter how far the original run gets.
+  // Once the shrunk run and its timings have ruled the failure out, it does not matter how far the longer runs get.
   const isRuledOut = seen.shrunk !== undefined && timings > 0;
-  const sightings: Sightings =
-    isRuledOut && seen.original === 'hidden' ? { ...seen, original: 'different' } : seen;
+  const sightings: Sightings = {
+    ...seen,
+    ...(isRuledOut && seen.original === 'hidden' && { original: 'different' }),
+    ...(seen.search === 'hidden' && { search: 'different' }),
+  };
   for (const sighting of byWeight) {
     const run = runs.find((each) => sightings[each] === sighting);
     if (run !== undefined) return { sighting, run, timings };
@@ -61,9 +64,9 @@ export const resembles = (violation: Violation, saved: Pick<Violation, 'check' |
     : hasSameSymptom(causeOf(violation), saved.cause);
 
 /**
- * Compares the original run of a failure file, which still has the saved symptom, with the saved failure. Shrinking may have chosen one
+ * Compares the original run of a failure file, or another seed of its scenario, which has the saved symptom, with the saved failure. Shrinking may have chosen one
  * of several bugs in that run, so the symptom alone proves nothing.
- * @param shrunk what the original run shrinks to now
+ * @param shrunk what that run shrinks to now
  */
 export function likenessOf(
   failure: Pick<Failure, 'violations' | 'shrunk'>,

@@ -16,7 +16,7 @@ import { restartsAll } from '../../engine/scenario/catalogue/stall.ts';
 import { methodOf } from '../../engine/search/method.ts';
 import { parseSeed } from '../../engine/search/seed.ts';
 import { hasOnlyWarnings, isUnjudged } from '../../engine/search/sweep.ts';
-import { hasTimings, retimed } from '../../engine/search/timings.ts';
+import { asPlayed, faultless, hasTimings, timing } from '../../engine/search/timings.ts';
 import { changedEnvFiles } from '../../programs/secrets/secrets.ts';
 import { near } from '../../sandbox/modules/module-error.ts';
 import { timingsIn } from '../../web/races/results.ts';
@@ -102,7 +102,7 @@ const asJudged = ({ failure }: Sought, scenario: Scenario): Scenario =>
   isWarning(failure?.violations[0] ?? {}) ? { ...scenario, warnings: 'fail' } : scenario;
 
 /** What a run shows of the saved failure, going by its symptoms alone. */
-function sightingIn(subject: Sought, { scenario }: Loaded, outcome: Outcome): FailureSighting {
+export function sightingIn(subject: Sought, { scenario }: Loaded, outcome: Outcome): FailureSighting {
   if (outcome.verdict === 'passed') return 'none';
   if (outcome.verdict === 'inconclusive') {
     // The few operations of a test may show too little after a fix. Its other timings, which have probes, decide then.
@@ -195,9 +195,14 @@ async function searchTimings(
 }
 
 /** Another timing as a scenario and a seed of its own, which no longer depend on the run that they were derived from. */
-export function asOwnRun({ loaded, outcome }: ReplayAttempt): [Scenario, string] {
-  const [shifted, { base }] = retimed(loaded.scenario, parseSeed(outcome.seed), loaded.catalogue);
-  return [shifted, base];
+export function asOwnRun({ loaded, outcome }: Omit<ReplayAttempt, 'sighting'>): [Scenario, string] {
+  const [shifted, { base, text, strategy }] = asPlayed(
+    loaded.scenario,
+    parseSeed(outcome.seed),
+    loaded.catalogue,
+    outcome.readyUs,
+  );
+  return [shifted, strategy === timing || strategy === faultless ? base : text];
 }
 
 /** Whether another timing also fails without faults, although the saved failure needs a certain kind. It may then have met another bug. */

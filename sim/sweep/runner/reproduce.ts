@@ -31,6 +31,7 @@ import {
   type Timings,
   unlessInterrupted,
 } from './attempts.ts';
+import { type OrdinarySearch, type SearchPlan, searchScenario } from './ordinary-search.ts';
 import type { JobRunner } from './worker-pool.ts';
 
 export { envChangesSince, type NamedRun, runOnce };
@@ -40,9 +41,9 @@ export { envChangesSince, type NamedRun, runOnce };
  * @param failed the scenario of the run that has failed. Unless it is the original one, no file describes it.
  */
 export function sourceOf({ loaded, failure }: NamedRun, failed = loaded): Loaded {
-  if (failure === undefined) return loaded;
+  if (failure === undefined) return failed;
   const source = { ...loaded, ...failure.scenario, scenario: failure.scenario.value };
-  if (failed === loaded) return source;
+  if (failed === loaded || failed.scenario === source.scenario) return source;
   const { scenario } = failed;
   return { ...source, scenario, hash: sha256(JSON.stringify(scenario)), set: undefined, owner: undefined };
 }
@@ -68,6 +69,8 @@ export interface ReproduceOptions {
   readonly shrunk: 'none' | 'stored' | 'any' | 'new';
   /** Makes a new shrunk run. Returns undefined if that is not possible. */
   shrink(loaded: Loaded, outcome: Outcome): Promise<Shrunk | undefined>;
+  /** With this, a failure that seems to be fixed is also looked for in the scenario in which it was found. */
+  readonly search?: SearchPlan | undefined;
   readonly signal: AbortSignal;
   readonly pool: JobRunner;
   readonly watchdogMs?: number | undefined;
@@ -75,7 +78,7 @@ export interface ReproduceOptions {
 
 /** The result of repeating a run with the current code. */
 export interface Reproduction {
-  /** The original run, unless the shrunk run of the failure file, or another timing of it, says more. */
+  /** The original run, unless the shrunk run of the failure file, another timing of it or another seed says more. */
   readonly outcome: Outcome;
   /** The scenario of `outcome`. */
   readonly loaded: Loaded;
@@ -87,7 +90,7 @@ export interface Reproduction {
   readonly newlyShrunk?: Shrunk | undefined;
   /** Present for a failure file, and for a regression test whose own run passes. */
   readonly fate?: FailureFate | undefined;
-  /** Whether `outcome` has a different failure from the saved one. */
+  /** Whether `outcome` has a different failure from the saved one, or is another seed of its scenario. */
   readonly isOther: boolean;
   /** Why nothing is proved, although `outcome` does not fail. */
   readonly doubts: readonly SweepReason[];
@@ -103,9 +106,11 @@ export interface Reproduction {
 export async function reproduce(subject: NamedRun, options: ReproduceOptions): Promise<Reproduction> {
   const { loaded, failure } = subject;
   const search = await searchFor(subject, options);
-  const { shrunk, original, timings } = search;
-  const telling = mostTelling(search);
-  const isNewRun = failure !== undefined && telling !== original && isOtherFailure(telling.sighting);
+  const { shrunk, original, timings, ordinary } = search;
+  const found = ordinary?.failing;
+  const telling = found ?? mostTelling(search);
+  const isNewRun =
+    failure !== undefined && !found && telling !== original && isOtherFailure(telling.sighting);
   const shown = isNewRun && telling !== shrunk ? await standingAlone(subject, telling, options) : telling;
 
   const showsStored =
@@ -115,18 +120,24 @@ export async function reproduce(subject: NamedRun, options: ReproduceOptions): P
   const stored = showsStored ? withOutcome(failure!.shrunk!, shrunk!.outcome) : undefined;
   const mayShrink = isNewRun
     ? !methodOf(shown.loaded).isMinimal
-    : shown === original && (timings === undefined || shown.sighting !== 'none');
+    : shown === found || (shown === original && (timings === undefined || shown.sighting !== 'none'));
   const newlyShrunk = mayShrink
     ? await unlessInterrupted(shrunkAnew(shown, stored, options), options)
     : undefined;
   const recorded = newlyShrunk?.outcome.record === undefined ? stored : newlyShrunk;
 
-  const likeness =
-    failure && original?.sighting === 'same'
-      ? likenessOf(failure, original.outcome, newlyShrunk)
-      : original?.sighting;
-  const sightings = { shrunk: shrunk?.sighting, timing: timings?.sighting, original: likeness };
-  const fate = (failure ?? timings) && withReason(fateOf(sightings, timings?.cleared), search, shown);
+  const likenessIn = (run: ReplayAttempt | undefined) =>
+    failure && run?.sighting === 'same' ? likenessOf(failure, run.outcome, newlyShrunk) : run?.sighting;
+  const sightings = {
+    shrunk: shrunk?.sighting,
+    timing: timings?.sighting,
+    original: likenessIn(original),
+    search: likenessIn(found) ?? ordinary?.sighting,
+  };
+  const fate = (failure ?? timings) && {
+    ...withReason(fateOf(sightings, timings?.cleared), search, shown),
+    ...(ordinary && { seeds: ordinary.passed }),
+  };
   return {
     outcome: shown.outcome,
     loaded: shown.loaded,
@@ -134,11 +145,13 @@ export async function reproduce(subject: NamedRun, options: ReproduceOptions): P
     shrunkRun: shrunk?.outcome,
     newlyShrunk,
     fate,
-    isOther: fate !== undefined && isOtherFailure(shown === original ? likeness : shown.sighting),
+    isOther:
+      fate !== undefined &&
+      (shown === found || isOtherFailure(shown === original ? sightings.original : shown.sighting)),
     doubts: fate && shown.sighting === 'none' ? doubtsAbout(fate, timings) : [],
     nondeterministic: [
       ...differences(subject, original?.outcome, shrunk?.outcome),
-      ...(timings?.unrepeatable ? [timings.unrepeatable] : []),
+      ...[timings, ordinary].flatMap((each) => each?.unrepeatable ?? []),
     ],
   };
 }
@@ -148,6 +161,7 @@ interface Search {
   readonly shrunk?: ReplayAttempt | undefined;
   readonly original?: ReplayAttempt | undefined;
   readonly timings?: Timings | undefined;
+  readonly ordinary?: OrdinarySearch | undefined;
 }
 
 async function searchFor(subject: NamedRun, options: ReproduceOptions): Promise<Search> {
@@ -165,20 +179,24 @@ async function searchFor(subject: NamedRun, options: ReproduceOptions): Promise<
   // A command that looks inside a failure must not be led away to another one.
   const staysWithOriginal = original?.sighting === 'same' && ['none', 'stored'].includes(options.shrunk);
   const triesTimings = isMissed && hasTimings(shortest.loaded.scenario) && !hasSeed && !staysWithOriginal;
-  return {
-    shrunk,
-    original,
-    timings: triesTimings ? await otherTimings(subject, shortest, options) : undefined,
-  };
+  const timings = triesTimings ? await otherTimings(subject, shortest, options) : undefined;
+  const seemsFixed =
+    timings?.sighting === 'none' && [shrunk, original].every((run) => (run?.sighting ?? 'none') === 'none');
+  // The one other timing of an experiment is a search of all its schedules.
+  const plan = seemsFixed && !methodOf(shortest.loaded).isMinimal ? options.search : undefined;
+  return { shrunk, original, timings, ordinary: plan && (await searchScenario(subject, plan, options)) };
 }
 
 /** Why a run that does not fail proves nothing. */
-const doubtsAbout = (fate: FailureFate, timings: Timings | undefined): readonly SweepReason[] =>
-  fate.sighting === 'none' && fate.timings === 0 ? [{ type: 'one-timing' }] : (timings?.doubts ?? []);
+const doubtsAbout = (fate: FailureFate, timings: Timings | undefined): readonly SweepReason[] => {
+  if (fate.run === 'search' && fate.sighting === 'undecided') return [{ type: 'interrupted' }];
+  return fate.sighting === 'none' && fate.timings === 0 ? [{ type: 'one-timing' }] : (timings?.doubts ?? []);
+};
 
 /** Adds why a fate is undecided, unless the report of the run that is shown says so. */
 function withReason(fate: FailureFate, search: Search, shown: ReplayAttempt): FailureFate {
   if (fate.sighting !== 'undecided') return fate;
+  if (fate.run === 'search') return { ...fate, reason: { type: 'interrupted' } };
   const [reason, isReported] =
     fate.run === 'timing'
       ? [search.timings!.doubts[0], shown.sighting === 'none']

@@ -15,6 +15,7 @@ export class RunMemory {
   readonly caches = {
     agendas: new WeakMap(),
     timescalesCache: new WeakMap(),
+    readinessCache: new WeakMap(),
     endingsCache: new WeakMap(),
   } satisfies RunOptions;
   readonly #failures = new Map<string, JobResult>();

@@ -140,7 +140,7 @@ class Resolver {
     const { nodes, options, workload, checks, standbyChecks } = resolved;
     const { schema, name, about, machines, replicas, duration, recovery, network, clocks, disk } =
       this.#sections;
-    const { faults, nemesis, seeds, expect, limits, ties, atLeast, core, buggify, without, spares } =
+    const { faults, nemesis, seeds, expect, limits, ties, atLeast, core, buggify, without, spares, saved } =
       this.#sections;
     const { regression, invariants, readBack, probes, temporary, warnings, date, assumes, study, omitted } =
       this.#sections;
@@ -191,6 +191,7 @@ class Resolver {
       ties,
       atLeast,
       ...(regression !== undefined && { regression }),
+      ...(saved && { saved }),
       ...valuesFor(pluginKeys(this.#catalogue, 'sections'), this.#sections),
     };
   }

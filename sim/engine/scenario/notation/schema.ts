@@ -14,6 +14,7 @@ import { timedFault } from '../faults/timed-fault.ts';
 import { invariants } from '../invariants.ts';
 import { machinesSection } from '../machines/section.ts';
 import { replicas } from '../replicas/notation.ts';
+import { savedRun } from '../saved-run.ts';
 import {
   type Expectation,
   failsWithinDefault,
@@ -469,6 +470,7 @@ export const scenarioFile = map({
         "sweep then also runs the file's operations and faults with different timings, and passes if none of those runs " +
         'violates a check, that check holds, and the system still serves its clients.',
     ),
+  saved: savedRun.optional(),
 });
 
 /** The sections of a file, with the kinds of machines that a catalogue has, and the keys of its plug-ins. */

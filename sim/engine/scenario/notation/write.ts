@@ -18,6 +18,7 @@ import { systemOf } from '../machines/system.ts';
 import { drawableSettings, isOpen } from '../open.ts';
 import { patientProgressMs, progressCheck } from '../progress-bound.ts';
 import { configuredParts, promisedProgressOf, promisesIn, workloadDefaults } from '../promises.ts';
+import { writeSavedRun } from '../saved-run.ts';
 import {
   type CheckSpec,
   type Scenario,
@@ -141,6 +142,7 @@ function writeSections(scenario: Scenario, catalogue: Catalogue): WrittenScenari
       ...(roles && { roles: [...roles] }),
     },
     ...(scenario.regression !== undefined && { regression: scenario.regression }),
+    ...(scenario.saved && { saved: writeSavedRun(scenario.saved) }),
     ...structuredClone(valuesFor(pluginKeys(catalogue, 'sections'), scenario)),
   };
 }

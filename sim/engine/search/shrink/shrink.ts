@@ -16,6 +16,7 @@ import { asRegression } from '../../scenario/regression.ts';
 import { drawsReadBack } from '../../scenario/scenario.ts';
 import { checksIn } from '../../scenario/standby-checks.ts';
 import { methodOf } from '../method.ts';
+import { latenessUsOf, postponed, waitsFor } from '../readiness.ts';
 import { parseSeed } from '../seed.ts';
 import { Spending, shrinkBudgetDefault } from './budget.ts';
 import { groupsOf } from './groups.ts';
@@ -24,6 +25,7 @@ import { Leeway } from './leeway.ts';
 import { minimal } from './minimal.ts';
 import { decisiveDraws, neededFaults, neededSettings } from './necessity.ts';
 import { lastPasses, polish, removals, round } from './passes.ts';
+import { withSavedRun } from './saved-run.ts';
 import { type Pass, Shrinker, type ShrinkOptions, type Trial } from './shrinker.ts';
 import { asShrunk, type Shrunk, sizeOf, withError } from './shrunk.ts';
 import { walk } from './walk.ts';
@@ -38,12 +40,13 @@ const groupMax = 8;
  * @returns undefined if the run has not failed, or if it no longer does once its faults are listed
  */
 export async function shrink(
-  scenario: Scenario,
+  given: Scenario,
   outcome: Outcome,
   trial: Trial,
   options: ShrinkOptions,
 ): Promise<Shrunk | undefined> {
   if (outcome.violations.length === 0) return undefined;
+  const scenario = given.saved ? postponed(given, waitsFor(latenessUsOf(given, outcome.readyUs))) : given;
   const spending = new Spending(
     { ...shrinkBudgetDefault, ...options.budget },
     options.nowMs,
@@ -186,8 +189,9 @@ async function shrinkPlan(
       : await shrinker.counted('random choices', () => decisiveDraws(shrinker, recorded));
   const { best, seed, passes, errors } = shrinker;
   const { runs, wallMs, ranOutOfTime, hasGivenUp } = spending;
+  const smallest = { ...best, seeds: [seed] };
   return {
-    scenario: { ...best, seeds: [seed] },
+    scenario: options.isStopped?.() ? smallest : await withSavedRun(smallest, recorded, trial),
     seed,
     outcome: recorded,
     check,

@@ -1,0 +1,102 @@
+/**
+ * Searches the scenario of a saved failure as `skerry run` does. Half a fix often closes the one way that the shrunk script takes to a
+ * bug, whatever its timing, and leaves the others open.
+ */
+
+import type { FailureSighting } from '../../../reports/index.ts';
+import type { Nondeterminism, Outcome } from '../../engine/index.ts';
+import { gainsFromBranches } from '../../engine/search/branches.ts';
+import { gainsFromEffort } from '../../engine/search/effort.ts';
+import { methodOf } from '../../engine/search/method.ts';
+import { seedsOf } from '../../engine/search/seeds.ts';
+import type { Baseline } from '../findings/baseline.ts';
+import { looksTolerated } from '../findings/identity.ts';
+import { type Loaded, loadScenario } from '../load/load.ts';
+import {
+  type AttemptOptions,
+  attempt,
+  type NamedRun,
+  type ReplayAttempt,
+  sightingIn,
+  unlessInterrupted,
+} from './attempts.ts';
+import { sweep } from './sweep.ts';
+
+export interface SearchPlan {
+  /** How many seeds run at least. */
+  readonly seeds: number;
+  /** In events; see `effortDefault`. */
+  readonly effort: number;
+  /** The findings that it accepts do not count, unless they look like the saved one. */
+  readonly baseline?: Baseline | undefined;
+}
+
+export interface OrdinarySearch {
+  /** `undecided` if it was interrupted. */
+  readonly sighting: FailureSighting;
+  /** How many seeds have passed. */
+  readonly passed: number;
+  /** The first seed that has failed. */
+  readonly failing?: ReplayAttempt;
+  /** A seed that did not fail again when it was repeated. */
+  readonly unrepeatable?: Nondeterminism;
+}
+
+/** Undefined if it is not known in which scenario the failure was found. */
+export async function searchScenario(
+  subject: NamedRun,
+  plan: SearchPlan,
+  options: AttemptOptions,
+): Promise<OrdinarySearch | undefined> {
+  const loaded = await originOf(subject);
+  if (loaded === undefined || loaded.scenario.regression !== undefined) return undefined;
+  const search = await unlessInterrupted(searchSeeds(subject, expectingPass(loaded), plan, options), options);
+  return search ?? { sighting: 'undecided', passed: 0 };
+}
+
+/** The scenario that a failure file has recorded, or the one that a regression test extends. */
+async function originOf({ loaded, failure }: NamedRun): Promise<Loaded | undefined> {
+  if (failure !== undefined) return { ...loaded, scenario: failure.scenario.value };
+  const base = loaded.scenarioFiles.slice(1).find((file) => /\.ya?ml$/.test(file));
+  const loading = base === undefined ? undefined : await loadScenario(base);
+  return loading?.ok ? loading.loaded : undefined;
+}
+
+const expectingPass = (loaded: Loaded): Loaded =>
+  loaded.scenario.expect.verdict === 'passed'
+    ? loaded
+    : { ...loaded, scenario: { ...loaded.scenario, expect: { verdict: 'passed' } } };
+
+async function searchSeeds(
+  subject: NamedRun,
+  loaded: Loaded,
+  { seeds: count, effort, baseline }: SearchPlan,
+  options: AttemptOptions,
+): Promise<OrdinarySearch> {
+  const { scenario } = loaded;
+  const { pool, watchdogMs, signal } = options;
+  const seeds = seedsOf({ kind: 'range', from: 1, to: count }, scenario);
+  const isTolerated = (outcome: Outcome) =>
+    sightingIn(subject, loaded, outcome) !== 'same' && looksTolerated(loaded, outcome, baseline);
+  const { outcomes } = await sweep(loaded, {
+    pool,
+    watchdogMs,
+    signal,
+    seeds,
+    // The agenda of a search method knows no effort, and may take many minutes.
+    whole: methodOf(loaded).plan === undefined ? { seeds } : undefined,
+    effort: gainsFromEffort(scenario) ? effort : undefined,
+    branches: gainsFromBranches(scenario),
+    runsOnce: true,
+    untilFailure: true,
+    isTolerated,
+  });
+  signal.throwIfAborted();
+  const passed = outcomes.filter(({ verdict }) => verdict === 'passed').length;
+  const failed = outcomes.find((outcome) => outcome.verdict === 'failed' && !isTolerated(outcome));
+  if (failed === undefined) return { sighting: 'none', passed };
+  const failing = await attempt(subject, loaded, failed.seed, options);
+  if (failing.outcome.verdict === 'failed') return { sighting: failing.sighting, passed, failing };
+  const fingerprints = [failed.fingerprint, failing.outcome.fingerprint] as const;
+  return { sighting: 'unrepeatable', passed, unrepeatable: { seed: failed.seed, fingerprints } };
+}
