@@ -58,6 +58,7 @@ export const standingSigns: Readonly<Record<EndStateRow['standing'], string>> = 
 const verdictTexts: Readonly<Record<EndVerdict, string>> = {
   complete: 'done',
   undone: 'nothing done',
+  counted: 'higher counter',
   open: 'other',
   partial: 'partial write',
   endless: 'endless work',
@@ -153,6 +154,7 @@ function withStanding(row: EndStateRow, state: EndState, findings: readonly Repo
   const { accepted, isOpen, file, replay } =
     findings.find(({ cause }) => cause?.name === state.finding) ?? {};
   if (accepted) return { ...row, standing: 'good', verdict: 'accepted' };
+  if (state.verdict === 'counted') return { ...row, standing: 'open', replay };
   if (state.verdict !== 'open') return { ...row, replay };
   return {
     ...row,

@@ -52,6 +52,7 @@ const titles: Readonly<Record<Omission['reason'], string>> = {
   'second-faults': 'some of the faults during a recovery',
   missed: 'some faults whose step did not occur again',
   'other-state': 'an end state that only a sweep of the whole scenario judges',
+  unfinished: 'experiments whose queued work never ended',
   unconfirmed: 'suspects that a fresh start did not confirm',
   abandoned: 'the other schedules of requests that violate another check',
   'order-dependent': 'what depends on the order of a large burst with distinct values',

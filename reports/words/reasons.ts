@@ -82,6 +82,8 @@ export function reasonText(reason: RunReason | SweepReason): string {
       return `no write has changed anything, so no read could be stale: ${idleFieldsText(reason.idleFields)}`;
     case 'untested-routes':
       return untestedText(reason.routes);
+    case 'unfinished-work':
+      return `work in the background kept changing ${abridged(reason.places)}, so the results could not be compared. If it takes minutes, say so on its request, as in background: 10m. If it recurs on purpose, list what it changes under ignore`;
     case 'locked-out':
       return reason.text;
     case 'open-end-states':

@@ -42,6 +42,7 @@ export interface StepFault {
 /**
  * From the best to the worst:
  * - `complete`: as without the fault. `undone`: as if nothing had happened.
+ * - `counted`: as without the fault, except for a higher counter that nobody sees, in a row that the work has created. It only warns.
  * - `open`: only the owner of the system can tell.
  * - `partial`: a part of the work is done, and nothing has tried to repair that.
  * - `endless`: the work never ends.
@@ -52,6 +53,7 @@ export interface StepFault {
 export const endVerdicts = [
   'complete',
   'undone',
+  'counted',
   'open',
   'partial',
   'endless',
@@ -188,6 +190,7 @@ export const stepFaultsText = (faults: readonly StepFault[]): string =>
   faults.map(stepFaultText).join(', and then ');
 
 export const bugKinds: Partial<Record<EndVerdict, Exclude<WebBugKind, 'race condition' | 'hang'>>> = {
+  counted: 'repeated effect',
   open: 'other end state',
   partial: 'partial write',
   endless: 'endless work',

@@ -41,6 +41,8 @@ export interface Agenda {
   readonly retentionsUs: ReadonlyMap<string, number>;
   /** The tables, keys and files that change while the system is idle, and that no request writes. */
   readonly ambient: readonly string[];
+  /** All places that change while the system is idle, including mocks, and those that requests write too. */
+  readonly changedWhenIdle: readonly string[];
   /** The log tables that record only a sample of the requests. */
   readonly sampled: readonly string[];
   readonly others: OtherRequests;
@@ -143,6 +145,7 @@ export async function agendaOf(given: TestedSystem): Promise<Agenda> {
     pairs: distinctBy(meetings.flatMap(({ round }) => (round.length > 1 ? titleOfRound(round) : []))).length,
     retentionsUs: lab.retentionsUs,
     ambient: ambientIn(profiler),
+    changedWhenIdle: profiler.ambient,
     sampled: logs.tables,
     others: othersIn(profiler),
     shapes,

@@ -51,6 +51,8 @@ export interface Observed {
   readonly hasTossedCoins?: boolean;
   /** Whether a program still owes an answer to one of its requests. Another check reports that. */
   readonly hasHung?: boolean;
+  /** The places that were still changing when the wait for queued work was given up. Absent if that work has ended. */
+  readonly unfinished?: readonly string[];
 }
 
 export const callsOf = ({ calls }: Observed): Call[] => calls.flatMap((call) => call ?? []);

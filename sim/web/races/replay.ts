@@ -23,7 +23,7 @@ import { Moves } from './moves.ts';
 import { Notes } from './notes.ts';
 import { type Call, isUnserved, type Observed, requestAccessesIn } from './observation.ts';
 import { notComparedIn, undecided } from './outcomes.ts';
-import { withResults } from './results.ts';
+import { unfinishedAmong, withResults } from './results.ts';
 import { experimentsInScript } from './script.ts';
 import type { TestedSystem } from './system.ts';
 import { openBench } from './system.ts';
@@ -97,7 +97,11 @@ export async function replayExperiments(
     if (!(error instanceof WorldEnded)) throw error;
     return outcome.verdict === 'failed' ? outcome : { ...error.outcome, seed: outcome.seed };
   }
-  return withJudgements(outcome, judgements, system);
+  const judged = withJudgements(outcome, judgements, system);
+  const unfinished = unfinishedAmong(judgements.flatMap(({ omissions }) => omissions));
+  return unfinished.length === 0 || judged.verdict === 'failed'
+    ? judged
+    : undecided(judged, `work in the background kept changing ${unfinished.join(', ')}`);
 }
 
 /** Why the experiments of a scenario cannot be run, if they cannot. */

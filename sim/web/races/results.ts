@@ -197,6 +197,7 @@ export interface Omission {
    * - `order-dependent`: a burst with distinct values has too many orders to try, and this part of its result depends on the order.
    * - `odd-answer`: a request in a random run got a response that was never seen one at a time, and it was not investigated.
    * - `worker-steps`: a job has more steps than were tried, its worker could not be kept from taking it, or the request needs another one after it.
+   * - `unfinished`: queued work has kept changing this place, so the runs were not compared.
    * - `unconfirmed`: an experiment went wrong during the search, but not from a fresh start.
    */
   readonly reason:
@@ -209,10 +210,16 @@ export interface Omission {
     | 'order-dependent'
     | 'odd-answer'
     | 'worker-steps'
+    | 'unfinished'
     | 'unconfirmed';
   /** The name of a request or table, followed by its fields. `*` is any element of a list. */
   readonly path: readonly string[];
 }
+
+/** The places in which queued work has never ended. */
+export const unfinishedAmong = (omissions: readonly Omission[]): string[] => [
+  ...new Set(omissions.flatMap(({ reason, path }) => (reason === 'unfinished' ? path : []))),
+];
 
 /** The outcome with further results of the race finder. */
 export const withResults = (outcome: Outcome, results: RaceResults): Outcome => ({

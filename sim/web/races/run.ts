@@ -136,7 +136,10 @@ const anyWorkload: TestedSystem['support'] = {
 export function testedSystem(
   scenario: Scenario,
   catalogue: Catalogue,
-  means: Pick<TestedSystem, 'launch' | 'openBench' | 'announce' | 'onPlayed' | 'onObserved' | 'targeted'> &
+  means: Pick<
+    TestedSystem,
+    'launch' | 'openBench' | 'announce' | 'onPlayed' | 'onObserved' | 'targeted' | 'ambient'
+  > &
     Partial<Pick<TestedSystem, 'established' | 'lacksModel'>>,
 ): TestedSystem {
   const support = workloadOf(scenario.workload, catalogue).serial ?? anyWorkload;
@@ -203,7 +206,7 @@ class RaceRun {
     if (this.#pump.heartbeat.isAskedToStop) throw new AskedToStop();
   }
 
-  #systemOf(scenario: Scenario): TestedSystem {
+  #systemOf(scenario: Scenario, ambient?: readonly string[]): TestedSystem {
     const announce = (activity: string) => {
       this.#stopIfAsked();
       const found = this.#findings.filter(isFailure).length;
@@ -213,6 +216,7 @@ class RaceRun {
       launch: this.#launcher(guardHooksOf(this.#options)),
       openBench: this.#options.openBench,
       announce,
+      ambient,
       established: this.#established,
       lacksModel: this.#lacksModel,
       targeted: this.#options.targeted,
@@ -230,7 +234,12 @@ class RaceRun {
   }
 
   replay(script: Scenario, options: Options): Promise<Outcome> {
-    return replayExperiments(this.#systemOf(script), this.#seed, this.#launcher(options), options.isAlone);
+    return replayExperiments(
+      this.#systemOf(script, []),
+      this.#seed,
+      this.#launcher(options),
+      options.isAlone,
+    );
   }
 
   async tour(): Promise<Outcome> {
@@ -340,13 +349,14 @@ class RaceRun {
    * @param passed the outcome of the random run that produced `history`
    */
   async pursue(passed: Outcome, history: History): Promise<Outcome> {
-    const { ambient, sampled, retentionsUs, others, shapes, settleUsOf } = await this.#agenda();
+    const { ambient, changedWhenIdle, sampled, retentionsUs, others, shapes, settleUsOf } =
+      await this.#agenda();
     const steady = withIgnore(steadyScenario(this.#scenario), [
       ...this.#system.ignore,
       ...ambient,
       ...sampled,
     ]);
-    const system = this.#systemOf(steady);
+    const system = this.#systemOf(steady, changedWhenIdle);
     const lab = new Lab(system, this.#seed, retentionsUs);
     const search = this.#searchIn({ system, lab, allowed: allowedLike([]), others });
     const answers = oddAnswersIn(history, shapes);
@@ -375,7 +385,7 @@ class RaceRun {
     this.#due = parts.slice(index).flat();
     this.#pump.heartbeat.hasPartialResult = true;
     const steady = withIgnore(steadyScenario(scenario), [...this.#system.ignore, ...ambient, ...sampled]);
-    const system = this.#systemOf(steady);
+    const system = this.#systemOf(steady, agenda.changedWhenIdle);
     const lockOuts: string[] = [];
     const onLockOut = (text: string) => lockOuts.push(text);
     const lab = new Lab({ ...system, onLockOut }, this.#seed, agenda.retentionsUs);
@@ -439,7 +449,7 @@ class RaceRun {
    */
   async otherSchedules(): Promise<Outcome> {
     const scenario = steadyScenario(this.#scenario);
-    const system = this.#systemOf(scenario);
+    const system = this.#systemOf(scenario, []);
     const experiments = experimentsOf(system);
     if (problemWith(experiments, system) !== undefined) return this.replay(this.#scenario, this.#options);
     const moves = experiments.flatMap(({ round }) => round);

@@ -6,7 +6,12 @@ import type { Scenario } from '../../engine/scenario/scenario.ts';
 import type { SweepFacts, SweepReason } from '../../engine/search/sweep-result.ts';
 import type { LostPremise } from './premise.ts';
 import { lostPremise } from './premise.ts';
-import { type HiddenExperiments, raceCoveragesOf, type UndecidedSuspect } from './results.ts';
+import {
+  type HiddenExperiments,
+  raceCoveragesOf,
+  type UndecidedSuspect,
+  unfinishedAmong,
+} from './results.ts';
 import { isLimited } from './sweep.ts';
 
 /** Why a sweep of a web service is inconclusive. */
@@ -19,6 +24,8 @@ export type WebReason =
   | { readonly type: 'untested-routes'; readonly routes: readonly string[] }
   /** Work can end in states that neither pass nor fail by themselves, and that nobody has accepted. */
   | { readonly type: 'open-end-states'; readonly count: number }
+  /** Queued work has never ended in these places, so some experiments were not compared. */
+  | { readonly type: 'unfinished-work'; readonly places: readonly string[] }
   /** A limit on logins seems to have left a client without a valid session. */
   | { readonly type: 'locked-out'; readonly text: string }
   /** An accepted finding has kept experiments from being tried. */
@@ -42,7 +49,7 @@ export function unprovenByExperiments(scenario: Scenario, outcomes: readonly Out
 }
 
 /**
- * The reasons why a sweep has left something untested: locked-out clients, undecided end states or suspected bugs, routes without requests,
+ * The reasons why a sweep has left something untested: work that never ends, locked-out clients, undecided end states or suspected bugs, routes without requests,
  * and experiments skipped because of a finding. If the sweep has not failed, that finding is one that the user has accepted.
  */
 export function untestedIn(
@@ -54,7 +61,9 @@ export function untestedIn(
     outcomes.flatMap(({ methodResults }) => methodResults?.undecidedSuspects ?? []),
   );
   const [lockOut] = outcomes.flatMap(({ methodResults }) => methodResults?.lockOut ?? []);
+  const places = unfinishedAmong(outcomes.flatMap(({ methodResults }) => methodResults?.notCompared ?? []));
   return [
+    ...(places.length === 0 ? [] : [{ type: 'unfinished-work' as const, places }]),
     ...(lockOut === undefined ? [] : [{ type: 'locked-out' as const, text: lockOut }]),
     ...(count === 0 ? [] : [{ type: 'open-end-states' as const, count }]),
     ...(routes.length === 0 ? [] : [{ type: 'untested-routes' as const, routes }]),

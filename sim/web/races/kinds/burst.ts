@@ -119,7 +119,7 @@ async function play(experiment: Experiment, bench: Bench, inTurn?: InTurn): Prom
     const calls = await bench.sendTogether(experiment.round);
     strain = { stall: longestStall(calls), hasSpareConnections: hasSpareConnections(bench.run, calls) };
     const hasFailed = calls.some(({ operation }) => operation.type !== 'ok');
-    await bench.settle(Math.max(experiment.settleUs, hasFailed ? queueUs : 0));
+    await bench.awaitWork(Math.max(experiment.settleUs, hasFailed ? queueUs : 0));
     return calls;
   });
   return { ...seen, ...strain, interchangeable };

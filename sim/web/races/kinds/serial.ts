@@ -2,8 +2,10 @@
 
 import { distinctBy } from '../../../check/collections.ts';
 import { propertiesOf } from '../../../check/plain.ts';
+import { kindOfData } from '../../../engine/world/programs/footprints.ts';
 import type { SerialEvidence } from '../../evidence.ts';
 import type { Experiment } from '../experiment.ts';
+import { sequenceOf } from '../experiment.ts';
 import { Comparison } from '../judge/comparison.ts';
 import { changeOf } from '../judge/difference.ts';
 import { allExcuses } from '../judge/excuses.ts';
@@ -34,6 +36,11 @@ export async function judgeSerially(
 ): Promise<ExperimentJudgement & Fitted> {
   const { references, lab } = context;
   const { seen, fit } = await references.fit(experiment, played, Method);
+  const unfinished = await unfinishedIn([seen, ...fit.serial.samples], experiment, context);
+  if (unfinished.length > 0) {
+    const omissions = unfinished.map((place): Omission => ({ reason: 'unfinished', path: [place] }));
+    return { seen, fit: { ...fit, deviations: [] }, suspects: [], omissions };
+  }
   if (fit.deviations.length === 0) return { seen, fit, suspects: [], omissions: fit.omissions };
   const violation = describe(seen, fit, lab.entries);
   const [blamed] = (violation.evidence as SerialEvidence).culprits;
@@ -48,6 +55,25 @@ export async function judgeSerially(
     routine: routineIn(fit),
   };
   return { seen, fit, suspects: [suspect], omissions: fit.omissions };
+}
+
+/** By the length of the wait: the places that never stop changing even without a request. */
+class NeverAtRest extends Map<number, readonly string[]> {}
+
+/** The places in which the work of some runs has never ended. What they have left there is only a snapshot, and proves nothing. */
+async function unfinishedIn(
+  runs: readonly Observed[],
+  { settleUs }: Experiment,
+  { lab, notes }: JudgingContext,
+): Promise<string[]> {
+  const places = distinctBy(runs.flatMap(({ unfinished = [] }) => unfinished.map(kindOfData)));
+  if (places.length === 0) return [];
+  const known = notes.of(NeverAtRest);
+  if (!known.has(settleUs)) {
+    const { unfinished = [] } = await lab.observe(sequenceOf([], settleUs));
+    known.set(settleUs, unfinished.map(kindOfData));
+  }
+  return places.filter((place) => !known.get(settleUs)!.includes(place));
 }
 
 const isHandedOn = (reason: Omission['reason']): boolean =>

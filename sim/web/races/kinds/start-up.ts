@@ -76,7 +76,7 @@ async function play(experiment: Experiment, bench: Bench, inTurn?: InTurn): Prom
   const started = await bench.record({ probes: [] }, inTurn, async () => {
     const start = (move: ClientMove) => startUps.start(move);
     const calls = await (inTurn ? bench.sendInTurn(experiment, inTurn, start) : bench.stagger(round, start));
-    await bench.settle(settleUs);
+    await bench.awaitWork(settleUs);
     return calls;
   });
   const seen = { ...started, interchangeable: round.map(({ client }) => client) };

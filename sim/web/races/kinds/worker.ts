@@ -120,7 +120,7 @@ async function play(experiment: WorkerExperiment, bench: Bench, inTurn?: InTurn)
         calls[index] = await (index === 0 ? bench.send(queuing) : meet());
       }
       workers.release();
-      await bench.settle(settleUs);
+      await bench.awaitWork(settleUs);
       return calls;
     }),
   );

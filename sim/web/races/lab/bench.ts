@@ -22,6 +22,7 @@ import { duplicateOf, withValues } from '../moves.ts';
 import type { Call, Observed } from '../observation.ts';
 import { isUnserved } from '../observation.ts';
 import type { TargetedTest } from '../targeted-test.ts';
+import { awaitQueuedWork } from './queued-work.ts';
 
 /** The world has ended by itself: at a violation, or at a limit of skerry. */
 export class WorldEnded extends Error {
@@ -78,6 +79,11 @@ export type LaunchWorld = (
 /** What a bench needs to know about the system under test. */
 export interface BenchedSystem extends Declarations {
   readonly targeted?: TargetedTest | undefined;
+  /**
+   * The places that are known to change without any request. Absent in a survey, which compares nothing and so need not wait for all
+   * queued work.
+   */
+  readonly ambient?: readonly string[] | undefined;
   readonly scenario: Scenario;
   readonly support: SerialSupport<WorkloadContext>;
   readonly launch: LaunchWorld;
@@ -124,6 +130,8 @@ export abstract class Bench {
   /** The calls that have led to the saved state. */
   #earlier: readonly Call[] = [];
   #idleEventsPerUs = 0;
+  /** As in `Observed`, for the experiment that is being played. */
+  #unfinished: readonly string[] = [];
 
   constructor(system: BenchedSystem, { isJudged = false }: BenchOptions) {
     this.system = system;
@@ -183,6 +191,13 @@ export abstract class Bench {
     return new Map(this.run.world.machines.map(({ id, entry }) => [id, entry]));
   }
 
+  /** Like `settle`, but it goes on until the work that is queued has ended, which is when nothing has changed for `us`. */
+  async awaitWork(us: number): Promise<void> {
+    const { ambient } = this.system;
+    if (us <= 0 || ambient === undefined) return this.settle(us);
+    this.#unfinished = await awaitQueuedWork(this, us, ambient);
+  }
+
   /** Plays rounds, and saves the state that they leave. */
   async advance(rounds: readonly Round[]): Promise<void> {
     const { world } = this.run;
@@ -213,7 +228,7 @@ export abstract class Bench {
     const { round, settleUs } = experiment;
     const play = async () => {
       const calls = await (inTurn ? this.sendInTurn(experiment, inTurn) : this.sendTogether(round));
-      await this.settle(settleUs);
+      await this.awaitWork(settleUs);
       return calls;
     };
     return this.record(experiment, inTurn, play, probe);
@@ -230,6 +245,7 @@ export abstract class Bench {
     const { accesses, coins } = world.programs;
     const [fromUs, tossed] = [world.nowUs, coins.tosses];
     accesses.log.length = 0;
+    this.#unfinished = [];
     coins.variation = inTurn?.flipsCoins ? (inTurn.repetition ?? 0) : 0;
     const calls = (await play()).map(
       (call) => call && { ...call, fault: this.interruptions.faultOf(call.operation.id) },
@@ -247,6 +263,7 @@ export abstract class Bench {
       periodUs: [fromUs, world.nowUs],
       hasTossedCoins: coins.tosses > tossed,
       hasHung: this.hasOpenRequests,
+      ...(this.#unfinished.length > 0 && { unfinished: this.#unfinished }),
     };
   }
 
@@ -298,11 +315,11 @@ export abstract class Bench {
       this.slowness = repetition;
       if (skipsIds) await this.skipIds(1);
       for (const index of order) {
-        if (index !== order[0]) await this.settle(awaitsBackground ? settleUs : 0);
+        if (index !== order[0]) await this.awaitWork(awaitsBackground ? settleUs : 0);
         this.restoreCredentials();
         calls[index] = await send(unscheduled(round[index]!));
       }
-      if (hasPaused) await this.settle(settleUs);
+      if (hasPaused) await this.awaitWork(settleUs);
       return calls;
     };
     return settleUs > 0 ? this.withSingleWorkers(sendAll) : sendAll([], false);

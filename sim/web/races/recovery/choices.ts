@@ -133,8 +133,9 @@ export function faultsFor(
 
 /**
  * Sorts faults by how likely they are to show a bug, and how easy it is to understand, since a report explains each state by the first fault
- * that led to it. Those between services come first, then crashes at the application's statements, then all other faults at databases, and
- * last starts and connections.
+ * that led to it. Crashes come first, those of callers before those of callees, since a search may be stopped long before its end. Within each
+ * group, faults between services come first, then crashes at the application's statements, then all other faults at databases, and last
+ * starts and connections.
  */
 export function likeliestFirst(
   faults: readonly StepFault[],
@@ -145,7 +146,12 @@ export function likeliestFirst(
     if (machines[callee]?.kind !== 'service') return 0;
     return by === 'caller-crash' && when === 'after' && label === undefined ? 1 : 2;
   };
-  return faults.toSorted((left, right) => latenessOf(left) - latenessOf(right));
+  // A start is no fault in itself. It only leads to faults of connections.
+  const groupOf = ({ by, step }: StepFault) =>
+    by === 'caller-crash' && step !== 'start' ? 0 : by === 'callee-crash' ? 1 : 2;
+  return faults.toSorted(
+    (left, right) => groupOf(left) - groupOf(right) || latenessOf(left) - latenessOf(right),
+  );
 }
 
 /** The faults that come before any work: each open connection is reset, and each program starts again so that its attempts to connect can fail. */

@@ -34,6 +34,8 @@ export interface WorkEnding extends JudgedState {
   readonly usual: WorkState;
   /** Set if the verdict is `open` because only leftover intermediate files keep the state from passing; see `drafts.ts`. */
   readonly hasDrafts?: true;
+  /** For the verdict `counted`: the counters, as entries for `ignore`. */
+  readonly counters?: readonly string[];
   /** As in `WorkSoFar`. */
   readonly recurring: readonly WorkStep[];
 }
@@ -189,6 +191,7 @@ function ownerLinesOf({ effects }: WorkState, usual: WorkState): string[] {
 export function causeOf(ending: WorkEnding): Cause | undefined {
   const { verdict, route, variant, state, usual, recurring } = ending;
   if (passes(verdict)) return undefined;
+  if (verdict === 'counted') return causeOfCounters(ending);
   const loop = loopStepIn(recurring);
   const { differences, values } = loop ? { differences: [], values: {} } : differencesOf(ending, valueTextOf);
   const told = `${variant ? `${variant}, ` : ''}the client gets ${state.told.join(', and then ')}`;
@@ -212,6 +215,16 @@ export function causeOf(ending: WorkEnding): Cause | undefined {
     },
     kind: bugKinds[verdict],
     severity: ['open', 'endless', 'closed'].includes(verdict) ? 'error' : 'data',
+  };
+}
+
+/** All states in which the same counters are higher make one finding, whatever their values. */
+function causeOfCounters({ route, counters = [] }: WorkEnding): Cause {
+  return {
+    name: `higher counter after ${routeText(route)}: ${counters.join(', ')}`,
+    identity: { kind: endStateKind, routes: [route], details: counters.map((name) => `${name} is higher`) },
+    kind: bugKinds.counted,
+    severity: 'warning',
   };
 }
 
@@ -264,6 +277,8 @@ export function violationOf(
 
 /** The most detailed message that is short enough. The table of end states has all that it leaves out. */
 export function headlineOf(ending: WorkEnding, faults: readonly StepFault[], rest: string): string {
+  if (ending.verdict === 'counted')
+    return `after a fault, ${requestTextOf(ending)} only leaves a higher counter, which no response or call shows. If it counts attempts, add "ignore: [${ending.counters!.join(', ')}]" to the workload`;
   const lines = accountOf(ending, comparedValueOf);
   const { state, usual } = ending;
   const unusual = [

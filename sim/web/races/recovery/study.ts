@@ -15,10 +15,11 @@ import { isAccessIgnored } from '../judge/result.ts';
 import type { InTurn } from '../lab/bench.ts';
 import type { Lab } from '../lab/lab.ts';
 import { unlessAbandoned } from '../lab/lab.ts';
-import { valuesOf } from '../moves.ts';
+import { Moves, valuesOf } from '../moves.ts';
 import { hasSucceeded, isUnserved, routeOf } from '../observation.ts';
 import { courseOf } from '../survey/profiles.ts';
 import type { TestedSystem } from '../system.ts';
+import { type CountedState, showDifference, withUsualCounters } from './counters.ts';
 import { withoutDrafts } from './drafts.ts';
 import type { WorkEffect } from './effects.ts';
 import { accessedPlaceOf, effectKeyOf, without } from './effects.ts';
@@ -74,7 +75,7 @@ export async function studyOf(
       reads,
       faults: [],
     };
-    const study = new Study(plain, idles.get(restUs)!, restUs, system.ignore);
+    const study = new Study(plain, idles.get(restUs)!, restUs, system);
     await study.prepare(lab, others);
     studies.set(key, study);
   }
@@ -108,6 +109,9 @@ export class Study {
   /** The tables, keys and files whose contents read requests may show to clients. */
   #shown: readonly string[] = [];
   readonly #ignore: readonly string[];
+  readonly #moves: Moves;
+  /** For each counter that a fault has raised: whether a response shows it. */
+  readonly #isCounterShown = new Map<string, boolean>();
   readonly #idleSignatures: Set<string>;
   readonly #endless = new Set<string>();
   /** The keys of the states after which nothing has happened for a whole `restUs`. */
@@ -122,8 +126,9 @@ export class Study {
   /** For how long the idle system has been watched. */
   #idleUs: number;
 
-  constructor(plain: RecoveryExperiment, idle: IdleSystem, restUs: number, ignore: readonly string[]) {
-    [this.plain, this.idle, this.restUs, this.#ignore] = [plain, idle, restUs, ignore];
+  constructor(plain: RecoveryExperiment, idle: IdleSystem, restUs: number, system: TestedSystem) {
+    [this.plain, this.idle, this.restUs, this.#ignore] = [plain, idle, restUs, system.ignore];
+    this.#moves = new Moves(system.support.requests, system.scenario.workload.clients);
     this.#idleUs = restUs;
     this.#idleSignatures = new Set(idle.steps.map(({ signature }) => signature));
   }
@@ -239,6 +244,7 @@ export class Study {
     const work = await this.#play(experiment, lab, silenceUsIn, { isCold });
     await this.#ruleOutIdleChanges(work, lab);
     if (!this.lens.masks.knows(this.lens.valuesIn(work))) await this.#learnValues(experiment, work, lab);
+    await this.#examineCounters(experiment, work, lab);
     this.#noteEnd(work);
     return work;
   }
@@ -310,7 +316,7 @@ export class Study {
   endingOf(work: WorkSoFar): WorkEnding | undefined {
     const { calls, recurring } = work;
     const pair = calls.length > 1 ? this.#pair! : undefined;
-    const state = this.lens.stateOf(work);
+    const { state, counters } = this.#countersIn(work, (name) => this.#isCounterShown.get(name) === false);
     const references = pair
       ? {
           ...this.#references,
@@ -341,9 +347,41 @@ export class Study {
     )
       return { ...ending, verdict: 'open', hasDrafts: true };
     const unqueued = ending.verdict === 'complete' ? this.lens.unqueuedIn(work) : [];
-    if (unqueued.length === 0) return ending;
+    if (unqueued.length === 0)
+      return ending.verdict === 'complete' && counters.length > 0
+        ? { ...ending, state: this.lens.stateOf(work), verdict: 'counted', counters }
+        : ending;
     const usual = { ...common.usual, effects: [...common.usual.effects, ...unqueued] };
     return { ...common, usual, verdict: hasSucceeded(first) ? 'lost' : 'partial', telling: unqueued };
+  }
+
+  #countersIn(work: WorkSoFar, isWanted?: (counter: string) => boolean): CountedState {
+    const state = this.lens.stateOf(work);
+    const pair = work.calls.length > 1 ? this.#pair : undefined;
+    if (work.strikes.length === 0) return { state, counters: [] };
+    const writesIn = ({ steps }: WorkSoFar, table: string) =>
+      steps.filter(({ changes, access }) => changes && changedIn(access!).includes(table)).length;
+    const extraWritesTo = (table: string) =>
+      writesIn(work, table) - writesIn(pair?.usual ?? this.usual, table);
+    return withUsualCounters(state, (pair ?? this.#references).complete[0], extraWritesTo, isWanted);
+  }
+
+  /** Finds out whether a response shows the counters that a fault has raised. For that, all reads follow the work, with and without the fault. */
+  async #examineCounters(experiment: RecoveryExperiment, work: FollowedWork, lab: Lab): Promise<void> {
+    const unknownIn = (run: WorkSoFar) =>
+      this.#countersIn(run).counters.filter((name) => !this.#isCounterShown.has(name));
+    if (work.recurring.length > 0 || unknownIn(work).length === 0) return;
+    const { state, round } = experiment;
+    const probes = this.#moves.probes([...state.flat(), ...round], round, true);
+    const play = (faults: RecoveryExperiment['faults']) =>
+      this.#play({ ...experiment, faults, probes }, lab, () => lullUs + 2 * this.activeUsOf(work), {
+        isCold: true,
+      });
+    const [raised, usual] = [await play(experiment.faults), await play([])];
+    const responsesIn = ({ calls, readBack = [] }: WorkSoFar) => [...calls, ...readBack];
+    const isShown = showDifference(responsesIn(raised), responsesIn(usual), this.#ignore);
+    for (const name of unknownIn(raised)) this.#isCounterShown.set(name, isShown);
+    lab.noteLastingEffects();
   }
 
   /**
