@@ -191,8 +191,18 @@ describe('the life of a bug', slow, () => {
   });
 
   test('a server that merely starts later has not fixed it', async () => {
-    write('store.mjs', store('await host.clock.sleep(900), false'));
+    write('store.mjs', store('await host.clock.sleep(20_000), false'));
     expect(await signal('run', kept)).toBe(red);
+    expect((await skerry('replay', failure)).out).toContain('not fixed');
+  });
+
+  test('neither has one that only keeps the few writes of the test', async () => {
+    write('store.mjs', store("(await disk.size('store')) < 40"));
+    const { code, out } = await skerry('replay', kept);
+    expect({ code, out }).toEqual({
+      code: 1,
+      out: expect.stringMatching(/not fixed: .* seed of its scenario/),
+    });
   });
 
   test('once it is accepted, its scenario passes with other seeds, and its replay still fails', async () => {

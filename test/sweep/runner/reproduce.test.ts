@@ -1,9 +1,11 @@
 /** What becomes of a saved failure, with runs whose outcomes the tests make up. */
-import { expect, test, vi } from 'vitest';
+import { describe, expect, test, vi } from 'vitest';
 import { fateText } from '../../../reports/words/fate.ts';
 import type { Outcome } from '../../../sim/engine/index.ts';
 import type { Failure } from '../../../sim/sweep/findings/failure-file.ts';
+import { isGone } from '../../../sim/sweep/findings/fate.ts';
 import { runFully } from '../../../sim/sweep/runner/one-run.ts';
+import type { SearchPlan } from '../../../sim/sweep/runner/ordinary-search.ts';
 import { callingThread } from '../../../sim/sweep/runner/perform.ts';
 import { reproduce, sourceOf } from '../../../sim/sweep/runner/reproduce.ts';
 import type { JobRunner } from '../../../sim/sweep/runner/worker-pool.ts';
@@ -58,6 +60,7 @@ const subject = { loaded, seed: originalSeed, words: '', failure };
 async function replayed(
   outcomeOf: (seed: string, run: { isRecorded: boolean; interrupt(): void }) => Outcome | undefined,
   named = subject,
+  search?: SearchPlan,
 ) {
   const interruption = new AbortController();
   const run: JobRunner['run'] = async (_, { jobs, onResult, signal }) => {
@@ -73,6 +76,7 @@ async function replayed(
   const result = await reproduce(named, {
     shrunk: 'any',
     shrink,
+    search,
     pool: { run },
     signal: interruption.signal,
   });
@@ -83,6 +87,50 @@ const withRuns = (outcomes: Record<string, Outcome>) => replayed((seed) => outco
 
 test('a failure is fixed if all runs pass', async () => {
   expect((await withRuns({})).fate).toMatchObject({ sighting: 'none', timings: 20 });
+});
+
+test('a failure is not gone while a single timing still shows it, be it the last one', async () => {
+  const { fate } = await withRuns({ '20+timing': saved });
+  expect([fate!.sighting, isGone(fate!)]).toEqual(['same', false]);
+});
+
+describe('before a failure is called fixed, its scenario is searched', () => {
+  const found = {
+    ...subject,
+    failure: { ...failure, scenario: { ...failure.scenario, value: plain.scenario } },
+  };
+  const searched = (outcomeOf: Parameters<typeof replayed>[0]) =>
+    replayed(outcomeOf, found, { seeds: 20, effort: 0 });
+  const inSeed7 = (outcome: Outcome) => (seed: string) =>
+    /^7\b/.test(seed) && seed !== '7+timing' ? outcome : undefined;
+
+  test('a true fix passes that too', async () => {
+    expect((await searched(() => undefined)).text).toMatch(/^fixed: .* has passed 20 seeds/);
+  });
+
+  test('half a fix does not', async () => {
+    const { text, outcome, shrink } = await searched(inSeed7(saved));
+    expect([text, outcome.verdict]).toEqual([
+      expect.stringMatching(/^not fixed: .* seed of its scenario/),
+      'failed',
+    ]);
+    expect(shrink).toHaveBeenCalledOnce();
+  });
+
+  test.each([other, earlier])(
+    'another cause is reported, and the saved failure is gone (%#)',
+    async (failed) => {
+      const { fate, outcome, isOther } = await searched(inSeed7(failed));
+      expect([isGone(fate!), isOther, outcome.violations[0]!.check]).toEqual([true, true, 'other']);
+    },
+  );
+
+  test('an interrupt of the search leaves the fate open', async () => {
+    const { text, doubts } = await searched(
+      (seed, { interrupt }) => void (inSeed7(saved)(seed) && interrupt()),
+    );
+    expect([text, doubts]).toEqual([expect.stringMatching(/^cannot tell/), [{ type: 'interrupted' }]]);
+  });
 });
 
 test('a failure that ends the shrunk run early may hide the saved one', async () => {
@@ -123,8 +171,8 @@ test('a run that passes proves nothing if it has no other timings', async () => 
   const { shrunk: _, ...unshrunk } = failure;
   const { script: __, ...workload } = loaded.scenario.workload;
   const random = { ...loaded, scenario: { ...loaded.scenario, workload } };
-  const { doubts } = await replayed(() => undefined, { ...subject, loaded: random, failure: unshrunk });
-  expect(doubts).toEqual([{ type: 'one-timing' }]);
+  const { doubts, fate } = await replayed(() => undefined, { ...subject, loaded: random, failure: unshrunk });
+  expect([doubts, isGone(fate!)]).toEqual([[{ type: 'one-timing' }], false]);
 });
 
 test.each([
