@@ -12,11 +12,8 @@ export interface SavedRun {
 }
 
 export const savedRun = map({
-  ready: duration.optional().describe('When the first write succeeded. If that moves, so does the script.'),
-  succeeded: z
-    .array(text(1000))
-    .default([])
-    .describe('The operations that must still succeed without faults.'),
+  ready: duration.optional().describe('When the first write succeeded.'),
+  succeeded: z.array(text(1000)).default([]).describe('Operations that must succeed without faults.'),
 })
   .transform(
     whenValid(

@@ -466,9 +466,8 @@ export const scenarioFile = map({
   regression: text(100)
     .optional()
     .describe(
-      'Marks this file as a regression test, and names the check that the shrunk failure violated when it was saved. A ' +
-        "sweep then also runs the file's operations and faults with different timings, and passes if none of those runs " +
-        'violates a check, that check holds, and the system still serves its clients.',
+      'Marks this file as a regression test, and names the check that its failure violated. A sweep then also tries ' +
+        'other timings, in which that check must hold and the system must serve its clients.',
     ),
   saved: savedRun.optional(),
 });

@@ -6,9 +6,9 @@ import { endStateSummaries } from '../../../../reports/words/end-states.ts';
 import { progressLines } from '../../../../reports/words/progress.ts';
 import { passes } from '../../../../sim/web/end-states.ts';
 import { describePairs } from '../memory/pairs.ts';
-import type { Service, Steps } from '../memory/steps.ts';
+import type { Reply, Service, Steps } from '../memory/steps.ts';
 import { increment, read, send, sleep, spawn, update, write } from '../memory/steps.ts';
-import { seedOf, sweepOf } from '../memory/sweep.ts';
+import { type Setting, seedOf, sweepOf } from '../memory/sweep.ts';
 import { StepFailed } from '../memory/world.ts';
 
 /** The service takes one order. Its worker looks at the status of that order, and goes on after any error unless it is fragile. */
@@ -494,5 +494,39 @@ describe('a search for end states that has to wait for collisions', () => {
 
   test('then goes on where it has left off, and ends with the same table', async () => {
     expect(await reportAt(/$^/, true)).toEqual(await reportAt(/$^/, false));
+  });
+});
+
+describe('a counter that a crash leaves higher', () => {
+  /** The worker counts its attempts in a row that it creates. */
+  const counting =
+    (by: number): Service =>
+    (program) => {
+      const { handlers, start } = shop(function* (status) {
+        if (status !== 'new') return;
+        yield* increment('db/attempts', by);
+        yield* write('db/order', 'paid');
+      })(program);
+      function* attempts(): Steps<Reply> {
+        return [200, { attempts: yield* read('db/attempts') }];
+      }
+      return { handlers: { ...handlers, attempts }, start: start! };
+    };
+  const worstOf = async (service: Service, setting: Setting) => (await sweepOf(service, setting)).findings[0];
+
+  test('is a warning that names the line which ignores it', async () => {
+    expect(await worstOf(counting(1), crashing)).toMatchObject({
+      severity: 'warning',
+      message: expect.stringContaining('ignore: [attempts.value]'),
+    });
+  });
+
+  test('is a failure if a response shows it', async () => {
+    const requests = { ...crashing.requests, attempts: 'GET /attempts' };
+    expect(await worstOf(counting(1), { ...crashing, requests })).toMatchObject({ severity: 'data' });
+  });
+
+  test('is a failure if it counts more than writes', async () => {
+    expect(await worstOf(counting(10), crashing)).toMatchObject({ severity: 'data' });
   });
 });

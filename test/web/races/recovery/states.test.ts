@@ -2,10 +2,12 @@
 
 import { describe, expect, test } from 'vitest';
 import { gridOf } from '../../../../reports/words/end-states.ts';
+import type { Machines } from '../../../../sim/engine/scenario/machines/spec.ts';
 import type { Change } from '../../../../sim/engine/world/programs/changes.ts';
-import { type EndState, stepFaultText } from '../../../../sim/web/end-states.ts';
+import { type EndState, type StepFault, stepFaultText } from '../../../../sim/web/end-states.ts';
 import type { Call } from '../../../../sim/web/races/observation.ts';
 import { addedSteps, faultsFor, likeliestFirst } from '../../../../sim/web/races/recovery/choices.ts';
+import { withUsualCounters } from '../../../../sim/web/races/recovery/counters.ts';
 import { effectKeyOf } from '../../../../sim/web/races/recovery/effects.ts';
 import { causeOf, endStateOf, headlineOf } from '../../../../sim/web/races/recovery/findings.ts';
 import { idleSystemOf, leaseUsOn, librariesIn } from '../../../../sim/web/races/recovery/idle.ts';
@@ -646,4 +648,24 @@ test('a headline says by how much a number usually changes', () => {
       '20m',
     ),
   ).toMatch(/units down by 2 instead of 1$/);
+});
+
+test('crashes are tried before all other faults, even those between services', () => {
+  const machines = { db: { kind: 'service' }, bank: { kind: 'mock' } } as unknown as Machines;
+  const fault = (by: StepFault['by'], callee: string) =>
+    ({ by, when: 'after', caller: 'api', callee, step: 'a step', nth: 1 }) as const;
+  const faults = [fault('delay', 'bank'), fault('callee-crash', 'db'), fault('caller-crash', 'db')];
+  expect(likeliestFirst(faults, { machines })).toEqual(faults.toReversed());
+});
+
+test('a number only counts attempts in a row that the work has created', () => {
+  const countersIn = (usual: Change, raised: Change) => {
+    const lens = lensFor(workOf([usual], {}), {});
+    const [before, now] = [usual, raised].map((change) => lens.stateOf(workOf([change], {})));
+    return withUsualCounters(now!, before!, () => 5).counters;
+  };
+  const job = (tries: number, status = 'done') => row('jobs', 1, { status, tries });
+  expect(countersIn(job(1), job(2))).toEqual(['jobs.tries']);
+  expect(countersIn(job(1), job(2, 'failed'))).toEqual([]);
+  expect(countersIn(stock(10, 0), stock(11, 0))).toEqual([]);
 });
