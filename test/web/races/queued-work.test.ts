@@ -69,12 +69,12 @@ describePairs({
 
 test('work that never ends makes a sweep inconclusive', async () => {
   const { findings, outcomes } = await sweepOf(
-    shop(() => send('partner', 'parcel')),
+    shop(() => increment('db/tries')),
     setting,
   );
   expect([findings, untestedIn(outcomes, {})]).toEqual([
     [],
-    [{ type: 'unfinished-work', places: ['partner'] }],
+    [{ type: 'unfinished-work', places: ['db/tries'] }],
   ]);
 });
 

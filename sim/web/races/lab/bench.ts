@@ -194,7 +194,8 @@ export abstract class Bench {
   /** Like `settle`, but it goes on until the work that is queued has ended, which is when nothing has changed for `us`. */
   async awaitWork(us: number): Promise<void> {
     const { ambient } = this.system;
-    if (us <= 0 || ambient === undefined) return this.settle(us);
+    // Work that has outlasted one wait of an experiment would outlast the others, too.
+    if (us <= 0 || ambient === undefined || this.#unfinished.length > 0) return this.settle(us);
     this.#unfinished = await awaitQueuedWork(this, us, ambient);
   }
 
