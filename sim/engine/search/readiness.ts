@@ -81,7 +81,8 @@ export function postponed({ saved: _, ...scenario }: Scenario, waits: Waits): Sc
     workload: {
       ...workload,
       ...(workload.script && {
-        script: workload.script.map((operation) => ({ ...operation, atUs: moved(operation.atUs) })),
+        // Shrinking often leaves an operation at the very moment of a restart, and that one must wait, too.
+        script: workload.script.map((operation) => ({ ...operation, atUs: moved(operation.atUs + 1) - 1 })),
       }),
     },
   };

@@ -46,6 +46,13 @@ describe('a saved failure is timed from when the system is ready', () => {
     expect(timesMsOf(played('5', readyMs))).toEqual(expected);
   });
 
+  test('an operation at the very moment of a restart waits for it', () => {
+    const restarting = regressionTest({ faults: [{ at: '2s', for: '1s', kill: { targets: ['n1'] } }] });
+    expect(timesMsOf(asPlayed(restarting, parseSeed('5'), catalogue, 2_000_000))).toEqual([
+      2500, 3500, 6000, 7000,
+    ]);
+  });
+
   test('one timing keeps the saved times and seed, since the bug may not care', () => {
     const first = played('1+timing', 2000);
     expect([timesMsOf(first), first[1].base]).toEqual([[1000, 2000, 3000, 4000], '5']);
