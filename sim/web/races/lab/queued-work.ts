@@ -1,11 +1,23 @@
 /** Waits for the jobs that a round has queued. Two requests queue more of them than one, so no fixed time is enough. */
 
 import { distinctBy, groupBy } from '../../../check/collections.ts';
+import type { Run } from '../../../engine/run/build.ts';
 import type { Access } from '../../../engine/world/programs/accesses.ts';
+import type { Change } from '../../../engine/world/programs/changes.ts';
 import { changedBy, kindOfData } from '../../../engine/world/programs/footprints.ts';
 import { isAccessIgnored, isChangeIgnored, sidesOf } from '../judge/result.ts';
 import { isTime } from '../judge/times.ts';
-import type { Bench } from './bench.ts';
+
+/** What the wait needs of a `Bench`. */
+interface WorkingSystem {
+  readonly run: Run;
+  readonly system: {
+    readonly ignore: readonly string[];
+    readonly support: { readonly requests: readonly { readonly backgroundUs?: number | undefined }[] };
+  };
+  settle(us: number): Promise<void>;
+  changes(): Promise<Change[]>;
+}
 
 /** Unless a request declares a longer time, work counts as endless after two minutes, and after four of its silences. */
 const patience = { us: 120_000_000, silences: 4 };
@@ -16,7 +28,7 @@ const patience = { us: 120_000_000, silences: 4 };
  * @returns the places that were still changing when it gave up. Empty if the work has ended
  */
 export async function awaitQueuedWork(
-  bench: Pick<Bench, 'run' | 'system' | 'settle' | 'changes'>,
+  bench: WorkingSystem,
   silenceUs: number,
   ambient: readonly string[],
 ): Promise<string[]> {
