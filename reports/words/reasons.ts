@@ -82,6 +82,8 @@ export function reasonText(reason: RunReason | SweepReason): string {
       return `no write has changed anything, so no read could be stale: ${idleFieldsText(reason.idleFields)}`;
     case 'untested-routes':
       return untestedText(reason.routes);
+    case 'unfinished-work':
+      return `work in the background kept changing ${abridged(reason.places)}, so the results could not be compared. If it takes minutes, say so on its request, as in background: 10m. If it recurs on purpose, list what it changes under ignore`;
     case 'locked-out':
       return reason.text;
     case 'open-end-states':
@@ -144,6 +146,10 @@ export function reasonText(reason: RunReason | SweepReason): string {
       return 'all requests of the test succeed one at a time, and it has no premise that says whether they did when it was kept';
     case 'one-timing':
       return 'the failure has no shrunk script that could be tried with other timings';
+    case 'no-longer-succeeds':
+      return `"${reason.f}" succeeded in the saved failure, but now never does, even without the faults, so the script may not reach the bug`;
+    case 'idle-script':
+      return `none of the faults of the saved failure (${reason.kinds.join(', ')}) has an effect any more, so the script may not reach the bug`;
     case 'missing-env-file':
       return `the failure was recorded with ${reason.file}, which is missing here`;
     case 'kept-apart':

@@ -14,6 +14,7 @@ import { timedFault } from '../faults/timed-fault.ts';
 import { invariants } from '../invariants.ts';
 import { machinesSection } from '../machines/section.ts';
 import { replicas } from '../replicas/notation.ts';
+import { savedRun } from '../saved-run.ts';
 import {
   type Expectation,
   failsWithinDefault,
@@ -465,10 +466,10 @@ export const scenarioFile = map({
   regression: text(100)
     .optional()
     .describe(
-      'Marks this file as a regression test, and names the check that the shrunk failure violated when it was saved. A ' +
-        "sweep then also runs the file's operations and faults with different timings, and passes if none of those runs " +
-        'violates a check, that check holds, and the system still serves its clients.',
+      'Marks this file as a regression test, and names the check that its failure violated. A sweep then also tries ' +
+        'other timings, in which that check must hold and the system must serve its clients.',
     ),
+  saved: savedRun.optional(),
 });
 
 /** The sections of a file, with the kinds of machines that a catalogue has, and the keys of its plug-ins. */
