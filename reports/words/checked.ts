@@ -1,7 +1,7 @@
 /** The line "checked:" of a pass: what each check has judged, and what was left out. */
 import type { CheckTotals, Scenario, Sweep } from '../../sim/engine/index.ts';
 import { progressCheck } from '../../sim/engine/scenario/progress-bound.ts';
-import { type Omission, omissions } from '../../sim/engine/verdict/excuses.ts';
+import { type OmissionName, omissions } from '../../sim/engine/verdict/excuses.ts';
 import { counted, duration } from '../numbers.ts';
 import { listed } from './faults.ts';
 
@@ -67,6 +67,6 @@ const exceptionsOf = ({
 
 /** A user's check brings its own reasons. */
 function omissionText(reason: string, count: number): string {
-  const [one, many] = omissions[reason as Omission] ?? [reason, reason];
-  return counted(count, one, many);
+  const [singular, plural] = omissions[reason as OmissionName] ?? [reason, reason];
+  return counted(count, singular, plural);
 }

@@ -249,19 +249,19 @@ describe('once the probes have succeeded', () => {
   });
 });
 
-test('a disk fault only excuses a stall if the nemesis allows any damage', async () => {
-  const resultWith = async (damage: string) => {
+test.each([
+  ['recoverable', 'log', 'violated'],
+  ['any', 'log', 'excused'],
+  ['any', false, 'violated'],
+] as const)(
+  'a disk fault only excuses a stall if any damage is allowed, and it has had an effect: %s, %s',
+  async (damage, usual, result) => {
     const nemesis = { faults: ['disk'], every: '100ms', budget: { damage } };
-    const outcome = await runOf(({ upMs }) => upMs > 900 && 'refuse', { ...progress, nemesis }, '1', {
-      varied: [],
-    });
-    return [outcome.faults.disk! > 0, outcome.checks.progress!.is];
-  };
-  expect([await resultWith('recoverable'), await resultWith('any')]).toEqual([
-    [true, 'violated'],
-    [true, 'excused'],
-  ]);
-});
+    const ailment: Ailment = ({ upMs }) => (upMs > 2500 ? 'refuse' : usual);
+    const { faults, checks } = await runOf(ailment, { ...progress, nemesis }, '1', { varied: [] });
+    expect([faults.disk !== undefined, checks.progress!.is]).toEqual([usual === 'log', result]);
+  },
+);
 
 describe('writes-kept', () => {
   const script = [put, { ...put, at: '3900ms', key: 'b', value: 2 }];

@@ -42,8 +42,8 @@ interface Moment {
   readonly isClockBehind: boolean;
 }
 
-/** What the server does instead of its work. With `forget`, a read finds nothing, and a write does not survive a restart. With `ignore`, it has no effect at all. */
-export type Ailment = (moment: Moment) => 'refuse' | 'hang' | 'forget' | 'ignore' | false;
+/** What the server does instead of its work. With `forget`, a read finds nothing, and a write does not survive a restart. With `ignore`, it has no effect at all. With `log`, it works, after a write to its disk. */
+export type Ailment = (moment: Moment) => 'refuse' | 'hang' | 'forget' | 'ignore' | 'log' | false;
 
 export const healthy: Ailment = () => false;
 
@@ -63,6 +63,11 @@ function protocolOf(ailment: Ailment): Protocol {
         isClockBehind: clock.now() < bootMs,
       });
       if (symptom === 'refuse') throw new Refused();
+      if (symptom === 'log')
+        return host.disk.write('log', 0, Uint8Array.of(1)).then(
+          () => false,
+          () => false,
+        );
       return symptom === 'hang' ? new Promise<never>(() => {}) : symptom;
     };
     host.on('get', async ({ key }) => ((await symptomOf('get', key)) ? null : (memory.get(key) ?? null)));

@@ -94,6 +94,6 @@ test('no seed draws a duration beyond the time at which the clients stop', () =>
 
 test('clients that wait for locks may wait for longer than the recovery phase lasts', () => {
   const scenario = minimal('locks/raft');
-  expect(scenario.checks).toContainEqual({ name: 'progress', options: { within: 6000 } });
+  expect(scenario.checks).toContainEqual({ name: 'progress', options: { within: 6000, share: 1 } });
   expect(scenario.recoveryUs).toBe(5_000_000);
 });

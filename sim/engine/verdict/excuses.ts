@@ -19,7 +19,7 @@ export interface Circumstances
   > {
   /** What the check still found once the wall clocks had been corrected. Undefined if it was not decided then. */
   readonly withRightClocks?: readonly Violation[] | undefined;
-  /** Whether the scenario allows any damage, and a disk has had a fault. */
+  /** Whether the scenario allows any damage, and a disk fault has had an effect. */
   readonly isDamaged: boolean;
 }
 
@@ -107,17 +107,17 @@ export const omissions = {
   'made-up values': ['failed write with made-up values', 'failed writes with made-up values'],
 } as const;
 
-export type Omission = keyof typeof omissions;
+export type OmissionName = keyof typeof omissions;
 
 /** For the field `unjudged` of a verdict. */
-export const omitted = (counts: Readonly<Partial<Record<Omission, number>>>) => ({ unjudged: counts });
+export const omitted = (counts: Readonly<Partial<Record<OmissionName, number>>>) => ({ unjudged: counts });
 
 /** Why a check that is due at a stage is not judged there, if that is so. */
 export function omissionAt(
   stage: Stage,
   { due, mayBeVolatile }: Obligation,
   run: { readonly drawnFaults: ReadBackKind | undefined; readonly hasWrongClocks: boolean },
-): Omission | undefined {
+): OmissionName | undefined {
   if (mayBeVolatile && restartsAll(run.drawnFaults)) return 'volatile data';
   return stage === 'probes' && run.hasWrongClocks && due.includes('right-clocks')
     ? 'wrong clocks'

@@ -55,6 +55,7 @@ test('every section that people write has an example', () => {
   expect(Object.keys(scenarioFile.shape).filter((key) => !shown.includes(key))).toEqual([
     'schema',
     'regression',
+    'saved',
   ]);
 });
 

@@ -5,7 +5,7 @@ import type { FinishedRun } from '../../scenario/catalogue/content.ts';
 import type { Stage } from '../../scenario/catalogue/obligation.ts';
 import { progressCheck } from '../../scenario/progress-bound.ts';
 import { drawsReadBack } from '../../scenario/scenario.ts';
-import { afterExcuses, type Omission, omissionAt } from '../../verdict/excuses.ts';
+import { afterExcuses, type OmissionName, omissionAt } from '../../verdict/excuses.ts';
 import {
   type CheckResult,
   isError,
@@ -19,7 +19,6 @@ import {
 import type { CheckLook } from '../../verdict/look.ts';
 import type { DueCheck } from '../../verdict/waiting.ts';
 import { finishedRun, type Run } from '../build.ts';
-import { faultClassesIn } from './causes.ts';
 import type { AppliedCheck } from './check-runner.ts';
 import type { DataInvariants } from './data-invariants.ts';
 
@@ -173,7 +172,7 @@ export class Referee {
     );
   }
 
-  #omissionOf({ obligation }: Judged): Omission | undefined {
+  #omissionOf({ obligation }: Judged): OmissionName | undefined {
     const { ending, recovery, scenario } = this.#run;
     return omissionAt(ending.stage!, obligation, {
       drawnFaults: drawsReadBack(scenario) ? ending.lastFaults : undefined,
@@ -283,7 +282,7 @@ export class Referee {
     withRightClocks?: readonly Violation[],
   ): LedgerEntry {
     const run = this.#run;
-    const isDamaged = run.scenario.nemesis?.damage === 'any' && faultClassesIn(run).includes('disk fault');
+    const isDamaged = run.scenario.nemesis?.damage === 'any' && run.faults.counts().disk !== undefined;
     const circumstances = { withRightClocks, isDamaged, ...this.#finished() };
     return afterExcuses(violations, obligation.class, circumstances);
   }
