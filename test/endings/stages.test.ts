@@ -477,7 +477,11 @@ test('the time for which TCP backs off after a partition does not count against 
   expect([waited.length, checks.progress!.is]).toEqual([2, 'held']);
 });
 
-test('a written scenario keeps a bound that is only the default of built-in protocols', () => {
-  const parsing = parsed(progress);
-  expect(parsing.ok && writeScenario(parsing.scenario, parsing.catalogue).checks).toEqual(progress.checks);
+test.each([
+  ['a bound that is only the default of built-in protocols', { within: '3s' }],
+  ['the share of progress', { within: '3s', share: '90%' }],
+])('a written scenario keeps %s', (_, options) => {
+  const checks = [{ progress: options }];
+  const parsing = parsed({ checks });
+  expect(parsing.ok && writeScenario(parsing.scenario, parsing.catalogue).checks).toEqual(checks);
 });

@@ -133,8 +133,10 @@ export class Probes {
         return undefined;
       }
       // Each step has the whole bound, but repeating one that has worked before gains no time.
-      if (reply.ok !== false && !steps.has(step)) client.waitAnew();
-      steps.add(step);
+      if (reply.ok !== false && !steps.has(step)) {
+        steps.add(step);
+        client.waitAnew();
+      }
       succeeded.add(command.f);
       this.#served.add(`${step} ${server}`);
       return reply;

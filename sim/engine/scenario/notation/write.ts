@@ -272,7 +272,10 @@ function writeProgress(
   if (name !== progressCheck) return undefined;
   const isPromised = configuredParts(scenario, catalogue).some(promisedProgressOf);
   if (!isPromised && !hasPatientBound(scenario, catalogue)) return undefined;
+  const table = catalogue.checks.get(name)!.options!;
+  const { within: _, ...others } = writeOptions(options, table);
   // Writing the bound would keep seeds from drawing the recovery phase.
-  if (!isPromised && options.within === patientProgressMs && isOpen(scenario, 'recovery')) return name;
-  return { [name]: { within: writeOption(catalogue.checks.get(name)!.options!.within, options.within!) } };
+  const isImplied = !isPromised && options.within === patientProgressMs && isOpen(scenario, 'recovery');
+  const written = isImplied ? others : { within: writeOption(table.within, options.within!), ...others };
+  return Object.keys(written).length === 0 ? name : { [name]: written };
 }
