@@ -35,7 +35,7 @@ export interface Streak {
 }
 
 /** On a lossy network, fewer timeouts in a row may be chance. So may fewer failures of one of the many keys and clients. */
-export const chanceFailuresMax = 9;
+const chanceFailuresMax = 9;
 /** The same for a system in which many operations time out anyway. */
 export const flakyFailuresMax = 29;
 

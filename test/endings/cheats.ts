@@ -62,7 +62,7 @@ interface Call {
   readonly first: { result?: Promise<unknown> };
 }
 
-export const cheats = {
+const cheats = {
   'does nothing': async ({ pretence }: Call) => pretence(),
   'always fails': () => Promise.reject(new Refused()),
   'always succeeds': ({ real, pretence }: Call) =>
@@ -71,7 +71,7 @@ export const cheats = {
     real().then((result) => (first.result ??= Promise.resolve(result))),
 } as const;
 
-export const occasions = [
+const occasions = [
   'from the start',
   'after a restart',
   'on one key',

@@ -142,8 +142,8 @@ async function withFinalTimes(
   options: ReproduceOptions,
 ): Promise<[Loaded, string]> {
   if (loaded.scenario.saved === undefined) return [loaded, seed];
-  const [scenario, own] = asOwnRun({ loaded, outcome: await runOnce(loaded, seed, options) });
-  return [{ ...loaded, scenario }, own];
+  const [scenario, playedSeed] = asOwnRun({ loaded, outcome: await runOnce(loaded, seed, options) });
+  return [{ ...loaded, scenario }, playedSeed];
 }
 
 const isInspected = (given: ParsedArgs): boolean => given.flag('inspect') || given.flag('pause-at');

@@ -94,7 +94,7 @@ export class LoneClient {
       const { sinceUs, position, deadlineUs, symptom } = this.#waiting;
       if (world.nowUs < deadlineUs) return void world.at(deadlineUs, watchDeadline);
       const recent = recorder.history().filter((each) => (each.return ?? position) >= position);
-      const failures = recent.filter((each) => !isGranted(each));
+      const failures = recent.filter((each) => !hasSucceeded(each));
       // A few lost packets and long timeouts can use up the time by chance.
       const isStillTrying =
         world.nowUs - (failures.at(-1)?.callUs ?? -Infinity) <= this.patienceUs + this.#pauseUsMax;
@@ -179,7 +179,7 @@ export class LoneClient {
   }
 
   pauseUsAfter(failures: number): number {
-    return Math.min(retryUsMin * 2 ** Math.min(failures, 16), this.#pauseUsMax);
+    return Math.min(retryUsMin * (1 << Math.min(failures, 16)), this.#pauseUsMax);
   }
 
   operationsFor(attempt: FinalOperations['attempt'], machine?: Machine): FinalOperations {
@@ -191,7 +191,7 @@ export class LoneClient {
   get context(): ReaderContext {
     return this.#clients.generators.finalContext(this.#started(this.#machine!)!, (ms) => {
       const { position, symptom } = this.#waiting;
-      if (symptom.type === 'unserved' && this.run.recorder.since(position).every(isGranted))
+      if (symptom.type === 'unserved' && this.run.recorder.since(position).every(hasSucceeded))
         this.#waiting.deadlineUs += Math.ceil(1000 * ms);
     });
   }
@@ -236,7 +236,7 @@ export class LoneClient {
   }
 }
 
-export const isGranted = (operation: Operation): boolean =>
+const hasSucceeded = (operation: Operation): boolean =>
   operation.type === 'ok' && operation.output !== false && !isThrottled(operation);
 
 /** A class, because a getter in an object literal would keep its run alive until the next full garbage collection. */

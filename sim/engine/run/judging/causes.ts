@@ -23,7 +23,7 @@ export function withCause(violation: Violation, run: Run): Violation {
   return run.analyses.reduce((explained, analysis) => analysis.explain(explained, run), plain);
 }
 
-export function faultClassesIn({ faults }: Run): FaultClass[] {
+function faultClassesIn({ faults }: Run): FaultClass[] {
   const started = new Set(faults.started.flatMap(({ line }) => classesOf(line.fault)));
   return faultClasses.filter((name) => started.has(name));
 }
