@@ -36,7 +36,7 @@ export function fateText({ sighting, run, timings, seeds, reason }: FailureFate)
     case 'hidden':
       return `${cannotTell}: a different failure cuts ${runNames[run]} short, and may hide the saved one. Fix that first, and then replay the saved one again`;
     case 'alike':
-      return `${cannotTell}: the shrunk run no longer shows it, but ${other} still violates the same check, in another way that needs the same kinds of fault. Either the fix is incomplete, or this is a second bug`;
+      return `${cannotTell}: the shrunk run no longer shows it, but ${other} still violates the same check, and needs the same kinds of fault for that. Either the bug is still there, wholly or in part, or this is a second one`;
     case 'unexamined':
       return `${cannotTell}: ${other} still violates the same check, but that may be a second bug. The two can only be compared if shrinking has shown which faults each of them needs`;
     case 'faultless':

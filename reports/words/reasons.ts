@@ -146,6 +146,8 @@ export function reasonText(reason: RunReason | SweepReason): string {
       return 'all requests of the test succeed one at a time, and it has no premise that says whether they did when it was kept';
     case 'one-timing':
       return 'the failure has no shrunk script that could be tried with other timings';
+    case 'unrepeatable-seed':
+      return `seed ${reason.seed} behaved differently when it was repeated, so the code is not deterministic`;
     case 'no-longer-succeeds':
       return `"${reason.f}" succeeded in the saved failure, but now never does, even without the faults, so the script may not reach the bug`;
     case 'idle-script':

@@ -89,6 +89,9 @@ export function postponed({ saved: _, ...scenario }: Scenario, waits: Waits): Sc
   return startUs > 0 ? withPatientClients(later, startUs) : later;
 }
 
+export const hasRestarts = ({ faults }: Scenario): boolean =>
+  faults.some((line) => restartUsOf(line) !== undefined);
+
 /** When a fault has its machines boot again. Undefined if it does not, or only in the recovery phase. */
 function restartUsOf({ atUs, forUs, fault }: TimedFault): number | undefined {
   const downUs =

@@ -178,6 +178,8 @@ type EngineReason =
   | ({ readonly type: 'stale-baseline' } & StaleEntries)
   /** The run of a failure file passes, but there is no script to try with other timings. */
   | { readonly type: 'one-timing' }
+  /** In the search for a saved failure, two runs of this seed have differed. */
+  | { readonly type: 'unrepeatable-seed'; readonly seed: string }
   /** An operation that succeeded in a saved failure now never does, even without the faults. */
   | { readonly type: 'no-longer-succeeds'; readonly f: string }
   /** None of the faults of a regression test has had an effect, with any timing. */

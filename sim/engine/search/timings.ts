@@ -13,7 +13,7 @@ import { runsProcesses } from '../scenario/machines/spec.ts';
 import { hasRandomFaults } from '../scenario/scenario.ts';
 import type { Searchable } from './method.ts';
 import { methodOf } from './method.ts';
-import { latenessUsOf, pinnedBaseOf, postponed, type Waits, waitsFor } from './readiness.ts';
+import { hasRestarts, latenessUsOf, pinnedBaseOf, postponed, type Waits, waitsFor } from './readiness.ts';
 
 export const timing: Strategy = {
   name: 'timing',
@@ -41,6 +41,20 @@ const ofPrograms = 40;
 /** Protocols get as many timings as fit into so many events, within bounds. */
 const ofProtocols = { events: 1_000_000, min: 20, max: 2_000 };
 
+/**
+ * The *patient* timings, which have the numbers after all others, wait this much longer after each restart. The last wait outlasts the
+ * probes, so a restart that is slower still makes the test inconclusive.
+ */
+const patientWaitsUs = [20_000_000, 80_000_000, 320_000_000, 960_000_000];
+/** So many timings have each of those waits. The first of them keeps the saved gaps and seed. */
+const timingsPerWait = 4;
+/** So many of those waits are tried even if no run has lasted as long, since a workload may have no probes that would show the need. */
+const patientWaitsMin = 2;
+
+/** Undefined for a timing that is not patient. */
+const patientWaitUsOf = (number: number): number | undefined =>
+  patientWaitsUs[Math.floor((number - ofProtocols.max - 1) / timingsPerWait)];
+
 /** Whether a scenario is a shrunk failure. One that still has random faults has other seeds instead of other timings. */
 export const hasTimings = (scenario: Scenario): boolean =>
   scenario.regression !== undefined &&
@@ -60,7 +74,31 @@ export function timingSeeds(searched: Searchable, outcomes: readonly Outcome[]):
     { length: methodOf(searched).isMinimal ? 1 : fitting },
     (_, index) => `${index + 1}+${timing.name}`,
   );
-  return searched.scenario.saved?.succeeded.length ? [...timings, ...faultlessSeeds] : timings;
+  const { scenario } = searched;
+  if (!scenario.saved?.succeeded.length) return timings;
+  return [...timings, ...faultlessSeeds, ...patientSeeds(scenario, outcomes)];
+}
+
+/**
+ * If an operation of the script no longer succeeds, that may be the fix, or a restart that has become slow and hides the bug. Only a
+ * long wait can tell, and that is costly.
+ */
+function patientSeeds(scenario: Scenario, outcomes: readonly Outcome[]): string[] {
+  const { exercised, operations } = outcomes[0]!;
+  const successes = Object.values(exercised?.kinds ?? {}).reduce((sum, { succeeded }) => sum + succeeded, 0);
+  if (!hasRestarts(scenario) || successes >= operations.invoked) return [];
+  // The probes go on until they are served, so no restart has taken longer than its run.
+  const longestUs = outcomes
+    .filter(({ seed }) => patientWaitUsOf(Number.parseInt(seed, 10)) === undefined)
+    .reduce((us, { virtualUs }) => Math.max(us, virtualUs), 0);
+  const waits = Math.max(
+    patientWaitsMin,
+    1 + patientWaitsUs.slice(0, -1).filter((us) => us < longestUs).length,
+  );
+  return Array.from(
+    { length: waits * timingsPerWait },
+    (_, index) => `${ofProtocols.max + 1 + index}+${timing.name}`,
+  );
 }
 
 /**
@@ -89,12 +127,17 @@ export function asPlayed(
   const number = Number(seed.base) || 1;
   // The bug may not care when the system is ready.
   if (number === 1 && lateUs !== 0) return [postponed(scenario, waitsFor(0)), pinned()];
-  return retimed(postponed(scenario, waitsOfTiming(number, lateUs)), seed, catalogue);
+  const waiting = postponed(scenario, waitsOfTiming(number, lateUs));
+  const keepsGaps =
+    patientWaitUsOf(number) !== undefined && (number - ofProtocols.max) % timingsPerWait === 1;
+  return keepsGaps ? [waiting, pinned()] : retimed(waiting, seed, catalogue);
 }
 
 /** Only the first start is measured, and only roughly, so the timings differ in how long they wait. */
 function waitsOfTiming(number: number, lateUs: number): Waits {
   const { startUs, restartUs } = waitsFor(lateUs);
+  const patientUs = patientWaitUsOf(number);
+  if (patientUs !== undefined) return { startUs, restartUs: restartUs + patientUs };
   // A restart alone may have become slower, as when a log is now recovered.
   if (number % 7 === 0)
     return {

@@ -4,11 +4,12 @@
  */
 
 import type { FailureSighting } from '../../../reports/index.ts';
-import type { Nondeterminism, Outcome } from '../../engine/index.ts';
+import { judgeSweep, type Nondeterminism, type Outcome, type SweepReason } from '../../engine/index.ts';
 import { gainsFromBranches } from '../../engine/search/branches.ts';
 import { gainsFromEffort } from '../../engine/search/effort.ts';
 import { methodOf } from '../../engine/search/method.ts';
 import { seedsOf } from '../../engine/search/seeds.ts';
+import { mayHideViolation } from '../../engine/verdict/reason.ts';
 import type { Baseline } from '../findings/baseline.ts';
 import { looksTolerated } from '../findings/identity.ts';
 import { type Loaded, loadScenario } from '../load/load.ts';
@@ -32,13 +33,15 @@ export interface SearchPlan {
 }
 
 export interface OrdinarySearch {
-  /** `undecided` if it was interrupted. */
+  /** `undecided` if it has `doubts`. */
   readonly sighting: FailureSighting;
   /** How many seeds have passed. */
   readonly passed: number;
+  /** Why it may have missed the failure, although no seed has failed. */
+  readonly doubts?: readonly SweepReason[];
   /** The first seed that has failed. */
   readonly failing?: ReplayAttempt;
-  /** A seed that did not fail again when it was repeated. */
+  /** A seed that behaved differently when it was repeated. */
   readonly unrepeatable?: Nondeterminism;
 }
 
@@ -51,7 +54,7 @@ export async function searchScenario(
   const loaded = await originOf(subject);
   if (loaded === undefined || loaded.scenario.regression !== undefined) return undefined;
   const search = await unlessInterrupted(searchSeeds(subject, expectingPass(loaded), plan, options), options);
-  return search ?? { sighting: 'undecided', passed: 0 };
+  return search ?? { sighting: 'undecided', passed: 0, doubts: [{ type: 'interrupted' }] };
 }
 
 /** The scenario that a failure file has recorded, or the one that a regression test extends. */
@@ -78,7 +81,7 @@ async function searchSeeds(
   const seeds = seedsOf({ kind: 'range', from: 1, to: count }, scenario);
   const isTolerated = (outcome: Outcome) =>
     sightingIn(subject, loaded, outcome) !== 'same' && looksTolerated(loaded, outcome, baseline);
-  const { outcomes } = await sweep(loaded, {
+  const { outcomes, nondeterministic } = await sweep(loaded, {
     pool,
     watchdogMs,
     signal,
@@ -87,16 +90,50 @@ async function searchSeeds(
     whole: methodOf(loaded).plan === undefined ? { seeds } : undefined,
     effort: gainsFromEffort(scenario) ? effort : undefined,
     branches: gainsFromBranches(scenario),
-    runsOnce: true,
     untilFailure: true,
     isTolerated,
   });
   signal.throwIfAborted();
   const passed = outcomes.filter(({ verdict }) => verdict === 'passed').length;
   const failed = outcomes.find((outcome) => outcome.verdict === 'failed' && !isTolerated(outcome));
-  if (failed === undefined) return { sighting: 'none', passed };
+  if (failed === undefined) {
+    const [unrepeatable] = nondeterministic;
+    if (unrepeatable !== undefined) {
+      const doubts = [{ type: 'unrepeatable-seed', seed: unrepeatable.seed } as const];
+      return { sighting: 'undecided', passed, doubts, unrepeatable };
+    }
+    const doubts = doubtsAboutSeeds(loaded, outcomes);
+    return { sighting: doubts.length > 0 ? 'undecided' : 'none', passed, doubts };
+  }
   const failing = await attempt(subject, loaded, failed.seed, options);
   if (failing.outcome.verdict === 'failed') return { sighting: failing.sighting, passed, failing };
   const fingerprints = [failed.fingerprint, failing.outcome.fingerprint] as const;
   return { sighting: 'unrepeatable', passed, unrepeatable: { seed: failed.seed, fingerprints } };
+}
+
+/** The reasons which say that the system has not done its work, or was not watched to the end, rather than that a sweep was short. */
+const hidingReasons: readonly SweepReason['type'][] = [
+  'no-seeds',
+  'aborted-seeds',
+  'nothing-happened',
+  'never-succeeded',
+  'never-read',
+  'never-reached',
+  'lone-server',
+  'undelivered',
+  'idle-nemesis',
+  'early-faults',
+  'unfinished-work',
+  'locked-out',
+];
+
+/** Those reasons for which a sweep with these outcomes is inconclusive that may also hide a failure. */
+function doubtsAboutSeeds(loaded: Loaded, outcomes: readonly Outcome[]): SweepReason[] {
+  const { reasons } = judgeSweep(loaded, outcomes, { areTolerated: true });
+  const isNoneJudged = outcomes.every(({ verdict }) => verdict === 'inconclusive');
+  return reasons.filter((reason) =>
+    reason.type === 'inconclusive-seeds'
+      ? isNoneJudged || reason.first.reasons.some((ofRun) => mayHideViolation(ofRun))
+      : hidingReasons.includes(reason.type),
+  );
 }

@@ -148,7 +148,7 @@ export async function reproduce(subject: NamedRun, options: ReproduceOptions): P
     isOther:
       fate !== undefined &&
       (shown === found || isOtherFailure(shown === original ? sightings.original : shown.sighting)),
-    doubts: fate && shown.sighting === 'none' ? doubtsAbout(fate, timings) : [],
+    doubts: fate && shown.sighting === 'none' ? doubtsAbout(fate, search) : [],
     nondeterministic: [
       ...differences(subject, original?.outcome, shrunk?.outcome),
       ...[timings, ordinary].flatMap((each) => each?.unrepeatable ?? []),
@@ -188,18 +188,17 @@ async function searchFor(subject: NamedRun, options: ReproduceOptions): Promise<
 }
 
 /** Why a run that does not fail proves nothing. */
-const doubtsAbout = (fate: FailureFate, timings: Timings | undefined): readonly SweepReason[] => {
-  if (fate.run === 'search' && fate.sighting === 'undecided') return [{ type: 'interrupted' }];
+const doubtsAbout = (fate: FailureFate, { timings, ordinary }: Search): readonly SweepReason[] => {
+  if (fate.run === 'search' && fate.sighting === 'undecided') return ordinary!.doubts ?? [];
   return fate.sighting === 'none' && fate.timings === 0 ? [{ type: 'one-timing' }] : (timings?.doubts ?? []);
 };
 
 /** Adds why a fate is undecided, unless the report of the run that is shown says so. */
 function withReason(fate: FailureFate, search: Search, shown: ReplayAttempt): FailureFate {
   if (fate.sighting !== 'undecided') return fate;
-  if (fate.run === 'search') return { ...fate, reason: { type: 'interrupted' } };
   const [reason, isReported] =
-    fate.run === 'timing'
-      ? [search.timings!.doubts[0], shown.sighting === 'none']
+    fate.run === 'timing' || fate.run === 'search'
+      ? [search[fate.run === 'timing' ? 'timings' : 'ordinary']!.doubts?.[0], shown.sighting === 'none']
       : [search[fate.run]!.outcome.reasons[0], shown === search[fate.run]];
   return reason === undefined || (isReported && reason.type !== 'interrupted') ? fate : { ...fate, reason };
 }

@@ -77,6 +77,8 @@ export class AgendaSearch {
   readonly #replay: Replay;
   /** The suspects that have not been replayed yet. */
   readonly #pending: Suspect[] = [];
+  /** The suspects of items that were tried again. Whether two statements overlap is chance, so the new attempt may miss them. */
+  readonly #earlierSuspects: Suspect[] = [];
   /** The violations that replays have shown, by the name of their cause. */
   readonly #findings = new Map<string, ConfirmedBug>();
   /** The number of unsuccessful replays of each suspected bug, by name. */
@@ -137,7 +139,7 @@ export class AgendaSearch {
   }
 
   get #suspects(): Suspect[] {
-    return [...this.tried.values()].flatMap(({ suspects }) => suspects);
+    return [...[...this.tried.values()].flatMap(({ suspects }) => suspects), ...this.#earlierSuspects];
   }
 
   /**
@@ -209,6 +211,7 @@ export class AgendaSearch {
     // Suspects that turn out to be false, or mere warnings, must not hide the schedules after them.
     for (const [item, tried] of this.tried) {
       if (!tried.isCutShort || this.#stoppedBy(tried)) continue;
+      this.#earlierSuspects.push(...tried.suspects);
       await this.#context.lab.during(async () => {
         const context = { ...this.#context, isExhaustive: true };
         for (const next of (await this.#try(item, context)).next)

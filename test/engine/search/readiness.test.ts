@@ -74,6 +74,8 @@ describe('a regression test that passes', () => {
       faults,
       checks: {},
       events: 100,
+      virtualUs: 4_000_000,
+      operations: { invoked: 2 },
       exercised: { kinds: Object.fromEntries(succeeded.map((f) => [f, { ended: 1, succeeded: 1 }])) },
     }) as unknown as Outcome;
   const struck = run('1+timing', ['get', 'put'], { kill: 1 });
@@ -85,6 +87,31 @@ describe('a regression test that passes', () => {
     expect(timingSeeds({ scenario, catalogue }, [struck])).toEqual(expect.arrayContaining(faultlessSeeds));
     for (const seed of faultlessSeeds)
       expect(played(seed, 500)[0]).toMatchObject({ faults: [], probes: 'none' });
+  });
+
+  /** The longest time between the kill and the read in the timings that are due after these runs. */
+  const longestGapMsAfter = (outcomes: Outcome[]) =>
+    Math.max(
+      ...timingSeeds({ scenario, catalogue }, outcomes)
+        .filter((seed) => !faultlessSeeds.includes(seed))
+        .map((seed) => timesMsOf(played(seed, 500)))
+        .map(([, kill, get]) => get! - kill!),
+    );
+  const refused = run('5', ['put'], { kill: 1 });
+
+  test('waits for over a minute after a restart, but only if an operation is no longer served', () => {
+    expect(longestGapMsAfter([refused])).toBeGreaterThan(60_000);
+    expect(longestGapMsAfter([struck])).toBeLessThan(30_000);
+  });
+
+  test('waits for as long as the probes of another timing had to', () => {
+    expect(longestGapMsAfter([refused, { ...struck, virtualUs: 500_000_000 }])).toBeGreaterThan(500_000);
+  });
+
+  test('does not take its long waits for a reason to wait longer still', () => {
+    const seeds = timingSeeds({ scenario, catalogue }, [refused]);
+    const patient = { ...struck, seed: seeds.at(-1)!, virtualUs: 500_000_000 };
+    expect(timingSeeds({ scenario, catalogue }, [refused, patient])).toEqual(seeds);
   });
 
   test('may have an operation that only fails under its faults', () => {

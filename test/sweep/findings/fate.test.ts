@@ -15,7 +15,11 @@ test.each<[Sightings, number, RegExp]>([
     40,
     /^the saved failure no longer .* a different one$/,
   ],
-  [{ shrunk: 'none', timing: 'none', original: 'alike' }, 40, /^cannot tell .* the fix is incomplete, or/],
+  [
+    { shrunk: 'none', timing: 'none', original: 'alike' },
+    40,
+    /^cannot tell .* the bug is still there, .* or/,
+  ],
   [{ shrunk: 'none', timing: 'faultless', original: 'none' }, 3, /^cannot tell .* even without the faults/],
   [
     { shrunk: 'none', timing: 'undecided', original: 'different' },

@@ -56,6 +56,9 @@ const failure = {
 } as unknown as Failure;
 const subject = { loaded, seed: originalSeed, words: '', failure };
 
+/** The fingerprint of a run that differs when it is made twice. */
+const varying = 'varying';
+
 /** @param outcomeOf gives undefined for a run that passes, and may interrupt the replay */
 async function replayed(
   outcomeOf: (seed: string, run: { isRecorded: boolean; interrupt(): void }) => Outcome | undefined,
@@ -64,11 +67,15 @@ async function replayed(
 ) {
   const interruption = new AbortController();
   const run: JobRunner['run'] = async (_, { jobs, onResult, signal }) => {
-    for (const [index, { seed, settings }] of jobs.entries()) {
+    for (const [index, { seed, settings, twice }] of jobs.entries()) {
       const isRecorded = settings?.record === 'full';
       const outcome = outcomeOf(seed, { isRecorded, interrupt: () => interruption.abort() }) ?? passing;
       if (signal?.aborted) return 'aborted';
-      onResult(index, { outcome: { ...outcome, seed, ...(isRecorded && { record: record! }) } });
+      onResult(index, {
+        outcome: { ...outcome, seed, ...(isRecorded && { record: record! }) },
+        ...(twice &&
+          outcome.fingerprint === varying && { difference: { fingerprints: [varying, 'another'] } }),
+      });
     }
     return 'finished';
   };
@@ -124,6 +131,45 @@ describe('before a failure is called fixed, its scenario is searched', () => {
       expect([isGone(fate!), isOther, outcome.violations[0]!.check]).toEqual([true, true, 'other']);
     },
   );
+
+  const unsupported: Outcome = {
+    ...unjudged,
+    reasons: [{ type: 'unsupported', host: 'n1', capability: 'an addon' }],
+  };
+  const inAllSeeds = (outcome: Outcome) => (seed: string) =>
+    [originalSeed, shrunkSeed].includes(seed) || seed.endsWith('+timing') ? undefined : outcome;
+
+  test.each([
+    ['a seed needs what is not simulated', inSeed7(unsupported), 'inconclusive-seeds'],
+    [
+      'no seed has anything to judge',
+      inAllSeeds({ ...unjudged, reasons: [{ type: 'no-operations' }] }),
+      'inconclusive-seeds',
+    ],
+    ['a seed is aborted', inSeed7({ ...unjudged, isAborted: true }), 'aborted-seeds'],
+  ])('the fate is open if %s', async (_, outcomeOf, type) => {
+    const { text, doubts } = await searched(outcomeOf);
+    expect([text, doubts]).toMatchObject([
+      expect.stringMatching(/^cannot tell .* search of its/),
+      [{ type }],
+    ]);
+  });
+
+  test('the fate is open if a seed differs from its repetition', async () => {
+    const { fate, doubts, nondeterministic } = await searched(
+      inAllSeeds({ ...passing, fingerprint: varying }),
+    );
+    expect([fate!.sighting, doubts[0]!.type, nondeterministic.length]).toEqual([
+      'undecided',
+      'unrepeatable-seed',
+      1,
+    ]);
+  });
+
+  test('a coverage point that the search has not reached leaves a true fix fixed', async () => {
+    const { text } = await searched(inAllSeeds({ ...passing, sometimes: { rare: false } }));
+    expect(text).toMatch(/^fixed: /);
+  });
 
   test('an interrupt of the search leaves the fate open', async () => {
     const { text, doubts } = await searched(

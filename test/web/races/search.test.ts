@@ -6,7 +6,7 @@ import { sequenceOf } from '../../../sim/web/races/experiment.ts';
 import { Comparison } from '../../../sim/web/races/judge/comparison.ts';
 import { ControlRuns } from '../../../sim/web/races/judge/control-runs.ts';
 import { collisionItem } from '../../../sim/web/races/kinds/collision.ts';
-import { type SearchContext, subjectLike } from '../../../sim/web/races/kinds/kind.ts';
+import { type SearchContext, subjectLike, TriedItem } from '../../../sim/web/races/kinds/kind.ts';
 import { Lab } from '../../../sim/web/races/lab/lab.ts';
 import { Notes } from '../../../sim/web/races/notes.ts';
 import { AgendaSearch } from '../../../sim/web/races/search.ts';
@@ -212,4 +212,14 @@ test.each([
     weigh: async (fits) => fits,
   });
   expect(await comparison.repeat([0, 1])).toBe(works);
+});
+
+test('a suspect is still pursued if the second attempt at its item has missed it', async () => {
+  const first = await tried(serviceOf(losing));
+  const attempts = [first, new TriedItem()];
+  const passed = { outcome: { verdict: 'passed', violations: [], reasons: [] } };
+  const search = new AgendaSearch(contextFor(serviceOf(counting)), async () => passed as never);
+  await search.workThrough([{ ...item, search: async () => attempts.shift()! }]);
+  expect([attempts.length, search.tried.size > 1]).toEqual([0, true]);
+  expect(search.omissions).toContainEqual({ reason: 'unconfirmed', path: [first.suspects[0]!.cause.name] });
 });
