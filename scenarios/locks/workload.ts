@@ -347,7 +347,10 @@ async function workUnder({ attempt }: FinalOperations, key: string, context: Pro
   const { options, view, tried, succeeded, fresh, lacks } = context;
   const isDue = (f: string) => tried.has(f) && !succeeded.has(f);
   const isHeld = () =>
-    view.remainingMs(key) > 0 || lacks(`a client got "${key}", but no longer held it during its work`);
+    view.remainingMs(key) > 0 ||
+    lacks(
+      `a client got "${key}", but during its work, locks.held() did not list that lock with time remaining`,
+    );
   if (!isHeld()) return false;
   const renewed = tried.has('renew') ? await attempt({ f: 'renew', key }) : { ok: true };
   if (renewed?.ok !== true)

@@ -296,8 +296,8 @@ describe('a lock', () => {
 
   test('whose clients never say that they hold it does not pass', async () => {
     expect(await runWith('unheld', '[...held].filter', '[].filter')).toEqual([
-      exitCodes.inconclusive,
-      expect.stringContaining("mutual-exclusion never had anything to judge in the 'holds'"),
+      exitCodes.violation,
+      expect.stringContaining('locks.held() did not list that lock'),
     ]);
   });
 

@@ -130,9 +130,9 @@ describe('a pass', () => {
     expect(code).toBe(exitCodes.ok);
   });
 
-  test('takes one line among several scenarios', async () => {
+  test('takes one line among several scenarios, apart from a warning', async () => {
     const { out } = await skerry('run', paused, fileWith('calm'), '--seeds', '3');
-    expect(out).toMatch(/^✓ \S*paused .* pause×3\n✓ \S*calm .*\n\n/);
+    expect(out).toMatch(/^✓ \S*paused .* pause×3\n {2}one moment tried.*\n✓ \S*calm .*\n\n/);
   });
 });
 

@@ -164,18 +164,18 @@ test('the stall of a lock that ignores releases is shrunk to a test that a corre
       host.on('acquire', (key) => !held.has(key) && held.add(key).has(key));
       host.on('release', (key) => ${release});
     }
-    const client = (host) => ({
+    const client = (host, mine = new Map()) => ({
       locks: {
         async acquire(key) {
           if (!(await host.call('n1', 'acquire', key, { timeoutMs: 5000 }))) throw new Refused('busy');
-          return { key, owner: host.id, token: null, remaining: () => Infinity };
+          return mine.set(key, { key, owner: host.id, token: null, remaining: () => Infinity }).get(key);
         },
-        release: ({ key }) => host.call('n1', 'release', key, { timeoutMs: 5000 }),
-        held: () => [],
+        release: ({ key }) => (mine.delete(key), host.call('n1', 'release', key, { timeoutMs: 5000 })),
+        held: () => [...mine.values()],
       },
     });
     const roles = { node: { prefix: 'n', count: 1, program: () => server } };
-    export const protocol = { name: 'mutex', about: 'A lock.', options: {}, roles, clients: lockContract.clients(client) };`;
+    export const protocol = { name: 'mutex', about: 'A lock.', options: {}, roles, clients: lockContract.clients((host) => client(host)) };`;
   const settings =
     'faults: [], readBack: none, checks: [progress], workload: { clients: 2, keys: 1, rate: 4, writes: 0 }';
   write('stall.yaml', `{ protocol: ./${write('mutex.js', lock('true'))}, ${settings} }`);

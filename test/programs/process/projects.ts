@@ -40,7 +40,8 @@ export async function simulated(run: string, count = 1, seeds = 1): Promise<Simu
     for (const node of sim.nodes) printed.push(sim.outputOf(node).stdout);
     await sim.sleep('5s');
   });
-  return { printed, outcome: outcomes[0]!, text: error?.message ?? '' };
+  // A run may start again, and its first attempt is then discarded.
+  return { printed: printed.slice(-count * outcomes.length), outcome: outcomes[0]!, text: error?.message ?? '' };
 }
 
 /** @throws Error the run has not passed */

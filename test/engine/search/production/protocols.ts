@@ -231,6 +231,12 @@ function lockWith(mistake: 'wall clock' | 'no margin' | 'no fencing' | 'local re
             'release',
             ({ key, owner }: Untyped) => leases.get(key)?.owner === owner && leases.delete(key),
           );
+          host.on('renew', ({ key, owner }: Untyped) => {
+            const lease = leases.get(key);
+            if (lease?.owner !== owner || lease!.untilMs <= host.clock.elapsed()) return false;
+            lease!.untilMs = host.clock.elapsed() + ttlMs;
+            return true;
+          });
           host.on('write', ({ key, token }: Untyped) => {
             if (token < (highest.get(key) ?? 0) && !(hasBug && mistake === 'no fencing'))
               throw new Refused('stale');
@@ -260,10 +266,12 @@ function lockWith(mistake: 'wall clock' | 'no margin' | 'no fencing' | 'local re
           return host.call('n1', 'release', { key, owner }, call);
         },
         ...(mistake === 'local renewal' && {
-          renew(lock: Untyped) {
-            const untilMs = host.clock.elapsed() + ttlMs;
-            if (hasBug) lock.remaining = () => Math.max(0, untilMs - host.clock.elapsed());
-            return Promise.resolve(hasBug);
+          async renew(lock: Untyped) {
+            const untilMs = host.clock.elapsed() + (hasBug ? 1 : 0.7) * ttlMs;
+            const isRenewed =
+              hasBug || (await host.call('n1', 'renew', { key: lock.key, owner: lock.owner }, call));
+            if (isRenewed) lock.remaining = () => Math.max(0, untilMs - host.clock.elapsed());
+            return isRenewed;
           },
         }),
         held: () => held.filter((lock) => lock.remaining() > 0),
