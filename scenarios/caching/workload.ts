@@ -51,10 +51,12 @@ export const cache = defineWorkload({
   ],
   readBack: readingKeys('get'),
   async probe(operations, key, context) {
-    const { puts, invalidations } = context.options;
+    const { puts, invalidations, ttlMax } = context.options;
     const isDue = invalidations > 0 && !context.succeeded.has('invalidate');
     if (isDue && !(await operations.attempt({ f: 'invalidate', value: `${key}*` }))) return false;
-    return probeKey(operations, key, puts > 0 ? 'put' : undefined, context);
+    // An entry may have expired by the time that it is read.
+    const mayMiss = context.mayMiss || (context.isMeasuring && ttlMax > 0);
+    return probeKey(operations, key, puts > 0 ? 'put' : undefined, { ...context, mayMiss });
   },
   handlers: ({ client, operate, host, options: { ttlMax } }) => ({
     get: ({ f, key = '' }) => operate({ f, key }, async () => ({ value: await client.get(key) })),

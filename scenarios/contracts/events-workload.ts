@@ -144,19 +144,25 @@ async function sendAndRead(
   key: string,
   context: Omit<ProbeContext, 'view'>,
 ): Promise<boolean> {
-  const { fresh, earlier, isMeasuring, lacks } = context;
+  const { fresh, earlier, isMeasuring, awaitEffect, lacks } = context;
   const event = fresh();
   if (!(await attempt({ f: 'send', value: [['send', key, event]] }))) return false;
   const sent = [event, ...earlier.flatMap(({ f, value }) => (f === 'send' ? (value as Sending)[0][2] : []))];
-  for (let reached = -1; ; ) {
-    const reply = await attempt({ key, ...poll });
-    if (reply === undefined) return false;
-    const entries = polledIn(reply.value)[key] ?? [];
-    if (isMeasuring || entries.some(([, found]) => sent.includes(found as number))) return true;
-    const [last = reached] = entries.at(-1) ?? [];
-    if (last <= reached) return lacks(`a client sent ${event} to "${key}", but did not find it there`);
-    reached = last;
-  }
+  const look = async () => {
+    for (let reached = -1; ; ) {
+      const reply = await attempt({ key, ...poll });
+      if (reply === undefined) return undefined;
+      const entries = polledIn(reply.value)[key] ?? [];
+      if (isMeasuring && awaitEffect === undefined) return true;
+      if (entries.some(([, found]) => sent.includes(found as number))) return true;
+      const [last = reached] = entries.at(-1) ?? [];
+      if (last <= reached) return false;
+      reached = last;
+    }
+  };
+  const hasShown = await (awaitEffect?.(look) ?? look());
+  if (hasShown === undefined) return false;
+  return hasShown || lacks(`a client sent ${event} to "${key}", but did not find it there`);
 }
 
 /** The partitions that the client lists, and those to which events were sent. */

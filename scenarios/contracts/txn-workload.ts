@@ -90,19 +90,22 @@ export const txn = defineWorkload({
     for (const key of keysOfSteps(history)) await ask({ f: 'txn', key, value: [['r', key, null]] });
   },
   probedKeys: keysOfSteps,
-  async probe({ attempt }, key, { options, fresh, earlier, isMeasuring, lacks }) {
+  async probe({ attempt }, key, { options, fresh, earlier, isMeasuring, awaitEffect, lacks }) {
     const read: TransactionStep = ['r', key, null];
     const write: TransactionStep = [hasLists(options) ? 'append' : 'w', key, fresh()];
     if (!(await attempt({ f: 'txn', value: [read, write] }))) return false;
-    const reply = await attempt({ f: 'txn', value: [read] });
-    if (reply === undefined || isMeasuring) return reply;
-    const [[, , found] = read] = reply.value as TransactionStep[];
     const steps = [...earlier.flatMap(({ value }) => value as TransactionStep[]), write];
     const isOwn = (value: unknown) => steps.some(([f, , written]) => f !== 'r' && written === value);
-    return (
-      [found].flat().some(isOwn) ||
-      lacks(`a client committed ${write[2]} to "${key}", but read ${show(found)}`)
-    );
+    let found: unknown;
+    const look = async () => {
+      const reply = await attempt({ f: 'txn', value: [read] });
+      found = (reply?.value as TransactionStep[] | undefined)?.[0]?.[2] ?? null;
+      return reply && [found].flat().some(isOwn);
+    };
+    const hasShown = await (awaitEffect?.(look) ?? look());
+    if (hasShown !== false) return hasShown;
+    if (isMeasuring && awaitEffect === undefined) return true;
+    return lacks(`a client committed ${write[2]} to "${key}", but read ${show(found)}`, 'write');
   },
 });
 

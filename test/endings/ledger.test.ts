@@ -76,7 +76,9 @@ describe('excuses', () => {
     violations: readonly Violation[],
     checkClass: 'safety' | 'liveness',
     more: Partial<Circumstances>,
-  ) => afterExcuses(violations, checkClass, { orphanedLocks: new Set(), isDamaged: false, ...more }).result;
+  ) =>
+    afterExcuses(violations, checkClass, { history: [], orphanedLocks: new Set(), isDamaged: false, ...more })
+      .result;
 
   test('nothing excuses wrong data', () => {
     const everything = {
@@ -142,15 +144,26 @@ describe('excuses', () => {
     ['a lock', 'acquire', 'no-effect', 30, 'violated'],
     ['nothing, since it is refused', 'get', 'unserved', 30, 'violated'],
   ])('a probe whose effect does not show in %s', (_, f, type, errorSeconds, expected) => {
+    const history = [operation('put', 'ok', 1, 2, { value: 1 })];
     const stall = {
       symptom: { type },
-      failures: [operation(f, 'ok', 11)],
+      failures: [operation(f, 'ok', 11, 12, { output: 1 })],
       sinceUs: 0,
       untilUs: 60 * second,
     } as never;
-    expect(resultOf([stallOf('a')], 'liveness', { stall, clockErrorUs: errorSeconds * second }).is).toBe(
-      expected,
-    );
+    expect(
+      resultOf([stallOf('a')], 'liveness', { stall, history, clockErrorUs: errorSeconds * second }).is,
+    ).toBe(expected);
+  });
+
+  test.each([
+    ['put', 'violated'],
+    ['delete', 'excused'],
+  ])('a probe that reads nothing under a wrong clock, after an earlier %s, is %s', (f, expected) => {
+    const failures = [operation('get', 'ok', 11, 12, { output: null })];
+    const stall = { symptom: { type: 'no-effect' }, failures, sinceUs: 0, untilUs: second } as never;
+    const history = [operation(f, 'ok', 1, 2, { value: 1 })];
+    expect(resultOf([stallOf('a')], 'liveness', { stall, history, clockErrorUs: second }).is).toBe(expected);
   });
 });
 

@@ -117,8 +117,10 @@ describe('probes', () => {
   });
 
   test.each([
-    ['one key', ['b'], 'held'],
-    ['all keys', ['a', 'b'], 'violated'],
+    ['the first key', ['a'], 'held'],
+    ['the last key', ['b'], 'held'],
+    ['the keys in use', ['a', 'b'], 'held'],
+    ['all keys', [...'abcdefgh'], 'violated'],
   ])('may miss %s if the checks allow misses', async (_, keys, result) => {
     const checks = [...progress.checks, { 'bounded-staleness': { misses: true } }];
     const script = [put, { ...put, key: 'b', value: 2 }, { client: 'c1', at: '200ms', f: 'get', key: 'a' }];
@@ -237,6 +239,52 @@ describe('once the probes have succeeded', () => {
     expect(outcome.verdict).toBe(verdict);
     if (verdict === 'passed')
       expect(outcome.checks.progress!.unjudged!['tolerated failures']).toBeGreaterThan(0);
+  });
+
+  test.each([
+    ['keeps having outages', Number.POSITIVE_INFINITY, 'failed'],
+    ['has a single outage', 90_000, 'passed'],
+  ])('a system that %s, each shorter than the bound, has %s', async (_, untilMs, verdict) => {
+    const flapping: Ailment = ({ upMs }) => upMs < untilMs && upMs % 90_000 > 35_000 && 'refuse';
+    const calm = {
+      checks: ['progress'],
+      duration: '90s',
+      workload: { ...workload, rate: 2 },
+      probes: 'last',
+    };
+    expect((await runOf(flapping, calm)).verdict).toBe(verdict);
+  });
+
+  /** Every seed of a saved failure spreads its work. */
+  const spread = { ...file, regression: 'progress', workload: { ...workload, cas: 2, deletes: 2 } };
+
+  test.each([
+    ['put', 2, /a client wrote \d+ to "\w", but kept reading/],
+    ['delete', 1, /a client deleted "\w", but kept reading \d+/],
+    ['cas', 1, /its cas from that value returned false/],
+  ])('a system fails if it ignores a %s one time in %d', async (kind, odds, message) => {
+    let count = 0;
+    const { violations } = await runOf(({ f }) => f === kind && ++count % odds === 0 && 'ignore', spread);
+    expect(violations[0]!.message).toMatch(message);
+  });
+
+  test('a write may be overruled by one that came shortly before it', async () => {
+    const writtenMs = new Map<string, number>();
+    const overruling: Ailment = ({ f, key, restarts, upMs }) => {
+      if (restarts === 0 || f === 'get') return false;
+      if (upMs < (writtenMs.get(key) ?? Number.NEGATIVE_INFINITY) + 1500) return 'ignore';
+      writtenMs.set(key, upMs);
+      return false;
+    };
+    expect((await runOf(overruling, spread)).verdict).toBe('passed');
+  });
+
+  test('a wrong clock gives a write more time to show, but does not excuse one that never does', async () => {
+    const skewed = { ...file, clocks: { skew: '4s' } };
+    const ignoringFor = (ms: number) =>
+      runOf((moment) => moment.upMs < ms && readOnly(moment) && 'ignore', skewed);
+    expect((await ignoringFor(7000)).checks.progress!.is).toBe('held');
+    expect((await ignoringFor(Number.POSITIVE_INFINITY)).checks.progress!.is).toBe('violated');
   });
 
   test('some seeds, and every saved failure of progress, go on for long enough to see it die later', async () => {

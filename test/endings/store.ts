@@ -78,7 +78,7 @@ function protocolOf(ailment: Ailment): Protocol {
       return null;
     });
     host.on('cas', async ({ key, from, to }) => {
-      await symptomOf('cas', key);
+      if ((await symptomOf('cas', key)) === 'ignore') return false;
       if ((memory.get(key) ?? null) !== from) return false;
       for (const copy of [disk, memory]) copy.set(key, to);
       return true;

@@ -202,6 +202,7 @@ export function buildRun(given: Scenario, seed: Seed, catalogue: Catalogue, opti
     locks: scenario.workload.type === 'mutex' ? new LockRecorder(scenario, world, faults) : undefined,
     verdictOf,
     staleUs: () => checks.staleUs,
+    clockErrorUs: () => largestClockErrorUs(faults.started, scenario.clocks, world.nowUs),
     end,
   };
   driving = driver.start(context);

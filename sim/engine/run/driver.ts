@@ -97,6 +97,8 @@ export interface DriverContext extends RunContext {
   verdictOf(check: string): Verdict | undefined;
   /** For how long the checks let reads return a value that has been overwritten, in microseconds. */
   staleUs(): number;
+  /** An upper bound on how wrong any wall clock has been so far, in microseconds. */
+  clockErrorUs(): number;
   /** Ends the run. */
   end(violation?: Violation): void;
 }

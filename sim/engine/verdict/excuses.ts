@@ -2,7 +2,8 @@
  * Every exemption from a check. An *excuse* covers a violation: what comes late, and a lease that a fault took from its holder. Nothing
  * excuses lost or wrong data. An *omission* is something that a check does not judge, and that its result counts.
  */
-import type { Violation } from '../../check/index.ts';
+import { writtenBy } from '../../check/consistency/registers.ts';
+import type { History, Operation, Violation } from '../../check/index.ts';
 import { isWarning } from '../../check/verdict.ts';
 import type { FinishedRun } from '../scenario/catalogue/content.ts';
 import type { Obligation, Stage } from '../scenario/catalogue/obligation.ts';
@@ -15,7 +16,7 @@ import { type LedgerEntry, type RunExcuse, violated } from './ledger.ts';
 export interface Circumstances
   extends Pick<
     FinishedRun,
-    'stall' | 'locks' | 'orphanedLocks' | 'wallClocks' | 'clockErrorUs' | 'workloadOptions'
+    'history' | 'stall' | 'locks' | 'orphanedLocks' | 'wallClocks' | 'clockErrorUs' | 'workloadOptions'
   > {
   /** What the check still found once the wall clocks had been corrected. Undefined if it was not decided then. */
   readonly withRightClocks?: readonly Violation[] | undefined;
@@ -35,6 +36,15 @@ interface Excuse {
 /** Whether a violation says that clients were not served, and all operations that show it have such a key. */
 const isStallOf = ({ check, about: { operations = [] } }: Violation, hasKey: (key?: string) => boolean) =>
   check === progressCheck && operations.length > 0 && operations.every(({ key }) => hasKey(key));
+
+/** Whether an operation is a read, and has returned what a client has written. It only finds nothing that way if a client has removed something. */
+const returnsWrite = ({ f, key, output = null }: Operation, history: History): boolean =>
+  f === 'get' &&
+  history.some((each) => {
+    if (each.type === 'fail') return false;
+    if (output === null) return each.f === 'invalidate' || (each.f === 'delete' && each.key === key);
+    return each.key === key && [output].flat().some((value) => value === writtenBy(each)?.value);
+  });
 
 const excuses: readonly Excuse[] = [
   // The check `lease` only makes this a warning if it has found the fault that explains the loss.
@@ -66,10 +76,10 @@ const excuses: readonly Excuse[] = [
   {
     name: 'overruled write',
     class: 'liveness',
-    covers: (violation, { stall, clockErrorUs = 0 }) =>
+    covers: (violation, { stall, history, clockErrorUs = 0 }) =>
       stall?.symptom.type === 'no-effect' &&
       isStallOf(violation, () => true) &&
-      stall.failures.at(-1)!.f === 'get' &&
+      returnsWrite(stall.failures.at(-1)!, history) &&
       2 * clockErrorUs >= stall.untilUs - stall.sinceUs,
   },
   {

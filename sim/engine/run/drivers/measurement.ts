@@ -1,17 +1,19 @@
 /**
- * Measures whether a system serves all of its work again, once the probes have shown that it serves some. One client does that work on
- * every key, and repeats nothing.
+ * Measures whether a system serves all of its work again, once the probes have shown that it serves some. One client does that work, and
+ * repeats nothing. If the probes, which have been on every key, have met no failure, they count as a part of it, or even as all of it.
  *
  * The first failure may be due to a lost packet, a slow disk, or a server that is still down, so all of those end. Further ones may be
- * what the faults have left, such as connections that have died in a pool. After each, the client begins again with more work. The
- * system fails if that still happens once the bound of `progress` has passed since the first.
+ * what the faults have left, such as connections that have died in a pool. After each, the client begins again with more work, on every
+ * key. The system fails if that still happens once the bound of `progress` has passed since the first. A system that has had an outage
+ * without a fault may have another, so it must then serve for a whole bound.
  */
 import { isThrottled } from '../../../check/answers.ts';
 import type { Operation } from '../../../check/index.ts';
+import { isTelling, streaksIn } from '../../../check/progress.ts';
 import { progressCheck } from '../../scenario/progress-bound.ts';
 import type { DriverContext } from '../driver.ts';
 import type { LoneClient } from './lone-client.ts';
-import type { Probes } from './probes.ts';
+import type { Pace, ProbeAttempt, Probes } from './probes.ts';
 
 /** The number of operations, including those of the probes, if none of them fails. */
 const fewOperations = 12;
@@ -26,12 +28,18 @@ const spreadOdds = { alone: 4, withPeers: 24 };
 /** A client that is told to slow down doubles the pauses between its operations, within these limits. */
 const [throttledUsMin, throttledUsMax] = [250_000, 8_000_000];
 
+interface Work extends Pick<Pace, 'settlingUs'> {
+  /** The number of operations, and the time over which they are spread. */
+  readonly size: number;
+  readonly lengthUs: number;
+}
+
 interface Sample {
   performed: number;
   /** The operations that show each failure. */
   readonly failures: Operation[];
-  /** Set once there are too many failures: the key of the last, and the effect that it has lacked. */
-  excess?: { readonly key: string; readonly lack: string | undefined };
+  /** Set once there are too many failures: the last of them, and its key. */
+  excess?: ProbeAttempt & { readonly key: string };
 }
 
 /** Resolves when the work has been served, or the client has given up. */
@@ -43,8 +51,11 @@ export async function measureService(probes: Probes, client: LoneClient): Promis
   const failedCalls = new Set<number>();
   let size = probes.hasMetFailure ? operationsMin : fewOperations - probes.smoothOperations;
   let deadlineUs: number | undefined;
+  let [settlingUs, isPauseLongest] = [0, false];
+  let hasRelapsed = calmPeriodsOf(client.run).some(([fromUs, untilUs]) => hasOutage(client, fromUs, untilUs));
   for (let restarts = 0; ; restarts += 1) {
-    const { failures, excess } = await takeSample(probes, client, size, isSpread);
+    const lengthUs = Math.max(isSpread ? spreadUs : 0, hasRelapsed ? client.patienceUs : 0);
+    const { failures, excess } = await takeSample(probes, client, { size, lengthUs, settlingUs });
     for (const { call } of failures) failedCalls.add(call);
     if (excess === undefined) {
       ending.toleratedFailures += failedCalls.size;
@@ -52,7 +63,13 @@ export async function measureService(probes: Probes, client: LoneClient): Promis
     }
     const performed = recorder.since(position);
     const last = failures.at(-1);
-    if (last !== undefined && isThrottled(last) && probes.gapUs < throttledUsMax)
+    // A correct store may let a write be overruled by one that has not reached all copies yet, or whose clock was ahead. Longer pauses rule that out.
+    const settlingUsMax = Math.max(client.patienceUs, client.run.staleUs()) + (probes.overrulingUs ?? 0);
+    const mayBeOverruled = excess.isWriteLost && !isPauseLongest;
+    if (mayBeOverruled) {
+      settlingUs = Math.min(settlingUsMax, Math.max(throttledUsMin, 4 * settlingUs));
+      isPauseLongest = settlingUs === settlingUsMax;
+    } else if (last !== undefined && isThrottled(last) && probes.gapUs < throttledUsMax)
       probes.gapUs = Math.max(throttledUsMin, 2 * probes.gapUs);
     else if (deadlineUs === undefined) {
       await probes.calmDown();
@@ -64,8 +81,34 @@ export async function measureService(probes: Probes, client: LoneClient): Promis
     }
     await probes.repeatUntilEffect(excess.key);
     await client.rest(client.pauseUsAfter(restarts));
-    size = Math.min(operationsMax, Math.max(operationsMin, growth * performed.length));
+    hasRelapsed ||= hasOutage(client, sinceUs, world.nowUs);
+    size = mayBeOverruled
+      ? operationsMin
+      : Math.min(operationsMax, Math.max(operationsMin, growth * performed.length));
   }
+}
+
+/** The times in which all clients have worked without faults: before the first of those, and after the last. */
+function calmPeriodsOf({ faults, recovery, ending }: DriverContext): [fromUs: number, untilUs: number][] {
+  const quietUs = ending.begun.find(({ name }) => name === 'quiet')?.fromUs ?? 0;
+  const firstUs = faults.started[0]?.line.atUs ?? quietUs;
+  if (firstUs >= quietUs) return [[0, quietUs]];
+  return [
+    [0, firstUs],
+    [Math.max(ending.begun[0]!.fromUs, recovery.settledUs), quietUs],
+  ];
+}
+
+/** Whether the system has stopped serving in this time, for long enough that work which is spread would notice it. */
+function hasOutage({ run, patienceUs }: LoneClient, fromUs: number, untilUs: number): boolean {
+  const ended = run.recorder
+    .history()
+    .filter(({ callUs = 0, returnUs }) => callUs >= fromUs && (returnUs ?? Infinity) <= untilUs);
+  const terms = { fromUs, nowUs: untilUs, withinUs: patienceUs, isLossy: true };
+  const isFailure = (operation: Operation) => operation.type !== 'ok' && !isThrottled(operation);
+  return streaksIn(ended, (operation, scope) => scope === 'all' && isFailure(operation), terms).some(
+    (streak) => !streak.isFirst && streak.lengthUs >= spreadGapUs && isTelling(streak, terms),
+  );
 }
 
 /** A saved failure of `progress` must not pass because its seed has changed. */
@@ -78,18 +121,22 @@ function drawsSpread({ scenario, world }: DriverContext): boolean {
 async function takeSample(
   probes: Probes,
   client: LoneClient,
-  size: number,
-  isSpread: boolean,
+  { size, lengthUs, settlingUs }: Work,
 ): Promise<Sample> {
   const { world } = client.run;
   const { keys } = probes;
-  const untilUs = isSpread ? world.nowUs + spreadUs : 0;
+  const untilUs = world.nowUs + lengthUs;
+  // Waiting for copies that lag behind is only cheap if the work is spread anyway.
+  const isWaitingCheap = lengthUs > 0 || client.run.staleUs() === 0;
   const sample: Sample = { performed: 0, failures: [] };
   const callsMin = probes.hasMetFailure ? keys.length : 0;
   for (let calls = 0; calls < callsMin || sample.performed < size || world.nowUs < untilUs; calls += 1) {
-    if (world.nowUs < untilUs) await client.rest(spreadGapUs);
+    const hasTime = world.nowUs < untilUs;
+    if (hasTime) await client.rest(spreadGapUs);
     const key = keys[calls % keys.length]!;
-    const { hasSucceeded, operations, lack } = await probes.tryOnce(key);
+    const awaitsEffects = isWaitingCheap && probes.overrulingUs !== undefined;
+    const attempt = await probes.tryOnce(key, { hasTime, awaitsEffects, settlingUs });
+    const { hasSucceeded, operations } = attempt;
     // A probe may have nothing left to do, as when a stock has run out.
     sample.performed += Math.max(1, operations.length);
     if (hasSucceeded) continue;
@@ -99,7 +146,7 @@ async function takeSample(
       sample.failures.length > failuresAllowed(Math.max(size, sample.performed), client.run) ||
       shown === undefined
     )
-      return { ...sample, excess: { key, lack } };
+      return { ...sample, excess: { ...attempt, key } };
   }
   return sample;
 }

@@ -1,6 +1,7 @@
 /** Calls the probe of a workload, which does its real work once on one key. */
 import { groupBy } from '../../../check/collections.ts';
 import type { History } from '../../../check/index.ts';
+import { keyNames } from '../../scenario/catalogue/key-writes.ts';
 import type { ClientCommand, Reply } from '../../scenario/catalogue/session.ts';
 import { type FinalServers, keysIn } from '../../scenario/catalogue/workload.ts';
 import { orphanedLocksOf } from '../judging/orphans.ts';
@@ -11,25 +12,52 @@ const attemptsPerClient = 3;
 /** The limits of the pause before an operation of a kind that has failed. */
 const [pauseUsMin, pauseUsMax] = [25_000, 1_600_000];
 
+const spareKeys = keyNames(8);
+/** For so long, a client waits until the wall clocks have caught up with each other. Servers that have peers keep busy in that time. */
+const clockWaitUsMax = { alone: 600_000_000, withPeers: 2_000_000 };
+
 /** One call of the probe. */
 export interface ProbeAttempt {
   readonly hasSucceeded: boolean;
   readonly operations: History;
   /** The effect that has not shown, in the words of the probe. */
   readonly lack: string | undefined;
-  /** The server that has failed it, if the client had a choice, and that server has never done this step. It may be a follower. */
-  readonly wrongServer: string | undefined;
+  /** Whether that is the effect of a write, which an earlier write may have overruled. */
+  readonly isWriteLost: boolean;
+  /** Where it has failed, if the client had a choice of servers. */
+  readonly refusal: Refusal | undefined;
+}
+
+/** A step that a server has not served. The server may be a follower. */
+interface Refusal {
+  readonly step: string;
+  readonly server: string;
+  /** Whether it has served that step the time before. */
+  readonly hadServed: boolean;
+}
+
+/** How much time a measurement takes over its work. */
+export interface Pace {
+  /** Whether it is spread over time at the moment. */
+  readonly hasTime: boolean;
+  /** Whether it waits for the effect of each write. */
+  readonly awaitsEffects: boolean;
+  /** The pause before every operation, in which the writes before it can reach all copies. */
+  readonly settlingUs: number;
 }
 
 /** What the calls of the probe for one key have in common. */
 interface Series {
   readonly key: string;
-  readonly isMeasuring: boolean;
+  /** Undefined until the measurement. */
+  readonly pace: Pace | undefined;
   /** Where they begin in the history. */
   readonly position: number;
   readonly succeeded: Set<string>;
   /** The operations that have been granted, each with its key. */
   readonly steps: Set<string>;
+  /** The step for which a server is to be asked once more. */
+  again?: Refusal | undefined;
 }
 
 export class Probes {
@@ -48,42 +76,74 @@ export class Probes {
   readonly #pausesUs = new Map<string, number>();
   /** Each step that has been served, with its server. */
   readonly #served = new Set<string>();
+  readonly #allowsMisses: boolean;
+  /** Whether a call has shown its effect, on any key. */
+  #hasSeenEffect = false;
 
   constructor(client: LoneClient, servers: FinalServers) {
-    const { recorder, workload } = client.run;
+    const { recorder, workload, scenario } = client.run;
     const [history, { context }] = [recorder.history(), client];
     const named = keysIn(history);
     const keys =
       workload.probedKeys?.(history, context) ?? (named.length > 0 ? named : context.keys.slice(0, 1));
+    this.#allowsMisses = scenario.checks.some(({ options }) => options.misses === true);
     const orphaned = orphanedLocksOf(client.run);
     this.keys = keys.filter((key) => !orphaned.has(key));
     [this.#client, this.#servers, this.#tried] = [client, servers, groupBy(history, ({ key }) => key)];
   }
 
+  /** For how long a timestamp from a wrong clock may overrule later writes. Undefined if that is too long to wait for. */
+  get overrulingUs(): number | undefined {
+    const { world, clockErrorUs } = this.#client.run;
+    const us = Math.ceil(2 * clockErrorUs());
+    return us <= clockWaitUsMax[world.servers.length > 1 ? 'withPeers' : 'alone'] ? us : undefined;
+  }
+
   /** Resolves once the probe has shown its effect on a key. Otherwise the client gives up at its deadline. */
   async repeatUntilEffect(key: string): Promise<void> {
+    // A cache need not admit every key, or even one of those in use, so a hit on any key will do.
+    const keys =
+      this.#allowsMisses && !this.#hasSeenEffect ? [...new Set([...this.keys, ...spareKeys])] : [key];
+    if ((await this.#repeatUntilAnyEffect(keys)) !== key) await this.#repeatUntilAnyEffect([key]);
+  }
+
+  /** Moves on to the next key whenever the effect is lacking. Resolves with the key on which it has shown. */
+  async #repeatUntilAnyEffect(keys: readonly string[]): Promise<string> {
     const client = this.#client;
-    const series = this.#begin(key, false);
+    const begun: Series[] = [];
     let lacks = 0;
     await client.retry(async (failures) => {
+      const at = lacks % keys.length;
+      begun[at] ??= this.#begin(keys[at]!);
       if (failures > 0 && failures % attemptsPerClient === 0) await client.handOver();
-      const { hasSucceeded, lack, operations } = await this.#attempt(series);
+      const { hasSucceeded, lack, isWriteLost, operations } = await this.#attempt(begun[at]);
       if (lack === undefined) return hasSucceeded;
-      client.waitFor({ type: 'no-effect', text: lack, operations }, client.run.staleUs());
+      const addedUs = client.run.staleUs() + (isWriteLost ? (this.overrulingUs ?? 0) : 0);
+      client.waitFor({ type: 'no-effect', text: lack, operations }, addedUs);
       // The client may be reading from a server that is still cut off from the others.
       if (++lacks === attemptsPerClient) await this.calmDown();
       return false;
     });
+    return keys[lacks % keys.length]!;
   }
 
-  /** Does the work once. The client may turn to other servers, but repeats nothing else. */
-  async tryOnce(key: string): Promise<ProbeAttempt> {
-    const series = this.#begin(key, true);
-    for (const left = new Set<string>(); ; ) {
+  /**
+   * Does the work once. The client may turn to other servers, but repeats nothing else. A server that has served a step before may have
+   * stepped down since, so it is asked once more. If it then serves the step, its failure counts.
+   */
+  async tryOnce(key: string, pace: Pace): Promise<ProbeAttempt> {
+    const series = this.#begin(key, pace);
+    const doubted: ProbeAttempt[] = [];
+    for (const left = new Set<string>(); ; this.#client.waitAnew()) {
       const attempt = await this.#attempt(series);
-      const { hasSucceeded, wrongServer } = attempt;
-      if (hasSucceeded || wrongServer === undefined || left.has(wrongServer)) return attempt;
-      left.add(wrongServer);
+      const erratic = doubted.find(({ refusal }) => this.#served.has(`${refusal!.step} ${refusal!.server}`));
+      if (erratic !== undefined) return erratic;
+      const { hasSucceeded, refusal } = attempt;
+      if (hasSucceeded || refusal === undefined || left.has(refusal.server)) return attempt;
+      if (refusal.hadServed && !doubted.some((each) => each.refusal!.server === refusal.server)) {
+        doubted.push(attempt);
+        series.again = refusal;
+      } else left.add(refusal.server);
     }
   }
 
@@ -111,25 +171,48 @@ export class Probes {
     return reply;
   }
 
-  #begin(key: string, isMeasuring: boolean): Series {
-    this.#client.waitAnew();
-    const position = this.#client.run.recorder.length;
-    return { key, isMeasuring, position, succeeded: new Set(), steps: new Set() };
+  /** Reads until a write shows, for the bound and any staleness that the checks allow. */
+  async #awaitEffect(look: () => Promise<boolean | undefined>): Promise<boolean | undefined> {
+    const client = this.#client;
+    const { world, staleUs } = client.run;
+    const untilUs = world.nowUs + client.patienceUs + staleUs();
+    for (let looks = 1; ; looks += 1) {
+      const isLast = world.nowUs >= untilUs;
+      const hasShown = await look();
+      if (hasShown !== false || isLast) return hasShown;
+      client.waitAnew();
+      if (looks === attemptsPerClient) await this.calmDown();
+      await client.rest(client.pauseUsAfter(looks));
+    }
   }
 
-  async #attempt({ key, isMeasuring, position, succeeded, steps }: Series): Promise<ProbeAttempt> {
+  #begin(key: string, pace?: Pace): Series {
+    this.#client.waitAnew();
+    const position = this.#client.run.recorder.length;
+    return { key, pace, position, succeeded: new Set(), steps: new Set() };
+  }
+
+  async #attempt(series: Series): Promise<ProbeAttempt> {
+    const { key, pace, position, succeeded, steps } = series;
+    const isMeasuring = pace !== undefined;
     const client = this.#client;
-    const { workload, recorder, scenario, ending } = client.run;
+    const { workload, recorder } = client.run;
     const from = recorder.length;
     let lack: string | undefined;
-    let wrongServer: string | undefined;
+    let refusal: Refusal | undefined;
+    let isWriteLost = false;
     const counting = (perform: LoneClient['attempt']) => async (command: ClientCommand) => {
-      if (this.gapUs > 0) await client.rest(this.gapUs);
+      const gapUs = Math.max(this.gapUs, pace?.settlingUs ?? 0);
+      if (gapUs > 0) await client.rest(gapUs);
+      const step = `${command.f} ${command.key ?? key}`;
       this.#servers.chosen = undefined;
+      if (series.again?.step === step) [this.#servers.again, series.again] = [series.again.server, undefined];
       const reply = await perform(command);
-      const [step, server] = [`${command.f} ${command.key ?? key}`, this.#servers.chosen];
+      const server = this.#servers.chosen as string | undefined;
+      this.#servers.again = undefined;
       if (reply === undefined) {
-        wrongServer = this.#served.delete(`${step} ${server}`) ? undefined : server;
+        const hadServed = this.#served.delete(`${step} ${server}`);
+        refusal = server === undefined ? undefined : { step, server, hadServed };
         return undefined;
       }
       // Each step has the whole bound, but repeating one that has worked before gains no time.
@@ -149,10 +232,12 @@ export class Probes {
         succeeded,
         earlier: recorder.since(position),
         isMeasuring,
-        mayMiss: ending.probed > 0 && scenario.checks.some(({ options }) => options.misses === true),
+        hasTime: pace?.hasTime === true,
+        awaitEffect: pace?.awaitsEffects ? (look) => this.#awaitEffect(look) : undefined,
+        mayMiss: this.#allowsMisses && this.#hasSeenEffect,
         attemptByAnother: counting((command) => client.attemptByAnother(command)),
-        lacks(text) {
-          lack = text;
+        lacks(text, about) {
+          [lack, isWriteLost] = [text, about === 'write'];
           return false;
         },
         ...client.context,
@@ -164,6 +249,7 @@ export class Probes {
     // A copy that lags behind says nothing about how many operations are served.
     this.hasMetFailure ||= !isSmooth && (lack === undefined || client.run.staleUs() === 0);
     if (isSmooth) this.smoothOperations += operations.length;
-    return { hasSucceeded: isMeasuring ? isSmooth : hasSucceeded, operations, lack, wrongServer };
+    this.#hasSeenEffect ||= hasSucceeded;
+    return { hasSucceeded: isMeasuring ? isSmooth : hasSucceeded, operations, lack, isWriteLost, refusal };
   }
 }

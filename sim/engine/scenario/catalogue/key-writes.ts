@@ -115,7 +115,7 @@ export async function probeKey(
   write: 'put' | 'cas' | undefined,
   context: Omit<ProbeContext, 'view'>,
 ): Promise<unknown> {
-  const { options, fresh, tried, succeeded, earlier, isMeasuring, mayMiss, lacks } = context;
+  const { options, fresh, tried, succeeded, earlier, isMeasuring, awaitEffect, mayMiss, lacks } = context;
   const isFixed = [...tried].some((f) => isFinal(f, options.final));
   const key = isFixed ? (earlier.find(({ f }) => f !== 'delete')?.key ?? `${usedKey}-${fresh()}`) : usedKey;
   const written: unknown[] = earlier.flatMap((operation) => writtenBy(operation)?.value ?? []);
@@ -129,11 +129,13 @@ export async function probeKey(
     cas: () =>
       read().then((old) => old && attempt({ f: 'cas', key, value: [old.value ?? null, nextValue()] })),
   };
-  for (const [f, step] of Object.entries(steps))
-    if ((tried.has(f) || f === write) && !succeeded.has(f) && !(await step())) return false;
-  // A store with siblings returns a list.
-  const isOwn = ({ value = null }: Reply) =>
-    (value === null && mayMiss) || [value].flat().some((each) => written.includes(each));
+  const due = (['delete', 'put', 'cas'] as const).filter(
+    (f) => (tried.has(f) || f === write) && !succeeded.has(f),
+  );
+  if (awaitEffect !== undefined && write !== undefined && due.length > 0)
+    return writeAndAwait(attempt, due, { usedKey, key }, context);
+  for (const f of due) if (!(await steps[f]())) return false;
+  const isOwn = (reply: Reply) => written.some((value) => shows(reply, value, mayMiss));
   let reply = await read();
   if (write === undefined || isMeasuring || reply === undefined || isOwn(reply)) return reply;
   // A write whose outcome was unknown may have come late, and have replaced ours.
@@ -142,7 +144,52 @@ export async function probeKey(
   const hint = tried.has('delete') && !isFixed && reply.value == null ? finalDeletesHint : '';
   return lacks(
     `a client wrote ${written.at(-1)} to ${show(key)}, but read ${show(reply.value ?? null)}${hint}`,
+    'write',
   );
+}
+
+/** Whether a read has returned a value, or nothing if that is null. A store with siblings returns a list. */
+function shows({ value = null }: Reply, wanted: unknown, mayMiss: boolean): boolean {
+  const found: unknown[] = [value].flat().filter((each) => each !== null);
+  return found.length === 0 ? wanted === null || mayMiss : found.includes(wanted);
+}
+
+/** Writes once in each of these ways, and after each write reads until it shows. */
+async function writeAndAwait(
+  attempt: FinalOperations['attempt'],
+  ways: readonly Exclude<KeyOperation, 'get'>[],
+  keys: { readonly usedKey: string; readonly key: string },
+  { options, fresh, awaitEffect, mayMiss, lacks }: Omit<ProbeContext, 'view'>,
+): Promise<boolean> {
+  let last: Reply | undefined;
+  for (const f of ways) {
+    const [key, value] = f === 'delete' ? [keys.usedKey, null] : [keys.key, fresh()];
+    if (f === 'cas' && !ways.includes('put')) last = await attempt({ f: 'get', key });
+    if (f === 'cas' && last === undefined) return false;
+    const old = last?.value ?? null;
+    const reply = await attempt(
+      f === 'delete' ? { f, key } : { f, key, value: f === 'cas' ? [old, value] : value },
+    );
+    if (reply === undefined) return false;
+    // If the first write wins, only a put to a new key is sure to have an effect. After a miss, a comparison need not hold.
+    const isOwed = f === 'put' || (options.final !== 'writes' && !(f === 'cas' && old === null && mayMiss));
+    if (!isOwed) continue;
+    if (f === 'cas' && reply.ok === false) {
+      return lacks(
+        `a client read ${show(old)} from ${show(key)}, but its cas from that value returned false`,
+        'write',
+      );
+    }
+    const hasShown = await awaitEffect!(async () => {
+      last = await attempt({ f: 'get', key });
+      return last && shows(last, value, mayMiss);
+    });
+    if (hasShown === undefined) return false;
+    const deed = f === 'delete' ? 'deleted' : `wrote ${value} to`;
+    if (!hasShown)
+      return lacks(`a client ${deed} ${show(key)}, but kept reading ${show(last!.value ?? null)}`, 'write');
+  }
+  return true;
 }
 
 const finalDeletesHint =

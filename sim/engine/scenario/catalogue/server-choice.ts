@@ -43,7 +43,11 @@ export class ServerChoice {
   }
 
   #ownChoice(candidates: readonly Candidate[]): string {
-    const { position, cutOff } = this.#context.finalServers ?? {};
+    const { position, cutOff, again } = this.#context.finalServers ?? {};
+    if (candidates.some(({ id }) => id === again)) {
+      this.#context.finalServers!.again = undefined;
+      return again!;
+    }
     const reachable = candidates.filter(({ machine = '' }) => !cutOff?.includes(machine));
     const servers = (reachable.length > 0 ? reachable : candidates).map(({ id }) => id);
     const wanted = position === undefined ? undefined : servers[position % servers.length];

@@ -211,12 +211,21 @@ export interface ProbeContext<Table extends OptionTable = OptionTable, View = un
   readonly earlier: History;
   /** Whether the effect has been seen, and this call only measures what is served. It then need not wait for copies that lag behind. */
   readonly isMeasuring: boolean;
+  /** Whether the measurement is spread over time, so that slow work costs nothing. */
+  readonly hasTime: boolean;
+  /**
+   * Given if the measurement also demands the effect of each write. It repeats `look`, which must only read, until that resolves with
+   * true, or with undefined after a failure, or until the time for the effect is up. It resolves with the last result.
+   */
+  readonly awaitEffect?:
+    | ((look: () => Promise<boolean | undefined>) => Promise<boolean | undefined>)
+    | undefined;
   /** Whether a read may find nothing: the checks allow misses, and a read of another key has hit. */
   readonly mayMiss: boolean;
   /** Like `attempt`, on another client if there is one. It is the same one throughout a call of the probe. */
   attemptByAnother(command: ClientCommand): Promise<Reply | undefined>;
-  /** Says which effect has not shown, as in `c1 did not read back what it had written`, for the report. Return its result. */
-  lacks(text: string): false;
+  /** Says which effect has not shown, as in `c1 did not read back what it had written`, for the report. Return its result. Pass `write` if an earlier write may have overruled it. */
+  lacks(text: string, about?: 'write'): false;
 }
 
 /** What `generate` works with. */
@@ -380,6 +389,8 @@ export interface WorkloadContext<Client = unknown> {
 
 /** Where the final reads should go. */
 export interface FinalServers {
+  /** The server that is to get the next request, although it has just failed one. */
+  again?: string | undefined;
   /** The position of the server whose turn it is, if they compare servers. */
   position?: number | undefined;
   /** The servers that a final failover has cut off. A client that waited for one of them would miss the failover. */
