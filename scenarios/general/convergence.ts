@@ -91,8 +91,15 @@ function afterProbes(run: FinishedRun, options: OptionValues, probesUs: number):
       ({ f, type, callUs = 0 }) => f === 'put' && type === 'ok' && callUs > probesUs,
     );
     if (write === undefined || !same(last.output, agreed.output)) continue;
+    // A probe deletes its key first. That may win over its put, unless it has had the time to reach all copies.
+    const mayBeDeleted =
+      (last.output ?? null) === null &&
+      operations.some(
+        ({ f, callUs = 0 }) =>
+          f === 'delete' && callUs > Math.max(probesUs, write.callUs! - 1000 * Number(options.settle)),
+      );
     // The value that all had agreed on was written before the probes, and may have got a later timestamp.
-    if (2 * (run.clockErrorUs ?? 0) >= write.callUs! - (run.stages?.[1]?.fromUs ?? 0)) {
+    if (mayBeDeleted || 2 * (run.clockErrorUs ?? 0) >= write.callUs! - (run.stages?.[1]?.fromUs ?? 0)) {
       overruled += 1;
       continue;
     }

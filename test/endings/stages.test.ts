@@ -163,6 +163,20 @@ describe('probes', () => {
   );
 
   test.each([
+    [100, 'failed'],
+    [2000, 'passed'],
+  ])('may be undone by their delete unless that has settled, which takes %d ms: %s', (settle, verdict) => {
+    const read = (at: number) => operation('get', 'ok', at, undefined, { output: null });
+    const writes = [operation('delete', 'ok', 13.5), operation('put', 'ok', 14, undefined, { value: 2 })];
+    const stages = ['recovery', 'quiet', 'reads', 'probes'].map((name, at) => ({
+      name,
+      fromUs: (10 + at) * second,
+    }));
+    const run = { history: [read(12), ...writes, read(20)], stages } as never;
+    expect(convergenceOfRuns.judge(run, { settle }).verdict).toBe(verdict);
+  });
+
+  test.each([
     ['declined-probe', 'failed'],
     ['nothing-to-probe', 'passed'],
   ])('of the workload %s have %s', async (type, verdict) => {

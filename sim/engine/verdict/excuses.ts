@@ -101,10 +101,10 @@ export const omissions = {
   'volatile data': ['restart of all servers', 'restarts of all servers'],
   /** No stage corrects the clocks after the probes, so what comes late then could not be told from what is lost. */
   'wrong clocks': ['round of probes under a wrong clock', 'rounds of probes under a wrong clock'],
-  /** A clock has been wrong, so another copy may rightly take the write of a probe for an old one. */
+  /** A clock has been wrong, or the probe has just deleted the key, so another copy may rightly take its write for an old one. */
   'overruled writes': [
-    'write that a wrong clock may have overruled',
-    'writes that a wrong clock may have overruled',
+    'write that an earlier one may have overruled',
+    'writes that earlier ones may have overruled',
   ],
   /** The run has no final reads, or they have stalled. */
   'unread keys': ['key that nobody read in the end', 'keys that nobody read in the end'],
