@@ -1,5 +1,7 @@
 /** Clients that send events and consume those of all. `event-log.ts` describes the notation. */
+
 import { eventLogClients, type LogConsumer, type LoggedEvent } from '../../protocols/contracts/event-log.ts';
+import { isRefused } from '../../protocols/host.ts';
 import { distinctBy, groupBy } from '../../sim/check/collections.ts';
 import type { History } from '../../sim/check/index.ts';
 import { show } from '../../sim/check/plain.ts';
@@ -37,7 +39,7 @@ export const events = defineWorkload({
   operations: ['send', 'assign', 'poll'],
   checks: ['event-log', 'events-delivered', 'offsets-agree', 'progress'],
   view: ({ client }) => (isImplemented(client.partitions) ? client.partitions!(topic) : undefined),
-  handlers({ client: log, keys, operate }) {
+  handlers({ client: log, keys, operate, run }) {
     let consumer: LogConsumer | undefined;
     let partitions = isImplemented(log.partitions) ? log.partitions!(topic) : keys;
     /** Whether the consumer belongs to its group, as far as it knows. */
@@ -49,7 +51,12 @@ export const events = defineWorkload({
       consumer ??= await log.consumer!(topic, group);
       const mustLeave = isMember;
       isMember = false;
-      if (mustLeave) await consumer.leave?.();
+      try {
+        if (mustLeave) await consumer.leave?.();
+      } catch (error) {
+        // The last client pauses for so long that its group may have expelled it already.
+        if (!(run.isRecovering && isRefused(error))) throw error;
+      }
       const share = await consumer.join([...partitions]);
       isMember = true;
       return Array.isArray(share) ? [...share] : partitions;
