@@ -14,7 +14,7 @@ import type {
   ReaderContext,
   Reply,
 } from '../../sim/engine/index.ts';
-import { handOverSlack } from '../../sim/engine/scenario/catalogue/hand-over.ts';
+import { handOverSlack, mayBeLatency } from '../../sim/engine/scenario/catalogue/hand-over.ts';
 import { isImplemented, missingMethod } from '../../sim/engine/scenario/catalogue/implemented.ts';
 import { expires, releases } from '../../sim/engine/scenario/catalogue/lock-options.ts';
 import { defineWorkload, keysIn, type ProbeContext } from '../../sim/engine/scenario/catalogue/workload.ts';
@@ -335,14 +335,18 @@ async function probeLock(operations: FinalOperations, key: string, context: Prob
   }
   if (released.ok !== true) return lacks(`the release of "${key}" by its holder did not return true`);
   const releaseMs = elapsedMs() - releasedMs;
-  const fastestMs = operations.history
-    .filter(({ f, type }) => f === 'acquire' && type === 'ok')
-    .reduce((ms, { callUs, returnUs }) => Math.min(ms, (returnUs! - callUs!) / 1000), Infinity);
+  const timesOf = (name: string) =>
+    operations.history.flatMap(({ f, type, callUs, returnUs }) =>
+      f === name && type === 'ok' ? (returnUs! - callUs!) / 1000 : [],
+    );
+  const fastestMs = timesOf('acquire').reduce((least, ms) => Math.min(least, ms), Infinity);
   if (!(await attemptByAnother(acquire))) return false;
   const waitedMs = elapsedMs() - releasedMs;
   const isReleased = await attemptByAnother(release);
   const soonestMs = releaseMs + fastestMs;
-  if (waitedMs <= soonestMs + handOverSlack(leftMs - soonestMs, fastestMs)) return isReleased;
+  const slackMs = handOverSlack(leftMs - soonestMs, fastestMs);
+  if (waitedMs <= soonestMs + slackMs) return isReleased;
+  if (context.isMeasuring && mayBeLatency(timesOf('release'), slackMs)) return isReleased;
   return lacks(
     `"${key}" was released, but stayed taken for ${Math.round(waitedMs)} ms, with ${Math.round(leftMs)} ms left of its lease; if the lock is only meant to expire, write workload: { releases: false }`,
   );

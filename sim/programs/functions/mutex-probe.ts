@@ -1,7 +1,7 @@
 /** The probe of the workload `mutex`. */
 import type { LockHold, LockLog } from '../../check/index.ts';
 import { show, showUs } from '../../check/plain.ts';
-import { handOverSlack } from '../../engine/scenario/catalogue/hand-over.ts';
+import { handOverSlack, mayBeLatency } from '../../engine/scenario/catalogue/hand-over.ts';
 import type { FinalOperations, ProbeContext } from '../../engine/scenario/catalogue/workload.ts';
 
 /** How long a lock is held once the faults are over, so that all clients soon get their turn. */
@@ -78,7 +78,11 @@ async function handOver(
     next = await holdFor(attemptByAnother, 1);
   }
   if (next === undefined) return false;
-  if (next !== 'taken' && next.fromUs <= dueUs) {
+  const releasesUs = holds.flatMap(({ release }) =>
+    release?.toUs === undefined || release.error !== undefined ? [] : release.toUs - release.fromUs,
+  );
+  const isLenient = isMeasuring && mayBeLatency(releasesUs, dueUs - soonestUs);
+  if (next !== 'taken' && (next.fromUs <= dueUs || isLenient)) {
     const other = flawOf(next, true);
     return other === undefined || lacks(other);
   }

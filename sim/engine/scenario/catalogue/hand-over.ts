@@ -8,3 +8,13 @@
  */
 export const handOverSlack = (leaseLeft: number, fastestAcquire: number): number =>
   Math.max(0.75 * leaseLeft, fastestAcquire / 2);
+
+/** So many of the latest releases show how long a call may take. */
+const recentReleases = 32;
+
+/**
+ * Whether slow messages could explain a single late hand-over. A release never waits for a lock, so its time is that of the network. Only
+ * a probe that keeps trying can judge the lock then.
+ */
+export const mayBeLatency = (releaseTimes: readonly number[], slack: number): boolean =>
+  2 * Math.max(0, ...releaseTimes.slice(-recentReleases)) > slack;
