@@ -250,6 +250,8 @@ export class Probes {
     this.hasMetFailure ||= !isSmooth && (lack === undefined || client.run.staleUs() === 0);
     if (isSmooth) this.smoothOperations += operations.length;
     this.#hasSeenEffect ||= hasSucceeded;
+    // The client's pauses may have let a lease run out, or have delayed a hand-over.
+    if (lack !== undefined && !isWriteLost) this.#pausesUs.clear();
     return { hasSucceeded: isMeasuring ? isSmooth : hasSucceeded, operations, lack, isWriteLost, refusal };
   }
 }
