@@ -2,7 +2,7 @@
 import { describe, expect, test } from 'vitest';
 import { orphanedLocks, type Violation } from '../../sim/check/index.ts';
 import { afterExcuses, type Circumstances } from '../../sim/engine/verdict/excuses.ts';
-import { Ledger, type LedgerEntry, noSubject, verdictOf } from '../../sim/engine/verdict/ledger.ts';
+import { amended, Ledger, type LedgerEntry, noSubject, verdictOf } from '../../sim/engine/verdict/ledger.ts';
 import { lookOf } from '../../sim/engine/verdict/look.ts';
 import { entries } from './entries.ts';
 import { operation, second } from './histories.ts';
@@ -64,6 +64,19 @@ test.each<[string, Record<string, LedgerEntry>, string]>([
   ['does not pass if its check had no subject', { own: noSubject, other: held }, 'inconclusive'],
 ])('a regression test %s', (_, all, expected) => {
   expect(verdictWith(all, { regression: 'own' })).toBe(expected);
+});
+
+test.each<[keyof typeof entries, keyof typeof entries, string]>([
+  ['held', 'error', 'failed'],
+  ['held', 'warning', 'failed'],
+  ['held', 'tooLittle', 'inconclusive'],
+  ['error', 'tooLittle', 'failed'],
+  ['error', 'held', 'failed'],
+  ['gaveUp', 'warning', 'inconclusive'],
+  ['gaveUp', 'held', 'inconclusive'],
+])('a run with %s that is later amended with %s has the verdict %s', (first, late, expected) => {
+  const outcome = { checks: { a: entries[first].result }, ...verdictOf([['a', entries[first]]], [], {}) };
+  expect(amended(outcome, [['a', entries[late]]], {}).verdict).toBe(expected);
 });
 
 describe('excuses', () => {

@@ -6,7 +6,9 @@
  * *Zero is uneventful*: every draw is used such that 0 means the uneventful outcome (no loss, the shortest delay, the first
  * option). A tape that lacks a draw can therefore fall back to 0, and a shrinker can replace draws by 0.
  */
+
 import alea from 'seedrandom/lib/alea.js';
+import { invariant } from './invariant.ts';
 
 /** A probability as a fraction of whole numbers: `[1, 20]` is 5%. */
 export type Odds = readonly [hits: number, outOf: number];
@@ -119,6 +121,7 @@ export class Choices {
 
   /** A draw from 0 to `limit - 1` for callers that count ordinals themselves. `label` is read only if `needsLabels`. */
   draw(labelHash: number, ordinal: number, limit: number, label: string): number {
+    invariant(limit >= 0, 'the limit of a random draw is a number, and not negative');
     if (this.#listeners !== undefined)
       for (const listen of this.#listeners) listen(labelHash, ordinal, limit, label);
     if (!this.needsLabels) return scale(this.raw(labelHash, ordinal), limit);

@@ -6,6 +6,7 @@
  * 1. `pop` takes the smallest pending event by (time, tie, insertion).
  * 2. A handle refers to one event only: once that event was popped or cancelled, cancelling it again does nothing.
  */
+import { invariant } from './invariant.ts';
 
 /** Refers to a pending event; 0 refers to none. */
 export type EventHandle = number;
@@ -80,6 +81,7 @@ export class EventQueue {
     cause: number,
     payload: unknown,
   ): EventHandle {
+    invariant(kind >= 0 && kind < 256, 'the kind of an event fits into a byte');
     const slot = this.#takeSlot();
     this.#ties[slot] = tie;
     this.#insertions[slot] = this.#inserted;
@@ -118,6 +120,10 @@ export class EventQueue {
     if (generation === 0 || slot >= this.#slots || this.#generations[slot] !== generation) return false;
     const position = this.#positions[slot]!;
     this.#release(slot);
+    invariant(
+      position < this.#size && this.#heapSlots[position] === slot,
+      'a pending event knows its place in the heap',
+    );
     this.#size -= 1;
     const last = this.#size;
     if (position === last) return true;
@@ -135,6 +141,7 @@ export class EventQueue {
     byUs: number,
     nowUs: number,
   ): number {
+    invariant(byUs >= 0, 'events are only brought forward');
     const slots = this.#heapSlots
       .subarray(0, this.#size)
       .filter((slot) => isChosen(this.#kinds[slot]!, this.#subjects[slot]!, this.payloads[slot]))
@@ -170,6 +177,7 @@ export class EventQueue {
   #takeSlot(): number {
     const slot = this.#free.pop();
     if (slot !== undefined) return slot;
+    invariant(this.#slots === this.#size, 'every slot is free or holds a pending event');
     const fresh = this.#slots;
     if (fresh === this.#heapTimes.length) this.#grow();
     this.#slots = fresh + 1;

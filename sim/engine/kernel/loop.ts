@@ -104,6 +104,7 @@ export class Loop {
    * @param delayUs whole microseconds from now, not negative
    */
   schedule(delayUs: number, tie: number, kind: number, subject: number, payload: unknown): EventHandle {
+    invariant(delayUs >= 0, 'no event is scheduled in the past');
     return this.queue.push(this.nowUs + delayUs, tie, kind, subject, this.event, payload);
   }
 
@@ -229,12 +230,14 @@ export class Loop {
       this.#instantEvents += 1;
     } else {
       invariant(nextUs > this.nowUs, 'virtual time never goes back');
+      invariant(Number.isInteger(nextUs), 'virtual time is in whole microseconds');
       this.#instantEvents = 1;
       this.nowUs = nextUs;
     }
     queue.pop();
     this.event += 1;
     this.cause = queue.cause;
+    invariant(this.cause < this.event, 'an event comes after its cause');
     return true;
   }
 

@@ -2,8 +2,10 @@
  * The plan of a run is a scenario that lists the settings, faults and operations which the seed chose. With the same seed, it has the same
  * history and verdict as the run, because all other random choices keep their labels. Removing one entry changes no other.
  */
+
 import type { History, Operation } from '../../check/index.ts';
 import { same } from '../../check/plain.ts';
+import { invariant } from '../kernel/invariant.ts';
 import type { Scenario, ScriptedOperation } from '../scenario/index.ts';
 import { drawsReadBack } from '../scenario/scenario.ts';
 import { interruptionLabel } from './drivers/interruptions.ts';
@@ -17,6 +19,10 @@ import { type ChosenSetting, withSettings } from './settings/chosen.ts';
  */
 export function planOf(scenario: Scenario, outcome: Outcome): Scenario {
   const { script } = recordOf(outcome);
+  invariant(
+    (script ?? []).every(({ atUs }) => Number.isInteger(atUs) && atUs >= 0),
+    'each operation of a plan has a time',
+  );
   const plan = { ...withScript(faultPlanOf(scenario, outcome), script), seeds: [outcome.seed] };
   return script === undefined ? plan : { ...plan, planned: { isReadBackDrawn: drawsReadBack(scenario) } };
 }
@@ -31,6 +37,10 @@ export function faultPlanOf(
   settings: readonly ChosenSetting[] = recordOf(outcome).settings,
 ): Scenario {
   const { phases, checks, core, faults, ending } = recordOf(outcome);
+  invariant(
+    faults.every(({ atUs }, index) => atUs >= (faults[index - 1]?.atUs ?? 0)),
+    'the faults of a plan are in the order in which they started',
+  );
   const { nemesis, shortRunEvents, killsOutsideCore, standbyChecks, ...rest } = withSettings(
     scenario,
     settings,
@@ -90,6 +100,11 @@ export function firstDifference(original: Outcome, planned: Outcome): PlanDiffer
 function stepsOf(history: History): HistoryStep[] {
   const steps: HistoryStep[] = [];
   for (const operation of history) {
+    invariant(steps[operation.call] === undefined, 'no two steps of a history have the same position');
+    invariant(
+      operation.return === null || operation.return > operation.call,
+      'an operation returns after its call',
+    );
     steps[operation.call] = { stage: 'call', operation };
     if (operation.return !== null) steps[operation.return] = { stage: 'return', operation };
   }

@@ -1,6 +1,5 @@
 /** One result for each check, as plain data, and the verdict that follows from them. Jepsen composes its checkers in the same way. */
 
-import { groupBy } from '../../check/collections.ts';
 import { isWarning, type Violation } from '../../check/verdict.ts';
 import { invariant } from '../kernel/invariant.ts';
 import { mayHideViolation, type RunReason } from './reason.ts';
@@ -34,6 +33,9 @@ export interface LedgerEntry {
   readonly violations: readonly Violation[];
 }
 
+/** An entry with the name of its check. */
+export type CheckEntry = readonly [check: string, entry: LedgerEntry];
+
 export const noSubject: LedgerEntry = { result: { is: 'no-subject' }, violations: [] };
 
 export const undecided = (why: RunReason): LedgerEntry => ({
@@ -56,31 +58,47 @@ export function withUnjudged(entry: LedgerEntry, counts: CheckResult['unjudged']
 
 export const isError = (result: CheckResult): boolean => result.is === 'violated' && !result.isWarning;
 
-/** Of two results for one check, the heavier one stands, or else the later. So nothing makes up for a complaint. */
-function weightOf(result: CheckResult): number {
+/** From the lightest to the heaviest. Of two results for one check, the heavier stands, or else the later, so nothing makes up for a complaint. */
+const weights = [
+  'not judged',
+  'no subject',
+  'judged',
+  'excused',
+  'warning',
+  'may hide a violation',
+  'error',
+] as const;
+
+function weightOf(result: CheckResult): (typeof weights)[number] {
   switch (result.is) {
     case 'undecided':
-      if (result.why.type === 'not-judged') return 0;
-      return result.why.type !== 'missing-facts' && mayHideViolation(result.why) ? 5 : 2;
+      if (result.why.type === 'not-judged') return 'not judged';
+      return result.why.type !== 'missing-facts' && mayHideViolation(result.why)
+        ? 'may hide a violation'
+        : 'judged';
     case 'no-subject':
-      return 1;
+      return 'no subject';
     case 'held':
-      return 2;
+      return 'judged';
     case 'excused':
-      return result.isWarning ? 4 : 3;
+      return result.isWarning ? 'warning' : 'excused';
     case 'violated':
-      return result.isWarning ? 4 : 6;
+      return result.isWarning ? 'warning' : 'error';
   }
 }
 
 /** The result of a check that was judged twice. */
 function mergedResult(earlier: CheckResult, later: CheckResult): CheckResult {
-  const heavier = weightOf(later) >= weightOf(earlier) ? later : earlier;
+  const heavier = weights.indexOf(weightOf(later)) >= weights.indexOf(weightOf(earlier)) ? later : earlier;
   const unjudged = (earlier.unjudged ?? later.unjudged) && { ...earlier.unjudged, ...later.unjudged };
   const result = unjudged ? { ...heavier, unjudged } : heavier;
   const isTimed = 'recoveredUs' in earlier && (result.is === 'held' || result.is === 'undecided');
   return isTimed ? { recoveredUs: earlier.recoveredUs!, ...result } : result;
 }
+
+/** Whether two violations of one check have the same cause and are equally serious. */
+const isSameFinding = (left: Violation, right: Violation): boolean =>
+  left.cause?.name === right.cause?.name && isWarning(left) === isWarning(right);
 
 /** The entries of one run, by the name of their check. A check is undecided until something is recorded for it. */
 export class Ledger {
@@ -101,9 +119,7 @@ export class Ledger {
     const earlier = this.entryOf(check);
     // A later stage usually sees the same violations again.
     const isNew = (violation: Violation) =>
-      !earlier.violations.some(
-        (known) => known.cause?.name === violation.cause?.name && isWarning(known) === isWarning(violation),
-      );
+      !earlier.violations.some((known) => isSameFinding(known, violation));
     this.#entries.set(check, {
       result: mergedResult(earlier.result, result),
       violations: [...earlier.violations, ...violations.filter(isNew)],
@@ -140,12 +156,12 @@ export interface RunVerdict {
  * @param doubts those about the whole run, such as a limit that it has exceeded
  */
 export function verdictOf(
-  entries: ReadonlyMap<string, LedgerEntry>,
+  entries: ReadonlyMap<string, LedgerEntry> | readonly CheckEntry[],
   doubts: readonly RunReason[],
   { warnings, regression }: Policy,
 ): RunVerdict {
-  const violations = [...entries.values()]
-    .flatMap((entry) => entry.violations)
+  const violations = [...entries]
+    .flatMap(([, entry]) => entry.violations)
     .sort((left, right) => Number(isWarning(left)) - Number(isWarning(right)));
   const reasons = [...entries].flatMap(([check, { result }]): RunReason[] => {
     if (result.is === 'no-subject' && check === regression)
@@ -169,25 +185,32 @@ export function verdictOf(
 
 type JudgedRun = RunVerdict & { readonly checks: Readonly<Record<string, CheckResult>> };
 
-/** Makes an outcome fail with violations that were found after its run, as by comparing it with other runs. */
-export function failedWith<Judged extends JudgedRun>(
+/** The entries for violations that were found after a run, as by comparing it with other runs. */
+export const entriesOf = (violations: readonly Violation[]): CheckEntry[] =>
+  violations.map((violation) => [violation.check, violated([violation])]);
+
+/** The entry for a check that has turned out after its run to be undecided. */
+export const undecidedEntry = (check: string, text: string): CheckEntry => [
+  check,
+  undecided({ type: 'check', check, text }),
+];
+
+/**
+ * Adds entries to the results of a finished run. They are merged and weighed like those of the run itself, so they cannot make up for
+ * anything, and a late warning does not hide a doubt. Their violations come before those of the run.
+ */
+export function amended<Judged extends JudgedRun>(
   outcome: Judged,
-  violations: readonly Violation[],
+  late: readonly CheckEntry[],
+  { warnings }: Policy,
 ): Judged {
   const checks = { ...outcome.checks };
-  for (const [check, some] of groupBy(violations, (violation) => violation.check))
-    checks[check] = violated(some).result;
-  return { ...outcome, checks, verdict: 'failed', violations, reasons: [] };
-}
-
-/** Makes a check undecided after its run, unless that has failed. */
-export function inDoubt<Judged extends JudgedRun>(outcome: Judged, check: string, text: string): Judged {
-  if (outcome.verdict === 'failed') return outcome;
-  const why = { type: 'check', check, text } as const;
-  return {
-    ...outcome,
-    checks: { ...outcome.checks, [check]: undecided(why).result },
-    verdict: 'inconclusive',
-    reasons: [why],
-  };
+  for (const [check, { result }] of late) checks[check] = mergedResult(checks[check] ?? result, result);
+  const isRepeated = (violation: Violation) =>
+    late.some(
+      ([check, entry]) =>
+        check === violation.check && entry.violations.some((other) => isSameFinding(violation, other)),
+    );
+  const earlier = entriesOf(outcome.violations.filter((violation) => !isRepeated(violation)));
+  return { ...outcome, checks, ...verdictOf([...late, ...earlier], outcome.reasons, { warnings }) };
 }

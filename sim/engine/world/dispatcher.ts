@@ -1,6 +1,8 @@
 /** Passes each event of the loop to the machine, the network stack or the task that it is meant for. */
+
 import { isDiskError } from '../../../protocols/host.ts';
 import type { EventHandle, EventQueue } from '../kernel/event-queue.ts';
+import { BrokenInvariant, invariant } from '../kernel/invariant.ts';
 import type { EventHandler } from '../kernel/loop.ts';
 import type { PendingDiskOperation } from './disk/host-disk.ts';
 import type { PendingCall } from './machines/call.ts';
@@ -48,6 +50,7 @@ export class Dispatcher implements EventHandler, PacketDispatcher {
 
   /** Returns true if the program then handled a socket. */
   #runStack(machine: Machine, work: Packet | (() => void)): boolean {
+    invariant(this.#inStack === -1, 'one network stack works at a time');
     this.current = -1;
     this.#inStack = machine.index;
     if (typeof work === 'function') work();
@@ -89,6 +92,7 @@ export class Dispatcher implements EventHandler, PacketDispatcher {
         return true;
       }
       default:
+        invariant(kind === eventKind.boot, 'every kind of event has a handler');
         machine.boot();
         return true;
     }
@@ -138,6 +142,11 @@ export class Dispatcher implements EventHandler, PacketDispatcher {
   }
 
   uncaught(index: number, error: unknown, isRejection = false): void {
+    // The program has only called the part of the simulator that has thrown this, so it is not to blame.
+    if (error instanceof BrokenInvariant) {
+      this.#world.observers.failure ??= { error };
+      return;
+    }
     // Renaming a file that does not exist is a bug in the program. All other disk errors are the fault of the disk.
     // What ordinary programs see of a disk fault has it as its cause.
     const reason = isDiskError(error) ? error : (error as { cause?: unknown } | null | undefined)?.cause;
@@ -150,6 +159,7 @@ export class Dispatcher implements EventHandler, PacketDispatcher {
   }
 
   deliverAfter(delayUs: number, tie: number, packet: Packet, cause = this.#world.loop.event): EventHandle {
+    invariant(delayUs >= 0, 'a packet arrives after it was sent');
     const { queue, nowUs } = this.#world.loop;
     const { journeys } = this.#world.observers;
     if (journeys?.has(packet) === false) {

@@ -6,15 +6,15 @@ import type { KindCounts, Outcome } from '../../engine/run/outcome.ts';
 import type { Interruption } from '../../engine/scenario/interruption.ts';
 import { heldIn } from '../../engine/search/check-totals.ts';
 import { sumOfCounts } from '../../engine/search/unproven.ts';
-import { inDoubt } from '../../engine/verdict/ledger.ts';
+import { amended, type Policy, undecidedEntry } from '../../engine/verdict/ledger.ts';
 import { guessRoute } from '../../programs/requests.ts';
 import { serialEquivalenceCheck } from '../evidence.ts';
 import type { CoverageShare, Omission, RaceResults } from './results.ts';
 import type { TestedSystem } from './system.ts';
 
 /** Makes a run inconclusive, unless it has failed. */
-export const undecided = (outcome: Outcome, text: string): Outcome =>
-  inDoubt(outcome, serialEquivalenceCheck, text);
+export const undecided = (outcome: Outcome, text: string, policy: Policy): Outcome =>
+  amended(outcome, [undecidedEntry(serialEquivalenceCheck, text)], policy);
 
 /** Lists everything that was not compared: the given omissions, plus ignored paths, reads that may be stale, and unrecorded data. */
 export const notComparedIn = (

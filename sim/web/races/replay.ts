@@ -8,7 +8,7 @@ import type { Violation } from '../../check/index.ts';
 import { testCheck } from '../../engine/run/driver.ts';
 import { causeOf } from '../../engine/run/judging/causes.ts';
 import type { Outcome } from '../../engine/run/outcome.ts';
-import { failedWith } from '../../engine/verdict/ledger.ts';
+import { amended, entriesOf } from '../../engine/verdict/ledger.ts';
 import { changedBy, intersect, isSql, writtenBy } from '../../engine/world/programs/footprints.ts';
 import type { Experiment } from './experiment.ts';
 import { sequenceOf } from './experiment.ts';
@@ -60,11 +60,12 @@ export async function replayExperiments(
   launchMain: LaunchWorld,
   isAlone = false,
 ): Promise<Outcome> {
+  const { scenario } = system;
   const experiments = experimentsOf(system);
   const problem = problemWith(experiments, system);
   const playMain = (experiment: Experiment) =>
     playAfresh({ ...system, launch: launchMain }, seed, experiment, true);
-  if (problem !== undefined) return undecided((await playMain(sequenceOf([]))).outcome, problem);
+  if (problem !== undefined) return undecided((await playMain(sequenceOf([]))).outcome, problem, scenario);
   const main = await playMain(experiments.at(-1)!);
   const { outcome } = main;
   // A leak or a hang must not hide a race.
@@ -85,7 +86,7 @@ export async function replayExperiments(
           judgeAfresh(system, seed, ...withoutRemoteProbes(withChosenValues(experiment, seen), seen, system)),
         ));
       if (judged === undefined)
-        return undecided(outcome, 'another check fails when the requests are sent one at a time');
+        return undecided(outcome, 'another check fails when the requests are sent one at a time', scenario);
       judgements.push(judged);
     }
   } catch (error) {
@@ -93,6 +94,7 @@ export async function replayExperiments(
       return undecided(
         outcome,
         'sessions expire before the requests can be repeated one at a time; let them last longer under test',
+        scenario,
       );
     if (!(error instanceof WorldEnded)) throw error;
     return outcome.verdict === 'failed' ? outcome : { ...error.outcome, seed: outcome.seed };
@@ -101,7 +103,7 @@ export async function replayExperiments(
   const unfinished = unfinishedAmong(judgements.flatMap(({ omissions }) => omissions));
   return unfinished.length === 0 || judged.verdict === 'failed'
     ? judged
-    : undecided(judged, `work in the background kept changing ${unfinished.join(', ')}`);
+    : undecided(judged, `work in the background kept changing ${unfinished.join(', ')}`, scenario);
 }
 
 /** Why the experiments of a scenario cannot be run, if they cannot. */
@@ -213,5 +215,5 @@ function withJudgements(
     (each) => each.check === testCheck || outcome.violations.some((other) => isSame(each, other)),
   );
   const violations = distinctBy([...first, ...outcome.violations, ...found], (each) => causeOf(each).name);
-  return violations.length === 0 ? compared : failedWith(compared, violations);
+  return amended(compared, entriesOf(violations), system.scenario);
 }

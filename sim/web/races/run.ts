@@ -65,7 +65,9 @@ export function runExperiments(scenario: Scenario, seed: Seed, runner: Runner): 
   if (!isPart && !isExperiment(scenario)) {
     const text =
       'a script cannot be compared under timed or random faults; remove them, and give one of its requests an interrupt';
-    return runScenario(scenario, seed, catalogue, pump, options).then((outcome) => undecided(outcome, text));
+    return runScenario(scenario, seed, catalogue, pump, options).then((outcome) =>
+      undecided(outcome, text, scenario),
+    );
   }
   const startMs = pump.nowMs();
   const run = new RaceRun(scenario, seed, runner);

@@ -6,7 +6,7 @@ import { isWarning } from '../../check/verdict.ts';
 import type { Outcome } from '../../engine/run/outcome.ts';
 import { isClient } from '../../engine/scenario/hosts.ts';
 import type { Scenario } from '../../engine/scenario/scenario.ts';
-import { failedWith } from '../../engine/verdict/ledger.ts';
+import { amended, entriesOf } from '../../engine/verdict/ledger.ts';
 import type { EndState, EndStateTable } from '../end-states.ts';
 import { serialEquivalenceCheck } from '../evidence.ts';
 import type { Agenda } from './agenda.ts';
@@ -60,7 +60,8 @@ export function withFindings(passed: Outcome, findings: readonly ConfirmedBug[])
     findings.map(({ violation, scenario }) => [violation.cause!.name, scenario]),
   );
   const violations = findings.map(({ violation }) => violation);
-  return failedWith({ ...withResults(passed, { scripts }), ...(unhealthy && { unhealthy }) }, violations);
+  const outcome = { ...withResults(passed, { scripts }), ...(unhealthy && { unhealthy }) };
+  return amended(outcome, entriesOf(violations), findings[0]!.scenario);
 }
 
 /** Runs an experiment from a fresh start, as its failure file would. */

@@ -2,6 +2,7 @@
  * The bytes of a file. Most are never read before they are replaced, so changes are only applied when someone looks. What was never
  * written takes no memory.
  */
+import { invariant } from '../../kernel/invariant.ts';
 
 /** A change to the content of a file. The bytes of a change are never modified. */
 export type ContentChange =
@@ -59,6 +60,7 @@ export class FileContent {
   apply(change: ContentChange): void {
     this.length =
       'bytes' in change ? Math.max(this.length, change.offset + change.bytes.length) : change.length;
+    invariant(Number.isInteger(this.length) && this.length >= 0, 'a file has a whole number of bytes');
     if (this.#pending.push(change) === pendingMax) this.#applyPending();
   }
 
@@ -93,6 +95,7 @@ export class FileContent {
   }
 
   #write(offset: number, bytes: Uint8Array): void {
+    invariant(offset >= 0, 'no write begins before its file');
     for (let done = 0; done < bytes.length; ) {
       const start = (offset + done) % blockBytes;
       const count = Math.min(bytes.length - done, blockBytes - start);

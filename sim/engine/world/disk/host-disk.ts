@@ -1,6 +1,8 @@
 /** The `Disk` of a simulated machine. */
+
 import type { Disk } from '../../../../protocols/host.ts';
 import type { RandomStream } from '../../kernel/choices.ts';
+import { invariant } from '../../kernel/invariant.ts';
 import { eventKind } from '../machines/context.ts';
 import { type Incarnation, neverSettles } from '../machines/incarnation.ts';
 import type { DiskOperation } from './disk-faults.ts';
@@ -35,6 +37,10 @@ export class PendingDiskOperation<T = unknown> {
 
   complete(): void {
     this.incarnation.diskOperationsEnded += 1;
+    invariant(
+      this.incarnation.diskOperationsEnded <= this.incarnation.diskOperationsBegun,
+      'a disk operation ends only once',
+    );
     try {
       this.#resolve(this.#end!(this.error));
     } catch (reason) {

@@ -95,6 +95,7 @@ export class StoredFile {
     this.unsynced = [];
     this.version += 1;
     this.#claimed = undefined;
+    invariant(claimedBytesLost >= 0, 'no more survives a power loss than was written');
     if (changesLost || this.#hasDropped) this.current = this.durable.copy();
     this.#hasDropped = false;
     invariant(this.current.length === this.durable.length, 'readers see what is durable after a power loss');
@@ -137,6 +138,8 @@ export class StoredFile {
       start = Math.min(start, change.offset);
       end = Math.max(end, change.offset + change.bytes.length);
     }
+    if (this.unsynced.length === 0 && !this.#hasDropped)
+      invariant(this.durable.length === this.current.length, 'a file without unsynced changes is durable');
     if (end === 0) return;
     // A truncation that came during the sync may remove the new data again.
     const isTruncated = this.unsynced.some((change) => 'length' in change && change.length < end);

@@ -2,6 +2,7 @@
  * Linux writes changes to the disk without being asked: every 5 s, it looks for those that are 30 s old (`dirty_writeback_centisecs` and
  * `dirty_expire_centisecs`). Only a power loss can tell, so the work is left until there is one.
  */
+import { invariant } from '../../kernel/invariant.ts';
 
 const [periodUs, ageUs] = [5_000_000, 30_000_000];
 
@@ -28,6 +29,7 @@ export class WriteBack {
 
   /** Must be called before each change to the disk. */
   beforeChange(nowUs: number): void {
+    invariant(nowUs >= this.#periodEndUs - periodUs, 'a disk sees time go forward');
     if (nowUs < this.#periodEndUs) return;
     if (this.#periodEndUs > 0)
       this.#rounds.push({ dueUs: this.#periodEndUs + ageUs, finish: this.#beginSyncOfAll() });

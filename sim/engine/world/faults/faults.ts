@@ -1,5 +1,7 @@
 /** Starts and ends the faults of a run. */
+
 import type { HostId } from '../../../../protocols/host.ts';
+import { invariant } from '../../kernel/invariant.ts';
 import type { FaultFacts, ScriptedFault } from '../events.ts';
 import type { Machine } from '../machines/machine.ts';
 import type { Fault, FaultKind } from '../spec.ts';
@@ -76,6 +78,7 @@ export class Faults implements SharedFaultState {
   /** Starts a fault. Returns undefined if there is no machine that it could affect. */
   start(fault: Fault, options: FaultOptions): StartedFault | undefined {
     if (this.areHeld || this.without.has(fault.kind)) return undefined;
+    invariant((options.forUs ?? 0) >= 0, 'a fault ends after it has started');
     const injection = injectorOf(fault.kind).inject(fault, new FaultContext(this.#world, options, this));
     if (injection === undefined) return undefined;
     const { label, forUs, damage } = options;
@@ -119,6 +122,7 @@ export class Faults implements SharedFaultState {
 
   /** Brings the end of a fault forward to a time that is still to come, and notes that in its line. */
   endAt(started: StartedFault, atUs: number): void {
+    invariant(atUs >= this.#world.nowUs, 'a fault cannot be ended in the past');
     started.line = { ...started.line, forUs: atUs - started.line.atUs };
     this.#world.at(atUs, () => this.end(started));
   }

@@ -1,4 +1,5 @@
 /** The queue in front of a link with limited bandwidth: first in, first out; what does not fit is dropped. */
+import { invariant } from '../../kernel/invariant.ts';
 import type { Bandwidth } from '../spec.ts';
 
 /** The size of a packet without its message. */
@@ -31,6 +32,7 @@ export class LinkQueue {
    * @returns the microseconds until the packet has been sent; -1 if it is dropped
    */
   add(bytes: number, atUs: number, canOverflow: boolean): number {
+    invariant(this.#rate > 0, 'a link has some bandwidth');
     const size = (bytes + headerBytes) * 1_000_000;
     const passedUs = Math.max(0, atUs - this.#updatedUs);
     const unsent = Math.max(0, this.#unsent - passedUs * this.#rate);

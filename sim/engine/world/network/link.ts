@@ -1,5 +1,7 @@
 /** What each link does to packets, compiled from the specification of the network. */
+
 import type { HostId, Ratio } from '../../../../protocols/host.ts';
+import { invariant } from '../../kernel/invariant.ts';
 import { createSampler, type Sampler } from '../distribution.ts';
 import type { Bandwidth, LinkSpec, NetworkSpec } from '../spec.ts';
 
@@ -75,6 +77,7 @@ export class Links {
 
   /** A number that identifies one direction between two machines. */
   direction(from: number, to: number): number {
+    invariant(from >= 0 && to >= 0 && to < 1 << 15, 'the index of a machine fits into 15 bits');
     return (from << 15) | to;
   }
 

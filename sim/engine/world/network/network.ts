@@ -2,7 +2,9 @@
  * Carries packets between machines, which are given by index: as datagrams, or over the TCP connections of `sockets/`. Both
  * put their packets on the `Wire`, and `network-path.ts` knows the links and the faults on the way.
  */
+
 import type { HostId, Ratio } from '../../../../protocols/host.ts';
+import { invariant } from '../../kernel/invariant.ts';
 import type { Sockets } from '../sockets/api.ts';
 import { LinkEnds } from '../sockets/link-ends.ts';
 import { Localhost } from '../sockets/localhost.ts';
@@ -136,6 +138,7 @@ export class Network {
 
   /** Sends a message of a `Host`. */
   transmit(original: Packet): void {
+    invariant(original.carrier === undefined, 'a message of a host is not a segment');
     const { from, to } = original;
     const isHonest = from === to || this.path.equivocations.length === 0;
     const packet = isHonest ? original : this.path.altered(original);
@@ -190,6 +193,10 @@ export class Network {
     if (packet.flip !== 0) this.counters.corrupted += 1;
     this.wire.leaveOutbox(packet);
     this.counters.delivered += 1;
+    invariant(
+      this.counters.delivered <= this.counters.sent + this.counters.duplicated,
+      'the network invents no packets',
+    );
     this.#talked.add((packet.from << 15) | packet.to);
     return true;
   }
@@ -380,6 +387,7 @@ export class Network {
   }
 
   #hold(packet: Packet, hold: Hold): void {
+    invariant(packet.from !== packet.to, 'no fault holds a packet within one machine');
     this.wire.leaveOutbox(packet);
     this.counters.held += 1;
     hold.affected += 1;

@@ -1,8 +1,10 @@
 /** What datagrams and streams share: it schedules the arrival of packets, and counts and traces those that are lost. */
+
 import type { HostId } from '../../../../protocols/host.ts';
 import type { Choices } from '../../kernel/choices.ts';
 import type { EventHandle } from '../../kernel/event-queue.ts';
 import type { Fingerprint } from '../../kernel/fingerprint.ts';
+import { invariant } from '../../kernel/invariant.ts';
 import type { Loop } from '../../kernel/loop.ts';
 import type { EventOrder } from '../event-order.ts';
 import type { PacketFacts } from '../events.ts';
@@ -156,7 +158,9 @@ export class Wire {
   }
 
   leaveOutbox({ from, bytes }: Packet): void {
-    this.#outboxBytes[from] = this.#outboxBytes[from]! - bytes;
+    const left = this.#outboxBytes[from]! - bytes;
+    invariant(left >= 0, 'only a packet in transit arrives or is lost');
+    this.#outboxBytes[from] = left;
   }
 
   /** Whether a partition stops a packet, which then counts as an effect of that partition. */
@@ -243,6 +247,7 @@ export class Wire {
    * nothing in the message can change.
    */
   corrupted(packet: Packet, flip: number): Packet {
+    invariant(flip !== 0, 'a corrupt packet differs from its original');
     const body = this.hasChecksums ? packet.body : withFlippedBit(packet.body, flip);
     if (!this.hasChecksums && body === packet.body) return packet;
     const hash = this.hasChecksums ? packet.hash : packet.hash ^ flip;

@@ -1,4 +1,5 @@
 /** The buffers of sockets. */
+import { invariant } from '../../kernel/invariant.ts';
 
 /** Bytes in the order in which they were added, without the boundaries between them. */
 export class ByteQueue {
@@ -14,6 +15,7 @@ export class ByteQueue {
 
   /** Removes `count` bytes, which must be there. */
   take(count: number): Uint8Array[] {
+    invariant(count >= 0 && count <= this.length, 'only buffered bytes are taken from a socket');
     const taken: Uint8Array[] = [];
     for (let left = count; left > 0; left -= taken.at(-1)!.length) {
       const chunk = this.#chunks[this.#first]!;

@@ -1,4 +1,5 @@
 /** The segments of a TCP connection, and the queue in which they wait for their acknowledgement. */
+import { invariant } from '../../kernel/invariant.ts';
 import type { Carrier, Packet, SocketFacts } from '../network/packet.ts';
 
 /** The end of a connection that has sent a segment. */
@@ -57,6 +58,10 @@ export class UnacknowledgedSegments {
   lostCount = 0;
 
   add(segment: Segment): void {
+    invariant(
+      this.last === undefined || segment.sequence === this.last.sequence + 1,
+      'the segments of a connection are numbered without gaps',
+    );
     if (this.last === undefined) this.first = segment;
     else this.last.next = segment;
     this.last = segment;
@@ -71,7 +76,11 @@ export class UnacknowledgedSegments {
       this.bytes -= this.first.bytes;
       this.first = this.first.next;
     }
-    if (this.first === undefined) this.last = undefined;
+    if (this.first === undefined) {
+      invariant(this.bytes === 0, 'an empty send buffer holds no bytes');
+      invariant(this.lostCount === 0, 'an acknowledged segment is not lost');
+      this.last = undefined;
+    }
     return this.first !== before;
   }
 

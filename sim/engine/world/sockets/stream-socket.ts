@@ -2,6 +2,7 @@
  * A TCP connection that carries bytes. It keeps no boundaries between writes: those of one turn may share a segment, long ones are cut
  * at multiples of the segment size, and the program reads all that has arrived at once.
  */
+import { invariant } from '../../kernel/invariant.ts';
 import type { MessageKind, Packet, SocketFacts, TcpFailure } from '../network/packet.ts';
 import type { PendingResult, SocketNotes } from '../programs/accesses.ts';
 import {
@@ -93,6 +94,7 @@ export class TcpSocket extends Tcp implements StreamSocket {
 
   /** The program accepts the connection. */
   accept(): void {
+    invariant(!this.#isHeld, 'a connection is accepted only once');
     this.#isHeld = true;
     this.stack.open.add(this);
     this.#wakeIfReady();
@@ -342,9 +344,11 @@ export class TcpSocket extends Tcp implements StreamSocket {
   }
 
   protected receive({ body }: Packet): void {
+    invariant(this.#peerEnd === 'none', 'nothing arrives after a FIN');
     if (this.#failsAt === 'first bytes') this.#loseUnread();
     else if (body === null) this.#peerEnd = 'arrived';
     else for (const chunk of body as Uint8Array[]) this.#unread.add(chunk);
+    invariant(this.#unread.length <= receiveBufferBytes, 'a sender stays within the window of its receiver');
     this.#wakeIfReady();
   }
 
@@ -408,6 +412,11 @@ export class TcpSocket extends Tcp implements StreamSocket {
     const isWhole = chunks.length === 1 && first!.length === first!.buffer.byteLength;
     const bytes = isWhole ? first! : joined(chunks);
     this.#readBytes += bytes.length;
+    invariant(bytes.length > 0, 'a program is only woken for data that it can read');
+    invariant(
+      this.#readBytes <= this.peer!.#sentBytes,
+      'a program reads no more than the other end has written',
+    );
     while (this.#watchers?.[0] !== undefined && this.#watchers[0].end <= this.#readBytes)
       this.#watchers.shift()!.callback();
     const grownBytes = this.windowEnd - this.peer!.peerWindowEnd;

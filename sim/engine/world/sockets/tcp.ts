@@ -13,6 +13,7 @@
  * 1. What one end has received is a prefix of what the other end has sent.
  * 2. A segment is in transit, or acknowledged, or the timer of its sender is set.
  */
+import { invariant } from '../../kernel/invariant.ts';
 import type { Packet, SocketFacts, TcpFailure, Waiter } from '../network/packet.ts';
 import type { TransitStage } from '../observers.ts';
 import { packetOf, type SegmentPath } from './segment-path.ts';
@@ -137,6 +138,7 @@ export abstract class Tcp implements SegmentSender, Waiter {
 
   /** @param retries how often SYN is sent again */
   connect(retries: number): void {
+    invariant(this.state === 'connecting' && this.peer === undefined, 'a socket connects only once');
     this.#retriesMax = retries;
     this.#report('sent');
     this.#shakeHands();
@@ -186,6 +188,10 @@ export abstract class Tcp implements SegmentSender, Waiter {
   }
 
   #open(): void {
+    invariant(
+      this.state === 'connecting' || this.state === 'accepting',
+      'only a handshake opens a connection',
+    );
     const { nowUs } = this.path.context;
     this.#report('settled');
     this.state = 'open';
@@ -246,6 +252,7 @@ export abstract class Tcp implements SegmentSender, Waiter {
    * @param cause the event in which the program sent what it carries
    */
   protected send(packet: Packet, bytes: number, cause: number): void {
+    invariant(this.state === 'open', 'only an open connection sends segments');
     if (this.path.resets(packet)) {
       this.path.wire.sever(packet);
       this.sever();
@@ -297,9 +304,13 @@ export abstract class Tcp implements SegmentSender, Waiter {
       return;
     }
     this.#retries += 1;
+    if (this.state !== 'open') {
+      this.#shakeHands();
+      return;
+    }
     const [lost] = this.unacknowledged.lost();
-    if (this.state === 'open') this.#retransmit(lost!);
-    else this.#shakeHands();
+    invariant(lost !== undefined, 'the retransmission timer only runs while a segment is lost');
+    this.#retransmit(lost);
   }
 
   /** Called when one of this end's segments has reached the other machine. */
@@ -322,6 +333,7 @@ export abstract class Tcp implements SegmentSender, Waiter {
   }
 
   #take(sequence: number, packet: Packet): void {
+    invariant(sequence < this.peer!.#sent, 'a connection only receives what its other end has sent');
     if (sequence < this.#received || this.#early?.has(sequence)) return;
     if (!this.isLocal && this.isTraced(packet)) this.path.context.dispatcher.arrived(packet);
     if (sequence > this.#received) {
@@ -360,6 +372,7 @@ export abstract class Tcp implements SegmentSender, Waiter {
   /** @param segment has arrived, though perhaps ahead of its turn */
   #acknowledged(received: number, windowEnd: number, segment?: Segment): void {
     if (this.isGone) return;
+    invariant(received <= this.#sent, 'only segments that were sent are acknowledged');
     const { unacknowledged } = this;
     this.heardUs = this.path.context.nowUs;
     this.peerWindowEnd = Math.max(this.peerWindowEnd, windowEnd);

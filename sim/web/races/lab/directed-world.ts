@@ -13,7 +13,7 @@ import type { Outcome } from '../../../engine/run/outcome.ts';
 import { runOnce } from '../../../engine/run/run.ts';
 import { plainSeed } from '../../../engine/run/strategy.ts';
 import type { Catalogue } from '../../../engine/scenario/catalogue/catalogue.ts';
-import { inDoubt } from '../../../engine/verdict/ledger.ts';
+import { amended, undecidedEntry } from '../../../engine/verdict/ledger.ts';
 import type { Machine } from '../../../engine/world/machines/machine.ts';
 import type { Access } from '../../../engine/world/programs/accesses.ts';
 import { type Change, trackChanges } from '../../../engine/world/programs/changes.ts';
@@ -183,7 +183,8 @@ export class DirectedWorld {
         if (waitedUs >= patienceUs) {
           const text = `the changes in a store cannot be read: ${(error as Error).message}`;
           this.#abort = () => {};
-          throw new WorldEnded(inDoubt(await this.close(), 'serial-equivalence', text));
+          const doubt = undecidedEntry('serial-equivalence', text);
+          throw new WorldEnded(amended(await this.close(), [doubt], this.run.scenario));
         }
       }
       await this.sleep(quietUs);
