@@ -1,6 +1,11 @@
 /**
- * Every exemption from a check. An *excuse* covers a violation: what comes late, and a lease that a fault took from its holder. Nothing
- * excuses lost or wrong data. An *omission* is something that a check does not judge, and that its result counts.
+ * Lists every way in which a run can be exempt from a check.
+ *
+ * An *excuse* keeps a violation from failing the run. Excuses only exist for things that happen late or stall, and for a lease that a fault
+ * took from its holder. Nothing excuses lost or wrong data.
+ *
+ * An *omission* is something that a check does not judge, such as a key that nobody read at the end. The check's result counts its
+ * omissions.
  */
 import type { Violation } from '../../check/index.ts';
 import { isWarning } from '../../check/verdict.ts';
@@ -17,7 +22,10 @@ export interface Circumstances
     FinishedRun,
     'stall' | 'locks' | 'orphanedLocks' | 'wallClocks' | 'clockErrorUs' | 'workloadOptions'
   > {
-  /** What the check still found once the wall clocks had been corrected. Undefined if it was not decided then. */
+  /**
+   * The violations that the check still found after the wall clocks were corrected. Undefined if the check gave no clear result at that
+   * stage.
+   */
   readonly withRightClocks?: readonly Violation[] | undefined;
   /** Whether the scenario allows any damage, and a disk fault has had an effect. */
   readonly isDamaged: boolean;
@@ -25,14 +33,14 @@ export interface Circumstances
 
 interface Excuse {
   readonly name: RunExcuse;
-  /** The class of checks that it is for. */
+  /** The class of checks, such as `liveness`, whose violations this excuse can cover. */
   readonly class: Obligation['class'];
   covers(violation: Violation, circumstances: Circumstances): boolean;
   /** What to report instead. An excuse that the scenario has declared leaves no warning. */
   warning?(violation: Violation): Violation;
 }
 
-/** Whether a violation says that clients were not served, and all operations that show it have such a key. */
+/** Whether a violation of `progress` names the operations that were not served, and the key of each of them satisfies `hasKey`. */
 const isStallOf = ({ check, about: { operations = [] } }: Violation, hasKey: (key?: string) => boolean) =>
   check === progressCheck && operations.length > 0 && operations.every(({ key }) => hasKey(key));
 
@@ -44,7 +52,7 @@ const excuses: readonly Excuse[] = [
     covers: (violation) => violation.cause?.kind === 'lost lease' && isWarning(violation),
     warning: (violation) => violation,
   },
-  // What is there once the clocks are right was late, and not lost.
+  // If a violation disappears once the wall clocks are corrected, the system was only waiting for a clock, and has lost nothing.
   {
     name: 'late expiry',
     class: 'liveness',
@@ -62,7 +70,8 @@ const excuses: readonly Excuse[] = [
       isStallOf(violation, (key) => locks?.holds.some((hold) => hold.key === key) === true),
     warning: (violation) => asLateExpiry(violation, 'This lock is only freed when its lease ends'),
   },
-  // If the latest timestamp wins, a write stays invisible for as long as another clock has been ahead of its own.
+  // In a store where the latest timestamp wins, a new write stays invisible until its clock passes the timestamp of the old value. Two
+  // clocks can differ by twice the largest clock error, so reads may miss the write for that long.
   {
     name: 'overruled write',
     class: 'liveness',
@@ -85,25 +94,37 @@ const excuses: readonly Excuse[] = [
   },
 ];
 
-/** What checks leave out, each with the words for its count in a report. */
+/** The things that checks may leave unjudged. Each has the singular and the plural phrase that reports print after its count. */
 export const omissions = {
-  /** Copies may live in memory, and the scenario has not asked for the restart of all servers that its seed has drawn. */
+  /** The system may keep its data in memory only, and it was the seed, not the scenario, that chose to restart all servers at the end. */
   'volatile data': ['restart of all servers', 'restarts of all servers'],
-  /** No stage corrects the clocks after the probes, so what comes late then could not be told from what is lost. */
+  /**
+   * The clocks are not corrected again after the probes, so a check could not tell an effect that a wrong clock delays from one that is
+   * lost.
+   */
   'wrong clocks': ['round of probes under a wrong clock', 'rounds of probes under a wrong clock'],
-  /** A clock has been wrong, so another copy may rightly take the write of a probe for an old one. */
+  /**
+   * A clock has been wrong, so a replica may rightly ignore a probe's write because its timestamp looks older than that of the stored
+   * value.
+   */
   'overruled writes': [
     'write that a wrong clock may have overruled',
     'writes that a wrong clock may have overruled',
   ],
   /** The run has no final reads, or they have stalled. */
   'unread keys': ['key that nobody read in the end', 'keys that nobody read in the end'],
-  /** They have ceased within the bound once nothing was lost or slow any more, or `progress` has been given a `share`. */
+  /**
+   * Operations failed after the probes, but the failures stopped within the time limit of `progress` once the network and the disks were
+   * healthy, or the option `share` of `progress` allows that many.
+   */
   'tolerated failures': [
     'late failure that ceased or was allowed',
     'late failures that ceased or were allowed',
   ],
-  /** With `model: self`, a write may get errors for good, as when every user name is taken. */
+  /**
+   * With `model: self`, writes carry made-up values, so a correct system may keep rejecting them, for example when every user name is
+   * taken.
+   */
   'made-up values': ['failed write with made-up values', 'failed writes with made-up values'],
 } as const;
 
@@ -112,7 +133,7 @@ export type OmissionName = keyof typeof omissions;
 /** For the field `unjudged` of a verdict. */
 export const omitted = (counts: Readonly<Partial<Record<OmissionName, number>>>) => ({ unjudged: counts });
 
-/** Why a check that is due at a stage is not judged there, if that is so. */
+/** The reason to skip a check at a stage at which it is due. Undefined if the check should be judged there. */
 export function omissionAt(
   stage: Stage,
   { due, mayBeVolatile }: Obligation,
@@ -127,7 +148,10 @@ export function omissionAt(
 const isOtherBug = ({ cause: left }: Violation, { cause: right }: Violation): boolean =>
   left !== undefined && right !== undefined && left.name !== right.name;
 
-/** Only the user can tell a late expiry from work that has stalled. */
+/**
+ * Turns a violation into a warning that the system waits for the wall clock. The message names both possible causes, because only the user
+ * can tell whether something expired late or work has stalled.
+ */
 const asLateExpiry = ({ message, cause, ...violation }: Violation, evidence: string): Violation => ({
   ...violation,
   message: `${message}. ${evidence}, so it may be an expiry that came late, or work that has stalled`,

@@ -1,4 +1,4 @@
-/** The words for an error that has ended a program. */
+/** The wording with which reports describe an error that has ended a program. */
 
 /** The name of the error for an executable that has exited with an error status, or was ended by a signal. */
 export const processEndName = 'process failure';

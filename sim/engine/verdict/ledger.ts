@@ -25,7 +25,7 @@ type CheckFinding =
   /** `isWarning` is set unless the scenario has declared the excuse. */
   | { readonly is: 'excused'; readonly by: RunExcuse; readonly isWarning?: true }
   | { readonly is: 'undecided'; readonly why: RunReason; readonly recoveredUs?: number }
-  /** The run lacks what the check is about, as a lock without tokens does for `fencing-tokens`. */
+  /** The check had nothing to judge in this run. For example, `fencing-tokens` has no subject if the lock issues no tokens. */
   | { readonly is: 'no-subject' };
 
 /** A result, and the violations to report for it. */
@@ -56,7 +56,10 @@ export function withUnjudged(entry: LedgerEntry, counts: CheckResult['unjudged']
 
 export const isError = (result: CheckResult): boolean => result.is === 'violated' && !result.isWarning;
 
-/** Of two results for one check, the heavier one stands, or else the later. So nothing makes up for a complaint. */
+/**
+ * Ranks the results of a check that is judged more than once. The result with the higher weight is kept, or the later one if they tie. So a
+ * check that holds at a later stage never cancels an earlier violation or warning.
+ */
 function weightOf(result: CheckResult): number {
   switch (result.is) {
     case 'undecided':
@@ -119,7 +122,10 @@ export class Ledger {
 /** What a scenario says about the results that it accepts. */
 export interface Policy {
   readonly warnings?: 'pass' | 'fail' | undefined;
-  /** The check of a regression test. It must have a subject, whereas the others need not have seen anything. */
+  /**
+   * In a regression test, the name of the check that originally failed. The run is inconclusive if that check had nothing to judge. The
+   * other checks may have seen too little to decide.
+   */
   readonly regression?: string | undefined;
 }
 
@@ -136,8 +142,8 @@ export interface RunVerdict {
 }
 
 /**
- * The worst of the entries: a violation, then a doubt, then a warning.
- * @param doubts those about the whole run, such as a limit that it has exceeded
+ * The verdict of a run, from the results of its checks. A violation outweighs a reason to be inconclusive, which outweighs a warning.
+ * @param doubts reasons to be inconclusive that concern the whole run and not one check, such as a limit that the run has exceeded
  */
 export function verdictOf(
   entries: ReadonlyMap<string, LedgerEntry>,
@@ -151,7 +157,7 @@ export function verdictOf(
     if (result.is === 'no-subject' && check === regression)
       return [{ type: 'check', check, text: 'the test gave it nothing to judge' }];
     if (result.is !== 'undecided') return [];
-    // A doubt about the run already says why its checks were not judged.
+    // Do not list each check that was never judged if a reason about the whole run, such as a failed set-up, already explains that.
     if (
       result.why.type === 'not-judged' &&
       doubts.some((doubt) => doubt.type === 'set-up' || mayHideViolation(doubt))
@@ -180,7 +186,7 @@ export function failedWith<Judged extends JudgedRun>(
   return { ...outcome, checks, verdict: 'failed', violations, reasons: [] };
 }
 
-/** Makes a check undecided after its run, unless that has failed. */
+/** Marks a check as undecided after the run is over, which makes the outcome inconclusive. A failed outcome is returned unchanged. */
 export function inDoubt<Judged extends JudgedRun>(outcome: Judged, check: string, text: string): Judged {
   if (outcome.verdict === 'failed') return outcome;
   const why = { type: 'check', check, text } as const;

@@ -2,13 +2,16 @@
 import type { Verdict, Violation } from '../../check/verdict.ts';
 import { type LedgerEntry, noSubject, undecided, violated, withUnjudged } from './ledger.ts';
 
-/** The entry that a check gets if the run waits no longer for it. */
+/** The result of a check at one moment. It becomes the check's entry in the ledger if the run stops waiting now. */
 export interface CheckLook extends LedgerEntry {
-  /** Whether waiting may still change it for the better. */
+  /** Whether the result may still improve if the run goes on, as when replicas have yet to converge. */
   readonly isPending?: boolean;
 }
 
-/** Checkers use their own names in violations, and a check in plain JavaScript may leave out what its violation is about. */
+/**
+ * Labels a violation with the name of the check in the scenario, because the checker behind it uses a name of its own. Also fills in
+ * `about`, which a check that is written in plain JavaScript may omit.
+ */
 export const asViolationOf = (check: string, { about = {}, ...violation }: Violation): Violation => ({
   ...violation,
   check,

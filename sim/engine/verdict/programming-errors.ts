@@ -7,14 +7,17 @@ const names = ['TypeError', 'ReferenceError', 'RangeError', 'SyntaxError', 'URIE
 /** `fetch` reports a network error as a `TypeError` with one of these messages. */
 const fetchFailures = ['fetch failed', 'terminated'];
 
-/** A client may wrap a `SyntaxError` or `RangeError` on purpose, after a bad reply. These are bugs even then. */
+/**
+ * The errors that are bugs even as the `cause` of another error. `SyntaxError` and `RangeError` are not among them, because a client may
+ * wrap those on purpose after a bad reply.
+ */
 const wrappedNames = ['TypeError', 'ReferenceError'];
 /** Causes may form a cycle. */
 const depthMax = 4;
 
 /**
- * The programming error that a thrown value is, that is its `cause`, or that it gathers as the `AggregateError` of `Promise.any` does.
- * Undefined for a timeout, a network error, or an error of the protocol's own.
+ * Finds a programming error, such as a `TypeError`, in a thrown value: the value itself, its `cause`, or one of the `errors` of an
+ * `AggregateError` from `Promise.any`. Undefined for a timeout, a network error, or an error that the protocol defines.
  */
 export const programmingErrorIn = (error: unknown): Error | undefined => errorNamed(names, error, 0);
 

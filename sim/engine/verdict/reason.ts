@@ -26,7 +26,9 @@ export interface MissingFacts {
   readonly type: 'missing-facts';
   readonly check: string;
   readonly facts: readonly FactDescription[];
-  /** Whether so much has happened in the run that the system is taken never to report them, unless another run shows that it does. */
+  /**
+   * Whether the run did enough work to conclude that the system never reports these facts. Another run that reports them overrules this.
+   */
   readonly isCertain: boolean;
   /** Set if the check has seen what would be a violation, had the facts been reported. */
   readonly hasSuspicion?: true;
@@ -113,9 +115,9 @@ export const lacksMethod = (reasons: readonly RunReason[]): boolean =>
   reasons.some(({ type }) => type === 'missing-method');
 
 /**
- * Whether a run with this reason has done things that were not judged, so that no other seed can answer for it. Otherwise too little has
- * happened in it.
- * @param reported the kinds of facts that other runs have reported. A run that lacks only those has had no occasion for them.
+ * Whether a run that is inconclusive for this reason may contain a violation that went unnoticed, as when a checker gave up. Other seeds
+ * that pass cannot make up for such a run. False if the run merely did too little, as when a fault had no effect.
+ * @param reported the kinds of facts that other runs have reported. If a run lacks only such facts, it just had no occasion to report them.
  */
 export function mayHideViolation(reason: RunReason, reported?: ReadonlySet<string>): boolean {
   if (reason.type === 'check') return (reason.budget ?? reason.mayHideViolation ?? reason.path) !== undefined;

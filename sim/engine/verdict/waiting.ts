@@ -1,4 +1,7 @@
-/** The one loop in which the end of a run waits, like that of TigerBeetle's simulator (`src/vopr.zig`). It knows nothing of worlds. */
+/**
+ * The loop in which every stage at the end of a run waits for its checks, modelled on TigerBeetle's simulator (`src/vopr.zig`). It does not
+ * depend on the simulated world, which it only drives through `Wait`.
+ */
 import { invariant } from '../kernel/invariant.ts';
 import type { LedgerEntry } from './ledger.ts';
 import type { CheckLook } from './look.ts';
@@ -12,7 +15,10 @@ export interface DueCheck {
 
 /** A stage that has begun. */
 export interface Wait<Step> {
-  /** For how long the checks have been owed what they see now, in virtual microseconds. It is negative until they are. */
+  /**
+   * The virtual microseconds since the system should have begun to satisfy the checks, for example since the planned end of the recovery
+   * phase. Negative before that moment. Each check's `patienceUs` counts from there.
+   */
   overdueUs(): number;
   /** Whether the stage itself needs more time, whatever the checks say. */
   isBusy(): boolean;
@@ -27,8 +33,9 @@ const isSatisfied = ({ result, isPending }: CheckLook): boolean =>
     (result.is === 'undecided' && result.why.type === 'missing-facts'));
 
 /**
- * Concludes each check once: when it is no longer pending, or at its own deadline, however long the others keep the stage waiting. Before
- * the checks are owed anything, the stage only ends if all of them are satisfied.
+ * Lets a stage run until each of its checks has a final result. A check is concluded once: when it is no longer pending, or when its own
+ * patience runs out, even if other checks keep the stage going. While `overdueUs` is negative, the stage only ends if all checks are
+ * satisfied.
  */
 export function* untilNothingIsPending<Step>(wait: Wait<Step>, due: readonly DueCheck[]): Generator<Step> {
   let open = due;
