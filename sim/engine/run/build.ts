@@ -65,7 +65,9 @@ export interface BuildOptions {
   readonly driver?: Driver;
   /** Starts the machines of a test before the driver, the strategy and the phases begin. */
   readonly setUp?: TestSetUp | undefined;
-  /** Without them, the times that the scenario leaves open keep their defaults. */
+  /**
+   * How fast the system was in a fault-free run. Without this, seeds draw no times, and those that the scenario omits keep their defaults.
+   */
   readonly timescales?: Timescales | undefined;
   /** Is called with each event of a recorded run when it happens. */
   readonly watchTrace?: (event: TraceEvent) => void;
@@ -165,7 +167,7 @@ export function buildRun(given: Scenario, seed: Seed, catalogue: Catalogue, opti
   world.programs.exported.areCalled = callsFunctions(scenario);
   world.programs.processIds.mayChange = !isComparedSerially(scenario.workload);
   checks.watch(world);
-  // A built-in protocol says who leads.
+  // For a user's cluster, assume that it elects a leader. A built-in protocol needs no such guess, because it says which server leads.
   const leadership = isCluster(scenario) && !isBuiltIn(scenario, catalogue) ? 'elected' : 'none';
   const faults = new Faults(world, new Set(scenario.without), scenario.study?.leader ?? leadership);
   // V8 creates a function in the old generation if it is assigned to a property right away, and there it would keep the whole run alive.
@@ -221,7 +223,10 @@ export function buildRun(given: Scenario, seed: Seed, catalogue: Catalogue, opti
   return run;
 }
 
-/** Whether the log of accesses has a reader: the interruptions of a script, or the check for leaked connections. */
+/**
+ * Whether the run must log what programs access, such as SQL statements and files. The interruptions of a script need that log, and so does
+ * the check for leaked database connections.
+ */
 const needsAccesses = ({ workload, machines }: Scenario): boolean =>
   workload.script?.some(({ interrupt }) => interrupt !== undefined) === true ||
   Object.values(machines).some(({ kind }) => kind === 'service');
@@ -261,11 +266,17 @@ export function settingsOf(
   return [...settings, ...drawIncident(withSettings(scenario, settings), seed.base, choices, catalogue)];
 }
 
-/** Whether open settings are drawn. The body of a test counts on the machines and the timing that it has asked for. */
+/**
+ * Whether the seed draws values for the settings that the scenario leaves out. It does not if a driver such as the body of a test controls
+ * the run, because that relies on the machines and the timing that it asked for.
+ */
 export const drawsSettings = ({ strategy }: Seed, { driver }: BuildOptions): boolean =>
   driver?.controlsRun !== true && strategy.keepsDefaults !== true;
 
-/** Whether it is up to the seed to let random faults wait for the first success. A script or another driver has its own timing. */
+/**
+ * Whether the seed may choose a warm-up, in which random faults wait for the first successful operation. Runs with a script or a custom
+ * driver have their own timing, and get none.
+ */
 export const mayWarmUp = ({ nemesis, workload }: Scenario, { strategy }: Seed, { driver }: BuildOptions) =>
   nemesis !== undefined && !nemesis.warmUp && !workload.script && !driver && !strategy.skipsWarmUp;
 
@@ -363,7 +374,7 @@ function createMachines(
   const { nodes, spares, options, workload } = scenario;
   const { servers, clients } = hostsOf(system, { nodes, spares, clients: workload.clients });
   const ids = servers.map(({ id }) => id);
-  // In a service, each entry stands alone.
+  // Separate entries of `machines` only count as replicas of each other in a cluster. In a service, each entry is a group of its own.
   const replicas = isClusterOfPrograms(scenario) ? findReplicas(scenario) : [];
   const all = servers.map(
     ({ id, role, isSpare }): WorldMachine => ({

@@ -19,7 +19,7 @@ import type { RunContext } from './strategy.ts';
 /** The check that a run violates if its driver fails or does not finish. */
 export const testCheck = 'test';
 
-/** It keeps nothing of a run, so it can drive any number of them. */
+/** Tells the clients of a run what to do. A driver keeps no state between runs, so the same one can drive any number of them. */
 export interface Driver {
   /**
    * Whether the driver decides what happens and when the run ends. Such a run keeps the machines and the timing that the scenario
@@ -28,7 +28,7 @@ export interface Driver {
   readonly controlsRun: boolean;
   /** Whether the operations are given rather than random, and may therefore be too few to show anything. */
   readonly isScripted: boolean;
-  /** Whether it reads the log of accesses. */
+  /** Whether the driver needs the log of what each request accesses, such as SQL statements and files. */
   readonly followsRequests?: boolean;
   /** Whether it needs a machine of its own, which is called `test` and which no fault affects. It may then add servers to the world. */
   readonly hasMachine?: boolean;
@@ -40,20 +40,25 @@ export interface Driver {
 export interface ActiveDriver {
   /** The program of the clients, and of the driver's machine. It is called each time that one of them boots. */
   readonly boot: AnyProgram;
-  /** Present if it uses the scenario's workload. */
+  /** The client that performs the final reads and the probes. Only present if the driver uses the scenario's workload. */
   readonly lastClient?: LastClient;
   /** What it has asked the clients to do so far, if the run is recorded and the driver chooses the operations. */
   script?(): ScriptedOperation[];
   /** Adds an operation whose time is still to come, if the driver follows a script. */
   add?(operation: ScriptedOperation): void;
-  /** What its workload gets, if it uses the scenario's. */
+  /** The context that is passed to the workload. Only present if the driver uses the scenario's workload. */
   readonly context?: WorkloadContext;
-  /** Present if it has to start the system first. The task schedules the faults and the phases. */
+  /**
+   * Present if the driver must start the system first. It calls `task`, which schedules the faults and the phases, once the system is
+   * ready.
+   */
   whenReady?(task: () => void): void;
   report(): DriverReport;
 }
 
-/** Begins something that must happen before a run is over, and sees to it that the loop pauses afterwards. */
+/**
+ * One step at the end of a run, such as a round of final reads. It starts the work, and arranges for the event loop to pause afterwards.
+ */
 export type Step = () => void | Promise<void>;
 
 /** What a driver has achieved so far. */
@@ -75,7 +80,11 @@ export interface LastClient {
   windDown(): void;
   /** Runs a task that uses the methods below. Pauses the loop when that has ended, or has stalled; see `RunEnding.stall`. */
   perform(task: () => Promise<void>): void;
-  /** @param hinderedUs for how long a fault may keep the reads from being served */
+  /**
+   * Performs the final reads.
+   * @param hinderedUs for how long a fault may keep the reads from being served
+   * @param cutOff the servers that this fault has cut off, which the client avoids during that time
+   */
   read(hinderedUs?: number, cutOff?: readonly string[]): Promise<void>;
   probe(): Promise<void>;
   rest(us: number): Promise<void>;

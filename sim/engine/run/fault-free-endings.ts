@@ -4,7 +4,9 @@ import { faultFreeScenario } from '../scenario/fault-free.ts';
 import type { Scenario } from '../scenario/index.ts';
 import type { Run } from './build.ts';
 
-/** What only one run ends with may be due to chance, such as an entry with a random id. */
+/**
+ * Two fault-free runs are made, and only what both end with is learnt. The rest may be due to chance, such as an entry with a random id.
+ */
 const seeds = ['1', '2'];
 const durationUsMax = 60_000_000;
 

@@ -15,10 +15,13 @@ export type TimescalesCache = WeakMap<Scenario, Timescales>;
 /** The run is looked at this often, and ends once so many operations have succeeded and the system works. */
 const stepUs = 500_000;
 const operationsMin = 10;
-/** A system may wait out a lease of a minute when it starts. If only some operations fail for half as long, they probably always do. */
+/**
+ * The longest fault-free run. It allows for a system that waits out a one-minute lease when it starts. After half this time, the run also
+ * ends if only some kinds of operations succeed, since the others probably never will.
+ */
 const durationUsMax = 80_000_000;
 
-/** The scenario with the values that it has before any seed has drawn others. */
+/** The scenario for the fault-free run that measures the timescales. It has the file's own values, not those that a seed would draw. */
 export const measuredScenario = (scenario: Scenario): Scenario => ({
   ...withPatientClients(faultFreeScenario(scenario), durationUsMax),
   durationUs: durationUsMax,

@@ -18,7 +18,9 @@ export interface RunControls extends Omit<BuildOptions, 'driver' | 'setUp' | 'wa
   readonly untilUs?: number;
 }
 
-/** Completes the study that a scenario gives, with runs of its own. */
+/**
+ * Measures how a system behaves under faults, such as its failover time, in separate runs. It fills in what the scenario's `study` omits.
+ */
 export type StudyProcedure = (
   scenario: Scenario,
   timescales: Timescales,
@@ -35,9 +37,9 @@ export interface RunHooks extends Pick<BuildOptions, 'driver' | 'setUp' | 'watch
   readonly endingsCache?: WeakMap<Scenario, Scenario>;
   /** Saves when the system of a regression test is ready. Only runs of the same programs may share it. */
   readonly readinessCache?: WeakMap<Scenario, number | undefined>;
-  /** Gets the parts of the seed's own world before its first event. */
+  /** Is called with the seed's run before its first event. It is not called for auxiliary runs, such as the fault-free one. */
   readonly watch?: (run: Run) => void;
-  /** For a trial. */
+  /** With `isTrial`: looks inside the programs during the trial run. */
   readonly inspection?: TrialInspection;
   /** Is called with everything that affects the run. */
   readonly tap?: Tap;

@@ -84,7 +84,7 @@ export interface Measurements {
   readonly replicas?: Scenario['replicas'];
   /** What is known about how the system behaves. */
   readonly study?: Scenario['study'];
-  /** Absent unless the run has played attacks. */
+  /** What the run's attacks (short, targeted sequences of faults and operations) have achieved. Absent if it had none. */
   readonly attacks?: AttackTally;
   /** Absent unless the run belongs to the phase of single faults. */
   readonly singleFaults?: SingleFaultTally;
@@ -94,7 +94,10 @@ export interface Measurements {
   readonly callsInFlight?: number;
   /** Set if a run without faults has shown no timeouts, or no successful operation, so that the faults could not be scaled to the system. */
   readonly isPaceGuessed?: true;
-  /** Why the search could not decide when clients act: the settings that the scenario fixes, or none if clients did not call `think`. */
+  /**
+   * Set if the search could not decide when clients act. `fixed` lists the settings of the scenario that prevented it. It is empty if the
+   * reason is that clients never called `think`.
+   */
   readonly undirected?: { readonly fixed: readonly string[] };
   /** The bound on the standing error of the wall clocks, in microseconds. Absent if it is 0. */
   readonly skewUs?: number;
@@ -162,11 +165,14 @@ export interface MethodResults {}
 
 /** What one run has shown to work. */
 export interface Exercised {
-  /** By the function of the operations. */
+  /** The counts for each kind of operation, by its `f`, such as `get`. */
   readonly kinds: Readonly<Record<string, KindCounts>>;
   /** Whether some answer showed what another operation had written. Absent if nothing was written. */
   readonly readsBack?: boolean;
-  /** The replicas of each program that has served a request, and whether each has got one. Absent if there are none. */
+  /**
+   * For each replicated program that has served a request: its replicas, and whether each of them received a request. Absent if there are
+   * none.
+   */
   readonly replicas?: readonly { readonly entry: string; readonly id: string; readonly wasAsked: boolean }[];
   /** Absent unless the system is a cluster of programs. */
   readonly contacts?: Contacts;
@@ -195,7 +201,10 @@ export interface KindCounts {
   readonly succeeded: number;
   /** Those that the system has turned down with a proper answer, such as 409. Absent if none. */
   readonly turnedDown?: number;
-  /** Those that had not ended when the last fault did. */
+  /**
+   * The operations that show whether the system works after the last fault: those called after it, and earlier ones that succeeded after
+   * it.
+   */
   readonly afterFaults: number;
   readonly succeededAfterFaults: number;
   /** The label of the last answer that was no success. */
@@ -324,7 +333,7 @@ export interface MachineState {
 interface Messages {
   readonly sent: number;
   readonly delivered: number;
-  /** On links or because of partitions. */
+  /** The packets that were lost on unreliable links or in partitions. */
   readonly lost: number;
   readonly duplicated: number;
 }
@@ -356,7 +365,7 @@ export interface NondeterminismSource {
 export interface Unsupported {
   /** By the name that the program used: `inspector.open`. */
   readonly capability: string;
-  /** The way round. */
+  /** What the user can do instead. */
   readonly instead: string;
   /** The package that asked for it. Absent if the program itself did. */
   readonly package?: string;
@@ -371,7 +380,7 @@ export interface UnhealthyProgram {
   readonly host: string;
   /** Its entry under `machines`. */
   readonly entry: string;
-  /** With which it last ended by itself. Absent if it never did. */
+  /** The status with which the program last exited on its own. Absent if it never did. */
   readonly exitStatus?: number;
   /** Where it has listened at some time. */
   readonly listened: readonly ListeningPlace[];
@@ -403,9 +412,13 @@ export interface AttackTally {
   failovers: number;
 }
 
-/** What one run has contributed to the phase of single faults. */
+/**
+ * What one run has contributed to the phase of single faults, in which a sweep tries each fault at each step of the system, one at a time.
+ */
 export interface SingleFaultTally {
-  /** How many pairs of a fault and a step the whole phase has, and how many seeds it takes to play them all. */
+  /**
+   * `total` is the number of pairs of a fault and a step in the whole phase. `parts` is the number of seeds that it takes to try them all.
+   */
   total: number;
   parts: number;
   /** The pairs in which this run's fault has met its step and had an effect, such as `freeze at write: the leader sends udp/append to a follower #1`. */

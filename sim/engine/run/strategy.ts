@@ -22,7 +22,7 @@ export interface Strategy {
   readonly name: string;
   /** One sentence, for lists of strategies. */
   readonly about: string;
-  /** Whether a sweep gives it a turn. A seed can name it even if they do not. */
+  /** Whether a sweep of this scenario uses the strategy for some of its seeds. If not, a seed can still name it explicitly. */
   appliesTo(subject: SearchSubject): boolean;
   /** Whether the settings that a scenario leaves open keep their defaults. Default: the seed draws them. */
   readonly keepsDefaults?: boolean;
@@ -30,7 +30,10 @@ export interface Strategy {
   settings?(drawn: DrawnSeed): ChosenSetting[];
   /** The open settings, or sections of them, that its seeds do not draw. */
   readonly undrawn?: readonly string[];
-  /** Whether its one fault must not meet any other, so that its runs get no branches. */
+  /**
+   * Whether the strategy injects one fault that must not be combined with any other. The search then does not repeat its runs with extra
+   * faults (see `search/branches.ts`).
+   */
   readonly hasSingleFault?: boolean;
   /** Whether it leaves faults to chance, so that its seeds may have an incident instead; see `settings/incidents.ts`. */
   readonly allowsIncidents?: boolean;
@@ -68,7 +71,7 @@ export interface SearchSubject
       'nemesis' | 'faults' | 'machines' | 'replicas' | 'workload' | 'varied' | 'nodes' | 'network' | 'checks'
     >
   > {
-  /** Whether a test asks for priorities although there are no random faults. */
+  /** Whether a test asks for the strategy `priorities`, which otherwise only applies to scenarios with a nemesis. */
   readonly wantsPriorities?: boolean;
 }
 
@@ -110,9 +113,9 @@ export interface Seed {
   readonly base: string;
   readonly strategy: Strategy;
 
-  /** Draws that have these values instead. */
+  /** Random choices whose values the seed overrides. All others are drawn from `base`. */
   readonly changes: Tape;
-  /** When choices are drawn anew, and from what; in the order of time. */
+  /** The virtual times at which the random choices switch to another seed, in ascending order. */
   readonly redraws: readonly { readonly atUs: number; readonly seed: string }[];
 }
 

@@ -27,7 +27,7 @@ const setUpStepUs = 100_000;
 
 interface WantedServer {
   readonly server: HostId | undefined;
-  /** Is told where the client has gone by itself, if `server` is undefined. */
+  /** If `server` is undefined, the client picks a server itself. This function is then called with its choice. */
   readonly onChoice?: ((server: HostId) => void) | undefined;
 }
 
@@ -39,12 +39,12 @@ export class Clients {
   readonly hasSetUp: boolean;
   /** Why the clients cannot begin, or have not yet. */
   setUpFailure: SetUpFailure | undefined;
-  /** How long the system has made the set-up wait. */
+  /** The total time for which the system has made the clients wait during their set-up. */
   waitedUs = 0;
   /** Whether a client has shown that it can be told which server to ask. */
   isSteerable = false;
   readonly finalServers: FinalServers = { cutOff: [] };
-  /** By client: where its latest operation should go, until it has gone there. */
+  /** The server that each client's latest operation should go to. An entry is removed when `takeWantedServer` reads it. */
   readonly #wantedServers = new Map<HostId, WantedServer>();
   readonly #libraries = new Map<HostId, Partial<SteerableClient> | undefined>();
   /** The clients whose handlers are ready. */
@@ -117,7 +117,8 @@ export class Clients {
 
   async #setUp(): Promise<SetUpFailure | undefined> {
     const { workload, world, scenario, phases } = this.run;
-    // Timed faults do not move, and the duration of a plan includes its set-up.
+    // Extend the safety phase by the time that the set-up takes. Not if faults have fixed times, which would not move with it, and not when
+    // replaying the plan of a run, whose duration already includes the set-up.
     if (this.hasSetUp && isCluster(scenario) && scenario.faults.every(isUntimed) && !scenario.planned)
       this.#delayDuringSetUp();
     for (const client of this.hasSetUp ? clientIds(this.context.clients) : []) {
@@ -206,7 +207,7 @@ export class Clients {
       noteLease: ({ id }, ms) => world.observers.leases(world.indexOf(id), 1000 * ms),
       noteSetUpWait: (ms) => {
         this.waitedUs += 1000 * ms;
-        // Timed faults do not move, so a longer run would pass without them.
+        // Extend the run by the wait, unless faults have fixed times. Those would not move, so the run could pass without having met them.
         if (scenario.faults.every(isUntimed)) this.run.phases.delay(1000 * ms);
       },
       elapsedMs: () => world.nowUs / 1000,

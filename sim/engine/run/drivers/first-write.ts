@@ -12,9 +12,9 @@ import { isGranted } from '../../scenario/slow-start.ts';
 import { neverSettles } from '../../world/machines/incarnation.ts';
 import type { Clients } from './clients.ts';
 
-/** Programs get until this time to start and elect a leader, and the clients try for at least the second one. */
+/** Clients try to write until `deadlineUs`, which gives programs time to start and elect a leader, and for at least `tryingUsMin`. */
 const [deadlineUs, tryingUsMin] = [60_000_000, 5_000_000];
-/** The pauses of a client grow with the time, so that a system which never works costs few operations. */
+/** A client pauses for at least the elapsed time divided by this number, so that a system which never works costs few operations. */
 const pausesPerAge = 8;
 /** If so many operations have succeeded and none has tried to write, the workload has no writes. */
 const readsMax = 50;

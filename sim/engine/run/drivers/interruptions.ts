@@ -1,42 +1,53 @@
-/** Steps into operations between two of their accesses: to let other operations go ahead, or to cut them off. */
+/**
+ * Interrupts an operation after one of its accesses (an SQL statement, a Redis command, a file operation or an outgoing call). It either
+ * holds the result back so that other operations can overtake this one, or injects a fault, such as a crash of the program.
+ */
 import { callFaults, type Interruption } from '../../scenario/interruption.ts';
 import type { Faults } from '../../world/faults/faults.ts';
 import type { Access, PendingResult } from '../../world/programs/accesses.ts';
 import { changedBy, intersect, publishes } from '../../world/programs/footprints.ts';
 import type { World } from '../../world/world.ts';
 
-/** The label of the kills. Scripts leave them out, because their operations bring them about again. */
+/**
+ * The label of the kills that interruptions cause. The plan of a run omits these faults, because replaying its operations causes them
+ * again.
+ */
 export const interruptionLabel = 'interruption';
 
 /**
- * A result is let go when the others have done nothing for `quietUs`, because they may be waiting for one of its locks. An operation is
- * held for at most `heldUsMax` in all, which is less than programs usually allow for one statement.
+ * A held result is released once the other operations have made no progress for `quietUs`, because they may be waiting for a lock of the
+ * held operation. An operation is held for at most `heldUsMax` in total, which is less than programs usually allow for one statement.
  */
 const quietUs = { inTurns: 30_000, overtaken: 300_000 };
 const heldUsMax = 450_000;
-/** A worker is held until its copies have polled, too. */
+/** How long a background worker is held after it has found a job: long enough for the other copies of the worker to poll, too. */
 const workerHeldUs = 1_200_000;
 const restartUs = 20_000;
 const delayUs = 5_000_000;
 
-/** A crash after a read leaves what one after the write before it does. */
+/** Whether it is worth crashing after this access. A crash after a read leaves the same data behind as a crash after the previous write. */
 export const isCrashPoint = ({ writes, isCommit = false }: Access): boolean => writes.length > 0 || isCommit;
 
-/** Whether an access counts for an interruption that names this table, or none. */
+/** Whether an access touches the table or mock `on`. If an interruption names none, every access counts. */
 export const isOn = ({ reads, writes }: Access, on: string | undefined): boolean =>
   on === undefined || reads.includes(on) || writes.includes(on);
 
 interface Running {
   readonly interruption: Interruption | undefined;
   heldUs: number;
-  /** Says that others need not wait for it any longer. */
+  /** Resolves `awaited`. Is called once this operation has reached the access after which it is held, or has ended. */
   reach(): void;
 }
 
 export class Interruptions {
-  /** Resolves when the last operation that is to be held after a given access has got there, or has ended. Undefined from then on. */
+  /**
+   * Resolves when the latest operation that is to be held after a given access has reached that access, or has ended. A script waits for
+   * this before it starts another operation. Undefined if there is nothing to wait for.
+   */
   awaited: Promise<void> | undefined;
-  /** Set while a further operation is about to be sent. Held ones then wait for that, too, within their usual patience. */
+  /**
+   * Set while the caller is about to send another operation. Held operations then stay held when one ends, up to their usual time limits.
+   */
   expectsAnother = false;
   readonly #world: World;
   readonly #faults: Faults;
@@ -48,9 +59,12 @@ export class Interruptions {
   readonly #pending = new Map<string, { readonly interruption: Interruption; count: number }>();
   readonly #struck = new Map<string, Interruption>();
   #progressUs = 0;
-  /** What tasks in the background have read. */
+  /** The names of the tables and other data that background tasks, such as polling workers, have read. */
   readonly #polled = new Set<string>();
-  /** The uncommitted writes of a held operation that waits until such a task has looked for them. */
+  /**
+   * The data that a held operation has written but not committed, and that background tasks poll. The operation stays held until such a
+   * task has read that data again, and so has missed the write.
+   */
   #unseen: readonly string[] = [];
 
   constructor(world: World, faults: Faults) {
@@ -125,7 +139,11 @@ export class Interruptions {
       .filter((name) => this.#polled.has(name));
   }
 
-  /** A worker is a third party to a collision: it sees the later operation without the earlier one, which then overtakes it. */
+  /**
+   * Handles an access by a background task, such as a polling worker. It may trigger an interruption with `on: background`. If the task
+   * reads data that a held operation has yet to commit, it sees the later operation but not the earlier one. The earlier operation is then
+   * released and the task is held, so that the commit lands before the task acts on what it read.
+   */
   #accessedInBackground(access: Access, result: PendingResult): void {
     const { reads, writes, host } = access;
     for (const [id, { interruption }] of this.#pending) {
@@ -234,7 +252,7 @@ export class Interruptions {
       this.crash(host, by === 'power-loss' ? 'lose-all' : 'keep');
       letGo?.();
     };
-    // After a synchronous call, the program would go on at once.
+    // The result of a synchronous call cannot be held back, so kill the program now, before it continues.
     if (letGo === undefined) kill();
     else world.at(world.nowUs, kill);
   }

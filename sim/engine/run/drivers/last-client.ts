@@ -11,7 +11,9 @@ import { LoneClient } from './lone-client.ts';
 import { measureService } from './measurement.ts';
 import { Probes } from './probes.ts';
 
-/** A client file chooses its servers itself, so it reads this many times for each server in order to meet all of them. */
+/**
+ * A user's client file picks its own servers. The final reads are repeated this many times per server, so that they likely reach each one.
+ */
 const clientFileRounds = 4;
 
 export class WorkloadLastClient implements LastClient {
@@ -50,8 +52,8 @@ export class WorkloadLastClient implements LastClient {
       return reply;
     };
     const operations = client.operationsFor(attempt);
-    // An operation that is not repeated may be refused for good reasons, such as a lock that is taken. But if no
-    // probes follow, reads that have succeeded before must do so again.
+    // A refusal may be correct, as for a lock that is taken, so it normally counts as an answer. But if the workload has no probe to show
+    // that the system still serves, reads that have succeeded in an earlier round must succeed again.
     const mayBeRefused = workload.probe !== undefined || workload.mayRunDry || !this.#hasRead;
     const orphaned = orphanedLocksOf(this.#run);
     operations.attempt = async (command) => {

@@ -15,10 +15,13 @@ import type { StartedClient } from './generators.ts';
 
 /** The pause before something is tried again. It doubles each time, up to a limit. */
 const [retryUsMin, retryUsMax] = [25_000, 4_000_000];
-/** It tries about this often within its bound. */
+/** The pause between retries is capped so that the client makes about this many attempts before its patience runs out. */
 const attemptsPerBound = 32;
 
-/** A regression test no longer has the bound of its scenario, which may have allowed for long leases. */
+/**
+ * The patience in a regression test that has probes but no check `progress`. It is generous, because the limit of the original scenario is
+ * no longer known, and may have allowed for long leases.
+ */
 const regressionPatienceUs = 600_000_000;
 
 interface Waiting {
@@ -27,13 +30,13 @@ interface Waiting {
   readonly position: number;
   deadlineUs: number;
   symptom: StallSymptom;
-  /** How much longer than usual it waits. */
+  /** How much has been added to the deadline by `waitFor`, for example because reads are allowed to be stale. */
   addedUs: number;
 }
 
 export class LoneClient {
   readonly run: DriverContext;
-  /** How long it tries without getting anywhere. */
+  /** How long the client keeps trying without any progress before it gives up. Normally this is the time limit of the check `progress`. */
   readonly patienceUs: number;
   /** Until when the final faults may keep it from being served. */
   hinderedUntilUs = 0;
@@ -95,7 +98,8 @@ export class LoneClient {
       if (world.nowUs < deadlineUs) return void world.at(deadlineUs, watchDeadline);
       const recent = recorder.history().filter((each) => (each.return ?? position) >= position);
       const failures = recent.filter((each) => !isGranted(each));
-      // A few lost packets and long timeouts can use up the time by chance.
+      // A few lost packets and long timeouts can use up the time by chance, so do not give up while the client is still trying and has only
+      // had a few failures.
       const isStillTrying =
         world.nowUs - (failures.at(-1)?.callUs ?? -Infinity) <= this.patienceUs + this.#pauseUsMax;
       if (isStillTrying && failures.length <= flakyFailuresMax)
@@ -120,7 +124,10 @@ export class LoneClient {
     ending.stall = { stage: stage!, after, symptom, sinceUs, untilUs: world.nowUs, failures };
   }
 
-  /** The deadline leaves room for one more attempt after the bound, which counts from when the faults have stopped having effects. */
+  /**
+   * Restarts the deadline. The client's patience counts from now, or from when the effects of the faults end if that is later. The deadline
+   * is one pause after that, to leave room for a last attempt.
+   */
   waitAnew(): void {
     const { world, recorder, recovery } = this.run;
     const fromUs = Math.max(world.nowUs, this.hinderedUntilUs, recovery.settledUs);
@@ -130,8 +137,8 @@ export class LoneClient {
   }
 
   /**
-   * Says what it is waiting for, until it next gets somewhere.
-   * @param addedUs how much longer than the bound that may take
+   * Records the symptom to report if the deadline passes. It applies until the next call of `waitAnew`.
+   * @param addedUs how much longer than `patienceUs` the client should wait
    */
   waitFor(symptom: StallSymptom, addedUs = 0): void {
     const waiting = this.#waiting;
@@ -139,13 +146,13 @@ export class LoneClient {
     Object.assign(waiting, { symptom, addedUs: Math.max(addedUs, waiting.addedUs) });
   }
 
-  /** This time does not count against the system. */
+  /** Waits, and moves the deadline by as much, so that this time does not count against the system. */
   rest(us: number): Promise<void> {
     this.#waiting.deadlineUs += us;
     return this.pause(us);
   }
 
-  /** This time does. */
+  /** Waits without moving the deadline, so that this time counts against the system. */
   pause(us: number): Promise<void> {
     return alarm(this.#machine!.incarnation!, us);
   }
@@ -208,7 +215,10 @@ export class LoneClient {
     return free[(free.indexOf(this.#machine!) + 1) % free.length] ?? this.#machine!;
   }
 
-  /** Runs a task in a turn of the first of these clients that is free. Its library may be unable to take a second operation. */
+  /**
+   * Runs a task on the first of these clients that is ready and has no open operation, as soon as there is one. A busy client will not do,
+   * because its library may be unable to handle two operations at once.
+   */
   #onceIdle(
     machines: readonly Machine[],
     isReady: (machine: Machine) => boolean,
@@ -239,7 +249,7 @@ export class LoneClient {
 export const isGranted = (operation: Operation): boolean =>
   operation.type === 'ok' && operation.output !== false && !isThrottled(operation);
 
-/** A class, because a getter in an object literal would keep its run alive until the next full garbage collection. */
+/** This is a class and not an object literal, whose getter would keep the whole run in memory until the next full garbage collection. */
 class Operations implements FinalOperations {
   readonly #recorder: DriverContext['recorder'];
   attempt: FinalOperations['attempt'];

@@ -1,10 +1,10 @@
 /**
- * Measures whether a system serves all of its work again, once the probes have shown that it serves some. One client does that work on
- * every key, and repeats nothing.
+ * Measures whether a system serves all operations again, once the probes have shown that it serves some. One client runs the workload's
+ * probe on every key, without retries.
  *
- * The first failure may be due to a lost packet, a slow disk, or a server that is still down, so all of those end. Further ones may be
- * what the faults have left, such as connections that have died in a pool. After each, the client begins again with more work. The
- * system fails if that still happens once the bound of `progress` has passed since the first.
+ * The first failure may be due to a lost packet, a slow disk, or a server that is still down, so all such conditions are then removed.
+ * Later failures may be after-effects of the faults, such as dead connections in a pool. After each failure, the client starts over with
+ * more operations. The system fails if operations still fail once the time limit of `progress` has passed since the first failure.
  */
 import { isThrottled } from '../../../check/answers.ts';
 import type { Operation } from '../../../check/index.ts';
@@ -13,14 +13,17 @@ import type { DriverContext } from '../driver.ts';
 import type { LoneClient } from './lone-client.ts';
 import type { Probes } from './probes.ts';
 
-/** The number of operations, including those of the probes, if none of them fails. */
+/** If nothing fails, this many operations are enough. Those that the probes have already performed count towards it. */
 const fewOperations = 12;
-/** After a failure: three times as many as so far, within these limits. A system that keeps failing now and then rarely gets through those. */
+/**
+ * After a failure, the next sample has `growth` times as many operations as were performed so far, within these limits. A system that keeps
+ * failing now and then is unlikely to get through that many by luck.
+ */
 const [growth, operationsMin, operationsMax] = [3, 60, 600];
 
 /** A system may die a while after its faults, so some runs spread the work over this time, with these pauses. */
 const [spreadUs, spreadGapUs] = [30_000_000, 2_000_000];
-/** One run in so many does. Servers that have peers keep busy in the pauses, which makes those expensive. */
+/** One run in this many spreads its work out. It is rarer with several servers, whose traffic makes the pauses expensive to simulate. */
 const spreadOdds = { alone: 4, withPeers: 24 };
 
 /** A client that is told to slow down doubles the pauses between its operations, within these limits. */
@@ -28,9 +31,9 @@ const [throttledUsMin, throttledUsMax] = [250_000, 8_000_000];
 
 interface Sample {
   performed: number;
-  /** The operations that show each failure. */
+  /** For each failed call of the probe, the operation that best shows the failure. */
   readonly failures: Operation[];
-  /** Set once there are too many failures: the key of the last, and the effect that it has lacked. */
+  /** Set once there are too many failures: the key of the last failed call, and the probe's description of the missing effect, if any. */
   excess?: { readonly key: string; readonly lack: string | undefined };
 }
 
@@ -68,13 +71,18 @@ export async function measureService(probes: Probes, client: LoneClient): Promis
   }
 }
 
-/** A saved failure of `progress` must not pass because its seed has changed. */
+/**
+ * Whether this run spreads its work over time. A regression test for `progress` always does, or it could pass just because another seed
+ * happens to skip the pauses.
+ */
 function drawsSpread({ scenario, world }: DriverContext): boolean {
   const odds = world.servers.length > 1 ? spreadOdds.withPeers : spreadOdds.alone;
   return scenario.regression === progressCheck || world.choices.chance([1, odds], 'spread work');
 }
 
-/** Works until so many operations have been performed, or too many have failed. After any failure, that includes every key. */
+/**
+ * Calls the probe until `size` operations have been performed, or too many have failed. If a probe has ever failed, every key gets a call.
+ */
 async function takeSample(
   probes: Probes,
   client: LoneClient,

@@ -20,7 +20,7 @@ export function withStandIns<Client>(
     const uses = paths.map((path) => (calls.includes(path) ? `the method ${path}` : `the property ${path}`));
     const message = `the workload "${name}" needs ${listed(uses)}, which the protocol's ${needs.name} client does not have`;
     const error = missingMethod(message);
-    // The workload or the protocol might catch what is only thrown.
+    // Record the error as well as throwing it, because the workload or the protocol might catch it.
     world.observers.failure ??= { error };
     throw error;
   };

@@ -15,9 +15,12 @@ const [pauseUsMin, pauseUsMax] = [25_000, 1_600_000];
 export interface ProbeAttempt {
   readonly hasSucceeded: boolean;
   readonly operations: History;
-  /** The effect that has not shown, in the words of the probe. */
+  /** The probe's description of an effect that did not show, such as a write that could not be read back. */
   readonly lack: string | undefined;
-  /** The server that has failed it, if the client had a choice, and that server has never done this step. It may be a follower. */
+  /**
+   * The server at which an operation failed, if the client had a choice of servers and this one is not known to serve that operation. It
+   * may simply be a follower, so another server is worth trying.
+   */
   readonly wrongServer: string | undefined;
 }
 
@@ -25,7 +28,7 @@ export interface ProbeAttempt {
 interface Series {
   readonly key: string;
   readonly isMeasuring: boolean;
-  /** Where they begin in the history. */
+  /** The position in the history at which the first of these calls began. */
   readonly position: number;
   readonly succeeded: Set<string>;
   /** The operations that have been granted, each with its key. */
@@ -34,9 +37,9 @@ interface Series {
 
 export class Probes {
   readonly keys: readonly string[];
-  /** Whether a call has failed, or has needed an operation that has. */
+  /** Whether any call of the probe has failed, or has contained an operation that failed. */
   hasMetFailure = false;
-  /** The number of operations in the other calls. */
+  /** The number of operations in those calls of the probe in which nothing failed. */
   smoothOperations = 0;
   /** The pause before every operation that a rate limit has asked for, in microseconds. */
   gapUs = 0;
@@ -44,9 +47,9 @@ export class Probes {
   readonly #servers: FinalServers;
   /** By key: the operations that clients have tried. */
   readonly #tried: ReadonlyMap<string | undefined, History>;
-  /** By kind of operation. */
+  /** The current pause before each kind of operation, by its `f`; see `#attemptAfterPause`. */
   readonly #pausesUs = new Map<string, number>();
-  /** Each step that has been served, with its server. */
+  /** Which servers have served which operations on which keys, as strings such as `put a n1`. */
   readonly #served = new Set<string>();
 
   constructor(client: LoneClient, servers: FinalServers) {
@@ -95,8 +98,9 @@ export class Probes {
   }
 
   /**
-   * A correct system may turn an operation down while it is finishing the one before, as between the phases of a commit. So each failure
-   * doubles the pause before operations of its kind. In the end it starts over, since the pause itself may let a lease run out.
+   * Performs an operation, after a pause if operations of its kind have failed before. A correct system may refuse an operation while it is
+   * finishing the previous one, as between the phases of a commit, so each failure doubles the pause. Past a limit, the pause goes back to
+   * 0, because a long pause may itself let a lease expire.
    */
   async #attemptAfterPause(command: ClientCommand): Promise<Reply | undefined> {
     const client = this.#client;
@@ -132,7 +136,8 @@ export class Probes {
         wrongServer = this.#served.delete(`${step} ${server}`) ? undefined : server;
         return undefined;
       }
-      // Each step has the whole bound, but repeating one that has worked before gains no time.
+      // Each new step that succeeds restarts the deadline. Repeating a step does not, or a probe that keeps failing at its last step would
+      // never time out.
       if (reply.ok !== false && !steps.has(step)) client.waitAnew();
       steps.add(step);
       succeeded.add(command.f);
@@ -159,7 +164,7 @@ export class Probes {
     const operations = recorder.since(from);
     const hasSucceeded = Boolean(result) && (result as Reply).ok !== false;
     const isSmooth = hasSucceeded && operations.every(({ type }) => type === 'ok');
-    // A copy that lags behind says nothing about how many operations are served.
+    // If the checks allow stale reads, an effect that has not shown yet is not a failure: the replica may just be lagging.
     this.hasMetFailure ||= !isSmooth && (lack === undefined || client.run.staleUs() === 0);
     if (isSmooth) this.smoothOperations += operations.length;
     return { hasSucceeded: isMeasuring ? isSmooth : hasSucceeded, operations, lack, wrongServer };

@@ -41,7 +41,7 @@ export class IdFinder<Source> {
 
 /** Translates the ids of a script into those of one replay. */
 export class IdTranslator {
-  /** The ids that no reply has stood in for yet. */
+  /** The ids in the script for which this replay has not returned a counterpart yet. */
   readonly #awaited: Set<string>;
   readonly #actual = new Map<string, string>();
 

@@ -17,7 +17,7 @@ import { IdFinder } from './returned-ids.ts';
 interface Entry {
   operation: ScriptedOperation;
   readonly group?: number | undefined;
-  /** What its generator has seen of the reply so far. */
+  /** The part of the operation's reply that the generator has read so far. Absent until the operation has succeeded. */
   seen?: ExpectedReply;
 }
 
@@ -37,7 +37,8 @@ export class ScriptRecorder {
     const grouped = this.#entries.filter(({ group }) => group !== undefined);
     const groups = [...groupBy(grouped, ({ group }) => group).values()].filter(({ length }) => length > 1);
     const numbers = new Map(groups.map(([first], at) => [first!.group, at + 1]));
-    // The kinds of operations whose reply may decide what comes next. An acquire that has failed has no release, so it must fail again.
+    // The kinds of operations that are followed by others in some group, so that their reply may decide what comes next. The script expects
+    // the same reply again: for example, no release was recorded after a failed acquire, so that acquire must fail in the replay, too.
     const followed = new Set(
       groups.flatMap((group) => group.slice(0, -1).map(({ operation }) => operation.f)),
     );
@@ -48,12 +49,13 @@ export class ScriptRecorder {
       return {
         ...operation,
         ...(numbers.has(group) && { group: numbers.get(group)! }),
-        // A release ends its group, but the generator might have repeated it after a failure.
+        // Even the last operation of a group, such as a release, must succeed again, because the generator might have retried it otherwise.
         ...(numbers.has(group) && seen !== 'failure' && { expects: 'success' as const }),
         ...(matters(entry) && { expects: seen }),
       };
     });
-    // A timer that was still waiting when its client or the run ended has held up other events.
+    // A timer that was due, but still queued on a paused or slow client when that client or the run ended, has delayed other events. It
+    // gets an idle entry, so that the replay has the same delays.
     const waiting = [...this.#timers].flatMap(([{ deferredUs: atUs }, client]) =>
       atUs === undefined ? [] : [{ client, atUs, f: idle, overlaps: true }],
     );
@@ -66,7 +68,7 @@ export class ScriptRecorder {
     let open = 0;
     /** When an operation or a timer of this client last began or ended, or else when the client started. */
     let busyUs = world.nowUs;
-    /** The event in which a timer has fired, until an operation takes the place of its entry. */
+    /** The number of the event in which a timer last fired. An operation that begins in that event replaces the timer's idle entry. */
     let wakingEvent: number | undefined;
     return {
       set: (timer: ClientTimer): void => void this.#timers.set(timer, client),
@@ -75,7 +77,8 @@ export class ScriptRecorder {
         const atUs = timer.deferredUs ?? world.nowUs;
         const overlaps = open > 0 || busyUs > atUs;
         entries.push({ operation: { client, atUs, f: idle, ...(overlaps && { overlaps }) } });
-        // An operation that is due just as its predecessor ends is replayed without a timer. So a delayed timer of no length keeps its entry.
+        // An operation that is due just as the previous one ends is replayed without a timer, which would lose the delay of a zero-length
+        // timer that fired late. So such a timer keeps its own idle entry.
         const isLateZeroTimer = !overlaps && atUs === busyUs && atUs < world.nowUs;
         wakingEvent = isLateZeroTimer ? undefined : world.loop.event;
         busyUs = world.nowUs;

@@ -14,7 +14,10 @@ import { driveClients } from './workload.ts';
 
 const regressionUsMax = 120_000_000;
 
-/** @param isScripted false for the plan of a run */
+/**
+ * Creates a driver that performs the given operations.
+ * @param isScripted false if they are the complete record of a random run (its plan), which is judged as strictly as that run was
+ */
 export const scriptDriver = (given: readonly ScriptedOperation[], isScripted: boolean): Driver => ({
   controlsRun: false,
   isScripted,
@@ -28,13 +31,13 @@ export const scriptDriver = (given: readonly ScriptedOperation[], isScripted: bo
     const timetables = new Map<HostId, Timetable>();
     const finished = new Set<HostId>();
     let unexpectedReplies = 0;
-    /** The groups whose rest depends on a reply that has not come. */
+    /** The groups whose remaining operations are skipped, because one of their operations got an unexpected reply or lacked an id. */
     const abandoned = new Set<number | undefined>();
     const abandon = (group: number | undefined) => {
       unexpectedReplies += 1;
       if (group !== undefined) abandoned.add(group);
     };
-    // A program may have become slower since its regression test was kept.
+    // The program may have become slower since this regression test was saved, so extend the safety phase until the script has finished.
     if (
       scenario.regression !== undefined &&
       clients.hasSetUp &&

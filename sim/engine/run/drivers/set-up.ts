@@ -4,7 +4,10 @@ import { testHostId } from '../../scenario/hosts.ts';
 import { alarm } from '../../world/machines/timers.ts';
 import type { ActiveDriver, Driver, DriverContext } from '../driver.ts';
 
-/** Runs on the machine of the test. It calls `done` once the system is ready, or else ends the run. Returns what reports on it. */
+/**
+ * Runs on the machine of the test. It calls `done` once the system is ready, or else ends the run. Returns the function that serves as the
+ * driver's `report` until then.
+ */
 export type TestSetUp = (run: DriverContext, host: Host<never>, done: () => void) => ActiveDriver['report'];
 
 /** The driver, which only starts once the set-up is done. Without a set-up, it is returned as it is. */
@@ -19,10 +22,11 @@ function start(setUp: TestSetUp, driver: Driver, run: DriverContext): ActiveDriv
   const clients: Host<never>[] = [];
   let schedule = () => {};
   const begin = () => {
-    // The run keeps its reference to the same object.
+    // Update `driving` in place, because the run already holds a reference to it.
     const { boot } = Object.assign(driving, driver.start(run));
     schedule();
-    // Random faults get the whole duration. Without a nemesis, this is the plan of a run, whose times already allow for the set-up.
+    // Extend the phases by the time of the set-up, so that random faults get the whole duration. Without a nemesis, this is the replay of a
+    // recorded run, whose times already include the set-up.
     if (nemesis !== undefined) phases.delay(world.nowUs);
     for (const host of clients) void alarm(world.machine(host.id).incarnation!, 0).then(() => boot(host));
   };

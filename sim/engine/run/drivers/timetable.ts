@@ -13,7 +13,10 @@ export class Timetable {
   #entries: readonly ScriptedOperation[];
   #place = 0;
   #passes = 0;
-  /** An operation that waits for no other has its alarm from the start. It may become due while the client is paused. */
+  /**
+   * The alarms of the entries that wait for no earlier operation. They are set up front, because such an entry may become due while the
+   * client is paused.
+   */
   readonly #earlyAlarms: Map<ScriptedOperation, Promise<void> | undefined>;
   /** The latest alarm that `due` has set. */
   #timer: Timer | undefined;

@@ -17,7 +17,10 @@ export interface TrialInspection {
   inspect(clients: Clients, host: Host<never>): Promise<void>;
 }
 
-/** Whether a sweep would be pointless if no write could succeed. Scripts and other scenarios may be about just that. */
+/**
+ * Whether the trial requires a write to succeed before the sweep begins. Scripts, regression tests and scenarios that expect a failure are
+ * exempt, because failing writes may be exactly what they are about.
+ */
 const needsWrite = (scenario: Scenario): boolean =>
   (scenario.workload.model !== undefined || isCluster(scenario)) &&
   scenario.workload.script === undefined &&

@@ -20,7 +20,8 @@ export const workloadDriver: Driver = {
     const { world, workload } = run;
     const clients = new Clients(run);
     const recorder = run.isRecorded ? new ScriptRecorder(world) : undefined;
-    // A script has no generators, so their draws must not shift those of the client library.
+    // Generators draw from separate random streams. A replay from a script runs no generators, and the client library must still get the
+    // same random numbers there.
     const streams = { stream: (label: string) => world.choices.separateStream(label) };
     const randoms = new Map<HostId, SimulatedRandom>();
     /** How many operations were asked for in the latest event that had any. */
@@ -44,7 +45,7 @@ export const workloadDriver: Driver = {
         random: getOrCreate(randoms, host.id, () => new SimulatedRandom(streams, `${host.id} `)),
         sleep: (ms) => new Promise((resolve) => after(ms, resolve)),
         pace: () => run.pacing.add(machine, incarnation, after),
-        // This is not async, so that its error also ends a loop that awaits nothing.
+        // This is not async, so that it throws synchronously and also stops a generator whose loop never awaits `ask`.
         ask(command, group, onEnd, server) {
           if (run.recorder.admits(host.id)) return neverSettles();
           if (world.loop.event !== burst.event) Object.assign(burst, { event: world.loop.event, count: 0 });
@@ -64,7 +65,7 @@ export const workloadDriver: Driver = {
   },
 };
 
-/** Has the clients set up, run a program, and read the final state in the end. */
+/** Has the clients do the workload's set-up, if it has one, and then run `program`. One of them reads the final state at the end. */
 export function driveClients(clients: Clients, program: AnyProgram): ActiveDriver {
   const begin = (ids: readonly string[]) => {
     for (const id of ids) void clients.on(id, program as (host: Host<never>) => unknown);

@@ -90,7 +90,10 @@ export function uncaughtViolation(host: string, error: unknown, atUs: number): V
 }
 
 const wordsLengthMax = 100;
-/** Keys are often single letters. After these words, `a` is an article instead, if another word follows. */
+/**
+ * `withoutValues` masks single letters, because they are often keys. After one of these words, as in "is not a function", `a` is an article
+ * and is kept.
+ */
 const beforeArticle =
   /\b(is|was|be|not|as|such|expected|expects?|receive[ds]?|got|needs?|requires?|without) $/i;
 

@@ -8,7 +8,7 @@ import type { Fault } from '../../world/spec.ts';
 import type { Run } from '../build.ts';
 import type { Outcome } from '../outcome.ts';
 
-/** Violations of the engine's own checks have the severity `error`, as do those of `progress`. */
+/** The engine's own checks, whose violations have the severity `error` and not `data`. `withCause` does the same for `progress`. */
 const errorChecks = ['no-uncaught-error', 'no-livelock', 'memory-bounded'];
 
 export function withCause(violation: Violation, run: Run): Violation {

@@ -1,4 +1,4 @@
-/** Shows the turns of machines to the checks of a scenario, and asks those for their results. */
+/** Lets the checks of a scenario observe each machine after it has handled an event (a *turn*), and collects their results. */
 
 import {
   failed,
@@ -107,7 +107,10 @@ export class CheckRunner implements FactReaders {
     else add(new HistoryMonitor(check, options, source));
   }
 
-  /** The first report to a contract brings the checks that have waited for it. They have missed nothing, since they only observe facts. */
+  /**
+   * Whether any check reads the facts of this contract. The first report to a contract also activates the standby checks that wait for it.
+   * They have missed nothing by starting late, since they only observe facts.
+   */
   accepts(contract: string): boolean {
     if (!this.#contracts.has(contract)) {
       for (const spec of standbyChecksOf(contract, this.#scenario, this.#catalogue))
@@ -130,7 +133,8 @@ export class CheckRunner implements FactReaders {
       invariant.monitor.observe(observation);
       const { violation } = invariant.monitor;
       if (violation === undefined || isWarning(violation)) continue;
-      // A kind of fact that nobody reports looks like a violation. A script may be too short to wait for each kind.
+      // If a kind of fact that the invariant needs has never been reported, the violation may only be due to that, so do not end the run
+      // yet. In a script it counts at once, because a script may be too short to produce every kind of fact.
       if (this.lackOf(invariant) !== undefined && !isScripted(this.#scenario)) continue;
       endsRun = this.noteBrokenInvariant(asViolationOf(invariant.name, violation));
       this.#always = this.#always.filter((other) => other !== invariant);
@@ -208,7 +212,8 @@ export class CheckRunner implements FactReaders {
     const isTimed = applied.obligation.class === 'liveness' && run.stages?.at(-1)?.name === 'quiet';
     if (check.kind === 'finally' ? applied.source : check.kind === 'always' && isTimed) this.#observeAll();
     const look = lookOf(name, monitor.judge(run), monitor);
-    // Nobody has asked for an optional check, so it cannot keep a run from passing just because it has seen too little.
+    // An optional check applies by default, without the scenario asking for it. So if it has seen too little to decide, it is skipped
+    // instead of making the run inconclusive.
     const isIdle = look.result.is === 'undecided' && !look.isPending && !mayHideViolation(look.result.why);
     return isIdle && options.optional ? noSubject : look;
   }
@@ -252,7 +257,7 @@ export class CheckRunner implements FactReaders {
     return points;
   }
 
-  /** What the machines hold for good, as a check of the end sees it. */
+  /** The names of what the machines hold at the end of the run, according to this check of the kind `finally`; see `Check.learns`. */
   holdingsOf(check: string): readonly string[] {
     return this.#finally.find(({ name }) => name === check)?.monitor.watcher.holdings?.() ?? [];
   }

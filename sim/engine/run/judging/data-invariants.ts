@@ -35,7 +35,7 @@ interface UndecidedReason {
   readonly isMistake: boolean;
 }
 
-/** Receives the machines that an evaluation asks, and its queries. */
+/** Collects the machines that one evaluation of an invariant has queried, and the queries, for the report of a violation. */
 interface Asked {
   readonly hosts: Set<string>;
   readonly queries: Set<string>;
@@ -53,7 +53,7 @@ interface Watched {
 
 export class DataInvariants {
   readonly name = check;
-  /** The work that is under way gets a minute to finish. */
+  /** Invariants that must hold after the recovery get up to a minute to do so, so that work which is under way can finish. */
   readonly obligation = { ...onceSettled('reads', { settle: 60_000 }), mayBeVolatile: true };
   readonly #scenario: Scenario;
   readonly #catalogue: Catalogue;
@@ -109,7 +109,7 @@ export class DataInvariants {
     });
   }
 
-  /** To be called when a stage begins. What must hold after the recovery has to hold at some moment of each stage that it is due at. */
+  /** To be called when a stage begins. Forgets that the `after-recovery` invariants have held, since they must hold again in each stage. */
   reopen(): void {
     for (const watched of this.#all) watched.hasHeld &&= watched.spec.when === 'always';
   }

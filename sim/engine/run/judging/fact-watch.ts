@@ -5,9 +5,12 @@ import type { ReportedFact, Reports } from '../../world/machines/reports.ts';
 
 type DangerListener = (name: string, host: string) => void;
 
-/** What one reader has made of the last turn. */
+/** Runs one fact reader, which turns the facts that machines report into a state for checks, and keeps its result for the last turn. */
 export class FactSource {
-  /** What its checks observe of the last turn. Undefined if they skip it, as they do until the reader has had a fact. */
+  /**
+   * What the reader's checks get to see of the last turn. Undefined if they should skip that turn, as they do before the reader's first
+   * fact.
+   */
   observation: Observation | undefined;
   /** What the reader has last returned. Unlike the state of the observation, it stays when a machine goes down. */
   latest: unknown;
@@ -59,7 +62,7 @@ export class FactSource {
 export class FactWatch {
   /** The ids of the kinds of facts that have been reported. */
   readonly reported = new Set<string>();
-  /** Without it, nobody looks for dangerous states. */
+  /** Is called when the facts show a state from which one more fault could break a guarantee. If unset, such states are not looked for. */
   onDanger: DangerListener | undefined;
   readonly #sources = new Map<FactReader, FactSource>();
 

@@ -21,7 +21,7 @@ export interface GuardHooks {
   readonly captureCaller?: CaptureCaller;
 }
 
-/** The hooks without other options, for the further worlds that a run needs. */
+/** Picks the guard hooks out of a run's options, to pass them on to auxiliary runs such as the fault-free one. */
 export function guardHooksOf(options: GuardHooks): GuardHooks {
   const { watchNondeterminism, watchConsole, watchUnsupported, watchGlobals, captureCaller } = options;
   return { watchNondeterminism, watchConsole, watchUnsupported, watchGlobals, captureCaller };

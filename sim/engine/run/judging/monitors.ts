@@ -17,7 +17,7 @@ import type { FactSource } from './fact-watch.ts';
 
 export interface Monitor {
   readonly unit: 'operation' | 'state';
-  /** How many of those it has judged so far. */
+  /** How many operations or states (see `unit`) the check has judged so far. */
   readonly judged: number;
   /** The verdict at this moment. Undefined if the run lacks what the check is about. */
   judge(run: FinishedRun): Verdict | undefined;
@@ -133,11 +133,12 @@ export class InvariantMonitor implements Monitor {
     if (this.violation !== undefined) return failed(this.violation);
     const problem = this.watcher.problem?.();
     if (problem !== undefined) return inconclusive(problem);
-    // An invariant that never looks at the state may be about times or crashes.
+    // An invariant that never reads the exposed state may be about times or crashes, so count every observation as judged.
     if (this.#spy?.wasStateRead === false) this.judged = this.#spy.observations;
     if (this.judged === 0) return this.#mayBeIdle ? undefined : inconclusive(nothingSeenBy(this.#check));
     const stage = stages?.at(-1);
-    // What outlasts that wait without a violation is on a machine whose time does not count, such as a paused one.
+    // Keep the stage `quiet` going while something that began before it may still exceed the check's time limit. If it is still unfinished
+    // after that long without causing a violation, it is on a machine whose time does not count, such as a paused one.
     const isRunning =
       stage?.name === 'quiet' &&
       faultTimeline.endUs! < stage.fromUs + this.#patienceUs &&

@@ -24,16 +24,22 @@ import type { DataInvariants } from './data-invariants.ts';
 
 type Judged = AppliedCheck | DataInvariants;
 
-/** What a corrected clock sets off, such as a periodic sweep of expired entries, gets at least this long. */
+/**
+ * In the stage `right-clocks`, checks wait at least this long for what a corrected clock triggers, such as a periodic sweep of expired
+ * entries.
+ */
 const expiryMsMin = 100_000;
 
-/** A check of the state that allows a reader to finish what is pending may fail for a correct system if not everything has been read. */
+/**
+ * Notes that are added to a violation of the final state if the final reads were missing or incomplete. A correct system may rely on reads
+ * to finish pending work, so the violation may then be a false alarm.
+ */
 const caveats = {
   none: 'this run has no final reads (see readBack), so no reader has had the chance to repair that',
   unfinished: 'the final reads did not finish',
 };
 
-/** A check whose bound may have been raised must say so if it has needed more than this. */
+/** If a check whose time limit skerry may have raised (`scaledOption`) has waited longer than this, its result reports the wait. */
 const notableWaitUs = 600_000_000;
 
 function withLongWait(entry: LedgerEntry, { obligation }: Judged, waitedUs: number): LedgerEntry {
@@ -64,7 +70,10 @@ export class Referee {
     this.#run = run;
   }
 
-  /** Whether a check is violated, and nothing can excuse that. An invariant that the run has outlasted counts once it is judged. */
+  /**
+   * Whether a check has a violation that nothing can excuse. With `outlastsInvariants`, a broken invariant only counts once it is in the
+   * ledger.
+   */
   get hasFailed(): boolean {
     return this.#run.checks.haveEndedRun || this.#ledger.hasFailed;
   }
@@ -199,7 +208,8 @@ export class Referee {
     for (const name of new Set(sudden))
       this.#ledger.record(name, violated(checks.violations.filter(({ check }) => check === name)));
     for (const check of this.#all.filter(({ name }) => !this.#ledger.has(name))) {
-      // A run that its driver ends has no stages. In any other, a check may be due at none of them, or get its facts too late or never.
+      // This check has no result yet. If the driver controls the run, which then lacks the usual stages, judge the check now. Otherwise it
+      // had nothing to judge: it was due at none of the run's stages, or its facts came too late or never.
       if (isWhole && driver.controlsRun) this.#conclude(check, this.#look(check));
       else if (hasHadAllStages || ('monitor' in check && check.options.optional && checks.lackOf(check)))
         this.#ledger.record(check.name, noSubject);

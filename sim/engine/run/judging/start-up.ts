@@ -1,4 +1,4 @@
-/** Tells a program that cannot start, which is a mistake in the scenario, from one that has a bug. */
+/** Distinguishes a program that cannot start, which is a mistake in the scenario, from a program that has a bug. */
 import type { Scenario } from '../../scenario/index.ts';
 import type { RunReason } from '../../verdict/reason.ts';
 import type { Machine } from '../../world/machines/machine.ts';
@@ -70,7 +70,8 @@ export async function tryStart(
   if (hasStarted(healthOf(crashed, outcome.violations))) return outcome;
   for (const attempt of [2, 3]) {
     const again = await runWith(`${seed}${attempt}`, leftAlone(crashed, outcome.virtualUs + secondUs));
-    // Another copy of the program may crash before it is killed. That counts too, as it cannot have had any effect yet.
+    // Compare groups, not machines: another copy of the program may crash before `leftAlone` kills it. That counts too, because the copies
+    // cannot have interfered with each other yet.
     if (crashedIn(again.run)?.group !== crashed.group) return outcome;
   }
   return inconclusiveFor(cannotStart(crashed.entry), outcome);

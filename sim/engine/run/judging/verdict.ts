@@ -38,7 +38,8 @@ export function judge(
   const { violations, haveEndedRun } = run.checks;
   const cut = haveEndedRun ? undefined : whyCutShort(run, stop);
   if (cut !== undefined && !('type' in cut)) violations.push(cut);
-  // A stage that waits until it runs into a limit must not hide what the history already shows.
+  // If a stage after the recovery phase has run into a limit, still judge the safety checks, so that a violation in the history is not
+  // lost.
   if (stop.reason === 'limit' && run.ending.begun.length > 1) referee.leave();
   const entries = referee.close(cut === undefined && !haveEndedRun);
   const checks = Object.fromEntries([...entries].map(([name, { result }]) => [name, result]));
@@ -55,7 +56,10 @@ export function judge(
   return { checks, ...verdictOf(entries, [empty], run.scenario) };
 }
 
-/** Why nothing in a run counts. Even a violation may be no more than the error that a guard has thrown. */
+/**
+ * The reason why the whole run is invalid, such as a use of real time. Not even its violations count then, because they may only be the
+ * result of the error that skerry's guard threw into the program.
+ */
 function whyInvalid(
   run: Run,
   { unsupported, nondeterminismSource: source }: GuardReports,
@@ -86,7 +90,10 @@ function whyCutShort({ world, storms, driving }: Run, stop: Stop): RunReason | V
   return unfinished === undefined ? undefined : { check: testCheck, message: unfinished, about: {}, atUs };
 }
 
-/** A stall keeps a run from passing even without the check `progress`. If that excuses it, the data must still have been read. */
+/**
+ * Makes a run inconclusive if its final reads or probes have stalled, even if the scenario lacks the check `progress`. If `progress` has
+ * excused the stall, stalled probes are accepted. Stalled reads are not, since the data went unchecked, unless a lock's holder has crashed.
+ */
 function unanswered({ ending: { stall } }: Run, progress: CheckResult | undefined): RunReason[] {
   if (stall === undefined) return [];
   const isOfProbes = stall.stage === 'probes';
@@ -109,7 +116,8 @@ const isRecording = ({ scenario: { nemesis, seeds, faults }, seed }: Run): boole
 /** Why a run has tested nothing, if that is so. */
 function whyEmpty({ scenario, workload, seed, driver, recorder, script }: Run): RunReason | undefined {
   if (scenario.regression !== undefined) {
-    // The right answer to the few requests of a service's test may well be an error, and a fix may leave a fault without an effect.
+    // A regression test needs at least one answered operation. For a service, an error response will do, since it may well be the right
+    // answer. Faults without an effect are accepted, because the fix may have removed what they struck.
     const history = driver.controlsRun ? [] : recorder.history();
     const isAnswered = (operation: Operation) =>
       isCluster(scenario) ? operation.type === 'ok' : !['none', 'disconnected'].includes(answerOf(operation));
@@ -121,7 +129,7 @@ function whyEmpty({ scenario, workload, seed, driver, recorder, script }: Run): 
     (scenario.atLeast.operations === 0 && (driver.isScripted || !soleProtocol(scenario.machines))) ||
     // For a workload without operations, the sweep decides whether anything was tested.
     workload.operations?.length === 0 ||
-    // An exploration needs successful operations in its first run only.
+    // A seed with changed draws is a variation of an earlier run. Only that first run needs successful operations.
     seed.changes.size > 0;
   if (recorder.ok === 0 && !mayFail) return { type: 'no-operations' };
   const fault = script.idle();

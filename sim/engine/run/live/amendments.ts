@@ -1,4 +1,4 @@
-/** How one plan differs from another, if only in what is still to come. */
+/** Compares two plans (scenarios with fixed faults and operations), and lists their differences if all of them lie in the future. */
 import { same } from '../../../check/plain.ts';
 import type { Scenario, ScriptedOperation } from '../../scenario/index.ts';
 import type { ScriptedFault } from '../../world/events.ts';

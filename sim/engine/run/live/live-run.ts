@@ -20,7 +20,7 @@ import type { Outcome } from '../outcome.ts';
 import { type Amendment, amendmentsBetween } from './amendments.ts';
 
 /**
- * Performs the run, and records it in full. It may start again from the beginning, and must call `start` each time.
+ * Performs the run with a full record. The run may have to restart from the beginning, and `start` must be called for each attempt.
  * @param start returns the plan, and the pump and the hook to run it with
  */
 export type RunStarter = (
@@ -33,7 +33,7 @@ export class LiveRun {
   #plan: Scenario;
   #run: Run | undefined;
   #outcome: Outcome | undefined;
-  /** Launches the run at first, and then goes on with it. */
+  /** The first call launches the run. Later calls resume it where it was held. */
   #goOn: () => void;
   #goal = { untilUs: 0, isTimeUp: (): boolean => false, reached: () => {} };
   readonly #ended: Promise<void>;
@@ -76,7 +76,10 @@ export class LiveRun {
     });
   }
 
-  /** Makes this a run of another plan. Returns false, and changes nothing, if that has another past, or might have. */
+  /**
+   * Switches the running simulation to another plan. Returns false and changes nothing if a run of that plan would or might have gone
+   * differently up to now.
+   */
   amend(plan: Scenario): boolean {
     const amendments = amendmentsBetween(this.#plan, plan, this.frontUs);
     if (amendments === undefined) return false;
@@ -134,7 +137,10 @@ export class LiveRun {
     await this.advance(Number.POSITIVE_INFINITY).catch(() => {});
   }
 
-  /** A run that a crash has ended does not judge its history. What that history has already shown must not be taken back. */
+  /**
+   * Adds the violations that the history shows so far to the outcome of a run that has ended early, as through a crash. Such a run does not
+   * judge its history, so violations that `outcome` has already reported would otherwise disappear.
+   */
   #withEvidentViolations(outcome: Outcome): Outcome {
     const run = this.#run;
     if (outcome.verdict !== 'failed' || !run?.checks.haveEndedRun) return outcome;
@@ -158,7 +164,8 @@ export class LiveRun {
     return Object.assign({}, pump, {
       isEarly: (atUs: number, nowUs: number) => {
         const { untilUs, isTimeUp } = this.#goal;
-        // An instant is never split, and the front never goes back.
+        // Hold the loop at the goal, or earlier if real time is up. In that case, only stop between two virtual instants, and only after
+        // passing the previous `frontUs`.
         isHeld =
           this.#run !== undefined && (atUs > untilUs || (atUs > nowUs && nowUs > this.frontUs && isTimeUp()));
         if (isHeld) this.frontUs = atUs > untilUs ? untilUs : nowUs;
@@ -175,8 +182,8 @@ export class LiveRun {
 }
 
 /**
- * Whether a pending event has the same time and tie as that of an amendment. Such events happen in the order in which they were scheduled,
- * and a run of the amended plan might have scheduled them the other way round.
+ * Whether a pending event has the same time and tie-breaking key (`tie`) as the event of an amendment. Such events happen in the order in
+ * which they were scheduled, and a fresh run of the amended plan might have scheduled them the other way round.
  */
 function hasRival(amendment: Amendment, { world }: Run): boolean {
   if (amendment.type === 'withdraw fault') return false;

@@ -1,4 +1,7 @@
-/** Adds to each statement of a trace its request, and the line that sent it. Skipping shared helpers requires seeing the whole run. */
+/**
+ * Annotates each database statement in a trace with the request that caused it and the line of code that sent it. This is done after the
+ * run, because it takes all statements to recognize shared helper functions, whose callers are shown instead.
+ */
 import { groupBy } from '../../../check/collections.ts';
 import type { History } from '../../../check/index.ts';
 import { locationText, type SourceLocation } from '../../source-location.ts';
@@ -35,8 +38,8 @@ export function attributed(
 const isOwn = ({ quoted }: CallingLine): boolean => quoted === undefined;
 
 /**
- * The user's lines that leave the work to a package, as opposed to those that tell an ORM what to do. Either the same call has also
- * sent a response, or the code of the package names the table.
+ * The user's lines that hand a whole request over to a package, as opposed to lines that tell an ORM what to do. A line counts if the same
+ * call into the package has also sent a response, or if the package's own code names the table.
  */
 function mountsOf(statements: readonly Statement[], responses: readonly CallingLine[]): Set<string> {
   const callOf = (caller: CallingLine) => `${locationText(caller)} ${caller.called}`;
@@ -75,7 +78,10 @@ function withLines(trace: TraceEvent[], history: History): TraceEvent[] {
   });
 }
 
-/** Pairs statements with their innermost line, and again with the caller if that is a helper. `depth` is the number of frames skipped. */
+/**
+ * Yields each statement with the line that sent it. If that line is in a shared helper, the statement is yielded again with the helper's
+ * caller, and the last pair wins. `depth` is the number of stack frames to skip.
+ */
 function* firstOwnLines(
   statements: readonly Statement[],
   depth: number,

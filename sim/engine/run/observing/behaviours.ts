@@ -4,7 +4,7 @@ import type { Behaviour, Behaviours } from '../../scenario/replicas/replicas.ts'
 import type { Machine } from '../../world/machines/machine.ts';
 import type { World } from '../../world/world.ts';
 
-/** By the index of a machine: the indices of others. */
+/** Maps the index of a machine to the indices of the machines that it is related to, such as those that it has called. */
 type Relation = Map<number, Set<number>>;
 
 const othersIn = (relation: Relation, index: number) => getOrCreate(relation, index, () => new Set<number>());
@@ -14,14 +14,14 @@ export function observeBehaviours(world: World): () => Behaviours {
   const { serverMachines, machines, network } = world;
   const callees: Relation = new Map();
   const unprompted: Relation = new Map();
-  /** By the entry of the sender, and then by that of the receiver. */
+  /** The kinds of messages that servers have sent each other, by the sender's entry in `machines`, and then by the receiver's. */
   const kinds = new Map<string, Map<string, Set<string>>>();
   const kindsFrom = (entry: string) => getOrCreate(kinds, entry, () => new Map<string, Set<string>>());
-  /** The clients that have sent a server something since it last answered them. It has an entry once any client has. */
+  /** For each server, the clients that are waiting for its answer. A server only has an entry once some client has sent it something. */
   const waiting: Relation = new Map();
   world.observers.subscribe({
     transit(stage, _, from, to, reverse) {
-      // Only an attempt to connect and a datagram have no other direction.
+      // Only count who initiates contact: connection attempts and datagrams are the only traffic without a `reverse` stream.
       if (stage === 'sent' && reverse === undefined && world.isServer(to)) othersIn(callees, from).add(to);
     },
     departure({ from, to, kind }) {

@@ -45,7 +45,10 @@ export function exercisedIn(run: Run): Exercised {
   };
 }
 
-/** A fault of a server outside the core counts as over when the safety phase is. */
+/**
+ * Whether all faults were over before the first operation succeeded. A fault that outlasts the safety phase, on a server that is never
+ * healed, counts as ending with that phase.
+ */
 function hasOnlyEarlyFaults({ faults, phases }: Run, history: History): boolean {
   const firstUs = firstGrantUs(history);
   const struck = createFaultTimeline(faults.started, phases.safetyEndUs).faults.filter(
@@ -60,7 +63,8 @@ function idleRolesIn({ world, system }: Run, history: History): string[] {
   const called = new Set(history.map(({ answer }) => answer?.by));
   const hasTalked = ({ index, entry }: Machine) =>
     world.machines.some((other) => other.entry !== entry && world.network.haveTalked(index, other.index));
-  // A cache that follows its store, and that nobody asks for anything, takes no part.
+  // A role takes part if it has answered a client. Otherwise it must have talked to another role and, if it has handlers, have received a
+  // request. So a cache that only follows its store, and that nobody queries, takes no part.
   const takePart = (machines: readonly Machine[]) =>
     machines.some(({ id }) => called.has(id)) ||
     (machines.some(hasTalked) && machines.some(({ hasHandlers, wasAsked }) => wasAsked || !hasHandlers));
@@ -163,7 +167,10 @@ function leavesInitialState(history: History, model: Model): boolean | undefined
   );
 }
 
-/** Whether some answer contains a word or number that an earlier request sent, and its own did not. Undefined if nothing is written. */
+/**
+ * Whether some answer contains a word or number that another request had sent, and that the answer's own request did not contain. This
+ * shows that written data is read back. Undefined if nothing is written.
+ */
 function returnsWrittenValue(history: History): boolean | undefined {
   if (!history.some(hasValue)) return undefined;
   const writtenAt = new Map<string, number>();

@@ -133,7 +133,7 @@ function forwardedPortsIn({ network, names }: World): Pick<Outcome, 'forwardedPo
 
 function messagesWithoutHandler({ world, faults }: Run): Pick<Outcome, 'undelivered' | 'handled'> {
   const { undelivered, network } = world;
-  // A name that has come from a damaged message or file is no mistake of the program.
+  // After data may have been corrupted, a message to an unknown machine is not the program's mistake, because the name may be garbled.
   const mayBeDamaged =
     network.counters.corrupted > 0 ||
     faults.started.some(({ line: { fault } }) => fault.kind === 'byzantine' || fault.kind === 'disk');
@@ -176,7 +176,10 @@ function extentOfFaults({
   };
 }
 
-/** The scenarios of built-in protocols fix their pace on purpose, and the clients of `mutex` are directed in another way. */
+/**
+ * Why the search could not decide when clients act. Fixed settings are not reported for built-in protocols, whose scenarios fix their pace
+ * on purpose, or for the workload `mutex`, whose clients are directed in another way.
+ */
 function whyUndirected({ given, catalogue, pacing, recorder }: Run): Pick<Outcome, 'undirected'> {
   if (pacing.hasNeverWaited) return { undirected: { fixed: [] } };
   if (!isOpen(given) || recorder.ok === 0 || given.workload.type === 'mutex' || isBuiltIn(given, catalogue))

@@ -66,7 +66,10 @@ class UnknownWrites {
     this.#arguments.set(client, value);
   }
 
-  /** Workloads write numbers, and put them after the key or the expected value. */
+  /**
+   * Notes the value of a write whose outcome is unknown. It is the last number in the argument, because workloads write numbers, and put
+   * them after the key or the expected value.
+   */
   givesUp(client: number): void {
     const written = [this.#arguments.get(client)]
       .flat(nestingMax)
@@ -74,12 +77,12 @@ class UnknownWrites {
     if (written !== undefined) this.#unread.add(written);
   }
 
-  /** Whether a result is the first to contain one of them. */
+  /** Whether a result contains the value of a write with an unknown outcome, which no client has read before. */
   areAmong(result: unknown): boolean {
     if (this.#unread.size === 0) return false;
     return Array.isArray(result) ? result.some((part) => this.areAmong(part)) : this.#unread.delete(result);
   }
 }
 
-/** A transaction is a list of steps, each of which is a list. */
+/** How deep to flatten an argument to find its numbers. A transaction is a list of steps, each of which is a list again. */
 const nestingMax = 3;

@@ -11,7 +11,10 @@ import { neverSettles } from '../../world/machines/incarnation.ts';
 
 type Writable<T> = { -readonly [Field in keyof T]: T[Field] };
 
-/** Performs one operation at a time. After each, it adds itself to those of its session that are idle. */
+/**
+ * One client process in the history, which performs one operation at a time. After each, it puts itself back into its session's `idle`
+ * list.
+ */
 type Sequence = (
   invocation: Invocation,
   run: () => Promise<Reply>,
@@ -24,7 +27,7 @@ interface RecorderListener {
   bug?(host: HostId, error: Error): void;
 }
 
-/** It may come from another realm. */
+/** Tests for `then` instead of using `instanceof`, because the promise may come from another realm. */
 const isPromise = (value: unknown): boolean => isMap(value) && typeof value.then === 'function';
 
 /** @throws TypeError if the function that was given to `operate` has returned a bare result, such as `7` in place of `{ value: 7 }` */
@@ -62,7 +65,9 @@ export class Recorder {
   /** The history of the first `#historyEvents` events. */
   #history: History | undefined;
   #historyEvents = 0;
-  /** For each client whose task `admitting` runs: whether that task has begun with an operation. */
+  /**
+   * Has an entry for each client on which `admitting` is running a task. The value says whether the task started an operation right away.
+   */
   readonly #admitted = new Map<HostId, boolean>();
   #processes = 0;
   #sessions = 0;
@@ -87,8 +92,8 @@ export class Recorder {
   }
 
   /**
-   * Lets the operations of a task through, even if clients have been told to stop: those that it starts at once, and until it has ended,
-   * those that its client starts later, one at a time.
+   * Runs a task whose operations are allowed even after clients have been told to stop, such as a final read. This covers the operations
+   * that the task starts right away. Until the task ends, it also covers those that the same client starts later, one at a time.
    */
   async admitting<T>(host: HostId, task: () => Promise<T>): Promise<T> {
     const { isClosed, length } = this;
@@ -107,7 +112,7 @@ export class Recorder {
     }
   }
 
-  /** Whether an operation that a client is asked for now could be mistaken for one of the task that `admitting` runs. */
+  /** Whether an operation that this client started now would be let through as part of a task that `admitting` is running. */
   admits(host: HostId): boolean {
     return this.#admitted.has(host) && !(this.#admitted.get(host) && this.isWaiting(host));
   }
@@ -117,12 +122,15 @@ export class Recorder {
     return (this.#open.get(host)?.size ?? 0) > 0;
   }
 
-  /** Checkers take the operations of a process or session to be in sequence, so one that overlaps another gets others. */
+  /**
+   * Creates a session for a client. Checkers assume that the operations of one process or session never overlap, so an operation that
+   * overlaps another is recorded under a different process and session id.
+   */
   session(host: Host<never>): Session {
     const idle = [this.#sequence(host)];
     const operate: Session['operate'] = (invocation, run) => {
       if (this.isClosed && !this.admits(host.id)) return neverSettles();
-      // While the admitted task slept, a handler from before the stop may have started an operation.
+      // The client is busy: while the task of `admitting` slept, a handler from before the stop may have started an operation. Wait for it.
       if (this.isClosed && this.isWaiting(host.id))
         return host.clock.sleep(10).then(() => operate(invocation, run));
       return (idle.pop() ?? this.#sequence(host))(invocation, run, idle);

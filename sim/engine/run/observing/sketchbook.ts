@@ -1,4 +1,7 @@
-/** Records how the sketches of machines change: what pages draw of them beyond their exposed state. */
+/**
+ * Records how the *sketch* of each machine changes. A sketch describes how an HTML report draws the machine, in addition to its exposed
+ * state.
+ */
 import type { HostId, Sketch } from '../../../../protocols/host.ts';
 import type { SketchChange } from '../outcome.ts';
 import { snapshotOf } from './snapshot.ts';

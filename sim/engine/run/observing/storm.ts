@@ -3,7 +3,10 @@
 import type { Storm } from '../../verdict/reason.ts';
 import type { World } from '../../world/world.ts';
 
-/** Flooding a hundred broadcasts per second takes fifty times fewer, and asking a peer in a loop less than half as many. */
+/**
+ * The limit on the messages from one node to another per virtual second. For comparison, flooding 100 broadcasts per second takes a
+ * fiftieth of this, and polling a peer in a loop takes less than half.
+ */
 const messagesMax = 5_000;
 const secondUs = 1_000_000;
 
@@ -21,7 +24,7 @@ export class StormWatch {
         const link = from * world.names.length + to;
         const messages = (counts.get(link) ?? 0) + 1;
         counts.set(link, messages);
-        // Any number of a node's threads may poll a service, which is no server.
+        // Only messages between two servers count. A Maelstrom service is not one, and any number of a node's threads may poll it.
         if (
           messages < messagesMax ||
           ![from, to].every((index) => world.servers.includes(world.names[index]!))

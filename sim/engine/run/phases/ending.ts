@@ -16,7 +16,10 @@ export class RunEnding {
   stall: FinalStall | undefined;
   /** The number of probes that have succeeded. */
   probed = 0;
-  /** The failures after those that have ceased in time, or that the scenario allows. */
+  /**
+   * The number of operations that failed after the probes, but were tolerated: the failures stopped in time, or the scenario allows that
+   * many.
+   */
   toleratedFailures = 0;
 
   /** Undefined in the safety phase. */

@@ -1,6 +1,6 @@
 /**
- * Chooses how a run ends, and causes its final faults: all servers are restarted, or one minority after the other is cut off. Otherwise
- * a wrong copy would only be noticed if its server happened to take over.
+ * Chooses how a run ends, and injects its final faults: all servers are restarted, or one minority after another is cut off, and the data
+ * is read again. Without these faults, a replica with wrong data would only be noticed if it happened to become the leader.
  */
 
 import { withinOutage } from '../../scenario/assumptions.ts';
@@ -19,7 +19,7 @@ const restartLabel = 'final restart';
 const failoverLabel = 'final failover';
 export const stepBackLabel = 'final step back';
 
-/** Whether the fault with this label belongs to the end of a run. A plan does not list those, since its own end repeats them. */
+/** Whether the fault with this label is one of the final faults. The plan of a run omits those, because its replay injects them again. */
 export const isFinalFault = (label = ''): boolean =>
   [restartLabel, failoverLabel, stepBackLabel].some((final) => label.startsWith(final));
 
@@ -28,7 +28,7 @@ function cutOffUsOf(scenario: Scenario): number {
   const { failoverUs = 0 } = scenario.study ?? (isClusterOfPrograms(scenario) ? unstudied : {});
   return Math.max(3_000_000, withinOutage(3 * failoverUs, scenario));
 }
-/** Real servers may take this long to elect a leader. */
+/** The failover time that is assumed for programs if none has been measured. Real servers may take this long to elect a leader. */
 const unstudied: ClusterStudy = { failoverUs: 10_000_000 };
 /** The time that servers get to rejoin before others are cut off. */
 const rejoinUs = 200_000;
@@ -39,7 +39,8 @@ export function chooseReadBack({ scenario, workload, nemesis, world, faults, rec
   if (scenario.readBack !== undefined) return allowed(scenario.readBack);
   if (scenario.workload.script !== undefined) return 'none';
   if (!nemesis?.isStarted || recovery.hasLostServers) return 'reads';
-  // A long run has had many failovers. Of two servers, neither could take over safely.
+  // Final failovers are only for short runs, since a long run has already had many. They need three servers or more: with two, neither
+  // could safely take over alone.
   const mayFailOver =
     scenario.shortRunEvents !== undefined &&
     world.servers.length > 2 &&
@@ -52,7 +53,10 @@ export function chooseReadBack({ scenario, workload, nemesis, world, faults, rec
   return allowed(storage === 'keep' ? 'restart' : 'power-failure');
 }
 
-/** A script has no probes by default. But if it has failed after the faults, only they can tell whether that lasts. */
+/**
+ * Whether to add probes to a script, which has none by default. If some of its operations failed after the faults were over, only probes
+ * can show whether the system stays broken.
+ */
 export function needsProbesAfterAll({ scenario, workload, driving, ending, recorder }: Run): boolean {
   if (ending.probes !== 'none' || scenario.probes || scenario.readBack) return false;
   if (workload.probe === undefined || driving.lastClient === undefined) return false;
@@ -73,12 +77,14 @@ export function chooseProbes({
   if (workload.probe === undefined) return 'none';
   if (probes !== undefined) return probes;
   const mustProgress = progressBoundUs(checks) !== undefined;
-  // A regression test must show that the system serves. One without random faults leaves that to its other timings.
+  // A regression test must show that the system serves its clients. Without the check `progress` or a nemesis, that is left to the other
+  // timings that its sweep tries.
   if (regression !== undefined && !isOriginalRun)
     return mustProgress || nemesis !== undefined ? 'last' : 'none';
   if (!mustProgress || readBack === 'none' || (spec.script !== undefined && readBack === undefined))
     return 'none';
-  // Probes must not overwrite what waits for the right clocks, or the evidence of a check that would not see them.
+  // Only probe before the final faults if the probes' writes destroy no evidence. They would if a clock is still wrong, since checks wait
+  // for its correction, or if a safety check does not see the probes.
   const isBlind = ({ obligation: { class: checkClass, due } }: AppliedCheck) =>
     checkClass === 'safety' && !due.includes('probes');
   const mayBeEarly =
@@ -116,7 +122,7 @@ export async function readWithFailovers({ world, faults, scenario }: Run, client
       const started = faults.start({ kind: 'partition', shape: 'groups', groups }, { label });
       world.at(world.nowUs + cutOffUsMax, () => started && faults.end(started));
     });
-    // Until the failover, a program would pass the reads on to its old leader.
+    // If the leader has been cut off, wait for the failover first. Until then, programs would forward the reads to the old leader.
     const isDeposed =
       world.hasReplicas && minority.includes(faults.leader.among(world.serverMachines)?.id ?? '');
     const restUs = isDeposed ? Math.min(cutOffUsMax >> 1, scenario.study?.failoverUs ?? 0) : 0;

@@ -4,12 +4,15 @@ import type { Scenario } from '../../scenario/index.ts';
 import type { Nemesis } from '../../world/faults/nemesis.ts';
 import type { World } from '../../world/world.ts';
 
-/** The end is postponed by this much at a time. Once a run is older than `youngUs`, the steps grow, so that it can sleep for hours. */
+/**
+ * While `isBusy` is true, the end of the safety phase is postponed by `postponedUs` at a time. Once a run is older than `youngUs`, the
+ * steps grow, so that waiting for hours takes few of them.
+ */
 const [postponedUs, youngUs] = [1_000_000, 300_000_000];
 
 /**
- * The most time that the recovery phase of a cluster of programs takes over from a safety phase that ends early. A run with long faults may
- * leave minutes, in which every request is expensive. Checks that need longer keep the phase going.
+ * If the safety phase ends early, the recovery phase gets the unused time, but at most this much in a cluster of programs. A run with long
+ * faults may leave minutes, and requests to programs are expensive to simulate. Checks that need longer still keep the phase going.
  */
 const programsGainUsMax = 10_000_000;
 
@@ -28,7 +31,7 @@ export class Phases {
   /** Whether a driver needs more time when the safety phase is due to end. Only for runs without random or timed faults. */
   isBusy: (() => boolean) | undefined;
   readonly #shortRunEvents: number | undefined;
-  /** How many events of a warm-up count towards those of a short run. */
+  /** How many events of the warm-up (the wait for the first successful operation) count towards the number of events of a short run. */
   readonly #warmUpEventsMax: number;
   readonly #plannedRecoveryUs: number;
   #recoveryUsMax = Number.POSITIVE_INFINITY;
@@ -40,11 +43,11 @@ export class Phases {
   constructor(world: World, nemesis: Nemesis | undefined, scenario: Scenario, startEvents = 0) {
     const { durationUs, recoveryUs, shortRunEvents } = scenario;
     this.#plannedRecoveryUs = recoveryUs;
-    // Clients that stop at a given time need the whole run, or it would be judged before they have stopped.
+    // With `stopAfter`, the run keeps its full length, or it would be judged before the clients have stopped.
     if (isClusterOfPrograms(scenario) && !('stopAfter' in scenario.workload.options))
       this.keepRecoveryShort();
     this.#shortRunEvents = shortRunEvents;
-    // Programs are so expensive to start that longer runs get more done.
+    // For programs, the warm-up does not count at all. That makes their runs longer, which pays off because they are so expensive to start.
     this.#warmUpEventsMax = isClusterOfPrograms(scenario) ? 0 : startEvents;
     this.#world = world;
     this.#nemesis = nemesis;
@@ -71,7 +74,7 @@ export class Phases {
     this.#scheduleSafetyEnd();
     const warmUpUsMax = this.#nemesis?.spec.warmUp?.usMax ?? 0;
     this.#nemesis?.warmUp.afterwards(() => {
-      // The phases give back what the warm-up has not used.
+      // Both phases were delayed by the longest possible warm-up. If the warm-up was shorter, take the unused time off that delay.
       if (this.#world.nowUs < warmUpUsMax) this.delay(this.#world.nowUs - this.delayUs);
       const events = this.#shortRunEvents;
       if (events === undefined) return;

@@ -9,12 +9,18 @@ import type { Core } from '../../world/spec.ts';
 import type { World } from '../../world/world.ts';
 import { lastPartFactor } from '../settings/patience.ts';
 
-/** Clients slow down after so many successes in a row, to no fewer than one operation in this time. */
+/** After `successesMin` successes in a row, clients slow down. Their mean pause then grows, up to `slowThinkUsMax`. */
 const [successesMin, slowThinkUsMax] = [12, 1_000_000];
 
-/** Programs that keep failing for longer than the first time only get one operation in the second, which is evidence enough. */
+/**
+ * If programs still fail `busyUsMax` into the phase, all clients together send only one operation per `waitingGapUs`. That saves expensive
+ * requests, and is still enough evidence for the checks.
+ */
 const [busyUsMax, waitingGapUs] = [5_000_000, 50_000];
-/** Without probes, one short run of programs in so many has its whole recovery phase, since a system may only break down after a while. */
+/**
+ * Among short runs of programs without probes, one in this many keeps its whole recovery phase, since a system may only break down after a
+ * while.
+ */
 const wholePhaseOdds = 5;
 
 export class Recovery {
@@ -119,7 +125,10 @@ export class Recovery {
     this.#world.reconfigure(flawlessSettings(this.settings));
   }
 
-  /** Requests to programs are expensive, and show little once they succeed. If one fails after that, the checks need all that they can get. */
+  /**
+   * Slows the clients down once their operations keep succeeding, because requests to programs are expensive and then show little. If one
+   * fails after that, clients return to their earlier pace for good, so that the checks get as much evidence as possible.
+   */
   #slowDownOnceServed(): void {
     let successes = 0;
     const unsubscribe = this.#world.observers.subscribe({

@@ -51,13 +51,15 @@ function* stepsOf(run: Run, referee: Referee, onRecovered: () => void): Generato
   for (let at = 0; at < stages().length; at += 1) {
     const name = stages()[at]!;
     if (name === 'right-clocks' && !referee.awaitsRightClocks) continue;
-    // After a stall, which keeps a run from passing, no client is left for the other stages.
+    // After a stall, the run cannot pass, and the last client is still stuck. So skip the remaining stages, except for correcting the
+    // clocks.
     if (name !== 'right-clocks' && ending.stall !== undefined) {
       ending.hasSkippedStages = true;
       continue;
     }
     referee.leave(name);
-    // What the servers are stuck on, once the clients have stopped, often explains why those were not served.
+    // A run that has failed skips the remaining stages, except for `quiet`: what the servers are stuck on after the clients have stopped
+    // often explains why the clients were not served.
     if (referee.hasFailed && name !== 'quiet') {
       ending.hasSkippedStages = true;
       return;
@@ -75,7 +77,7 @@ const courses: Readonly<Record<Stage, (run: Run, referee: Referee) => Generator<
     const { world, checks, recovery, phases } = run;
     const wait = whileClientsWork(run, referee.due().length > 0);
     yield () => {
-      // A process that left its last request unanswered may never get another turn.
+      // Show every server to the checks once more. A process that has left its last request unanswered may never handle another event.
       if (runsProcesses(run.scenario.machines))
         for (const machine of world.serverMachines) checks.observe(machine, world);
       recovery.begin(phases.recoveryEndUs - world.nowUs);
@@ -102,7 +104,7 @@ const courses: Readonly<Record<Stage, (run: Run, referee: Referee) => Generator<
       for (const fault of lasting) faults.end(fault);
     });
     yield* courses[referee.needsReads ? 'reads' : 'quiet'](run, referee);
-    // The probes must meet the same clocks as they would without this stage.
+    // Make the clocks wrong again for the probes, which must run under the same conditions as if this stage had not taken place.
     if (ending.probes === 'none' || referee.hasFailed) return;
     yield change(run, () => {
       recovery.wallClocks = 'wrong';
@@ -133,8 +135,8 @@ const change =
 const [recoveringUsMin, recoveringUsMax] = [40_000, 1_000_000];
 
 /**
- * The recovery phase has its planned length, and goes on while a check is pending. In runs in which it would take most of the time, it ends
- * as soon as the clients are served and all checks are satisfied.
+ * How the recovery phase waits. It normally has its planned length, and goes on beyond that while a check is pending. In short runs, and if
+ * the phase has been extended for long timeouts, it may end as soon as the clients are served and all checks are satisfied.
  */
 function whileClientsWork(run: Run, hasChecks: boolean): Wait<Step> {
   const { world, scenario, recovery, phases, recorder, driving } = run;
@@ -165,7 +167,7 @@ function whileClientsWork(run: Run, hasChecks: boolean): Wait<Step> {
   };
 }
 
-/** With fewer successes, they might all be reads. */
+/** How many operations must succeed before the clients count as served. Fewer might all be reads. */
 const successesMin = 4;
 
 /** Whether each client that has tried since then has succeeded, and so has each kind of operation. This only saves time, and proves nothing. */
@@ -185,7 +187,7 @@ const restingUsMin = 50_000;
 function whileClientsRest(run: Run): Wait<Step> {
   const { world, recovery, recorder, driving, locks } = run;
   const fromUs = world.nowUs;
-  // A client that has lost its lock may still be waiting to be told.
+  // While a lock is still held, the stage goes on until this time, because a client that has lost its lock may not have been told yet.
   const holdsUntilUs = locks === undefined ? 0 : fromUs + locks.terms.holdUs + 3 * locks.terms.noticeUs;
   return {
     overdueUs: () => world.nowUs - Math.max(fromUs, recovery.settledUs),
@@ -204,7 +206,7 @@ function whileClientsRest(run: Run): Wait<Step> {
 
 /** The pause before all reads are repeated. It triples each time. */
 const rereadUsMin = 100_000;
-/** A read may only start a repair, which may also do damage. It gets this long before the state is judged. */
+/** A read may only trigger a repair, and a faulty repair may damage data. So wait this long after the reads before judging the state. */
 const repairUs = 1_000_000;
 
 /** Has the last client do a task that ends with reads, and then repeats those while a check is pending. */
@@ -226,7 +228,7 @@ function* whileClientReads(
   yield round(() => first(client));
   const resting = whileClientsRest(run);
   let pauseUs = rereadUsMin;
-  /** Reads only show what held when they began. */
+  /** How overdue the checks were when the latest round of reads began. Reads only show what was true then, however long they take. */
   let overdueUs = Math.max(0, resting.overdueUs());
   const advance = (usMax: number): Step => {
     if (ending.stall !== undefined) return resting.advance(usMax);

@@ -1,4 +1,7 @@
-/** What a calm run has shown about the steps of a system. `search/strategies/single-faults/census.ts` takes it. */
+/**
+ * The *census* of a system: the distinct steps, such as sends and syncs, that its machines take in a fault-free run. The search aims single
+ * faults at them. `search/strategies/single-faults/census.ts` collects them.
+ */
 import type { HostId } from '../../../../protocols/host.ts';
 
 /**

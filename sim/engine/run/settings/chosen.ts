@@ -1,4 +1,4 @@
-/** The settings that a seed has drawn. Reports show them, shrinking takes them back, and scripts contain those that remain. */
+/** The settings that a seed has drawn. Reports show them, shrinking tries to reset them, and a shrunk scenario keeps those that remain. */
 import { changesTo, fieldsOf, merged } from '../../scenario/changes.ts';
 import type { Changes, Scenario } from '../../scenario/scenario.ts';
 
@@ -37,5 +37,7 @@ export const replacing = (
 export const hasSetting = (scenario: Scenario, setting: ChosenSetting): boolean =>
   !isAboutPhases(setting) && fieldsOf(changesTo(withSettings(scenario, [setting]), scenario)).length === 0;
 
-/** A script has the phases that its run really had, so shrinking does not take such a setting back. */
+/**
+ * Whether a setting is `duration` or `core`. Shrinking does not reset these, because a script records the phases that its run really had.
+ */
 export const isAboutPhases = ({ path }: ChosenSetting): boolean => path === 'duration' || path === 'core';

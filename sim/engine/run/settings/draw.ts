@@ -46,7 +46,7 @@ export function drawSettings(scenario: Scenario, choices: Choices, options: Draw
 
 /** The scale of a run, in microseconds. */
 interface Pace {
-  /** The timeout to which faults are related. */
+  /** The system's timeout to which the frequency and the length of faults are scaled. */
   readonly timeoutUs: number;
   /** The time into which a few round trips and syncs must fit, or nothing would ever succeed. */
   readonly patienceUs: number;
@@ -56,27 +56,39 @@ interface Pace {
   readonly isSlow: boolean;
 }
 
-/** One seed in so many keeps the default of all times, which makes a long, quiet run. For programs, it costs as much as fifty short ones. */
+/**
+ * One seed in this many keeps the defaults of all times, which makes a long, quiet run. For programs, such a run costs as much as fifty
+ * short ones.
+ */
 const longSeeds = { protocols: 32, programs: 256 };
-/** One long run in so many `seeds` is a busy one, if its events are enough for `operationsMin`. */
+/**
+ * The settings of a high-volume run. One in `seeds` of the long runs gets them, provided that `shortRunEvents` events are enough for
+ * `operationsMin` operations.
+ */
 const volume = { seeds: 6, rate: 500, durationUs: 120_000_000, shortRunEvents: 30_000, operationsMin: 2000 };
 /** One seed in so many has the largest cluster, whatever else it draws. Some mistakes with quorums only show if two servers may fail. */
 const largeSeeds = 10;
-/** One seed in so many has more keys than fit into a capacity. A short run could not fill one beyond `capacityMax`. */
+/**
+ * One seed in this many uses more keys than a cache or a similar limit has room for. A short run could not fill a capacity above
+ * `capacityMax`.
+ */
 const overflowSeeds = 4;
 const capacityMax = 16;
-/** One seed in so many is slow, if a timeout lasts no more than so many of the system's shortest timers. */
+/**
+ * One seed in `slowSeeds` runs at the pace of a long timeout. To keep such runs cheap, the timeout may normally be at most
+ * `timersPerTimeoutMax` times the system's shortest timer.
+ */
 const slowSeeds = 3;
 const timersPerTimeoutMax = 60;
 /** The longest fault of a slow run, in timeouts. */
 const slowFaultMax = 4;
-/** About the most operations and faults of a run whose length the scenario has fixed. */
+/** Rough upper limits on the numbers of operations and faults in a run whose duration the scenario has fixed. */
 const operationsMax = 1000;
 const faultsMax = 100;
-/** A scenario may have no latency at all. */
+/** The least time that an operation is assumed to take. Rates are divided by that time, and a scenario may have no latency at all. */
 const operationUsMin = 1000;
 
-/** The first value of each list is the default, or the mildest one. */
+/** Draws the settings of one seed. In each list of values to pick from, the first is the default or the mildest one. */
 class Draws {
   readonly #scenario: Scenario;
   readonly #choices: Choices;
@@ -147,7 +159,7 @@ class Draws {
   /** Returns the number of clients. */
   #drawWorkload(): number {
     const { workload, atLeast } = this.#scenario;
-    // The operations of one client never overlap.
+    // If the scenario requires overlapping operations, draw several clients, because the operations of one client never overlap.
     const fewest = atLeast.overlapping[0] > 0 ? 3 : 1;
     const clients = this.#pick(
       'workload.clients',
@@ -164,8 +176,9 @@ class Draws {
   }
 
   /**
-   * More keys than the protocol has room for, so that a cache evicts. No option says that it is a capacity, so any small number may be
-   * one. In a built-in protocol, it must be less than its default, because those of their capacities are large.
+   * Sometimes returns more keys than the protocol has room for, so that a cache must evict. Options do not say whether they are capacities,
+   * so any small integer option may be one. For a built-in protocol, the value must also be below its default, because the default
+   * capacities of those protocols are large.
    */
   #drawTooManyKeys(): number | undefined {
     if (this.#below('overflow', overflowSeeds) < overflowSeeds - 1) return undefined;
@@ -181,7 +194,10 @@ class Draws {
     return capacity + this.#pick('excess keys', [1, capacity]);
   }
 
-  /** Only in short runs: a long one would leave hundreds of keys to read back. */
+  /**
+   * Draws the workload's option that keeps later writes from hiding a lost one, for example by moving on to a new key after each write.
+   * This is only done in short runs, because a long one would leave hundreds of keys to read back.
+   */
   #drawPreserving(): void {
     const { preserving } = this.#workload;
     if (preserving === undefined || !this.#isOpen('duration') || !this.#isOpen('workload.keys')) return;
@@ -191,7 +207,10 @@ class Draws {
       this.#set(path, value, { workload: { options: { [preserving.option]: value } } });
   }
 
-  /** A client that keeps waiting for a server which is cut off would miss most of a short run. */
+  /**
+   * Scales the clients' timeout to the pace of the run. A client that kept waiting for an unreachable server would miss most of a short
+   * run.
+   */
   #drawPatience({ timeoutUs, operationUs, isSlow }: Pace): void {
     const isFailover = timeoutUs === this.#options.timescales?.study?.failoverUs;
     if (!isClusterOfPrograms(this.#scenario) || (isSlow && !isFailover)) return;
@@ -243,11 +262,14 @@ class Draws {
     this.#settings.push(createSetting(path, writeDistribution(times), { nemesis: { [key]: times } }));
   }
 
-  /** Few protocols promise progress while a server is half connected. Unless the scenario asks for that, each one is either healed or down. */
+  /**
+   * Draws the *core*: the servers that are healed for the recovery phase. The other servers are killed, unless the scenario sets `core`
+   * itself, because few protocols promise progress while a server is half connected.
+   */
   #drawCore(): void {
     const { nemesis, core } = this.#scenario;
     if (nemesis === undefined) return;
-    // Programs declare no promises, but they elect a leader in order to do without some of them.
+    // Programs declare no promises. But if they elect a leader, they are presumably meant to keep working while a minority is down.
     const isElected = this.#options.timescales?.study?.leader === 'elected';
     if (core === 'all' && !(isElected && mayDoWithMajority(this.#scenario))) return;
     const mayKill =
@@ -258,7 +280,10 @@ class Draws {
     else this.#set('core', 'all', { core: 'all' });
   }
 
-  /** The limits of a user's protocol may be constants, such as ranges of a thousand ids, which only many operations reach. */
+  /**
+   * Sometimes makes this a run with thousands of operations. A user's protocol may have hard-coded limits, such as ranges of a thousand
+   * ids, that shorter runs never reach.
+   */
   #drawVolume({ operationEvents }: Timescales): void {
     const isCheap = operationEvents * volume.operationsMin <= volume.shortRunEvents;
     const isFree = this.#endsByEvents && this.#isOpen('workload.rate') && !this.#workload.isTimed;
@@ -284,7 +309,7 @@ class Draws {
     const timeoutUs = slowUs ?? shortUs;
     const patienceUs = Math.min(shortUs, timescales.callTimeoutsUs[0] ?? shortUs);
     const latencyUs = this.#isOpen('network.latency') ? this.#drawLatency(shortUs, patienceUs) : usualUs;
-    // About half of the time of an operation was spent on the network.
+    // Estimate how long an operation takes with the new latency, assuming that half of its measured time was spent on the network.
     const operationUs = Math.max(
       operationUsMin,
       latencyUs,
@@ -374,7 +399,10 @@ class Draws {
     this.#set('duration', `${shortRunEvents} events`, { durationUs, shortRunEvents });
   }
 
-  /** A restart is only instant if the disk is much faster than the network. An early answer only matters if it is slower. */
+  /**
+   * Draws how long a sync takes, relative to the network latency. A restart only seems instant to other machines if the disk is much faster
+   * than the network. Answering before the data is synced only matters if the disk is slower.
+   */
   #drawDisks({ patienceUs, latencyUs }: Pace): void {
     const factor = this.#pick('disk.sync', [0, 0, 0, 0.05, 0.05, 0.05, 1, 4]);
     if (factor === 0) return;
@@ -385,7 +413,7 @@ class Draws {
     this.#setTemporarily('disk.sync', writeDistribution(sync), { disk: { sync } });
   }
 
-  /** Links only do all the time what the nemesis may make them do for a while. */
+  /** Draws constant packet loss, duplication and reordering for all links, but only of the kinds that the nemesis may inject as faults. */
   #drawLinks({ timeoutUs, operationUs }: Pace): void {
     if (this.#below('network.partitions', 3) === 2)
       this.#set('network.partitions', 'send', { network: { partitions: 'send' } });
@@ -431,8 +459,8 @@ class Draws {
   }
 
   /**
-   * Picks a value in so many quarters of the cases. A seed draws that share once for a whole group of settings. With independent
-   * choices, hardly any seed would combine the three or four changes that some bugs need.
+   * Picks one of the values with a probability of `quarters` in 4, and otherwise returns undefined. A seed draws `quarters` once for a
+   * whole group of settings. With independent choices, hardly any seed would combine the three or four changes that some bugs need.
    */
   #pickSometimes<T>(label: string, quarters: number, values: readonly T[]): T | undefined {
     if (values.length === 0) return undefined;

@@ -23,7 +23,10 @@ export const incidentOf = ({ drawn }: Pick<Outcome, 'drawn'>): string | undefine
 interface Occasion {
   readonly random: RandomStream;
   readonly targets: readonly string[];
-  /** The mildest thing that kills may do. After a power failure, clients would wait on dead connections, and notice nothing else. */
+  /**
+   * What the incident's kills do to the disk: `keep` if the nemesis allows it. The other values simulate a power failure, after which
+   * clients would only wait on dead connections, and notice nothing else.
+   */
   readonly storage: Storage;
   /** The time until the safety phase would end. */
   readonly leftUs: number;
@@ -49,7 +52,8 @@ const outage: IncidentKind = {
     faults: [
       {
         afterUs: 0,
-        // Longer than common clients retry. One that doubles its pauses for ever still returns within the bound of `progress`.
+        // This is longer than common clients keep retrying. A client that doubles its pauses without limit still comes back within the time
+        // limit of `progress`.
         forUs: random.pick([30_000_000, 45_000_000]),
         fault:
           (random.chance([1, 4]) && mayIsolate(nemesis)) || !mayKill(nemesis)
@@ -62,7 +66,7 @@ const outage: IncidentKind = {
 
 const crashes = 16;
 
-/** Most crashes come with one of the first things that the machine does: while it starts, or while clients connect again. */
+/** Kills a machine again and again, mostly during one of its first sends or writes: while it starts, or while clients reconnect. */
 const crashLoop: IncidentKind = {
   name: 'a crash loop',
   isAllowed: mayKill,
@@ -111,8 +115,9 @@ const slowDisk: IncidentKind = {
 };
 
 /**
- * Numbered seeds take turns with these kinds. They also take turns with the strategies, of which only the first and the third allow an
- * incident. In this order, the first 20 seeds have every kind for any cycle of four to nine strategies.
+ * A numbered seed gets the kind at its number, modulo the length of this list. Seeds also cycle through the search strategies, of which
+ * only the first and the third allow incidents. The list is ordered so that the first 20 seeds cover every kind with any cycle of four to
+ * nine strategies.
  */
 const kinds = [
   ...[crashLoop, outage, slowDisk, badLink, badLink, outage, crashLoop, outage],
@@ -120,7 +125,10 @@ const kinds = [
   ...[outage, outage, badLink, slowDisk, slowDisk, outage, badLink],
 ];
 
-/** No settings if the nemesis may strike no server in particular, or lacks the faults for the incident whose turn it is. */
+/**
+ * Draws the incident of a seed, as a setting. Returns none if the nemesis may not aim at any single server, or lacks the faults for this
+ * seed's kind of incident.
+ */
 export function drawIncident(
   scenario: Scenario,
   seed: string,

@@ -13,14 +13,22 @@ import type { ChosenSetting } from './chosen.ts';
 import { stopAfter } from './slow.ts';
 import { knownTimeouts, type Timescales, weightedTimeouts } from './timescales.ts';
 
-/** Nobody means a client to wait for longer. */
+/**
+ * Longer timeouts are ignored when the time to recover is estimated, because nobody intends a client to wait for more than five minutes.
+ */
 const timeoutUsMax = 300_000_000;
-/** A lease that was granted while one clock was a minute ahead and another a minute behind lasts this much longer. */
+/**
+ * The extra time allowed for a lease to expire. If it was granted while one clock was a minute ahead and another a minute behind, it lasts
+ * two minutes longer.
+ */
 const clockErrorUsMax = 120_000_000;
-/** What nobody waits for may take longer, such as the expiry of a cached value. */
+/**
+ * The longest timeout that counts for the checks that wait for the system to settle. It is higher than `timeoutUsMax`, because things that
+ * no client waits for, such as the expiry of a cached value, may take longer.
+ */
 const expiryUsMax = 7_200_000_000;
 
-/** After the bound of `progress`, clients keep trying for up to this many usual recovery phases. */
+/** An extended recovery phase lasts no longer than the time limit of `progress` plus this many times its usual length. */
 export const lastPartFactor = 4;
 
 /**
@@ -37,7 +45,7 @@ export function withTimeToRecover(
 ): Scenario {
   if (!isOpen(given, 'recovery')) return drawn;
   const isKnown = isBuiltIn(given, catalogue);
-  // Nothing says that a client depends on a timer of a user's system. It may be a chore, such as a daily compaction.
+  // Ignore the timers of a user's system, because clients may not depend on them: a timer may be for a chore such as a daily compaction.
   const waits = isKnown ? timescales : { ...timescales, timersUs: [] };
   const ms = Math.round(patienceUs(drawn, given, waits, isKnown) / 1000);
   const settleMs = Math.max(ms, (2 * longestUs(waits, expiryUsMax)) / 1000);
@@ -55,7 +63,7 @@ export function withTimeToRecover(
   };
   const checks = drawn.checks.map(patient);
   const standbyChecks = drawn.standbyChecks?.map(patient);
-  // Every request to a program is expensive, so its phase only goes on while a check is pending.
+  // Requests to programs are expensive, so their recovery phase is not made longer up front. It only goes on while a check is pending.
   const factor = isClusterOfPrograms(given) ? 1 : ms / progressMsDefault;
   const recoveryUs = Math.min(
     rounded(factor * drawn.recoveryUs),

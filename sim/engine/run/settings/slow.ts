@@ -1,6 +1,6 @@
 /**
- * What runs at the pace of long timeouts and leases have in common. Their clients are slowed down to match, which keeps them as cheap as
- * any other run.
+ * Helpers for *slow* runs, whose pace is scaled to long timeouts and leases. Their clients are slowed down to match, which keeps these runs
+ * as cheap as any other.
  */
 import { formatDuration, rounded } from '../../scenario/notation/units.ts';
 import { isOpen } from '../../scenario/open.ts';
@@ -9,7 +9,10 @@ import { type ChosenSetting, createSetting } from './chosen.ts';
 
 const second = 1_000_000;
 
-/** A timeout that is only compared with a clock cannot be measured. These are common in production, and listed as often as they are tried. */
+/**
+ * Timeouts that are common in production. Seeds try them because a timeout that a program only compares with a clock, without setting a
+ * timer, cannot be measured. Repeated values are drawn more often.
+ */
 export const commonTimeoutsUs = [5, 10, 10, 10, 30, 30, 30, 60, 60, 300].map((seconds) => seconds * second);
 /** A longer option or timer probably stands for "never". */
 export const timeoutUsMax = 3600 * second;
