@@ -14,7 +14,8 @@ export function countsOf({ count, countMin = 1, countMax = count < 3 ? count : I
 
 /** Empty if the option does not vary. */
 export function alternativesOf(option: Option): OptionValues[string][] {
-  // A single bound only says which values make sense. `min: 1` is no promise that a quorum of one is safe.
+  // By default, an option only varies if it has both bounds. A single bound just rules out nonsense: `min: 1` is no promise that a quorum
+  // of one is safe.
   const { varies = 'min' in option && 'max' in option } = option;
   const values = typeof varies === 'object' ? varies : varies ? extremesOf(option) : [];
   return [...new Set<OptionValues[string]>(values)].filter((value) => value !== option.default);
@@ -25,8 +26,8 @@ function extremesOf(option: Option): readonly OptionValues[string][] {
   if (option.type === 'choice') return option.of;
   if (option.type !== 'duration' && option.type !== 'integer') return [];
   const { default: usual, min = Math.min(usual, 1), max = Infinity } = option;
-  // Bounds are often generous, and no protocol would work with timeouts that far from their defaults. But a limit such as "a snapshot
-  // every 1,000 entries" must be reached several times within a few dozen operations.
+  // Durations stay close to their defaults, because their bounds are often so generous that no protocol would work there. Integers go down
+  // to their minimum, so that a limit such as "a snapshot every 1,000 entries" is reached several times within a few dozen operations.
   const values =
     option.type === 'duration' ? [usual / 4, 2 * usual] : [min, Math.min(usual, min + 3), 4 * usual];
   return values.map((value) => Math.min(max, Math.max(min, value)));

@@ -88,7 +88,7 @@ export function respecting(assumed: AssumedSpec, nemesis: NemesisSpec, written: 
     faults: kinds.map((kind) => (kind.kind === 'clock' ? limitedClock(kind, assumed) : kind)),
     lasts,
     ...(majorityUp && nemesis.down === 'minority' && { keepsMajority: true }),
-    // A file whose typical fault is longer breaks the assumption on purpose.
+    // Cap faults at `maxOutage`, unless the file's median fault is longer than that: it then breaks the assumption on purpose.
     ...(outageUsMax !== undefined && medianUs(lasts) <= outageUsMax && { outageUsMax }),
   };
 }
@@ -98,13 +98,15 @@ const within = (lasts: Distribution, usMax = Infinity): Distribution =>
     ? { ...lasts, minUs: Math.min(lasts.minUs, usMax), maxUs: Math.min(lasts.maxUs, usMax) }
     : lasts;
 
-/** The length of a crash that a plan repeats without a nemesis, such as the final restart, within what the system assumes. */
+/** Caps a downtime at the `maxOutage` that the system assumes. This is for crashes that no nemesis limits, such as the final restart. */
 export const withinOutage = (us: number, { assumes }: { readonly assumes?: AssumedSpec }): number =>
   Math.min(us, assumes?.outageUsMax ?? us);
 
 /**
- * The nemesis of a run. Its clock faults add to the standing errors of the clocks, so they only get what those leave of a limit.
- * @param stated the clocks as the scenario gives them. Their errors count against an assumption, but not against a limit of the scenario's own.
+ * Lowers the limits of the nemesis's clock faults to leave room for the skew and drift that the clocks have throughout the run, since the
+ * two kinds of errors add up.
+ * @param stated the clocks as the scenario gives them, before the seed has drawn any. Their errors count against `assumes`, but not against
+ * a limit that the scenario has set for the nemesis.
  */
 export function besideStandingErrors(
   nemesis: NemesisSpec,
@@ -127,15 +129,15 @@ export function besideStandingErrors(
   return { ...nemesis, faults };
 }
 
-/** Fills in the variants and limits that the kind does not have of its own. */
+/** Restricts the nemesis's clock faults to what the system assumes. Variants and limits that `kind` already specifies take precedence. */
 function limitedClock(kind: NemesisKind, { steadyClocks, driftPpmMax, skewUsMax }: AssumedSpec): NemesisKind {
   const isSteady = (steadyClocks === true || driftPpmMax === 0) && kind.driftPpmMax === undefined;
-  // A clock that has stopped falls behind without a bound.
+  // `maxSkew` rules out `freeze`, because a clock that has stopped falls behind without limit.
   const excluded = [...(isSteady ? ['drift'] : []), ...(skewUsMax === undefined ? [] : ['freeze'])];
   const variants = kind.variants ?? clock.variants!.filter((variant) => !excluded.includes(variant));
   return {
     ...(excluded.length > 0 && { variants }),
-    // One clock may be ahead while another is behind.
+    // Each clock may only jump by half of `maxSkew`, because one may be ahead while another is behind.
     ...(skewUsMax !== undefined && variants.includes('offset') && { offsetUsMax: Math.ceil(skewUsMax / 2) }),
     ...(Boolean(driftPpmMax) && variants.includes('drift') && { driftPpmMax }),
     ...kind,

@@ -1,6 +1,6 @@
 /** The workloads whose clients can call the functions that a program exports. */
 
-/** For each of them, the functions by which a program shows that it serves the workload, or a part of it. */
+/** For each such workload, the functions whose export shows that a program supports the workload, or a part of it. */
 export const calledFunctions = {
   kv: ['get'],
   mutex: ['acquire'],
@@ -17,6 +17,6 @@ export const loadMsMax = 60_000;
 /** A result takes this long to reach its caller, so that no operation ends at the instant of its call. */
 export const returnMs = 0.001;
 
-/** Completes a sentence whose subject is the program of a client. */
+/** The message about a client's program that never became ready for calls. It completes a sentence whose subject is that program. */
 export const unreadyText =
   'has neither exported a function that the workload calls nor printed {"skerry": "ready", "calls": […]}';

@@ -24,7 +24,8 @@ export const callsFunctions = ({ machines = {}, workload }: SystemDescription): 
   (protocolsOf(machines).length === 0 || holdsObjects(machines));
 
 /**
- * - `self-model`: it is compared with itself, by the race finder
+ * Why a system counts as a service and not as a cluster:
+ * - `self-model`: it has `model: self`, so the race finder compares it with itself
  * - `store`: its state is in a database or a protocol beside the programs
  * - `one-disk`: at most one of its programs has a disk of its own
  * - `no-replicas`: its programs all differ, and no model says that they keep one state together
@@ -57,7 +58,10 @@ export function whyService(subject: SystemDescription): ServiceReason | undefine
 
 export const isCluster = (subject: SystemDescription): boolean => whyService(subject) === undefined;
 
-/** Whether a system is judged as a web service. A single HTTP server and a store on a database are, even if their model has them searched as a cluster. */
+/**
+ * Whether a system is judged as a web service. That includes a single HTTP server, and programs that keep a key-value store in a database,
+ * even if their model makes the search treat them as a cluster.
+ */
 export const isJudgedAsService = (scenario: Scenario): boolean =>
   !isCluster(scenario) ||
   (isClusterOfPrograms(scenario) &&
@@ -103,8 +107,8 @@ export function mayLoseServers(scenario: Scenario): boolean {
 }
 
 /**
- * Whether nothing speaks against programs serving their clients while a minority stays down: they are all replicas, and no client is tied to
- * one of them. A client file may be.
+ * Whether a cluster of programs can be expected to serve its clients while a minority stays down. All servers must be replicas, and clients
+ * must be able to reach each of them. A user's client file rules this out, because it may be tied to one server.
  */
 export function mayDoWithMajority(scenario: Scenario): boolean {
   if (!hasMajority(scenario) || !mayLoseServers(scenario)) return false;

@@ -19,7 +19,10 @@ const withLinks = (scenario: Scenario, change: Partial<LinkSpec>): Scenario => (
   network: { ...scenario.network, ...change },
 });
 
-/** @param path what the condition is about; seeds no longer vary it, either */
+/**
+ * Creates a condition whose removal also stops seeds from varying its setting.
+ * @param path the setting that causes the condition, such as `network.loss`
+ */
 const condition = (name: string, path: string, remove: Condition['remove']): Condition => ({
   name,
   path,

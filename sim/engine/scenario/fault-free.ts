@@ -3,7 +3,7 @@ import { withoutMachineFaults } from './machines/spec.ts';
 import { nothingRequired } from './regression.ts';
 import type { Scenario } from './scenario.ts';
 
-/** Such a run ends when its driver or observer ends it. */
+/** The duration of a fault-free run. It is only an upper limit, because the run's driver or observer ends it. */
 const endlessUs = 24 * 3_600_000_000;
 
 /** The scenario without a nemesis, unreliable links and varied settings. The faults that it lists remain. */

@@ -1,4 +1,4 @@
-/** Names the machines of a run, and tells the role of a server by its name. Nothing else does either. */
+/** Names the machines of a run, and finds the role of a server from its name. No other module should do either. */
 import type { HostId } from '../../../protocols/host.ts';
 import type { RoleCounts } from '../../../protocols/promises.ts';
 import type { Protocol, Role } from '../../../protocols/protocol.ts';
@@ -17,7 +17,7 @@ export function splitNumber(name: string): { readonly stem: string; readonly num
 /** Clients are called c1, c2, c3 … */
 const clientPrefix = 'c';
 
-// The other names have no number, so that no server can be called the same.
+// Unlike the names of clients, `operator` and `test` do not end in a number, so they cannot clash with the numbered names of servers.
 
 /** Adds and removes servers, in scenarios whose members change. */
 export const operatorId: HostId = 'operator';

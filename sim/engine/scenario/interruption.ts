@@ -1,4 +1,6 @@
-/** How a script steps into an operation. */
+/**
+ * How a script interrupts an operation after one of its accesses: an SQL statement, a Redis command, a file operation or an outgoing call.
+ */
 import type { Reply } from './catalogue/session.ts';
 
 /** What a mock can do wrong with a call. */
@@ -20,7 +22,10 @@ export interface Interruption {
   readonly after?: number | undefined;
   /** For `others`: the numbers of later accesses after which it is held again. */
   readonly again?: readonly number[] | undefined;
-  /** For `others`: whether it stays held for a moment after they have ended, so that their jobs can finish, too. */
+  /**
+   * For `others`: whether the operation stays held for a moment after the other operations have ended, so that their background jobs can
+   * finish, too.
+   */
   readonly awaitsJobs?: boolean | undefined;
   /**
    * Counts only the accesses to this table or mock, so that a cold cache does not shift the number. `background` counts those of

@@ -107,7 +107,10 @@ const unescaped = (name: string): string =>
 export const isSingular = (path: string): boolean =>
   stepsOf(path.replace(/\[-(\d+)\]/g, '[$1]'))?.includes('*') === false;
 
-/** Whether a path that selects nothing has only met empty or filtered data, rather than fields of other names. */
+/**
+ * For a path that selects nothing: whether that is because a list or map was empty, or a filter matched nothing, and not because the fields
+ * have other names.
+ */
 export function endsAtEmptyData(value: unknown, path: string): boolean {
   const isEmpty = (part: unknown) =>
     part === null || (typeof part === 'object' && Object.keys(part).length === 0);
@@ -122,7 +125,7 @@ export function endsAtEmptyData(value: unknown, path: string): boolean {
   });
 }
 
-/** Each step of a short path may or may not follow a list, so their number is limited. */
+/** The most steps of a short path that are used. Each step may or may not follow a list, which doubles the number of variants to try. */
 const shortStepsMax = 8;
 
 /**
@@ -138,7 +141,8 @@ export function withoutSelected(f: string, answer: unknown, paths: readonly stri
     const steps = stepsOf(path)
       ?.slice(-shortStepsMax)
       .map((step) => expressionOf(formatJsonPath([step])).slice(1));
-    // A slice selects all elements of a list, and nothing of a map.
+    // Also try `[:]` before each step, in case a list comes between. Unlike `*`, that slice selects all elements of a list, but nothing of
+    // a map.
     const variants = steps?.reduce(
       (all, step) => all.flatMap((start) => (start === '' ? [step] : [start + step, `${start}[:]${step}`])),
       [''],

@@ -1,4 +1,7 @@
-/** Which settings vary between seeds: those that a file leaves open, and those for which it asks. `run/settings/draw.ts` has their values. */
+/**
+ * Decides which settings vary between seeds: those that the file leaves out (*open* settings), and those that it asks to vary with `vary`
+ * or `nemesis.swarm`. `run/settings/draw.ts` draws their values.
+ */
 
 import type { OptionTable } from '../../../protocols/options.ts';
 import { isMap } from '../../check/plain.ts';
@@ -25,7 +28,7 @@ export const sparesDefault = 2;
 export const isOpen = ({ varied = [] }: Pick<Scenario, 'varied'>, path?: string): boolean =>
   varied.some((setting) => !setting.isRequested && (path === undefined || setting.path === path));
 
-/** The settings which the search needs for itself in order to decide when clients act, but which the scenario does not leave open. */
+/** The settings that keep the search from deciding when clients act: it needs to choose them itself, but the scenario has fixed them. */
 export const fixedPaceOf = (scenario: Pick<Scenario, 'varied'>): string[] =>
   ['duration', 'workload.rate', 'nemesis.every', 'nemesis.lasts'].filter((path) => !isOpen(scenario, path));
 
@@ -56,15 +59,18 @@ export function variedSettings(
   const stopsWrites = Number(scenario.workload.options.writesUntil) > 0 || isListed('workload.writesUntil');
   const isLengthFixed = isGiven('duration') || stopsWrites;
   const isFixed: Readonly<Record<string, boolean>> = {
-    // A list of kinds says what is allowed. Only together with `every` does it describe each run.
+    // A list of kinds alone only says which faults are allowed, so seeds still pick among them. Together with `every`, it fixes the kinds
+    // for each run.
     'nemesis.faults': swarm === true || (isGiven('nemesis.faults') && isGiven('nemesis.every')),
     ...(swarm === false && Object.fromEntries(swarmPaths.map((path) => [path, true]))),
     spares:
       isGiven('spares') || scenario.spares !== undefined || isGiven('nemesis.faults') || swarm === false,
-    // Attacks may stall a disk whose speed is open, which is a further kind of fault.
+    // If `disk.write` is open, the search may stall a disk. That is an extra kind of fault, so it is ruled out if the file lists the kinds
+    // of faults, or sets the disk's write or sync times.
     'disk.write':
       isGiven('disk.write') || isGiven('disk.sync') || isGiven('nemesis.faults') || swarm === false,
-    // A scenario may give a part of the study. If it fixes the length of faults, nothing would follow from the rest.
+    // Giving a part of `study` leaves the rest to be measured. But if the file fixes the length of faults, the measurements would have no
+    // use.
     study: isGiven('nemesis.lasts') || swarm === false,
     recovery: isGiven('recovery') || isBoundGiven,
     duration: isLengthFixed,
@@ -76,7 +82,10 @@ export function variedSettings(
   return [...drawn.map((path) => (open.includes(path) ? { path } : { path, isRequested: true })), ...listed];
 }
 
-/** Lets the seeds of a service draw incidents, unless the file says when faults occur, or how long they last. */
+/**
+ * Lets the seeds of a service draw incidents (lasting trouble for one machine, such as a long outage), unless the file says how often
+ * faults occur or how long they last.
+ */
 export function withIncidents(scenario: Scenario, written: DataMap, catalogue: Catalogue): Scenario {
   const { nemesis, machines, faults, varied = [] } = scenario;
   const isDescribed =
@@ -94,7 +103,7 @@ export function withIncidents(scenario: Scenario, written: DataMap, catalogue: C
   return { ...scenario, nemesis: { ...nemesis, incidents } };
 }
 
-/** A value that is not a map gives everything below it: `nodes: 3`. */
+/** Whether the file gives a value for a path. A value that is not a map covers all paths below it: `nodes: 3` also gives `nodes.server`. */
 function isWritten(data: unknown, [key, ...rest]: readonly string[]): boolean {
   if (key === undefined || !isMap(data)) return data !== undefined;
   return isWritten(data[key], rest);
@@ -102,11 +111,13 @@ function isWritten(data: unknown, [key, ...rest]: readonly string[]): boolean {
 
 /** The paths of the settings that seeds would draw if the scenario gave none of them. */
 export function drawableSettings(scenario: Scenario, catalogue: Catalogue): string[] {
-  // Other scenarios describe one system, one course of events or one measurement, so what they leave out has its default.
+  // Only scenarios with random, short runs draw settings. The others describe one particular system, course of events or measurement, so
+  // what they leave out keeps its default.
   if (!isRandom(scenario, catalogue) || !hasShortRuns(scenario)) return [];
   const { network, workload, assumes, nemesis } = scenario;
   const { roles, options, clients } = systemOf(scenario, catalogue);
-  // A program knows its peers from its own configuration.
+  // The number of servers is fixed if the entry gives a `count`, and always for programs, which know their peers from their own
+  // configuration.
   const isCounted = isClusterOfPrograms(scenario) || soleProtocol(scenario.machines)?.count !== undefined;
   const sizes = Object.keys(roles).filter((name) => !isCounted && countsOf(roles[name]!).length > 0);
   const names = (section: string, keys: readonly string[]) => keys.map((key) => `${section}.${key}`);
@@ -125,8 +136,9 @@ export function drawableSettings(scenario: Scenario, catalogue: Catalogue): stri
     );
   const hasClients = workload.clients > 0 && operations?.length !== 0;
   const mayOverlap = runsClientCode(scenario) && !assumes?.sequentialClients;
-  // The timeouts of a built-in protocol are known. Clients of a lock wait for each other, and their lease sets the pace.
-  // A test of objects may start other machines in each run.
+  // Whether experiments measure the system's timeouts before the sweep. Not for a built-in protocol, whose timeouts are known; not for
+  // locks, whose clients wait for each other and whose lease sets the pace; and not for a test of objects, which may start other machines
+  // in each run.
   const isStudied =
     !isBuiltIn(scenario, catalogue) &&
     !holdsObjects(scenario.machines) &&
@@ -154,7 +166,7 @@ export function drawableSettings(scenario: Scenario, catalogue: Catalogue): stri
     ...names('workload', preserving ? [preserving.option] : []),
     ...swarmPaths,
     ...(isStudied ? ['study'] : []),
-    // Only strategies give values to the rest.
+    // The remaining settings are not drawn at random. Only search strategies give them values.
     'nemesis.targets',
     ...(mayBeSlow && isStudied ? ['disk.write'] : []),
     ...(clients.members !== undefined && mayGrow && mayBeSlow && !namesMachines(scenario) ? ['spares'] : []),
@@ -169,7 +181,10 @@ export function drawableSettings(scenario: Scenario, catalogue: Catalogue): stri
   return nemesis === undefined ? paths.filter((path) => !needsNemesis(path)) : paths;
 }
 
-/** A run must not end before the faults that it lists are over. Only their own search knows when untimed ones are, and a nemesis does not ask. */
+/**
+ * Whether seeds may shorten the run, which must not end before the faults that the file lists are over. Without a nemesis, the search that
+ * places untimed faults knows when they are over. A run with a nemesis ends without regard to them, so it must list no faults.
+ */
 const mayEndEarly = ({ faults, nemesis }: Scenario): boolean =>
   nemesis === undefined ? faults.every(isUntimed) : faults.length === 0;
 
@@ -185,7 +200,10 @@ function isRandom(scenario: Scenario, catalogue: Catalogue): boolean {
   return hasRandomFaults(scenario) && !measuresTime && workload.script === undefined;
 }
 
-/** Timed faults count as naming them: they are written for a cluster of one size. */
+/**
+ * Whether the scenario refers to particular machines, so that seeds must not change their number. Any listed fault counts, because it was
+ * written for a cluster of one size.
+ */
 const namesMachines = ({ network, core, faults, nemesis }: Scenario): boolean =>
   faults.length > 0 ||
   network.links.length > 0 ||

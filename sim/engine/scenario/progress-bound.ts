@@ -4,13 +4,16 @@ import type { CheckSpec } from './scenario.ts';
 /** The check that sets that bound, and that fails if the final reads or the probes are not served within it. */
 export const progressCheck = 'progress';
 
-/** For built-in protocols under random faults, whose timeouts are known. Seeds raise it to suit those. */
+/**
+ * The default time limit of `progress` for built-in protocols under random faults. Their timeouts are known, and seeds raise the limit to
+ * suit them.
+ */
 export const progressMsDefault = 3_000;
 
-/** For everything else: long enough for the usual circuit breakers and reconnection delays, which last up to half a minute. */
+/** The default time limit for all other systems. It outlasts the usual circuit breakers and reconnection delays of up to half a minute. */
 export const patientProgressMs = 60_000;
 
-/** A timeout that is only a constant in the code cannot be measured. Few of those are longer than a minute. */
+/** How long to wait for a timeout that cannot be measured, because it is only a constant in the code. Few such timeouts exceed a minute. */
 export const unknownTimeoutUs = 70_000_000;
 
 /** Undefined if `progress` is not among the checks. */
@@ -19,5 +22,5 @@ export function progressBoundUs(checks: readonly CheckSpec[]): number | undefine
   return check && Math.round(1000 * Number(check.options.within));
 }
 
-/** For how long the final restart keeps the servers down. The bound counts from then. */
+/** How long the final restart keeps the servers down. The time limit of `progress` counts from when they come back. */
 export const finalDownUs = 10_000;

@@ -1,4 +1,7 @@
-/** What the protocols of a scenario declare under the options that it gives them. Nothing else reads their declarations. */
+/**
+ * Reads what a scenario's protocols declare (their promises, assumptions and conflicts) for the options that the scenario gives them. No
+ * other module reads those declarations.
+ */
 
 import type { Part } from '../../../protocols/building-blocks/system.ts';
 import { roleNameIn } from '../../../protocols/building-blocks/system.ts';

@@ -7,7 +7,10 @@ import { systemOf } from './machines/system.ts';
 import type { Scenario } from './scenario.ts';
 import { checksIn } from './standby-checks.ts';
 
-/** A saved failure only has to say whether it still happens, however little it does. */
+/**
+ * The `atLeast` of a regression test. It requires no minimum of activity, since the test only has to show whether the failure still
+ * happens.
+ */
 export const nothingRequired: Omit<Scenario['atLeast'], 'roles'> = {
   operations: 0,
   overlapping: [0, 1],
@@ -24,7 +27,8 @@ export function asRegression(
   catalogue: Catalogue,
 ): Scenario {
   const { checks } = catalogue;
-  // A file has no standby checks, so it must list the one that was violated.
+  // The violated check may be a standby check, which applies only once facts are reported. A file cannot express that, so add it to
+  // `checks`.
   const scenario = { ...failed, checks: checksIn(failed, [{ checks: { [check]: 'violated' } }]) };
   const regression: Scenario = {
     ...withExistingHosts(scenario, systemOf(scenario, catalogue)),

@@ -27,7 +27,10 @@ export interface Scenario {
   readonly about: string;
   /** Everything that runs besides the clients. `protocol: raft` in a file is the short form of one entry without a name. */
   readonly machines: Machines;
-  /** Which entries of `machines` are replicas, as the file says. In a run and in its plan, also as a fault-free run has shown. */
+  /**
+   * Which entries of `machines` are replicas of each other, according to the file. During a run and in its plan, this may also come from
+   * observing a fault-free run.
+   */
   readonly replicas?: ReplicaSets;
   /** The number of servers, by role. */
   readonly nodes: Readonly<Record<string, number>>;
@@ -47,9 +50,14 @@ export interface Scenario {
   /** The settings that have their defaults again in the recovery phase. */
   readonly temporary?: Readonly<Partial<Record<TemporarySetting, true>>>;
   readonly core: Core;
-  /** The other servers are down in the recovery phase, and not only in half of the runs. Only a seed sets this. */
+  /**
+   * Whether the servers outside `core` are always down in the recovery phase, instead of only in half of the runs. Only a seed sets this.
+   */
   readonly killsOutsideCore?: boolean;
-  /** Set in the unchanged plan of a run, which is judged as that run was, and not as leniently as a script. No file has this. */
+  /**
+   * Set if this is the unchanged plan of a run: the record of its settings, faults and operations. It is judged as strictly as that run
+   * was, and not as leniently as a script. Files never have this field.
+   */
   readonly planned?: {
     /** Whether its `readBack` was the choice of the seed, rather than of the scenario. */
     readonly isReadBackDrawn: boolean;
@@ -60,7 +68,7 @@ export interface Scenario {
   readonly probes?: ProbeTiming;
   /** What the file says about how the system behaves. In a run and in its plan, also what experiments have shown. */
   readonly study?: ClusterStudy;
-  /** By name: why a program of the project has no machine. */
+  /** The programs of the project that `skerry init` could not start and has left out of `machines`, each with the reason. */
   readonly omitted?: Readonly<Record<string, string>>;
   readonly network: NetworkSpec;
   readonly clocks: ClockSpec;
@@ -96,7 +104,10 @@ export interface Scenario {
   readonly regression?: string;
   /** What worked when a regression test was made. */
   readonly saved?: SavedRun;
-  /** Set if a failure file has made this a regression test only for its verdict, and the run must be the recorded one. No file has this. */
+  /**
+   * Set if this scenario comes from a failure file, and only has `regression` so that it is judged by the violated check. The run must
+   * repeat the recorded one, so it gets none of the extra probes of a regression test. Scenario files never have this field.
+   */
   readonly isOriginalRun?: true;
 }
 
@@ -133,7 +144,7 @@ export type TemporarySetting = (typeof temporarySettings)[number];
 /** It has either `sql` or `run`. */
 export interface InvariantSpec {
   readonly sql?: string;
-  /** What gets the query. Default: the only Postgres that is no replica. */
+  /** The Postgres database to query, or the program whose SQLite database to query. Default: the only Postgres that is not a replica. */
   readonly service?: string;
   /** A module as the file writes it, and after `#` the name of its export. */
   readonly run?: string;
@@ -215,14 +226,20 @@ export interface ScriptedOperation {
   readonly overlaps?: boolean | number;
   /** Operations with the same number belong together, such as an acquire and its release. */
   readonly group?: number;
-  /** The reply on which the rest of its group depends. After any other, that rest is skipped. */
+  /** The reply that the rest of this operation's group depends on. If the reply is different, the rest of the group is skipped. */
   readonly expects?: ExpectedReply;
-  /** The strings in its key and value that stand for what an earlier operation returns in their place. It is skipped if none has. */
+  /**
+   * The strings in `key` and `value` that are ids returned by an earlier operation, such as the id of a new order. A replay replaces each
+   * with the id that the system returns this time. If the system has returned none, this operation is skipped.
+   */
   readonly ids?: readonly string[];
   readonly interrupt?: Interruption;
 }
 
-/** A script with one more operation. A client works through its own in order, so it comes before the first later one of those. */
+/**
+ * Returns the script with an operation added. Each client performs its operations in the order of the script, so the new one is inserted
+ * before the first operation of the same client that has a later time.
+ */
 export function withOperation(
   script: readonly ScriptedOperation[],
   operation: ScriptedOperation,
@@ -240,7 +257,10 @@ export const idle = '(idle)';
 export interface CheckSpec {
   readonly name: string;
   readonly options: OptionValues;
-  /** Set if the scenario has written the default of its `scaledOption`, which must then not be raised either. */
+  /**
+   * Set if the scenario explicitly gives the check's `scaledOption`, such as `settle`, its default value. Seeds raise that option to suit
+   * long timeouts if it was left out, but must not do so in this case.
+   */
   readonly keepsDefault?: true;
 }
 

@@ -9,7 +9,7 @@ import type { Changes, Scenario } from './scenario.ts';
 
 /** How a system starts if nothing goes wrong. */
 export interface SystemStart extends Pick<WarmUpSpec, 'expectedUs' | 'trivialKinds'> {
-  /** For how long clients had been trying by then. */
+  /** How long clients had been trying when the system began to work. */
   readonly waitedUs: number;
 }
 
@@ -20,7 +20,7 @@ export const isGranted = (operation: Pick<Operation, 'type' | 'answer' | 'output
 /** What is taken for a write if the workload does not say. */
 export const hasArgument = ({ value }: Operation): boolean => value !== undefined;
 
-/** A kind of operation that is not among so many first ones is too rare to wait for. */
+/** Only the kinds of operations among this many first ones decide when a system works. Other kinds are too rare to wait for. */
 const firstOperations = 50;
 
 /** When the first of these operations was granted; infinite if none was. */
@@ -45,12 +45,12 @@ export function startIn(history: History, isWrite = hasArgument): SystemStart | 
   };
 }
 
-/** A start is no longer instant if clients wait for as long as so many operations take. */
+/** A start counts as slow if clients wait for longer than this many ordinary operations take. */
 const instantOperations = 10;
 
 /**
- * Whether a start could use up a good part of the faults. In a short run, that is any start for which clients must wait, such as an
- * election. In a long run, it takes more than a second, or more than a quarter of the safety phase.
+ * Whether the system starts so slowly that many faults could be over before it works. In a short run, that is any start for which clients
+ * must wait, such as an election. In a long run, the start must take more than a second, or more than a quarter of the safety phase.
  * @param operationUs how long an operation usually takes
  */
 export const isSlowStart = (start: SystemStart, operationUs: number, scenario: Scenario): boolean =>

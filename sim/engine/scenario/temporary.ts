@@ -69,7 +69,7 @@ export function flawlessSettings({
   };
 }
 
-/** Times still vary, since rivals may need that to get out of step. */
+/** Limits a distribution of times to its median. The times still vary, because competing machines may need that to get out of lockstep. */
 function atMostUsual(times: Distribution): Distribution {
   const maxUs = Math.round(medianUs(times));
   return { dist: 'uniform', minUs: Math.ceil(maxUs / 2), maxUs };

@@ -39,7 +39,10 @@ export interface Catalogue {
   readonly clients?: Clients;
   /** Makes sense of what those machines send to each other. */
   readonly messageReader?: MessageReader;
-  /** The default checks of all contracts, if the machines run a user's code. They become the `standbyChecks` of a scenario. */
+  /**
+   * The default checks of all contracts, if the machines run a user's code. They become the scenario's `standbyChecks`, which only apply
+   * once a machine reports facts to their contract.
+   */
   readonly contractChecks?: readonly string[];
   /** The functions among the `invariants` of a scenario, by their paths. Each run creates its own. */
   readonly invariants?: ReadonlyMap<string, () => DataInvariant>;

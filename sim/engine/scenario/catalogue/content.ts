@@ -34,14 +34,17 @@ interface CheckInfo {
   readonly anyOption?: Option;
   /** An option that must be given, and that scenarios may write in place of the map of options: `durable: [term, vote]`. */
   readonly shorthand?: string;
-  /** Returns the options that follow from those of the workload, or what the scenario has yet to say. It is called when that is loaded. */
+  /**
+   * Is called when a scenario is loaded. Returns the options of the check that follow from the workload's options, such as an isolation
+   * level, or an error message if the scenario must still specify something.
+   */
   complete?(
     options: OptionValues,
     ofWorkload: OptionValues,
   ): { readonly options: OptionValues } | { readonly message: string; readonly hint: string };
   /**
-   * For the kind `finally`: an option that lists what fault-free runs end with. If a scenario with faults leaves it empty, it gets
-   * the `holdings` that all such runs have in common, separated by a comma and a space, or else `nothing`.
+   * For the kind `finally`: the name of an option that skerry fills in from fault-free runs, if a scenario with faults leaves it empty. Its
+   * value becomes the `holdings` that all those runs end with, joined with a comma and a space, or `nothing` if they have none in common.
    */
   readonly learns?: string;
   /** Applies to every run, even if the scenario does not list it. */
@@ -83,7 +86,10 @@ export type Check =
        * skipped, and a pass says so. Default: yes.
        */
       hasSubject?(run: FinishedRun): boolean;
-      /** @param reported for a check with `facts`: what its reader has last made of them */
+      /**
+       * Judges a finished run.
+       * @param reported for a check with `facts`: the latest state that its reader has built from the reported facts
+       */
       judge(run: FinishedRun, options: OptionValues, reported?: unknown): Verdict;
       /** Returns the check's measurements by name. As with `finally` invariants, these are totals for the run. */
       figures?(run: FinishedRun): Readonly<Record<string, number>>;
@@ -125,7 +131,10 @@ export interface FinishedRun {
   readonly hasProbes?: boolean;
   /** The number of probes that have succeeded. */
   readonly probed?: number;
-  /** How many operations have failed after those, although that has ceased in time, or the option `share` of `progress` allows it. */
+  /**
+   * How many operations failed after the probes, but were tolerated: the failures stopped in time, or the option `share` of `progress`
+   * allows them.
+   */
   readonly toleratedFailures?: number;
   /** The values of the workload's options. */
   readonly workloadOptions?: OptionValues;
@@ -139,7 +148,7 @@ export interface FinishedRun {
   readonly retransmittedUs?: number;
   /** Whether the operations came from a script or test body, which may be too short to provide any evidence. */
   readonly isScripted?: boolean;
-  /** Whether the system is to blame for rejecting operations. */
+  /** What the clients know about whether the system is to blame for rejecting their operations, or a login has merely expired. */
   readonly doubt?: Doubt | undefined;
   /** Whether an operation of a script has got another reply than it expects. */
   readonly hasDiverged?: boolean;

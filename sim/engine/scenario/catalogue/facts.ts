@@ -1,4 +1,4 @@
-/** How a check gets at the facts of a contract, and what it cannot do without. */
+/** How a check reads the facts that machines report to a contract, and which of those facts it needs. */
 import type { FactKind } from '../../../../protocols/building-blocks/fact.ts';
 import type { Observation } from '../../../check/index.ts';
 import type { ReportedFact } from '../../world/machines/reports.ts';
@@ -6,9 +6,12 @@ import type { ReportedFact } from '../../world/machines/reports.ts';
 /** Turns the facts of each turn into the state that checks observe. Checks that have the same reader share its work. */
 export interface FactReader<State = unknown> {
   readonly kinds: readonly FactKind[];
-  /** Whether it and its checks may skip a turn in which a machine has reported nothing new. Those that depend on the time may not. */
+  /**
+   * Whether the reader and its checks may skip a turn in which a machine has reported nothing new. Leave it unset if they depend on the
+   * time.
+   */
   readonly skipsRepeats?: boolean;
-  /** The near misses that can be told from these facts. */
+  /** The dangerous states that these facts can reveal, at which the search aims further faults. */
   readonly dangers?: readonly Danger<State>[];
   /**
    * Returns a function for one run. From the first fact on, that is called after every turn of every machine that is up, with the
@@ -26,7 +29,7 @@ export interface Danger<State = unknown> {
   readonly name: string;
   /** One sentence that describes the state. */
   readonly about: string;
-  /** The names of the contracts whose facts can show it. Default: that of its reader's first kind. */
+  /** The names of the contracts whose facts can show this state. Default: the contract of the first entry in the reader's `kinds`. */
   readonly contracts?: readonly string[];
   /** Returns a watcher for one run, which tells whether a turn has just led to the state. It sees no state while a machine is down. */
   start(): { enters(observation: Observation<State | undefined>): boolean };
@@ -36,9 +39,15 @@ export interface FactUse {
   readonly reader: FactReader;
   /** Alternatives: the check needs all facts of any one list. */
   readonly needs: readonly (readonly FactKind[])[];
-  /** Whether a correct report may give it nothing to judge in any run, as with a lock that has no tokens. */
+  /**
+   * Whether the check may have nothing to judge in a whole sweep although the facts are reported correctly, as with a lock that has no
+   * tokens.
+   */
   readonly mayBeIdle?: boolean;
-  /** A fact that not every run has, but whose absence can look like a violation. */
+  /**
+   * A kind of fact that the check does not require, but whose absence can look like a violation, such as a saga's report of a compensation.
+   * If no machine has reported it, the report of a violation says so.
+   */
   readonly exonerating?: FactKind;
 }
 
@@ -67,9 +76,10 @@ export interface Lack {
 }
 
 /**
- * Undefined if a check has what it needs. Otherwise the rest of the alternative that was begun, or else of the first one.
+ * The facts that a check still needs; undefined if one of the lists in `needs` has been reported in full. They are taken from the first
+ * list that has been reported in part, or else from the first list.
  * @param reported the ids of the kinds of facts that were reported
- * @param preferred the contract whose alternatives come first
+ * @param preferred the contract whose list is used if none has been reported in part
  */
 export function lackOf(
   { needs }: FactUse,

@@ -1,8 +1,14 @@
-/** Whether a client has a method of its own, for a workload that can do without it. A missing one has a stand-in. */
+/**
+ * Whether a client library really implements an optional method. Testing for `undefined` is not enough, because a run replaces missing
+ * methods with stand-ins that throw.
+ */
 export const isImplemented = (method: object | undefined): boolean =>
   method !== undefined && !('isStandIn' in method);
 
-/** The name of the error with which a run ends if the client library lacks something. It survives the way from a worker, which a class would not. */
+/**
+ * The name of the error that ends a run if the client library lacks a method. The error is recognized by its name, because its class would
+ * be lost on the way from a worker thread.
+ */
 export const missingMethodError = 'MissingMethod';
 
 export const missingMethod = (message: string): Error =>

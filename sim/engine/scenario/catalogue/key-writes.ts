@@ -25,7 +25,10 @@ export const finalOption = {
 export const isFinal = (f: string, final: unknown): boolean =>
   final === 'writes' ? f !== 'get' : final === 'deletes' && f === 'delete';
 
-/** A chain leaves fewer keys to read back, and has found more. */
+/**
+ * The values of the option `writes` that seeds draw. `chain` is listed twice, because it leaves fewer keys to read back and has found more
+ * bugs.
+ */
 export const preservingWrites = { option: 'writes', values: ['retire', 'chain', 'chain'] };
 
 export type KeyOperation = 'get' | 'put' | 'cas' | 'delete';
@@ -131,12 +134,12 @@ export async function probeKey(
   };
   for (const [f, step] of Object.entries(steps))
     if ((tried.has(f) || f === write) && !succeeded.has(f) && !(await step())) return false;
-  // A store with siblings returns a list.
+  // Whether a read has returned a value that this probe wrote. A store that keeps concurrent values (siblings) returns a list of them.
   const isOwn = ({ value = null }: Reply) =>
     (value === null && mayMiss) || [value].flat().some((each) => written.includes(each));
   let reply = await read();
   if (write === undefined || isMeasuring || reply === undefined || isOwn(reply)) return reply;
-  // A write whose outcome was unknown may have come late, and have replaced ours.
+  // Write and read once more: an earlier write whose outcome was unknown may have taken effect late, and replaced the probe's value.
   reply = (await steps[write]()) && (await read());
   if (reply === undefined || isOwn(reply)) return reply;
   const hint = tried.has('delete') && !isFixed && reply.value == null ? finalDeletesHint : '';

@@ -41,7 +41,10 @@ export interface Obligation {
   readonly scaledOption?: string;
 }
 
-/** The safety of a whole run. Only for checks to which the writes of the probes are operations like any other. */
+/**
+ * The obligation of a safety check that is judged at every stage. Only use it for checks that treat the probes' writes like any other
+ * operation.
+ */
 export const throughout: Obligation = { class: 'safety', due: stages };
 
 /** The obligation of an invariant whose option `within` limits how long something may take. The final faults would make it take longer. */
@@ -70,7 +73,8 @@ export const onceRead = (options: OptionValues): Obligation => ({
 export const usualObligations = {
   always: throughout,
   sometimes: throughout,
-  // A check of histories may rely on the last reads, whose evidence the probes overwrite.
+  // Checks of the history do not see the probes, because they may rely on the final reads, and the probes overwrite the values that were
+  // read.
   history: { class: 'safety', due: stages.filter((stage) => stage !== 'probes') },
   eventually: { class: 'liveness', due: ['recovery'] },
   finally: { class: 'liveness', due: ['recovery', 'right-clocks'] },

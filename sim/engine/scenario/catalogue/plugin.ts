@@ -9,7 +9,10 @@ export interface ScenarioPlugin {
   readonly notation?: PluginNotation;
 }
 
-/** The values of the keys are stored under the same names in `Scenario` and `WorkloadSpec`, and are written back as they are. */
+/**
+ * The keys that a plug-in adds to scenario files. Their values are stored under the same names in `Scenario` and `WorkloadSpec`, and are
+ * written back unchanged.
+ */
 export interface PluginNotation {
   /** Further keys at the top level of a file. */
   readonly sections: z.ZodRawShape;
@@ -19,7 +22,10 @@ export interface PluginNotation {
   readonly examples: readonly string[];
   /** The default checks of a workload with `model: self`. */
   selfModelChecks(workload: ConfiguredWorkload): readonly string[];
-  /** The script that one of those keys stands for. Files then have that key instead of `script`. */
+  /**
+   * If the workload has a key of this plug-in that stands for a script, such as `experiment`, returns that key and the script. Files then
+   * contain the key instead of `script`.
+   */
   scriptIn(workload: object): { readonly key: string; readonly script: ScriptedOperation[] } | undefined;
   /** The default of `warnings` in a regression test for this check. */
   warningsOfRegression(check: string): Scenario['warnings'];

@@ -17,7 +17,7 @@ export class ServerChoice {
   readonly #home: number | undefined;
   #serving: HostId | undefined;
   #failed: HostId | undefined;
-  /** The servers that have failed it since one has served it. */
+  /** The servers that have failed this client since its last successful operation. */
   readonly #failedSince = new Set<HostId>();
 
   /** @param home if given, the client keeps to the server at this position, modulo their number, instead of picking one at random */
@@ -30,7 +30,8 @@ export class ServerChoice {
   /** Returns the id of one of the candidates. That need not be the name of its machine. */
   next(candidates: readonly Candidate[]): string {
     const firstOn = (name?: HostId) => candidates.find(({ machine }) => name && machine === name);
-    // The client draws even if it is overruled, so that a plan makes the same draws as its run.
+    // Make the client's own random choice even if the search or a script overrides it, so that a replay draws the same random numbers as
+    // the original run.
     const id = this.#ownChoice(candidates);
     this.#context.noteEntryPoints?.(candidates.flatMap(({ machine }) => machine ?? []));
     if (candidates.length === 1) return id;

@@ -10,7 +10,10 @@ export type StallSymptom =
   | { readonly type: 'unserved' }
   /** The operations of a probe have succeeded, but their effect has not shown. The text is that of the probe. */
   | { readonly type: 'no-effect'; readonly text: string; readonly operations: readonly Operation[] }
-  /** Of so many operations, some have kept failing between the others. The text says how, unless they show that. */
+  /**
+   * Some of the `performed` operations kept failing while others succeeded. `text` describes the failure if the operations themselves do
+   * not show it, as when a write was not read back.
+   */
   | { readonly type: 'partly-served'; readonly performed: number; readonly text: string | undefined };
 
 export interface FinalStall {

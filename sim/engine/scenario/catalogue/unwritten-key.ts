@@ -30,7 +30,8 @@ export async function misreadAbsence<Response>(
     const { value: written } = await read(writtenKey);
     const works = typeof written === 'number';
     const { value, response } = await read(unwrittenKey);
-    // A register ignores the key, which is all right if there is only one. Otherwise the checks will object.
+    // Also accept the value of the written key: a single register ignores keys, which is fine if the workload has only one. With more keys,
+    // the checks will report it.
     if (value === null || (works && written !== 0 && value === written)) return undefined;
     if (works) misread = response ?? misread;
     await clock.sleep(pauseMs);

@@ -71,7 +71,7 @@ function isProgram(source: string): boolean {
   return parameter !== '' && uses.test(source) && source.match(declarations)?.length === 1;
 }
 
-/** Rejects `program: server`. */
+/** Rejects a role that gives the program itself (`program: server`) instead of a function that returns it (`program: () => server`). */
 function validateFactory(role: string, { program }: Role): string | undefined {
   if (!isProgram(String(program))) return undefined;
   const name = ['', 'program'].includes(program.name) ? '(host) => { … }' : program.name;

@@ -7,7 +7,7 @@ import {
 import type { FinalInvariant, Invariant } from '../../../check/index.ts';
 import type { Check } from './content.ts';
 
-/** An invariant that scenarios can give options. `create` makes it for their values. */
+/** Creates a check from an invariant that takes options. `create` builds the invariant for the values that a scenario gives. */
 export function withOptions<Table extends OptionTable>(
   options: Table,
   create: (values: OptionsOf<Table>) => Invariant | FinalInvariant,
@@ -15,6 +15,6 @@ export function withOptions<Table extends OptionTable>(
 ): Check {
   const defaults = defaultsOf(options);
   const start = (values: OptionValues) => create({ ...defaults, ...values }).start();
-  // All invariants from `create` are of one kind.
+  // The cast is safe as long as `create` returns the same kind of invariant for all values.
   return { ...create(defaults), options, start, ...(obligation && { obligation }) } as Check;
 }

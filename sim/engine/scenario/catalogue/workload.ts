@@ -55,7 +55,10 @@ export interface WorkloadDefinition<Client, Table extends OptionTable, Name exte
   readonly weights?: Readonly<Record<string, string>>;
   /** The names of the checks that apply if neither the scenario nor the protocol lists any. Those that need facts apply if the facts are reported. */
   readonly checks: readonly string[];
-  /** The contract whose facts a pass suggests, if its checks take those of several. Default: that of the first check that needs facts. */
+  /**
+   * If the workload's checks read the facts of several contracts: the one whose facts the report of a passed sweep suggests adding.
+   * Default: the contract of the first check that needs facts.
+   */
   readonly contract?: string;
   /**
    * Default options for checks, keyed by check name. They apply when a scenario does not list the check, or lists it without
@@ -69,7 +72,10 @@ export interface WorkloadDefinition<Client, Table extends OptionTable, Name exte
    * values unless the scenario sets this option, `keys` or `duration`.
    */
   readonly preserving?: { readonly option: string; readonly values: readonly string[] };
-  /** Options with which a history of thousands of operations is still quick to check. Such runs use those that the scenario leaves open. */
+  /**
+   * Option values that keep a history of thousands of operations quick to check, such as `{ cas: 0 }`. Seeds with that many operations use
+   * them, except for options that the scenario sets.
+   */
   readonly inBulk?: Readonly<Record<string, number>>;
   /** Defines extra scenario keys for a workload whose operations are described in the scenario. Experimental. */
   readonly notation?: WorkloadNotation;
@@ -205,13 +211,20 @@ export interface ProbeContext<Table extends OptionTable = OptionTable, View = un
   extends ReaderContext<Table, View> {
   /** The names of the operations that clients have tried on its key. Any one of them may be stuck. */
   readonly tried: ReadonlySet<string>;
-  /** Those that have succeeded in earlier attempts of this probe. On a lossy network, several steps rarely all succeed in one go. */
+  /**
+   * The names of the operations that have succeeded in earlier attempts of this probe. It need not repeat them, which matters on a lossy
+   * network, where several steps rarely all succeed in one go.
+   */
   readonly succeeded: ReadonlySet<string>;
-  /** The operations of those attempts. An effect of any of them will do. */
+  /**
+   * The operations of this probe's earlier attempts. The probe may accept the effect of any of them, such as a value that was written then.
+   */
   readonly earlier: History;
   /** Whether the effect has been seen, and this call only measures what is served. It then need not wait for copies that lag behind. */
   readonly isMeasuring: boolean;
-  /** Whether a read may find nothing: the checks allow misses, and a read of another key has hit. */
+  /**
+   * Whether the probe may accept a read that finds nothing. This is so if a check allows misses, and an earlier key's probe has succeeded.
+   */
   readonly mayMiss: boolean;
   /** Like `attempt`, on another client if there is one. It is the same one throughout a call of the probe. */
   attemptByAnother(command: ClientCommand): Promise<Reply | undefined>;
@@ -242,7 +255,7 @@ export interface GeneratorContext<Table extends OptionTable = OptionTable, View 
    * @param label names the draw, as for `random.below`
    */
   choose<Name extends string>(weights: Readonly<Record<Name, number>>, label?: string): Name;
-  /** Whether the search decides when this client acts. It then needs time to strike, for example while a lock is held. */
+  /** Whether the search decides when this client acts. If so, leave it time to inject a fault, for example while a lock is held. */
   isDirected(): boolean;
   /** Whether the faults are over. */
   isRecovering(): boolean;
@@ -296,7 +309,7 @@ export interface ConfiguredWorkload<Client = unknown> extends Workload<Client> {
     host: Host<never>,
     write: Operation,
   ): Promise<SetUpFailure | undefined>;
-  /** What the clients cannot tell yet. */
+  /** Returns what the clients know so far about why their operations were rejected; see `Doubt`. */
   doubtOf?(context: WorkloadContext<Client>): Doubt;
 }
 
@@ -380,7 +393,7 @@ export interface WorkloadContext<Client = unknown> {
 
 /** Where the final reads should go. */
 export interface FinalServers {
-  /** The position of the server whose turn it is, if they compare servers. */
+  /** If a check compares the servers: the index of the server that the final reads should ask now. */
   position?: number | undefined;
   /** The servers that a final failover has cut off. A client that waited for one of them would miss the failover. */
   cutOff: readonly HostId[];

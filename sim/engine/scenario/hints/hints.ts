@@ -1,4 +1,4 @@
-/** Adds the cure to what is wrong with a scenario: where a key belongs, or an example of the right shape. */
+/** Adds hints on how to fix the problems of a scenario (*cures*): where a misplaced key belongs, or an example of a valid value. */
 
 import type { Protocol } from '../../../../protocols/protocol.ts';
 import { distinctBy } from '../../../check/collections.ts';
@@ -60,20 +60,21 @@ export function withCures(
   syntax: Syntax,
   examples: readonly string[] = generalExamples,
 ): Issue[] {
-  // Reading all examples takes a while. Only a key may belong into another section.
+  // Parsing all examples is slow, so only use those that mention a section with a problem. A wrong key needs all of them, because it may
+  // belong in another section.
   const relevant = examples.filter((example) =>
     issues.some(({ at, path }) => at === 'key' || example.includes(String(path[0]))),
   );
   const hints = new Hints(placesIn(relevant), written, syntax);
   const cured = issues.map((issue, index) => (index < curedMax ? hints.cure(issue) : issue));
-  // A key that is only missing because it is misspelt is no second mistake.
+  // If a required key is misspelt, only report the unknown key, and not also that the right one is missing.
   const meant = cured.flatMap((issue) =>
     issue.code === 'unknown-key' && issue.suggestion ? formatPath(issue.path.with(-1, issue.suggestion)) : [],
   );
   return cured.filter(({ code, path }) => code !== 'missing' || !meant.includes(formatPath(path)));
 }
 
-/** The value of `--set` for someone who has typed a key of the scenario as an option: `network.loss=5%`. */
+/** Suggests a value for `--set`, such as `network.loss=5%`, to someone who has typed a key of the scenario as a command-line option. */
 export function assignmentFor(
   option: string,
 ): { readonly text: string; readonly distance: number } | undefined {
@@ -109,14 +110,14 @@ class Hints {
     if ('known' in issue) {
       const isKey = code === 'unknown-key' || (issue.at === 'key' && path[0] === 'faults');
       if (isKey) return this.#cureKey(issue);
-      // Where a map or a list is allowed too, the name may have been meant as a part of that.
+      // If this place also accepts a map or a list, the unknown name may belong inside one, so prefer an example that contains the name.
       const nested = placesAt(this.#places, path).filter(({ value }) => isObject(value));
       const telling = nested.find((place) => mentions(place, issue.name));
       const isNameOnly =
         issue.suggestion !== undefined || typeof path.at(-1) === 'number' || issue.at === 'key';
       return isNameOnly ? issue : this.#withExamples(issue, telling ? [telling] : nested);
     }
-    // The hint for a text such as 1ms..5ms only covers plain values.
+    // If the user wrote a text such as `1ms..5ms` where a map is allowed too, add examples: the existing hint only covers plain values.
     const mayNest =
       typeof this.#valueAt(path) === 'string' &&
       placesAt(this.#places, path).some(({ value }) => isMap(value));
@@ -160,7 +161,8 @@ class Hints {
   #moveHint(key: string, map: Path, home: ExamplePlace): string {
     const [name, outer] = [nameAt(home), home.path.at(-2)];
     const shared = sharedSteps(home, map);
-    // The example begins where its path leaves that of the mistake. A key that moves up is shown with its neighbours.
+    // Show the example from the level at which its path diverges from that of the misplaced key. If the key belongs further up, show the
+    // whole map around it.
     let shown = home.parent ?? home;
     while (shown.path.length > shared + 1) shown = shown.parent!;
     const isEntry = typeof outer === 'number' || outer?.startsWith('<');

@@ -11,7 +11,7 @@ export interface ExamplePlace {
   readonly value: SourceData;
   /** The map or list that contains it. Undefined at the top level. */
   readonly parent: ExamplePlace | undefined;
-  /** The comment of its example, which is only about the two outermost levels. */
+  /** The YAML comment of the example that contains this value. Only set for values in the example's two outermost levels. */
   readonly remark: string | undefined;
 }
 
@@ -51,16 +51,20 @@ export function sharedSteps({ path: steps }: ExamplePlace, path: Path): number {
 export const placesAt = (places: readonly ExamplePlace[], path: Path): ExamplePlace[] =>
   places.filter((place) => place.path.length === path.length && sharedSteps(place, path) === path.length);
 
-/** What is added to the distance of a name that is valid elsewhere. The same key at another level is likelier than a misspelling. */
+/**
+ * Penalties that are added to the spelling distance of a key that is valid elsewhere, by how far it would have to move. They are chosen so
+ * that the same key at another level counts as likelier than a misspelling.
+ */
 const detours = { intoSibling: 0.5, otherLevel: 1.5, deepDown: 2.6, otherSection: 3.5 };
 const distanceMax = distances.related + 2;
 
-/** Its key, or the name that it is in a list. */
+/** The name of a value in an example: its key, or the value itself if it is a string in a list. */
 export const nameAt = ({ path, value }: ExamplePlace): string | undefined =>
   [path.at(-1), value].find((name) => typeof name === 'string');
 
 /**
- * Where a key belongs that the map at `path` may not have, with a distance that compares to those of `nameDistance`.
+ * Finds the place in the examples where a key belongs that is not allowed in the map at `path`. The returned distance can be compared with
+ * those of `nameDistance`.
  * @param siblings the other keys that are written in that map
  */
 export function homeOf(
@@ -75,7 +79,7 @@ export function homeOf(
     const [up, down] = [path.length - shared, place.path.length - 1 - shared];
     if (name === undefined || isAnyName(name) || down < 0 || up + down === 0) return [];
     let detour = down > 2 ? detours.deepDown : detours.otherLevel;
-    // What only resembles a key further up says little about the section that it was written in.
+    // A key that would have to move to another section, or that only resembles a key further up, is a weak match.
     if (up > 0 && (down > 0 || name !== key)) detour = detours.otherSection;
     else if (down === 1 && siblings.includes(place.path[shared])) detour = detours.intoSibling;
     // Of two equal names, the one that is fewer levels away wins. An entry of a list is one level further than a key.
@@ -87,7 +91,7 @@ export function homeOf(
     .sort((left, right) => left.distance - right.distance)[0];
 }
 
-/** `kill: [n1]`. An entry of a list is shown with its list. */
+/** Formats a value of an example with its key, as in `kill: [n1]`. An entry of a list is shown with its whole list. */
 export function placeText({ path, value, parent }: ExamplePlace, syntax: Syntax): string {
   const key = path.at(-1)!;
   return typeof key === 'number' ? placeText(parent!, syntax) : entryText(key, value, syntax);

@@ -118,7 +118,7 @@ export const databaseSchema = map({
           .flat()
           .map((step) => (typeof step === 'string' ? step : { ...step, env: readVariables(step.env) })),
         ...Object.fromEntries(Object.entries(texts).filter(([, value]) => value !== undefined)),
-        // Both servers understand yes and no.
+        // Booleans become `yes` and `no`, which both Postgres and Redis understand.
         settings: asTexts(settings),
         ...(failoverAfter !== undefined && { failoverAfterUs: failoverAfter }),
       };

@@ -38,7 +38,7 @@ function fill(text: string, copy: Copy): string {
   });
 }
 
-/** A text that stays as it is when its placeholders are filled in. */
+/** Escapes the placeholders in a text, so that filling them in gives back the original text. */
 export const withoutPlaceholders = (text: string): string =>
   text.replace(placeholder, (whole, before) => (before === '$' ? whole : `\\${whole}`));
 
@@ -80,7 +80,10 @@ function placeholderLike(name: string, rest: string): string | undefined {
   return meant && `{${meant}}`;
 }
 
-/** Braces may be meant for the program, as in a format for its log, so these only deserve a warning. */
+/**
+ * Finds text in braces that looks like a misspelt placeholder. This only deserves a warning, because the braces may be meant for the
+ * program, as in a log format.
+ */
 export function misspeltPlaceholders(machines: Machines): Issue[] {
   return entriesOf(machines, 'program').flatMap(([entry, { run, args, env }]) =>
     [

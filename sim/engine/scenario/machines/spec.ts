@@ -43,7 +43,9 @@ export interface ProgramSpec {
   readonly exposeLocalhost?: boolean | undefined;
   /** How long it may take to exit after SIGTERM. */
   readonly graceUs?: number;
-  /** What changes on each of its machines with the first orderly stop. `env` adds to the other. */
+  /**
+   * The next version of the program, to which each machine switches after its first graceful stop. Its `env` is added to the entry's `env`.
+   */
   readonly upgrade?: Partial<Pick<ProgramSpec, 'run' | 'env'>>;
 }
 
@@ -82,7 +84,10 @@ export interface InfrastructureSpec {
   readonly [field: string]: unknown;
 }
 
-/** The name of the entry in the short form. Its machines keep the names that their protocol gives them: `n1`, not `locks-n1`. */
+/**
+ * The name of the single entry that the short form `protocol: NAME` stands for. Its machines keep the names that their protocol gives them:
+ * `n1`, not `locks-n1`.
+ */
 export const unnamed = '';
 
 /** The entries for `protocol: NAME`. The scenario itself has the `nodes` and `options` of that entry. */

@@ -7,7 +7,10 @@ import { countsFor, numbered } from '../hosts.ts';
 import { readOptions } from '../notation/options.ts';
 import { entriesOf, type MachineSpec, type Machines, systemName, unnamed } from './spec.ts';
 
-/** A role is called like its entry. The roles of a protocol in the short form keep their names, and the system has its options. */
+/**
+ * All machines of a scenario, combined into one protocol. Each role is named after its entry in `machines`. With the short form
+ * `protocol: NAME`, the system is that protocol, with its own role names and options.
+ */
 export type System = Omit<Protocol, 'guarantee' | 'promises' | 'assumes' | 'validate' | 'knownBug'>;
 
 /** @throws TypeError if the catalogue lacks a protocol, or an entry was not loaded; neither can happen to a parsed scenario */

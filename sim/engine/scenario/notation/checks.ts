@@ -84,13 +84,17 @@ class CheckResolver {
     });
   }
 
-  /** Undefined if the protocol promises none, or the scenario has chosen how it is judged. */
+  /**
+   * The checks that the protocol promises to pass. Undefined if it names none, or if the scenario lists its own checks or has
+   * `model: self`.
+   */
   #promisedChecks(workload: Workload, promiser: Part): CheckSpec[] | undefined {
     const { checks } = promisesOf(promiser);
     if (checks === undefined || this.#sections.checks !== undefined || isComparedSerially(workload))
       return undefined;
     const before = this.#issues.length;
-    // A user's promise must not go untested for lack of facts. Our own protocols report theirs, unless a run gives no occasion to.
+    // If a user's protocol runs under a nemesis, its promised checks require their facts, so that a promise cannot silently go untested.
+    // Built-in protocols are known to report their facts whenever a run gives them occasion to.
     const needsFacts =
       !this.#catalogue.builtInProtocols.has(promiser.protocol) && this.#sections.nemesis !== undefined;
     const specs = checkList.parse(checks).flatMap((check) => this.#check(check, 0, workload.checkOptions));
@@ -120,7 +124,8 @@ class CheckResolver {
   #defaultCheck(name: string, { checkOptions }: Workload): CheckSpec[] {
     const { protocols } = this.#catalogue.checks.get(name) ?? {};
     const { nemesis, faults = [], workload } = this.#sections;
-    // The experiments of `model: self` have no recovery phase.
+    // With `model: self`, `progress` is only a default if the scenario has faults and no script. The experiments that such a scenario runs
+    // otherwise have no recovery phase to judge.
     const needsFaults = name === progressCheck && isComparedSerially(workload ?? {});
     if (needsFaults && ((nemesis === undefined && faults.length === 0) || workload?.script !== undefined))
       return [];
@@ -131,7 +136,7 @@ class CheckResolver {
       .map((spec) => this.#ifReported(spec));
   }
 
-  /** A check of facts that then only applies if the system reports them. */
+  /** Makes a check that reads facts optional, so that it only applies if the system reports them. Other checks are unchanged. */
   #ifReported({ name, options }: CheckSpec): CheckSpec {
     return {
       name,
@@ -139,7 +144,10 @@ class CheckResolver {
     };
   }
 
-  /** Suggests no check that could not read what the machines expose. */
+  /**
+   * The issue for an unknown check. It does not suggest checks that need the exposed state of a built-in protocol, unless the system is
+   * one.
+   */
   #unknownCheck(name: string, path: Path): Issue {
     const hasOurViews = isBuiltIn({ machines: this.#sections.machines }, this.#catalogue);
     const usable = [...this.#catalogue.checks.values()].filter(
@@ -162,10 +170,10 @@ class CheckResolver {
     );
     const readsModel = ({ name }: CheckSpec) => {
       const check = this.#catalogue.checks.get(name)!;
-      // Weaker checks, such as convergence, judge the same operations.
+      // A weaker check of the history, such as `convergence`, also counts as using the model, because it judges the same operations.
       return added.includes(name) || ('judge' in check && check.fits !== undefined);
     };
-    // A shrunk failure keeps only the check that it violates.
+    // Regression tests are exempt, because a shrunk failure may have dropped the checks that use the model.
     if (added.length === 0 || regression !== undefined || checks.some(readsModel)) return;
     this.#reject(['workload', 'model'], {
       code: 'no-effect',
@@ -284,7 +292,7 @@ class CheckResolver {
   ): { option: string; phase: string; phaseUs: number } | undefined {
     const { duration, recovery, regression } = this.#sections;
     const { boundOption: option } = obligationOf(check, options);
-    // A shrunk failure may have lost its recovery phase.
+    // Regression tests are exempt, because shrinking may have removed their recovery phase.
     if (option === undefined || regression !== undefined) return undefined;
     if (duration === undefined || recovery === undefined) return undefined;
     const [phaseUs, phase] =
@@ -294,7 +302,7 @@ class CheckResolver {
 
   #checkBound(check: Check, options: OptionValues, path: Path): void {
     const excess = this.#excess(check, options);
-    // A run goes on for a check that has patience, however short its phases are.
+    // A check with `patienceMs` extends the run until its time limit expires, so short phases are no problem for it.
     if (excess === undefined || obligationOf(check, options).patienceMs !== undefined) return;
     const { option, phase, phaseUs } = excess;
     const max = formatDuration(phaseUs);

@@ -46,7 +46,8 @@ export function readDeclarations(
   const parts = configuredParts({ machines, options: options.values, nodes }, catalogue).filter((part) => {
     try {
       const mistakes = mistakesOf(part, catalogue);
-      // An option that could not be read has its default, which the user never meant to combine with the others.
+      // Skip conflicts if an option is invalid. That option has fallen back to its default, which the user never meant to combine with the
+      // others.
       issues.push(...mistakes, ...(options.issues.length === 0 ? conflictsOf(part, written) : []));
       return mistakes.length === 0;
     } catch (error) {

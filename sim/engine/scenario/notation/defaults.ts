@@ -47,7 +47,7 @@ export function withDefaults(
     ...(isFaultTolerant && !describesRun(written) && { nemesis: nemesisSection.parse({}) }),
   };
   if (protocol === undefined) return withAssumptions(forAnySystem(sections, written, catalogue), written);
-  // A majority of all servers might lack a whole role.
+  // With several roles, all servers recover by default, because a majority of all servers might not include any machine of some role.
   const roles = Object.keys(catalogue.protocols.get(protocol)?.roles ?? {});
   return withAssumptions(withPromisedFaults(sections, written, parts[0]), written, roles.length > 1);
 }
@@ -74,8 +74,9 @@ const describesRun = (written: DataMap): boolean =>
   ['nemesis', 'faults', 'regression'].some((key) => key in written);
 
 /**
- * Nothing says what such machines promise, so all must recover, and clients do only what the file says. Any of them may be down, unless
- * they are a cluster, which gets nothing done without a majority.
+ * The defaults for a system that is not a single protocol, and so declares no promises. All servers are healed for the recovery phase, and
+ * there is no workload unless the file describes one. Any number of servers may be down at once, except in a cluster of three or more
+ * replicas, which gets nothing done without a majority.
  */
 function forAnySystem(sections: Sections, written: DataMap, { workloads }: Catalogue): Sections {
   const { nemesis, core, workload } = sections;
@@ -97,7 +98,7 @@ function withAssumptions(sections: Sections, written: DataMap, needsAll = false)
   const { allServers = needsAll, outageUsMax } = assumed;
   return {
     ...sections,
-    // The faults of servers outside the core never end.
+    // Faults of servers outside the core never end, which would break `allServers` and `maxOutage`. So put all servers into the core.
     ...(core && (allServers || outageUsMax !== undefined) && !('core' in written) && { core: 'all' }),
     ...(nemesis && { nemesis: respecting(assumed, nemesis, isMap(written.nemesis) ? written.nemesis : {}) }),
   };
@@ -114,7 +115,10 @@ export function withoutMajority(scenario: Scenario): Scenario {
 export const readsBack = (system: SystemDescription): boolean =>
   isCluster(system) && !isComparedSerially(system.workload ?? {});
 
-/** Whether the bound of `progress` is at least `patientProgressMs` by default. Only seeds of a built-in protocol can scale a tighter one. */
+/**
+ * Whether the time limit of `progress` defaults to at least `patientProgressMs`. A tighter default is only safe for a built-in protocol
+ * under a nemesis, where seeds raise it to suit the protocol's known timeouts.
+ */
 export const hasPatientBound = (
   { nemesis, machines }: Pick<Sections, 'nemesis' | 'machines'>,
   catalogue: Catalogue,

@@ -214,7 +214,10 @@ export const unknownKey = (path: Path, key: string, known: readonly string[]): I
   hint: hintFor(key, known),
 });
 
-/** If the map lacks the key that says what it is, an unknown key is probably meant to be that one. */
+/**
+ * The issue for an unknown key. If the map lacks the key that gives its kind, such as `kill` in a fault, the unknown key was probably meant
+ * as that one, and is reported as an unknown kind.
+ */
 function unexpectedKey(key: string, map: unknown, { known = [], choice }: Facts, path: Path): Issue {
   const isUndecided = choice !== undefined && isMap(map) && !choice.keys.some((name) => name in map);
   if (!isUndecided || nearest(key, known) !== undefined) return unknownKey(path, key, known);

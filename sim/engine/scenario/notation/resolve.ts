@@ -50,7 +50,7 @@ export function resolve(
   const { parts, issues: ofProtocols } = readDeclarations(sections, written, catalogue);
   const resolver = new Resolver(withDefaults(scripted, written, parts, catalogue), parts, catalogue);
   const resolved = resolver.resolve(written);
-  // What is wrong with a plug-in's script is wrong with the key that stands for it.
+  // If a plug-in has derived the script from a key of its own, report the script's problems at that key, which is what the user wrote.
   const issues = [...ofProtocols, ...resolver.issues].map((issue) =>
     implied && issue.path[1] === 'script' ? { ...issue, path: ['workload', implied.key] } : issue,
   );
@@ -351,9 +351,9 @@ class Resolver {
     }
     const otherKeys = [...workloadKeysOf(this.#catalogue), ...Object.keys(schemas)];
     const known = [...otherKeys, ...Object.keys(table)];
-    // A misspelt key also makes another one miss, and its value look wrong.
+    // Report unknown keys first, and stop there. A misspelt key would also be reported as a missing key and as an invalid value.
     const unknown = Object.keys(written).filter((key) => !known.includes(key));
-    // The type of a workload may follow from the very key that is misspelt.
+    // Also suggest the keys of other workloads: the workload's type may be inferred from a key, so a typo there selects the wrong workload.
     const ofAll = [...this.#catalogue.workloads.values()].flatMap((other) =>
       Object.keys(other.notation?.keys ?? {}),
     );
@@ -505,7 +505,7 @@ class Resolver {
         this.issues.push(unknownName('role', role, known, ['atLeast', 'roles', index]));
   }
 
-  /** The invariants of protocols compare clocks with the usual start. */
+  /** Rejects `date` if only protocols run, because their invariants compare clocks with the default start date. */
   #checkDate(): void {
     const { date, machines } = this.#sections;
     if (date === undefined || machines === undefined || runsProcesses(machines)) return;
@@ -543,7 +543,7 @@ class Resolver {
   }
 }
 
-/** The options of a workload for which the system's client library has values. */
+/** The defaults that the system's client library declares for options of the workload, such as its `isolation` level. */
 function promisedTo({ needs, options }: Workload, system: System | undefined): Record<string, string> {
   const promises = (system && needs.of(system)?.promises) ?? {};
   return Object.fromEntries(Object.entries(promises).filter(([name]) => name in options));

@@ -488,7 +488,10 @@ export function sectionsOf(catalogue: Catalogue): typeof scenarioFile.shape {
 const workloadSection = (catalogue: Catalogue) =>
   workload.extend(pluginKeys(catalogue, 'selfModelKeys') as Record<never, never>);
 
-/** Catalogues that were made from the same one share its `machineKinds`, and have the same plug-ins. */
+/**
+ * Caches the result of `sectionsOf`. The key is `machineKinds`, because catalogues that derive from the same one share that array, and have
+ * the same plug-ins.
+ */
 const sectionsByKinds = new WeakMap<object, typeof scenarioFile.shape>();
 
 /** A scenario as a file writes it, with any entries under `machines` and any keys under `workload`. */

@@ -1,4 +1,7 @@
-/** Rejects a stage that a scenario asks for, if it cannot take place or no check would judge it. It would suggest a guarantee that nothing tests. */
+/**
+ * Rejects `readBack`, `probes` or a check if the stage that it needs cannot take place, or if no check would judge that stage. Such a
+ * scenario would seem to test a guarantee that it does not.
+ */
 import type { Catalogue } from '../catalogue/catalogue.ts';
 import { type Obligation, obligationOf, type Stage } from '../catalogue/obligation.ts';
 import { restartsAll } from '../catalogue/stall.ts';
@@ -59,8 +62,9 @@ export function stageIssues(
 }
 
 /**
- * The plan of a run, as a scenario that asks for its final reads. What the seed had drawn is made milder if that would be an error, or would
- * demand durability of a check that allows data to be kept in memory.
+ * Adapts the `readBack` that a seed has drawn, so that the plan of its run can be written as a scenario that asks for it explicitly. It is
+ * reduced to `reads`, or removed, if `stageIssues` would reject it, or if a restart of all servers would then demand durability from a
+ * system that may keep its data in memory.
  */
 export function withAskedReadBack(plan: Scenario, catalogue: Catalogue): Scenario {
   const obligations = obligationsOf(plan.checks, catalogue);

@@ -280,7 +280,9 @@ export const targetNames = [
   'one-client',
 ] as const;
 
-/** The roles that servers take turns in, and expose as `role`. Who is a learner is known from the changes of members. */
+/**
+ * The roles that servers take on and give up during a run, and expose as `role`. Learners are known from the membership changes instead.
+ */
 export const changingRoles = [
   'follower',
   'candidate',

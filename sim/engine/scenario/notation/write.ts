@@ -44,10 +44,11 @@ type WrittenLink = Pick<
 export function writeScenario(scenario: Scenario, catalogue: Catalogue): WrittenScenario {
   const file: Record<string, unknown> = writeSections(scenario, catalogue);
   const { varied = [] } = scenario;
-  // Only a file that lists no checks gets those of the contracts to which its machines report.
+  // Leave out `checks` to keep the standby checks: only a file that lists no checks gets those of the contracts to which its machines
+  // report.
   if (scenario.standbyChecks !== undefined && scenario.regression === undefined) delete file.checks;
   for (const path of drawableSettings(scenario, catalogue)) {
-    // The study has no default, and what a scenario gives of it leaves the rest open.
+    // `study` is written as it is. It has no default to write, and giving a part of it still leaves the rest to be measured.
     if (path === 'study') continue;
     const [first = '', second] = path.split('.');
     const [section, key] = second === undefined ? [file, first] : [file[first] as typeof file, second];
@@ -57,9 +58,10 @@ export function writeScenario(scenario: Scenario, catalogue: Catalogue): Written
     else if (isOpen(scenario, path) && path !== 'nemesis.faults') delete section[key];
   }
   const nemesis = file.nemesis as typeof file;
-  // If the original had listed kinds along with `every`, they would not be open. So these are the defaults, and are left out.
+  // A file that lists both `faults` and `every` fixes the kinds of faults. They are still open here, so the original did not list them, and
+  // they must be left out again.
   if (isOpen(scenario, 'nemesis.faults') && !isOpen(scenario, 'nemesis.every')) delete nemesis.faults;
-  // The same goes for a list of kinds and the spare servers, or slow disks.
+  // Likewise, listing the kinds of faults would fix `spares` and `disk.write`. If either is open, the original did not list the kinds.
   if (isOpen(scenario, 'spares') || isOpen(scenario, 'disk.write')) delete nemesis.faults;
   if (varied.some(({ isRequested, alternatives }) => isRequested && !alternatives)) nemesis.swarm = true;
   const { incidents } = scenario.nemesis ?? {};
@@ -169,7 +171,7 @@ function writeWorkload(
   const workload = catalogue.workloads.get(type);
   const table = workload?.options ?? {};
   const writtenOptions = writeOptions(options, table);
-  // An option that is left out would get the protocol's default, and not that of its table.
+  // Always write the options for which the protocol declares a default. If left out, they would get that default, not the workload's own.
   for (const name of Object.keys(workload ? workloadDefaults(workload, promises) : {}))
     writtenOptions[name] = writeOption(table[name], options[name]!);
   // The cast is needed because the type treats the values of all unknown keys as options.
@@ -263,7 +265,10 @@ function writeCheck(
   return Object.keys(written).length === 0 ? name : { [name]: written };
 }
 
-/** The check `progress`, where its bound does not default to that of its table. Undefined in all other cases. */
+/**
+ * Writes the check `progress` with an explicit `within` if leaving it out would give another default than the check's own, because the
+ * protocol promises a limit or `patientProgressMs` applies. Undefined in all other cases, which `writeCheck` handles.
+ */
 function writeProgress(
   { name, options }: CheckSpec,
   scenario: Scenario,
@@ -272,7 +277,7 @@ function writeProgress(
   if (name !== progressCheck) return undefined;
   const isPromised = configuredParts(scenario, catalogue).some(promisedProgressOf);
   if (!isPromised && !hasPatientBound(scenario, catalogue)) return undefined;
-  // Writing the bound would keep seeds from drawing the recovery phase.
+  // Leave out the default limit if `recovery` is open, because an explicit `within` would keep seeds from scaling the recovery phase.
   if (!isPromised && options.within === patientProgressMs && isOpen(scenario, 'recovery')) return name;
   return { [name]: { within: writeOption(catalogue.checks.get(name)!.options!.within, options.within!) } };
 }

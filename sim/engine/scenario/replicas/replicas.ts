@@ -21,7 +21,9 @@ export interface SystemDescription {
     | {
         readonly type?: string | undefined;
         readonly model?: string | undefined;
-        /** A file has `target` here, and a scenario among its `settings`. */
+        /**
+         * The URLs that clients call. A file has them directly under `workload`, whereas a parsed scenario has them in `settings.target`.
+         */
         readonly target?: unknown;
         readonly settings?: Readonly<Record<string, unknown>> | undefined;
       }
@@ -79,7 +81,7 @@ export function findReplicas(system: SystemDescription, behaviours?: Behaviours)
         : idsOf(entry, machines).some((id) => host === id || host === sharedNameOf(id)),
     );
   return setsOf(entries, (a, b) => {
-    // Nothing but its settings says what a database is for.
+    // Two databases only count as replicas if their entries are identical, since nothing but its settings shows what a database is for.
     if (!codes.has(a) || !codes.has(b))
       return machines[a]!.kind === 'service' && same(machines[a], machines[b]);
     if (isTarget(a) && isTarget(b)) return true;
@@ -136,8 +138,9 @@ class ObservedRoles {
   }
 
   /**
-   * Whether an entry does without all the ports at which several machines listen, as a sentinel does without the port of Redis. A port
-   * that only one machine has means nothing, since replicas that were written for one computer need a port each.
+   * Whether `other` listens on a port that several machines with its code share, while `entry` uses none of its ports, as a Redis sentinel
+   * does not use the port of Redis. A port that only one machine uses proves nothing, since replicas that were written for one computer
+   * need a port each.
    */
   #lacksPortsOf(entry: string, other: string): boolean {
     const { ports, callees } = this.#behaviours[entry]!;
@@ -149,8 +152,8 @@ class ObservedRoles {
   }
 
   /**
-   * Whether an entry passes the requests of clients on to the other one's role, as a coordinator or a gateway does. Unlike a leader, it
-   * says nothing unless a client is waiting, and no client turns to those behind it.
+   * Whether `entry` forwards the requests of clients to machines like `other`, as a coordinator or a gateway does. Unlike a leader, it only
+   * sends them something while a client is waiting, and no client contacts them directly.
    */
   #isInFrontOf(entry: string, other: string): boolean {
     const { servesClients, unpromptedTo } = this.#behaviours[entry]!;
@@ -165,8 +168,9 @@ class ObservedRoles {
   }
 
   /**
-   * Whether all others turn to an entry, and tell each other things that they never tell it, as with the controller of a cluster. A leader
-   * either has followers that do not talk to each other, or hears the same from them. Opaque bytes all look alike, and so prove nothing.
+   * Whether `entry` is the controller of a cluster: all other entries with the same code send it messages, but never of the kinds that they
+   * send each other. A leader differs in that its followers either do not talk to each other, or send it the same kinds. Messages that
+   * skerry cannot parse all look alike, and so prove nothing.
    */
   #isController(entry: string): boolean {
     const twins = this.#twinsOf(entry);
