@@ -1,8 +1,8 @@
 /**
  * Lists every way in which a run can be exempt from a check.
  *
- * An *excuse* keeps a violation from failing the run. Excuses only exist for things that happen late or stall, and for a lease that a fault
- * took from its holder. Nothing excuses lost or wrong data.
+ * An *excuse* drops a violation, or reduces it to a warning. Excuses only exist for things that happen late or stall, and for a lease that
+ * a fault took from its holder. Nothing excuses lost or wrong data.
  *
  * An *omission* is something that a check does not judge, such as a key that nobody read at the end. The check's result counts its
  * omissions.
