@@ -138,8 +138,10 @@ export class Probes {
       }
       // Each new step that succeeds restarts the deadline. Repeating a step does not, or a probe that keeps failing at its last step would
       // never time out.
-      if (reply.ok !== false && !steps.has(step)) client.waitAnew();
-      steps.add(step);
+      if (reply.ok !== false && !steps.has(step)) {
+        steps.add(step);
+        client.waitAnew();
+      }
       succeeded.add(command.f);
       this.#served.add(`${step} ${server}`);
       return reply;

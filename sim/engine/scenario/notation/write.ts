@@ -277,7 +277,10 @@ function writeProgress(
   if (name !== progressCheck) return undefined;
   const isPromised = configuredParts(scenario, catalogue).some(promisedProgressOf);
   if (!isPromised && !hasPatientBound(scenario, catalogue)) return undefined;
+  const table = catalogue.checks.get(name)!.options!;
+  const { within: _, ...others } = writeOptions(options, table);
   // Leave out the default limit if `recovery` is open, because an explicit `within` would keep seeds from scaling the recovery phase.
-  if (!isPromised && options.within === patientProgressMs && isOpen(scenario, 'recovery')) return name;
-  return { [name]: { within: writeOption(catalogue.checks.get(name)!.options!.within, options.within!) } };
+  const isImplied = !isPromised && options.within === patientProgressMs && isOpen(scenario, 'recovery');
+  const written = isImplied ? others : { within: writeOption(table.within, options.within!), ...others };
+  return Object.keys(written).length === 0 ? name : { [name]: written };
 }
