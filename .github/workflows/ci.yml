@@ -17,7 +17,7 @@ jobs:
     name: Tests on Linux
     runs-on: ubuntu-latest
     timeout-minutes: 75
-    # The script expects root on Debian, and the tests of `init --record` create namespaces and mounts.
+    # The script expects root on Debian, and the tests in which `init` watches a command create namespaces and mounts.
     container:
       image: node:20-bookworm
       options: --privileged --init --shm-size 2g

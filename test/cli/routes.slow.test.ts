@@ -1,5 +1,4 @@
-/** A service that changes from commit to commit: new routes, and sweeps that are limited to some. */
-import { execFileSync } from 'node:child_process';
+/** A service that changes: new routes, and sweeps that are limited to some. */
 import { symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, test } from 'vitest';
@@ -28,14 +27,8 @@ app.post('/double', async (_, response) => {
 ${more}app.listen(80);
 `;
 const atomic = "writeFileSync('stock', String(readFileSync('stock', 'utf8') - 1));";
-const git = (...words: string[]) =>
-  execFileSync(
-    'git',
-    ['-c', 'user.name=a', '-c', 'user.email=a@example.com', '-c', 'commit.gpgsign=false', ...words],
-    { cwd: folder },
-  );
 
-describe.skipIf(!hasPackages)(`a service in a repository (${withoutPackages})`, () => {
+describe.skipIf(!hasPackages)(`a service (${withoutPackages})`, () => {
   beforeAll(() => {
     symlinkSync(inPackages('node_modules'), join(folder, 'node_modules'));
     write('package.json', '{ "type": "module" }');
@@ -45,19 +38,11 @@ describe.skipIf(!hasPackages)(`a service in a repository (${withoutPackages})`, 
       `{ schema: 1, name: shop, machines: { api: ./api.js }, workload: { model: self, target: 'http://api',
          requests: { sell: POST /sell, restock: POST /restock, double: POST /double } } }`,
     );
-    for (const words of [
-      ['init', '-q'],
-      ['add', '.'],
-      ['commit', '-qm', 'first'],
-    ])
-      git(...words);
   });
 
-  test('a change to one handler collides it with the others, and leaves an old race between those alone', async () => {
-    write('api.js', api(`response.status(201);\n  ${atomic}`));
-    write('README.md', 'A shop.');
-    const { code, error, report } = await reported('run', '--changed', 'HEAD');
-    expect([code, error]).toEqual([0, expect.stringContaining('can affect 1 of 3 requests')]);
+  test('--route collides one route with the others, and leaves an old race between those alone', async () => {
+    const { code, report } = await reported('run', '--route', 'POST /sell');
+    expect(code).toBe(0);
     expect(report.sweeps[0]!.routes!.rows.map(({ standing }) => standing)).toEqual([
       'requested',
       'skipped',
@@ -80,13 +65,9 @@ describe.skipIf(!hasPackages)(`a service in a repository (${withoutPackages})`, 
       'clean.yaml',
       '{ extends: ./skerry.yaml, schema: 1, name: clean, workload: { requests: { restock: null, double: null } } }',
     );
-    git('add', 'clean.yaml');
-    git('commit', '-qm', 'second');
     const { code, out } = await skerry(
       'run',
       'clean.yaml',
-      '--changed',
-      'HEAD',
       '--set',
       'workload.leftOut={ other: [/restock, /double] }',
     );
@@ -114,15 +95,14 @@ app.get('/reset/:id', async (_, response) => {
     ]);
   });
 
-  test('a change to the documentation selects nothing', async () => {
+  test('an empty list of routes selects nothing', async () => {
     write('api.js', api(atomic));
-    const { code, out } = await skerry('run', '--changed', 'HEAD');
+    const { code, out } = await skerry('run', '--set', 'workload.routes=[]');
     expect([code, out]).toEqual([0, expect.stringContaining('covered: nothing')]);
   });
 
   test.each([
     [['--route', 'POST /sel'], /no request goes to "POST \/sel".*POST \/sell/s],
-    [['--changed', 'nowhere'], /git does not know the revision "nowhere".*fetch-depth/s],
     [['--set', 'workload.leftOut={ why: [sell] }'], /"sell" is not a route/],
     [['--set', 'workload.routes=[sel]'], /no request goes to sel/],
   ])('%j is a mistake', async (words, message) => {

@@ -21,12 +21,12 @@ const exemptFiles = [
   'reading/workspaces.ts',
   'reading/unsupported-stores.ts',
   'stack/signs.ts',
-  'recording/vocabulary.ts',
+  'reading/source-text.ts',
 ];
 
 /** Constants and functions that list what a standard or a named tool defines, or what is private. */
 const exemptDeclarations = [
-  ...['usualHeader', 'prose', 'staticFile', 'programFile', 'exchangesOf', 'plainText', 'byType', 'scalars'],
+  ...['usualHeader', 'prose', 'staticFile', 'programFile', 'plainText', 'byType', 'scalars'],
   ...[
     'typeProbe',
     'listMethod',
@@ -45,9 +45,8 @@ const exemptDeclarations = [
 
 /** The words that any other regular expression may contain. */
 const exemptWords = Object.values({
-  http: 'http https file localhost get post put atch patch delete bearer eyj cookie xsrf etag content encoding gzip deflate smtp',
-  formats:
-    'html form name value json null true false openapi swagger options query mutation fragment scalar enum',
+  http: 'http https file localhost get post put atch patch delete bearer eyj cookie xsrf content smtp',
+  formats: 'html form name value json null true false openapi swagger options query mutation scalar enum',
   types: 'object string uuid char text date timestamp',
   databases:
     'postgres redis rediss host user database role schema regclass fkey restrict noscript does not exist support ssl migrate create table foreign constraint',

@@ -13,7 +13,7 @@ import {
   starterContracts,
 } from '../../init/protocol/contract-starter.ts';
 import { plainTest, starterProtocol, starterScenario, starterTest } from '../../init/protocol/starter.ts';
-import { readProject, type ServiceProject } from '../../init/reading/project.ts';
+import { projectToWatch, readProject, type ServiceProject } from '../../init/reading/project.ts';
 import {
   asRelative,
   isFile,
@@ -52,12 +52,6 @@ export const init: Command = {
       example: 'saga',
       about: `Start a new protocol from a contract: ${listed(starterContracts, 'or')}`,
     },
-    record: {
-      value: 'COMMAND|FILE',
-      example: '"npm test"',
-      about:
-        'Also learn requests from a .har file, or requests and programs from a command that runs in isolation',
-    },
   },
   examples: [
     ['skerry init', `${defaultScenario} for the project's cluster or service; without one, a new protocol`],
@@ -79,35 +73,24 @@ async function initCommand(given: ParsedArgs, context: CommandContext): Promise<
   const { terminal, signal } = context;
   given.atMost(1);
   const [path] = given.positional;
-  const source = given.text('record');
   const contract = given.text('from');
   if (contract !== undefined)
-    return initProtocol(path ?? `my-${contract}`, terminal, knownContract(contract, source));
-  // Finding the service may change the working directory.
-  const record = source?.endsWith('.har') ? resolve(source) : source;
+    return initProtocol(path ?? `my-${contract}`, terminal, knownContract(contract));
   const budgetMs = milliseconds('budget', given.text('budget') ?? budgetDefault)!;
   const start = path !== undefined && isStartCommand(path) ? path : undefined;
-  const isRecorded = source?.endsWith('.har') === false;
   const learn = async (folder: string, file: string, findProject: () => ServiceProject) => {
     const { initService } = await import('./service.ts');
-    const named = start ?? (/\.ya?ml$/.test(path ?? '') ? undefined : path);
-    return initService({ folder, file, findProject }, terminal, { budgetMs, signal, record, start: named });
+    return initService({ folder, file, findProject }, terminal, { budgetMs, signal });
   };
   const single = (found: NodeCommand | UsageError) => {
-    const isWatched = start === undefined ? isRecorded : found instanceof NeedsWatching;
-    if (found instanceof UsageError && !isWatched) throw found;
+    if (found instanceof UsageError) throw found;
     return readProject(found);
   };
-  // A recorded command shows by itself which programs there are.
-  const several = (file = defaultScenario) => (isRecorded ? undefined : readStack(parse(file).name));
-  const missing = (message: string) =>
-    new UsageError(message, 'Specify its entry file: skerry init src/main.ts');
+  const several = (file = defaultScenario) => readStack(parse(file).name);
   // A first build of Go or Rust alone may outlast the default.
   const clusterBudgetMs = milliseconds('budget', given.text('budget'));
   const asCluster = async (place: ClusterPlace) =>
-    source === undefined
-      ? (await import('./cluster.ts')).initCluster(place, context, clusterBudgetMs)
-      : undefined;
+    (await import('./cluster.ts')).initCluster(place, context, clusterBudgetMs);
   const isScenario =
     path === undefined ? existsSync(defaultScenario) : /\.ya?ml$/.test(path) && !isComposeFile(path);
   const isOnLinux = path !== undefined && isLinuxCommand(path);
@@ -115,13 +98,17 @@ async function initCommand(given: ParsedArgs, context: CommandContext): Promise<
   if (!isScenario && mayStartNodes) {
     const ofCluster = await asCluster({ folder: '.', file: defaultScenario, named: path });
     if (ofCluster !== undefined) return ofCluster;
-    if (listsNodes(path ?? '') || (isOnLinux && start === undefined && source === undefined))
+    if (listsNodes(path ?? '') || (isOnLinux && start === undefined))
       throw new UsageError(
         `${path} starts no cluster of programs that skerry can find`,
         'For a service, run skerry init without an argument.',
       );
   }
-  if (start !== undefined) return learn('.', defaultScenario, () => single(programOf(start)));
+  if (start !== undefined)
+    return learn('.', defaultScenario, () => {
+      const found = programOf(start);
+      return found instanceof NeedsWatching ? projectToWatch(start) : single(found);
+    });
   if (isScenario) {
     const [folder, file] = [dirname(path ?? '.'), basename(path ?? defaultScenario)];
     if (!existsSync(folder)) throw new UsageError(`the folder ${folder} does not exist`);
@@ -133,15 +120,19 @@ async function initCommand(given: ParsedArgs, context: CommandContext): Promise<
       file,
       () =>
         several(file) ??
-        single(startProgram() ?? missing(`${file} has no machines, and no service was found`)),
+        single(
+          startProgram() ??
+            new UsageError(
+              `${file} has no machines, and no service was found`,
+              'Specify its entry file: skerry init src/main.ts',
+            ),
+        ),
     );
   }
   const stack = path === undefined ? several() : undefined;
   if (stack !== undefined) return learn('.', defaultScenario, () => stack);
   const { program, folder } = path === undefined ? findService() : { program: programAt(path), folder: '.' };
-  if (program !== undefined || (record !== undefined && path === undefined))
-    return learn(folder, defaultScenario, () => single(program ?? missing('no service was found')));
-  if (record !== undefined) throw missing('--record needs a service, but none was found');
+  if (program !== undefined) return learn(folder, defaultScenario, () => single(program));
   if (path === undefined && existsSync('package.json'))
     terminal.say(
       'No cluster or service was found, so this starts a new protocol. To test a program, name its file: skerry init src/main.ts',
@@ -185,12 +176,7 @@ function programAt(path: string): NodeCommand | undefined {
   return undefined;
 }
 
-function knownContract(name: string, record: string | undefined): string {
-  if (record !== undefined)
-    throw new UsageError(
-      '--record is for a service, and --from for a new protocol',
-      'Leave one of them out.',
-    );
+function knownContract(name: string): string {
   if (starterContracts.includes(name)) return name;
   throw new UsageError(
     `there is no contract ${quoted(name)}`,

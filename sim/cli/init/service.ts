@@ -52,7 +52,7 @@ export async function initService(
     process.cwd(),
   );
   if (commands.length > 0) {
-    if (!draft.project?.refusal) {
+    if (draft.project?.commandToWatch === undefined) {
       await writeDraft(draft);
       print(`Wrote a draft of ${file}, without requests.`);
     }

@@ -10,7 +10,6 @@ import { missingHosts } from '../../init/draft/missing-hosts.ts';
 import { mockText } from '../../init/draft/mocks.ts';
 import type { RouteCoverage } from '../../init/learn/coverage.ts';
 import type { LearntRequest, MissingRow, ServiceKnowledge, SignIn } from '../../init/learn/knowledge.ts';
-import { sourceText } from '../../init/learn/recording/vocabulary.ts';
 import { isBrokenWrite } from '../../init/learn/requests/broken-writes.ts';
 import { featureName } from '../../init/learn/requests/names.ts';
 import { effectsOf } from '../../init/learn/requests/reaction.ts';
@@ -20,6 +19,7 @@ import { isUsedBy } from '../../init/learn/scenario/workload.ts';
 import type { LearntService } from '../../init/learn/service.ts';
 import type { TrialResult } from '../../init/learn/trial.ts';
 import { isFile, workerScript } from '../../init/reading/scripts.ts';
+import { sourceText } from '../../init/reading/source-text.ts';
 import { guesses } from '../../web/guesses.ts';
 import { asRequest, asWritten } from '../../web/http/requests/local-steps.ts';
 import { isWrite, titleOf } from '../../web/routes/route.ts';
@@ -228,7 +228,7 @@ export function routeLines(
   const routes = all.filter((route) => !duplicates.includes(route));
   if (routes.length === 0)
     return [
-      `${doubt} no routes were found: add an openapi.yaml, or record requests with ${palette.command('skerry init --record "npm test"')}`,
+      `${doubt} no routes were found: add an openapi.yaml, or list the requests under "workload" in your scenario`,
     ];
   const [writes, workingWrites] = [routes, working].map((some) => some.filter(isWrite).length);
   const features = [...requests.values()].flatMap(({ route, feature }) =>
@@ -240,7 +240,7 @@ export function routeLines(
   const shown = Math.max(1, Math.floor(examplesMax / leftOut.length));
   const shares = `${working.length} of ${counted(routes.length, 'route')} and ${workingWrites} of ${counted(writes!, 'write')} work`;
   return [
-    `${workingWrites! > 0 ? palette.good('✓') : doubt} ${palette.strong(shares)} ${palette.faint(`(from ${new Intl.ListFormat('en-GB').format(origins)})`)}`,
+    `${workingWrites! > 0 ? palette.good('✓') : doubt} ${palette.strong(shares)} ${palette.faint(`(from ${new Intl.ListFormat('en-GB').format(origins) || 'your scenario'})`)}`,
     ...(signIn?.addedRows ?? []).map(
       (row) => `${palette.good('✓')} ${lookupText(row)}, so a step under "${row.stage}" now inserts one`,
     ),

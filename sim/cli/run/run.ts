@@ -58,12 +58,6 @@ export const run: Command = {
       example: "'POST /orders'",
       repeatable: true,
     },
-    changed: {
-      group: 'Effort',
-      value: 'REVISION',
-      about: 'Only try the collisions of routes whose code has changed since this git revision',
-      example: 'origin/main',
-    },
     jobs: { group: 'Effort', ...jobsOption },
     queue: {
       group: 'Effort',
@@ -159,11 +153,8 @@ async function runCommand(given: ParsedArgs, commandContext: CommandContext): Pr
     return dryRun(given, commandContext);
   }
   const named = await whileLoading(commandContext.terminal, () => loadScenarios(given.positional, plan));
-  const limits = { routes: given.list('route'), revision: given.text('changed') };
-  const chosen =
-    limits.routes.length > 0 || limits.revision !== undefined
-      ? await (await import('./limit.ts')).limited(named, limits, commandContext.terminal)
-      : named;
+  const routes = given.list('route');
+  const chosen = routes.length > 0 ? (await import('./limit.ts')).limited(named, routes) : named;
   const scenarios = [];
   for (const loaded of chosen) scenarios.push(await failingRun(loaded, commandContext));
   const output = new ResultPrinter(given, commandContext.terminal, scenarios);

@@ -52,7 +52,7 @@ import { addRoleAccounts, sqliteRoleIn } from './sign-in/roles.ts';
 export interface GivenRequests {
   /** Requests that the user wrote in the scenario. They are tried before any search. */
   readonly written: readonly FullStep[];
-  /** Requests that were learnt before, perhaps from a recording. They are tried if the search finds nothing. */
+  /** Requests that were learnt before. They are tried if the search finds nothing. */
   readonly earlier: readonly FullStep[];
 }
 

@@ -19,14 +19,10 @@ import { type RouteFates, troubleOf } from '../draft/trouble.ts';
 import { preparations } from '../reading/databases.ts';
 import { missedAmong, usualDatabases } from '../reading/environment.ts';
 import { programsOf, type ServiceProject } from '../reading/project.ts';
+import { sourceText } from '../reading/source-text.ts';
 import { migrationsIn } from '../stack/schemas.ts';
 import { coverageOf, type RouteCoverage, testsWrite } from './coverage.ts';
 import { endRehearsal, forget, noKnowledge, type ServiceKnowledge } from './knowledge.ts';
-import type { Say } from './recording/command.ts';
-import { isTracked, projectOf } from './recording/programs.ts';
-import { record } from './recording/record.ts';
-import type { ServiceRecording } from './recording/routes.ts';
-import { sourceText } from './recording/vocabulary.ts';
 import { ScenarioFiles } from './scenario/files.ts';
 import { machinesText, workloadText } from './scenario/text.ts';
 import { workloadOf } from './scenario/workload.ts';
@@ -35,6 +31,8 @@ import { passwordsInProject } from './sign-in/seeded-accounts.ts';
 import type { TrialProgress, TrialResult } from './trial.ts';
 import type { TrialJob } from './trial-job.ts';
 import { dropUnfinished, loadUnfinished, saveUnfinished } from './unfinished.ts';
+import { type Say, watchCommand } from './watching/command.ts';
+import { isTracked, projectOf } from './watching/programs.ts';
 
 export interface ServiceDraft {
   readonly files: ScenarioFiles;
@@ -46,14 +44,10 @@ export interface ServiceDraft {
 }
 
 export interface LearningOptions {
-  /** The wall-clock time allowed for learning, not counting any recording. */
+  /** The wall-clock time allowed for learning, not counting the time for which a command is watched. */
   readonly budgetMs: number;
   /** Stops learning, as the end of the budget does. */
   readonly signal: AbortSignal;
-  /** A command, or the absolute path of a HAR file. */
-  readonly record: string | undefined;
-  /** The command or file that the user has named as the start of the service. A command is watched if it cannot be simulated. */
-  readonly start?: string | undefined;
 }
 
 export interface LearningListener {
@@ -84,7 +78,7 @@ export interface LearntService {
   readonly isLate: boolean;
 }
 
-type SharedJob = Pick<TrialJob, 'recorded' | 'deadlineMs' | 'channel'>;
+type SharedJob = Pick<TrialJob, 'deadlineMs' | 'channel'>;
 
 /** The signal that stops a trial, and a callback that receives the partial results to use if it is stopped. */
 interface Stopping {
@@ -148,7 +142,7 @@ export const writeDraft = async ({ files, project }: ServiceDraft): Promise<void
 
 /**
  * Tries the service, and writes down what works. If no draft can be loaded, it writes the last one and returns its problems.
- * @throws UsageError the recording has failed, or a file cannot be written; the reason of the signal if that has prevented the recording
+ * @throws UsageError watching the start command has failed, or a file cannot be written; the reason of the signal if that has prevented watching
  */
 export async function learnService(
   guessed: ServiceDraft,
@@ -156,12 +150,12 @@ export async function learnService(
   listener: LearningListener,
 ): Promise<LearntService | { readonly problems: readonly Problem[] }> {
   const { files, written, earlier } = guessed;
-  const { draft, recorded } = await withRecording(guessed, options, listener);
+  const draft = await withWatchedPrograms(guessed, listener, options.signal);
   const budget = new AbortController();
   setTimeout(() => budget.abort(), Math.min(options.budgetMs, timerMsMax)).unref();
   const signal = AbortSignal.any([options.signal, budget.signal]);
-  const job = { recorded, deadlineMs: Date.now() + learningShare * options.budgetMs };
-  const { project, trial, problems, notes } = await tryDrafts(draft, listener, job, signal);
+  const deadlineMs = Date.now() + learningShare * options.budgetMs;
+  const { project, trial, problems, notes } = await tryDrafts(draft, listener, deadlineMs, signal);
   if (trial === undefined) return { problems };
   if (!trial.isLate) dropUnfinished(files);
   else if (trial.knowledge !== undefined) await saveUnfinished(files, trial.knowledge);
@@ -216,44 +210,34 @@ async function mistakesIn({ file }: ScenarioFiles, signal: AbortSignal): Promise
   }
 }
 
-/** Makes a recording, if one is needed. The programs that the recorded command starts replace those guessed from the project's files. */
-async function withRecording(
+/** If the start command cannot be simulated, watches it. The programs that it starts replace the draft's stand-in. */
+async function withWatchedPrograms(
   draft: ServiceDraft,
-  { record: source, start: named, signal }: LearningOptions,
   listener: LearningListener,
-): Promise<{ readonly draft: ServiceDraft; readonly recorded?: ServiceRecording | undefined }> {
+  signal: AbortSignal,
+): Promise<ServiceDraft> {
   const { files, project: guess } = draft;
-  const command = (guess?.refusal && named) ?? source;
-  if (command === undefined) return { draft };
-  const hasProgram = guess === undefined || (named !== undefined && !guess.refusal);
-  const purpose = hasProgram ? 'requests' : command === source ? 'both' : 'start';
+  if (guess?.commandToWatch === undefined) return draft;
+  const command = guess.commandToWatch;
   let watched: ServiceProject | undefined;
   try {
-    const { recorded, start } = await record(
+    const start = await watchCommand(
       command,
-      purpose,
-      () => loadDraft(draft, listener, signal),
+      await loadDraft({ ...draft, project: guess }, listener, signal),
       listener.say,
     );
-    watched = guess && start && projectOf(start, guess, files.schemaFile, (text) => isTracked(text, command));
-    if (watched === undefined && guess?.refusal)
+    watched = start && projectOf(start, guess, files.schemaFile, (text) => isTracked(text, command));
+    if (watched === undefined)
       throw new UsageError(
         `"${command}" has left no Node program running that serves HTTP`,
-        purpose === 'both' ? `Also, ${guess.refusal.message}` : undefined,
         `Correct the command, name the entry file (skerry init src/main.ts), or write the machines in ${files.file}.`,
       );
-    if (watched === undefined) return { draft, recorded };
     if (start?.schema !== undefined) await files.writeSchema(start.schema);
-    const next = { ...draft, project: withEngines(watched, machinesIn(files)) };
-    return purpose === 'start'
-      ? withRecording(next, { record: source, start: named, budgetMs: 0, signal }, listener)
-      : { draft: next, recorded };
+    return { ...draft, project: withEngines(watched, machinesIn(files)) };
   } finally {
     // If watching found no program, replace the placeholder program in the scenario file with the start command.
-    if (guess?.refusal && watched === undefined)
-      await files.writeMachines(
-        machinesText({ ...guess, program: { ...guess.program, run: named ?? 'npm start' } }),
-      );
+    if (watched === undefined)
+      await files.writeMachines(machinesText({ ...guess, program: { ...guess.program, run: command } }));
   }
 }
 
@@ -264,7 +248,7 @@ async function withRecording(
 async function tryDrafts(
   draft: ServiceDraft,
   listener: LearningListener,
-  job: Omit<SharedJob, 'channel'>,
+  deadlineMs: number,
   signal: AbortSignal,
 ): Promise<Omit<TriedDraft<TrialResult>, 'project'> & Pick<LearntService, 'project' | 'notes'>> {
   const channel = new BroadcastChannel('skerry init');
@@ -280,13 +264,17 @@ async function tryDrafts(
     progress.show('preparing the databases');
     return {
       project,
-      ...(await tryDraft({ ...draft, project }, { ...job, channel: channel.name }, { signal, onCheckpoint })),
+      ...(await tryDraft(
+        { ...draft, project },
+        { deadlineMs, channel: channel.name },
+        { signal, onCheckpoint },
+      )),
     };
   };
   try {
     if (draft.project === undefined) return { ...(await attempt(undefined)), notes: [] };
     const choose = (project: ServiceProject) =>
-      chooseMigrations(project, (prepared) => tryWithRepairs(prepared, job.deadlineMs, attempt));
+      chooseMigrations(project, (prepared) => tryWithRepairs(prepared, deadlineMs, attempt));
     let chosen = await choose(draft.project);
     for (let rest = withoutFailedCompanion(chosen); rest !== undefined; rest = withoutFailedCompanion(chosen))
       chosen = await choose(rest);
@@ -306,27 +294,25 @@ async function tryDrafts(
 
 /** Finds migrations with which the service starts, and loads that draft with every database that the command may need. Learns no requests. */
 async function loadDraft(
-  draft: ServiceDraft,
+  draft: ServiceDraft & { readonly project: ServiceProject },
   listener: LearningListener,
   signal: AbortSignal,
 ): Promise<Loaded> {
   const { project } = draft;
-  const tried = project?.databases.some(({ init }) => init.length > 0)
-    ? await tryDrafts(draft, listener, { recorded: undefined, deadlineMs: 0 }, signal)
+  const tried = project.databases.some(({ init }) => init.length > 0)
+    ? await tryDrafts(draft, listener, 0, signal)
     : undefined;
   signal.throwIfAborted();
-  if (project !== undefined) {
-    // If no migration worked, start with empty databases: the recorded command may create the tables itself.
-    const databases = tried?.trial
-      ? tried.project!.databases
-      : project.databases.map((database) => ({ ...database, init: [] }));
-    const further = Object.values(usualDatabases).filter(
-      (usual) =>
-        !obstacleTo(usual) &&
-        !databases.some(({ name, service }) => name === usual.name || service === usual.service),
-    );
-    await writeDraft({ ...draft, project: { ...project, databases: [...databases, ...further] } });
-  }
+  // If no migration worked, start with empty databases: the watched command may create the tables itself.
+  const databases = tried?.trial
+    ? tried.project!.databases
+    : project.databases.map((database) => ({ ...database, init: [] }));
+  const further = Object.values(usualDatabases).filter(
+    (usual) =>
+      !obstacleTo(usual) &&
+      !databases.some(({ name, service }) => name === usual.name || service === usual.service),
+  );
+  await writeDraft({ ...draft, project: { ...project, databases: [...databases, ...further] } });
   await draft.files.writeLearnt();
   const loading = await unlessAborted(
     () => loadScenario(draft.files.file, { set: settingsForTrial(draft.files) }),
@@ -396,7 +382,7 @@ async function tryDraft(
     settings: { ...written, timeout: timeoutIn(files) },
     passwords: passwordsInProject(),
   };
-  let knowledge = (shared.recorded ? undefined : loadUnfinished(files)) ?? noKnowledge();
+  let knowledge = loadUnfinished(files) ?? noKnowledge();
   const worker = new WatchedWorker('trial-job', import.meta.url);
   const tried = await tryWithMocks(
     Object.keys(loading.loaded.scenario.machines),

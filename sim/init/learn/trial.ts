@@ -28,7 +28,6 @@ import { type Symptoms, watchSymptoms } from '../draft/symptoms.ts';
 import type { StartResult } from '../draft/tried.ts';
 import { forget, type ServiceKnowledge, type SignIn } from './knowledge.ts';
 import { type GivenRequests, Learner } from './learner.ts';
-import { type ServiceRecording, withRecording } from './recording/routes.ts';
 import { Rehearsal } from './rehearsal.ts';
 import {
   hasWorked,
@@ -60,7 +59,6 @@ export interface TrialPlan extends GivenRequests {
   readonly drafted: readonly string[];
   /** What earlier trials of the same draft have learnt. */
   readonly knowledge: ServiceKnowledge;
-  readonly recorded: ServiceRecording | undefined;
   /** What the user's scenario says about signing in. */
   readonly signIn: SignIn;
   /** The variables that were learnt before. The owner's requests may use them. */
@@ -361,15 +359,15 @@ export class ServiceTrial {
   }
 
   async #learn(session: TrialSession, finder: RouteFinder): Promise<void> {
-    const { knowledge, recorded, signIn, passwords } = this.#plan;
+    const { knowledge, signIn, passwords } = this.#plan;
     const findRoutes = async () => {
       const { routes, sources } = await finder.find(async (method, url, json) => {
         const seen = await session.sendExactly(method, url, json);
         knowledge.mayHideRoutes ||= isUnauthorized(seen);
         return seen.response;
       });
-      knowledge.routes = recorded ? withRecording(routes, recorded) : routes;
-      knowledge.origins = [...sources, ...(recorded ? ['the recording'] : [])];
+      knowledge.routes = routes;
+      knowledge.origins = sources;
     };
     if (knowledge.signIn === undefined || this.#isSigningIn) {
       this.#isSigningIn = true;

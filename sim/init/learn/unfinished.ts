@@ -8,8 +8,8 @@ import { unwritable } from '../../platform/usage-error.ts';
 import { textIn } from '../../programs/commands/files.ts';
 import { maskedExcept } from '../../programs/secrets/secrets.ts';
 import { writeWithFolder } from '../../sandbox/modules/whole-file.ts';
+import { sourceText } from '../reading/source-text.ts';
 import type { Obstacle, ServiceKnowledge } from './knowledge.ts';
-import { sourceText } from './recording/vocabulary.ts';
 import type { ScenarioFiles } from './scenario/files.ts';
 
 type Scenario = Pick<ScenarioFiles, 'file' | 'written'>;

@@ -2,7 +2,6 @@
 
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { UsageError } from '../../platform/usage-error.ts';
 import { foldersBelow } from '../../programs/commands/files.ts';
 import { guesses } from '../../web/guesses.ts';
 import { Code } from './code.ts';
@@ -28,8 +27,8 @@ export interface ServiceProject {
   /** The workers and the other services that run beside it. */
   readonly companions: readonly DraftProgram[];
   readonly omitted: readonly OmittedService[];
-  /** Set if the program is only a stand-in: why the start command cannot be simulated. */
-  readonly refusal?: UsageError | undefined;
+  /** Set if the program is only a stand-in: the start command, which cannot be simulated. */
+  readonly commandToWatch?: string;
   /** Set if it comes from watching a command, and not from the project's files. */
   readonly isWatched?: true;
   /** The variables whose values were private, and have been made up. */
@@ -50,9 +49,7 @@ export const programsOf = ({ program, companions }: ServiceProject): DraftProgra
 export const programName = 'app';
 
 /** @throws UsageError one of its files is invalid, or its database cannot be simulated */
-export function readProject(start: NodeCommand | UsageError): ServiceProject {
-  if (start instanceof UsageError)
-    return { ...readProject({ run: 'node -e 0', entry: undefined, args: [], env: {} }), refusal: start };
+export function readProject(start: NodeCommand): ServiceProject {
   const code = codeOf(start);
   const store = unsupportedStoreOf(code);
   if (store !== undefined) throw storeRefusal('the service', store);
@@ -71,6 +68,12 @@ export function readProject(start: NodeCommand | UsageError): ServiceProject {
     variables: variableNames(given, code),
   };
 }
+
+/** Like `readProject`, for a command whose programs are only known once it has been watched. */
+export const projectToWatch = (command: string): ServiceProject => ({
+  ...readProject({ run: 'node -e 0', entry: undefined, args: [], env: {} }),
+  commandToWatch: command,
+});
 
 export const variableNames = (given: EnvironmentVariables, { source }: Code): string[] => [
   ...Object.keys(given),

@@ -104,7 +104,7 @@ export function translate(code: string, file: string, format: 'commonjs' | 'modu
 }
 
 /** @throws SourceError */
-export function parsed(code: string, file: string, format: 'commonjs' | 'module' | 'either'): Program {
+function parsed(code: string, file: string, format: 'commonjs' | 'module' | 'either'): Program {
   const errors: (SyntaxError & { pos: number })[] = [];
   for (const isModule of { commonjs: [false], module: [true], either: [false, true] }[format]) {
     try {
@@ -212,7 +212,7 @@ function edited(code: string, edits: Edit[]): string {
 }
 
 /** The variables that a pattern binds or assigns. */
-export function variablesIn(pattern: AnyNode | null | undefined): string[] {
+function variablesIn(pattern: AnyNode | null | undefined): string[] {
   switch (pattern?.type) {
     case 'Identifier':
       return [pattern.name];

@@ -7,7 +7,6 @@ import type { ShrinkProgress } from '../../engine/search/shrink/shrinker.ts';
 import type { Shrunk } from '../../engine/search/shrink/shrunk.ts';
 import type { Transcripts } from '../../programs/databases/replies.ts';
 import type { Servers } from '../../programs/databases/server-facts.ts';
-import type { CodeTrace } from '../../web/routes/changes/tracer.ts';
 import type { ListedRoutes } from '../../web/routes/tested-routes.ts';
 import type { LiveJob, LiveView } from './live-job.ts';
 
@@ -36,8 +35,6 @@ export interface Job {
   readonly findsCode?: true;
   /** Also record what the services answer. */
   readonly recordsReplies?: true;
-  /** Send each request once, and report the functions that it runs. It must be the only job of its worker. */
-  readonly tracesCode?: true;
   /** Perform the trial before a sweep, and ask its programs for their routes. */
   readonly listsRoutes?: true;
   /** Then send a request to their `GET` routes, to see which of them write. */
@@ -71,8 +68,6 @@ export interface JobResult {
   readonly live?: LiveView;
   readonly replies?: Transcripts;
   readonly routes?: ListedRoutes;
-  /** Absent if the service could not be started. */
-  readonly trace?: CodeTrace;
   /** How the second run differed from the first. */
   readonly difference?: Difference;
   /** Absent if the failure could not be shrunk. */

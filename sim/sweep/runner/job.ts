@@ -38,7 +38,6 @@ export async function work(job: Job, context: JobContext): Promise<JobResult> {
   const shared = context.shared as Shared;
   // Lines that are executed while the module is loaded count, too.
   if (job.coverage) meter ??= new (await import('./coverage/meter.ts')).CoverageMeter();
-  const tracer = job.tracesCode && new (await import('../../web/routes/changes/tracer.ts')).CodeTracer();
   const { executed } = shared;
   // Checks and models remain in the instance that is created first, and must have no bugs.
   if (executed !== undefined) Reflect.deleteProperty(globalThis, activeMutant);
@@ -53,16 +52,6 @@ export async function work(job: Job, context: JobContext): Promise<JobResult> {
   }
   const { scenario } = shared;
   if (job.live !== undefined) return liveSlot.perform(job.seed, job.live, catalogue, context.heartbeat);
-  if (tracer !== undefined) {
-    const outcome = await runGuarded(
-      scenario,
-      job.seed,
-      catalogue,
-      { onTour: tracer.note },
-      context.heartbeat,
-    );
-    return { outcome, ...(outcome.verdict === 'passed' && { trace: tracer.trace(module!.sources()) }) };
-  }
   const isRepeated = job.coverage === 'all' && !methodOf({ scenario, catalogue }).isShare(job.seed);
   const measured =
     isRepeated &&

@@ -25,11 +25,6 @@ export interface RaceHooks {
    * Caches each scenario's plan of experiments, so that it is not rebuilt for each seed. Share it only between runs of the same programs.
    */
   readonly agendas?: WeakMap<Scenario, Agenda>;
-  /**
-   * If set, the run only sends each request once, and calls this with its name afterwards. It is also called without a name after the
-   * system starts and after a pause.
-   */
-  readonly onTour?: (request: string | undefined) => void;
   readonly targeted?: TargetedTest | undefined;
   readonly openBench?: TestedSystem['openBench'];
   /** Performs the recorded run that confirms a finding, and may remember it for the report. */

@@ -30,7 +30,6 @@ import { WorldEnded } from './lab/bench.ts';
 import { launcherOf } from './lab/directed-world.ts';
 import { Lab } from './lab/lab.ts';
 import { forever } from './lab/retention.ts';
-import { Moves } from './moves.ts';
 import { Notes } from './notes.ts';
 import { callsOf, hasSucceeded } from './observation.ts';
 import { chooseAmong, oddAnswerItem, oddAnswersIn } from './odd-answers.ts';
@@ -43,9 +42,7 @@ import type { Omission, OneAtATime, RaceResults } from './results.ts';
 import { previewSeed, withResults } from './results.ts';
 import type { ConfirmedBug, ReplayChanges } from './search.ts';
 import { AgendaSearch, isFailure, withFindings } from './search.ts';
-import { Profiler } from './survey/profiles.ts';
 import { Routine } from './survey/routine.ts';
-import { RequestSurvey } from './survey/survey.ts';
 import { hasAgenda, isExperiment, isJudgedSerially, isPartOfAgenda } from './sweep.ts';
 import { steadyScenario, type TestedSystem } from './system.ts';
 import { isRecoverySeed, withSelfModel } from './without-model.ts';
@@ -72,7 +69,6 @@ export function runExperiments(scenario: Scenario, seed: Seed, runner: Runner): 
   const running = () => {
     if (!isPart)
       return seed.strategy.name === 'timing' ? run.otherSchedules() : run.replay(scenario, options);
-    if (options.onTour) return run.tour();
     return seed.text === previewSeed && !options.targeted ? run.preview() : run.part();
   };
   return running()
@@ -228,7 +224,6 @@ class RaceRun {
         // Mark requests without a success as failed, unless a stop was requested, which may have interrupted them.
         for (const { f } of round)
           if (!this.#sent.has(f)) this.#sent.set(f, this.#pump.heartbeat.isAskedToStop);
-        this.#options.onTour?.(round[0]?.f);
       },
     });
   }
@@ -240,17 +235,6 @@ class RaceRun {
       this.#launcher(options),
       options.isAlone,
     );
-  }
-
-  async tour(): Promise<Outcome> {
-    const system = this.#systemOf(steadyScenario(this.#scenario));
-    const profiler = new Profiler(system, new Lab(system, this.#seed));
-    const moves = new Moves(system.support.requests, system.scenario.workload.clients);
-    await profiler.lab.during(async () => {
-      await profiler.watchIdle();
-      await new RequestSurvey(profiler, moves).introduce(true);
-    });
-    return totalOf(this.#seed, profiler.lab.outcomes);
   }
 
   inTurn(premise: Scenario['premise'] = []): Promise<OneAtATime> {

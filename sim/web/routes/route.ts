@@ -18,10 +18,7 @@ export interface ServiceRoute extends RouteName {
   readonly headers?: Schema;
   /** How the body travels. By default it is JSON, or a form if the service ignores JSON. */
   readonly encoding?: BodyEncoding;
-  /**
-   * The values that, in recorded traffic, came from another route's response. Each key is the value's position in the request:
-   * `parameters.id`, `body.items.0.product`, `headers.x-token`.
-   */
+  /** The values that come from another route's response. Each key is the value's position in the request, such as `body.csrfToken`. */
   readonly links?: Readonly<Record<string, RouteLink>>;
 }
 

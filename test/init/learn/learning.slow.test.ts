@@ -183,7 +183,7 @@ describe.skipIf(!hasPackages)(`skerry init (${withoutPackages})`, { timeout: 240
     },
   );
 
-  test('keeps a request that only an earlier recording has shown, and learns for machines that somebody else wrote', async () => {
+  test('keeps a request that only the earlier learnt file has, and learns for machines that somebody else wrote', async () => {
     const scenario = `extends: ./skerry.learnt.yaml
 schema: 1
 name: mine

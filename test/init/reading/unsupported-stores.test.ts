@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { readProject } from '../../../sim/init/reading/project.ts';
-import { startProgram } from '../../../sim/init/reading/scripts.ts';
+import { type NodeCommand, startProgram } from '../../../sim/init/reading/scripts.ts';
 import { inProject } from '../projects.ts';
 
 const using = (imported: string, ...declared: string[]) => ({
@@ -12,7 +12,8 @@ const prisma = (version: string, provider: string, setting = '') => ({
   'node_modules/@prisma/client/package.json': JSON.stringify({ version }),
   'prisma/schema.prisma': `generator client { ${setting} }\ndatasource db { provider = "${provider}" }`,
 });
-const read = (files: Record<string, string>) => inProject(files, () => readProject(startProgram()!));
+const read = (files: Record<string, string>) =>
+  inProject(files, () => readProject(startProgram() as NodeCommand));
 
 test.each([
   ['MongoDB', using('mongoose')],

@@ -43,7 +43,7 @@ function add(knowledge: ServiceKnowledge, source: Omit<ValueSource, 'variable'>)
   return known ?? sources[sources.push({ ...source, variable: `v${sources.length}` }) - 1]!;
 }
 
-/** Notes the values of a response that look as if they identify something, and those that a recording has shown to be used. */
+/** Notes the values of a response that look as if they identify something, and those that another route has a link to. */
 export function addSources(
   knowledge: ServiceKnowledge,
   request: LearntRequest,

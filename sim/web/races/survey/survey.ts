@@ -57,7 +57,7 @@ export class RequestSurvey {
    * Finds the first situation of each request. What one request needs may only be known once another has worked.
    * @param isRough whether sketches are enough
    */
-  async introduce(isRough = false): Promise<void> {
+  async introduce(isRough: boolean): Promise<void> {
     this.#isRough = isRough;
     const { profiles, lab } = this.#profiler;
     const missing = () => this.#requests.filter(({ name }) => !profiles.has(name));

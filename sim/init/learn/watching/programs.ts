@@ -21,8 +21,8 @@ import {
 import { machineName } from '../../reading/machine-names.ts';
 import { type DraftProgram, programName, type ServiceProject } from '../../reading/project.ts';
 import { asRelative, type NodeCommand, programOf } from '../../reading/scripts.ts';
+import { sourceText } from '../../reading/source-text.ts';
 import type { WatchedProcess } from './preload.ts';
-import { sourceText } from './vocabulary.ts';
 
 export interface WatchedStart {
   /** In the order in which they began. */
@@ -80,9 +80,8 @@ export function isTracked(text: string, command: string): boolean {
 }
 
 /**
- * Describes the project from the processes that its start command launched. Undefined if no server is left running that improves on the
- * guess. To keep secrets out, values are replaced with made-up ones unless they are numbers, flags, local URLs, database or user names, or
- * public.
+ * Describes the project from the processes that its start command launched. Undefined if no server is left running. To keep secrets
+ * out, values are replaced with made-up ones unless they are numbers, flags, local URLs, database or user names, or public.
  * @param guess the project as read from its files; the command was run with its environment variables
  * @param schemaFile the path under which the caller saves the schema
  */
@@ -93,8 +92,7 @@ export function projectOf(
   isPublic: (text: string) => boolean,
 ): ServiceProject | undefined {
   const [server, ...others] = programsIn(start);
-  // A server that is not the project's own code is more likely to be a test runner or a development server than the service.
-  if (server === undefined || (!isOfProject(server) && guess.refusal === undefined)) return undefined;
+  if (server === undefined) return undefined;
   const serviceIn = (value: string) =>
     start.ports.get(Number(/^(?:.*:)?(\d+)(?:[/?]|$)/.exec(value)?.[1])) ?? serviceAt('', value);
   const databases = Object.values(usualDatabases).flatMap((usual): Database[] => {

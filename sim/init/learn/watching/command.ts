@@ -1,8 +1,7 @@
-/** Runs a command of the user's for real, and records the programs that it starts and the requests that they answer. */
+/** Runs a command of the user's for real, and watches which programs it starts. */
 import { type ChildProcess, spawn } from 'node:child_process';
-import { once } from 'node:events';
 import { readdirSync, readFileSync, realpathSync, rmSync, statSync, writeFileSync } from 'node:fs';
-import { type AddressInfo, createServer, type Server } from 'node:net';
+import type { Server } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
@@ -14,7 +13,6 @@ import { foldersBelow, isFile, textIn } from '../../../programs/commands/files.t
 import type { Loaded } from '../../../sweep/load/load.ts';
 import { parsed } from '../../../web/http/messages.ts';
 import { type Database, serviceAt, usualPorts } from '../../reading/environment.ts';
-import { exchangesOf, type RecordedExchange } from './har.ts';
 import { preloadText, type WatchedProcess } from './preload.ts';
 import { isOfProject, programsIn, type WatchedStart } from './programs.ts';
 import type { SandboxMessage, SandboxPlan } from './sandbox.ts';
@@ -29,14 +27,8 @@ const sandboxVariables = {
   npm_config_update_notifier: 'false',
 };
 
-/** Shows the user a line about the recording. */
+/** Shows the user a line about the command. */
 export type Say = (line: string) => void;
-
-/**
- * What we want to record: the requests that the command serves, the programs that it starts, or both. With `start`, we stop the command as
- * soon as its programs have settled.
- */
-export type Purpose = 'requests' | 'start' | 'both';
 
 /**
  * A command has settled once no process has started, listened or connected for this long. The time depends on who is listening so far: the
@@ -46,68 +38,62 @@ const quietMs = { ofProject: 3_000, other: 20_000, none: 60_000 };
 const startMsMax = 180_000;
 
 /**
+ * Runs a command until its programs have settled. Undefined if it has ended by itself.
  * @param draft the scenario whose databases, mocks and variables the command gets
  * @throws UsageError the command cannot be isolated, and the user has not agreed to run it anyway
  */
-export async function recordCommand(
+export async function watchCommand(
   command: string,
-  purpose: Purpose,
   draft: Loaded,
   say: Say,
-): Promise<{ readonly exchanges: RecordedExchange[]; readonly start: WatchedStart | undefined }> {
-  const folder = createTemporaryFolder(join(realpathSync(tmpdir()), 'skerry-recording-'));
-  const [log, processLog, preload] = [
-    join(folder, 'log'),
-    join(folder, 'processes'),
-    join(folder, 'preload.cjs'),
-  ];
+): Promise<WatchedStart | undefined> {
+  const folder = createTemporaryFolder(join(realpathSync(tmpdir()), 'skerry-watching-'));
+  const [log, preload] = [join(folder, 'processes'), join(folder, 'preload.cjs')];
   const env = {
     ...process.env,
     NODE_OPTIONS: `--require ${JSON.stringify(preload)} ${process.env.NODE_OPTIONS ?? ''}`,
   };
   const { hosts, ports } = databaseAddresses(command);
-  const linesOf = (file: string) => textIn(file).split('\n').map(parsed);
   const watched = () => {
-    const all = linesOf(processLog).filter((line): line is WatchedProcess => line instanceof Object);
+    const all = textIn(log)
+      .split('\n')
+      .map(parsed)
+      .filter((line): line is WatchedProcess => line instanceof Object);
     const latest = [...new Map(all.map((facts) => [facts.pid, facts])).values()];
     return { ports, processes: latest.sort((left, right) => left.startMs - right.startMs) };
   };
   const hasSettled = (sinceMs: number) => {
     const [server] = programsIn(watched());
     const waitMs = quietMs[server === undefined ? 'none' : isOfProject(server) ? 'ofProject' : 'other'];
-    return Date.now() > Math.min(statSync(processLog).mtimeMs + waitMs, sinceMs + startMsMax);
+    return Date.now() > Math.min(statSync(log).mtimeMs + waitMs, sinceMs + startMsMax);
   };
   // Only report programs if we stopped the command ourselves. If it exited on its own, nothing is still running, even though the log may
   // suggest so: a process that the command killed cannot log its exit.
   let hasPrograms = false;
   const wait = async (child: ChildProcess) => {
-    const status = await statusOf(child, purpose === 'start' ? hasSettled : undefined);
-    hasPrograms = status === null && purpose !== 'requests';
+    const status = await statusOf(child, hasSettled);
+    hasPrograms = status === null;
     return status;
   };
   try {
-    for (const file of [log, processLog]) writeFileSync(file, '');
-    writeFileSync(preload, preloadText(log, processLog, true));
+    writeFileSync(log, '');
+    writeFileSync(preload, preloadText(log, true));
     const isolated =
       process.platform === 'linux'
-        ? await runIsolated({ command, env, folder, hosts }, { purpose, ports, wait }, draft, say)
+        ? await runIsolated({ command, env, folder, hosts }, { ports, wait }, draft, say)
         : 'isolation requires Linux';
     if (typeof isolated === 'string') {
       await askForConsent(`"${command}" cannot be isolated from your real databases here: ${isolated}`, say);
-      writeFileSync(preload, preloadText(log, processLog, false));
+      writeFileSync(preload, preloadText(log, false));
       const detached = process.platform !== 'win32';
-      reportStatus(
-        await wait(spawn(command, { shell: true, env, detached, stdio: ['pipe', 2, 2] })),
-        purpose,
-        say,
-      );
+      reportStatus(await wait(spawn(command, { shell: true, env, detached, stdio: ['pipe', 2, 2] })), say);
     }
     const start = {
       ...watched(),
       inherited: { PGHOST: 'localhost', ...env },
       ...(typeof isolated === 'object' && isolated),
     };
-    return { exchanges: exchangesOf(linesOf(log)), start: hasPrograms ? start : undefined };
+    return hasPrograms ? start : undefined;
   } finally {
     rmSync(folder, { recursive: true, force: true });
   }
@@ -148,16 +134,12 @@ function databaseAddresses(command: string) {
 /** Returns what the throwaway Postgres has seen, or the reason if the command could not be isolated, in which case it has not run. */
 async function runIsolated(
   plan: Omit<SandboxPlan, 'ports'>,
-  {
-    purpose,
-    ports,
-    wait,
-  }: Pick<WatchedStart, 'ports'> & { purpose: Purpose; wait(child: ChildProcess): Promise<number | null> },
+  { ports, wait }: Pick<WatchedStart, 'ports'> & { wait(child: ChildProcess): Promise<number | null> },
   draft: Loaded,
   say: Say,
 ): Promise<Pick<WatchedStart, 'login' | 'firstLoginMs' | 'schema'> | string> {
   const { machines } = draft.scenario;
-  // Test runners only set NODE_ENV if it has no value yet, so leave it to them.
+  // Many tools only set NODE_ENV if it has no value yet, so leave it to them.
   const {
     NODE_ENV: _mode,
     NODE_OPTIONS: _options,
@@ -168,14 +150,14 @@ async function runIsolated(
   const listeners: Server[] = [];
   let child: ChildProcess | undefined;
   const servers = new ThrowawayServers(({ message }) => {
-    say(`The recording ended early because a throwaway database stopped: ${message}`);
+    say(`The command was ended early because a throwaway database stopped: ${message}`);
     child?.kill('SIGKILL');
   });
   try {
     await servers.start(draft, ports);
-    const schemaNow = async () => (purpose === 'requests' ? undefined : servers.schema(plan.folder));
     const prepared =
-      entriesOf(machines, 'service').some(([, { init }]) => init.length > 0) && (await schemaNow());
+      entriesOf(machines, 'service').some(([, { init }]) => init.length > 0) &&
+      (await servers.schema(plan.folder));
     servers.firstLoginMs = undefined;
     const sandbox = fileURLToPath(new URL('./sandbox.js', import.meta.url));
     child = spawn('unshare', [...namespaces, process.execPath, sandbox], {
@@ -189,13 +171,7 @@ async function runIsolated(
     child.on('message', (message: SandboxMessage, listener: Server) => {
       if (message.kind === 'started') {
         hasStarted = true;
-        say(
-          purpose === 'start'
-            ? `Running "${plan.command}" with throwaway databases, to see what it starts.`
-            : `Recording "${plan.command}" with throwaway databases. Press Ctrl-C to end the recording.`,
-        );
-      } else if (message.kind === 'publish') {
-        if (purpose !== 'start') void publish(message.port, child!, say);
+        say(`Running "${plan.command}" with throwaway databases, to see what it starts.`);
       } else
         listeners.push(
           listener.on('connection', (socket) =>
@@ -214,8 +190,8 @@ async function runIsolated(
     );
     const status = await wait(child);
     if (!hasStarted && status !== null) return complaint.split('\n')[0]!;
-    reportStatus(status, purpose, say);
-    const schema = await schemaNow();
+    reportStatus(status, say);
+    const schema = await servers.schema(plan.folder);
     return {
       login: servers.login,
       firstLoginMs: servers.firstLoginMs,
@@ -227,16 +203,8 @@ async function runIsolated(
   }
 }
 
-async function publish(port: number, sandbox: ChildProcess, say: Say): Promise<void> {
-  const listener = createServer();
-  const listen = (at: number) => once(listener.listen(at, '127.0.0.1'), 'listening');
-  await listen(port).catch(() => listen(0));
-  const url = `http://127.0.0.1:${(listener.address() as AddressInfo).port}`;
-  sandbox.send(port, listener, () => listener.close(() => say(`Its port ${port} is open at ${url}`)));
-}
-
 /** Waits for a process group. Meanwhile, Ctrl-C ends that group instead of skerry, as does `isDone`, and the result is then null. */
-async function statusOf(child: ChildProcess, isDone?: (sinceMs: number) => boolean): Promise<number | null> {
+async function statusOf(child: ChildProcess, isDone: (sinceMs: number) => boolean): Promise<number | null> {
   const stop = () => {
     if (child.pid === undefined) return;
     try {
@@ -249,7 +217,7 @@ async function statusOf(child: ChildProcess, isDone?: (sinceMs: number) => boole
   process.on('SIGINT', stop).on('SIGTERM', stop);
   for (const listener of usual) process.off('SIGINT', listener);
   const sinceMs = Date.now();
-  const timer = setInterval(() => isDone?.(sinceMs) && stop(), 500);
+  const timer = setInterval(() => isDone(sinceMs) && stop(), 500);
   const status = await new Promise<number | null>((done) => child.on('close', done));
   // The shell may have left processes in the background.
   stop();
@@ -259,11 +227,8 @@ async function statusOf(child: ChildProcess, isDone?: (sinceMs: number) => boole
   return status;
 }
 
-function reportStatus(status: number | null, purpose: Purpose, say: Say): void {
-  if (status)
-    say(
-      `The command exited with status ${status}.${purpose === 'start' ? '' : ' Its successful requests are still used.'}`,
-    );
+function reportStatus(status: number | null, say: Say): void {
+  if (status) say(`The command exited with status ${status}.`);
 }
 
 async function askForConsent(problem: string, say: Say): Promise<void> {
@@ -280,6 +245,6 @@ async function askForConsent(problem: string, say: Say): Promise<void> {
   }
   throw new UsageError(
     problem,
-    'The command was not run. In a terminal, you can agree to run it anyway. You can also pass a HAR file: --record session.har',
+    'The command was not run. In a terminal, you can agree to run it anyway. You can also name the entry file: skerry init src/main.ts',
   );
 }

@@ -1,4 +1,4 @@
-/** The throwaway databases and the mocks of a recording. They run in real time. */
+/** The throwaway databases and the mocks of a watched command. They run in real time. */
 import { execFile } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
 import { createServer } from 'node:http';

@@ -1,7 +1,7 @@
 /**
- * The first process in the namespaces of a recorded command. The network there has only a loopback interface, and the file system
- * consists of overlays, which discard all writes and do not pass Unix sockets through. The only way in or out is through the listening
- * sockets that this process exchanges with skerry.
+ * The first process in the namespaces of a watched command. The network there has only a loopback interface, and the file system
+ * consists of overlays, which discard all writes and do not pass Unix sockets through. The only way out is through the listening
+ * sockets that this process hands to skerry.
  */
 import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -16,10 +16,9 @@ import {
   symlinkSync,
   writeFileSync,
 } from 'node:fs';
-import { connect, createServer, type Server } from 'node:net';
+import { createServer, type Server } from 'node:net';
 import { hostname } from 'node:os';
 import { join } from 'node:path';
-import { pipeline } from 'node:stream';
 import { propertiesOf } from '../../../check/plain.ts';
 
 export interface SandboxPlan {
@@ -32,10 +31,8 @@ export interface SandboxPlan {
   readonly ports: readonly number[];
 }
 
-/** `serve` comes with a listener inside the sandbox. skerry replies to `publish` with the port and a listener outside it. */
-export type SandboxMessage =
-  | { readonly kind: 'serve' | 'publish'; readonly port: number }
-  | { readonly kind: 'started' };
+/** `serve` comes with a listener inside the sandbox. */
+export type SandboxMessage = { readonly kind: 'serve'; readonly port: number } | { readonly kind: 'started' };
 
 /** Larger files, such as swap files, are not copied into the sandbox, whose root is in memory. */
 const copyBytesMax = 2 ** 26;
@@ -62,7 +59,6 @@ try {
     listener.close();
   }
   await send({ kind: 'started' });
-  publishPorts();
   spawn('unshare', [...inside, plan.command], { env: plan.env, stdio: ['pipe', 1, 1] }).on('exit', (status) =>
     process.exit(status ?? 1),
   );
@@ -127,22 +123,4 @@ function bind(source: string, path = source): void {
   if (lstatSync(source).isDirectory()) mkdirSync(root + path, { recursive: true });
   else if (!existsSync(root + path)) writeFileSync(root + path, '');
   run('mount', ['--bind', source, root + path]);
-}
-
-/** Lets a browser reach the command's servers. Ephemeral ports (32768 and up) are skipped, since only tests listen on them. */
-function publishPorts(): void {
-  const seen = new Set(plan.ports);
-  process.on('message', (port: number, listener) =>
-    (listener as Server).on('connection', (socket) =>
-      pipeline(socket, connect(port, 'localhost'), socket, () => {}),
-    ),
-  );
-  setInterval(() => {
-    const tables = ['/proc/net/tcp', '/proc/net/tcp6'].filter(existsSync).map((file) => readFileSync(file));
-    for (const [, hex] of tables.join().matchAll(/:([0-7]\w{3}) 0+:0000 0A/g)) {
-      const port = Number.parseInt(hex!, 16);
-      if (!seen.has(port)) void send({ kind: 'publish', port });
-      seen.add(port);
-    }
-  }, 200);
 }
