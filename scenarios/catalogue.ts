@@ -2,7 +2,7 @@
 
 import type { Catalogue, Module } from '../sim/engine/index.ts';
 import { createCatalogue } from '../sim/engine/scenario/catalogue/catalogue.ts';
-import { webPlugin } from '../sim/web/plugin.ts';
+import { webPlugin } from '../web/plugin.ts';
 import { checks as buildingBlockChecks } from './building-blocks/index.ts';
 import * as caching from './caching/index.ts';
 import * as clocks from './clocks/index.ts';

@@ -27,7 +27,7 @@ export {
 } from '../protocols/clients.ts';
 
 // It only adds fields to the exported types, such as those of `Outcome.methodResults`.
-import './web/additions.ts';
+import './http/additions.ts';
 
 export type { OptionsOf, OptionTable, OptionValues } from '../protocols/options.ts';
 export type { Promises } from '../protocols/promises.ts';
@@ -67,8 +67,8 @@ export { shrinkFailure } from './sweep/runner/shrink.ts';
 export { type SweepResult, sweep } from './sweep/runner/sweep.ts';
 export { WorkerPool } from './sweep/runner/worker-pool.ts';
 export { type AssertOptions, assertHolds, SimulationError } from './testing/check.ts';
-export { type CollideOptions, type Collision, collide, type TestRequest } from './testing/collide.ts';
+export { type CollideOptions, type Collision, collide, type TestRequest } from '../web/collide.ts';
 export { ScenarioError, type ScenarioValue } from './testing/input.ts';
 export type { ArbitraryScenario, CheckName, ProtocolName, WorkloadName } from './testing/names/types.ts';
 export type { Seeds } from './testing/seeds.ts';
-export type { HttpClient } from './web/http/workload/functions.ts';
+export type { HttpClient } from './http/workload/functions.ts';

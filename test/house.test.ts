@@ -46,7 +46,7 @@ const engine = ['kernel', 'world', 'scenario', 'verdict', 'run', 'search', 'expl
 const sandbox = ['guards', 'modules', 'threads'].map((name) => `sim/sandbox/${name}`);
 /** Each of these may import anything except those that follow it. */
 const topLayers = [
-  'sim/web/routes',
+  'web/routes',
   'sim/sweep/findings',
   'sim/sweep/load',
   'sim/sweep/pages',
@@ -183,13 +183,13 @@ const layers: readonly Layer[] = [
     [...sandbox, 'sim/engine/world', 'libpg-query', '@ioredis/commands'],
     ['sim/engine/scenario', 'protocols/host.ts'],
   ),
-  onNode('sim/programs/secrets', ['sim/check', 'sim/sandbox/guards']),
+  onNode('sim/platform/secrets', ['sim/check', 'sim/sandbox/guards']),
   onNode('sim/programs/commands', [
     ...sandbox,
     ...engine,
     'sim/check',
     'sim/programs/process',
-    'sim/programs/secrets',
+    'sim/platform/secrets',
     'shell-quote',
   ]),
   onNode(
@@ -218,20 +218,20 @@ const layers: readonly Layer[] = [
   ]),
 
   {
-    name: 'data of sim/web',
+    name: 'data of web',
     at: [
-      'sim/web/end-states.ts',
-      'sim/web/evidence.ts',
-      'sim/web/serial-support.ts',
-      'sim/web/routes/tested-routes.ts',
+      'web/end-states.ts',
+      'sim/http/evidence.ts',
+      'sim/http/serial-support.ts',
+      'web/routes/tested-routes.ts',
     ],
     mayImport: [],
     mayImportTypes: ['sim/check', 'protocols/host.ts'],
     isPortable: true,
   },
-  onNode('sim/web/guesses.ts', ['sim/sandbox/guards']),
+  onNode('sim/http/guesses.ts', ['sim/sandbox/guards']),
   {
-    name: 'sim/web/http on Node',
+    name: 'sim/http on Node',
     at: [
       /^sim\/web\/http\/client\/(connections|fetch|local-steps|on-machine)\.ts$/,
       /^sim\/web\/http\/servers\/(?!notation)/,
@@ -245,19 +245,19 @@ const layers: readonly Layer[] = [
       'sim/sandbox/modules',
       'sim/programs/process',
       'sim/programs/requests.ts',
-      'sim/web/http',
+      'sim/http',
     ],
     mayImportTypes: ['sim/engine/world', 'protocols/host.ts'],
     isPortable: false,
   },
   portable(
-    'sim/web/http',
+    'sim/http',
     [
       'sim/check',
       'sim/engine/scenario',
       'sim/programs/open-requests.ts',
       'sim/programs/requests.ts',
-      'data of sim/web',
+      'data of web',
       ...interfaces,
       'protocols/assert.ts',
       'protocols/building-blocks/hash.ts',
@@ -266,24 +266,24 @@ const layers: readonly Layer[] = [
     ],
     ['sim/engine/world/programs/process-host.ts'],
   ),
-  portable('sim/web/judging', [
+  portable('sim/http/judging', [
     ...engine,
     'sim/check',
     'sim/programs/requests.ts',
-    'data of sim/web',
-    'sim/web/http/forwarding.ts',
+    'data of web',
+    'sim/http/forwarding.ts',
   ]),
-  portable('sim/web/explain', [...engine, 'sim/check', 'data of sim/web']),
+  portable('web/explain', [...engine, 'sim/check', 'data of web']),
   portable(
-    'sim/web/races',
-    [...engine, 'sim/check', 'sim/programs/requests.ts', 'data of sim/web', 'sim/web/judging', 'zod'],
+    'web/races',
+    [...engine, 'sim/check', 'sim/programs/requests.ts', 'data of web', 'sim/http/judging', 'zod'],
     interfaces,
   ),
   {
-    name: 'the plug-in of sim/web',
-    at: ['sim/web/plugin.ts', 'sim/web/additions.ts', 'sim/web/index.ts'],
-    mayImport: ['sim/web/judging', 'sim/web/explain', 'sim/web/races'],
-    mayImportTypes: ['sim/engine', 'data of sim/web', 'sim/web/http'],
+    name: 'the plug-in of web',
+    at: ['web/plugin.ts', 'sim/http/additions.ts', 'web/index.ts'],
+    mayImport: ['sim/http/judging', 'web/explain', 'web/races'],
+    mayImportTypes: ['sim/engine', 'data of web', 'sim/http'],
     isPortable: true,
   },
 
@@ -310,10 +310,11 @@ const layers: readonly Layer[] = [
     mayImport: [
       'protocols',
       'sim/check',
-      'sim/web/http/index.ts',
-      'sim/web/plugin.ts',
-      'sim/web/evidence.ts',
+      'sim/http/index.ts',
+      'web/plugin.ts',
+      'sim/http/evidence.ts',
       'sim/programs/functions',
+      'sim/engine/verdict/excuses.ts',
       'sim/engine/verdict/programming-errors.ts',
       'sim/engine/world/machines/clock.ts',
       'sim/engine/world/machines/operator-view.ts',
@@ -354,7 +355,7 @@ const layers: readonly Layer[] = [
       ],
       ...['preact', 'preact/hooks'],
     ],
-    mayImportTypes: ['sim/engine', 'sim/web/index.ts'],
+    mayImportTypes: ['sim/engine', 'web/index.ts'],
     isPortable: false,
   },
   portable(
@@ -375,13 +376,14 @@ const layers: readonly Layer[] = [
       'sim/check/with-texts.ts',
       'sim/engine/explain/few-faults.ts',
       'sim/engine/explain/notes.ts',
+      'sim/engine/verdict/excuses.ts',
       'sim/engine/verdict/fatal-errors.ts',
       'sim/engine/verdict/reason.ts',
       'sim/engine/search/undelivered.ts',
-      'sim/web/end-states.ts',
-      'sim/web/races/progress.ts',
-      'sim/web/races/results.ts',
-      'sim/web/races/symptoms.ts',
+      'web/end-states.ts',
+      'web/races/progress.ts',
+      'web/races/results.ts',
+      'web/races/symptoms.ts',
       'sim/engine/source-location.ts',
       'sim/engine/run/observing/exposed.ts',
       'sim/engine/scenario/cluster.ts',
@@ -394,7 +396,7 @@ const layers: readonly Layer[] = [
       'sim/engine/scenario/machines/spec.ts',
       'sim/engine/scenario/standby-checks.ts',
     ],
-    mayImportTypes: ['sim/engine', 'sim/web/index.ts'],
+    mayImportTypes: ['sim/engine', 'web/index.ts'],
     isPortable: true,
   },
   { name: 'test', at: ['test/'], mayImport: ['*'], isPortable: false },
@@ -535,7 +537,7 @@ const readsForeignErrors = [
   'sim/cli/rejection.ts',
   'sim/engine/verdict/programming-errors.ts',
   'sim/programs/go/process/process.ts',
-  'sim/web/races/kinds/error-after-write.ts',
+  'web/races/kinds/error-after-write.ts',
 ];
 /** Rewording a message must not change what the program does. */
 const readsNoSentences: Rule = ({ path, tree }) => {
@@ -595,7 +597,7 @@ const isAnotherMeaning = (path: string, node: ts.Node): boolean =>
   (path.startsWith('sim/engine/world/sockets/') && /route/i.test(node.getText())) ||
   node.parent.getText() === 'Promise.race';
 
-/** What a request, a route or a race means is decided in `sim/web`. The engine and the checkers only pass its results along. */
+/** What a request, a route or a race means is decided in `web`. The engine and the checkers only pass its results along. */
 const knowsNothingOfWeb: Rule = ({ path, tree }) => {
   if (!/^sim\/(engine|check)\//.test(path)) return [];
   const isWebText = (text: string) =>
@@ -610,7 +612,7 @@ const knowsNothingOfWeb: Rule = ({ path, tree }) => {
       : (ts.isMemberName(node) || ts.isLiteralExpression(node) || ts.isTemplateLiteralToken(node)) &&
         isWebText(node.text);
     if (isWeb && !isAnotherMeaning(path, node))
-      complaints.push(`${path}:${lineOf(tree, node)}: ${node.getText(tree)} belongs in sim/web`);
+      complaints.push(`${path}:${lineOf(tree, node)}: ${node.getText(tree)} belongs in web`);
   });
   return complaints;
 };
@@ -752,12 +754,12 @@ describe('each rule detects violations', () => {
     ['sim/engine/world/x.ts', 'protocols/raft/index.ts'],
     ['sim/engine/scenario/x.ts', 'sim/engine/run/outcome.ts'],
     ['sim/engine/run/x.ts', 'sim/engine/search/sweep-result.ts'],
-    ['sim/engine/run/x.ts', 'sim/web/http/responses/classify.ts'],
-    ['sim/engine/search/x.ts', 'sim/web/races/run.ts'],
+    ['sim/engine/run/x.ts', 'sim/http/responses/classify.ts'],
+    ['sim/engine/search/x.ts', 'web/races/run.ts'],
     ['sim/engine/search/x.ts', 'scenarios/catalogue.ts'],
     ['sim/sandbox/guards/x.ts', 'sim/sandbox/modules/loader.ts'],
     ['sim/sandbox/harness/x.ts', 'sim/programs/process/process.ts'],
-    ['sim/programs/commands/x.ts', 'sim/web/http/messages.ts'],
+    ['sim/programs/commands/x.ts', 'sim/http/messages.ts'],
     ['sim/sweep/load/x.ts', 'sim/sweep/runner/sweep.ts'],
     ['sim/sweep/load/x.ts', 'scenarios/programs/notes/api.ts'],
     ['sim/sweep/runner/x.ts', 'sim/cli/run/run.ts'],
@@ -860,8 +862,8 @@ describe('each rule detects violations', () => {
     'names.push(task.route);',
     "if (name === 'http/request') skip();",
   ])('knowledge of the web: %s', (text) => {
-    expect(verdict(knowsNothingOfWeb, 'sim/check/x.ts', text)).toContain('belongs in sim/web');
-    expect(verdict(knowsNothingOfWeb, 'sim/web/http/x.ts', text)).toBe('');
+    expect(verdict(knowsNothingOfWeb, 'sim/check/x.ts', text)).toContain('belongs in web');
+    expect(verdict(knowsNothingOfWeb, 'sim/http/x.ts', text)).toBe('');
   });
 
   test.each(["exposing<StoreView>('stored')", "withRole('leader')"])(

@@ -51,12 +51,12 @@ execFileSync(process.execPath, [biome, 'format', '--write', 'schema.json', 'repo
   stdio: 'inherit',
 });
 
-/** The generator only reads the first declaration of an interface. So that one gets what `sim/web/additions.ts` adds to it. */
+/** The generator only reads the first declaration of an interface. So that one gets what `sim/http/additions.ts` adds to it. */
 function withMergedInterfaces(program: ts.Program): ts.Program {
   const checker = program.getTypeChecker();
   const additions = program
     .getSourceFiles()
-    .find(({ fileName }) => fileName.endsWith('sim/web/additions.ts'))!;
+    .find(({ fileName }) => fileName.endsWith('sim/http/additions.ts'))!;
   const interfaces = additions.statements
     .filter(ts.isModuleDeclaration)
     .flatMap(({ body }) => (body as ts.ModuleBlock).statements.filter(ts.isInterfaceDeclaration));

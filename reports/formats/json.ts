@@ -12,7 +12,7 @@ import type {
   SweepReason,
   Violation,
 } from '../../sim/engine/index.ts';
-import type { RaceResults } from '../../sim/web/index.ts';
+import type { RaceResults } from '../../web/index.ts';
 import { type FailureGroup, groupFailures } from '../groups.ts';
 import {
   expectedIn,

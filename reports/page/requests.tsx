@@ -2,7 +2,7 @@
 import { type ConflictMark, listingsOf, type RequestRow, type RequestTable } from '../requests/table.ts';
 import { packageRelativeText, shortLocationText } from '../words/locations.ts';
 import { capitalized } from '../words/sentences.ts';
-import { EndStates } from './end-states.tsx';
+import { EndStates } from '../../web/page/end-states.tsx';
 import { seconds } from './text.tsx';
 
 type Props = { readonly table: RequestTable };

@@ -5,9 +5,9 @@ import { spoken } from '../style.ts';
 import { occurrenceText, standingText } from '../terminal/findings.ts';
 import { metricName, metricValue } from '../words/metrics.ts';
 import type { PageOutcome, PageSweep } from './data.ts';
-import { EndStates } from './end-states.tsx';
+import { EndStates } from '../../web/page/end-states.tsx';
 import { writeRoute } from './route.ts';
-import { RouteTable, Unexecuted } from './routes.tsx';
+import { RouteTable, Unexecuted } from '../../web/page/routes.tsx';
 import { CommandLine } from './text.tsx';
 
 /** Seeds that take this many times the median are worth a look. */

@@ -8,13 +8,13 @@ import type {
   Violation,
 } from '../../sim/engine/index.ts';
 import { locationText } from '../../sim/engine/source-location.ts';
-import { stepFaultEvent } from '../../sim/web/end-states.ts';
-import type { Crash, DifferingPart, Pattern, SerialEvidence } from '../../sim/web/index.ts';
+import { stepFaultEvent } from '../../web/end-states.ts';
+import type { Crash, DifferingPart, Pattern, SerialEvidence } from '../../web/index.ts';
 import { counted } from '../numbers.ts';
 import { cut } from '../printable.ts';
 import type { ReportedFinding, SourceExcerpt } from '../result.ts';
 import { answerText, invocationText, stepText } from '../words/counterexample.ts';
-import { type EndStateGrid, gridOf } from '../words/end-states.ts';
+import { type EndStateGrid, gridOf } from '../../web/reports/end-states.ts';
 import { packageRelative, packageRelativeText } from '../words/locations.ts';
 import { crashFix, duplicateFix, remedies } from '../words/patterns.ts';
 import { repetitionText } from '../words/slice.ts';

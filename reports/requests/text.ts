@@ -2,7 +2,7 @@
 import { moment } from '../numbers.ts';
 import { indented, type Style, wrapped } from '../style.ts';
 import { packageRelativeText, shortLocationText } from '../words/locations.ts';
-import { gridLines } from './end-states.ts';
+import { gridLines } from '../../web/reports/end-state-tables.ts';
 import { listingsOf, type RequestRow, type RequestTable } from './table.ts';
 
 /** The width for files and pipes. */

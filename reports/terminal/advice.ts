@@ -3,11 +3,11 @@
 import { didYouMean } from '../../sim/check/names/nearest.ts';
 import type { Outcome, SweepReason, UndeliveredMessage } from '../../sim/engine/index.ts';
 import { protocolsOf, soleProtocol } from '../../sim/engine/scenario/machines/spec.ts';
-import { previewSeed } from '../../sim/web/races/results.ts';
+import { previewSeed } from '../../web/races/results.ts';
 import type { Result } from '../result.ts';
-import { varyingAdvice } from '../words/covered.ts';
+import { varyingAdvice } from '../../web/reports/covered.ts';
 import { missingFactsAdvice } from '../words/facts.ts';
-import { initCommand, untestedAdvice } from '../words/routes.ts';
+import { initCommand, untestedAdvice } from '../../web/reports/routes.ts';
 
 /** With this many seeds, more seeds will not help. */
 const SEEDS_MANY = 1000;

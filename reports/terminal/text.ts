@@ -5,9 +5,9 @@ import { isMaelstromNode, protocolsOf } from '../../sim/engine/scenario/machines
 import { neverDelivered } from '../../sim/engine/search/undelivered.ts';
 import { locationText } from '../../sim/engine/source-location.ts';
 import { hasBrokenClient } from '../../sim/engine/verdict/reason.ts';
-import { previewSeed, raceCoveragesOf } from '../../sim/web/races/results.ts';
+import { previewSeed, raceCoveragesOf } from '../../web/races/results.ts';
 import { compact, counted, duration, formatSeeds, grouped, moment, virtual } from '../numbers.ts';
-import { endStateParagraphs } from '../requests/end-states.ts';
+import { endStateParagraphs } from '../../web/reports/end-state-tables.ts';
 import {
   countViolations,
   isNew,
@@ -21,15 +21,15 @@ import {
 import { indented, type Reporter, type Style, spoken, wrapped } from '../style.ts';
 import { absenceLines } from '../words/absences.ts';
 import { noFailoverLines } from '../words/attacks.ts';
-import { coveredLines, idleLines } from '../words/covered.ts';
+import { coveredLines, idleLines } from '../../web/reports/covered.ts';
 import { causeLines, differenceText } from '../words/difference.ts';
-import { areAlikeEndStates } from '../words/end-states.ts';
+import { areAlikeEndStates } from '../../web/reports/end-states.ts';
 import { engineLimits } from '../words/engines.ts';
 import { cureOf, leaseHint, leaseLines } from '../words/leases.ts';
 import { gradingText } from '../words/maelstrom.ts';
-import { omissionLines, unusedIgnoreLines } from '../words/omissions.ts';
+import { omissionLines, unusedIgnoreLines } from '../../web/reports/omissions.ts';
 import { outageLines } from '../words/outages.ts';
-import { progressLines } from '../words/progress.ts';
+import { progressLines } from '../../web/reports/progress.ts';
 import { knownBugLines, notPromisedLines } from '../words/promises.ts';
 import { idleFaultText, reasonText, undeliveredText } from '../words/reasons.ts';
 import { shownLines } from '../words/shown.ts';

@@ -2,7 +2,7 @@
 
 import { isFileCall } from '../../sim/engine/explain/notes.ts';
 import type { CounterexampleStep, Operation, TraceEventOf } from '../../sim/engine/index.ts';
-import { stepFaultEvent, stepFaultText } from '../../sim/web/end-states.ts';
+import { stepFaultEvent, stepFaultText } from '../../web/end-states.ts';
 import { counted, span } from '../numbers.ts';
 import { faultBegan, faultEnded, listed } from './faults.ts';
 import { bytesText, fieldsText, lossTexts, messageText } from './messages.ts';

@@ -2,7 +2,7 @@
 
 import type { Operation, Violation } from '../../sim/engine/index.ts';
 import { endingText } from '../../sim/engine/verdict/fatal-errors.ts';
-import type { Crash, HangEvidence, InvolvedRequest, SerialEvidence } from '../../sim/web/index.ts';
+import type { Crash, HangEvidence, InvolvedRequest, SerialEvidence } from '../../web/index.ts';
 import { counted } from '../numbers.ts';
 import { listed } from './faults.ts';
 import { packageRelativeText } from './locations.ts';

@@ -2,7 +2,7 @@
 
 import type { DataStore } from '../../sim/engine/index.ts';
 import { isFatal } from '../../sim/engine/verdict/fatal-errors.ts';
-import type { Crash, Pattern } from '../../sim/web/index.ts';
+import type { Crash, Pattern } from '../../web/index.ts';
 
 interface Remedy {
   readonly about: string;

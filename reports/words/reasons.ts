@@ -4,10 +4,10 @@ import { groupBy } from '../../sim/check/collections.ts';
 import type { RunReason, SweepReason, UndeliveredMessage } from '../../sim/engine/index.ts';
 import { locationText } from '../../sim/engine/source-location.ts';
 import { counted, duration, grouped, moment, percent, virtual } from '../numbers.ts';
-import { idleFieldsText } from './covered.ts';
+import { idleFieldsText } from '../../web/reports/covered.ts';
 import { missingFactsText } from './facts.ts';
 import { listed } from './faults.ts';
-import { abridged, untestedText } from './routes.ts';
+import { abridged, untestedText } from '../../web/reports/routes.ts';
 
 export function reasonText(reason: RunReason | SweepReason): string {
   switch (reason.type) {

@@ -5,7 +5,7 @@ import { isClusterOfPrograms, type ServiceReason } from '../../sim/engine/scenar
 import { entriesOf } from '../../sim/engine/scenario/machines/spec.ts';
 import { findReplicas } from '../../sim/engine/scenario/replicas/replicas.ts';
 import { gainsFromEffort } from '../../sim/engine/search/effort.ts';
-import { briefList } from '../../sim/web/end-states.ts';
+import { briefList } from '../../web/end-states.ts';
 import { counted, duration } from '../numbers.ts';
 import type { Result } from '../result.ts';
 import { listed } from './faults.ts';

@@ -17,7 +17,7 @@ import {
 } from '../../sim/check/index.ts';
 import type { Check } from '../../sim/engine/index.ts';
 import { throughout } from '../../sim/engine/scenario/catalogue/obligation.ts';
-import { serialEquivalenceCheck } from '../../sim/web/evidence.ts';
+import { serialEquivalenceCheck } from '../../sim/http/evidence.ts';
 import { progress } from './progress.ts';
 
 const isLinearizable: Check = {
@@ -71,7 +71,7 @@ const isSeriallyEquivalent: Check = {
     'The system gives the same answers, and ends in the same state, as if it got the operations one at a time.',
   kind: 'history',
   fits: ({ model }) => model === 'self',
-  // It takes further runs, which `sim/web/races` performs.
+  // It takes further runs, which `web/races` performs.
   judge: () => passed,
 };
 

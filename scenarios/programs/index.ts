@@ -3,7 +3,7 @@ import { programClients } from '../../protocols/clients.ts';
 import { defineWorkload } from '../../sim/engine/scenario/catalogue/workload.ts';
 import { keepsLeases } from '../../sim/programs/functions/checks.ts';
 import { createMutexWorkload } from '../../sim/programs/functions/workloads.ts';
-import { httpChecks, httpMachineKinds, httpWorkload, patientAnswers } from '../../sim/web/http/index.ts';
+import { httpChecks, httpMachineKinds, httpWorkload, patientAnswers } from '../../sim/http/index.ts';
 
 const none = defineWorkload<unknown>({
   name: 'none',

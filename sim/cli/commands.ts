@@ -32,7 +32,7 @@ export const commands: CommandTable = {
   },
   try: {
     about: 'Send requests to your service once, and see what they do',
-    load: async () => (await import('./try.ts')).tryCommand,
+    load: async () => (await import('../../web/try/command.ts')).tryCommand,
   },
   list: {
     about: 'Browse the built-in protocols, scenarios and checks',

@@ -18,7 +18,7 @@ import {
 import { withEntries } from '../engine/scenario/catalogue/catalogue.ts';
 import { readValue } from '../engine/scenario/notation/source.ts';
 import { problemLines } from '../engine/scenario/problem.ts';
-import { masked } from '../programs/secrets/secrets.ts';
+import { masked } from '../platform/secrets/secrets.ts';
 import { ModuleError } from '../sandbox/modules/module-error.ts';
 import { loadCatalogue, type Resolved } from '../sweep/load/catalogue.ts';
 import type { ScenarioExtension } from '../sweep/load/define-scenario.ts';

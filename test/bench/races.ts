@@ -4,7 +4,7 @@ import { execFileSync } from 'node:child_process';
 import { cpSync, existsSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import type { Operation } from '../../sim/check/index.ts';
-import type { RaceResults } from '../../sim/web/races/results.ts';
+import type { RaceResults } from '../../web/races/results.ts';
 import { processorSeconds, sideBySide } from './processor-time.ts';
 
 type Skerry = typeof import('../../sim/main.ts');

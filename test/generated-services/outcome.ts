@@ -1,8 +1,8 @@
 /** Compares the verdict of a sweep with the label of its service. */
 import type { Violation } from '../../sim/check/index.ts';
 import { propertiesOf } from '../../sim/check/plain.ts';
-import type { EndState, EndStateEvidence } from '../../sim/web/end-states.ts';
-import type { ChangedData, SerialEvidence } from '../../sim/web/evidence.ts';
+import type { EndState, EndStateEvidence } from '../../web/end-states.ts';
+import type { ChangedData, SerialEvidence } from '../../sim/http/evidence.ts';
 import { features } from './catalogue/features.ts';
 import { noises } from './catalogue/noise.ts';
 import type { Label } from './spec.ts';

@@ -1,5 +1,5 @@
 /** How often skerry was wrong, and how often it may be. */
-import { excuseTable } from '../../sim/web/races/judge/excuses.ts';
+import { excuseTable } from '../../web/races/judge/excuses.ts';
 import { isRight, type Outcome } from './outcome.ts';
 import type { Measurement } from './sweep.ts';
 

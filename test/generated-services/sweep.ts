@@ -5,7 +5,7 @@ import { once } from 'node:events';
 import { existsSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
-import type { Omission } from '../../sim/web/races/results.ts';
+import type { Omission } from '../../web/races/results.ts';
 import { isRight, judge, type Outcome, type ReportedViolation } from './outcome.ts';
 import { writeService } from './scenario.ts';
 import { labelOf, nameOf, type Spec } from './spec.ts';

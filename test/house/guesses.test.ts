@@ -1,4 +1,4 @@
-/** The code that starts and learns a service guesses from words in one place only: the table in `sim/web/guesses.ts`. */
+/** The code that starts and learns a service guesses from words in one place only: the table in `sim/http/guesses.ts`. */
 import { readFileSync } from 'node:fs';
 import ts from 'typescript';
 import { expect, test } from 'vitest';
@@ -6,11 +6,11 @@ import { filesIn } from '../../sim/platform/program-hash.ts';
 import { each, lineOf, type Source, sourceOf } from './source.ts';
 
 const folders = [
-  'sim/init/learn/',
-  'sim/web/routes/',
+  'web/init/learn/',
+  'web/routes/',
   'sim/init/reading/',
   'sim/init/stack/',
-  'sim/init/draft/',
+  'web/init/draft/',
   'sim/cli/init/',
 ];
 
@@ -82,7 +82,7 @@ function guessesIn({ path, tree }: Source): string[] {
       .match(/[a-z]{3,}/g);
     const word = words?.find((other) => !exemptWords.includes(other));
     if (word !== undefined && !ts.findAncestor(node, isExempt))
-      complaints.push(`${path}:${lineOf(tree, node)}: a guess about "${word}" belongs in sim/web/guesses.ts`);
+      complaints.push(`${path}:${lineOf(tree, node)}: a guess about "${word}" belongs in sim/http/guesses.ts`);
   });
   return complaints;
 }
@@ -91,7 +91,7 @@ test('no regular expression outside the table guesses from words', async () => {
   const paths = (await Promise.all(folders.map((folder) => filesIn(folder))))
     .flat()
     .filter((path) => !exemptFiles.some((part) => path.includes(part)));
-  expect(paths).toContain('sim/init/learn/learner.ts');
+  expect(paths).toContain('web/init/learn/learner.ts');
   const sources = paths.map((path) =>
     sourceOf(path, readFileSync(new URL(`../../${path}`, import.meta.url), 'utf8')),
   );
@@ -100,7 +100,7 @@ test('no regular expression outside the table guesses from words', async () => {
 
 test.each(['/coupon|voucher/i.test(name)', "new RegExp('^coupon')"])('the rule notices %s', (text) => {
   expect(guessesIn(sourceOf('sim/a.ts', text))).toEqual([
-    'sim/a.ts:1: a guess about "coupon" belongs in sim/web/guesses.ts',
+    'sim/a.ts:1: a guess about "coupon" belongs in sim/http/guesses.ts',
   ]);
 });
 

@@ -5,12 +5,12 @@ import {
   hasFailedMigration,
   isEmptyUpdate,
   rateLimitAdvice,
-} from '../../sim/cli/init/advice.ts';
-import { accountLines } from '../../sim/cli/init/summary.ts';
+} from '../../web/init/advice.ts';
+import { accountLines } from '../../web/init/summary.ts';
 import type { Problem } from '../../sim/engine/scenario/problem.ts';
-import { writtenSignIn } from '../../sim/init/learn/scenario/written.ts';
+import { writtenSignIn } from '../../web/init/learn/scenario/written.ts';
 import { missedAmong } from '../../sim/init/reading/environment.ts';
-import { refusalHint } from '../../sim/web/http/workload/set-up.ts';
+import { refusalHint } from '../../sim/http/workload/set-up.ts';
 import { routeNamed } from './learn/fake-service.ts';
 
 test('a rate limit is not to be raised under env without a variable, nor to be accepted in a login', () => {

@@ -2,7 +2,7 @@
 
 import type { Interruption } from '../../sim/engine/scenario/interruption.ts';
 import type { ScenarioValue } from '../../sim/main.ts';
-import type { Pattern } from '../../sim/web/explain/patterns.ts';
+import type { Pattern } from '../../web/explain/patterns.ts';
 import { inPackages } from './installed.ts';
 
 interface RaceRequest {

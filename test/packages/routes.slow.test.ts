@@ -3,9 +3,9 @@
 import { Session } from 'node:inspector';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { World } from '../../sim/engine/world/world.ts';
-import { parsed, type Received } from '../../sim/web/http/messages.ts';
-import { RouteFinder } from '../../sim/web/routes/finder.ts';
-import { type ServiceRoute, titleOf } from '../../sim/web/routes/route.ts';
+import { parsed, type Received } from '../../sim/http/messages.ts';
+import { RouteFinder } from '../../sim/http/routes/finder.ts';
+import { type ServiceRoute, titleOf } from '../../sim/http/routes/route.ts';
 import { assertBody } from '../results.ts';
 import { hasPackages, inPackages, withoutPackages } from './installed.ts';
 

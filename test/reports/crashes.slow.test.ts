@@ -1,7 +1,7 @@
 /** Crashes, hangs and races inside packages are reported with their requests and their code. */
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { omissionLines, unusedIgnoreLines } from '../../reports/words/omissions.ts';
+import { omissionLines, unusedIgnoreLines } from '../../web/reports/omissions.ts';
 import type { ScenarioValue } from '../../sim/main.ts';
 import { projectOf } from '../programs/process/projects.ts';
 import { check } from '../results.ts';

@@ -1,11 +1,11 @@
 /** What a row in a table of end states shows. */
 
 import { expect, test } from 'vitest';
-import { gridLines } from '../../reports/requests/end-states.ts';
+import { gridLines } from '../../web/reports/end-state-tables.ts';
 import type { Result } from '../../reports/result.ts';
 import { plainStyle } from '../../reports/style.ts';
-import { endStateSummaries, gridOf } from '../../reports/words/end-states.ts';
-import type { EndState, ShownEffect } from '../../sim/web/end-states.ts';
+import { endStateSummaries, gridOf } from '../../web/reports/end-states.ts';
+import type { EndState, ShownEffect } from '../../web/end-states.ts';
 
 const added = (
   place: string,

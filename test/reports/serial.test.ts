@@ -3,11 +3,11 @@
 import { expect, test } from 'vitest';
 import { plainStyle } from '../../reports/style.ts';
 import { counterexampleLines, violationText } from '../../reports/terminal/counterexample.ts';
-import { omissionLines } from '../../reports/words/omissions.ts';
+import { omissionLines } from '../../web/reports/omissions.ts';
 import type { Outcome } from '../../sim/engine/index.ts';
 import type { Change } from '../../sim/engine/world/programs/changes.ts';
-import { violationOf } from '../../sim/web/races/judge/violation.ts';
-import type { Call } from '../../sim/web/races/observation.ts';
+import { violationOf } from '../../web/races/judge/violation.ts';
+import type { Call } from '../../web/races/observation.ts';
 import { counterexampleOf } from '../counterexample.ts';
 import { added } from '../web/races/behaviours.ts';
 import { access, call, judged, row, seen } from '../web/races/observations.ts';

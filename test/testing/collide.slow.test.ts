@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { type CollideOptions, collide } from '../../sim/main.ts';
 import { scheduleOf } from '../../sim/testing/simulate/test-requests.ts';
-import { interleavings } from '../../sim/web/races/kinds/schedules.ts';
+import { interleavings } from '../../web/races/kinds/schedules.ts';
 import { hasServers } from '../programs/databases/servers.ts';
 import { projectOf } from '../programs/process/projects.ts';
 import { assertBody } from '../results.ts';

@@ -79,7 +79,7 @@ async function initCommand(given: ParsedArgs, context: CommandContext): Promise<
   const budgetMs = milliseconds('budget', given.text('budget') ?? budgetDefault)!;
   const start = path !== undefined && isStartCommand(path) ? path : undefined;
   const learn = async (folder: string, file: string, findProject: () => ServiceProject) => {
-    const { initService } = await import('./service.ts');
+    const { initService } = await import('../../../web/init/service.ts');
     return initService({ folder, file, findProject }, terminal, { budgetMs, signal });
   };
   const single = (found: NodeCommand | UsageError) => {

@@ -8,7 +8,7 @@ import { asRegression, type Scenario, type Violation } from '../../engine/index.
 import { causeOf } from '../../engine/run/judging/causes.ts';
 import { joinPath } from '../../platform/paths.ts';
 import { UsageError, unwritable } from '../../platform/usage-error.ts';
-import { masked } from '../../programs/secrets/secrets.ts';
+import { masked } from '../../platform/secrets/secrets.ts';
 import { near } from '../../sandbox/modules/module-error.ts';
 import type { Baseline, NamedFinding } from '../../sweep/findings/baseline.ts';
 import { isFailureFile } from '../../sweep/findings/failure-file.ts';
@@ -22,7 +22,7 @@ import { mergeReports } from '../../sweep/runner/merge.ts';
 import { runOne } from '../../sweep/runner/one-run.ts';
 import { reproduce, sourceOf } from '../../sweep/runner/reproduce.ts';
 import { withWorkerPool } from '../../sweep/runner/worker-pool.ts';
-import { withPremiseOf, withSeenPremise } from '../../web/races/premise.ts';
+import { withPremiseOf, withSeenPremise } from '../../../web/races/premise.ts';
 import { jobCount, quoted, seedChoice, shellWord } from '../arguments.ts';
 import type { Command, CommandContext, ParsedArgs } from '../command.ts';
 import { type ExitCode, exitCodes } from '../exit.ts';

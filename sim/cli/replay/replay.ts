@@ -4,7 +4,7 @@ import { logLines, printable, type ReportedFinding, stateText, statusOf } from '
 import { buildFinding, judgeSweep, operationLine, type Sweep } from '../../engine/index.ts';
 import { effortDefault } from '../../engine/search/effort.ts';
 import { fileTrouble, UsageError } from '../../platform/usage-error.ts';
-import { masked } from '../../programs/secrets/secrets.ts';
+import { masked } from '../../platform/secrets/secrets.ts';
 import { readFailure, saveFailure } from '../../sweep/findings/failure-file.ts';
 import { identify } from '../../sweep/findings/identity.ts';
 import { sourcesOf } from '../../sweep/findings/sources.ts';
@@ -142,8 +142,8 @@ async function withFinalTimes(
   options: ReproduceOptions,
 ): Promise<[Loaded, string]> {
   if (loaded.scenario.saved === undefined) return [loaded, seed];
-  const [scenario, own] = asOwnRun({ loaded, outcome: await runOnce(loaded, seed, options) });
-  return [{ ...loaded, scenario }, own];
+  const [scenario, playedSeed] = asOwnRun({ loaded, outcome: await runOnce(loaded, seed, options) });
+  return [{ ...loaded, scenario }, playedSeed];
 }
 
 const isInspected = (given: ParsedArgs): boolean => given.flag('inspect') || given.flag('pause-at');

@@ -154,7 +154,7 @@ async function runCommand(given: ParsedArgs, commandContext: CommandContext): Pr
   }
   const named = await whileLoading(commandContext.terminal, () => loadScenarios(given.positional, plan));
   const routes = given.list('route');
-  const chosen = routes.length > 0 ? (await import('./limit.ts')).limited(named, routes) : named;
+  const chosen = routes.length > 0 ? (await import('../../../web/sweep/route-option.ts')).limited(named, routes) : named;
   const scenarios = [];
   for (const loaded of chosen) scenarios.push(await failingRun(loaded, commandContext));
   const output = new ResultPrinter(given, commandContext.terminal, scenarios);

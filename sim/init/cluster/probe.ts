@@ -5,22 +5,22 @@ import { distinctBy, groupBy } from '../../check/collections.ts';
 import type { Clients } from '../../engine/run/drivers/clients.ts';
 import type { Machine } from '../../engine/world/machines/machine.ts';
 import type { InspectedThread, ProgramInspector } from '../../engine/world/programs/inspector.ts';
-import { CookieJar } from '../../web/http/client/cookies.ts';
-import { deliver, type Sender } from '../../web/http/client/exchange.ts';
-import { patienceFor, sendPatiently } from '../../web/http/client/patience.ts';
-import type { Replica } from '../../web/http/client/replicas.ts';
+import { CookieJar } from '../../http/client/cookies.ts';
+import { deliver, type Sender } from '../../http/client/exchange.ts';
+import { patienceFor, sendPatiently } from '../../http/client/patience.ts';
+import type { Replica } from '../../http/client/replicas.ts';
 import {
   excerptOf,
   type Received,
   type ResponseCondition,
   type ResponseMeanings,
-} from '../../web/http/messages.ts';
-import { fill } from '../../web/http/requests/fill.ts';
-import { type RouteName, titleOf } from '../../web/http/requests/routes.ts';
-import { meets } from '../../web/http/responses/conditions.ts';
-import { placeOf } from '../../web/http/responses/replies.ts';
-import { connectionOf } from '../../web/http/workload/user.ts';
-import { RouteFinder } from '../../web/routes/finder.ts';
+} from '../../http/messages.ts';
+import { fill } from '../../http/requests/fill.ts';
+import { type RouteName, titleOf } from '../../http/requests/routes.ts';
+import { meets } from '../../http/responses/conditions.ts';
+import { placeOf } from '../../http/responses/replies.ts';
+import { connectionOf } from '../../http/workload/user.ts';
+import { RouteFinder } from '../../http/routes/finder.ts';
 import { type Clues, getCandidates, putCandidates, type RequestGuess } from './candidates.ts';
 import { absenceIn, leaderIn, refusalIn } from './meanings.ts';
 import type { ExampleRequest } from './readme.ts';

@@ -4,7 +4,7 @@ import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { joinPath } from '../../platform/paths.ts';
 import { isFile, manifestIn } from '../../programs/commands/files.ts';
 import { takeOption } from '../../programs/commands/shell.ts';
-import { parsed } from '../../web/http/messages.ts';
+import { parsed } from '../../http/messages.ts';
 import { commandsOf, unquoted } from './shell-script.ts';
 import { isForClients, words } from './words.ts';
 

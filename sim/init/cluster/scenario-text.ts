@@ -2,8 +2,8 @@
 
 import { stringify } from 'yaml';
 import { distinctBy } from '../../check/collections.ts';
-import { titleOf } from '../../web/http/requests/routes.ts';
-import { escapeTemplate } from '../../web/http/template.ts';
+import { titleOf } from '../../http/requests/routes.ts';
+import { escapeTemplate } from '../../http/template.ts';
 import type { NodeCommand } from '../reading/scripts.ts';
 import type { RequestGuess } from './candidates.ts';
 import { entryOf } from './cluster.ts';

@@ -3,7 +3,7 @@
 import { existsSync, readdirSync, statSync } from 'node:fs';
 import { joinPath } from '../../platform/paths.ts';
 import { foldersBelow, isFile, isFolder, manifestIn } from '../../programs/commands/files.ts';
-import { guesses } from '../../web/guesses.ts';
+import { guesses } from '../../http/guesses.ts';
 import type { Code } from './code.ts';
 import type { Container } from './compose.ts';
 import { type Database, settingOf, usualDatabases } from './environment.ts';

@@ -9,7 +9,7 @@ import { type GoLaunch, mainFilesIn } from '../../programs/commands/go.ts';
 import { isGoLaunch, launchesOf, type ProgramLaunch } from '../../programs/commands/launches.ts';
 import { CommandError, NeedsShell } from '../../programs/commands/shell.ts';
 import { preloadsOf } from '../../programs/process/node-arguments.ts';
-import { type Guess, guesses } from '../../web/guesses.ts';
+import { type Guess, guesses } from '../../http/guesses.ts';
 
 export { isFile };
 

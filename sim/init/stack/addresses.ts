@@ -1,5 +1,5 @@
 /** Points the variables with which services find each other at their machines. */
-import { guesses, wordsOf } from '../../web/guesses.ts';
+import { guesses, wordsOf } from '../../http/guesses.ts';
 import { settingOf } from '../reading/environment.ts';
 import type { EnvironmentVariables } from '../reading/scripts.ts';
 import type { Addressee } from './member.ts';

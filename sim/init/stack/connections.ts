@@ -1,5 +1,5 @@
 /** Finds out to which databases a member of a stack connects, and by which variables. */
-import { guesses, wordsOf } from '../../web/guesses.ts';
+import { guesses, wordsOf } from '../../http/guesses.ts';
 import { findDatabases, serviceOfImage } from '../reading/databases.ts';
 import { type Database, settingOf, usualPorts } from '../reading/environment.ts';
 import { isAt, isLocalHost, isNamedAfter } from './addresses.ts';

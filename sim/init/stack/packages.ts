@@ -4,7 +4,7 @@ import { parseDocument } from 'yaml';
 import { propertiesOf } from '../../check/plain.ts';
 import { UsageError } from '../../platform/usage-error.ts';
 import { foldersBelow, isFile, textIn } from '../../programs/commands/files.ts';
-import { guesses } from '../../web/guesses.ts';
+import { guesses } from '../../http/guesses.ts';
 import type { Code } from '../reading/code.ts';
 import { findDatabases } from '../reading/databases.ts';
 import { codeOf } from '../reading/project.ts';

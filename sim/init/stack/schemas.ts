@@ -2,7 +2,7 @@
 import { isCommand } from '../../engine/scenario/machines/command.ts';
 import { foldersBelow, textIn } from '../../programs/commands/files.ts';
 import { connectedDatabases, partForDatabase } from '../../programs/databases/sql-migrations.ts';
-import { guesses } from '../../web/guesses.ts';
+import { guesses } from '../../http/guesses.ts';
 import { preparations, scriptsAt } from '../reading/databases.ts';
 import { asRelative, migrationCommands, readManifest, runnable } from '../reading/scripts.ts';
 import { isNamedAfter } from './addresses.ts';

@@ -5,7 +5,7 @@ import { parseEnv } from 'node:util';
 import { joinPath } from '../../platform/paths.ts';
 import { sha256 } from '../../platform/program-hash.ts';
 import { isFile, textIn } from '../../programs/commands/files.ts';
-import { guesses } from '../../web/guesses.ts';
+import { guesses } from '../../http/guesses.ts';
 import type { Code } from '../reading/code.ts';
 import { interpolated } from '../reading/compose.ts';
 import { confidential, plausibleValue, settingOf } from '../reading/environment.ts';

@@ -15,10 +15,10 @@ import { check } from '../../engine/scenario/notation/issues.ts';
 import { map, nameOf, text } from '../../engine/scenario/notation/values.ts';
 import { readYaml } from '../../engine/scenario/notation/yaml.ts';
 import { relativePath } from '../../platform/paths.ts';
-import { masked, unmasked } from '../../programs/secrets/secrets.ts';
+import { masked, unmasked } from '../../platform/secrets/secrets.ts';
 import { fileProblem, ModuleError, near } from '../../sandbox/modules/module-error.ts';
 import { writeWhole } from '../../sandbox/modules/whole-file.ts';
-import { detailsWithSuccess, endStateKind } from '../../web/end-states.ts';
+import { detailsWithSuccess, endStateKind } from '../../../web/end-states.ts';
 import { type FindingSubject, fileNamed } from './subject.ts';
 import { haveSameRoutes, isSameBug, likenessOf, type Traits, traitsOf } from './traits.ts';
 

@@ -4,7 +4,7 @@ import type { FailureFate, FailureSighting, RepeatedRun } from '../../../reports
 import { hasSameFaults, mayShow } from '../../check/cause.ts';
 import type { Outcome, Shrunk, Violation } from '../../engine/index.ts';
 import { causeOf } from '../../engine/run/judging/causes.ts';
-import { hasSameSymptom } from '../../web/races/symptoms.ts';
+import { hasSameSymptom } from '../../../web/races/symptoms.ts';
 import type { Failure } from './failure-file.ts';
 import { isSettled } from './identity.ts';
 

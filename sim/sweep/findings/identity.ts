@@ -13,7 +13,7 @@ import {
 } from '../../engine/index.ts';
 import { causeOf, classesOf, isTolerated } from '../../engine/run/judging/causes.ts';
 import { incidentOf } from '../../engine/run/settings/incidents.ts';
-import { hasSameSymptom } from '../../web/races/symptoms.ts';
+import { hasSameSymptom } from '../../../web/races/symptoms.ts';
 import type { Baseline } from './baseline.ts';
 import type { FindingSubject } from './subject.ts';
 

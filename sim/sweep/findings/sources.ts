@@ -5,7 +5,7 @@ import type { Counterexample, Finding, SourceLocation, Violation } from '../../e
 import { locationText } from '../../engine/source-location.ts';
 import { shippedPath } from '../../platform/installation.ts';
 import { readSource } from '../../sandbox/modules/whole-file.ts';
-import type { Pattern } from '../../web/explain/patterns.ts';
+import type { Pattern } from '../../../web/explain/patterns.ts';
 
 /** Longer lines are cut off, since they probably come from a bundle. */
 const lengthMax = 300;

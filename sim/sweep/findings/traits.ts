@@ -8,8 +8,8 @@ import { propertiesOf } from '../../check/plain.ts';
 import type { Scenario } from '../../engine/scenario/scenario.ts';
 import { relativePath } from '../../platform/paths.ts';
 import { readSource } from '../../sandbox/modules/whole-file.ts';
-import { planRequests, stepsOf } from '../../web/http/requests/plan.ts';
-import { lineOf, titleOf } from '../../web/http/requests/routes.ts';
+import { planRequests, stepsOf } from '../../http/requests/plan.ts';
+import { lineOf, titleOf } from '../../http/requests/routes.ts';
 import { hashOf } from './failure-file.ts';
 
 export type Traits = Pick<

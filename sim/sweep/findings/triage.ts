@@ -23,8 +23,8 @@ import { causeOf, focusedOn } from '../../engine/run/judging/causes.ts';
 import { incidentOf } from '../../engine/run/settings/incidents.ts';
 import { shellWord } from '../../platform/shell.ts';
 import { near } from '../../sandbox/modules/module-error.ts';
-import { leavesDamage } from '../../web/races/judge/harm.ts';
-import { symptomOf } from '../../web/races/symptoms.ts';
+import { leavesDamage } from '../../../web/races/judge/harm.ts';
+import { symptomOf } from '../../../web/races/symptoms.ts';
 import type { Baseline } from './baseline.ts';
 import {
   distinctIn,

@@ -6,7 +6,7 @@ import { callsFunctions } from '../../engine/scenario/cluster.ts';
 import type { Programs } from '../../engine/scenario/index.ts';
 import { protocolsOf, runsProcesses, unnamed } from '../../engine/scenario/machines/spec.ts';
 import { isModulePath } from '../../engine/scenario/module-path.ts';
-import { noteProject } from '../../programs/secrets/secrets.ts';
+import { noteProject } from '../../platform/secrets/secrets.ts';
 import { type CatalogueOptions, type Resolved, withProtocol } from './protocols.ts';
 
 export type { Resolved };

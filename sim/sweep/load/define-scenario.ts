@@ -3,10 +3,10 @@
 import type { z } from 'zod';
 import type { WrittenMachine } from '../../engine/scenario/machines/section.ts';
 import type { WrittenScenario } from '../../engine/scenario/notation/schema.ts';
-import type { requestKeys } from '../../web/http/requests/notation.ts';
-import type { balancerSchema, mockSchema } from '../../web/http/servers/notation.ts';
-import type { serialKeys } from '../../web/races/notation.ts';
-import type { premise } from '../../web/races/premise-notation.ts';
+import type { requestKeys } from '../../http/requests/notation.ts';
+import type { balancerSchema, mockSchema } from '../../http/servers/notation.ts';
+import type { serialKeys } from '../../../web/races/notation.ts';
+import type { premise } from '../../../web/races/premise-notation.ts';
 
 /** A scenario as you write it in a file or module. Durations and probabilities are strings, and most keys are optional. */
 export interface ScenarioFile extends WrittenScenario {

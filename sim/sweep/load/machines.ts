@@ -10,9 +10,9 @@ import { sha256 } from '../../platform/program-hash.ts';
 import type { ServerFacts, Servers } from '../../programs/databases/server-facts.ts';
 import type { SharedProjects } from '../../programs/process/process.ts';
 import type { LoadedModule } from '../../sandbox/modules/modules.ts';
-import { clientOn } from '../../web/http/client/on-machine.ts';
-import { balancerProgram } from '../../web/http/servers/balancer.ts';
-import type { BalancerSpec, MockSpec } from '../../web/http/servers/notation.ts';
+import { clientOn } from '../../http/client/on-machine.ts';
+import { balancerProgram } from '../../http/servers/balancer.ts';
+import type { BalancerSpec, MockSpec } from '../../http/servers/notation.ts';
 import { messageReader } from './message-reader.ts';
 import { perPart } from './part-checks.ts';
 import { infrastructureRole, loadCopies } from './programs.ts';
@@ -71,7 +71,7 @@ async function loadEntry(name: string, spec: MachineSpec, context: EntryContext)
     case 'balancer':
       return { role: (current) => infrastructureRole(name, () => balancerProgram(current as BalancerSpec)) };
     case 'mock': {
-      const { mockProgram } = await import('../../web/http/servers/mock.ts');
+      const { mockProgram } = await import('../../http/servers/mock.ts');
       return { role: (current) => infrastructureRole(name, () => mockProgram(current as MockSpec)) };
     }
   }

@@ -6,8 +6,8 @@ import { fileURLToPath } from 'node:url';
 import { gzipSync } from 'node:zlib';
 import type { BuildFailure, Plugin } from 'esbuild';
 import { packageRoot } from '../../platform/installation.ts';
-import { masked } from '../../programs/secrets/secrets.ts';
-import { serialEquivalenceCheck } from '../../web/evidence.ts';
+import { masked } from '../../platform/secrets/secrets.ts';
+import { serialEquivalenceCheck } from '../../http/evidence.ts';
 
 /** The code of a simulator for browsers, or why there is none. */
 export type PageSimulator = { readonly code: string } | { readonly whyNotRunnable: string };

@@ -19,9 +19,9 @@ import type { Guarantee, PageSetup } from '../../../reports/page/cluster/setup.t
 import type { PageData, PageHistory, PageRun, PageSweep } from '../../../reports/page/data.ts';
 import { fitted, slimmed } from '../../../reports/page/excerpt.ts';
 import type { CourseEntry, Lesson } from '../../../reports/page/lesson/lesson.ts';
-import { endStateSummaries } from '../../../reports/words/end-states.ts';
+import { endStateSummaries } from '../../../web/reports/end-states.ts';
 import { engineLimits } from '../../../reports/words/engines.ts';
-import { routeSummaries } from '../../../reports/words/routes.ts';
+import { routeSummaries } from '../../../web/reports/routes.ts';
 import { catalogue as builtIn } from '../../../scenarios/catalogue.ts';
 import {
   type Check,

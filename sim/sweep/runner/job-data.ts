@@ -7,7 +7,7 @@ import type { ShrinkProgress } from '../../engine/search/shrink/shrinker.ts';
 import type { Shrunk } from '../../engine/search/shrink/shrunk.ts';
 import type { Transcripts } from '../../programs/databases/replies.ts';
 import type { Servers } from '../../programs/databases/server-facts.ts';
-import type { ListedRoutes } from '../../web/routes/tested-routes.ts';
+import type { ListedRoutes } from '../../../web/routes/tested-routes.ts';
 import type { LiveJob, LiveView } from './live-job.ts';
 
 /** Shared by all jobs of a sweep. */

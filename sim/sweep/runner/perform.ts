@@ -47,7 +47,7 @@ export async function performJob(job: Job, program: Program, heartbeat?: Heartbe
     return { outcome: withoutRecord(outcome), replies };
   }
   if (job.listsRoutes) {
-    const { routeListing } = await import('../../web/routes/listing.ts');
+    const { routeListing } = await import('../../../web/routes/listing.ts');
     const routes = {};
     const options = () => ({
       ...settings,

@@ -15,7 +15,7 @@ import { asShrunk } from '../../engine/search/shrink/shrunk.ts';
 import { hasTimings } from '../../engine/search/timings.ts';
 import { version } from '../../platform/installation.ts';
 import { sha256 } from '../../platform/program-hash.ts';
-import { withPremiseOf } from '../../web/races/premise.ts';
+import { withPremiseOf } from '../../../web/races/premise.ts';
 import { type Failure, isSameFailedRun, type KeptShrunk, readFailure } from '../findings/failure-file.ts';
 import { fateOf, isOtherFailure, likenessOf } from '../findings/fate.ts';
 import type { Loaded } from '../load/load.ts';

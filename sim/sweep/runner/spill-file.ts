@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { deflateRawSync, inflateRawSync } from 'node:zlib';
 import type { Outcome } from '../../engine/index.ts';
-import type { RaceResults } from '../../web/races/results.ts';
+import type { RaceResults } from '../../../web/races/results.ts';
 
 /** JSON reports have the results of the race finder next to the other fields. */
 type Field = keyof Outcome | keyof RaceResults;

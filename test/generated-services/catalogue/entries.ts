@@ -2,7 +2,7 @@
  * The kinds of entries in the catalogue. Their code is JavaScript as text, which `../program.ts` puts together. It may use `sql`,
  * `Conflict`, and everything in `library.ts`.
  */
-import type { EndState } from '../../../sim/web/end-states.ts';
+import type { EndState } from '../../../web/end-states.ts';
 
 export type Deployment = 'crashes' | 'replicas';
 

@@ -1,11 +1,11 @@
 /** With several services, a fault is put down to the program, the database or the host that has it. */
 import { expect, test } from 'vitest';
-import { missingHostLines } from '../../../sim/cli/init/other-services.ts';
-import { chooseMigrations } from '../../../sim/init/draft/choose-migrations.ts';
-import { missingHosts } from '../../../sim/init/draft/missing-hosts.ts';
-import type { Unreached } from '../../../sim/init/draft/symptoms.ts';
-import type { TriedDraft } from '../../../sim/init/draft/tried.ts';
-import { troubleOf } from '../../../sim/init/draft/trouble.ts';
+import { missingHostLines } from '../../../web/init/other-services.ts';
+import { chooseMigrations } from '../../../web/init/draft/choose-migrations.ts';
+import { missingHosts } from '../../../web/init/draft/missing-hosts.ts';
+import type { Unreached } from '../../../web/init/draft/symptoms.ts';
+import type { TriedDraft } from '../../../web/init/draft/tried.ts';
+import { troubleOf } from '../../../web/init/draft/trouble.ts';
 import type { ServiceProject } from '../../../sim/init/reading/project.ts';
 
 const program = (name: string) => ({

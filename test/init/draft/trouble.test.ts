@@ -1,10 +1,10 @@
 /** The one cause for which a service fails as a whole: how it is found, named and repaired. */
 import { expect, onTestFinished, test } from 'vitest';
 import { troubleLines } from '../../../reports/words/trouble.ts';
-import { tryWithRepairs } from '../../../sim/init/draft/repairs.ts';
-import { holderOf } from '../../../sim/init/draft/symptoms.ts';
-import type { StartResult } from '../../../sim/init/draft/tried.ts';
-import { keepsData, type RouteFates, troubleOf } from '../../../sim/init/draft/trouble.ts';
+import { tryWithRepairs } from '../../../web/init/draft/repairs.ts';
+import { holderOf } from '../../../web/init/draft/symptoms.ts';
+import type { StartResult } from '../../../web/init/draft/tried.ts';
+import { keepsData, type RouteFates, troubleOf } from '../../../web/init/draft/trouble.ts';
 import type { ServiceProject } from '../../../sim/init/reading/project.ts';
 import { workplace } from '../../cli/skerry.ts';
 

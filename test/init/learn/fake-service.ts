@@ -1,17 +1,17 @@
 /** A service that is only a table of functions in the test's own process. The learner can try it without a simulation. */
 
 import { propertiesOf } from '../../../sim/check/plain.ts';
-import { noKnowledge, type ServiceKnowledge } from '../../../sim/init/learn/knowledge.ts';
-import { type GivenRequests, Learner } from '../../../sim/init/learn/learner.ts';
-import type { Reaction, ServiceProbe } from '../../../sim/init/learn/requests/reaction.ts';
-import { TrialSession } from '../../../sim/init/learn/requests/session.ts';
-import { writtenSignIn } from '../../../sim/init/learn/scenario/written.ts';
-import { SessionGate } from '../../../sim/init/learn/sign-in/gate.ts';
-import { SignInSearch } from '../../../sim/init/learn/sign-in/sign-in.ts';
+import { noKnowledge, type ServiceKnowledge } from '../../../web/init/learn/knowledge.ts';
+import { type GivenRequests, Learner } from '../../../web/init/learn/learner.ts';
+import type { Reaction, ServiceProbe } from '../../../web/init/learn/requests/reaction.ts';
+import { TrialSession } from '../../../web/init/learn/requests/session.ts';
+import { writtenSignIn } from '../../../web/init/learn/scenario/written.ts';
+import { SessionGate } from '../../../web/init/learn/sign-in/gate.ts';
+import { SignInSearch } from '../../../web/init/learn/sign-in/sign-in.ts';
 import type { Untyped } from '../../../sim/sandbox/modules/node-internals.ts';
-import { bodyText, type Outgoing, parsed } from '../../../sim/web/http/messages.ts';
-import { classify } from '../../../sim/web/http/responses/classify.ts';
-import type { ServiceRoute } from '../../../sim/web/routes/route.ts';
+import { bodyText, type Outgoing, parsed } from '../../../sim/http/messages.ts';
+import { classify } from '../../../sim/http/responses/classify.ts';
+import type { ServiceRoute } from '../../../sim/http/routes/route.ts';
 
 /** A handler may set the fields of `seen`, such as the tables that it has changed. */
 interface FakeRequest {

@@ -1,8 +1,8 @@
 /** How learning goes on when a request has cost it its worker. */
 import { expect, test } from 'vitest';
-import { noKnowledge, type ServiceKnowledge } from '../../../sim/init/learn/knowledge.ts';
-import { tryInWorker } from '../../../sim/init/learn/service.ts';
-import type { TrialJob } from '../../../sim/init/learn/trial-job.ts';
+import { noKnowledge, type ServiceKnowledge } from '../../../web/init/learn/knowledge.ts';
+import { tryInWorker } from '../../../web/init/learn/service.ts';
+import type { TrialJob } from '../../../web/init/learn/trial-job.ts';
 import type { WatchedWorker } from '../../../sim/sandbox/harness/watched.ts';
 import { learnt } from './fake-service.ts';
 

@@ -2,12 +2,12 @@
 
 import { expect, test } from 'vitest';
 import { plainStyle } from '../../../reports/style.ts';
-import { routeLines } from '../../../sim/cli/init/summary.ts';
-import type { ServiceKnowledge } from '../../../sim/init/learn/knowledge.ts';
-import type { Reaction } from '../../../sim/init/learn/requests/reaction.ts';
-import type { TrialSession } from '../../../sim/init/learn/requests/session.ts';
-import { writtenSignIn } from '../../../sim/init/learn/scenario/written.ts';
-import { MissingRows } from '../../../sim/init/learn/sign-in/missing-rows.ts';
+import { routeLines } from '../../../web/init/summary.ts';
+import type { ServiceKnowledge } from '../../../web/init/learn/knowledge.ts';
+import type { Reaction } from '../../../web/init/learn/requests/reaction.ts';
+import type { TrialSession } from '../../../web/init/learn/requests/session.ts';
+import { writtenSignIn } from '../../../web/init/learn/scenario/written.ts';
+import { MissingRows } from '../../../web/init/learn/sign-in/missing-rows.ts';
 import { routeNamed } from './fake-service.ts';
 
 const columns = ['plan', 'billing.plan'].flatMap((relation) =>

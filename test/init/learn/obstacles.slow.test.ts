@@ -1,11 +1,11 @@
 /** How the learner gets past what a service puts in its way. */
 
 import { expect, test } from 'vitest';
-import { sqliteRoleAdvice } from '../../../sim/cli/init/advice.ts';
-import { coverageOf } from '../../../sim/init/learn/coverage.ts';
-import { Learner } from '../../../sim/init/learn/learner.ts';
-import type { Column } from '../../../sim/init/learn/requests/tables.ts';
-import { workloadOf } from '../../../sim/init/learn/scenario/workload.ts';
+import { sqliteRoleAdvice } from '../../../web/init/advice.ts';
+import { coverageOf } from '../../../web/init/learn/coverage.ts';
+import { Learner } from '../../../web/init/learn/learner.ts';
+import type { Column } from '../../../web/init/learn/requests/tables.ts';
+import { workloadOf } from '../../../web/init/learn/scenario/workload.ts';
 import { type FakeHandler, type FakeHandlers, learnt, sessionWith } from './fake-service.ts';
 
 const flowsOf = async (...given: Parameters<typeof learnt>) =>

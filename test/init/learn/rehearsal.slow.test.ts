@@ -6,8 +6,8 @@ import {
   noKnowledge,
   type ServiceKnowledge,
   unobserved,
-} from '../../../sim/init/learn/knowledge.ts';
-import { Rehearsal } from '../../../sim/init/learn/rehearsal.ts';
+} from '../../../web/init/learn/knowledge.ts';
+import { Rehearsal } from '../../../web/init/learn/rehearsal.ts';
 import { increment, type Process, read } from '../../web/races/memory/steps.ts';
 import { systemOf } from '../../web/races/memory/sweep.ts';
 import { routeNamed } from './fake-service.ts';

@@ -4,16 +4,16 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { beforeEach, expect, test } from 'vitest';
 import { propertiesOf } from '../../../sim/check/plain.ts';
-import { coverageOf } from '../../../sim/init/learn/coverage.ts';
-import { type LearntRequest, noKnowledge, unobserved } from '../../../sim/init/learn/knowledge.ts';
-import { ScenarioFiles } from '../../../sim/init/learn/scenario/files.ts';
-import { workloadText } from '../../../sim/init/learn/scenario/text.ts';
-import { workloadOf } from '../../../sim/init/learn/scenario/workload.ts';
-import { changedRequests, flowsIn, writtenSignIn } from '../../../sim/init/learn/scenario/written.ts';
-import { readService } from '../../../sim/init/learn/service.ts';
+import { coverageOf } from '../../../web/init/learn/coverage.ts';
+import { type LearntRequest, noKnowledge, unobserved } from '../../../web/init/learn/knowledge.ts';
+import { ScenarioFiles } from '../../../web/init/learn/scenario/files.ts';
+import { workloadText } from '../../../web/init/learn/scenario/text.ts';
+import { workloadOf } from '../../../web/init/learn/scenario/workload.ts';
+import { changedRequests, flowsIn, writtenSignIn } from '../../../web/init/learn/scenario/written.ts';
+import { readService } from '../../../web/init/learn/service.ts';
 import { readDraft } from '../../../sim/sweep/load/drafts.ts';
 import { findScenarios } from '../../../sim/sweep/load/scenario-files.ts';
-import type { FullStep } from '../../../sim/web/http/requests/notation.ts';
+import type { FullStep } from '../../../sim/http/requests/notation.ts';
 
 beforeEach(() => {
   const [before, folder] = [process.cwd(), mkdtempSync(join(tmpdir(), 'skerry-test-'))];

@@ -1,6 +1,6 @@
 /** The machines that are drafted for a project with several services. No program is started. */
 import { describe, expect, test } from 'vitest';
-import { shellScriptAdvice } from '../../../sim/cli/init/advice.ts';
+import { shellScriptAdvice } from '../../../web/init/advice.ts';
 import { machineName } from '../../../sim/init/reading/machine-names.ts';
 import { programsOf } from '../../../sim/init/reading/project.ts';
 import { readStack } from '../../../sim/init/stack/machines.ts';

@@ -1,7 +1,7 @@
 import { existsSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { chooseMigrations } from '../../../sim/init/draft/choose-migrations.ts';
+import { chooseMigrations } from '../../../web/init/draft/choose-migrations.ts';
 import type { ServiceProject } from '../../../sim/init/reading/project.ts';
 import { upFiles, upPart } from '../../../sim/programs/databases/sql-migrations.ts';
 import { loadScenario } from '../../../sim/sweep/load/load.ts';

@@ -5,7 +5,7 @@
 
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { coveredLines } from '../../../reports/words/covered.ts';
+import { coveredLines } from '../../../web/reports/covered.ts';
 import type { ScenarioValue } from '../../../sim/main.ts';
 import { loadInput } from '../../../sim/testing/input.ts';
 import { projectOf } from '../../programs/process/projects.ts';

@@ -2,11 +2,11 @@
 import { expect, test } from 'vitest';
 import { getOrCreate } from '../../../sim/check/collections.ts';
 import type { Untyped } from '../../../sim/sandbox/modules/node-internals.ts';
-import { planRequests, type RequestPlan } from '../../../sim/web/http/requests/plan.ts';
-import { signToken } from '../../../sim/web/http/servers/tokens.ts';
-import { Logins } from '../../../sim/web/http/workload/logins.ts';
-import { sendInOrder } from '../../../sim/web/http/workload/set-up.ts';
-import { User } from '../../../sim/web/http/workload/user.ts';
+import { planRequests, type RequestPlan } from '../../../sim/http/requests/plan.ts';
+import { signToken } from '../../../sim/http/servers/tokens.ts';
+import { Logins } from '../../../sim/http/workload/logins.ts';
+import { sendInOrder } from '../../../sim/http/workload/set-up.ts';
+import { User } from '../../../sim/http/workload/user.ts';
 
 const workload = {
   target: 'http://api',

@@ -2,9 +2,9 @@
 import { expect, test } from 'vitest';
 import type { Operation } from '../../../sim/check/index.ts';
 import { propertiesOf } from '../../../sim/check/plain.ts';
-import { shutsDownGracefully } from '../../../sim/web/http/checks.ts';
-import { judgeDeployments } from '../../../sim/web/http/deployments.ts';
-import type { Forwarded, Release } from '../../../sim/web/http/forwarding.ts';
+import { shutsDownGracefully } from '../../../sim/http/checks.ts';
+import { judgeDeployments } from '../../../sim/http/deployments.ts';
+import type { Forwarded, Release } from '../../../sim/http/forwarding.ts';
 
 /** The old replica gets SIGTERM at 10 s, and is killed at 20 s. */
 const old: Release = { host: 'api1', isNew: false, stop: { signalUs: 10_000_000, killUs: 20_000_000 } };

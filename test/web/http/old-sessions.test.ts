@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { OldSessions } from '../../../sim/web/http/workload/old-sessions.ts';
+import { OldSessions } from '../../../sim/http/workload/old-sessions.ts';
 
 test.each([
   ['is locked out if only it is rejected', 'c2 401, c1 200', 1_000, true],

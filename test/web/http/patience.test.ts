@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { Refused, TimedOut } from '../../../protocols/host.ts';
-import type { Delivery } from '../../../sim/web/http/client/exchange.ts';
-import { patienceFor, sendPatiently } from '../../../sim/web/http/client/patience.ts';
+import type { Delivery } from '../../../sim/http/client/exchange.ts';
+import { patienceFor, sendPatiently } from '../../../sim/http/client/patience.ts';
 import { reactionOf } from '../../init/learn/fake-service.ts';
 
 const [refused, late] = [new Refused('ECONNREFUSED'), new TimedOut('no response in time')];

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { outlastingRateLimit } from '../../../sim/web/http/client/rate-limits.ts';
+import { outlastingRateLimit } from '../../../sim/http/client/rate-limits.ts';
 import { reactionOf } from '../../init/learn/fake-service.ts';
 
 test.each([

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from 'vitest';
 import type { ScenarioError, ScenarioValue } from '../../../sim/main.ts';
-import type { SerialEvidence } from '../../../sim/web/evidence.ts';
+import type { SerialEvidence } from '../../../sim/http/evidence.ts';
 import { counterexampleOf } from '../../counterexample.ts';
 import { firstViolation } from '../../first-violation.ts';
 import { projectOf } from '../../programs/process/projects.ts';

@@ -7,7 +7,7 @@ import {
   fillText,
   templateProblem,
   variablesIn,
-} from '../../../sim/web/http/template.ts';
+} from '../../../sim/http/template.ts';
 
 const values = { a: 1, body: { items: ['x'] } };
 

@@ -7,15 +7,15 @@ import { createCatalogue } from '../../../sim/engine/scenario/catalogue/catalogu
 import type { Interruption } from '../../../sim/engine/scenario/interruption.ts';
 import { batchesOf, type SeedPlan } from '../../../sim/engine/search/batches.ts';
 import { writtenBy } from '../../../sim/engine/world/programs/footprints.ts';
-import { planRequests } from '../../../sim/web/http/requests/plan.ts';
-import { serialSupportOf } from '../../../sim/web/http/workload/serial-support.ts';
-import { webPlugin } from '../../../sim/web/plugin.ts';
-import type { Round } from '../../../sim/web/races/experiment.ts';
-import { disturbances, overtakings } from '../../../sim/web/races/kinds/schedules.ts';
-import { type MoveSequence, Moves, valuesOf, withValues } from '../../../sim/web/races/moves.ts';
-import { roundsOf, scriptOf } from '../../../sim/web/races/script.ts';
-import { meetingsOf, walksOf } from '../../../sim/web/races/survey/pairs.ts';
-import type { Profiler } from '../../../sim/web/races/survey/profiles.ts';
+import { planRequests } from '../../../sim/http/requests/plan.ts';
+import { serialSupportOf } from '../../../sim/http/workload/serial-support.ts';
+import { webPlugin } from '../../../web/plugin.ts';
+import type { Round } from '../../../web/races/experiment.ts';
+import { disturbances, overtakings } from '../../../web/races/kinds/schedules.ts';
+import { type MoveSequence, Moves, valuesOf, withValues } from '../../../web/races/moves.ts';
+import { roundsOf, scriptOf } from '../../../web/races/script.ts';
+import { meetingsOf, walksOf } from '../../../web/races/survey/pairs.ts';
+import type { Profiler } from '../../../web/races/survey/profiles.ts';
 import { access, call, footprintOf } from './observations.ts';
 
 const workload = { clients: 3, keys: 2 } as Scenario['workload'];

@@ -1,11 +1,11 @@
 /** Which results of a burst are accepted, on plain data. */
 
 import { describe, expect, test } from 'vitest';
-import { burstOf } from '../../../sim/web/races/judge/copies.ts';
-import { reusesValues, shareLimit, turnsIn } from '../../../sim/web/races/kinds/limits.ts';
-import { isEndless } from '../../../sim/web/races/kinds/refusals.ts';
-import { isDeadlock, silenceUntilFailureUs } from '../../../sim/web/races/lab/stalls.ts';
-import type { Call, Observed } from '../../../sim/web/races/observation.ts';
+import { burstOf } from '../../../web/races/judge/copies.ts';
+import { reusesValues, shareLimit, turnsIn } from '../../../web/races/kinds/limits.ts';
+import { isEndless } from '../../../web/races/kinds/refusals.ts';
+import { isDeadlock, silenceUntilFailureUs } from '../../../web/races/lab/stalls.ts';
+import type { Call, Observed } from '../../../web/races/observation.ts';
 import { access, call, footprintOf, judged, row, seen, verdictOf } from './observations.ts';
 
 const times = <T>(count: number, make: (at: number) => T): T[] =>

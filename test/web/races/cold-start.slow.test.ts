@@ -2,10 +2,10 @@
 
 import { expect, test, vi } from 'vitest';
 import type { Scenario } from '../../../sim/engine/index.ts';
-import { agendaOf } from '../../../sim/web/races/agenda.ts';
-import type { SearchContext } from '../../../sim/web/races/kinds/kind.ts';
-import { Lab } from '../../../sim/web/races/lab/lab.ts';
-import { withValues } from '../../../sim/web/races/moves.ts';
+import { agendaOf } from '../../../web/races/agenda.ts';
+import type { SearchContext } from '../../../web/races/kinds/kind.ts';
+import { Lab } from '../../../web/races/lab/lab.ts';
+import { withValues } from '../../../web/races/moves.ts';
 import { describePairs } from './memory/pairs.ts';
 import { increment, type Service, type Steps, sleep, spawn, until, update, write } from './memory/steps.ts';
 import { regressionVerdictOf, sweepOf, systemOf } from './memory/sweep.ts';

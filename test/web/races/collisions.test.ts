@@ -1,8 +1,8 @@
 /** Which races of two requests the search finds in services in memory, and which designs it accepts. */
 
 import { describe, expect, test } from 'vitest';
-import { coveredLines } from '../../../reports/words/covered.ts';
-import { replayExperiments } from '../../../sim/web/races/replay.ts';
+import { coveredLines } from '../../../web/reports/covered.ts';
+import { replayExperiments } from '../../../web/races/replay.ts';
 import { describePairs, type Pair } from './memory/pairs.ts';
 import type { Process, Reply, Service, Steps } from './memory/steps.ts';
 import {

@@ -8,7 +8,7 @@ import { sourcesOf } from '../../../sim/sweep/findings/sources.ts';
 import { runFully } from '../../../sim/sweep/runner/one-run.ts';
 import { callingThread } from '../../../sim/sweep/runner/perform.ts';
 import { loadInput } from '../../../sim/testing/input.ts';
-import type { ClientMove, Round } from '../../../sim/web/races/experiment.ts';
+import type { ClientMove, Round } from '../../../web/races/experiment.ts';
 import { isRelease } from '../../release.ts';
 import { check } from '../../results.ts';
 

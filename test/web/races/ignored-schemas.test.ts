@@ -1,7 +1,7 @@
 /** Entries of `ignore` that name a table with its schema, as a table of end states does. */
 
 import { expect, test } from 'vitest';
-import { isAccessIgnored, sidesOf } from '../../../sim/web/races/judge/result.ts';
+import { isAccessIgnored, sidesOf } from '../../../web/races/judge/result.ts';
 import { access, row } from './observations.ts';
 
 const inSchema = (schema: string) => ({ ...row('checks', undefined, { id: 1, count: 2 }), schema });

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import type { Scenario } from '../../../sim/engine/index.ts';
 import type { Access } from '../../../sim/engine/world/programs/accesses.ts';
-import { mayYetListen } from '../../../sim/web/races/lab/engine-bench.ts';
+import { mayYetListen } from '../../../web/races/lab/engine-bench.ts';
 
 const query = { host: 'stock', store: 'postgres' } as Access;
 

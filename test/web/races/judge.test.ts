@@ -2,9 +2,9 @@
 
 import { describe, expect, test } from 'vitest';
 import type { Change } from '../../../sim/engine/world/programs/changes.ts';
-import { resultLike } from '../../../sim/web/races/judge/result.ts';
-import { ordersOf } from '../../../sim/web/races/judge/serial-runs.ts';
-import type { Observed } from '../../../sim/web/races/observation.ts';
+import { resultLike } from '../../../web/races/judge/result.ts';
+import { ordersOf } from '../../../web/races/judge/serial-runs.ts';
+import type { Observed } from '../../../web/races/observation.ts';
 import { added, counted, counter, ok, read, times, token } from './behaviours.ts';
 import { call, row, type SerialBehaviour, seen, verdictOf } from './observations.ts';
 import { describeRewritings, type JudgedCase } from './rewritings.ts';

@@ -2,7 +2,7 @@
 
 import { expect, test } from 'vitest';
 import type { Access } from '../../../sim/engine/world/programs/accesses.ts';
-import { mayRaceAfterResponses, racesAfterResponses } from '../../../sim/web/races/judge/late-writes.ts';
+import { mayRaceAfterResponses, racesAfterResponses } from '../../../web/races/judge/late-writes.ts';
 import { access, call, seen } from './observations.ts';
 
 const making = (...footprint: Access[]) => call(202, undefined, { footprint });

@@ -2,14 +2,14 @@
 
 import { expect, test } from 'vitest';
 import type { Change } from '../../../sim/engine/world/programs/changes.ts';
-import { type Experiment, sequenceOf } from '../../../sim/web/races/experiment.ts';
-import { libraryWeigher } from '../../../sim/web/races/judge/libraries.ts';
-import type { Lab } from '../../../sim/web/races/lab/lab.ts';
-import { valuesOf } from '../../../sim/web/races/moves.ts';
-import { Notes } from '../../../sim/web/races/notes.ts';
-import { KnownLibraries } from '../../../sim/web/races/recovery/idle.ts';
-import { stepOf } from '../../../sim/web/races/recovery/steps.ts';
-import type { TestedSystem } from '../../../sim/web/races/system.ts';
+import { type Experiment, sequenceOf } from '../../../web/races/experiment.ts';
+import { libraryWeigher } from '../../../web/races/judge/libraries.ts';
+import type { Lab } from '../../../web/races/lab/lab.ts';
+import { valuesOf } from '../../../web/races/moves.ts';
+import { Notes } from '../../../web/races/notes.ts';
+import { KnownLibraries } from '../../../web/races/recovery/idle.ts';
+import { stepOf } from '../../../web/races/recovery/steps.ts';
+import type { TestedSystem } from '../../../web/races/system.ts';
 import { ok } from './behaviours.ts';
 import { access, seen, verdictOf } from './observations.ts';
 

@@ -2,14 +2,14 @@
 
 import { expect, test } from 'vitest';
 import type { Cause, Operation } from '../../../sim/check/index.ts';
-import { type Experiment, sequenceOf } from '../../../sim/web/races/experiment.ts';
-import { type SearchContext, TriedItem } from '../../../sim/web/races/kinds/kind.ts';
-import { WorldEnded } from '../../../sim/web/races/lab/bench.ts';
-import { Lab } from '../../../sim/web/races/lab/lab.ts';
-import { chooseAmong, oddAnswersIn } from '../../../sim/web/races/odd-answers.ts';
-import { totalOf } from '../../../sim/web/races/outcomes.ts';
-import { AgendaSearch } from '../../../sim/web/races/search.ts';
-import { shapeOf } from '../../../sim/web/races/survey/shapes.ts';
+import { type Experiment, sequenceOf } from '../../../web/races/experiment.ts';
+import { type SearchContext, TriedItem } from '../../../web/races/kinds/kind.ts';
+import { WorldEnded } from '../../../web/races/lab/bench.ts';
+import { Lab } from '../../../web/races/lab/lab.ts';
+import { chooseAmong, oddAnswersIn } from '../../../web/races/odd-answers.ts';
+import { totalOf } from '../../../web/races/outcomes.ts';
+import { AgendaSearch } from '../../../web/races/search.ts';
+import { shapeOf } from '../../../web/races/survey/shapes.ts';
 import { increment, read, type Service, sleep } from './memory/steps.ts';
 import { randomRunOf, sweepOf, systemOf } from './memory/sweep.ts';
 import { call } from './observations.ts';

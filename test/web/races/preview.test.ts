@@ -2,15 +2,15 @@
 
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import type { Result } from '../../../reports/result.ts';
-import { progressLines } from '../../../reports/words/progress.ts';
+import { progressLines } from '../../../web/reports/progress.ts';
 import type { Violation } from '../../../sim/check/index.ts';
 import { batchesOf } from '../../../sim/engine/search/batches.ts';
 import { judgeSweep } from '../../../sim/engine/search/sweep.ts';
 import type { Access } from '../../../sim/engine/world/programs/accesses.ts';
 import type { Loaded } from '../../../sim/sweep/load/load.ts';
 import { type ExamineOptions, examinerOf } from '../../../sim/sweep/runner/examine.ts';
-import { Preview } from '../../../sim/web/races/preview.ts';
-import { promiseOf } from '../../../sim/web/races/survey/promise.ts';
+import { Preview } from '../../../web/races/preview.ts';
+import { promiseOf } from '../../../web/races/survey/promise.ts';
 import type { Process, Service } from './memory/steps.ts';
 import { increment, insert, mutex, read, write } from './memory/steps.ts';
 import { regressionVerdictOf, seedOf, systemOf } from './memory/sweep.ts';

@@ -1,7 +1,7 @@
 /** Runs are only compared once the jobs that their requests have queued are done. */
 
 import { expect, test } from 'vitest';
-import { untestedIn } from '../../../sim/web/races/unproven.ts';
+import { untestedIn } from '../../../web/races/unproven.ts';
 import { describePairs } from './memory/pairs.ts';
 import type { Service, Steps } from './memory/steps.ts';
 import { increment, read, send, sleep, spawn, write } from './memory/steps.ts';

@@ -3,8 +3,8 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import type { Change } from '../../../sim/engine/world/programs/changes.ts';
-import { isFields } from '../../../sim/web/races/judge/noise.ts';
-import type { Call, Observed } from '../../../sim/web/races/observation.ts';
+import { isFields } from '../../../web/races/judge/noise.ts';
+import type { Call, Observed } from '../../../web/races/observation.ts';
 import { repetitions } from '../../release.ts';
 import { type Circumstances, type SerialBehaviour, verdictOf } from './observations.ts';
 

@@ -1,8 +1,8 @@
 /** Which changes are made for every request, and so are no reason for two requests to meet. */
 import { expect, test } from 'vitest';
 import type { Change } from '../../../sim/engine/world/programs/changes.ts';
-import { Routine } from '../../../sim/web/races/survey/routine.ts';
-import { sampledBetween } from '../../../sim/web/races/survey/sampled-logs.ts';
+import { Routine } from '../../../web/races/survey/routine.ts';
+import { sampledBetween } from '../../../web/races/survey/sampled-logs.ts';
 import { access, call, footprintOf, row, seen } from './observations.ts';
 
 const key = (name: string, before: unknown, after: unknown): Change => ({

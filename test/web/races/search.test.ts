@@ -2,16 +2,16 @@
 
 import { describe, expect, test } from 'vitest';
 import { reasonText } from '../../../reports/words/reasons.ts';
-import { sequenceOf } from '../../../sim/web/races/experiment.ts';
-import { Comparison } from '../../../sim/web/races/judge/comparison.ts';
-import { ControlRuns } from '../../../sim/web/races/judge/control-runs.ts';
-import { collisionItem } from '../../../sim/web/races/kinds/collision.ts';
-import { type SearchContext, subjectLike } from '../../../sim/web/races/kinds/kind.ts';
-import { Lab } from '../../../sim/web/races/lab/lab.ts';
-import { Notes } from '../../../sim/web/races/notes.ts';
-import { AgendaSearch } from '../../../sim/web/races/search.ts';
-import { Routine } from '../../../sim/web/races/survey/routine.ts';
-import { untestedIn } from '../../../sim/web/races/unproven.ts';
+import { sequenceOf } from '../../../web/races/experiment.ts';
+import { Comparison } from '../../../web/races/judge/comparison.ts';
+import { ControlRuns } from '../../../web/races/judge/control-runs.ts';
+import { collisionItem } from '../../../web/races/kinds/collision.ts';
+import { type SearchContext, subjectLike } from '../../../web/races/kinds/kind.ts';
+import { Lab } from '../../../web/races/lab/lab.ts';
+import { Notes } from '../../../web/races/notes.ts';
+import { AgendaSearch } from '../../../web/races/search.ts';
+import { Routine } from '../../../web/races/survey/routine.ts';
+import { untestedIn } from '../../../web/races/unproven.ts';
 import type { Reply, Service, Steps } from './memory/steps.ts';
 import { claim, crash, increment, read, sleep, write } from './memory/steps.ts';
 import { type Setting, sweepOf, systemOf } from './memory/sweep.ts';

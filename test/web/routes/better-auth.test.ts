@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import type { Received } from '../../../sim/web/http/messages.ts';
-import { betterAuth } from '../../../sim/web/routes/frameworks/better-auth.ts';
+import type { Received } from '../../../sim/http/messages.ts';
+import { betterAuth } from '../../../sim/http/routes/frameworks/better-auth.ts';
 
 /** The paths that are found in a service which answers an empty sign-up, and then a path next to it, with these statuses. */
 async function pathsFor(signUp: number, other: number): Promise<string[]> {

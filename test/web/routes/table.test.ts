@@ -1,14 +1,14 @@
 /** How a sweep is measured against the routes that its programs have. */
 import { describe, expect, test } from 'vitest';
 import { adviceFor } from '../../../reports/terminal/advice.ts';
-import { routeLines, routeSummaries } from '../../../reports/words/routes.ts';
+import { routeLines, routeSummaries } from '../../../web/reports/routes.ts';
 import { includesRouteOf } from '../../../sim/cli/run/baseline.ts';
 import type { Scenario, Sweep } from '../../../sim/engine/index.ts';
 import { unexecutedIn } from '../../../sim/sweep/pages/unexecuted.ts';
-import { webPlugin } from '../../../sim/web/plugin.ts';
-import { testedRoutes, withRoutes } from '../../../sim/web/routes/table.ts';
-import type { ServedRoute } from '../../../sim/web/routes/tested-routes.ts';
-import { untestedRoutes } from '../../../sim/web/routes/untested.ts';
+import { webPlugin } from '../../../web/plugin.ts';
+import { testedRoutes, withRoutes } from '../../../web/routes/table.ts';
+import type { ServedRoute } from '../../../web/routes/tested-routes.ts';
+import { untestedRoutes } from '../../../web/routes/untested.ts';
 
 const routeOf = (title: string): ServedRoute => {
   const [, method = '', path = '', operation, sameAs] = /^(\S+) (\S+)(?: \((\w+)\))?(?: = (.*))?$/.exec(

@@ -1,7 +1,7 @@
 /** Which `GET` routes count as writes, from made-up accesses. */
 import { expect, test } from 'vitest';
 import type { Access } from '../../../sim/engine/world/programs/accesses.ts';
-import { findWritingReads } from '../../../sim/web/routes/writing-reads.ts';
+import { findWritingReads } from '../../../web/routes/writing-reads.ts';
 
 /** @param written by path. Every request also writes to `always`, even if its path is unknown */
 async function writingAmong(written: Record<string, string[]>, always: string[] = []) {

@@ -24,8 +24,8 @@ import { LoopError } from '../../../sandbox/guards/endless-loop.ts';
 import { runGuarded } from '../../../sandbox/harness/guarded.ts';
 import { reasonOf } from '../../../sandbox/harness/watched.ts';
 import { ModuleError, near } from '../../../sandbox/modules/module-error.ts';
-import { mockProgram } from '../../../web/http/servers/mock.ts';
-import type { MockSpec } from '../../../web/http/servers/notation.ts';
+import { mockProgram } from '../../../http/servers/mock.ts';
+import type { MockSpec } from '../../../http/servers/notation.ts';
 import { infrastructureRole } from '../programs.ts';
 
 /** The machine of a migration program. */

@@ -1,5 +1,5 @@
 /** Features whose work spans several transactions, and must be finished or undone after a crash. */
-import type { EndState } from '../../../../sim/web/end-states.ts';
+import type { EndState } from '../../../../web/end-states.ts';
 import type { Feature, Guard, Row } from '../entries.ts';
 
 /** Counts what an end state shows. A place is a table, or the route of the provider. */

@@ -10,12 +10,12 @@ import { Interruptions } from '../../../../sim/engine/run/drivers/interruptions.
 import type { Outcome } from '../../../../sim/engine/run/outcome.ts';
 import { clientIds } from '../../../../sim/engine/scenario/hosts.ts';
 import type { Change } from '../../../../sim/engine/world/programs/changes.ts';
-import type { ClientMove } from '../../../../sim/web/races/experiment.ts';
-import { ActivityWatcher } from '../../../../sim/web/races/lab/activity.ts';
-import type { BenchOptions } from '../../../../sim/web/races/lab/bench.ts';
-import { Bench, slownessUs, WorldEnded } from '../../../../sim/web/races/lab/bench.ts';
-import type { Call } from '../../../../sim/web/races/observation.ts';
-import type { TestedSystem } from '../../../../sim/web/races/system.ts';
+import type { ClientMove } from '../../../../web/races/experiment.ts';
+import { ActivityWatcher } from '../../../../web/races/lab/activity.ts';
+import type { BenchOptions } from '../../../../web/races/lab/bench.ts';
+import { Bench, slownessUs, WorldEnded } from '../../../../web/races/lab/bench.ts';
+import type { Call } from '../../../../web/races/observation.ts';
+import type { TestedSystem } from '../../../../web/races/system.ts';
 import { MemoryClients } from './clients.ts';
 import type { Service } from './steps.ts';
 import { Crashed, MemoryWorld } from './world.ts';

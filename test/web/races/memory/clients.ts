@@ -3,17 +3,17 @@
 import { type Answer, isServerFailure, type Operation } from '../../../../sim/check/index.ts';
 import { propertiesOf } from '../../../../sim/check/plain.ts';
 import type { Interruptions } from '../../../../sim/engine/run/drivers/interruptions.ts';
-import { bodyText, parsed } from '../../../../sim/web/http/messages.ts';
-import { fill } from '../../../../sim/web/http/requests/fill.ts';
-import type { RequestPlan, RequestTemplate } from '../../../../sim/web/http/requests/plan.ts';
-import { planRequests, stepsOf } from '../../../../sim/web/http/requests/plan.ts';
-import { find } from '../../../../sim/web/http/responses/captures.ts';
-import { classify } from '../../../../sim/web/http/responses/classify.ts';
-import type { ClientMove } from '../../../../sim/web/races/experiment.ts';
-import { isIgnored } from '../../../../sim/web/races/judge/result.ts';
-import { sourceOf, valuesOf } from '../../../../sim/web/races/moves.ts';
-import type { Call } from '../../../../sim/web/races/observation.ts';
-import type { TestedSystem } from '../../../../sim/web/races/system.ts';
+import { bodyText, parsed } from '../../../../sim/http/messages.ts';
+import { fill } from '../../../../sim/http/requests/fill.ts';
+import type { RequestPlan, RequestTemplate } from '../../../../sim/http/requests/plan.ts';
+import { planRequests, stepsOf } from '../../../../sim/http/requests/plan.ts';
+import { find } from '../../../../sim/http/responses/captures.ts';
+import { classify } from '../../../../sim/http/responses/classify.ts';
+import type { ClientMove } from '../../../../web/races/experiment.ts';
+import { isIgnored } from '../../../../web/races/judge/result.ts';
+import { sourceOf, valuesOf } from '../../../../web/races/moves.ts';
+import type { Call } from '../../../../web/races/observation.ts';
+import type { TestedSystem } from '../../../../web/races/system.ts';
 import type { Incoming, Reply } from './steps.ts';
 import { latencyUs, type MemoryWorld } from './world.ts';
 

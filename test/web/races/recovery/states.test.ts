@@ -1,22 +1,22 @@
 /** What an end state leaves out, how it is judged, and what it is called, on plain data. */
 
 import { describe, expect, test } from 'vitest';
-import { gridOf } from '../../../../reports/words/end-states.ts';
+import { gridOf } from '../../../../web/reports/end-states.ts';
 import type { Machines } from '../../../../sim/engine/scenario/machines/spec.ts';
 import type { Change } from '../../../../sim/engine/world/programs/changes.ts';
-import { type EndState, type StepFault, stepFaultText } from '../../../../sim/web/end-states.ts';
-import type { Call } from '../../../../sim/web/races/observation.ts';
-import { addedSteps, faultsFor, likeliestFirst } from '../../../../sim/web/races/recovery/choices.ts';
-import { withUsualCounters } from '../../../../sim/web/races/recovery/counters.ts';
-import { effectKeyOf } from '../../../../sim/web/races/recovery/effects.ts';
-import { causeOf, endStateOf, headlineOf } from '../../../../sim/web/races/recovery/findings.ts';
-import { idleSystemOf, leaseUsOn, librariesIn } from '../../../../sim/web/races/recovery/idle.ts';
-import { Lens } from '../../../../sim/web/races/recovery/lens.ts';
-import type { WorkStep } from '../../../../sim/web/races/recovery/steps.ts';
-import { stepNameOf, stepOf } from '../../../../sim/web/races/recovery/steps.ts';
-import { judgeState } from '../../../../sim/web/races/recovery/verdicts.ts';
-import type { WorkSoFar } from '../../../../sim/web/races/recovery/work.ts';
-import { Routine } from '../../../../sim/web/races/survey/routine.ts';
+import { type EndState, type StepFault, stepFaultText } from '../../../../web/end-states.ts';
+import type { Call } from '../../../../web/races/observation.ts';
+import { addedSteps, faultsFor, likeliestFirst } from '../../../../web/races/recovery/choices.ts';
+import { withUsualCounters } from '../../../../web/races/recovery/counters.ts';
+import { effectKeyOf } from '../../../../web/races/recovery/effects.ts';
+import { causeOf, endStateOf, headlineOf } from '../../../../web/races/recovery/findings.ts';
+import { idleSystemOf, leaseUsOn, librariesIn } from '../../../../web/races/recovery/idle.ts';
+import { Lens } from '../../../../web/races/recovery/lens.ts';
+import type { WorkStep } from '../../../../web/races/recovery/steps.ts';
+import { stepNameOf, stepOf } from '../../../../web/races/recovery/steps.ts';
+import { judgeState } from '../../../../web/races/recovery/verdicts.ts';
+import type { WorkSoFar } from '../../../../web/races/recovery/work.ts';
+import { Routine } from '../../../../web/races/survey/routine.ts';
 import { access } from '../observations.ts';
 
 const row = (table: string, id: number, fields: object): Change => ({

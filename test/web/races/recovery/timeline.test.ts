@@ -2,11 +2,11 @@
 
 import { expect, test } from 'vitest';
 import type { Violation } from '../../../../sim/check/index.ts';
-import type { EndVerdict, StepFault } from '../../../../sim/web/end-states.ts';
-import { patternOf } from '../../../../sim/web/explain/patterns.ts';
-import { effectsOfChange } from '../../../../sim/web/races/recovery/effects.ts';
-import { stepOf } from '../../../../sim/web/races/recovery/steps.ts';
-import { timelineOf } from '../../../../sim/web/races/recovery/timeline.ts';
+import type { EndVerdict, StepFault } from '../../../../web/end-states.ts';
+import { patternOf } from '../../../../web/explain/patterns.ts';
+import { effectsOfChange } from '../../../../web/races/recovery/effects.ts';
+import { stepOf } from '../../../../web/races/recovery/steps.ts';
+import { timelineOf } from '../../../../web/races/recovery/timeline.ts';
 import { access, call, row } from '../observations.ts';
 
 /**

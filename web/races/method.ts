@@ -1,0 +1,55 @@
+/** The race finder as a search method of the engine. */
+
+import type { Run } from '../../sim/engine/run/build.ts';
+import { causeOf } from '../../sim/engine/run/judging/causes.ts';
+import type { Outcome } from '../../sim/engine/run/outcome.ts';
+import type { Scenario } from '../../sim/engine/scenario/scenario.ts';
+import { isComparedSerially } from '../../sim/engine/scenario/self-model.ts';
+import type { SearchMethod, SeedRun } from '../../sim/engine/search/method.ts';
+import { undisturbedHistoryOf } from './odd-answers.ts';
+import { isUnfinished } from './progress.ts';
+import { runExperiments, withOddAnswers, withOneAtATime } from './run.ts';
+import { AgendaPlan, hasAgenda, isExperiment, isJudgedSerially, isPartOfAgenda } from './sweep.ts';
+import { unprovenByExperiments } from './unproven.ts';
+import { hasRecoverySeed, isRecoverySeed, recoverySeed } from './without-model.ts';
+
+/**
+ * Returns the race finder for a scenario, or undefined if it does not apply. It applies with `model: self`, and to scenarios that have
+ * invariants and faults but no model.
+ */
+export function raceMethodOf(scenario: Scenario): SearchMethod | undefined {
+  const lacksModel = hasRecoverySeed(scenario);
+  if (!isComparedSerially(scenario.workload) && !isJudgedSerially(scenario) && !lacksModel) return undefined;
+  return {
+    async run(seedRun) {
+      const outcome = await (runExperiments(scenario, seedRun.seed, seedRun) ??
+        runRandomly(scenario, seedRun));
+      return scenario.regression === undefined ? outcome : withOneAtATime(outcome, scenario, seedRun);
+    },
+    isShare: (seed) => isPartOfAgenda(scenario, seed) || isRecoverySeed(scenario, seed),
+    isMinimal: isExperiment(scenario),
+    scriptFor: ({ methodResults, violations: [first] }) =>
+      first && methodResults?.scripts?.[causeOf(first).name],
+    unproven: (outcomes) => unprovenByExperiments(scenario, outcomes),
+    isUnfinished,
+    ...(lacksModel && scenario.expect.verdict === 'passed' && { ownSeeds: [recoverySeed] }),
+    ...(hasAgenda(scenario) && { plan: new AgendaPlan(scenario) }),
+  };
+}
+
+/**
+ * Performs an ordinary random run. If it passes and is part of a systematic search for races, also investigates its "odd answers":
+ * responses that only occurred while requests overlapped.
+ */
+async function runRandomly(scenario: Scenario, seedRun: SeedRun): Promise<Outcome> {
+  const { options, runWorld } = seedRun;
+  const isWhole = !options.driver && !options.isTrial && !options.isAlone && options.untilUs === undefined;
+  if (!hasAgenda(scenario) || scenario.planned || !isWhole) return runWorld();
+  let watched!: Run;
+  const outcome = await runWorld((run) => {
+    watched = run;
+  });
+  return outcome.verdict === 'passed'
+    ? withOddAnswers(outcome, undisturbedHistoryOf(watched), scenario, seedRun)
+    : outcome;
+}

@@ -1,0 +1,51 @@
+/** Summarises what the survey, which tries each request by itself, has learnt about a system. Judging an experiment needs this context. */
+
+import { distinctBy } from '../../../sim/check/collections.ts';
+import { inheritedBy, kindOfData, queriedIn, writtenBy } from '../../../sim/engine/world/programs/footprints.ts';
+import type { OtherRequests } from '../judge/difference.ts';
+import { steadyScenario, type TestedSystem } from '../system.ts';
+import type { Profiler, Situation } from './profiles.ts';
+import { Routine } from './routine.ts';
+import type { SampledLogs } from './sampled-logs.ts';
+
+/** A copy of the system for the survey: it has no faults, and passes every observation to `logs`. */
+export const surveyedSystem = (given: TestedSystem, logs: SampledLogs): TestedSystem => ({
+  ...given,
+  scenario: steadyScenario(given.scenario),
+  onObserved(seen) {
+    logs.note(seen);
+    given.onObserved?.(seen);
+  },
+  // Also ignore the tables that log only a sample of the requests. A stray row there would look as if a state had not been restored.
+  get ignore() {
+    return [...given.ignore, ...logs.tables];
+  },
+});
+
+export const situationsIn = ({ profiles }: Profiler): Situation[] =>
+  [...profiles.values()].flatMap(({ situations }) => situations);
+
+/** The tables, keys and files that change while the system is idle, and that no request or webhook writes to. */
+export function ambientIn(profiler: Profiler): string[] {
+  const written = situationsIn(profiler).flatMap((each) => [
+    ...writtenBy(each.call.footprint),
+    ...profiler.writtenByWebhooks(each),
+  ]);
+  // Match such keys by their prefix where possible, since a heartbeat's key may contain the random name of its process.
+  const widened = (place: string) =>
+    place.startsWith(`${kindOfData(place)}:`) && !written.map(kindOfData).includes(kindOfData(place))
+      ? `${kindOfData(place)}:*`
+      : place;
+  const places = profiler.ambient.filter((place) => place.includes('/') && !written.includes(place));
+  return distinctBy(places.map(widened));
+}
+
+export function othersIn(profiler: Profiler): OtherRequests {
+  const footprints = situationsIn(profiler).map(({ call }) => call.footprint);
+  return {
+    read: distinctBy(footprints.flatMap(queriedIn)),
+    inherited: distinctBy(footprints.flatMap((footprint) => [...inheritedBy(footprint).keys()])),
+    shown: [...profiler.profiles.values()].flatMap(({ readAfterwards = [] }) => readAfterwards),
+    routine: Routine.forLeftovers(profiler.reads),
+  };
+}

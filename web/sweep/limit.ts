@@ -1,0 +1,24 @@
+/** Limits the sweep of a service to some routes. */
+import { sha256 } from '../../sim/platform/program-hash.ts';
+import type { RequestSettings } from '../../sim/http/requests/notation.ts';
+import { planRequests, type RequestTemplate, stepsOf } from '../../sim/http/requests/plan.ts';
+import { isSelected } from '../../sim/http/requests/routes.ts';
+import type { Loaded } from '../../sim/sweep/load/load.ts';
+
+const settingsOf = ({ scenario }: Loaded): RequestSettings => scenario.workload.settings ?? {};
+
+/** The requests among which a sweep can choose. */
+export const requestsOf = (loaded: Loaded): RequestTemplate[] =>
+  stepsOf(planRequests(settingsOf(loaded))).filter((step) => isSelected(step, settingsOf(loaded)));
+
+/** The scenario with `routes` set to the names of some of its requests. */
+export function limitedTo(loaded: Loaded, names: readonly string[]): Loaded {
+  const routes = [...new Set(names)];
+  const { workload } = loaded.scenario;
+  const scenario = {
+    ...loaded.scenario,
+    workload: { ...workload, settings: { ...workload.settings, routes } },
+  };
+  const set = [...(loaded.set ?? []), `workload.routes=${JSON.stringify(routes)}`];
+  return { ...loaded, scenario, set, hash: sha256(JSON.stringify(scenario)) };
+}
