@@ -52,7 +52,7 @@ const machineTitles = {
 };
 
 /** Only skerry writes these maps, into failure files and regression tests, so their keys are left out. */
-const recorded = ['experiment', 'premise', 'interrupt', 'expects'];
+const recorded = ['interrupt', 'expects'];
 
 export function reference({ schema, faults }: ReferenceOf): string {
   const { properties = {}, required = [] } = schema;

@@ -2,7 +2,6 @@
 
 import type { Catalogue, Module } from '../sim/engine/index.ts';
 import { createCatalogue } from '../sim/engine/scenario/catalogue/catalogue.ts';
-import { webPlugin } from '../web/plugin.ts';
 import { checks as buildingBlockChecks } from './building-blocks/index.ts';
 import * as caching from './caching/index.ts';
 import * as clocks from './clocks/index.ts';
@@ -54,4 +53,4 @@ export const families: Readonly<Record<string, Module>> = {
   faults,
 };
 
-export const catalogue: Catalogue = createCatalogue(...Object.values(families), { plugins: [webPlugin] });
+export const catalogue: Catalogue = createCatalogue(...Object.values(families));

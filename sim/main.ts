@@ -3,7 +3,6 @@
  * workloads, checks and models.
  *
  * - To run a scenario with many seeds, use {@link assertHolds}.
- * - To make given requests collide, use {@link collide}.
  * - To test your own objects, or a sequence of steps, use `simulate` from `skerry/sim`.
  * - To extend the simulator, write a module that exports a {@link Protocol} and name it in your scenario. The module can also
  *   export {@link Workload}s, {@link Check}s and {@link Model}s.
@@ -26,7 +25,7 @@ export {
   type SteerableClient,
 } from '../protocols/clients.ts';
 
-// It only adds fields to the exported types, such as those of `Outcome.methodResults`.
+// It only adds fields to the exported types, such as the evidence of a hang.
 import './http/additions.ts';
 
 export type { OptionsOf, OptionTable, OptionValues } from '../protocols/options.ts';
@@ -61,14 +60,13 @@ export {
 } from './engine/scenario/catalogue/workload.ts';
 export { listStrategies } from './engine/search/seeds.ts';
 export type { CheckResult } from './engine/verdict/ledger.ts';
+export type { HttpClient } from './http/workload/functions.ts';
 export { defineScenario, type ScenarioExtension, type ScenarioFile } from './sweep/load/define-scenario.ts';
 export { type Loaded, loadScenario } from './sweep/load/load.ts';
 export { shrinkFailure } from './sweep/runner/shrink.ts';
 export { type SweepResult, sweep } from './sweep/runner/sweep.ts';
 export { WorkerPool } from './sweep/runner/worker-pool.ts';
 export { type AssertOptions, assertHolds, SimulationError } from './testing/check.ts';
-export { type CollideOptions, type Collision, collide, type TestRequest } from '../web/collide.ts';
 export { ScenarioError, type ScenarioValue } from './testing/input.ts';
 export type { ArbitraryScenario, CheckName, ProtocolName, WorkloadName } from './testing/names/types.ts';
 export type { Seeds } from './testing/seeds.ts';
-export type { HttpClient } from './http/workload/functions.ts';

@@ -183,13 +183,13 @@ const layers: readonly Layer[] = [
     [...sandbox, 'sim/engine/world', 'libpg-query', '@ioredis/commands'],
     ['sim/engine/scenario', 'protocols/host.ts'],
   ),
-  onNode('sim/platform/secrets', ['sim/check', 'sim/sandbox/guards']),
+  onNode('sim/programs/secrets', ['sim/check', 'sim/sandbox/guards']),
   onNode('sim/programs/commands', [
     ...sandbox,
     ...engine,
     'sim/check',
     'sim/programs/process',
-    'sim/platform/secrets',
+    'sim/programs/secrets',
     'shell-quote',
   ]),
   onNode(

@@ -16,6 +16,7 @@ import {
 import { reference } from '../reports/reference.ts';
 import { catalogue } from '../scenarios/catalogue.ts';
 import { editorJsonSchema, faultPages, scenarioJsonSchema } from '../sim/engine/scenario/index.ts';
+import { withPlugins } from '../sim/sweep/load/plugins.ts';
 import { namesSource } from './names.ts';
 
 const schema = scenarioJsonSchema(catalogue);
@@ -40,7 +41,7 @@ const reportSchema = JSON.parse(JSON.stringify(closedSchema), (key, value) =>
 );
 
 const write = (file: string, value: unknown) => writeFileSync(file, `${JSON.stringify(value, null, 2)}\n`);
-write('schema.json', editorJsonSchema(catalogue));
+write('schema.json', editorJsonSchema(await withPlugins(catalogue)));
 write('report.schema.json', reportSchema);
 writeFileSync('docs/reference/scenarios.md', reference({ schema, faults: [...faultPages.keys()] }));
 const names = 'sim/testing/names/generated.ts';

@@ -1,29 +1,31 @@
 /** Targeted tests: given requests collide in every way, on the machines and with the logins of a scenario. */
 
 import { isDeepStrictEqual } from 'node:util';
-import { omissionLines } from '../reports/index.ts';
 import { hintFor } from '../sim/check/names/nearest.ts';
 import { propertiesOf } from '../sim/check/plain.ts';
 import { clientIds } from '../sim/engine/scenario/hosts.ts';
 import { postgresPrimaries } from '../sim/engine/scenario/invariants.ts';
 import { workloadOf } from '../sim/engine/scenario/notation/workload-model.ts';
-import { masked } from '../sim/platform/secrets/secrets.ts';
-import { ModuleError } from '../sim/sandbox/modules/module-error.ts';
-import { readDraft } from '../sim/sweep/load/drafts.ts';
-import type { Loaded } from '../sim/sweep/load/load.ts';
-import { limitedTo } from './sweep/limit.ts';
 import type { FullStep, RequestSettings, SetUpStep } from '../sim/http/requests/notation.ts';
 import { stepsIn } from '../sim/http/requests/notation.ts';
 import { type Flow, planRequests, type RequestPlan } from '../sim/http/requests/plan.ts';
-import { Moves } from '../web/races/moves.ts';
-import type { Call } from '../web/races/observation.ts';
-import type { TargetedTest } from '../web/races/targeted-test.ts';
+import { masked } from '../sim/programs/secrets/secrets.ts';
+import { ModuleError } from '../sim/sandbox/modules/module-error.ts';
+import { readDraft } from '../sim/sweep/load/drafts.ts';
+import type { Loaded } from '../sim/sweep/load/load.ts';
 import { errorLike, SimulationError } from '../sim/testing/check.ts';
 import { callingLocation, type TestLocation } from '../sim/testing/commands.ts';
 import { ScenarioError } from '../sim/testing/input.ts';
 import { checkOptionNames } from '../sim/testing/option-names.ts';
 import { runTest, type TestOptions } from '../sim/testing/run-test.ts';
 import { loadForTest } from '../sim/testing/test-inputs.ts';
+import { Moves } from '../web/races/moves.ts';
+import type { Call } from '../web/races/observation.ts';
+import type { TargetedTest } from '../web/races/targeted-test.ts';
+import type { WebHooks } from './races/options.ts';
+import { resultsOf, withResults } from './races/results.ts';
+import { omissionLines } from './reports/omissions.ts';
+import { limitedTo } from './sweep/limit.ts';
 
 /**
  * A request as a scenario writes it, such as `'POST /orders {"item":1}'` or `{ request: 'POST /orders', json: { item: 1 } }`, or the
@@ -78,7 +80,7 @@ const requestsMax = 4;
  * A failure is confirmed from a fresh start, and saved in `.skerry/failures` with its page.
  *
  * @example
- * import { collide } from 'skerry';
+ * import { collide } from 'skerry/web';
  *
  * const order = { request: 'POST /orders', json: { item: 'last one' } };
  * await collide({ requests: [order, { ...order, client: 'c2' }] });
@@ -100,7 +102,7 @@ export async function collide(options: CollideOptions): Promise<{ readonly sched
   const { ok, text, commands, failure } = result;
   const blame = { commands, frames: location.frames ?? [], seed: failure?.outcome.seed };
   if (!ok) throw errorLike(errors.get(failure?.outcome.violations[0]?.message), text, blame);
-  const { raceCoverage, notCompared = [] } = result.outcomes[0]!.methodResults ?? {};
+  const { raceCoverage, notCompared = [] } = resultsOf(result.outcomes[0]!);
   const [thrown] = errors.keys();
   if (thrown !== undefined)
     throw new SimulationError(
@@ -109,7 +111,9 @@ export async function collide(options: CollideOptions): Promise<{ readonly sched
       { frames: location.frames ?? [] },
     );
   const gaps = notCompared.filter(({ reason }) => ['too-many', 'unconfirmed', 'abandoned'].includes(reason));
-  for (const line of omissionLines([{ methodResults: { notCompared: gaps } }]))
+  for (const line of omissionLines([
+    withResults(result.outcomes[0]!, { notCompared: gaps, raceCoverage: undefined }),
+  ]))
     console.warn(masked(`${loaded.name} has left out ${line}`));
   return { schedules: raceCoverage!.collisions + raceCoverage!.faults };
 }
@@ -163,7 +167,8 @@ async function loadTest(
   };
   checkCaptures(targeted, loaded, plan);
   const names = [...targeted.before, ...targeted.requests].map(({ f }) => f);
-  return { ...limitedTo(loaded, names), set: undefined, targeted, ...(check && { isInMemory: true }) };
+  const hooks: WebHooks = { targeted };
+  return { ...limitedTo(loaded, names), set: undefined, hooks, ...(check && { isInMemory: true }) };
 }
 
 interface Entry {

@@ -1,7 +1,8 @@
 /** The states in which work comes to rest after faults, as plain JSON data for reports, failure files and baselines. */
 
+import { briefList } from '../reports/words/lists.ts';
 import type { Operation } from '../sim/check/history.ts';
-import type { WebBugKind } from '../sim/http/evidence.ts';
+import type { WebBugKind } from './evidence.ts';
 
 export const stepFaultKinds = [
   'caller-crash',
@@ -123,7 +124,7 @@ export interface EndStateTable {
 
 /** The evidence of an end state that does not pass. */
 export interface EndStateEvidence {
-  readonly type: 'end-state';
+  readonly type: 'web/end-state';
   readonly usual: EndState;
   readonly state: EndState;
   readonly operations: readonly Operation[];
@@ -146,13 +147,6 @@ export const detailsWithSuccess = (details: readonly string[]): string[] =>
 
 /** The name of the log event with which a fault shows in a trace. Its fields are the `StepFault`. */
 export const stepFaultEvent = 'step-fault';
-
-/** `orders and outbox`, or `orders, outbox and 3 more` if there are more than `most`. */
-export function briefList(names: readonly string[], most: number): string {
-  const parts =
-    names.length > most ? [...names.slice(0, most - 1), `${names.length - most + 1} more`] : names;
-  return [parts.slice(0, -1).join(', '), parts.at(-1)].filter(Boolean).join(' and ');
-}
 
 /** `orders crashes after PUT /charges/#`. */
 export function stepFaultText({

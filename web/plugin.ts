@@ -1,22 +1,49 @@
-/** Plugs the race finder, and what skerry knows about requests, into the engine. Nothing that this module imports needs Node. */
+/** What the simulator knows of the plug-in for web services before it needs it. Everything else is loaded on use. */
 
-import type { Plugin } from '../sim/engine/plugin.ts';
-import { requestExplainer } from './explain/explainer.ts';
-import { requestAnalysis } from '../sim/http/judging/analysis.ts';
-import { replicaOf } from './races/experiment.ts';
-import { raceMethodOf } from './races/method.ts';
-import { raceNotation } from './races/notation.ts';
-import { untestedIn } from './races/unproven.ts';
+import type { CommandPlugin } from '../sim/cli/plugins.ts';
+import type { LoadablePlugin } from '../sim/sweep/load/plugins.ts';
 
-export const webPlugin: Plugin = {
-  name: 'web',
-  notation: raceNotation,
-  analysis: requestAnalysis,
-  methodOf: raceMethodOf,
-  untested: untestedIn,
-  // A read that is sent to a specific replica must succeed, since its answer is what reveals a stale replica.
-  mustSucceed: (operation) => replicaOf(operation) !== undefined,
-  // A hang or a leak only shows after a long wait, and a few requests explain it anyway.
-  isSlowToShow: ({ evidence }) => evidence?.type === 'hang' || evidence?.type === 'leak',
-  explainer: requestExplainer,
+/** The keys of `workload` that only the race finder reads. Without `model: self`, it explains that they need that. */
+const workloadKeys = ['experiment', 'rounds', 'consistency', 'ignore'];
+
+export const web: LoadablePlugin & CommandPlugin = {
+  isNeededBy: ({ workload, invariants }) =>
+    workload?.model === 'self' ||
+    workloadKeys.some((key) => key in (workload?.settings ?? {})) ||
+    // Invariants also judge the end states of work that has no model.
+    (invariants !== undefined && workload?.model === undefined),
+  load: () => import('./install.ts'),
+
+  commands: {
+    try: {
+      about: 'Send requests to your service once, and see what they do',
+      load: async () => (await import('./try/command.ts')).tryCommand,
+    },
+  },
+  runOptions: {
+    route: {
+      group: 'Effort',
+      value: 'ROUTE',
+      about: 'Only try the collisions that involve this route or request',
+      example: "'POST /orders'",
+      repeatable: true,
+    },
+  },
+  async adjust(scenarios, given) {
+    const routes = given.list('route');
+    return routes.length === 0
+      ? scenarios
+      : (await import('./sweep/route-option.ts')).limited(scenarios, routes);
+  },
+  initHelp: {
+    examples: [
+      ['skerry init api.yaml', 'learns the requests for the machines in this scenario'],
+      ['skerry init src/server.ts', 'skerry.yaml for the service in this file'],
+      ['skerry init "npm run api"', 'skerry.yaml for the service that this command starts'],
+    ],
+    details:
+      'For a service, it reads package.json, the code, the Compose file, .env.example and migrations, but copies no secrets from .env. ' +
+      'It then runs the service in a simulation, signs in, and finds out what each route can do. The requests go into a file of their own, which the scenario extends.',
+  },
+  init: async (request, context) => (await import('./init/command.ts')).init(request, context),
 };

@@ -12,7 +12,7 @@ import { plainStyle } from '../style.ts';
 import { violationsOf } from '../terminal/counterexample.ts';
 import { absenceTexts, occurrenceText, renameText, standingText } from '../terminal/findings.ts';
 import { findingText, resultText } from '../terminal/text.ts';
-import { coveredLines } from '../../web/reports/covered.ts';
+import { coveredLines } from '../words/covered.ts';
 import { headlineOf } from '../words/crashes.ts';
 import { caveatLines } from '../words/promises.ts';
 import { mermaidDiagram } from './mermaid.ts';

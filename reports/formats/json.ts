@@ -12,7 +12,7 @@ import type {
   SweepReason,
   Violation,
 } from '../../sim/engine/index.ts';
-import type { RaceResults } from '../../web/index.ts';
+import type { MethodResults } from '../../sim/engine/run/outcome.ts';
 import { type FailureGroup, groupFailures } from '../groups.ts';
 import {
   expectedIn,
@@ -74,9 +74,9 @@ interface JsonRun extends Omit<RunRecord, 'tape' | 'codeLines'> {
 /** The fields of an outcome that only the runner needs, or that the report has in another form. */
 type Unreported = 'record' | 'observed' | 'methodResults' | 'violations' | 'reasons';
 
-interface JsonResult
-  extends Omit<Outcome, Unreported>,
-    Pick<RaceResults, 'raceCoverage' | 'schedules' | 'notCompared' | 'excused' | 'endStates' | 'progress'> {
+interface JsonResult extends Omit<Outcome, Unreported> {
+  /** What a plug-in's search method has found out. Its documentation describes the fields. */
+  readonly methodResults?: Omit<MethodResults, 'scripts'>;
   readonly scenario: string;
   /** False for the seeds that made the scenario miss its `expect`. */
   readonly expected: boolean;
@@ -176,15 +176,7 @@ function jsonResult(scenario: string, outcome: Outcome, expected: boolean): Json
     violations: outcome.violations.map((violation) => pick(violation, 'check', 'message', 'atUs', 'cause')),
     reasons: outcome.reasons.map(withMessage),
     ...pick(outcome, 'checks', 'operations', 'exercised'),
-    ...pick(
-      outcome.methodResults ?? {},
-      'raceCoverage',
-      'schedules',
-      'notCompared',
-      'excused',
-      'endStates',
-      'progress',
-    ),
+    ...(outcome.methodResults && { methodResults: withoutScripts(outcome.methodResults) }),
     ...pick(outcome, 'idleFault', 'absences', 'availability', 'messages', 'syncs', 'figures', 'exposed'),
     ...pick(
       outcome,
@@ -200,6 +192,9 @@ function jsonResult(scenario: string, outcome: Outcome, expected: boolean): Json
     ),
   };
 }
+
+/** Each finding has its own script. */
+const withoutScripts = ({ scripts: _, ...results }: MethodResults) => results;
 
 export function jsonFinding(scenario: string, finding: ReportedFinding): JsonFinding {
   const { outcome, run, shrunk } = finding;
@@ -256,7 +251,7 @@ export function jsonSweep(result: Result): JsonSweep {
       'medians',
       'availability',
       'coverage',
-      'routes',
+      'methodResults',
       'explored',
       'abandoned',
       'sometimes',

@@ -6,7 +6,7 @@ import { isGood, type Report, type Result, statusOf } from '../result.ts';
 import type { Reporter } from '../style.ts';
 import { plainStyle } from '../style.ts';
 import { findingText, resultText } from '../terminal/text.ts';
-import { coveredLines } from '../../web/reports/covered.ts';
+import { coveredLines } from '../words/covered.ts';
 import { caveatLines } from '../words/promises.ts';
 
 export const junitReporter: Reporter = {

@@ -23,23 +23,10 @@ export function storedSweeps(
       { sweep, outcomes: [] as Outcome[], findings: [] as ReportedFinding[] },
     ]),
   );
-  for (const {
-    scenario,
-    expected: _,
-    violations,
-    raceCoverage,
-    schedules,
-    notCompared,
-    endStates,
-    progress,
-    ...outcome
-  } of results) {
+  for (const { scenario, expected: _, violations, ...outcome } of results) {
     const facts: Outcome = {
       ...outcome,
       violations: violations.map((violation) => ({ ...violation, about: {} })),
-      ...((raceCoverage ?? schedules ?? notCompared ?? progress) !== undefined && {
-        methodResults: { raceCoverage, schedules, notCompared, endStates, progress },
-      }),
     };
     stored.get(scenario)?.outcomes.push(keep(facts));
   }

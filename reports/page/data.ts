@@ -1,12 +1,11 @@
 /** What a page contains, as JSON. The page turns it into words and pictures with the same code as all other reports. */
 
+import type { PluginData } from '../../sim/check/evidence.ts';
 import type { Outcome, RunReason, SweepReason, TraceEvent, Violation } from '../../sim/engine/index.ts';
 import type { CheckReport } from '../commands/check.ts';
 import type { JsonFinding, JsonSweep } from '../formats/json.ts';
 import type { FailureGroup } from '../groups.ts';
 import type { Status } from '../result.ts';
-import type { EndStateSummary } from '../../web/reports/end-states.ts';
-import type { RouteSummary } from '../../web/reports/routes.ts';
 import type { TimedAction } from './cluster/actions.ts';
 import type { PageSetup } from './cluster/setup.ts';
 import type { CourseEntry, Lesson } from './lesson/lesson.ts';
@@ -58,15 +57,14 @@ export interface PageRun
 /** One scenario with many seeds. */
 export interface PageSweep extends JsonSweep {
   readonly status: Status;
-  /** What the comparison with serial runs has left out, a line for each reason. */
-  readonly notCompared: readonly string[];
-  readonly endStates: readonly EndStateSummary[];
+  /** What a plug-in shows about the sweep. */
+  readonly details?: PluginData;
+  /** Set if its seeds are not runs, so that a square for each would mean nothing. */
+  readonly hidesSeeds?: boolean;
   /** The known bugs of its protocols, and what they do not promise. */
   readonly caveats: readonly string[];
   /** What a pass has covered, and what it has not. */
   readonly covered: readonly string[];
-  /** Empty unless it has tested a service with `model: self`. */
-  readonly table: readonly RouteSummary[];
   /** Absent unless its lines were counted. */
   readonly unexecuted?: readonly UnexecutedCode[];
   /** Each with its place in `PageData.runs`. */

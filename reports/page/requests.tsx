@@ -1,23 +1,20 @@
 /** A `RequestTable` for the page: the requests side by side, next to the code that has sent their statements. */
+
 import { type ConflictMark, listingsOf, type RequestRow, type RequestTable } from '../requests/table.ts';
 import { packageRelativeText, shortLocationText } from '../words/locations.ts';
 import { capitalized } from '../words/sentences.ts';
-import { EndStates } from '../../web/page/end-states.tsx';
+import { pagePlugins } from './plugin.ts';
 import { seconds } from './text.tsx';
 
 type Props = { readonly table: RequestTable };
 
 export function RequestsView({ table }: Props) {
+  const { above, below } = (table.comparison && pagePlugins[0]?.comparisonViews(table.comparison)) ?? {};
   return (
     <>
       <Advice table={table} />
       <Sides table={table} />
-      {table.endStates && (
-        <section aria-label="The end state">
-          <h2>The end state</h2>
-          <EndStates grid={table.endStates} />
-        </section>
-      )}
+      {above}
       <section aria-label="The run">
         <h2>The requests</h2>
         <p class="faint">
@@ -27,8 +24,7 @@ export function RequestsView({ table }: Props) {
         <Timeline table={table} />
       </section>
       <Code marks={table.marks} />
-      <Serial table={table} />
-      <Changes table={table} />
+      {below}
     </>
   );
 }
@@ -92,11 +88,7 @@ function Sides({ table: { sides } }: Props) {
 
 const hourUs = 3_600_000_000;
 
-function Timeline({ table: { columns, rows, advice } }: Props) {
-  const why =
-    advice?.pattern === 'stale replica'
-      ? 'Another replica gives a different answer.'
-      : 'This never happens when requests run one at a time.';
+function Timeline({ table: { columns, rows, whyWrong: why = '' } }: Props) {
   const first = rows.findIndex(({ column }) => column !== undefined);
   const rowOf = (row: RequestRow, key: number) => (
     <tr key={key}>
@@ -187,81 +179,6 @@ function Code({ marks }: { readonly marks: readonly ConflictMark[] }) {
         </figure>
       ))}
       {marks.filter(({ source }) => source === undefined).map(noteOf)}
-    </section>
-  );
-}
-
-function Serial({ table: { serial, differences } }: Props) {
-  if (serial.length === 0) return null;
-  return (
-    <section aria-label="One at a time">
-      <h2>One at a time</h2>
-      <p class="faint">
-        The same program got the same requests one after the other. No order gives the result above; this one
-        comes closest.
-      </p>
-      <ol class="in-turn">
-        {serial.map(({ request, answer, differs, got }, at) => (
-          <li key={at}>
-            <code>{answer === '' ? request : `${request} → ${answer}`}</code>
-            {differs && <b> ← the expected result</b>}
-            {got !== undefined && <span class="instead"> This run got {got} instead.</span>}
-          </li>
-        ))}
-      </ol>
-      {differences.length > 0 && (
-        <table class="differences">
-          <thead>
-            <tr>
-              <th scope="col">Expected (one at a time)</th>
-              <th scope="col">Received in this run</th>
-            </tr>
-          </thead>
-          <tbody>
-            {differences.map(({ field, observed, serial: expected }, at) => (
-              <tr key={at}>
-                {[expected, observed].map((value, side) => (
-                  <td key={side}>
-                    <code>{field === '' ? value : `${field}: ${value}`}</code>
-                  </td>
-                ))}
-              </tr>
-            ))}
-          </tbody>
-        </table>
-      )}
-    </section>
-  );
-}
-
-function Changes({ table: { changes } }: Props) {
-  if (changes.length === 0) return null;
-  return (
-    <section aria-label="The data">
-      <h2>The data</h2>
-      {changes.map(({ place, before, serial, observed }, at) => (
-        <table key={at} class="differences">
-          <caption>
-            <code>{place}</code>
-          </caption>
-          <thead>
-            <tr>
-              <th scope="col">Before</th>
-              <th scope="col">One at a time</th>
-              <th scope="col">In this run</th>
-            </tr>
-          </thead>
-          <tbody>
-            <tr>
-              {[before, serial, observed].map((value, side) => (
-                <td key={side}>
-                  <code>{value}</code>
-                </td>
-              ))}
-            </tr>
-          </tbody>
-        </table>
-      ))}
     </section>
   );
 }

@@ -1,14 +1,15 @@
 /** The overview of a sweep: every seed, the findings, and coverage points that were never reached. */
+
 import { counted, duration, grouped, percent, virtual } from '../numbers.ts';
 import { isGood, type Status } from '../result.ts';
 import { spoken } from '../style.ts';
 import { occurrenceText, standingText } from '../terminal/findings.ts';
 import { metricName, metricValue } from '../words/metrics.ts';
 import type { PageOutcome, PageSweep } from './data.ts';
-import { EndStates } from '../../web/page/end-states.tsx';
+import { pagePlugins } from './plugin.ts';
 import { writeRoute } from './route.ts';
-import { RouteTable, Unexecuted } from '../../web/page/routes.tsx';
 import { CommandLine } from './text.tsx';
+import { Unexecuted } from './unexecuted.tsx';
 
 /** Seeds that take this many times the median are worth a look. */
 const slowFactor = 5;
@@ -36,7 +37,7 @@ export function SweepView({ sweeps }: { readonly sweeps: readonly PageSweep[] })
           </>
         )}
       </h1>
-      {sweeps.some(({ table }) => table.length === 0) && (
+      {sweeps.some(({ hidesSeeds }) => !hidesSeeds) && (
         <p class="about">Every square is one seed: one complete run. A cross means that it failed.</p>
       )}
       {[...sweeps]
@@ -49,7 +50,9 @@ export function SweepView({ sweeps }: { readonly sweeps: readonly PageSweep[] })
 }
 
 function Sweep({ sweep }: { readonly sweep: PageSweep }) {
-  const { scenario, status, seeds, outcomes, findings, reasons, medians, sometimes, advice, table } = sweep;
+  const { scenario, status, seeds, outcomes, findings, reasons, medians, sometimes, advice, hidesSeeds } =
+    sweep;
+  const { above, below, last } = (sweep.details && pagePlugins[0]?.sweepViews(sweep.details)) ?? {};
   return (
     <section class={`sweep ${status}`} aria-label={scenario}>
       <h2>
@@ -60,7 +63,7 @@ function Sweep({ sweep }: { readonly sweep: PageSweep }) {
           {line}
         </p>
       ))}
-      {table.length === 0 && (
+      {!hidesSeeds && (
         <ol class="seeds" aria-label="Seeds">
           {outcomes.map((outcome) => (
             <Seed key={outcome.seed} outcome={outcome} />
@@ -68,13 +71,7 @@ function Sweep({ sweep }: { readonly sweep: PageSweep }) {
         </ol>
       )}
       {seeds > outcomes.length && <p class="faint">and {counted(seeds - outcomes.length, 'more seed')}</p>}
-      {sweep.endStates.map((summary) => (
-        <section key={summary.title} aria-label={summary.title}>
-          <h3>{summary.title}</h3>
-          <EndStates grid={summary} />
-          <p class="faint">{summary.about}.</p>
-        </section>
-      ))}
+      {above}
       {findings.length > 0 && (
         <ul>
           {findings.map((finding) => (
@@ -98,9 +95,9 @@ function Sweep({ sweep }: { readonly sweep: PageSweep }) {
       {advice.map((text) => (
         <p key={text}>{text}</p>
       ))}
-      {table.length > 0 && <RouteTable routes={table} />}
+      {below}
       {sweep.unexecuted && <Unexecuted files={sweep.unexecuted} />}
-      {table.length > 0 && sweep.covered.length > 0 && <h3>What was tried</h3>}
+      {hidesSeeds && sweep.covered.length > 0 && <h3>What was tried</h3>}
       {sweep.covered.length > 0 && (
         <ul class="tried">
           {sweep.covered.map((line) => (
@@ -108,16 +105,7 @@ function Sweep({ sweep }: { readonly sweep: PageSweep }) {
           ))}
         </ul>
       )}
-      {sweep.notCompared.length > 0 && (
-        <>
-          <p class="faint">Not compared with serial runs:</p>
-          <ul class="tried faint">
-            {sweep.notCompared.map((line) => (
-              <li key={line}>{line}</li>
-            ))}
-          </ul>
-        </>
-      )}
+      {last}
       {Object.keys(sometimes).length > 0 && (
         <ul class="sometimes">
           {Object.entries(sometimes).map(([name, count]) => (
@@ -128,7 +116,7 @@ function Sweep({ sweep }: { readonly sweep: PageSweep }) {
           ))}
         </ul>
       )}
-      {table.length === 0 && (
+      {!hidesSeeds && (
         <>
           <p class="faint">
             In the median run: {counted(medians.operations, 'operation')}, {percent(medians.overlapping)} of

@@ -1,7 +1,7 @@
 /** Who holds what, and waits for what, in a deadlock or behind a lock. */
 
 import type { CounterexampleStep } from '../../sim/engine/index.ts';
-import type { HangEvidence } from '../../web/index.ts';
+import type { HangEvidence } from '../../sim/http/evidence.ts';
 import { counted } from '../numbers.ts';
 
 type EventStep = Extract<CounterexampleStep, { type: 'event' }>;

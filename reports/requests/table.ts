@@ -1,26 +1,24 @@
 /** A counterexample organised by request. The terminal and the page both render this model, each in its own way. */
 
+import type { PluginData } from '../../sim/check/evidence.ts';
 import type {
   CounterexampleStep,
   Operation,
   SourceLocation,
+  TraceEvent,
   TraceEventOf,
   Violation,
 } from '../../sim/engine/index.ts';
 import { locationText } from '../../sim/engine/source-location.ts';
-import { stepFaultEvent } from '../../web/end-states.ts';
-import type { Crash, DifferingPart, Pattern, SerialEvidence } from '../../web/index.ts';
-import { counted } from '../numbers.ts';
-import { cut } from '../printable.ts';
+import type { Crash } from '../../sim/http/evidence.ts';
+import { askPlugins } from '../plugin.ts';
 import type { ReportedFinding, SourceExcerpt } from '../result.ts';
 import { answerText, invocationText, stepText } from '../words/counterexample.ts';
-import { type EndStateGrid, gridOf } from '../../web/reports/end-states.ts';
 import { packageRelative, packageRelativeText } from '../words/locations.ts';
-import { crashFix, duplicateFix, remedies } from '../words/patterns.ts';
+import { crashFix, duplicateFix, remedyFor } from '../words/patterns.ts';
 import { repetitionText } from '../words/slice.ts';
-import { briefly, outcomeText, placeText, queryText, roleNotes } from '../words/statements.ts';
+import { briefly, outcomeText, placeText, queryText, roleNote } from '../words/statements.ts';
 import { effectTexts } from '../words/stores.ts';
-import { valueText } from '../words/values.ts';
 import { type Side, sidesOf } from './sides.ts';
 
 export interface RequestTable {
@@ -32,23 +30,10 @@ export interface RequestTable {
   readonly marks: readonly ConflictMark[];
   /** For a deadlock, or a wait for a lock. */
   readonly sides: readonly Side[];
-  /** The same requests one at a time, up to the answer that differs. */
-  readonly serial: readonly {
-    readonly request: string;
-    readonly answer: string;
-    readonly differs: boolean;
-    /** The status that the request got in this run, if that is what differs. */
-    readonly got?: string;
-  }[];
-  readonly differences: readonly {
-    readonly field: string;
-    readonly observed: string;
-    readonly serial: string;
-  }[];
-  /** The rows, keys, files and calls that differ: before the requests, after the closest order, and after this run. */
-  readonly changes: readonly Readonly<Record<'place' | 'before' | 'serial' | 'observed', string>>[];
-  /** For an end state: that state below the usual one. */
-  readonly endStates?: EndStateGrid;
+  /** Why the answers that are marked as wrong are wrong. */
+  readonly whyWrong?: string;
+  /** What a plug-in says should have happened instead. */
+  readonly comparison?: PluginData;
   readonly advice?: {
     readonly pattern: string;
     readonly about: string;
@@ -95,15 +80,11 @@ export interface ConflictMark {
 export type Explainable = Pick<ReportedFinding, 'counterexample' | 'sources' | 'guide'>;
 type Statement = TraceEventOf<'statement'>;
 
-const withoutTheRest = { committed: ', but not the writes that belong with it' };
-const consequences: Partial<Record<Pattern, Partial<typeof roleNotes>>> = {
-  'missing transaction': withoutTheRest,
-  'dual write': withoutTheRest,
-  'pool deadlock': { waits: ' for a second one' },
-};
-
 const statementOf = (step: CounterexampleStep): Statement | undefined =>
   step.type === 'event' && step.event.type === 'statement' ? step.event : undefined;
+
+const isInjectedFault = (event: TraceEvent): boolean =>
+  event.type === 'log' && askPlugins((plugin) => plugin.faultText(event)) !== undefined;
 
 const roleOf = (step: CounterexampleStep) => (step.type === 'event' ? step.role : undefined);
 
@@ -134,7 +115,7 @@ function lineOf(
 }
 
 /** Abbreviates tokens, hashes and UUIDs, which are recognisable by their first characters. */
-const withShortTokens = (text: string): string =>
+export const withShortTokens = (text: string): string =>
   text.replace(
     /\b(?=(?:[a-z_-]*\d){3})[\w-]{32,}(?:\.[\w-]{20,})*/gi,
     (token) => `${token.slice(0, 8)}…${token.slice(-4)}`,
@@ -145,10 +126,11 @@ export function requestTable({ counterexample, sources = {}, guide }: Explainabl
   const { steps = [], pattern } = counterexample ?? {};
   const last = steps.at(-1);
   const { evidence }: Partial<Violation> = last?.type === 'violation' ? last.violation : {};
-  const serial = evidence?.type === 'serial' ? evidence : undefined;
-  const ending = evidence?.type === 'end-state' ? evidence : undefined;
+  const part =
+    last?.type === 'violation' ? askPlugins((plugin) => plugin.tablePartOf(last.violation)) : undefined;
+  const remedy = pattern === undefined ? undefined : remedyFor(pattern);
   const statements = steps.flatMap((step) => statementOf(step) ?? []);
-  if (statements.length === 0 && serial === undefined && pattern === undefined) return undefined;
+  if (statements.length === 0 && part === undefined && pattern === undefined) return undefined;
 
   const crash = evidence?.type === 'error' ? evidence.crash : undefined;
   // The row of a crash says more than the exit that follows it.
@@ -161,17 +143,16 @@ export function requestTable({ counterexample, sources = {}, guide }: Explainabl
   const involved = told.filter((step) => step.type === 'operation').filter(({ isInvolved }) => isInvolved);
   const ownerOf = (step: CounterexampleStep): string | undefined => {
     const statement = statementOf(step);
-    // Work that is followed to its end uses many connections, so each program gets one column.
     if (statement !== undefined)
       return (
         statement.task.operation ??
-        (ending ? statement.client : `${statement.client} ${placeText(statement)}`)
+        (part?.hasColumnPerProgram ? statement.client : `${statement.client} ${placeText(statement)}`)
       );
     if (step.type !== 'operation' || step.isFinalRead) return undefined;
     const { call, id = `#${call}` } = step.operation;
     const hasColumn =
       step.isInvolved ||
-      serial?.culprits.includes(call) ||
+      part?.culprits?.includes(call) ||
       statements.some(({ task }) => task.operation === id);
     return hasColumn ? id : undefined;
   };
@@ -194,7 +175,6 @@ export function requestTable({ counterexample, sources = {}, guide }: Explainabl
   const written = (marked.length > 0 ? marked.map(([, step]) => statementOf(step)!) : statements).filter(
     ({ writes }) => writes.length > 0,
   );
-  const wrong = serial?.rows.find(({ place }) => place === serial.wrongPlace)?.operation;
   // A request that keeps a lock or a connection has usually left its handler by the wrong path, so mark its response.
   const keeper =
     evidence?.type === 'leak'
@@ -208,7 +188,8 @@ export function requestTable({ counterexample, sources = {}, guide }: Explainabl
   const rows = told.map((step): RequestRow => {
     const [{ atUs }, statement, column] = [step, statementOf(step), owners.indexOf(ownerOf(step)!)];
     if (statement === undefined) {
-      const isWrong = step.type === 'operation' && (step.isFinalRead || step.operation.call === wrong?.call);
+      const isWrong =
+        step.type === 'operation' && (step.isFinalRead || step.operation.call === part?.wrong?.call);
       return step.type === 'operation' && column >= 0
         ? {
             atUs,
@@ -225,8 +206,7 @@ export function requestTable({ counterexample, sources = {}, guide }: Explainabl
             kind: step.type === 'event' && ['expiry', 'push'].includes(step.event.type) ? 'store' : 'other',
             isFailure:
               step.type === 'event' &&
-              (['kill', 'fault', 'halt'].includes(step.event.type) ||
-                (step.event.type === 'log' && step.event.name === stepFaultEvent)),
+              (['kill', 'fault', 'halt'].includes(step.event.type) || isInjectedFault(step.event)),
             text:
               withShortTokens(stepText(step, false)) +
               (step.type === 'operation' && step.alike ? ` (and ${step.alike} more like it)` : ''),
@@ -265,7 +245,7 @@ export function requestTable({ counterexample, sources = {}, guide }: Explainabl
     const { callers = [] } = statementOf(step)!;
     const where = lineOf(statementOf(step)!, sources);
     const place = where === undefined ? '' : locationText(where);
-    const note = `${columns[owners.indexOf(ownerOf(step)!)]!.name} ${roleNotes[roleOf(step)!]}${(pattern && consequences[pattern]?.[roleOf(step)!]) ?? ''}`;
+    const note = `${columns[owners.indexOf(ownerOf(step)!)]!.name} ${roleNote(roleOf(step)!)}${remedy?.consequences?.[roleOf(step)!] ?? ''}`;
     const caller = callers[callers.map(locationText).indexOf(place) + 1];
     return { note, where, caller: caller && packageRelativeText(caller), source: sources[place] };
   });
@@ -308,12 +288,11 @@ export function requestTable({ counterexample, sources = {}, guide }: Explainabl
     columns[owners.indexOf(ownerOf({ type: 'operation', atUs: 0, operation })!)]?.name;
   // If the conflicting writes follow no read, the program must have made its check in memory.
   const isInMemory =
-    marked.every(([, step]) => roleOf(step) === 'write' && pattern !== 'missing transaction') &&
+    marked.every(([, step]) => roleOf(step) === 'write' && !remedy?.needsNoRead) &&
     !statements.some(
       ({ stage, reads, overlapsFromUs }) =>
         reads.length > 0 && (stage === 'wait' || overlapsFromUs !== undefined),
     );
-  const { about, fix, elsewhere } = (pattern && remedies[pattern]) ?? {};
   const isDuplicate = told.some(
     (step) =>
       duplicateCodes.includes(statementOf(step)?.errorCode ?? '') &&
@@ -324,22 +303,23 @@ export function requestTable({ counterexample, sources = {}, guide }: Explainabl
     rows: [...requests, ...rows].sort((left, right) => left.atUs - right.atUs),
     marks,
     sides,
-    serial: serial === undefined ? [] : serialRows(serial, told, nameOf),
-    differences: (serial?.differences ?? []).map(differenceOf),
-    changes: (serial?.changes ?? []).map(changeOf),
-    ...(ending && { endStates: gridOf([ending.usual, ending.state]) }),
-    ...(pattern && {
-      advice: {
-        pattern,
-        about: about!,
-        fix:
-          (isDuplicate && pattern !== 'start-up race' ? duplicateFix : undefined) ??
-          (crash && pattern === 'crash' ? crashFix(crash) : undefined) ??
-          elsewhere?.[isInMemory ? 'memory' : marked[0] ? statementOf(marked[0][1])!.store : 'memory'] ??
-          fix!,
-        link: guide,
-      },
-    }),
+    ...(part?.wrong && { whyWrong: part.wrong.why }),
+    ...(part && { comparison: part.comparison(told, nameOf) }),
+    ...(pattern &&
+      remedy && {
+        advice: {
+          pattern,
+          about: remedy.about,
+          fix:
+            (isDuplicate && pattern !== 'start-up race' ? duplicateFix : undefined) ??
+            (crash && pattern === 'crash' ? crashFix(crash) : undefined) ??
+            remedy.elsewhere?.[
+              isInMemory ? 'memory' : marked[0] ? statementOf(marked[0][1])!.store : 'memory'
+            ] ??
+            remedy.fix,
+          link: guide,
+        },
+      }),
   };
 }
 
@@ -429,104 +409,4 @@ function responseText(step: OperationStep): string {
   const answer = withShortTokens(answerText(operation));
   if (answer !== '') return `responds ${answer}`;
   return { ok: 'succeeds', fail: 'is refused', info: 'its client gets no response' }[operation.type];
-}
-
-function serialRows(
-  { rows, finalRead, wrongPlace, differences }: SerialEvidence,
-  steps: readonly CounterexampleStep[],
-  nameOf: (operation: Operation) => string | undefined,
-): RequestTable['serial'] {
-  const isShown = ({ call }: Operation) =>
-    steps.some((step) => step.type === 'operation' && !step.isFinalRead && step.operation.call === call);
-  const placed = [
-    ...rows.filter(({ operation }) => isShown(operation)),
-    ...(finalRead === undefined ? [] : [finalRead]),
-  ]
-    .filter(({ serial }) => serial !== undefined)
-    .sort((left, right) => left.place! - right.place!);
-  // What comes before the requests that conflict is the same in both runs.
-  const first = placed.findIndex((row) => row !== finalRead && nameOf(row.operation) !== undefined);
-  return placed.slice(Math.max(0, first)).map((row) => {
-    const { operation, place } = row;
-    const [serial, differs] = [row.serial!, place === wrongPlace];
-    const isLabelled = serial.answer?.label !== undefined;
-    // Most bodies are omitted, because they only repeat those of the timeline with other ids.
-    const hasBody = (differs && differences.length === 0) || (!isLabelled && operation.title === undefined);
-    const answer =
-      serial.type === 'ok' || isLabelled
-        ? answerText(hasBody ? serial : { answer: serial.answer })
-        : 'no answer';
-    const who = row === finalRead ? 'in the end' : (nameOf(operation) ?? operation.client);
-    const label = operation.answer?.label;
-    return {
-      request: `${who}: ${withShortTokens(invocationText(operation))}`,
-      answer,
-      differs,
-      ...(differs && label !== undefined && label !== serial.answer?.label && { got: label }),
-    };
-  });
-}
-
-function changeOf({
-  place,
-  qualifiedPlace = place,
-  key = {},
-  before,
-  serial,
-  observed,
-  additions,
-}: SerialEvidence['changes'][number]): RequestTable['changes'][number] {
-  const textOf = (value: unknown, other?: unknown) => {
-    if (value === undefined) return '(none)';
-    const whole = withShortTokens(JSON.stringify(value));
-    if (whole.length <= rowLengthMax) return whole;
-    const text = withShortTokens(
-      JSON.stringify(differingFirst(value, other), other ? undefined : withShortFields),
-    );
-    return cut(text, rowLengthMax);
-  };
-  const sideOf = (side: 'serial' | 'observed', value: unknown, other: unknown) => {
-    if (additions === undefined) return textOf(value, other);
-    const count = counted(additions[side], additions.kind === 'call' ? 'call' : 'new row');
-    return value === undefined ? count : `${count}, including ${textOf(value, other)}`;
-  };
-  const row = Object.entries(key)
-    .map(([column, value]) => `${column} = ${textOf(value)}`)
-    .join(' and ');
-  return {
-    place: withShortTokens(qualifiedPlace) + (row && ` where ${row}`),
-    before: textOf(before, observed),
-    serial: sideOf('serial', serial, observed ?? before),
-    observed: sideOf('observed', observed, serial ?? before),
-  };
-}
-
-const rowLengthMax = 200;
-const fieldLengthMax = 40;
-
-const withShortFields = (key: string, value: unknown): unknown =>
-  key !== '' && typeof value === 'string' ? cut(value, fieldLengthMax) : value;
-
-function differenceOf({ field, observed, serial }: DifferingPart): RequestTable['differences'][number] {
-  const textOf = (value: unknown, other: unknown) =>
-    value === undefined ? '(none)' : valueText(differingFirst(value, other));
-  return {
-    field: field.filter((step) => step !== '*').join('.'),
-    observed: textOf(observed, serial),
-    serial: textOf(serial, observed),
-  };
-}
-
-/** Moves the differing fields forward, so that they survive truncation. The first field stays first, since it usually names the row. */
-function differingFirst(value: unknown, other: unknown): unknown {
-  if ([value, other].some((side) => typeof side !== 'object' || side === null || Array.isArray(side)))
-    return value;
-  const [first, ...entries] = Object.entries(value as object);
-  const isSame = ([key, part]: [string, unknown]) =>
-    JSON.stringify(part) === JSON.stringify(Reflect.get(other as object, key));
-  return Object.fromEntries([
-    ...(first ? [first] : []),
-    ...entries.filter((entry) => !isSame(entry)),
-    ...entries.filter(isSame),
-  ]);
 }

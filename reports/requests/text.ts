@@ -1,8 +1,9 @@
 /** A `RequestTable` for the terminal. */
+
 import { moment } from '../numbers.ts';
-import { indented, type Style, wrapped } from '../style.ts';
+import { reportPlugins } from '../plugin.ts';
+import { type Style, wrapped } from '../style.ts';
 import { packageRelativeText, shortLocationText } from '../words/locations.ts';
-import { gridLines } from '../../web/reports/end-state-tables.ts';
 import { listingsOf, type RequestRow, type RequestTable } from './table.ts';
 
 /** The width for files and pipes. */
@@ -15,10 +16,9 @@ export function requestLines(table: RequestTable, style: Style): string[] {
   const paragraphs = [
     timeline(table, style),
     sideLines(table, style),
-    comparison(table, style),
-    dataLines(table, style),
-    // A sweep ends with the whole table.
-    table.endStates && style.isExplained ? gridLines(table.endStates, style) : [],
+    ...reportPlugins.flatMap((plugin) =>
+      table.comparison ? plugin.comparisonLines(table.comparison, style) : [],
+    ),
     markLines(table, style),
     adviceLines(table, style),
   ];
@@ -98,34 +98,6 @@ function sideLines({ sides }: RequestTable, { palette, columns }: Style): string
         ? []
         : `    ${label.padEnd(11)}${wrapped(claim.text, 15, 15, columns)}${claim.mark ? palette.doubt(` <${claim.mark}>`) : ''}`,
     ),
-  ]);
-}
-
-function comparison({ serial, differences }: RequestTable, style: Style): string[] {
-  const { palette, columns } = style;
-  if (serial.length === 0) return [];
-  return [
-    indented('One at a time, in the order that comes closest:', style),
-    ...serial.map(({ request, answer, differs, got }) => {
-      const contrast = got === undefined ? '' : `, where this run got ${got}`;
-      const text = wrapped(answer === '' ? request : `${request} → ${answer}${contrast}`, 6, 4, columns);
-      return differs ? `  ${palette.bad('≠')} ${palette.strong(text)}` : `    ${text}`;
-    }),
-    ...differences.flatMap(({ field, observed, serial: expected }) => {
-      const line = (label: string, value: string) =>
-        `      ${wrapped(`${label} ${field && `${field}: `}${value}`, 8, 6, columns)}`;
-      return [palette.good(line('expected', expected)), palette.bad(line('received', observed))];
-    }),
-  ];
-}
-
-function dataLines({ changes }: RequestTable, { palette, columns }: Style): string[] {
-  const line = (label: string, value: string) => `    ${label.padEnd(15)}${wrapped(value, 19, 19, columns)}`;
-  return changes.flatMap(({ place, before, serial, observed }) => [
-    `  ${palette.strong(place)}`,
-    palette.faint(line('before', before)),
-    palette.good(line('one at a time', serial)),
-    palette.bad(line('in this run', observed)),
   ]);
 }
 

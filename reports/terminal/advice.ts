@@ -3,35 +3,26 @@
 import { didYouMean } from '../../sim/check/names/nearest.ts';
 import type { Outcome, SweepReason, UndeliveredMessage } from '../../sim/engine/index.ts';
 import { protocolsOf, soleProtocol } from '../../sim/engine/scenario/machines/spec.ts';
-import { previewSeed } from '../../web/races/results.ts';
+import { askPlugins } from '../plugin.ts';
 import type { Result } from '../result.ts';
-import { varyingAdvice } from '../../web/reports/covered.ts';
 import { missingFactsAdvice } from '../words/facts.ts';
-import { initCommand, untestedAdvice } from '../../web/reports/routes.ts';
 
 /** With this many seeds, more seeds will not help. */
 const SEEDS_MANY = 1000;
 
-const waiver = 'If that is intended, write atLeast: { operations: 0 }.';
+export const waiver = 'If that is intended, write atLeast: { operations: 0 }.';
+
+/** For a regression test whose operations no longer get what they got when it was saved. */
+export const outdatedTestAdvice =
+  'The bug may still be there. Give the test the data that it needs again, for example with an sql step under workload.setup. If the change is intended, sweep the scenario with skerry run, keep what it finds, and delete this test.';
 
 const proofAdvice: Partial<Record<SweepReason['type'], string>> = {
   'nothing-happened': `Add a workload, and make sure that the programs start their servers. ${waiver}`,
   'never-succeeded': `Check that the request has the path, body and credentials that the system expects. ${waiver}`,
-  'never-worked':
-    'Check the login and the bodies of the requests, or add a read that shows what they write. If a response means that a write has worked, say so with its status, as in status: 200.',
-  'locked-out':
-    'Let the service allow more logins under test, so that all clients take part in the collisions.',
-  'open-end-states':
-    'Look at the rows with a question mark. Fix those that are wrong, and accept the others. From then on, any new one fails.',
   'ended-at-finding':
     'Fix the accepted bug, or leave out the operations or faults that lead to it, so that runs get further.',
   interrupted: 'Give the sweep more time with --budget.',
-  'never-collided': `Add a request that writes, and use at least two clients. ${waiver}`,
-  'lost-premise':
-    'The bug may still be there. Give the test the data that it needs again, for example with an sql step under workload.setup. If the change is intended, sweep the scenario with skerry run, keep what it finds, and delete this test.',
   'missing-env-file': 'Add that file, or put its variables into env in the scenario and run that.',
-  'kept-apart':
-    "Confirm the fix on a real Postgres: use skerry's container, or run a regression test with SKERRY_ENGINE=installed on Linux.",
   'no-subject':
     'Leave out checks to get those that suit this system. skerry list checks says what each is about.',
   omitted:
@@ -51,38 +42,23 @@ const recoveryAdvice =
 /** What to do about a reason why a sweep has proved nothing. */
 export function adviceOn(
   reason: SweepReason,
-  { sweep, scenario: { regression, machines }, replay }: Pick<Result, 'sweep' | 'scenario' | 'replay'>,
+  result: Pick<Result, 'sweep' | 'scenario' | 'replay'>,
 ): string | undefined {
+  const { sweep, replay } = result;
+  const { regression, machines } = result.scenario;
   if (reason.type === 'undelivered') return undeliveredAdvice(reason, sweep);
   if (reason.type === 'interrupted' && (replay || sweep.outcomes.some(({ isCutShort }) => isCutShort)))
     return undefined;
-  if (reason.type === 'interrupted' && sweep.outcomes.map(({ seed }) => seed).join() === previewSeed)
-    return 'The seed "preview" only tries the likeliest races, so it cannot pass by itself. Run all seeds, with enough time for them.';
+  const ofPlugin = askPlugins((plugin) => plugin.adviceOn(reason, result));
+  if (ofPlugin !== undefined) return ofPlugin;
   if (reason.type === 'never-judged')
     return reason.facts.map(({ type, about }) => `'${type}': ${about}`).join(' ');
   if (reason.type === 'idle-roles')
     return `Choose a workload that uses ${reason.idle.length === 1 ? 'it' : 'them'}. If this is intended, write atLeast: { roles: [${reason.others.join(', ')}] }.`;
-  if (reason.type === 'untested-routes') return untestedAdvice(reason.routes, sweep);
   if (reason.type === 'stale-baseline')
     return `Delete ${reason.findings.length === 1 ? 'that entry' : 'those entries'} from ${reason.baseline}. Otherwise, a bug that comes back would be accepted again.`;
-  if (reason.type === 'hidden-by-finding')
-    return reason.hidden.every(({ isBlocked }) => isBlocked)
-      ? 'skerry cannot get past that bug to look for others. Fix it, or remove the request that runs into it from the scenario, and list its route under leftOut.'
-      : 'These seeds ran without the baseline. Run them again with it, so that skerry goes on after an accepted finding.';
-  if (reason.type === 'never-succeeded' && reason.unknownRoute !== undefined)
-    return `If a route was renamed or removed, ${initCommand(sweep)} updates the requests that it has learnt. Change your own ones by hand.`;
-  if (reason.type === 'no-premise') {
-    const steps = Array.from(
-      { length: reason.requests },
-      (_, at) => `{ request: ${at + 1}, succeeds: true }`,
-    );
-    return `If they did, as with a lost update, add this to the test: premise: [${steps.join(', ')}]. Otherwise, sweep the scenario with skerry run, and keep the finding again.`;
-  }
   if (reason.type === 'never-succeeded' && regression !== undefined)
-    return `If its route was renamed, update the request in the scenario, and its name here if that changes. Otherwise: ${proofAdvice['lost-premise']}`;
-  if (reason.type === 'never-worked' && reason.writes.length === 0)
-    return `Add a request that writes. ${waiver}`;
-  if (reason.type === 'never-changed') return varyingAdvice(reason.idleFields);
+    return `If its route was renamed, update the request in the scenario, and its name here if that changes. Otherwise: ${outdatedTestAdvice}`;
   if (reason.type === 'never-succeeded' && reason.isAfterFaults) return recoveryAdvice;
   if (reason.type === 'never-succeeded' && soleProtocol(machines) !== undefined)
     return `Check that the handlers for this operation return an answer before the client's timeout. ${waiver}`;

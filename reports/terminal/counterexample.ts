@@ -1,7 +1,9 @@
 /** Violations, and the counterexamples that explain them, in lines. */
+
 import type { Counterexample, CounterexampleStep, Finding, Violation } from '../../sim/engine/index.ts';
 import { buildDiagram } from '../diagram.ts';
 import { counted, moment } from '../numbers.ts';
+import { reportPlugins } from '../plugin.ts';
 import { type Explainable, requestTable } from '../requests/table.ts';
 import { requestLines } from '../requests/text.ts';
 import type { ReportedFinding } from '../result.ts';
@@ -20,8 +22,8 @@ export function violationText(violation: Violation): string {
   const { headline, detail } = headlineOf(violation) ?? {};
   if (headline !== undefined) return `${headline}; ${detail}`;
   if (cause?.kind === undefined) return `${spoken(check)}: ${plainContradiction(violation) ?? message}`;
-  const isHarmless =
-    cause.severity === 'warning' && cause.kind !== 'lost lease' && cause.kind !== 'cache stampede';
+  const harmful = ['lost lease', ...reportPlugins.flatMap(({ harmfulWarnings }) => harmfulWarnings)];
+  const isHarmless = cause.severity === 'warning' && !harmful.includes(cause.kind);
   const kind = `${isHarmless ? 'harmless ' : ''}${cause.kind}`;
   return `${kind[0]!.toUpperCase()}${kind.slice(1)}: ${message}`;
 }

@@ -5,9 +5,8 @@ import { isMaelstromNode, protocolsOf } from '../../sim/engine/scenario/machines
 import { neverDelivered } from '../../sim/engine/search/undelivered.ts';
 import { locationText } from '../../sim/engine/source-location.ts';
 import { hasBrokenClient } from '../../sim/engine/verdict/reason.ts';
-import { previewSeed, raceCoveragesOf } from '../../web/races/results.ts';
 import { compact, counted, duration, formatSeeds, grouped, moment, virtual } from '../numbers.ts';
-import { endStateParagraphs } from '../../web/reports/end-state-tables.ts';
+import { askPlugins, reportPlugins } from '../plugin.ts';
 import {
   countViolations,
   isNew,
@@ -21,15 +20,12 @@ import {
 import { indented, type Reporter, type Style, spoken, wrapped } from '../style.ts';
 import { absenceLines } from '../words/absences.ts';
 import { noFailoverLines } from '../words/attacks.ts';
-import { coveredLines, idleLines } from '../../web/reports/covered.ts';
+import { coveredLines } from '../words/covered.ts';
 import { causeLines, differenceText } from '../words/difference.ts';
-import { areAlikeEndStates } from '../../web/reports/end-states.ts';
 import { engineLimits } from '../words/engines.ts';
 import { cureOf, leaseHint, leaseLines } from '../words/leases.ts';
 import { gradingText } from '../words/maelstrom.ts';
-import { omissionLines, unusedIgnoreLines } from '../../web/reports/omissions.ts';
 import { outageLines } from '../words/outages.ts';
-import { progressLines } from '../../web/reports/progress.ts';
 import { knownBugLines, notPromisedLines } from '../words/promises.ts';
 import { idleFaultText, reasonText, undeliveredText } from '../words/reasons.ts';
 import { shownLines } from '../words/shown.ts';
@@ -75,34 +71,33 @@ export function resultText(result: Result, style: Style): string {
     ...(statusOf(result) === 'passed' ? leaseLines(result) : []).map((line) =>
       indented(line, style, style.palette.faint),
     ),
-    ...(result.sweep.verdict === 'failed'
-      ? idleLines(outcomes).map((line) => indented(line, style, style.palette.faint))
-      : notCompared(result, style)),
+    ...reportPlugins.flatMap((plugin) => plugin.caveatLines(result, style)),
     ...outcomes.flatMap(({ idleFault }) =>
       idleFault ? [indented(idleFaultText(idleFault), style, style.palette.faint)] : [],
     ),
-    ...unusedIgnoreLines(outcomes).map((text) => indented(text, style, style.palette.doubt)),
     ...[...localhostLines(outcomes), ...absenceLines(outcomes)].map((text) =>
       indented(text, style, style.palette.faint),
     ),
     ...engineLimits(result.scenario).map((text) => indented(text, style, style.palette.doubt)),
     ...(explored === undefined ? [] : [indented(exploredText(explored), style)]),
     // Lines alone are only counted for a page.
-    ...(coverage === undefined || (coverage.operations.length === 0 && result.sweep.routes)
+    ...(coverage === undefined || (coverage.operations.length === 0 && result.sweep.methodResults)
       ? []
       : coverageLines(coverage, style)),
-    ...(style.isBrief && statusOf(result) === 'passed' ? [] : endStateParagraphs(result, style)),
+    ...(style.isBrief && statusOf(result) === 'passed'
+      ? []
+      : reportPlugins.flatMap((plugin) => plugin.closingLines(result, style))),
   );
 }
 
 /** `✓ raft/partition   500 seeds   1.2M events   97% succeeded   9.8s (virtual 2h46m)   partition×1204`. */
 function passed(result: Result, style: Style): string {
   const { replay, scenario, sweep } = result;
-  // Regression tests, explorations and the race finder have their own account of what they have covered.
+  // Regression tests, explorations and search methods have their own account of what they have covered.
   const isOwnAccount =
     scenario.regression !== undefined ||
     sweep.explored !== undefined ||
-    raceCoveragesOf(sweep.outcomes).length > 0;
+    reportPlugins.some((plugin) => plugin.hasAccountOf(result));
   const shown = style.isBrief || replay !== undefined || isOwnAccount ? [] : shownLines(result);
   return lines(
     `${style.palette.good('✓')} ${summary(result, style, shown.length === 0)}`,
@@ -132,16 +127,6 @@ function undelivered({ sweep: { outcomes, reasons } }: Result, style: Style): st
   return neverDelivered(outcomes).map((message) =>
     indented(`note: ${undeliveredText(message)}`, style, style.palette.doubt),
   );
-}
-
-/** Lists what was not compared, since a pass says nothing about it. */
-function notCompared({ sweep }: Result, style: Style): string[] {
-  const [first, ...others] = omissionLines(sweep.outcomes);
-  const { faint } = style.palette;
-  if (first === undefined) return [];
-  if (others.length === 0) return [indented(`not compared: ${first}`, style, faint)];
-  const items = [first, ...others].map((line) => `    ${faint(wrapped(line, 6, 4, style.columns))}`);
-  return [indented('not compared:', style, faint), ...items];
 }
 
 /** What outages did to clients. It is shown even if the scenario has no check for it. */
@@ -185,8 +170,9 @@ function failed(result: Result, style: Style): string {
     const { seed, verdict } = finding.outcome;
     const mark = verdict === 'inconclusive' ? palette.doubt('?') : sign;
     const head = `${index === 0 ? '' : '\n'}${mark} ${name(result, style)}  ${palette.strong(`seed ${seed}`)}${seedNote(seed, result)}`;
-    // One mistake leads to several end states, and the table below shows how they differ.
-    const isAlike = shown.slice(0, index).some((earlier) => areAlikeEndStates(earlier, finding));
+    const isAlike = shown
+      .slice(0, index)
+      .some((earlier) => reportPlugins.some((plugin) => plugin.isRepetition(earlier, finding)));
     return lines(
       head,
       findingText(result, isAlike ? { ...finding, counterexample: undefined } : finding, style),
@@ -203,7 +189,8 @@ function failed(result: Result, style: Style): string {
 
 /** What follows the seed in the headline of a finding. */
 function seedNote(seed: string, result: Result): string {
-  if (seed === previewSeed) return ' (a quick first search of the likeliest races)';
+  const note = askPlugins((plugin) => plugin.seedNote(seed));
+  if (note !== undefined) return ` (${note})`;
   if (result.seedsAsked === 1 || !isCountKnown(result)) return '';
   const of = `of ${grouped(result.seedsAsked)}`;
   // Say "one of" if the seed exceeds the count, as it may in a range or a shard that does not start at 1.
@@ -242,7 +229,7 @@ function inconclusive(result: Result, style: Style): string {
     ...result.sweep.reasons.map((reason) => indented(`inconclusive: ${reasonText(reason)}`, style, doubt)),
     ...undelivered(result, style),
     ...unhealthyLines(
-      result.sweep.reasons.every(({ type }) => type === 'open-end-states')
+      result.sweep.reasons.length === 1 && result.findings.some(({ isOpen }) => isOpen)
         ? undefined
         : result.sweep.outcomes.find(({ unhealthy, reasons }) => unhealthy ?? hasBrokenClient(reasons)),
       style,
@@ -413,11 +400,11 @@ function cutShort(result: Result, style: Style): string {
         : `To see what keeps it busy, run it with --seed ${abandoned.seed} --set limits.events=20000`);
   return lines(
     indented(text + (unjudged ?? ''), style, style.palette.doubt),
-    ...progressLines(result).map((line) => indented(line, style)),
+    ...reportPlugins.flatMap((plugin) => plugin.stoppedLines(result)).map((line) => indented(line, style)),
   );
 }
 
-/** Only a whole part of an agenda tells how many seeds there are. */
+/** Only a seed that has done all of its work tells how many seeds there are. */
 const isCountKnown = ({ sweep: { outcomes } }: Result): boolean =>
   outcomes.length === 0 || outcomes.some(({ methodResults }) => methodResults?.progress === undefined);
 

@@ -2,8 +2,8 @@
 
 import { isFileCall } from '../../sim/engine/explain/notes.ts';
 import type { CounterexampleStep, Operation, TraceEventOf } from '../../sim/engine/index.ts';
-import { stepFaultEvent, stepFaultText } from '../../web/end-states.ts';
 import { counted, span } from '../numbers.ts';
+import { askPlugins } from '../plugin.ts';
 import { faultBegan, faultEnded, listed } from './faults.ts';
 import { bytesText, fieldsText, lossTexts, messageText } from './messages.ts';
 import { briefFieldsText, repetitionText, sliceStepText } from './slice.ts';
@@ -53,8 +53,7 @@ function eventText(step: Extract<CounterexampleStep, { type: 'event' }>): string
     case 'push':
       return pushText(event, copies);
     case 'log':
-      if (event.name === stepFaultEvent) return logText(event);
-      return `${hosts.join(', ')}: ${logText(event)}`;
+      return askPlugins((plugin) => plugin.faultText(event)) ?? `${hosts.join(', ')}: ${logText(event)}`;
     case 'fact': {
       const { type: name, ...fields } = event.fact;
       return `${hosts.join(', ')}: ${name}${Object.keys(fields).length === 0 ? '' : ` (${briefFieldsText(fields)})`}`;
@@ -66,7 +65,6 @@ function eventText(step: Extract<CounterexampleStep, { type: 'event' }>): string
 function logText(event: TraceEventOf<'log'>): string {
   const { name, fields } = event;
   const { method, url, body, status, path, dest, line } = fields;
-  if (name === stepFaultEvent) return `fault: ${stepFaultText(fields as never)}`;
   // Other programs may use the same names for events with other fields.
   if (name === 'http/request' && url !== undefined) {
     return `${method} ${url}${typeof body === 'string' ? ` ${bytesText(body)}` : ''} → ${status}`;

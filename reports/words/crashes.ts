@@ -1,31 +1,26 @@
-/** Crashes, hangs and deadlocks in words. Each has a headline that says what happens to which requests, and a detail. */
+/** Crashes and hangs in words. Each has a headline that says what happens to which requests, and a detail. */
 
-import type { Operation, Violation } from '../../sim/engine/index.ts';
+import type { Violation } from '../../sim/engine/index.ts';
 import { endingText } from '../../sim/engine/verdict/fatal-errors.ts';
-import type { Crash, HangEvidence, InvolvedRequest, SerialEvidence } from '../../web/index.ts';
+import type { Crash, HangEvidence, InvolvedRequest } from '../../sim/http/evidence.ts';
 import { counted } from '../numbers.ts';
+import { askPlugins, type Headline } from '../plugin.ts';
 import { listed } from './faults.ts';
 import { packageRelativeText } from './locations.ts';
 
-export interface Headline {
-  readonly headline: string;
-  readonly detail: string;
-}
-
 /** Undefined for other violations. */
 export function headlineOf(violation: Violation): Headline | undefined {
-  const { evidence, cause } = violation;
+  const { evidence } = violation;
   if (evidence?.type === 'error' && evidence.crash !== undefined)
     return { headline: crashHeadline(evidence.crash), detail: crashDetail(evidence.crash) };
   if (evidence?.type === 'hang') return hangHeadline(evidence);
-  if (evidence?.type === 'serial' && cause?.kind === 'deadlock') return deadlockHeadline(evidence, violation);
-  return undefined;
+  return askPlugins((plugin) => plugin.headlineOf(violation));
 }
 
 const routesMax = 3;
 
 /** `two POST /checkout`, `POST /checkout and DELETE /cart`, `12 requests`. */
-function routesText(requests: readonly Pick<InvolvedRequest, 'route'>[]): string {
+export function routesText(requests: readonly Pick<InvolvedRequest, 'route'>[]): string {
   const routes = [...new Set(requests.map(({ route }) => route))];
   if (routes.length > routesMax) return counted(requests.length, 'request');
   return listed(
@@ -62,31 +57,6 @@ function crashDetail({ host, error, exitStatus, lines: [line] }: Crash): string 
       ? endingText(String(error))
       : `exited with status ${exitStatus}${error === undefined ? ', and nothing restarts it' : ` after ${error}`}`;
   return `${host} ${what.replace(/\.$/, '')}${line === undefined ? '' : ` (${packageRelativeText(line)})`}`;
-}
-
-function deadlockHeadline(
-  { rows, culprits, wrongPlace }: SerialEvidence,
-  { cause, message }: Violation,
-): Headline {
-  const routeOf = ({ title, f }: Operation) => ({ route: title ?? f });
-  const sides = rows.flatMap(({ operation }) =>
-    culprits.includes(operation.call) ? routeOf(operation) : [],
-  );
-  const aborted = rows.find(({ place }) => place === wrongPlace)?.operation;
-  // Of more than two requests, the violation only knows the one that was aborted.
-  const who =
-    sides.length === 2
-      ? routesText(sides)
-      : aborted
-        ? `${routeOf(aborted).route} and another request`
-        : 'requests';
-  const status = cause?.severity === 'error' && aborted?.answer?.kind === 'error' && aborted.answer.label;
-  return {
-    headline: `Deadlock: ${who} wait for each other's locks`,
-    detail: status
-      ? `the database aborts one of them (SQLSTATE 40P01), and ${routeOf(aborted).route} gets ${status}`
-      : message,
-  };
 }
 
 function hangHeadline(evidence: HangEvidence): Headline {

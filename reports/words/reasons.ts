@@ -1,13 +1,13 @@
 /** Why a verdict is inconclusive or unexpected, in words. */
 
-import { groupBy } from '../../sim/check/collections.ts';
+import type { PluginData } from '../../sim/check/evidence.ts';
 import type { RunReason, SweepReason, UndeliveredMessage } from '../../sim/engine/index.ts';
 import { locationText } from '../../sim/engine/source-location.ts';
 import { counted, duration, grouped, moment, percent, virtual } from '../numbers.ts';
-import { idleFieldsText } from '../../web/reports/covered.ts';
+import { askPlugins } from '../plugin.ts';
 import { missingFactsText } from './facts.ts';
 import { listed } from './faults.ts';
-import { abridged, untestedText } from '../../web/reports/routes.ts';
+import { abridged } from './lists.ts';
 
 export function reasonText(reason: RunReason | SweepReason): string {
   switch (reason.type) {
@@ -74,37 +74,12 @@ export function reasonText(reason: RunReason | SweepReason): string {
       return 'no seed was run';
     case 'interrupted':
       return 'the sweep did not finish';
-    case 'never-worked':
-      return reason.writes.length === 0
-        ? 'no request changes anything, so no race condition could occur'
-        : `no write has worked: ${reason.writes.join(', ')} changed no data, called no mock, and changed no later response`;
-    case 'never-changed':
-      return `no write has changed anything, so no read could be stale: ${idleFieldsText(reason.idleFields)}`;
-    case 'untested-routes':
-      return untestedText(reason.routes);
-    case 'unfinished-work':
-      return `work in the background kept changing ${abridged(reason.places)}, so the results could not be compared. If it takes minutes, say so on its request, as in background: 10m. If it recurs on purpose, list what it changes under ignore`;
-    case 'locked-out':
-      return reason.text;
-    case 'open-end-states':
-      return `after a fault, the work can end in ${counted(reason.count, 'state')} that only you can judge`;
-    case 'undecided-suspect':
-      return `the search suspects "${reason.name}", but could not check that from a fresh start: ${reason.reasons.map((each) => reasonText(each)).join('; ')}`;
-    case 'hidden-by-finding':
-      return [...groupBy(reason.hidden, ({ by }) => by)]
-        .map(
-          ([by, all]) =>
-            `the accepted finding "${by}" kept experiments with ${abridged(all.map(({ of }) => of))} from being tried`,
-        )
-        .join('; ');
     case 'ended-at-finding':
       return `${grouped(reason.ended)} of ${counted(reason.seeds, 'seed')} ended at an accepted finding (${abridged(reason.findings, 3)})`;
     case 'stale-baseline': {
       const names = reason.findings.map((name) => `"${name}"`).join(', ');
       return `${names} ${reason.findings.length === 1 ? 'is accepted, but no longer occurs' : 'are accepted, but no longer occur'} in any experiment`;
     }
-    case 'never-collided':
-      return 'no two requests that change something ever overlapped, so no race condition could occur';
     case 'missing-shards': {
       const { shards, of } = reason;
       const named = shards.slice(0, 8).map((shard) => `${shard}/${of}`);
@@ -130,20 +105,14 @@ export function reasonText(reason: RunReason | SweepReason): string {
     case 'nothing-happened':
       return 'nothing was requested, sent or asserted';
     case 'never-succeeded': {
-      const { f, attempts, isAfterFaults, lastAnswer, lastOutput, unknownRoute } = reason;
+      const { f, attempts, isAfterFaults, lastAnswer, lastOutput } = reason;
       const how = [
         counted(attempts, 'attempt'),
         ...(lastAnswer === undefined ? [] : [`last answer ${lastAnswer}`]),
         ...(lastOutput === undefined ? [] : [`the server said: ${lastOutput}`]),
       ];
-      return `"${f}" never succeeded${isAfterFaults ? ' after the faults' : ''} (${how.join(', ')})${unknownRoute ? `, and ${unknownRoute} is not among the routes of the service` : ''}`;
+      return `"${f}" never succeeded${isAfterFaults ? ' after the faults' : ''} (${how.join(', ')})`;
     }
-    case 'lost-premise':
-      return `the test has lost its premise: one at a time, ${lostPremiseText(reason)}`;
-    case 'fails-in-turn':
-      return 'the premise of the test cannot be checked, since its requests end in another failure one at a time; skerry run on its scenario should show that';
-    case 'no-premise':
-      return 'all requests of the test succeed one at a time, and it has no premise that says whether they did when it was kept';
     case 'one-timing':
       return 'the failure has no shrunk script that could be tried with other timings';
     case 'no-longer-succeeds':
@@ -152,8 +121,6 @@ export function reasonText(reason: RunReason | SweepReason): string {
       return `none of the faults of the saved failure (${reason.kinds.join(', ')}) has an effect any more, so the script may not reach the bug`;
     case 'missing-env-file':
       return `the failure was recorded with ${reason.file}, which is missing here`;
-    case 'kept-apart':
-      return 'the requests use transactions, and the embedded engine had to keep them apart, so the race may still be there';
     case 'never-reached':
       return `no client could ever connect to ${listed(reason.addresses, 'or')}`;
     case 'lone-server':
@@ -174,6 +141,8 @@ export function reasonText(reason: RunReason | SweepReason): string {
     }
     case 'other-check':
       return `seed ${reason.seed} violated ${reason.check} instead of ${reason.expected}`;
+    default:
+      return askPlugins((plugin) => plugin.reasonText(reason satisfies PluginData)) ?? reason.type;
   }
 }
 
@@ -184,29 +153,6 @@ export const undeliveredText = ({ why, kind, from, to }: UndeliveredMessage): st
   why === 'no-machine'
     ? `${from} sent "${kind}" to "${to}", but no machine has that name`
     : `${from} sent "${kind}" to ${to}, but no machine ever had a handler for "${kind}"`;
-
-function lostPremiseText({
-  f,
-  position,
-  change,
-  got,
-  gets,
-}: Extract<SweepReason, { type: 'lost-premise' }>): string {
-  const request = `${['the first', 'the second', 'the third'][position - 1]?.concat(' request') ?? `request ${position}`} ("${f}")`;
-  switch (change) {
-    case 'succeeds':
-    case 'is refused':
-      return `${request} now gets ${gets}, but it ${got === undefined || got === gets ? `used to ${change === 'succeeds' ? 'be refused' : 'succeed'}` : `got ${got}`} when the bug was found`;
-    case 'is always refused':
-      return `${request} now gets ${gets} even if it comes first`;
-    case 'changes nothing':
-      return `${request} no longer changes any data`;
-    case 'adds data':
-      return `${request} now adds data, but it changed nothing when the bug was found`;
-    case 'answers alike':
-      return `${request} now gets the same answer as the one before it`;
-  }
-}
 
 function abortedText({ cause, text, where }: Extract<RunReason, { type: 'aborted' }>): string {
   switch (cause) {

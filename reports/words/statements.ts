@@ -1,32 +1,23 @@
 /** SQL statements and Redis commands in words. */
+
 import type { StatementRole, TraceEventOf } from '../../sim/engine/index.ts';
 import { moment } from '../numbers.ts';
+import { askPlugins } from '../plugin.ts';
 import { cut } from '../printable.ts';
 import { packageRelativeText } from './locations.ts';
 
 const lengthMax = 240;
 
 /** What a request does with a statement that has a role in a failure. */
-export const roleNotes: Readonly<Record<StatementRole, string>> = {
-  'stale read': 'reads data that is about to change',
-  change: 'changes that data',
-  'stale write': 'acts on what it read, which is now stale',
-  'early write': 'does this before its own change is committed',
-  write: 'changes data that the other request uses',
-  committed: 'makes this change permanent',
-  failed: 'fails to make this change',
-  'cached read': 'reads data that its replica then keeps',
-  struck: 'meets the fault here',
-  repeated: 'makes this change again',
-  retried: 'keeps trying this',
-  skips: 'tries again, finds what its first attempt has written, and does nothing more',
-  overwrites: 'overwrites the result of later steps',
-  load: 'loads the entry',
-  'repeated load': 'loads it, too',
+const roleNotes: Readonly<Record<StatementRole, string>> = {
   'takes the lock': 'takes a lock',
   'keeps the connection': 'sends this last statement, and then keeps the connection',
   waits: 'waits here',
 };
+
+/** What a statement with this role does. */
+export const roleNote = (role: StatementRole): string =>
+  roleNotes[role] ?? askPlugins((plugin) => plugin.roleNotes[role]) ?? role;
 
 /** `update stock set n = $1 [4] → UPDATE 1  (api.ts:12)`. */
 export function statementText(statement: TraceEventOf<'statement'>): string {

@@ -15,7 +15,7 @@ import { messageName } from './messages.ts';
 import { plainFact } from './plain-facts.ts';
 import { capitalized, stepSentence } from './sentences.ts';
 import { briefFieldsText, briefLossTexts, briefText, type Exchange } from './slice.ts';
-import { briefly, outcomeText, queryText, requestText, roleNotes } from './statements.ts';
+import { briefly, outcomeText, queryText, requestText, roleNote } from './statements.ts';
 import { effectTexts } from './stores.ts';
 
 /** At least one sentence, each without its full stop. The first says what has happened, and the others give details. */
@@ -69,7 +69,7 @@ function statementSentences(
   return [
     `${client} ${action} ${outcomeText(brief)}`.trimEnd(),
     ...effectTexts(statement, missed).map((text) => capitalized(text)),
-    ...(role ? [`${request ?? client} ${roleNotes[role]}`] : request ? [`This was part of ${request}`] : []),
+    ...(role ? [`${request ?? client} ${roleNote(role)}`] : request ? [`This was part of ${request}`] : []),
     ...(where ? [`The code is at ${packageRelativeText(where)}`] : []),
   ];
 }

@@ -5,10 +5,10 @@ import { isClusterOfPrograms, type ServiceReason } from '../../sim/engine/scenar
 import { entriesOf } from '../../sim/engine/scenario/machines/spec.ts';
 import { findReplicas } from '../../sim/engine/scenario/replicas/replicas.ts';
 import { gainsFromEffort } from '../../sim/engine/search/effort.ts';
-import { briefList } from '../../web/end-states.ts';
 import { counted, duration } from '../numbers.ts';
 import type { Result } from '../result.ts';
 import { listed } from './faults.ts';
+import { briefList } from './lists.ts';
 
 export const serviceReasons: Readonly<Record<ServiceReason, string>> = {
   'self-model': 'it is compared with itself',

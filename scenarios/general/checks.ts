@@ -11,13 +11,11 @@ import {
   linearizable,
   type Model,
   type Operation,
-  passed,
   shownByOperations,
   type Verdict,
 } from '../../sim/check/index.ts';
 import type { Check } from '../../sim/engine/index.ts';
 import { throughout } from '../../sim/engine/scenario/catalogue/obligation.ts';
-import { serialEquivalenceCheck } from '../../sim/http/evidence.ts';
 import { progress } from './progress.ts';
 
 const isLinearizable: Check = {
@@ -64,16 +62,6 @@ function malformedAnswer(history: History, operations: History, model: Model): V
   const message = `${wrong.client}'s ${wrong.f} got an answer that is wrong in any state: ${model.problem?.(wrong)}`;
   return failed({ check: 'linearizable', message, ...shownByOperations([wrong]) });
 }
-
-const isSeriallyEquivalent: Check = {
-  name: serialEquivalenceCheck,
-  about:
-    'The system gives the same answers, and ends in the same state, as if it got the operations one at a time.',
-  kind: 'history',
-  fits: ({ model }) => model === 'self',
-  // It takes further runs, which `web/races` performs.
-  judge: () => passed,
-};
 
 const isAvailable: Check = {
   name: 'available',
@@ -161,7 +149,6 @@ const everywhere = (name: string, about: string): Check => ({
 
 export const generalChecks: readonly Check[] = [
   isLinearizable,
-  isSeriallyEquivalent,
   progress,
   isAvailable,
   recoversGoodput,

@@ -1,9 +1,15 @@
 /** What clients do in scenarios with `machines`, and what is guaranteed there. */
 import { programClients } from '../../protocols/clients.ts';
 import { defineWorkload } from '../../sim/engine/scenario/catalogue/workload.ts';
+import {
+  httpChecks,
+  httpMachineKinds,
+  httpPlugin,
+  httpWorkload,
+  patientAnswers,
+} from '../../sim/http/index.ts';
 import { keepsLeases } from '../../sim/programs/functions/checks.ts';
 import { createMutexWorkload } from '../../sim/programs/functions/workloads.ts';
-import { httpChecks, httpMachineKinds, httpWorkload, patientAnswers } from '../../sim/http/index.ts';
 
 const none = defineWorkload<unknown>({
   name: 'none',
@@ -24,3 +30,4 @@ const none = defineWorkload<unknown>({
 export const workloads = [none, httpWorkload, createMutexWorkload()];
 export const checks = [...httpChecks, keepsLeases];
 export const machineKinds = httpMachineKinds;
+export const plugins = [httpPlugin];

@@ -34,14 +34,6 @@ export interface BugIdentity {
   readonly thrownAt?: { readonly file: string; readonly line: number };
 }
 
-/**
- * The usual terms for bugs. A plug-in adds its own, by declaration merging.
- * @public Plug-ins can only merge into what is exported.
- */
-export interface BugKindsBySource {
-  readonly leases: 'lost lease' | 'two holders' | 'unnoticed loss' | 'stale release' | 'stale token';
-}
-
 /** The identity of a bug. Its name contains no seed, time, client, value or line number, so it stays the same when those change. */
 export interface Cause {
   /** Such as `two holders of one lock`. No code looks inside. */
@@ -49,8 +41,8 @@ export interface Cause {
   /** Absent if the name is that of the violated check. */
   readonly identity?: BugIdentity;
   readonly severity: Severity;
-  /** The usual term, if there is a better one than the name of the check. */
-  readonly kind?: BugKindsBySource[keyof BugKindsBySource];
+  /** The usual term, such as `two holders`, if there is a better one than the name of the check. */
+  readonly kind?: string;
   /**
    * The faults of the run, if the name only says which guarantee was violated. Such bugs are told apart by the faults that remain
    * after shrinking.

@@ -6,11 +6,19 @@ import type { Operation } from './history.ts';
 import type { AnomalyName, IsolationLevel } from './transactions/levels.ts';
 import type { Key } from './transactions/transaction.ts';
 
-export type Evidence = EvidenceBySource[keyof EvidenceBySource];
+export type Evidence = EvidenceBySource[keyof EvidenceBySource] | PluginData;
+
+/** Plain data that only a plug-in understands. Its type begins with the name of that plug-in, as in `web/serial`. */
+export interface PluginData {
+  readonly type: `${string}/${string}`;
+}
+
+export const isPluginData = (data: { readonly type: string } | undefined): data is PluginData =>
+  data?.type.includes('/') === true;
 
 /**
- * A plug-in adds the evidence of its own checks here, by declaration merging.
- * @public Plug-ins can only merge into what is exported.
+ * `sim/http/additions.ts` adds the evidence of its own checks here, by declaration merging.
+ * @public Declarations can only be merged into what is exported.
  */
 export interface EvidenceBySource {
   readonly checkers: CheckerEvidence;
@@ -55,7 +63,7 @@ interface AssertionEvidence {
 
 /**
  * The evidence of `no-uncaught-error`: the class of the error, and the line that threw it, if known.
- * @public Plug-ins can only merge into what is exported.
+ * @public Declarations can only be merged into what is exported.
  */
 export interface ErrorEvidence {
   readonly type: 'error';

@@ -24,6 +24,14 @@ export interface Command {
   run(given: ParsedArgs, context: CommandContext): Promise<ExitCode>;
 }
 
+/** By name. `about` is the line in the help. Commands are loaded on use: `skerry check` needs no simulator. */
+export type CommandTable = Readonly<
+  Record<
+    string,
+    { readonly about: string } & ({ load(): Promise<Command> } | { readonly commands: CommandTable })
+  >
+>;
+
 export interface OptionSpec {
   readonly about: string;
   /** The placeholder of the option's value: `--jobs N`. A flag has none. */

@@ -1,13 +1,7 @@
 /** The table of commands: what the help needs to know before one of them is loaded. */
-import type { Command } from './command.ts';
 
-/** By name. `about` is the line in the help. Commands are loaded on use: `skerry check` needs no simulator. */
-export type CommandTable = Readonly<
-  Record<
-    string,
-    { readonly about: string } & ({ load(): Promise<Command> } | { readonly commands: CommandTable })
-  >
->;
+import type { CommandTable } from './command.ts';
+import { commandPlugins } from './plugins.ts';
 
 export const commands: CommandTable = {
   run: {
@@ -30,10 +24,7 @@ export const commands: CommandTable = {
     about: 'Write a scenario for your system, or a new protocol',
     load: async () => (await import('./init/init.ts')).init,
   },
-  try: {
-    about: 'Send requests to your service once, and see what they do',
-    load: async () => (await import('../../web/try/command.ts')).tryCommand,
-  },
+  ...Object.assign({}, ...commandPlugins.map((plugin) => plugin.commands)),
   list: {
     about: 'Browse the built-in protocols, scenarios and checks',
     load: async () => (await import('./list/list.ts')).list,

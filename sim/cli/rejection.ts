@@ -1,9 +1,10 @@
 /** yargs says what is wrong with a command line; this adds what to type instead. */
+
 import { distances, nameDistance } from '../check/names/nearest.ts';
 import { UsageError } from '../platform/usage-error.ts';
 import { near, quoted, shellWord } from './arguments.ts';
-import { type Command, missingValue } from './command.ts';
-import { type CommandTable, commands } from './commands.ts';
+import { type Command, type CommandTable, missingValue } from './command.ts';
+import { commands } from './commands.ts';
 
 /** How far yargs has come: to a command, or only to a table of commands. */
 export interface Reached {

@@ -1,6 +1,6 @@
 import { dirname } from 'node:path';
 import { unwritable } from '../platform/usage-error.ts';
-import { masked } from '../platform/secrets/secrets.ts';
+import { masked } from '../programs/secrets/secrets.ts';
 import { writeWhole, writeWithFolder } from '../sandbox/modules/whole-file.ts';
 
 /** Writes a file that the user has asked for. `what` names its contents in the error, such as `the report`. */

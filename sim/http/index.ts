@@ -6,6 +6,7 @@ import { balancerKind, mockKind } from './servers/notation.ts';
 import { createHttpWorkload } from './workload/workload.ts';
 
 export { patientAnswers } from './checks.ts';
+export { httpPlugin } from './plugin.ts';
 
 export const httpWorkload = createHttpWorkload();
 export const httpChecks = [returnsConnections, answersRequests, shutsDownGracefully];

@@ -2,7 +2,7 @@
 
 import { printableInColor, type SuggestedCommand } from '../../reports/index.ts';
 import { propertiesOf } from '../check/plain.ts';
-import { masked } from '../platform/secrets/secrets.ts';
+import { masked } from '../programs/secrets/secrets.ts';
 import { callingLocation, foreignFrames, type TestLocation } from './commands.ts';
 import type { Arbitrary, DrawnValues } from './draws.ts';
 import { GeneratedScenarios, hasArbitraries } from './generated-scenarios.ts';

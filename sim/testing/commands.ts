@@ -4,7 +4,7 @@ import { printableLines, traceLines } from '../../reports/index.ts';
 import { locationText } from '../engine/source-location.ts';
 import { isInPackage } from '../platform/paths.ts';
 import { shellWord, withVariable } from '../platform/shell.ts';
-import { masked } from '../platform/secrets/secrets.ts';
+import { masked } from '../programs/secrets/secrets.ts';
 import { framesOf, stackHere, whereIn } from '../sandbox/guards/nondeterminism.ts';
 import type { Loaded } from '../sweep/load/load.ts';
 import { runFully } from '../sweep/runner/one-run.ts';

@@ -18,13 +18,14 @@ import {
 import { withEntries } from '../engine/scenario/catalogue/catalogue.ts';
 import { readValue } from '../engine/scenario/notation/source.ts';
 import { problemLines } from '../engine/scenario/problem.ts';
-import { masked } from '../platform/secrets/secrets.ts';
+import { masked } from '../programs/secrets/secrets.ts';
 import { ModuleError } from '../sandbox/modules/module-error.ts';
 import { loadCatalogue, type Resolved } from '../sweep/load/catalogue.ts';
 import type { ScenarioExtension } from '../sweep/load/define-scenario.ts';
 import { withBases } from '../sweep/load/drafts.ts';
 import { withEngineOverride } from '../sweep/load/engine-override.ts';
 import { createLoaded, type Loaded, loadScenario } from '../sweep/load/load.ts';
+import { withPlugins } from '../sweep/load/plugins.ts';
 
 /** One operation of a client, as a scenario file writes it. */
 export interface ScriptLine {
@@ -158,7 +159,7 @@ export async function loadInput(
   const resolved = extended(
     name,
     typeof protocol === 'object' || replacement
-      ? { catalogue }
+      ? { catalogue: await withPlugins(catalogue, programsOf(draft, catalogue, assignments)) }
       : await loadCatalogue(programsOf(draft, catalogue, assignments)).catch(asScenarioError),
     protocol,
     { workloads, checks, models },

@@ -21,7 +21,7 @@ import { adviceOn } from '../../reports/terminal/advice.ts';
 import { renameText } from '../../reports/terminal/findings.ts';
 import type { Finding, Nondeterminism, Outcome, Sweep, Violation } from '../engine/index.ts';
 import { withVariable } from '../platform/shell.ts';
-import { masked } from '../platform/secrets/secrets.ts';
+import { masked } from '../programs/secrets/secrets.ts';
 import { isUnexpected, looksTolerated } from '../sweep/findings/identity.ts';
 import { loadBaseline } from '../sweep/load/baseline.ts';
 import { seedCommand } from '../sweep/runner/examine.ts';
@@ -124,7 +124,7 @@ export async function runTest(
     kind.command ?? (isFixed ? whole : withVariable('SKERRY_SEED', seed, whole));
   const warnings: string[] = [];
   const baseline =
-    loaded.isInMemory || loaded.targeted ? undefined : await loadBaseline().catch(asScenarioError);
+    loaded.isInMemory || loaded.hooks ? undefined : await loadBaseline().catch(asScenarioError);
   const result = await sweepSeeds({ ...input, loaded }, seeds, options, {
     baseline,
     ...(options.signal && { signal: options.signal }),

@@ -4,7 +4,7 @@ import { basename, dirname, join } from 'node:path';
 import { isMap } from '../check/plain.ts';
 import { withSlashes } from '../platform/paths.ts';
 import { sha256 } from '../platform/program-hash.ts';
-import { masked } from '../platform/secrets/secrets.ts';
+import { masked } from '../programs/secrets/secrets.ts';
 import type { CurrentTest } from './current-test.ts';
 import { type DrawnValues, isArbitrary } from './draws.ts';
 import { ScenarioError } from './input.ts';

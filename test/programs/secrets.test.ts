@@ -4,8 +4,8 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, dirname, join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import { Masker } from '../../sim/platform/secrets/masker.ts';
-import { masked, maskedExcept, noteProject, unmasked } from '../../sim/platform/secrets/secrets.ts';
+import { Masker } from '../../sim/programs/secrets/masker.ts';
+import { masked, maskedExcept, noteProject, unmasked } from '../../sim/programs/secrets/secrets.ts';
 
 const key = 'sk_live/4242+CANARY "x" & more';
 const { mask, unmask } = new Masker([

@@ -4,12 +4,13 @@ import type { Violation } from '../../sim/check/index.ts';
 import type { CounterexampleStep, StatementRole } from '../../sim/engine/explain/candidates.ts';
 import type { TraceEventOf } from '../../sim/engine/world/events.ts';
 import { intersect } from '../../sim/engine/world/programs/footprints.ts';
+import { readsInvisibleCommit, statementsIn } from '../../sim/http/explain/patterns.ts';
 import { bugKinds, type EndStateEvidence } from '../end-states.ts';
-import type { DeploymentMistake, SerialEvidence, WebBugKind } from '../../sim/http/evidence.ts';
+import type { SerialEvidence, WebBugKind } from '../evidence.ts';
+import { webEvidenceOf } from '../violations.ts';
 
 export type Pattern =
-  | DeploymentMistake
-  | Exclude<WebBugKind, 'race condition' | 'other end state' | 'hang'>
+  | Exclude<WebBugKind, 'race condition' | 'other end state'>
   | 'check-then-act'
   | 'lost update'
   | 'write skew'
@@ -21,30 +22,13 @@ export type Pattern =
   | 'invisible commit'
   | 'skipped retry'
   | 'late write'
-  | 'compensation'
-  | 'lock that is never released'
-  | 'abandoned transaction'
-  | 'half-open connection'
-  | 'missing timeout'
-  | 'exhausted pool'
-  | 'missing response'
-  | 'crash';
+  | 'compensation';
 
 type Statement = TraceEventOf<'statement'>;
 type StatementsIn = (role?: StatementRole) => Statement[];
 
 /** The SQLSTATE with which Postgres asks for a transaction to be retried. */
 const serializationFailureCode = '40001';
-
-const ofWaits = {
-  lock: 'lock that is never released',
-  'half-open': 'half-open connection',
-  reply: 'missing timeout',
-  pool: 'exhausted pool',
-  'second connection': 'pool deadlock',
-  'each other': 'missing response',
-  program: 'missing response',
-} as const;
 
 function ofEndState({ state, steps }: EndStateEvidence): Pattern | undefined {
   if (steps.some(({ role }) => role === 'skips')) return 'skipped retry';
@@ -53,32 +37,13 @@ function ofEndState({ state, steps }: EndStateEvidence): Pattern | undefined {
   return kind === 'other end state' ? 'compensation' : kind;
 }
 
-/** Undefined if the violation is not about requests, or fits no pattern. */
-export function patternOf(
-  { evidence, cause }: Violation,
-  steps: readonly CounterexampleStep[],
-): Pattern | undefined {
-  if (evidence?.type === 'deployment') return evidence.mistake;
-  if (evidence?.type === 'end-state') return ofEndState(evidence);
-  if (evidence?.type === 'leak') return 'connection leak';
-  if (evidence?.type === 'hang')
-    return evidence.waitsFor === 'lock' && evidence.holders[0]?.isAbandoned
-      ? 'abandoned transaction'
-      : ofWaits[evidence.waitsFor];
-  const statementsIn: StatementsIn = (role) =>
-    steps.flatMap((step) =>
-      step.type === 'event' && step.event.type === 'statement' && (role ?? step.role) === step.role
-        ? step.event
-        : [],
-    );
-  // The replicas that sent statements while starting. A start-up race is checked before a crash, since the replica that loses a race for a
-  // migration usually crashes.
-  const starters = new Set(statementsIn().flatMap(({ task, client }) => (task.isStart ? client : [])));
-  if (readsInvisibleCommit(steps, statementsIn())) return 'invisible commit';
-  if (evidence?.type !== 'serial' && starters.size > 1) return 'start-up race';
-  if (statementsIn('waits').length > 0) return 'deadlock';
-  if (evidence?.type === 'error' && evidence.crash !== undefined) return 'crash';
-  if (evidence?.type !== 'serial') return undefined;
+/** Undefined if the violation is not one of the race finder's, or fits no pattern. */
+export function patternOf(violation: Violation, steps: readonly CounterexampleStep[]): Pattern | undefined {
+  const [{ cause }, evidence] = [violation, webEvidenceOf(violation)];
+  if (evidence === undefined) return undefined;
+  if (evidence.type === 'web/end-state') return ofEndState(evidence);
+  if (readsInvisibleCommit(steps)) return 'invisible commit';
+  if (statementsIn(steps, 'waits').length > 0) return 'deadlock';
   switch (cause?.kind) {
     case 'deadlock':
     case 'error after a write':
@@ -92,51 +57,10 @@ export function patternOf(
     case 'partial write':
       return evidence.spansMachines ? 'dual write' : 'missing transaction';
     case 'race condition':
-      return ofRace(evidence, statementsIn);
+      return ofRace(evidence, (role) => statementsIn(steps, role));
     default:
       return undefined;
   }
-}
-
-/** Whether a program was told of a change, and has asked for its row while the commit of that change was still running. */
-function readsInvisibleCommit(
-  steps: readonly CounterexampleStep[],
-  statements: readonly Statement[],
-): boolean {
-  return steps.some((step) => {
-    if (step.type !== 'event' || step.event.type !== 'push' || step.event.kind !== 'change') return false;
-    const { stage, service, client, channel, sentUs, atUs: receivedUs } = step.event;
-    const table = [`${service}/${channel}`];
-    const announced = step.event.values?.map(({ value }) => value) ?? [];
-    const namesRow = ({ values = [] }: Statement) => values.some(({ value }) => announced.includes(value));
-    const isOfWriter = (commit: Statement) =>
-      statements.some(
-        (write) =>
-          write.connection === commit.connection &&
-          write.atUs <= commit.atUs &&
-          intersect(write.writes, table) &&
-          namesRow(write),
-      );
-    const commit = statements.find(
-      (event) =>
-        event.host === service &&
-        (event.overlapsFromUs ?? event.atUs) <= sentUs &&
-        sentUs < event.atUs &&
-        isOfWriter(event),
-    );
-    return (
-      stage === 'received' &&
-      commit !== undefined &&
-      statements.some(
-        (read) =>
-          read.client === client &&
-          intersect(read.reads, table) &&
-          namesRow(read) &&
-          receivedUs < read.atUs &&
-          read.atUs < commit.atUs,
-      )
-    );
-  });
 }
 
 function ofRace(

@@ -16,7 +16,7 @@ import {
 import { deadlockIn } from '../../sim/engine/explain/deadlock.ts';
 import { withoutFailedLookups } from '../../sim/engine/explain/statements.ts';
 import type { TraceEvent, TraceEventOf } from '../../sim/engine/world/events.ts';
-import type { Conflict, SerialEvidence } from '../../sim/http/evidence.ts';
+import type { Conflict, SerialEvidence } from '../evidence.ts';
 import { statementsOf, statementsOfRace } from './race-statements.ts';
 
 const operationsMax = 12;

@@ -1,7 +1,5 @@
-/** The table of a service's routes, and the lines of its code that a sweep has never run. */
-import { counted } from '../../reports/numbers.ts';
+/** The table of a service's routes. */
 import type { RouteSummary } from '../reports/routes.ts';
-import type { UnexecutedCode } from '../../reports/page/data.ts';
 
 const rivalsMax = 8;
 
@@ -64,39 +62,5 @@ function Route({ route }: { readonly route: RouteSummary }) {
         {faults.length === 0 && hasWorked && route.isWrite && <span class="faint">none tried</span>}
       </td>
     </tr>
-  );
-}
-
-/** With more lines than this, the files are folded. */
-const openLinesMax = 40;
-
-export function Unexecuted({ files }: { readonly files: readonly UnexecutedCode[] }) {
-  const total = files.reduce((sum, { count }) => sum + count, 0);
-  return (
-    <>
-      <h3>
-        {total === 0
-          ? 'Each line of your code has run, at least in part'
-          : `${counted(total, 'line')} never ran`}
-      </h3>
-      {files.map(({ file, count, excerpts }) => (
-        <details key={file} class="unexecuted" open={total <= openLinesMax}>
-          <summary>
-            <code>{file}</code> <span class="faint">{counted(count, 'line')}</span>
-          </summary>
-          {excerpts.map((lines) => (
-            <pre key={lines[0]!.line}>
-              {lines.map(({ line, text, hasRun }) => (
-                <span key={line} class={hasRun ? 'faint' : 'never'}>
-                  <span class="line-number">{line}</span>
-                  {text}
-                  {'\n'}
-                </span>
-              ))}
-            </pre>
-          ))}
-        </details>
-      ))}
-    </>
   );
 }

@@ -1,10 +1,10 @@
 import type { Catalogue } from '../../sim/engine/scenario/catalogue/catalogue.ts';
 import { asRegression } from '../../sim/engine/scenario/regression.ts';
-import type { Scenario } from '../../sim/engine/scenario/scenario.ts';
-import { serialEquivalenceCheck } from '../../sim/http/evidence.ts';
+import { serialEquivalenceCheck } from '../evidence.ts';
 import { type Experiment, replicaOf } from './experiment.ts';
 import { duplicateOf, isQuorumRead } from './moves.ts';
 import { hasManyReads } from './replay.ts';
+import type { WebScenario } from './scenario.ts';
 import { scriptListing } from './script.ts';
 import type { ReplayChanges } from './search.ts';
 import type { TestedSystem } from './system.ts';
@@ -19,7 +19,7 @@ interface SeedOrigin {
 /** The scenario of a failure file. It has nothing but this experiment, and pins its seed. `steady` is the scenario of the search. */
 export function failureScenarioOf(
   { probes, ...rest }: Experiment,
-  steady: Scenario,
+  steady: WebScenario,
   { system, seed, catalogue }: SeedOrigin,
   {
     check = serialEquivalenceCheck,
@@ -28,7 +28,7 @@ export function failureScenarioOf(
     isStrict,
     skipsInvariants,
   }: ReplayChanges = {},
-): Scenario {
+): WebScenario {
   const { requests } = system.support;
   // Store only the reads that the replay needs. It usually sends the scenario's listed reads anyway, so those are dropped unless, for
   // example, one of them may have caused a crash.

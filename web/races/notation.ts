@@ -6,12 +6,11 @@ import { jsonPath } from '../../sim/engine/scenario/json-path.ts';
 import { report } from '../../sim/engine/scenario/notation/issues.ts';
 import { map, nameOf, whole } from '../../sim/engine/scenario/notation/values.ts';
 import type { CheckSpec } from '../../sim/engine/scenario/scenario.ts';
-import { serialEquivalenceCheck } from '../../sim/http/evidence.ts';
-import type { Consistency } from '../../sim/http/serial-support.ts';
-import type { Experiment } from './experiment.ts';
+import { serialEquivalenceCheck } from '../evidence.ts';
 import { kindOf, kinds } from './kinds/index.ts';
 import { clientMove, microseconds } from './move-notation.ts';
 import { premise } from './premise-notation.ts';
+import type { SerialSettings, WebScenario } from './scenario.ts';
 import { scriptListing } from './script.ts';
 
 const experimentFields = {
@@ -92,32 +91,16 @@ export const serialKeys = {
     ),
 };
 
-export interface SerialSettings {
-  readonly experiment?: Experiment;
-  readonly rounds?: number;
-  readonly consistency?: Consistency;
-  readonly ignore?: readonly string[];
-}
-
 export const raceNotation: PluginNotation = {
   sections: { premise },
   selfModelKeys: serialKeys,
-  examples: [
-    'workload: { model: self }',
-    'workload: { requests: { <read>: GET /items } }',
-    'workload: { requests: { <add>: { request: POST /items, json: { <name>: tea }, status: 201 } } }',
-    'workload: { setup: [POST /reset], login: [POST /login], observe: [GET /items] }',
-    'workload: { headers: { <accept>: application/json } }',
-    'workload: { variables: { <amount>: { min: 1, max: 9 } } }',
-    'machines: { <payments>: { routes: { <POST /charges>: { status: 201 } } } }',
-  ],
   selfModelChecks: ({ serial }) => [serialEquivalenceCheck, ...(serial?.checks ?? [])],
   scriptIn({ experiment }: SerialSettings) {
     return experiment && { key: 'experiment', script: scriptListing(experiment) };
   },
   // Make this check's warnings fail a regression test, since the test may have been saved for a harmless race, which only warns.
   warningsOfRegression: (check) => (check === serialEquivalenceCheck ? 'fail' : undefined),
-  asRegression(regression, { checks, workload, warnings }) {
+  asRegression(regression: WebScenario, { checks, workload, warnings }: WebScenario) {
     // For other checks, the script is usually enough, so the experiment is dropped.
     const isNeeded = (check: CheckSpec) =>
       regression.checks.includes(check) ||

@@ -8,7 +8,7 @@ import { heldIn } from '../../sim/engine/search/check-totals.ts';
 import { sumOfCounts } from '../../sim/engine/search/unproven.ts';
 import { amended, type Policy, undecidedEntry } from '../../sim/engine/verdict/ledger.ts';
 import { guessRoute } from '../../sim/programs/requests.ts';
-import { serialEquivalenceCheck } from '../../sim/http/evidence.ts';
+import { serialEquivalenceCheck } from '../evidence.ts';
 import type { CoverageShare, Omission, RaceResults } from './results.ts';
 import type { TestedSystem } from './system.ts';
 

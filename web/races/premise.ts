@@ -7,8 +7,8 @@ import { answerOf, type Violation } from '../../sim/check/index.ts';
 import { isWarning } from '../../sim/check/verdict.ts';
 import type { Outcome } from '../../sim/engine/run/outcome.ts';
 import { entriesOf } from '../../sim/engine/scenario/machines/spec.ts';
-import type { Scenario } from '../../sim/engine/scenario/scenario.ts';
 import { changedBy } from '../../sim/engine/world/programs/footprints.ts';
+import { serialEvidenceOf } from '../violations.ts';
 import { dataIn } from './judge/diagnosis.ts';
 import { kindOf } from './kinds/index.ts';
 import { roundMax } from './kinds/serial.ts';
@@ -19,18 +19,19 @@ import { hasSucceeded, statusOf } from './observation.ts';
 import type { PremiseStep } from './premise-notation.ts';
 import { experimentsOf } from './replay.ts';
 import type { OneAtATime } from './results.ts';
+import type { WebScenario } from './scenario.ts';
 import { roundsOf } from './script.ts';
 import { isExperiment } from './sweep.ts';
 import type { TestedSystem } from './system.ts';
 
-const canHavePremise = ({ regression, workload, machines }: Scenario): boolean =>
+const canHavePremise = ({ regression, workload, machines }: WebScenario): boolean =>
   regression !== undefined &&
   workload.model === 'self' &&
   workload.script !== undefined &&
   entriesOf(machines, 'program').length > 0;
 
 /** Whether a run that passes also needs its premise to be checked, with `sendInTurn`. */
-export const needsPremise = (scenario: Scenario, { seed, violations }: Outcome): boolean =>
+export const needsPremise = (scenario: WebScenario, { seed, violations }: Outcome): boolean =>
   canHavePremise(scenario) &&
   (scenario.premise !== undefined || isExperiment(scenario)) &&
   !seed.includes('+timing') &&
@@ -40,9 +41,9 @@ export const needsPremise = (scenario: Scenario, { seed, violations }: Outcome):
  * Adds a premise to a regression test, taken from its violation: the responses in the closest serial order. The premise is empty if there
  * is no such order, or if it leaves a request out.
  */
-export function withPremiseOf(scenario: Scenario, { evidence }: Violation): Scenario {
+export function withPremiseOf(scenario: WebScenario, violation: Violation): WebScenario {
   if (!canHavePremise(scenario)) return scenario;
-  const all = evidence?.type === 'serial' ? evidence.rows : [];
+  const all = serialEvidenceOf(violation)?.rows ?? [];
   const { experiment, script = [] } = scenario.workload;
   const group =
     (experiment ? [experiment.round] : roundsOf(script, () => false)).findLast((round) => round.length > 1) ??
@@ -66,10 +67,10 @@ export function withPremiseOf(scenario: Scenario, { evidence }: Violation): Scen
  * @param stillFails if false, a recorded premise that no longer holds is kept
  */
 export function withSeenPremise(
-  scenario: Scenario,
+  scenario: WebScenario,
   oneAtATime: OneAtATime | undefined,
   stillFails: boolean,
-): Scenario {
+): WebScenario {
   if (!oneAtATime?.steps.length || (!stillFails && lostPremise(scenario.premise ?? [], oneAtATime)))
     return scenario;
   const premise = oneAtATime.steps.map(({ f: _, addsAgain: __, changes, ...step }) => ({
@@ -147,7 +148,7 @@ export async function sendInTurn(
 /** Whether some of the calls begin a transaction, during which an embedded Postgres would serve no other. */
 export const areKeptApart = (
   calls: readonly Pick<Call, 'footprint'>[],
-  machines: Scenario['machines'],
+  machines: WebScenario['machines'],
 ): boolean =>
   entriesOf(machines, 'service').some(
     ([, { service, engine }]) => service === 'postgres' && engine === 'embedded',

@@ -6,6 +6,7 @@
 import { distinctBy } from '../../sim/check/collections.ts';
 import type { Violation } from '../../sim/check/index.ts';
 import type { ListedRequest } from '../../sim/http/serial-support.ts';
+import { serialEvidenceOf } from '../violations.ts';
 import { collisionItem } from './kinds/collision.ts';
 import { proposeErrors } from './kinds/error-after-write.ts';
 import type { AgendaItem } from './kinds/kind.ts';
@@ -63,9 +64,10 @@ export class Preview {
    * Whether a confirmed violation can be reported before all requests are surveyed. Warnings cannot, nor can differences confined to tables
    * that may just log a sample of requests.
    */
-  vouchesFor({ cause, evidence }: Violation): boolean {
+  vouchesFor(violation: Violation): boolean {
+    const [{ cause }, evidence] = [violation, serialEvidenceOf(violation)];
     const mayBeSampled =
-      evidence?.type === 'serial' &&
+      evidence !== undefined &&
       evidence.changes.length > 0 &&
       evidence.rows.every(({ place }) => place !== evidence.wrongPlace) &&
       evidence.changes.every(({ place }) => place.includes('/') && !this.#logs.isUsed(place));

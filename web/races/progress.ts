@@ -4,7 +4,7 @@ import { distinctBy } from '../../sim/check/collections.ts';
 import type { Outcome } from '../../sim/engine/run/outcome.ts';
 import type { ListedRequest } from '../../sim/http/serial-support.ts';
 import type { SearchProgress } from './results.ts';
-import { raceCoveragesOf } from './results.ts';
+import { raceCoveragesOf, resultsOf } from './results.ts';
 import { prerequisitesOf } from './survey/preconditions.ts';
 
 export const burstsTitleOf = (request: string): string => `bursts of ${request}`;
@@ -41,7 +41,7 @@ export function unsentWrites(
 
 /** Merges the progress of all seeds. Undefined if none reported partial progress, because each finished its share or was a random run. */
 export function progressIn(outcomes: readonly Pick<Outcome, 'methodResults'>[]): SearchProgress | undefined {
-  const all = outcomes.flatMap(({ methodResults }) => methodResults?.progress ?? []);
+  const all = outcomes.flatMap((outcome) => resultsOf(outcome).progress ?? []);
   if (all.length === 0) return undefined;
   const coverages = raceCoveragesOf(outcomes);
   const joined = (list: keyof SearchProgress) => distinctBy(all.flatMap((progress) => progress[list] ?? []));

@@ -1,13 +1,12 @@
 /** What the race finder reports about a seed, as plain data. It travels in `Outcome.methodResults`. */
 
-import type { Outcome } from '../../sim/engine/run/outcome.ts';
+import type { MethodResults, Outcome } from '../../sim/engine/run/outcome.ts';
 import type { Interruption } from '../../sim/engine/scenario/interruption.ts';
-import type { Scenario } from '../../sim/engine/scenario/scenario.ts';
 import type { EndStateTable } from '../end-states.ts';
 import type { PremiseStep } from './premise-notation.ts';
 
 /** What the experiments of `model: self` add to an outcome. */
-export interface RaceResults {
+export interface RaceResults extends MethodResults {
   /** What was left out of the comparison with serial orders. */
   readonly notCompared?: readonly Omission[];
   /** For each reason in `notCompared`: how often a comparison has needed it. */
@@ -21,10 +20,6 @@ export interface RaceResults {
   readonly raceCoverage?: RaceCoverage;
   /** How far the seed has come, if it is the preview or was cut short. */
   readonly progress?: SearchProgress;
-  /** How many schedules were tried, if the seed reruns a script with different timings. */
-  readonly schedules?: number;
-  /** For each violation, by the name of its cause: a short script that shows it from a fresh start. It pins its seed. */
-  readonly scripts?: Readonly<Record<string, Scenario>>;
   /** For a regression test that shows no bug: what its requests get one at a time. */
   readonly oneAtATime?: OneAtATime;
 }
@@ -221,6 +216,10 @@ export const unfinishedAmong = (omissions: readonly Omission[]): string[] => [
   ...new Set(omissions.flatMap(({ reason, path }) => (reason === 'unfinished' ? path : []))),
 ];
 
+/** What the race finder has reported about a seed. */
+export const resultsOf = ({ methodResults = {} }: Pick<Outcome, 'methodResults'>): RaceResults =>
+  methodResults as RaceResults;
+
 /** The outcome with further results of the race finder. */
 export const withResults = (outcome: Outcome, results: RaceResults): Outcome => ({
   ...outcome,
@@ -229,11 +228,4 @@ export const withResults = (outcome: Outcome, results: RaceResults): Outcome => 
 
 /** What the race finder has tried in each part of its agenda. */
 export const raceCoveragesOf = (outcomes: readonly Pick<Outcome, 'methodResults'>[]): RaceCoverage[] =>
-  outcomes.flatMap(({ methodResults }) => methodResults?.raceCoverage ?? []);
-
-/** How many other timings of a regression test some runs have tried. */
-export const timingsIn = (outcomes: readonly Outcome[]): number =>
-  outcomes.reduce(
-    (sum, { seed, methodResults }) => sum + (seed.endsWith('+timing') ? (methodResults?.schedules ?? 1) : 0),
-    0,
-  );
+  outcomes.flatMap((outcome) => resultsOf(outcome).raceCoverage ?? []);

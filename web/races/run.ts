@@ -8,13 +8,11 @@ import type { History } from '../../sim/check/index.ts';
 import { hashText } from '../../sim/engine/kernel/choices.ts';
 import type { Pump } from '../../sim/engine/kernel/loop.ts';
 import { guardHooksOf } from '../../sim/engine/run/judging/guard-reports.ts';
-import type { RunControls, RunHooks } from '../../sim/engine/run/options.ts';
 import type { Outcome } from '../../sim/engine/run/outcome.ts';
 import { runScenario } from '../../sim/engine/run/run.ts';
 import { plainSeed, type Seed } from '../../sim/engine/run/strategy.ts';
 import type { Catalogue } from '../../sim/engine/scenario/catalogue/catalogue.ts';
 import { workloadOf } from '../../sim/engine/scenario/notation/workload-model.ts';
-import type { Scenario } from '../../sim/engine/scenario/scenario.ts';
 import type { SeedRun } from '../../sim/engine/search/method.ts';
 import { type Agenda, agendaOf } from './agenda.ts';
 import { type Experiment, sequenceOf } from './experiment.ts';
@@ -33,6 +31,7 @@ import { forever } from './lab/retention.ts';
 import { Notes } from './notes.ts';
 import { callsOf, hasSucceeded } from './observation.ts';
 import { chooseAmong, oddAnswerItem, oddAnswersIn } from './odd-answers.ts';
+import type { WebControls, WebHooks } from './options.ts';
 import { countsOf, notComparedIn, onlyKinds, totalOf, totalTally, undecided } from './outcomes.ts';
 import { needsPremise, sendInTurn } from './premise.ts';
 import { Preview } from './preview.ts';
@@ -40,6 +39,7 @@ import { unsentWrites } from './progress.ts';
 import { experimentsOf, problemWith, replayExperiments } from './replay.ts';
 import type { Omission, OneAtATime, RaceResults } from './results.ts';
 import { previewSeed, withResults } from './results.ts';
+import type { WebScenario } from './scenario.ts';
 import type { ConfirmedBug, ReplayChanges } from './search.ts';
 import { AgendaSearch, isFailure, withFindings } from './search.ts';
 import { Routine } from './survey/routine.ts';
@@ -47,14 +47,18 @@ import { hasAgenda, isExperiment, isJudgedSerially, isPartOfAgenda } from './swe
 import { steadyScenario, type TestedSystem } from './system.ts';
 import { isRecoverySeed, withSelfModel } from './without-model.ts';
 
-type Options = RunControls & RunHooks;
-type Runner = Pick<SeedRun, 'catalogue' | 'pump' | 'options'>;
+type Options = WebControls & WebHooks;
+type Runner = Pick<SeedRun, 'catalogue' | 'pump'> & { readonly options: Options };
 
 /** The sweep has run out of time, or has been interrupted. */
 class AskedToStop extends Error {}
 
 /** Runs the race finder's experiments for a seed. Returns undefined if the seed is an ordinary run instead. */
-export function runExperiments(scenario: Scenario, seed: Seed, runner: Runner): Promise<Outcome> | undefined {
+export function runExperiments(
+  scenario: WebScenario,
+  seed: Seed,
+  runner: Runner,
+): Promise<Outcome> | undefined {
   const { catalogue, pump, options } = runner;
   if (options.driver !== undefined || options.isTrial || scenario.planned) return undefined;
   const isPart = isPartOfAgenda(scenario, seed.text) || isRecoverySeed(scenario, seed.text);
@@ -89,7 +93,7 @@ export function runExperiments(scenario: Scenario, seed: Seed, runner: Runner): 
 export async function withOddAnswers(
   outcome: Outcome,
   history: History,
-  scenario: Scenario,
+  scenario: WebScenario,
   runner: Runner,
 ): Promise<Outcome> {
   if (oddAnswersIn(history).length === 0) return outcome;
@@ -105,7 +109,11 @@ export async function withOddAnswers(
 }
 
 /** Adds `oneAtATime` to the outcome of a regression test that needs it. */
-export async function withOneAtATime(outcome: Outcome, scenario: Scenario, runner: Runner): Promise<Outcome> {
+export async function withOneAtATime(
+  outcome: Outcome,
+  scenario: WebScenario,
+  runner: Runner,
+): Promise<Outcome> {
   const { options } = runner;
   const isPlain = !options.driver && !options.isTrial && !options.isAlone && options.untilUs === undefined;
   if (!options.findsPremise && !(isPlain && needsPremise(scenario, outcome))) return outcome;
@@ -132,7 +140,7 @@ const anyWorkload: TestedSystem['support'] = {
 };
 
 export function testedSystem(
-  scenario: Scenario,
+  scenario: WebScenario,
   catalogue: Catalogue,
   means: Pick<
     TestedSystem,
@@ -156,13 +164,13 @@ export function testedSystem(
 
 const noOthers: OtherRequests = { read: [], routine: new Routine() };
 
-const withIgnore = (scenario: Scenario, ignore: readonly string[]): Scenario => ({
+const withIgnore = (scenario: WebScenario, ignore: readonly string[]): WebScenario => ({
   ...scenario,
   workload: { ...scenario.workload, ...(ignore.length > 0 && { ignore }) },
 });
 
 class RaceRun {
-  readonly #scenario: Scenario;
+  readonly #scenario: WebScenario;
   /** The seed for the simulations that this run launches. */
   #seed: string;
   readonly #catalogue: Catalogue;
@@ -180,7 +188,7 @@ class RaceRun {
   /** The items of this part and of the later ones. Undefined until the survey is over. */
   #due: readonly AgendaItem[] | undefined;
 
-  constructor(scenario: Scenario, seed: Seed, { catalogue, pump, options }: Runner) {
+  constructor(scenario: WebScenario, seed: Seed, { catalogue, pump, options }: Runner) {
     this.#lacksModel = isRecoverySeed(scenario, seed.text);
     this.#scenario = this.#lacksModel ? withSelfModel(scenario) : scenario;
     this.#seed = seed.base;
@@ -204,7 +212,7 @@ class RaceRun {
     if (this.#pump.heartbeat.isAskedToStop) throw new AskedToStop();
   }
 
-  #systemOf(scenario: Scenario, ambient?: readonly string[]): TestedSystem {
+  #systemOf(scenario: WebScenario, ambient?: readonly string[]): TestedSystem {
     const announce = (activity: string) => {
       this.#stopIfAsked();
       const found = this.#findings.filter(isFailure).length;
@@ -230,7 +238,7 @@ class RaceRun {
     });
   }
 
-  replay(script: Scenario, options: Options): Promise<Outcome> {
+  replay(script: WebScenario, options: Options): Promise<Outcome> {
     return replayExperiments(
       this.#systemOf(script, []),
       this.#seed,
@@ -239,7 +247,7 @@ class RaceRun {
     );
   }
 
-  inTurn(premise: Scenario['premise'] = []): Promise<OneAtATime> {
+  inTurn(premise: WebScenario['premise'] = []): Promise<OneAtATime> {
     return sendInTurn(this.#system, this.#seed, premise);
   }
 
@@ -325,8 +333,9 @@ class RaceRun {
   }
 
   async #agenda(): Promise<Agenda> {
-    const agenda = this.#options.agendas?.get(this.#scenario) ?? (await agendaOf(this.#system));
-    this.#options.agendas?.set(this.#scenario, agenda);
+    const agendas = this.#options.methodCache as WeakMap<WebScenario, Agenda> | undefined;
+    const agenda = agendas?.get(this.#scenario) ?? (await agendaOf(this.#system));
+    agendas?.set(this.#scenario, agenda);
     return agenda;
   }
 
@@ -483,7 +492,7 @@ class RaceRun {
     return this.#search;
   }
 
-  #scenarioFor(experiment: Experiment, steady: Scenario, changes?: ReplayChanges): Scenario {
+  #scenarioFor(experiment: Experiment, steady: WebScenario, changes?: ReplayChanges): WebScenario {
     const origin = { system: this.#system, seed: this.#seed, catalogue: this.#catalogue };
     return failureScenarioOf(experiment, steady, origin, changes);
   }
@@ -493,7 +502,7 @@ class RaceRun {
     search: AgendaSearch,
     omissions: readonly Omission[],
     first: AgendaItem | undefined,
-    steady: Scenario,
+    steady: WebScenario,
   ): Promise<Outcome> {
     const { findings, undecidedSuspects } = search;
     const notCompared = this.#lacksModel
@@ -516,7 +525,7 @@ class RaceRun {
     outcome: Outcome,
     [worst]: readonly ConfirmedBug[],
     first: AgendaItem | undefined,
-    steady: Scenario,
+    steady: WebScenario,
   ): Promise<Outcome> {
     const shown = () => worst?.scenario ?? this.#scenarioFor(first?.subject ?? sequenceOf([]), steady);
     if (this.#options.untilUs !== undefined) return this.replay(shown(), this.#options);

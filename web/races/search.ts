@@ -8,7 +8,7 @@ import { isClient } from '../../sim/engine/scenario/hosts.ts';
 import type { Scenario } from '../../sim/engine/scenario/scenario.ts';
 import { amended, entriesOf } from '../../sim/engine/verdict/ledger.ts';
 import type { EndState, EndStateTable } from '../end-states.ts';
-import { serialEquivalenceCheck } from '../../sim/http/evidence.ts';
+import { serialEquivalenceCheck } from '../evidence.ts';
 import type { Agenda } from './agenda.ts';
 import type { Experiment } from './experiment.ts';
 import { isDisturbed, isFaulty } from './experiment.ts';
@@ -101,7 +101,7 @@ export class AgendaSearch {
     );
     // Deduplicate end states by identity rather than name: the same state may be reached again with a worse verdict.
     return distinctBy(sorted, ({ violation: { cause, evidence } }) =>
-      evidence?.type === 'end-state' ? cause!.identity : symptomOf(cause!),
+      evidence?.type === 'web/end-state' ? cause!.identity : symptomOf(cause!),
     );
   }
 
@@ -128,7 +128,7 @@ export class AgendaSearch {
       finding === undefined || found.includes(finding) || isWaiting(finding);
     const withConfirmedName = (state: EndState): EndState => {
       const confirming = this.#confirmed.get(state.finding ?? '');
-      return confirming?.evidence?.type === 'end-state'
+      return confirming?.evidence?.type === 'web/end-state'
         ? { ...state, finding: confirming.cause!.name }
         : state;
     };
@@ -392,7 +392,7 @@ export class AgendaSearch {
     const { violations, verdict, reasons } = replayed.outcome;
     const confirming = violations.find(({ check, cause, evidence }) =>
       // Each end state is a finding of its own, so that one cannot stand for another.
-      evidence?.type === 'end-state'
+      evidence?.type === 'web/end-state'
         ? cause!.name === name || (!isHint && hasSameSymptom(cause!, suspect.cause))
         : isHint || check === serialEquivalenceCheck || cause!.severity === 'data',
     );

@@ -4,22 +4,22 @@ import { propertiesOf } from '../../sim/check/plain.ts';
 import { causeOf } from '../../sim/engine/run/judging/causes.ts';
 import type { Outcome } from '../../sim/engine/run/outcome.ts';
 import { withoutMachineFaults } from '../../sim/engine/scenario/machines/spec.ts';
-import type { Scenario } from '../../sim/engine/scenario/scenario.ts';
 import type { AskedSeeds, SeedBatch, StoppingRules, SweepPlan } from '../../sim/engine/search/method.ts';
-import { serialEquivalenceCheck } from '../../sim/http/evidence.ts';
-import { previewSeed, raceCoveragesOf } from './results.ts';
+import { serialEquivalenceCheck } from '../evidence.ts';
+import { previewSeed, raceCoveragesOf, resultsOf } from './results.ts';
+import type { WebScenario } from './scenario.ts';
 
-export const isJudgedSerially = ({ checks }: Scenario): boolean =>
+export const isJudgedSerially = ({ checks }: WebScenario): boolean =>
   checks.some(({ name }) => name === serialEquivalenceCheck);
 
 /**
  * Whether a scenario is tested with an *agenda*: a list of experiments, divided into parts, where each plain seed runs one part. Seeds that
  * name a strategy are still ordinary random runs.
  */
-export const hasAgenda = (scenario: Scenario): boolean =>
+export const hasAgenda = (scenario: WebScenario): boolean =>
   isJudgedSerially(scenario) && scenario.workload.script === undefined;
 
-export const isPartOfAgenda = (scenario: Scenario, seed: string): boolean =>
+export const isPartOfAgenda = (scenario: WebScenario, seed: string): boolean =>
   hasAgenda(scenario) && !/[+~]/.test(seed);
 
 /**
@@ -30,7 +30,7 @@ const fewRequests = 10;
 
 function hasPreview({
   workload: { settings: { requests, routes } = {}, clients, rounds },
-}: Scenario): boolean {
+}: WebScenario): boolean {
   const selectsNothing = Array.isArray(routes) && routes.length === 0;
   return (
     Object.keys(propertiesOf(requests)).length > fewRequests &&
@@ -41,10 +41,10 @@ function hasPreview({
 }
 
 /** Whether the scenario limits the sweep to a list of routes. */
-export const isLimited = ({ workload }: Scenario): boolean => Array.isArray(workload.settings?.routes);
+export const isLimited = ({ workload }: WebScenario): boolean => Array.isArray(workload.settings?.routes);
 
 /** Whether a scenario is a script of experiments. One seed then tries all of its other schedules, and there is nothing to shrink. */
-export const isExperiment = (scenario: Scenario): boolean =>
+export const isExperiment = (scenario: WebScenario): boolean =>
   isJudgedSerially(scenario) &&
   !hasAgenda(scenario) &&
   scenario.faults.length === 0 &&
@@ -54,10 +54,14 @@ export const isExperiment = (scenario: Scenario): boolean =>
 const partsAfterMildFinding = 3;
 
 export class AgendaPlan implements SweepPlan {
-  readonly #scenario: Scenario;
+  readonly #scenario: WebScenario;
 
-  constructor(scenario: Scenario) {
+  constructor(scenario: WebScenario) {
     this.#scenario = scenario;
+  }
+
+  revealsSize(outcome: Outcome): boolean {
+    return resultsOf(outcome).raceCoverage !== undefined;
   }
 
   /**
@@ -125,5 +129,5 @@ export class AgendaPlan implements SweepPlan {
   }
 }
 
-export const hasFaults = ({ nemesis, faults, machines }: Scenario): boolean =>
+export const hasFaults = ({ nemesis, faults, machines }: WebScenario): boolean =>
   nemesis !== undefined || faults.length > 0 || withoutMachineFaults(machines) !== machines;

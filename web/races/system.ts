@@ -1,13 +1,13 @@
 /** The system under test, and how to start it. */
 
 import { faultFreeScenario } from '../../sim/engine/scenario/fault-free.ts';
-import type { Scenario } from '../../sim/engine/scenario/scenario.ts';
 import type { Experiment, Round } from './experiment.ts';
 import type { Bench, BenchedSystem, BenchOptions } from './lab/bench.ts';
 import { EngineBench } from './lab/engine-bench.ts';
 import type { Notes } from './notes.ts';
 import type { Observed } from './observation.ts';
 import type { ExcuseName } from './results.ts';
+import type { WebScenario } from './scenario.ts';
 
 export interface TestedSystem extends BenchedSystem {
   /** The extra rules for tolerating differences that this kind of experiment opts in to; see `judge/excuses.ts`. */
@@ -46,9 +46,9 @@ export const isRetriedIn = ({ support }: TestedSystem, move: { readonly f: strin
  * A copy of the scenario without its faults, so that only an experiment's schedule disturbs the system. Log-normal latency is made
  * constant, so that a schedule has the same effect in every run.
  */
-export function steadyScenario(scenario: Scenario): Scenario {
+export function steadyScenario(scenario: WebScenario): WebScenario {
   const { name, checks, invariants, recoveryUs, durationUs, workload } = scenario;
-  const { premise: _, ...steady } = faultFreeScenario(scenario);
+  const { premise: _, ...steady }: WebScenario = faultFreeScenario(scenario);
   const { latency } = steady.network;
   return {
     ...steady,

@@ -2,49 +2,57 @@
 
 import { distinctBy } from '../../sim/check/collections.ts';
 import type { Outcome } from '../../sim/engine/run/outcome.ts';
-import type { Scenario } from '../../sim/engine/scenario/scenario.ts';
 import type { SweepFacts, SweepReason } from '../../sim/engine/search/sweep-result.ts';
 import type { LostPremise } from './premise.ts';
 import { lostPremise } from './premise.ts';
 import {
   type HiddenExperiments,
   raceCoveragesOf,
+  resultsOf,
   type UndecidedSuspect,
   unfinishedAmong,
 } from './results.ts';
+import type { WebScenario } from './scenario.ts';
 import { isLimited } from './sweep.ts';
+
+export interface WebFacts extends SweepFacts {
+  /** The routes that write, and that the scenario should request, but does not. */
+  readonly untestedRoutes?: readonly string[];
+}
 
 /** Why a sweep of a web service is inconclusive. */
 export type WebReason =
   /** With `model: self`: no write has changed a store, called a mock or changed a later response. */
-  | { readonly type: 'never-worked'; readonly writes: readonly string[] }
+  | { readonly type: 'web/never-worked'; readonly writes: readonly string[] }
   /** No write has had an effect, because they store values that are already there. `idleFields` lists the fields that each must vary. */
-  | { readonly type: 'never-changed'; readonly idleFields: Readonly<Record<string, readonly string[]>> }
+  | { readonly type: 'web/never-changed'; readonly idleFields: Readonly<Record<string, readonly string[]>> }
   /** The programs have routes that write, and that the scenario neither requests nor leaves out on purpose. */
-  | { readonly type: 'untested-routes'; readonly routes: readonly string[] }
+  | { readonly type: 'web/untested-routes'; readonly routes: readonly string[] }
+  /** A request has never succeeded, and the program does not serve its route. */
+  | { readonly type: 'web/unknown-route'; readonly route: string; readonly failure: SweepReason }
   /** Work can end in states that neither pass nor fail by themselves, and that nobody has accepted. */
-  | { readonly type: 'open-end-states'; readonly count: number }
+  | { readonly type: 'web/open-end-states'; readonly count: number }
   /** Queued work has never ended in these places, so some experiments were not compared. */
-  | { readonly type: 'unfinished-work'; readonly places: readonly string[] }
+  | { readonly type: 'web/unfinished-work'; readonly places: readonly string[] }
   /** A limit on logins seems to have left a client without a valid session. */
-  | { readonly type: 'locked-out'; readonly text: string }
+  | { readonly type: 'web/locked-out'; readonly text: string }
   /** An accepted finding has kept experiments from being tried. */
-  | { readonly type: 'hidden-by-finding'; readonly hidden: readonly HiddenExperiments[] }
+  | { readonly type: 'web/hidden-by-finding'; readonly hidden: readonly HiddenExperiments[] }
   /** An experiment has gone wrong, and a fresh start could neither confirm nor refute that. */
-  | ({ readonly type: 'undecided-suspect' } & UndecidedSuspect)
+  | ({ readonly type: 'web/undecided-suspect' } & UndecidedSuspect)
   /** With `model: self`: no two operations that change something have overlapped in any run. */
-  | { readonly type: 'never-collided' }
+  | { readonly type: 'web/never-collided' }
   /** One at a time, the requests of a regression test no longer get what they got when it was saved. */
-  | ({ readonly type: 'lost-premise' } & LostPremise)
+  | ({ readonly type: 'web/lost-premise' } & LostPremise)
   /** The premise of a regression test cannot be checked, since another check fails when its requests are sent one at a time. */
-  | { readonly type: 'fails-in-turn' }
+  | { readonly type: 'web/fails-in-turn' }
   /** A regression test does not say what its requests got one at a time, and now all of them succeed. */
-  | { readonly type: 'no-premise'; readonly requests: number }
+  | { readonly type: 'web/no-premise'; readonly requests: number }
   /** The requests of a regression test use transactions, and an embedded engine runs only one at a time. */
-  | { readonly type: 'kept-apart' };
+  | { readonly type: 'web/kept-apart' };
 
 /** Why a sweep is inconclusive although no experiment has failed: no write worked, none collided, or a regression test has lost its premise. */
-export function unprovenByExperiments(scenario: Scenario, outcomes: readonly Outcome[]): SweepReason[] {
+export function unprovenByExperiments(scenario: WebScenario, outcomes: readonly Outcome[]): WebReason[] {
   return (scenario.regression === undefined ? neverCollided : unconfirmed)(scenario, outcomes);
 }
 
@@ -54,21 +62,19 @@ export function unprovenByExperiments(scenario: Scenario, outcomes: readonly Out
  */
 export function untestedIn(
   outcomes: readonly Outcome[],
-  { untestedRoutes: routes = [], openEndStates: count = 0 }: SweepFacts,
-): SweepReason[] {
+  { untestedRoutes: routes = [], openFindings: count = 0 }: WebFacts,
+): WebReason[] {
   const hidden = distinctBy(raceCoveragesOf(outcomes).flatMap((coverage) => coverage.hidden ?? []));
-  const undecided = distinctBy(
-    outcomes.flatMap(({ methodResults }) => methodResults?.undecidedSuspects ?? []),
-  );
-  const [lockOut] = outcomes.flatMap(({ methodResults }) => methodResults?.lockOut ?? []);
-  const places = unfinishedAmong(outcomes.flatMap(({ methodResults }) => methodResults?.notCompared ?? []));
+  const undecided = distinctBy(outcomes.flatMap((outcome) => resultsOf(outcome).undecidedSuspects ?? []));
+  const [lockOut] = outcomes.flatMap((outcome) => resultsOf(outcome).lockOut ?? []);
+  const places = unfinishedAmong(outcomes.flatMap((outcome) => resultsOf(outcome).notCompared ?? []));
   return [
-    ...(places.length === 0 ? [] : [{ type: 'unfinished-work' as const, places }]),
-    ...(lockOut === undefined ? [] : [{ type: 'locked-out' as const, text: lockOut }]),
-    ...(count === 0 ? [] : [{ type: 'open-end-states' as const, count }]),
-    ...(routes.length === 0 ? [] : [{ type: 'untested-routes' as const, routes }]),
-    ...(hidden.length === 0 ? [] : [{ type: 'hidden-by-finding' as const, hidden }]),
-    ...undecided.map((suspect) => ({ type: 'undecided-suspect' as const, ...suspect })),
+    ...(places.length === 0 ? [] : [{ type: 'web/unfinished-work' as const, places }]),
+    ...(lockOut === undefined ? [] : [{ type: 'web/locked-out' as const, text: lockOut }]),
+    ...(count === 0 ? [] : [{ type: 'web/open-end-states' as const, count }]),
+    ...(routes.length === 0 ? [] : [{ type: 'web/untested-routes' as const, routes }]),
+    ...(hidden.length === 0 ? [] : [{ type: 'web/hidden-by-finding' as const, hidden }]),
+    ...undecided.map((suspect) => ({ type: 'web/undecided-suspect' as const, ...suspect })),
   ];
 }
 
@@ -76,7 +82,7 @@ export function untestedIn(
  * Reports a sweep in which no write worked, or no collision or fault was tried. A read-only service is exempt if its cache was tested, or
  * if the sweep is limited to some routes.
  */
-function neverCollided(scenario: Scenario, outcomes: readonly Outcome[]): SweepReason[] {
+function neverCollided(scenario: WebScenario, outcomes: readonly Outcome[]): WebReason[] {
   const coverages = raceCoveragesOf(outcomes);
   if (coverages.length === 0) return [];
   const { writes, idleFields, unreached } = coverages[0]!;
@@ -85,22 +91,22 @@ function neverCollided(scenario: Scenario, outcomes: readonly Outcome[]): SweepR
   if (onlyReads && isLimited(scenario)) return [];
   if (!Object.values(writes).includes(true))
     return Object.keys(idleFields).length > 0
-      ? [{ type: 'never-changed', idleFields }]
-      : [{ type: 'never-worked', writes: Object.keys(writes) }];
+      ? [{ type: 'web/never-changed', idleFields }]
+      : [{ type: 'web/never-worked', writes: Object.keys(writes) }];
   return coverages.some(({ collisions, faults }) => collisions + faults > 0)
     ? []
-    : [{ type: 'never-collided' }];
+    : [{ type: 'web/never-collided' }];
 }
 
 /** Why a regression test that passes does not show that its bug is fixed. */
-function unconfirmed({ premise }: Scenario, outcomes: readonly Outcome[]): SweepReason[] {
-  const seen = outcomes.flatMap(({ methodResults }) => methodResults?.oneAtATime ?? [])[0];
+function unconfirmed({ premise }: WebScenario, outcomes: readonly Outcome[]): WebReason[] {
+  const seen = outcomes.flatMap((outcome) => resultsOf(outcome).oneAtATime ?? [])[0];
   if (seen === undefined) return [];
-  if (premise?.length && seen.hasFailed) return [{ type: 'fails-in-turn' }];
+  if (premise?.length && seen.hasFailed) return [{ type: 'web/fails-in-turn' }];
   const lost = lostPremise(premise ?? [], seen);
-  if (lost !== undefined) return [{ type: 'lost-premise', ...lost }];
+  if (lost !== undefined) return [{ type: 'web/lost-premise', ...lost }];
   // If one request works and another is refused, they evidently still compete.
   if (premise === undefined && seen.isRace && seen.steps.every(({ succeeds }) => succeeds))
-    return [{ type: 'no-premise', requests: seen.steps.length }];
-  return seen.areKeptApart ? [{ type: 'kept-apart' }] : [];
+    return [{ type: 'web/no-premise', requests: seen.steps.length }];
+  return seen.areKeptApart ? [{ type: 'web/kept-apart' }] : [];
 }

@@ -6,7 +6,7 @@
 import { isCluster } from '../../sim/engine/scenario/cluster.ts';
 import type { Scenario } from '../../sim/engine/scenario/scenario.ts';
 import { selfModel } from '../../sim/engine/scenario/self-model.ts';
-import { serialEquivalenceCheck } from '../../sim/http/evidence.ts';
+import { serialEquivalenceCheck } from '../evidence.ts';
 import { hasFaults } from './sweep.ts';
 
 export const recoverySeed = 'recovery';

@@ -1,38 +1,24 @@
 /** What a sweep with `model: self` has tried, and what it has not. */
 
-import type { Outcome } from '../../sim/engine/index.ts';
-import type { RaceCoverage } from '../index.ts';
-import { raceCoveragesOf, timingsIn } from '../races/results.ts';
 import { counted, duration } from '../../reports/numbers.ts';
 import type { Result } from '../../reports/result.ts';
-import { abridged, routeLines } from './routes.ts';
+import { neglectedText, replicasIn } from '../../reports/words/covered.ts';
+import { abridged } from '../../reports/words/lists.ts';
+import type { Outcome } from '../../sim/engine/index.ts';
+import { type RaceCoverage, raceCoveragesOf } from '../races/results.ts';
+import { testedRoutesOf } from '../routes/tested-routes.ts';
+import { routeLines } from './routes.ts';
 
 const routesMax = 3;
 
-/** A line that begins with `covered:`, followed by what was not. For other kinds of scenarios, at most a line about what was left out. */
-export function coveredLines({ sweep, scenario, findings, replay }: Result): string[] {
+/** A line that begins with `covered:`, followed by what was not. Empty unless the sweep has tried a part of an agenda. */
+export function coveredLines(result: Result, isOnPage: boolean): string[] {
+  const { sweep, scenario, findings } = result;
   const { outcomes } = sweep;
-  const timings = timingsIn(outcomes);
-  if (replay !== undefined) return [];
-  const diverted = outcomes.filter(({ unexpectedReplies }) => unexpectedReplies !== undefined).length;
-  const skipped =
-    diverted === 0
-      ? []
-      : [
-          `not covered: progress in ${counted(diverted, 'run')} with a reply that the script does not expect, and the operations that depend on it`,
-        ];
-  if (timings > 1) {
-    const saved = `covered: the saved run, and ${counted(timings, 'other timing')} of its operations and faults`;
-    return [saved, ...skipped];
-  }
   const coverages = raceCoveragesOf(outcomes);
-  const replicas = outcomes.flatMap(
-    ({ exercised }) => (!scenario.workload.script && exercised?.replicas) || [],
-  );
-  const asked = new Set(replicas.flatMap(({ id, wasAsked }) => (wasAsked ? id : [])));
-  const unasked = [...new Set(replicas.map(({ id }) => id))].filter((id) => !asked.has(id));
-  const neglected = unasked.length > 0 && `${abridged(unasked)}, which got no request`;
-  if (coverages.length === 0) return neglected ? [`not covered: ${neglected}`] : skipped;
+  if (coverages.length === 0) return [];
+  const replicas = replicasIn(result);
+  const neglected = neglectedText(result);
   const { writes, unreached, pairs, parts } = coverages[0]!;
   const metWorkers = [...new Set(coverages.flatMap((coverage) => coverage.metWorkers))];
   const distinct = [...new Map(coverages.map((coverage) => [coverage.part, coverage])).values()];
@@ -72,6 +58,7 @@ export function coveredLines({ sweep, scenario, findings, replay }: Result): str
   ];
   const { unsent = {}, routes } = scenario.workload.settings ?? {};
   if (Array.isArray(routes) && routes.length === 0) return ['covered: nothing, since no route was selected'];
+  const tested = testedRoutesOf(sweep);
   const left = [
     distinct.length < parts && `${parts - distinct.length} of the ${parts} parts of the agenda`,
     collided < pairs && counted(pairs - collided, 'pair'),
@@ -112,7 +99,8 @@ export function coveredLines({ sweep, scenario, findings, replay }: Result): str
           `slow, since a program remembers them or sessions expire, so that it must restart for each experiment: ${abridged(restarted)}`,
         ]
       : []),
-    ...routeLines(sweep),
+    // A page has a table for what the terminal says about single routes.
+    ...routeLines(tested && (isOnPage ? { ...tested, rows: [] } : tested)),
     ...unsentLines(Object.entries(unsent as Record<string, string[]>)),
   ];
 }

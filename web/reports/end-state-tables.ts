@@ -1,8 +1,9 @@
 /** Tables of end states for the terminal. */
-import { groupBy } from '../../sim/check/collections.ts';
-import { briefList } from '../end-states.ts';
+
 import type { Result } from '../../reports/result.ts';
 import { indented, type Style, wrapped } from '../../reports/style.ts';
+import { briefList } from '../../reports/words/lists.ts';
+import { groupBy } from '../../sim/check/collections.ts';
 import type { EndStateGrid, EndStateRow } from './end-states.ts';
 import { endStateSummaries, standingSigns } from './end-states.ts';
 

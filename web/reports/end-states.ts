@@ -1,9 +1,11 @@
 /** Tables of end states, as the terminal and the page both show them. */
 
+import { counted, duration } from '../../reports/numbers.ts';
+import type { ReportedFinding, Result } from '../../reports/result.ts';
+import { briefList } from '../../reports/words/lists.ts';
 import { distinctBy, groupBy } from '../../sim/check/collections.ts';
 import type { EndState, EndStateTable, EndVerdict, ShownEffect } from '../end-states.ts';
 import {
-  briefList,
   deltaText,
   endStateKind,
   hiddenValue,
@@ -12,9 +14,8 @@ import {
   stepFaultsText,
 } from '../end-states.ts';
 import { progressIn } from '../races/progress.ts';
+import { resultsOf } from '../races/results.ts';
 import { hasSameSymptom } from '../races/symptoms.ts';
-import { counted, duration } from '../../reports/numbers.ts';
-import type { ReportedFinding, Result } from '../../reports/result.ts';
 import { isLog, logText, withShortLists } from './histories.ts';
 
 export interface EndStateGrid {
@@ -73,7 +74,7 @@ const shownFieldsMax = 8;
 
 export function endStateSummaries({ sweep: { outcomes }, findings, scenario }: Result): EndStateSummary[] {
   const tables = outcomes
-    .flatMap(({ methodResults }) => methodResults?.endStates ?? [])
+    .flatMap((outcome) => resultsOf(outcome).endStates ?? [])
     .filter(({ states }) => states.length > 0);
   if (tables.length === 0) return [];
   const { unconfirmed = [] } = progressIn(outcomes) ?? {};

@@ -1,9 +1,8 @@
 /** What the comparison with serial runs has left out, in words. */
 
-import type { Outcome } from '../../sim/engine/index.ts';
-import type { Omission } from '../index.ts';
-import { raceCoveragesOf } from '../races/results.ts';
 import { listed } from '../../reports/words/faults.ts';
+import type { Outcome } from '../../sim/engine/index.ts';
+import { type Omission, raceCoveragesOf, resultsOf } from '../races/results.ts';
 
 /** In the order of the report: first what the scenario itself decides, and last what was not tried. */
 const titles: Readonly<Record<Omission['reason'], string>> = {
@@ -90,8 +89,9 @@ export function unusedIgnoreLines(outcomes: readonly Searched[]): string[] {
 /** A line for each reason that applied in some run: `reads during a write: list, show`. */
 export function omissionLines(outcomes: readonly Searched[]): string[] {
   const paths = new Map(Object.keys(titles).map((reason) => [reason, new Set<string>()]));
-  for (const { methodResults } of outcomes) {
-    for (const { reason, path } of methodResults?.notCompared ?? []) paths.get(reason)!.add(pathText(path));
+  for (const outcome of outcomes) {
+    for (const { reason, path } of resultsOf(outcome).notCompared ?? [])
+      paths.get(reason)!.add(pathText(path));
   }
   for (const entry of unusedIgnores(outcomes)) paths.get('ignored')!.delete(entry);
   return Object.entries(titles).flatMap(([reason, title]) => {

@@ -1,9 +1,10 @@
 /** What a sweep with `model: self` had and had not tried when it was stopped. */
 
+import type { Result } from '../../reports/result.ts';
+import { abridged } from '../../reports/words/lists.ts';
 import { propertiesOf } from '../../sim/check/plain.ts';
 import { progressIn } from '../races/progress.ts';
-import type { Result } from '../../reports/result.ts';
-import { abridged } from './routes.ts';
+import { resultsOf } from '../races/results.ts';
 
 const namesMax = 12;
 
@@ -13,7 +14,7 @@ export function progressLines({ sweep: { outcomes }, stopped, scenario }: Result
     return [];
   const { unsent, blocked, tried, untried, unconfirmed, dueEndStates } = progress;
   const followed = new Set(
-    outcomes.flatMap(({ methodResults }) => methodResults?.endStates ?? []).map(({ request }) => request),
+    outcomes.flatMap((outcome) => resultsOf(outcome).endStates ?? []).map(({ request }) => request),
   );
   const unfollowed = dueEndStates?.filter((request) => !followed.has(request)) ?? [];
   const begun = [...[...followed].map((request) => `end states of ${request}`), ...tried];

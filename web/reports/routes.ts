@@ -1,18 +1,13 @@
 /** What a sweep has done about the routes of a service. */
 
+import { counted } from '../../reports/numbers.ts';
+import type { Result } from '../../reports/result.ts';
+import { abridged } from '../../reports/words/lists.ts';
 import { groupBy } from '../../sim/check/collections.ts';
 import type { Interruption, Sweep } from '../../sim/engine/index.ts';
 import type { EndStateTable } from '../end-states.ts';
-import type { RouteRow } from '../index.ts';
-import { raceCoveragesOf } from '../races/results.ts';
-import { counted } from '../../reports/numbers.ts';
-import type { Result } from '../../reports/result.ts';
-
-const namesMax = 6;
-
-/** The first of some names, and the number of the others. */
-export const abridged = (names: readonly string[], most = namesMax): string =>
-  names.slice(0, most).join(', ') + (names.length > most ? `, and ${names.length - most} more` : '');
+import { raceCoveragesOf, resultsOf } from '../races/results.ts';
+import { type RouteRow, type TestedRoutes, testedRoutesOf } from '../routes/tested-routes.ts';
 
 const nameOf = ({ title, program }: RouteRow): string =>
   program === undefined ? title : `${title} of ${program}`;
@@ -25,7 +20,7 @@ const titlesOf = (rows: readonly RouteRow[], ...standings: RouteRow['standing'][
     .map(nameOf);
 
 /** A line for each reason for which a route was not tested. */
-export function routeLines({ routes }: Pick<Sweep, 'routes'>): string[] {
+export function routeLines(routes: TestedRoutes | undefined): string[] {
   if (routes === undefined) return [];
   const { rows, unlisted } = routes;
   const [skipped, untested] = [titlesOf(rows, 'skipped'), titlesOf(rows, 'untested')];
@@ -92,13 +87,14 @@ const standingTexts: Readonly<Record<Exclude<RouteRow['standing'], 'requested' |
   untested: 'untested',
 };
 
-export function routeSummaries({ sweep: { routes, outcomes } }: Result): RouteSummary[] {
-  const rows = routes?.rows ?? [];
+export function routeSummaries({ sweep }: Result): RouteSummary[] {
+  const { outcomes } = sweep;
+  const rows = testedRoutesOf(sweep)?.rows ?? [];
   const coverages = raceCoveragesOf(outcomes);
   const pairs = coverages.flatMap(({ collided }) => collided);
   const routesOf = (f: string) => rows.filter(({ requests }) => requests.includes(f)).map(nameOf);
   const followed = outcomes
-    .flatMap(({ methodResults }) => methodResults?.endStates ?? [])
+    .flatMap((outcome) => resultsOf(outcome).endStates ?? [])
     .filter(({ runs }) => runs.once > 0);
   const hasSucceeded = (f: string) => outcomes.some(({ exercised }) => exercised?.kinds[f]?.succeeded);
   return rows.map((row) => {

@@ -1,4 +1,5 @@
 /** Computes route coverage: which of the routes that the programs currently serve were tested, and why the others were not. */
+
 import { distinctBy } from '../../sim/check/collections.ts';
 import type { Outcome, Scenario, Sweep, SweepReason } from '../../sim/engine/index.ts';
 import type { RequestSettings } from '../../sim/http/requests/notation.ts';
@@ -6,6 +7,7 @@ import { planRequests, type RequestTemplate, stepsOf } from '../../sim/http/requ
 import { isSelected, lineOf, namesRoute, routesFor, titleOf } from '../../sim/http/requests/routes.ts';
 import { raceCoveragesOf } from '../races/results.ts';
 import { hasAgenda } from '../races/sweep.ts';
+import type { WebReason } from '../races/unproven.ts';
 import { programAt, programsOf } from './programs.ts';
 import type { ListedRoutes, RouteRow, ServedRoute, TestedRoutes } from './tested-routes.ts';
 
@@ -81,20 +83,19 @@ function otherRoutes(steps: readonly RequestTemplate[], served: readonly ServedR
 }
 
 /**
- * Attaches route coverage to the result of a sweep. If a request never succeeded and the program does not serve its route, adds that route
- * to the reported reason.
+ * Attaches route coverage to the result of a sweep. If a request never succeeded and the program does not serve its route, the reason says so.
  */
 export function withRoutes<Judged extends Pick<Sweep, 'reasons'>>(
   sweep: Judged,
   routes: TestedRoutes | undefined,
-): Judged & Pick<Sweep, 'routes'> {
+): Judged {
   if (routes === undefined) return sweep;
-  const reasons = sweep.reasons.map((reason): SweepReason => {
+  const reasons = sweep.reasons.map((reason): SweepReason | WebReason => {
     if (reason.type !== 'never-succeeded') return reason;
     const gone = routes.rows.find(
       ({ standing, requests }) => standing === 'unknown' && requests.includes(reason.f),
     );
-    return gone ? { ...reason, unknownRoute: gone.title } : reason;
+    return gone ? { type: 'web/unknown-route', route: gone.title, failure: reason } : reason;
   });
-  return { ...sweep, reasons, routes };
+  return { ...sweep, reasons, methodResults: routes };
 }

@@ -55,3 +55,7 @@ export interface RouteRow {
   /** Why it is left out. */
   readonly reason?: string;
 }
+
+/** What a sweep has done about each route that the programs have. Undefined unless it has `model: self`. */
+export const testedRoutesOf = ({ methodResults }: { readonly methodResults?: object }) =>
+  methodResults as TestedRoutes | undefined;

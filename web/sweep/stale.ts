@@ -1,14 +1,17 @@
 /** Finds the entries of a baseline whose bugs are gone. If they stayed, they would accept those bugs when they come back. */
+
 import type { BaselineEntry, ReportedFinding } from '../../reports/result.ts';
-import type { Outcome, Scenario } from '../../sim/engine/index.ts';
+import type { Outcome } from '../../sim/engine/index.ts';
 import type { SweepFacts } from '../../sim/engine/search/sweep-result.ts';
-import { near } from '../../sim/sandbox/modules/module-error.ts';
 import { planRequests, stepsOf } from '../../sim/http/requests/plan.ts';
 import { selects } from '../../sim/http/requests/routes.ts';
-import { type RaceCoverage, raceCoveragesOf } from '../../web/races/results.ts';
-import { isLimited } from '../../web/races/sweep.ts';
+import { near } from '../../sim/sandbox/modules/module-error.ts';
 import type { Baseline } from '../../sim/sweep/findings/baseline.ts';
 import type { FindingSubject } from '../../sim/sweep/findings/subject.ts';
+import { type RaceCoverage, raceCoveragesOf } from '../../web/races/results.ts';
+import { isLimited } from '../../web/races/sweep.ts';
+import { resultsOf } from '../races/results.ts';
+import type { WebScenario } from '../races/scenario.ts';
 
 /**
  * The entries that should have shown in a sweep, whatever its seeds are, and have not. Not for a sweep with overrides, which may have
@@ -34,9 +37,9 @@ export function staleEntries(
 }
 
 /** Whether all of the agenda has run and been decided, on engines that let transactions overlap. */
-function hasTriedEverything(scenario: Scenario, outcomes: readonly Outcome[]): boolean {
+function hasTriedEverything(scenario: WebScenario, outcomes: readonly Outcome[]): boolean {
   const coverages = raceCoveragesOf(outcomes);
-  const omissions = outcomes.flatMap(({ methodResults }) => methodResults?.notCompared ?? []);
+  const omissions = outcomes.flatMap((outcome) => resultsOf(outcome).notCompared ?? []);
   return (
     new Set(coverages.map(({ part }) => part)).size === coverages[0]?.parts &&
     !isLimited(scenario) &&
@@ -64,7 +67,7 @@ const searches: Readonly<Record<string, (coverage: RaceCoverage, f: string) => b
 
 function wasLookedFor(
   { kind = '', routes = [] }: BaselineEntry,
-  { workload }: Scenario,
+  { workload }: WebScenario,
   coverages: readonly RaceCoverage[],
 ): boolean {
   const hasTried = Object.hasOwn(searches, kind) ? searches[kind] : undefined;

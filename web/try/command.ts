@@ -1,15 +1,15 @@
 /** `skerry try`: sends a few requests to a service once, and shows what each of them does. */
 
 import { existsSync } from 'node:fs';
-import { haveAllSucceeded, tryData, tryLines } from './report.ts';
-import { version } from '../../sim/platform/installation.ts';
-import { UsageError } from '../../sim/platform/usage-error.ts';
-import { masked } from '../../sim/platform/secrets/secrets.ts';
-import { defaultScenario } from '../../sim/sweep/load/scenario-files.ts';
 import type { Command, CommandContext, ParsedArgs } from '../../sim/cli/command.ts';
 import { type ExitCode, exitCodes } from '../../sim/cli/exit.ts';
 import { jsonOption } from '../../sim/cli/options.ts';
 import { scenarioFiles } from '../../sim/cli/targets.ts';
+import { version } from '../../sim/platform/installation.ts';
+import { UsageError } from '../../sim/platform/usage-error.ts';
+import { masked } from '../../sim/programs/secrets/secrets.ts';
+import { defaultScenario } from '../../sim/sweep/load/scenario-files.ts';
+import { haveAllSucceeded, tryData, tryLines } from './report.ts';
 
 export const tryCommand: Command = {
   name: 'try',

@@ -8,6 +8,7 @@ import { deathLines, outputLines, refusalLines, startUpLines } from '../../../re
 import { listed } from '../../../reports/words/faults.ts';
 import { unsupportedText } from '../../../reports/words/unsupported.ts';
 import { distinctBy } from '../../check/collections.ts';
+import { titleOf } from '../../http/requests/routes.ts';
 import type { ClientProgram, ClientWriter } from '../../init/cluster/client-program.ts';
 import { addressesIn, clientText, libraryClientText } from '../../init/cluster/client-text.ts';
 import {
@@ -57,11 +58,10 @@ import { joinPath } from '../../platform/paths.ts';
 import { shellWord } from '../../platform/shell.ts';
 import { badScenarios, UsageError, unwritable } from '../../platform/usage-error.ts';
 import { isFile, textIn } from '../../programs/commands/files.ts';
-import { noteProject } from '../../platform/secrets/secrets.ts';
+import { noteProject } from '../../programs/secrets/secrets.ts';
 import { loadScenario } from '../../sweep/load/load.ts';
 import { defaultScenario } from '../../sweep/load/scenario-files.ts';
 import { tryWorkload } from '../../sweep/runner/trial.ts';
-import { titleOf } from '../../http/requests/routes.ts';
 import type { CommandContext } from '../command.ts';
 import { type ExitCode, exitCodes } from '../exit.ts';
 import { whileShowing } from './activity.ts';

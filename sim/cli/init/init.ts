@@ -1,8 +1,8 @@
 /** `skerry init`: writes a scenario for an existing cluster or service, or the files to start a new protocol with. */
 
-import { existsSync, realpathSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { mkdir, stat, writeFile } from 'node:fs/promises';
-import { basename, dirname, parse, resolve, sep } from 'node:path';
+import { basename, dirname } from 'node:path';
 import { listed } from '../../check/names/nearest.ts';
 import { isComposeFile, listsNodes } from '../../init/cluster/nodes.ts';
 import { isLinuxCommand } from '../../init/cluster/programs.ts';
@@ -13,30 +13,19 @@ import {
   starterContracts,
 } from '../../init/protocol/contract-starter.ts';
 import { plainTest, starterProtocol, starterScenario, starterTest } from '../../init/protocol/starter.ts';
-import { projectToWatch, readProject, type ServiceProject } from '../../init/reading/project.ts';
-import {
-  asRelative,
-  isFile,
-  NeedsWatching,
-  type NodeCommand,
-  programOf,
-  schemaLine,
-  startProgram,
-} from '../../init/reading/scripts.ts';
-import { serviceFolders } from '../../init/reading/workspaces.ts';
-import { readStack } from '../../init/stack/machines.ts';
-import { joinPath, relativePath, withSlashes } from '../../platform/paths.ts';
+import { isFile, schemaLine } from '../../init/reading/scripts.ts';
+import { joinPath } from '../../platform/paths.ts';
 import { shellWord } from '../../platform/shell.ts';
 import { UsageError, unwritable } from '../../platform/usage-error.ts';
 import { defaultScenario } from '../../sweep/load/scenario-files.ts';
 import { milliseconds, near, quoted } from '../arguments.ts';
 import type { Command, CommandContext, ParsedArgs } from '../command.ts';
 import { type ExitCode, exitCodes } from '../exit.ts';
+import { commandPlugins, type InitRequest } from '../plugins.ts';
 import type { Terminal } from '../terminal/terminal.ts';
 import type { ClusterPlace } from './cluster.ts';
 
 const nameDefault = 'my-protocol';
-const budgetDefault = '3m';
 
 export const init: Command = {
   name: 'init',
@@ -45,7 +34,7 @@ export const init: Command = {
     budget: {
       value: 'TIME',
       example: '10m',
-      about: `Stop trying requests after this much real time. Default: ${budgetDefault}, or no limit for a cluster`,
+      about: `Stop trying requests after this much real time. Default: 3m, or no limit for a cluster`,
     },
     from: {
       value: 'CONTRACT',
@@ -55,84 +44,63 @@ export const init: Command = {
   },
   examples: [
     ['skerry init', `${defaultScenario} for the project's cluster or service; without one, a new protocol`],
-    ['skerry init api.yaml', 'learns the requests for the machines in this scenario'],
-    ['skerry init src/server.ts', `${defaultScenario} for the service in this file`],
-    ['skerry init "npm run api"', `${defaultScenario} for the service that this command starts`],
+    ...commandPlugins.flatMap(({ initHelp }) => initHelp.examples),
     ['skerry init scripts/cluster.sh', `${defaultScenario} for the nodes that this script starts`],
     ['skerry init stores/ledger', 'a new protocol: ledger.yaml, ledger.ts and ledger.test.ts in stores'],
     ['skerry init checkout --from saga', 'a small saga that fulfils its contract, with a line to break'],
   ],
   details: `For a cluster, it takes the nodes from a Compose file, scripts, a launcher or the README, starts them in a simulation, and finds a put and a get. \
-For a service, it reads package.json, the code, the Compose file, .env.example and migrations, but copies no secrets from .env. \
-It then runs the service in a simulation, signs in, and finds out what each route can do. The requests go into a file of their own, which the scenario extends. \
+${commandPlugins.map(({ initHelp }) => `${initHelp.details} `).join('')}\
 Run it again whenever the service changes: it never changes machines that you have written or that have worked.`,
   run: initCommand,
 };
 
 async function initCommand(given: ParsedArgs, context: CommandContext): Promise<ExitCode> {
-  const { terminal, signal } = context;
+  const { terminal } = context;
   given.atMost(1);
   const [path] = given.positional;
   const contract = given.text('from');
   if (contract !== undefined)
     return initProtocol(path ?? `my-${contract}`, terminal, knownContract(contract));
-  const budgetMs = milliseconds('budget', given.text('budget') ?? budgetDefault)!;
-  const start = path !== undefined && isStartCommand(path) ? path : undefined;
-  const learn = async (folder: string, file: string, findProject: () => ServiceProject) => {
-    const { initService } = await import('../../../web/init/service.ts');
-    return initService({ folder, file, findProject }, terminal, { budgetMs, signal });
-  };
-  const single = (found: NodeCommand | UsageError) => {
-    if (found instanceof UsageError) throw found;
-    return readProject(found);
-  };
-  const several = (file = defaultScenario) => readStack(parse(file).name);
-  // A first build of Go or Rust alone may outlast the default.
-  const clusterBudgetMs = milliseconds('budget', given.text('budget'));
+  const budgetMs = milliseconds('budget', given.text('budget'));
+  const command = path !== undefined && isStartCommand(path) ? path : undefined;
   const asCluster = async (place: ClusterPlace) =>
-    (await import('./cluster.ts')).initCluster(place, context, clusterBudgetMs);
+    (await import('./cluster.ts')).initCluster(place, context, budgetMs);
+  const byPlugin = async (request: InitRequest) => {
+    let code: ExitCode | undefined;
+    for (const plugin of commandPlugins) code ??= await plugin.init(request, context);
+    return code;
+  };
+  const refuse = (hint?: string): never => {
+    throw new UsageError(
+      `${path ?? defaultScenario} starts no cluster of programs that skerry can find`,
+      hint,
+    );
+  };
   const isScenario =
     path === undefined ? existsSync(defaultScenario) : /\.ya?ml$/.test(path) && !isComposeFile(path);
   const isOnLinux = path !== undefined && isLinuxCommand(path);
-  const mayStartNodes = path === undefined || start !== undefined || isFile(path) || isOnLinux;
+  const mayStartNodes = path === undefined || command !== undefined || isFile(path) || isOnLinux;
   if (!isScenario && mayStartNodes) {
     const ofCluster = await asCluster({ folder: '.', file: defaultScenario, named: path });
     if (ofCluster !== undefined) return ofCluster;
-    if (listsNodes(path ?? '') || (isOnLinux && start === undefined))
-      throw new UsageError(
-        `${path} starts no cluster of programs that skerry can find`,
-        'For a service, run skerry init without an argument.',
-      );
+    if (listsNodes(path ?? '') || (isOnLinux && command === undefined))
+      refuse('For a service, run skerry init without an argument.');
   }
-  if (start !== undefined)
-    return learn('.', defaultScenario, () => {
-      const found = programOf(start);
-      return found instanceof NeedsWatching ? projectToWatch(start) : single(found);
-    });
+  if (command !== undefined) return (await byPlugin({ of: 'command', command, budgetMs })) ?? refuse();
   if (isScenario) {
     const [folder, file] = [dirname(path ?? '.'), basename(path ?? defaultScenario)];
     if (!existsSync(folder)) throw new UsageError(`the folder ${folder} does not exist`);
     if (folder !== '.') process.chdir(folder);
-    const ofCluster = await asCluster({ folder, file });
-    if (ofCluster !== undefined) return ofCluster;
-    return learn(
-      folder,
-      file,
-      () =>
-        several(file) ??
-        single(
-          startProgram() ??
-            new UsageError(
-              `${file} has no machines, and no service was found`,
-              'Specify its entry file: skerry init src/main.ts',
-            ),
-        ),
+    return (
+      (await asCluster({ folder, file })) ??
+      (await byPlugin({ of: 'scenario', folder, file, budgetMs })) ??
+      refuse()
     );
   }
-  const stack = path === undefined ? several() : undefined;
-  if (stack !== undefined) return learn('.', defaultScenario, () => stack);
-  const { program, folder } = path === undefined ? findService() : { program: programAt(path), folder: '.' };
-  if (program !== undefined) return learn(folder, defaultScenario, () => single(program));
+  const ofPlugin = await byPlugin({ of: 'project', path, budgetMs });
+  if (ofPlugin !== undefined) return ofPlugin;
+  if (path !== undefined && isFile(path)) refuse();
   if (path === undefined && existsSync('package.json'))
     terminal.say(
       'No cluster or service was found, so this starts a new protocol. To test a program, name its file: skerry init src/main.ts',
@@ -142,39 +110,6 @@ async function initCommand(given: ParsedArgs, context: CommandContext): Promise<
 
 const isStartCommand = (path: string): boolean =>
   /^(node|npm|npx|pnpm|yarn|tsx|(ba)?sh|make|go) |\.sh$/.test(path);
-
-/**
- * The service of the working directory, or else that of the only package in it that has one. That package becomes the working directory.
- * @throws UsageError several packages have one
- */
-function findService(): { readonly program: NodeCommand | UsageError | undefined; readonly folder: string } {
-  const found = startProgram();
-  const program = found instanceof UsageError ? undefined : found;
-  // A script may start the program of a package inside, whose files then say more.
-  const [folder, ...others] = serviceFolders().filter(
-    (candidate) => program === undefined || program.entry?.startsWith(resolve(candidate) + sep),
-  );
-  if (folder === undefined) return { program: found, folder: '.' };
-  const hint =
-    'Run skerry init in the folder of a service, or specify its entry file: skerry init src/main.ts';
-  if (others.length > 0)
-    throw new UsageError(`there are services in ${[folder, ...others].join(', ')}`, hint);
-  process.chdir(folder);
-  const start =
-    startProgram() ?? (program && { ...program, run: asRelative(relativePath('.', program.entry!)) });
-  return {
-    program: start ?? new UsageError(`no script in ${folder}/package.json starts a Node program`, hint),
-    folder,
-  };
-}
-
-/** Undefined if the path is the name of a new protocol. */
-function programAt(path: string): NodeCommand | undefined {
-  if (isFile(path))
-    return { run: asRelative(withSlashes(path)), entry: realpathSync(path), args: [], env: {} };
-  if (/\.[cm]?[jt]s$/.test(path)) throw new UsageError(`${path} could not be read: it does not exist`);
-  return undefined;
-}
 
 function knownContract(name: string): string {
   if (starterContracts.includes(name)) return name;

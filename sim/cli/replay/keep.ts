@@ -4,25 +4,26 @@ import { existsSync } from 'node:fs';
 import { causeText, counted, type Result, statusOf, violationText } from '../../../reports/index.ts';
 import { engineLimits } from '../../../reports/words/engines.ts';
 import { isWarning } from '../../check/verdict.ts';
-import { asRegression, type Scenario, type Violation } from '../../engine/index.ts';
+import { asRegression, type RunSettings, type Scenario, type Violation } from '../../engine/index.ts';
 import { causeOf } from '../../engine/run/judging/causes.ts';
 import { joinPath } from '../../platform/paths.ts';
 import { UsageError, unwritable } from '../../platform/usage-error.ts';
-import { masked } from '../../platform/secrets/secrets.ts';
+import { masked } from '../../programs/secrets/secrets.ts';
 import { near } from '../../sandbox/modules/module-error.ts';
 import type { Baseline, NamedFinding } from '../../sweep/findings/baseline.ts';
 import { isFailureFile } from '../../sweep/findings/failure-file.ts';
 import { isGone } from '../../sweep/findings/fate.ts';
 import { identify } from '../../sweep/findings/identity.ts';
+import { withEvidenceOf } from '../../sweep/findings/plugin.ts';
 import { saveRegression } from '../../sweep/findings/regression-file.ts';
 import { loadBaseline } from '../../sweep/load/baseline.ts';
 import type { Loaded } from '../../sweep/load/load.ts';
 import { baseOf } from '../../sweep/load/regression-base.ts';
 import { mergeReports } from '../../sweep/runner/merge.ts';
 import { runOne } from '../../sweep/runner/one-run.ts';
+import { sweepPlugins } from '../../sweep/runner/plugin.ts';
 import { reproduce, sourceOf } from '../../sweep/runner/reproduce.ts';
 import { withWorkerPool } from '../../sweep/runner/worker-pool.ts';
-import { withPremiseOf, withSeenPremise } from '../../../web/races/premise.ts';
 import { jobCount, quoted, seedChoice, shellWord } from '../arguments.ts';
 import type { Command, CommandContext, ParsedArgs } from '../command.ts';
 import { type ExitCode, exitCodes } from '../exit.ts';
@@ -131,7 +132,7 @@ async function writeRegression(given: ParsedArgs, context: CommandContext): Prom
     seeds: [shrunk?.seed ?? seed],
     ...(isWarning(violation) && { warnings: 'fail' }),
   };
-  const regression = await withPremise({ ...loaded, scenario: script }, violation, stillFails, context);
+  const regression = await completed({ ...loaded, scenario: script }, violation, stillFails, context);
   const base = await baseOf(sourceOf(smallest.subject));
   await saveRegression(path, regression, loaded, {
     outcome: shrunk === finding.shrunk ? finding.shrunk?.outcome : undefined,
@@ -148,21 +149,21 @@ async function writeRegression(given: ParsedArgs, context: CommandContext): Prom
   return exitCodes.ok;
 }
 
-async function withPremise(
+/** The regression test with what the plug-ins add to it. */
+async function completed(
   loaded: Loaded,
   violation: Violation,
   stillFails: boolean,
   { terminal, pool }: CommandContext,
 ): Promise<Scenario> {
-  const scenario = withPremiseOf(loaded.scenario, violation);
-  if (scenario.premise === undefined) return scenario;
-  const job = { seed: scenario.seeds[0]!, settings: { findsPremise: true, isAlone: true } };
-  const { methodResults } = (
-    await whileDoing('sending its requests one at a time', terminal, () =>
-      runOne({ ...loaded, scenario }, job, { pool }),
-    )
-  ).outcome;
-  return withSeenPremise(scenario, methodResults?.oneAtATime, stillFails);
+  let scenario = withEvidenceOf(loaded.scenario, violation);
+  const run = async (purpose: string, settings: RunSettings) => {
+    const job = { seed: scenario.seeds[0]!, settings };
+    return (await whileDoing(purpose, terminal, () => runOne({ ...loaded, scenario }, job, { pool })))
+      .outcome;
+  };
+  for (const plugin of sweepPlugins) scenario = await plugin.completeRegression(scenario, stillFails, run);
+  return scenario;
 }
 
 const slugOf = (violation: Violation): string =>

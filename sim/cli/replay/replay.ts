@@ -4,7 +4,7 @@ import { logLines, printable, type ReportedFinding, stateText, statusOf } from '
 import { buildFinding, judgeSweep, operationLine, type Sweep } from '../../engine/index.ts';
 import { effortDefault } from '../../engine/search/effort.ts';
 import { fileTrouble, UsageError } from '../../platform/usage-error.ts';
-import { masked } from '../../platform/secrets/secrets.ts';
+import { masked } from '../../programs/secrets/secrets.ts';
 import { readFailure, saveFailure } from '../../sweep/findings/failure-file.ts';
 import { identify } from '../../sweep/findings/identity.ts';
 import { sourcesOf } from '../../sweep/findings/sources.ts';

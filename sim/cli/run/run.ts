@@ -4,6 +4,7 @@ import { counted, type Result, reporters, statusOf } from '../../../reports/inde
 import { runsProcesses } from '../../engine/scenario/machines/spec.ts';
 import { UsageError, unwritable } from '../../platform/usage-error.ts';
 import { loadBaseline } from '../../sweep/load/baseline.ts';
+import type { Loaded } from '../../sweep/load/load.ts';
 import type { Shrinking } from '../../sweep/runner/examine.ts';
 import { Journal } from '../../sweep/runner/journal.ts';
 import { failingRun } from '../../sweep/runner/reproduce.ts';
@@ -21,6 +22,7 @@ import type { Command, CommandContext, ParsedArgs } from '../command.ts';
 import { codeOf, type ExitCode, exitCodes, exitCodesHelp, worst } from '../exit.ts';
 import { sayInternalError } from '../internal-error.ts';
 import { jobsOption } from '../options.ts';
+import { commandPlugins } from '../plugins.ts';
 import { checkSeed } from '../seed.ts';
 import { loadScenarios, scenarioNames, setOption } from '../targets.ts';
 import { outputOptions, ResultPrinter } from '../terminal/output.ts';
@@ -51,13 +53,7 @@ export const run: Command = {
       example: '2',
       conflicts: ['seed', 'seeds', 'shard', 'coverage'],
     },
-    route: {
-      group: 'Effort',
-      value: 'ROUTE',
-      about: 'Only try the collisions that involve this route or request',
-      example: "'POST /orders'",
-      repeatable: true,
-    },
+    ...Object.assign({}, ...commandPlugins.map((plugin) => plugin.runOptions)),
     jobs: { group: 'Effort', ...jobsOption },
     queue: {
       group: 'Effort',
@@ -152,9 +148,10 @@ async function runCommand(given: ParsedArgs, commandContext: CommandContext): Pr
     new ResultPrinter(given, commandContext.terminal, []);
     return dryRun(given, commandContext);
   }
-  const named = await whileLoading(commandContext.terminal, () => loadScenarios(given.positional, plan));
-  const routes = given.list('route');
-  const chosen = routes.length > 0 ? (await import('../../../web/sweep/route-option.ts')).limited(named, routes) : named;
+  let chosen: readonly Loaded[] = await whileLoading(commandContext.terminal, () =>
+    loadScenarios(given.positional, plan),
+  );
+  for (const plugin of commandPlugins) chosen = await plugin.adjust(chosen, given);
   const scenarios = [];
   for (const loaded of chosen) scenarios.push(await failingRun(loaded, commandContext));
   const output = new ResultPrinter(given, commandContext.terminal, scenarios);

@@ -1,13 +1,14 @@
 /** Tells of failures on standard error while their sweep goes on and their report is being prepared: once for each cause. */
+
 import { previewLines, printable, violationText, withoutLineBreaks } from '../../../reports/index.ts';
 import { getOrCreate } from '../../check/collections.ts';
 import type { Finding, Violation } from '../../engine/index.ts';
 import { causeOf } from '../../engine/run/judging/causes.ts';
-import { masked } from '../../platform/secrets/secrets.ts';
+import { masked } from '../../programs/secrets/secrets.ts';
+import { symptomOf } from '../../sweep/findings/plugin.ts';
 import type { Loaded } from '../../sweep/load/load.ts';
 import { ScenarioNames } from '../../sweep/load/scenario-names.ts';
 import { seedCommand } from '../../sweep/runner/examine.ts';
-import { symptomOf } from '../../../web/races/symptoms.ts';
 import type { Terminal } from './terminal.ts';
 
 /** A failure is announced if its report takes longer than this. */

@@ -11,7 +11,7 @@ import {
   withoutLineBreaks,
 } from '../../../reports/index.ts';
 import { version } from '../../platform/installation.ts';
-import { masked } from '../../platform/secrets/secrets.ts';
+import { masked } from '../../programs/secrets/secrets.ts';
 import type { Loaded } from '../../sweep/load/load.ts';
 import { ScenarioNames } from '../../sweep/load/scenario-names.ts';
 import type { LoadedResult } from '../../sweep/pages/page.ts';

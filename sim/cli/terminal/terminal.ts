@@ -3,7 +3,7 @@
 import { Chalk, type ChalkInstance } from 'chalk';
 import { type Palette, plainPalette } from '../../../reports/palette.ts';
 import { onOneLine, printable } from '../../../reports/printable.ts';
-import { masked } from '../../platform/secrets/secrets.ts';
+import { masked } from '../../programs/secrets/secrets.ts';
 import { exitCodes } from '../exit.ts';
 import { detectTerminal } from './features.ts';
 

@@ -65,15 +65,8 @@ export type CounterexampleStep = { readonly atUs: number } & (
 
 type CounterexampleEventType = 'fault' | 'heal' | 'kill' | 'halt' | 'boot' | 'log';
 
-export type StatementRole = StatementRolesBySource[keyof StatementRolesBySource];
-
-/**
- * A plug-in adds its own roles here, by declaration merging.
- * @public Plug-ins can only merge into what is exported.
- */
-export interface StatementRolesBySource {
-  readonly deadlocks: 'takes the lock' | 'waits';
-}
+/** The part that a statement has in a failure, such as `takes the lock` or `waits`. Reports have a note for each, and plug-ins add their own. */
+export type StatementRole = string;
 
 /** A lock in a database. The table and the values that pick the row are those that both statements name. */
 export interface ContestedLock {

@@ -61,7 +61,7 @@ export function buildCounterexample(
 ): Counterexample | undefined {
   const [violation] = violations;
   if (violation === undefined || record === undefined) return undefined;
-  const scene = new Scene(violation, record, virtualUs, options, explainer?.isAboutFinalState(violation));
+  const scene = new Scene(violation, record, virtualUs, options, explainer?.isAboutFinalState?.(violation));
   const { guarantee } = options;
   const about = { check: violation.check, ...(guarantee !== undefined && { guarantee }) };
   const last = { type: 'violation', atUs: scene.seenUs, violation } as const;
@@ -130,7 +130,7 @@ function sliceIfPossible(
   if (messageReader === undefined || !(isClusterOfPrograms || isAboutFacts)) return undefined;
   // Calls of a machine's own file system only matter if a power failure undoes them, and the step of that failure says so.
   const isRoutine = (event: TraceEventOf<'log'>) =>
-    explainer?.repeatsOperation(event) === true ||
+    explainer?.repeatsOperation?.(event) === true ||
     isStackFrame(event) ||
     (isFileCall(event) && !scene.options.sharesDisk);
   const { steps, wider } = sliceOf(scene, asProtocolTrace(scene, messageReader, isRoutine));
@@ -154,7 +154,7 @@ function stepsOfService(scene: Scene, explainer: Explainer | undefined): Counter
   const isNeedless = ({ step }: Candidate) =>
     step.type === 'event' &&
     step.event.type === 'log' &&
-    explainer?.repeatsOperation(step.event) &&
+    explainer?.repeatsOperation?.(step.event) &&
     isOfServedOperation(step.atUs, scene);
   const candidates = candidatesIn(scene).filter((candidate) => !isNeedless(candidate));
   const survivors = candidates.filter(({ hasSurvived }) => hasSurvived);
@@ -176,7 +176,7 @@ function stepsOfService(scene: Scene, explainer: Explainer | undefined): Counter
     ...calls(),
   ];
   const injected =
-    explainer?.faultsIn(record.trace).filter((fault) => chosen.every(({ seq }) => seq !== fault.seq)) ?? [];
+    explainer?.faultsIn?.(record.trace).filter((fault) => chosen.every(({ seq }) => seq !== fault.seq)) ?? [];
   const told = [...chosen, ...injected, ...stallCandidates(chosen, scene)];
   const faults =
     scene.isShrunk || told.some(isFaultItself) ? [] : choose(candidates.filter(isFaultItself), faultsMin);

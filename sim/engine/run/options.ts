@@ -1,15 +1,31 @@
 /** What the caller of a run can ask for. */
+
 import type { Scenario } from '../scenario/index.ts';
 import type { BuildOptions, Run } from './build.ts';
 import type { TrialInspection } from './drivers/trial.ts';
 import type { TimescalesCache } from './fault-free-run.ts';
 import type { GuardHooks } from './judging/guard-reports.ts';
 import type { Tap } from './observing/tap.ts';
+import type { Outcome } from './outcome.ts';
 import type { Timescales } from './settings/timescales.ts';
 import type { Observer, RunAside } from './strategy.ts';
 
-/** How far a run goes, and what its outcome contains. A plug-in adds the controls of its search method, by declaration merging. */
-export interface RunControls extends Omit<BuildOptions, 'driver' | 'setUp' | 'watchTrace' | 'timescales'> {
+/** What the caller of a run can ask of a search method whose seeds consist of many runs. */
+export interface MethodControls {
+  /** Runs a script without the further runs that judge it. The verdict then leaves out the checks that need those. */
+  readonly isAlone?: boolean;
+  /** Whether a seed ends at its first run that damages data. */
+  readonly stopsAtDamage?: boolean;
+  /** Whether to search on where a bug has shown, since the user may have accepted that bug. */
+  readonly isExhaustive?: boolean;
+  /** Whether the sweep may run out of time, so that the most telling runs should come first. */
+  readonly hasBudget?: boolean;
+}
+
+/** How far a run goes, and what its outcome contains. */
+export interface RunControls
+  extends MethodControls,
+    Omit<BuildOptions, 'driver' | 'setUp' | 'watchTrace' | 'timescales'> {
   /** Only sets the system up and tries the requests, without faults. A mistake becomes a reason of the type `set-up`. */
   readonly isTrial?: boolean;
   /** Measures how well clients were served by the operations of this function only. Default: by all. */
@@ -37,6 +53,10 @@ export interface RunHooks extends Pick<BuildOptions, 'driver' | 'setUp' | 'watch
   readonly endingsCache?: WeakMap<Scenario, Scenario>;
   /** Saves when the system of a regression test is ready. Only runs of the same programs may share it. */
   readonly readinessCache?: WeakMap<Scenario, number | undefined>;
+  /** Saves what a search method has worked out about a scenario for all of its seeds. Only runs of the same programs may share it. */
+  readonly methodCache?: WeakMap<Scenario, unknown>;
+  /** Performs the recorded run with which a search method confirms a finding, and may remember it for the report. */
+  readonly remember?: (scenario: Scenario, seed: string, run: () => Promise<Outcome>) => Promise<Outcome>;
   /** Is called with the seed's run before its first event. It is not called for auxiliary runs, such as the fault-free one. */
   readonly watch?: (run: Run) => void;
   /** With `isTrial`: looks inside the programs during the trial run. */

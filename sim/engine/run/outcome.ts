@@ -156,12 +156,18 @@ export interface Diagnostics {
   readonly unhealthy?: readonly UnhealthyProgram[];
 }
 
-/**
- * A plug-in adds the results of its search method here, by declaration merging. They must be plain data.
- * @public Plug-ins can only merge into what is exported.
- */
-// biome-ignore lint/suspicious/noEmptyInterface: the engine must not know any of its fields
-export interface MethodResults {}
+/** What a search method reports about a seed. It may add fields of its own, which must be plain data. */
+export interface MethodResults {
+  /** For each violation, by the name of its cause: a short script that shows it from a fresh start. It pins its seed. */
+  readonly scripts?: Readonly<Record<string, Scenario>>;
+  /** How many timings were tried, if the seed reruns a script with several. */
+  readonly schedules?: number;
+  /** Set if the seed has done only a part of its work. */
+  readonly progress?: {
+    /** The bugs that it suspects, but has had no time to confirm. */
+    readonly unconfirmed: readonly string[];
+  };
+}
 
 /** What one run has shown to work. */
 export interface Exercised {

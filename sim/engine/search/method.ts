@@ -55,6 +55,8 @@ export interface SeedRun {
 
 /** Chooses the seeds of a sweep from the outcomes so far. */
 export interface SweepPlan {
+  /** Whether an outcome shows how many seeds the whole sweep has. */
+  revealsSize(outcome: Outcome): boolean;
   /** Those that must run for the sweep to be complete. */
   due(asked: AskedSeeds, outcomes: readonly Outcome[]): string[];
   /** @param outcomes the caller appends those of each batch before it asks for the next one */

@@ -1,5 +1,6 @@
 /** The results of sweeps, as plain data. */
 
+import type { PluginData } from '../../check/evidence.ts';
 import type { Availability } from '../../check/index.ts';
 import type { Outage } from '../run/observing/outages.ts';
 import type { GapInRun, Outcome } from '../run/outcome.ts';
@@ -21,6 +22,8 @@ export interface Explored {
 
 /** The result of a scenario with many seeds. */
 export interface Sweep {
+  /** What the scenario's search method has found out about the whole sweep, as plain data. */
+  readonly methodResults?: object;
   /** The scenario's name in reports, such as `raft/partition`. */
   readonly scenario: string;
   /** The path to the scenario file, as you passed it. It is used in suggested commands. */
@@ -75,6 +78,8 @@ export interface SweepFacts {
   readonly areTolerated?: boolean;
   readonly isInterrupted?: boolean;
   readonly stale?: StaleEntries | undefined;
+  /** How many findings neither pass nor fail by themselves, so that the user has yet to review them. */
+  readonly openFindings?: number;
 }
 
 /** Accepted findings that a sweep would have shown if their bugs were still there. */
@@ -122,21 +127,10 @@ export interface Medians {
 }
 
 /** Why a sweep is inconclusive, or does not have the expected verdict. */
-export type SweepReason = SweepReasonsBySource[keyof SweepReasonsBySource];
+export type SweepReason = EngineReason | PluginData;
 
-/**
- * A plug-in adds its own reasons here, by declaration merging.
- * @public Plug-ins can only merge into what is exported.
- */
-export interface SweepReasonsBySource {
-  readonly engine: EngineReason;
-}
-
-/**
- * No operation with this function succeeded in any run, or none after the faults.
- * @public Plug-ins can only merge into what is exported.
- */
-export interface NeverSucceeded {
+/** No operation with this function succeeded in any run, or none after the faults. */
+interface NeverSucceeded {
   readonly type: 'never-succeeded';
   readonly f: string;
   readonly attempts: number;

@@ -204,3 +204,7 @@ function shifted(
     },
   };
 }
+
+/** How many other timings of a regression test some runs have tried. */
+export const timingsIn = (outcomes: readonly Outcome[]): number =>
+  outcomes.filter(isOtherTiming).reduce((sum, { methodResults }) => sum + (methodResults?.schedules ?? 1), 0);

@@ -1,7 +1,7 @@
 /** Watches which commands a program starts, as a launcher does for the nodes of a cluster. */
 import type childProcess from 'node:child_process';
 import type { InspectedThread, ProgramInspector } from '../../engine/world/programs/inspector.ts';
-import { masked } from '../../platform/secrets/secrets.ts';
+import { masked } from '../../programs/secrets/secrets.ts';
 import { shellLine } from '../stack/dockerfile.ts';
 import { publicForm } from '../stack/variables.ts';
 

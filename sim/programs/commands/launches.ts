@@ -11,7 +11,7 @@ import { relativePath } from '../../platform/paths.ts';
 import { near } from '../../sandbox/modules/module-error.ts';
 import { parseNodeArguments } from '../process/node-arguments.ts';
 import type { NodeLaunch } from '../process/process.ts';
-import { noteEnvFile } from '../../platform/secrets/secrets.ts';
+import { noteEnvFile } from '../secrets/secrets.ts';
 import {
   headOf,
   installedTool,

@@ -15,10 +15,10 @@ import { check } from '../../engine/scenario/notation/issues.ts';
 import { map, nameOf, text } from '../../engine/scenario/notation/values.ts';
 import { readYaml } from '../../engine/scenario/notation/yaml.ts';
 import { relativePath } from '../../platform/paths.ts';
-import { masked, unmasked } from '../../platform/secrets/secrets.ts';
+import { masked, unmasked } from '../../programs/secrets/secrets.ts';
 import { fileProblem, ModuleError, near } from '../../sandbox/modules/module-error.ts';
 import { writeWhole } from '../../sandbox/modules/whole-file.ts';
-import { detailsWithSuccess, endStateKind } from '../../../web/end-states.ts';
+import { findingsPlugins } from './plugin.ts';
 import { type FindingSubject, fileNamed } from './subject.ts';
 import { haveSameRoutes, isSameBug, likenessOf, type Traits, traitsOf } from './traits.ts';
 
@@ -117,13 +117,15 @@ export class Baseline {
           this.#appliesTo(entry, subject)
         );
       });
-    if (seen.kind !== endStateKind) return entryFor(seen);
-    // Any response may get lost, so data that is right after a success is also right without one.
-    return entryFor(seen) ?? entryFor({ ...seen, details: detailsWithSuccess(seen.details ?? []) });
+    const wider = findingsPlugins.flatMap((plugin) => {
+      const details = plugin.widerDetailsOf(seen);
+      return details === undefined ? [] : { ...seen, details };
+    });
+    return [seen, ...wider].map(entryFor).find((entry) => entry !== undefined);
   }
 
-  /** Whether any end state of the same route has been accepted. */
-  hasEndStatesLike(subject: FindingSubject, cause: Cause): boolean {
+  /** Whether any finding of the same kind, and on the same routes, has been accepted. */
+  hasEntriesLike(subject: FindingSubject, cause: Cause): boolean {
     const seen = traitsOf(cause, subject.scenario, dirname(this.path));
     return this.entries.some(
       (entry) => entry.kind === seen.kind && haveSameRoutes(entry, seen) && this.#appliesTo(entry, subject),

@@ -23,7 +23,7 @@ import {
   masked,
   missingSecrets,
   unmasked,
-} from '../../platform/secrets/secrets.ts';
+} from '../../programs/secrets/secrets.ts';
 import { near } from '../../sandbox/modules/module-error.ts';
 import type { Builds } from '../../sandbox/modules/modules.ts';
 import { writeWithFolder } from '../../sandbox/modules/whole-file.ts';

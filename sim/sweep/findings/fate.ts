@@ -4,9 +4,9 @@ import type { FailureFate, FailureSighting, RepeatedRun } from '../../../reports
 import { hasSameFaults, mayShow } from '../../check/cause.ts';
 import type { Outcome, Shrunk, Violation } from '../../engine/index.ts';
 import { causeOf } from '../../engine/run/judging/causes.ts';
-import { hasSameSymptom } from '../../../web/races/symptoms.ts';
 import type { Failure } from './failure-file.ts';
 import { isSettled } from './identity.ts';
+import { hasSameSymptom } from './plugin.ts';
 
 /** What each run has shown. One that was not performed is absent. */
 export type Sightings = Readonly<Partial<Record<RepeatedRun, FailureSighting | undefined>>>;

@@ -13,8 +13,8 @@ import {
 } from '../../engine/index.ts';
 import { causeOf, classesOf, isTolerated } from '../../engine/run/judging/causes.ts';
 import { incidentOf } from '../../engine/run/settings/incidents.ts';
-import { hasSameSymptom } from '../../../web/races/symptoms.ts';
 import type { Baseline } from './baseline.ts';
+import { findingsPlugins, hasSameSymptom } from './plugin.ts';
 import type { FindingSubject } from './subject.ts';
 
 export type Identified = Finding &
@@ -49,11 +49,11 @@ export function identify(
   };
 }
 
-/** An end state that does not fail by itself is for its owner to judge. Once they have accepted some, any other one fails. */
+/** A finding that does not fail by itself is for the user to review. Once they have accepted some of its kind, any other one fails. */
 const isOpen = (subject: FindingSubject, cause: Cause, baseline: Baseline | undefined): boolean =>
-  cause.kind === 'other end state' &&
+  findingsPlugins.some((plugin) => plugin.needsReview(cause)) &&
   subject.scenario.regression === undefined &&
-  !baseline?.hasEndStatesLike(subject, cause);
+  !baseline?.hasEntriesLike(subject, cause);
 
 const mayBeTolerated = (
   subject: FindingSubject,

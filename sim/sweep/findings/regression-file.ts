@@ -13,7 +13,7 @@ import {
   type SourceData,
 } from '../../engine/scenario/notation/source.ts';
 import { relativePath } from '../../platform/paths.ts';
-import { masked } from '../../platform/secrets/secrets.ts';
+import { masked } from '../../programs/secrets/secrets.ts';
 import { writeWithFolder } from '../../sandbox/modules/whole-file.ts';
 import { extend, keepTested, relocatePrograms, testedSections } from '../extends.ts';
 import { hashOf } from './failure-file.ts';

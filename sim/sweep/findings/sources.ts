@@ -5,7 +5,7 @@ import type { Counterexample, Finding, SourceLocation, Violation } from '../../e
 import { locationText } from '../../engine/source-location.ts';
 import { shippedPath } from '../../platform/installation.ts';
 import { readSource } from '../../sandbox/modules/whole-file.ts';
-import type { Pattern } from '../../../web/explain/patterns.ts';
+import { findingsPlugins } from './plugin.ts';
 
 /** Longer lines are cut off, since they probably come from a bundle. */
 const lengthMax = 300;
@@ -33,34 +33,13 @@ export function sourcesOf({ counterexample }: Finding): Pick<ReportedFinding, 's
 const crashLinesOf = ({ evidence }: Violation): readonly SourceLocation[] =>
   (evidence?.type === 'error' && evidence.crash?.lines.slice(0, callersMax)) || [];
 
-/** The patterns that have a section in `docs/services/patterns.md`. A report says all that there is to say about the others. */
-export const illustratedPatterns: readonly Pattern[] = [
-  'check-then-act',
-  'lost update',
-  'write skew',
-  'missing transaction',
-  'deadlock',
-  'serialization failure',
-  'job taken twice',
-  'unsafe retry',
-  'dual write',
-  'stale cache',
-  'stale replica',
-  'cache stampede',
-  'pool deadlock',
-  'endless refusal',
-  'start-up race',
-];
-
-function guideTo({ pattern, steps }: Counterexample): string | undefined {
-  if (pattern === undefined) return undefined;
-  const type = steps.find((step) => step.type === 'violation')?.violation.evidence?.type;
-  const section = (page: string, heading: string) =>
-    `${shippedPath(`docs/services/${page}.md`)}#${heading.replaceAll(' ', '-')}`;
-  if (pattern === 'skipped retry' || pattern === 'late write') return section('sagas', 'lost work');
-  if (type === 'end-state') return section('sagas', pattern);
-  if (type === 'deployment') return section('patterns', 'dropped requests');
-  return illustratedPatterns.includes(pattern) ? section('patterns', pattern) : undefined;
+function guideTo(counterexample: Counterexample): string | undefined {
+  const type = counterexample.steps.find((step) => step.type === 'violation')?.violation.evidence?.type;
+  const [section] =
+    type === 'deployment'
+      ? ['docs/services/patterns.md#dropped-requests']
+      : findingsPlugins.flatMap((plugin) => plugin.guideTo(counterexample) ?? []);
+  return section && shippedPath(section);
 }
 
 /** The lines around a place, or undefined if its file cannot be read. */

@@ -23,8 +23,6 @@ import { causeOf, focusedOn } from '../../engine/run/judging/causes.ts';
 import { incidentOf } from '../../engine/run/settings/incidents.ts';
 import { shellWord } from '../../platform/shell.ts';
 import { near } from '../../sandbox/modules/module-error.ts';
-import { leavesDamage } from '../../../web/races/judge/harm.ts';
-import { symptomOf } from '../../../web/races/symptoms.ts';
 import type { Baseline } from './baseline.ts';
 import {
   distinctIn,
@@ -35,6 +33,7 @@ import {
   isSettled,
   isUnexpected,
 } from './identity.ts';
+import { findingsPlugins, symptomOf } from './plugin.ts';
 import type { FindingSubject } from './subject.ts';
 
 export interface TriageOptions {
@@ -178,10 +177,12 @@ async function findingsIn(group: Group, context: Triage): Promise<Identified[]> 
   return withRunsCounted(found, [...waiting, ...resembling]);
 }
 
-/** The search for races in web services gives some runs a short script of the guilty requests. Prefers such a run, and among those one that leaves damaged data. */
+/** A search method may give some runs a short script of the guilty requests. Prefers such a run, and among those one that leaves damaged data. */
 function bestExampleAmong(runs: readonly Outcome[]): Outcome {
   const scripted = runs.filter((run) => run.methodResults?.scripts?.[firstCauseOf(run).name] !== undefined);
-  return scripted.find(({ violations }) => leavesDamage(violations[0]!)) ?? scripted[0] ?? runs[0]!;
+  const leavesDamage = ({ violations }: Outcome) =>
+    !findingsPlugins.some((plugin) => plugin.isHarmless(violations[0]!));
+  return scripted.find(leavesDamage) ?? scripted[0] ?? runs[0]!;
 }
 
 /** Whether a run may show a finding's bug: it has the same symptom, and every kind of fault that the bug needs. */
@@ -239,20 +240,19 @@ export function withRenames(
   return findings.map((finding) => {
     const entry = entries[identified.indexOf(finding)];
     if (entry === undefined) return finding;
-    // The search for races finds the same bugs in every sweep, so the command can name the scenario. Other findings need their failure file.
-    const isOfRaceFinder = finding.outcome.methodResults?.scripts !== undefined;
-    const target = (!isOfRaceFinder && finding.file) || near(resolve(subject.file));
+    // A search method that writes scripts finds the same bugs in every sweep, so the command can name the scenario. Other findings need their failure file.
+    const isScripted = finding.outcome.methodResults?.scripts !== undefined;
+    const target = (!isScripted && finding.file) || near(resolve(subject.file));
     return { ...finding, renamed: { entry, command: `skerry keep ${shellWord(target)} --accept renamed` } };
   });
 }
 
 /**
- * What its findings mean for the verdict of a sweep. Accepted findings do not fail it. Nor do *open* ones, which are end states of a saga
- * or a job that only the owner can judge.
+ * What its findings mean for the verdict of a sweep. Accepted findings do not fail it. Nor do *open* ones, which the user has yet to review.
  */
 export const standingOf = (scenario: Scenario, findings: readonly ReportedFinding[]) => ({
   areTolerated:
     findings.some(({ accepted, isOpen }) => accepted ?? isOpen) &&
     !findings.some((finding) => isNew(scenario, finding)),
-  openEndStates: findings.filter(({ isOpen }) => isOpen).length,
+  openFindings: findings.filter(({ isOpen }) => isOpen).length,
 });

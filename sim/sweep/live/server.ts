@@ -7,7 +7,7 @@ import { once } from 'node:events';
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import type { LiveReply } from '../../../reports/page/live/messages.ts';
-import { masked } from '../../platform/secrets/secrets.ts';
+import { masked } from '../../programs/secrets/secrets.ts';
 import { BadRequest } from './requests.ts';
 
 /** What the server offers. */

@@ -6,7 +6,8 @@ import { callsFunctions } from '../../engine/scenario/cluster.ts';
 import type { Programs } from '../../engine/scenario/index.ts';
 import { protocolsOf, runsProcesses, unnamed } from '../../engine/scenario/machines/spec.ts';
 import { isModulePath } from '../../engine/scenario/module-path.ts';
-import { noteProject } from '../../platform/secrets/secrets.ts';
+import { noteProject } from '../../programs/secrets/secrets.ts';
+import { withPlugins } from './plugins.ts';
 import { type CatalogueOptions, type Resolved, withProtocol } from './protocols.ts';
 
 export type { Resolved };
@@ -19,7 +20,8 @@ export async function loadCatalogue(
   { machines, workload, invariants, date }: Programs,
   options: CatalogueOptions = {},
 ): Promise<Resolved> {
-  const { catalogue } = await import('../../../scenarios/catalogue.ts');
+  const builtIn = await import('../../../scenarios/catalogue.ts');
+  const catalogue = await withPlugins(builtIn.catalogue, { workload, invariants });
   if (machines === undefined) return { catalogue };
   const { withContractChecks } = await import('./contract-checks.ts');
   // The short form needs no simulated process, and its module is loaded as itself, so that bugs can be planted in it.

@@ -5,14 +5,11 @@ import type { WrittenMachine } from '../../engine/scenario/machines/section.ts';
 import type { WrittenScenario } from '../../engine/scenario/notation/schema.ts';
 import type { requestKeys } from '../../http/requests/notation.ts';
 import type { balancerSchema, mockSchema } from '../../http/servers/notation.ts';
-import type { serialKeys } from '../../../web/races/notation.ts';
-import type { premise } from '../../../web/races/premise-notation.ts';
 
 /** A scenario as you write it in a file or module. Durations and probabilities are strings, and most keys are optional. */
 export interface ScenarioFile extends WrittenScenario {
   machines?: Record<string, WrittenMachine | z.input<typeof balancerSchema | typeof mockSchema>>;
-  workload?: WrittenScenario['workload'] & z.input<z.ZodObject<typeof requestKeys & typeof serialKeys>>;
-  premise?: z.input<typeof premise>;
+  workload?: WrittenScenario['workload'] & z.input<z.ZodObject<typeof requestKeys>>;
 }
 
 /** Changes to a value: any key of a map may be left out, or be `null` to remove it. */

@@ -9,7 +9,7 @@ import { readYaml } from '../../engine/scenario/notation/yaml.ts';
 import type { ProblemDetails } from '../../engine/scenario/problem.ts';
 import { relativePath } from '../../platform/paths.ts';
 import { shellWord } from '../../platform/shell.ts';
-import { missingSecrets, unmasked } from '../../platform/secrets/secrets.ts';
+import { missingSecrets, unmasked } from '../../programs/secrets/secrets.ts';
 import { watchLoading } from '../../sandbox/harness/this-thread.ts';
 import { fileProblem, ModuleError, near } from '../../sandbox/modules/module-error.ts';
 import { loadModule } from '../../sandbox/modules/modules.ts';

@@ -12,6 +12,7 @@ import {
   programsOf,
   type Scenario,
 } from '../../engine/index.ts';
+import type { RunHooks } from '../../engine/run/options.ts';
 import { missingFrom } from '../../engine/scenario/catalogue/catalogue.ts';
 import { isSourcePath } from '../../engine/scenario/machines/command.ts';
 import { pathsOf } from '../../engine/scenario/machines/section.ts';
@@ -23,9 +24,8 @@ import { ownProgramHash, sha256 } from '../../platform/program-hash.ts';
 import type { Servers } from '../../programs/databases/server-facts.ts';
 import { EntryError, ModuleError } from '../../sandbox/modules/module-error.ts';
 import type { Builds } from '../../sandbox/modules/modules.ts';
-import { withPremiseOf } from '../../../web/races/premise.ts';
-import type { TargetedTest } from '../../../web/races/targeted-test.ts';
 import { type Failure, FailureFileError, readFailure } from '../findings/failure-file.ts';
+import { withEvidenceOf } from '../findings/plugin.ts';
 import { loadCatalogue, type Resolved } from './catalogue.ts';
 import { readDraft } from './drafts.ts';
 import { choosesEngine, withEngineOverride } from './engine-override.ts';
@@ -74,8 +74,8 @@ export interface Loaded {
   readonly isInMemory?: true;
   /** The protocol, if it was passed as an object. In that case, all machines share any variables declared outside its programs. */
   readonly sharesVariables?: Protocol;
-  /** The requests that a test collides instead of an agenda. */
-  readonly targeted?: TargetedTest;
+  /** What a test passes to each run for its search method, such as the requests that it is about. */
+  readonly hooks?: RunHooks;
 }
 
 /** Whether it is worth searching for a failure: the scenario expects one, and `--set` cannot have removed its cause. */
@@ -249,7 +249,7 @@ async function loadFailureAsScenario(file: string, set: readonly string[]): Prom
   const original = { ...runs.original, name: nameOf(file), file };
   const { shrunk } = failure;
   if (shrunk === undefined) return { ok: true, loaded: original };
-  const scenario = withPremiseOf(
+  const scenario = withEvidenceOf(
     asRegression(shrunk.scenario, shrunk.check, original.catalogue),
     shrunk.violations[0]!,
   );

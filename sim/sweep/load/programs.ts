@@ -16,7 +16,7 @@ import { nextPid } from '../../programs/process/children/launcher.ts';
 import type { ProgramMocks } from '../../programs/process/mocks.ts';
 import type { LoadedProgram, SharedProjects } from '../../programs/process/process.ts';
 import type { StartCommand } from '../../programs/process/system/supervision.ts';
-import { noteProject } from '../../platform/secrets/secrets.ts';
+import { noteProject } from '../../programs/secrets/secrets.ts';
 import { EntryError } from '../../sandbox/modules/module-error.ts';
 import { loadOnTestedNode } from './self-test.ts';
 

@@ -6,8 +6,7 @@ import { fileURLToPath } from 'node:url';
 import { gzipSync } from 'node:zlib';
 import type { BuildFailure, Plugin } from 'esbuild';
 import { packageRoot } from '../../platform/installation.ts';
-import { masked } from '../../platform/secrets/secrets.ts';
-import { serialEquivalenceCheck } from '../../http/evidence.ts';
+import { masked } from '../../programs/secrets/secrets.ts';
 
 /** The code of a simulator for browsers, or why there is none. */
 export type PageSimulator = { readonly code: string } | { readonly whyNotRunnable: string };
@@ -51,14 +50,11 @@ export function bundleSimulator(
     readFileSync(builtFile('page/library/families.json'), 'utf8'),
   );
   const used = [...names];
-  // Most pages do without the race finder, which is large.
-  const needsWeb = used.includes(serialEquivalenceCheck);
   const families = [...new Set(['general', ...used.flatMap((name) => known[name] ?? [])])].sort();
   const code = [
     `import { createCatalogue, serve, withModule } from 'skerry/serve';`,
     ...families.map((name, number) => `import * as family${number} from 'skerry/families/${name}';`),
-    needsWeb ? `import { webPlugin } from 'skerry/web'; const plugins = [webPlugin];` : 'const plugins = [];',
-    `let catalogue = createCatalogue(${families.map((_, number) => `family${number}`).join(', ')}, { plugins });`,
+    `let catalogue = createCatalogue(${families.map((_, number) => `family${number}`).join(', ')});`,
     ...[...modules].flatMap(([protocol, file], number) => [
       `import * as module${number} from ${JSON.stringify(file)};`,
       `const added${number} = withModule(catalogue, ${JSON.stringify(protocol)}, module${number});`,

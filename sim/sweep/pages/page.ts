@@ -9,19 +9,16 @@ import {
   isGood,
   jsonFinding,
   jsonSweep,
-  omissionLines,
   type ReportedFinding,
   type Result,
   statusOf,
-  unusedIgnoreLines,
 } from '../../../reports/index.ts';
 import type { Guarantee, PageSetup } from '../../../reports/page/cluster/setup.ts';
 import type { PageData, PageHistory, PageRun, PageSweep } from '../../../reports/page/data.ts';
 import { fitted, slimmed } from '../../../reports/page/excerpt.ts';
 import type { CourseEntry, Lesson } from '../../../reports/page/lesson/lesson.ts';
-import { endStateSummaries } from '../../../web/reports/end-states.ts';
+import { askPlugins } from '../../../reports/plugin.ts';
 import { engineLimits } from '../../../reports/words/engines.ts';
-import { routeSummaries } from '../../../web/reports/routes.ts';
 import { catalogue as builtIn } from '../../../scenarios/catalogue.ts';
 import {
   type Check,
@@ -86,15 +83,13 @@ export async function sweepPage(results: readonly LoadedResult[]): Promise<strin
           ...(places.has(seed) && { run: places.get(seed)! }),
         })),
       findings,
-      table: routeSummaries(result),
-      endStates: endStateSummaries(result),
+      ...askPlugins((plugin) => plugin.pageDetailsOf(result)),
       ...(files?.length && { unexecuted: unexecutedIn(files) }),
       caveats: caveatLines(result),
       covered:
         statusOf(result) === 'passed'
-          ? [...coveredLines(withoutRows(result)), ...engineLimits(result.scenario)]
+          ? [...coveredLines(result, true), ...engineLimits(result.scenario)]
           : [],
-      notCompared: [...omissionLines(result.sweep.outcomes), ...unusedIgnoreLines(result.sweep.outcomes)],
       pace: paceOf(result.sweep),
     };
   });
@@ -104,12 +99,6 @@ export async function sweepPage(results: readonly LoadedResult[]): Promise<strin
   );
   return pageWith(simulator, { runs, sweeps });
 }
-
-/** A page has a table for what the terminal says about single routes. */
-const withoutRows = ({ sweep: { routes, ...sweep }, ...result }: Result): Result => ({
-  ...result,
-  sweep: { ...sweep, ...(routes && { routes: { ...routes, rows: [] } }) },
-});
 
 function paceOf({ outcomes }: Sweep): PageSweep['pace'] {
   const bySpeed = outcomes.map(({ seed, wallMs }) => ({ seed, wallMs }));

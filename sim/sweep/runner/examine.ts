@@ -20,6 +20,7 @@ import { shellArguments, shellWord } from '../../platform/shell.ts';
 import { writeWithFolder } from '../../sandbox/modules/whole-file.ts';
 import { type Failure, ownFailurePath, saveFailure } from '../findings/failure-file.ts';
 import { identify, isUnexpected, untoleratedIn } from '../findings/identity.ts';
+import { restsOnLongRuns } from '../findings/plugin.ts';
 import { sourcesOf } from '../findings/sources.ts';
 import type { Examiner, TriageOptions } from '../findings/triage.ts';
 import type { Loaded } from '../load/load.ts';
@@ -159,14 +160,14 @@ async function record(loaded: Loaded, seed: string, options: Examination): Promi
   return (await runUntil(options.signal, loaded, job, options).finally(() => line?.stop()))?.outcome;
 }
 
-/** Records the script that a search has confirmed. It is not judged again if time is short, or if that takes long, as for an end state. */
+/** Records the script that a search has confirmed. It is not judged again if time is short, or if that takes several long runs. */
 async function runScript(
   loaded: Loaded,
   { violations: [found] }: Outcome,
   options: Examination,
 ): Promise<Outcome | undefined> {
   const [seed, ending] = [loaded.scenario.seeds[0]!, options.lastChance()];
-  if (found?.evidence?.type !== 'end-state' && ending === undefined) return runFully(loaded, seed, options);
+  if (!restsOnLongRuns(found) && ending === undefined) return runFully(loaded, seed, options);
   const result = await runUntil(
     ending,
     loaded,

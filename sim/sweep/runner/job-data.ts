@@ -7,7 +7,6 @@ import type { ShrinkProgress } from '../../engine/search/shrink/shrinker.ts';
 import type { Shrunk } from '../../engine/search/shrink/shrunk.ts';
 import type { Transcripts } from '../../programs/databases/replies.ts';
 import type { Servers } from '../../programs/databases/server-facts.ts';
-import type { ListedRoutes } from '../../../web/routes/tested-routes.ts';
 import type { LiveJob, LiveView } from './live-job.ts';
 
 /** Shared by all jobs of a sweep. */
@@ -35,10 +34,8 @@ export interface Job {
   readonly findsCode?: true;
   /** Also record what the services answer. */
   readonly recordsReplies?: true;
-  /** Perform the trial before a sweep, and ask its programs for their routes. */
-  readonly listsRoutes?: true;
-  /** Then send a request to their `GET` routes, to see which of them write. */
-  readonly triesReads?: true;
+  /** Perform the trial before a sweep, and let a plug-in look inside its programs. See `SweepPlugin.inspectionsFor`. */
+  readonly inspection?: object;
   readonly settings?: RunSettings;
   /** Run the seed again, at once or after another seed, and compare. The latter takes longer, and finds more. */
   readonly twice?: 'at once' | 'after another';
@@ -67,7 +64,8 @@ export interface JobResult {
   readonly outcome: Outcome;
   readonly live?: LiveView;
   readonly replies?: Transcripts;
-  readonly routes?: ListedRoutes;
+  /** What the job's `inspection` has found. */
+  readonly found?: object;
   /** How the second run differed from the first. */
   readonly difference?: Difference;
   /** Absent if the failure could not be shrunk. */

@@ -3,7 +3,7 @@
 import { createHash } from 'node:crypto';
 import { closeSync, createReadStream, openSync, rmSync, writeSync } from 'node:fs';
 import { createInterface } from 'node:readline';
-import { masked, unmasked } from '../../platform/secrets/secrets.ts';
+import { masked, unmasked } from '../../programs/secrets/secrets.ts';
 import type { Loaded } from '../load/load.ts';
 import type { Job, JobResult } from './job-data.ts';
 import { SpillFile } from './spill-file.ts';

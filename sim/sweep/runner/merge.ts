@@ -10,8 +10,9 @@ import {
   type StoredSweep,
   storedSweeps,
 } from '../../../reports/index.ts';
-import { catalogue } from '../../../scenarios/catalogue.ts';
+import { catalogue as builtIn } from '../../../scenarios/catalogue.ts';
 import {
+  type Catalogue,
   judgeSweep,
   type Nondeterminism,
   type Outcome,
@@ -24,20 +25,24 @@ import { seedsOf } from '../../engine/search/seeds.ts';
 import { hasSingleFaultPhase } from '../../engine/search/single-fault-phase.ts';
 import { hasTimings } from '../../engine/search/timings.ts';
 import { fileTrouble, UsageError } from '../../platform/usage-error.ts';
-import { testedRoutes, withRoutes } from '../../../web/routes/table.ts';
-import { untestedRoutes } from '../../../web/routes/untested.ts';
 import type { Baseline } from '../findings/baseline.ts';
 import { identify, isSameFinding } from '../findings/identity.ts';
-import { staleEntries } from '../../../web/sweep/stale.ts';
 import { standingOf, withRenames, withSeedsOf } from '../findings/triage.ts';
+import { withPlugins } from '../load/plugins.ts';
+import { conclusionOf, sweepPlugins } from './plugin.ts';
 import { readReport } from './report-file.ts';
 import { SpillFile } from './spill-file.ts';
 
 /** @throws UsageError a file is no report, or the reports do not belong together */
 export async function mergeReports(paths: readonly string[], baseline: Baseline): Promise<Result[]> {
   const merger = new Merger();
-  for (const path of paths) merger.add(path, await reportIn(path));
-  return merger.results(baseline);
+  let catalogue = builtIn;
+  for (const path of paths) {
+    const report = await reportIn(path);
+    for (const { origin } of report.sweeps) catalogue = await withPlugins(catalogue, origin!.value);
+    merger.add(path, report);
+  }
+  return merger.results(baseline, catalogue);
 }
 
 async function reportIn(path: string): Promise<JsonReport> {
@@ -90,9 +95,10 @@ export class Merger {
   /**
    * Sorted by name.
    * @param baseline accepts findings, in addition to those that the reports call accepted
+   * @param catalogue with the plug-ins that the scenarios need
    */
-  results(baseline?: Baseline): Result[] {
-    return inOrder(this.#sweeps).map((sweep) => sweep.result(baseline));
+  results(baseline?: Baseline, catalogue = builtIn): Result[] {
+    return inOrder(this.#sweeps).map((sweep) => sweep.result(baseline, catalogue));
   }
 }
 
@@ -146,9 +152,9 @@ class MergedSweep {
     }
   }
 
-  result(baseline: Baseline | undefined): Result {
+  result(baseline: Baseline | undefined, catalogue: Catalogue): Result {
     const sweeps = inOrder(this.#parts);
-    const { scenario: name, file, origin: first, routes } = sweeps[0]!;
+    const { scenario: name, file, origin: first, methodResults } = sweeps[0]!;
     const { value: scenario, ...origin } = first!;
     const asked = distinct(sweeps.flatMap((sweep) => sweep.origin!.asked));
     const choices = distinct(asked.map(({ seeds }) => seeds));
@@ -182,16 +188,19 @@ class MergedSweep {
         ...identify({ file, scenario }, finding, baseline),
       })),
     ).sort(byImportance);
-    const tested = routes && testedRoutes(scenario, routes.listed, outcomes);
+    const conclusion = conclusionOf({
+      subject: { name, file, scenario },
+      outcomes,
+      findings,
+      found: methodResults && sweepPlugins[0]?.foundIn(methodResults),
+      baseline: origin.overrides ? undefined : baseline,
+    });
     const facts = {
       ...standingOf(scenario, findings),
       isInterrupted: hasTimings(scenario)
         ? stopped !== undefined
         : stopped === 'interrupt' && finishedAmong(outcomes).length < seedsAsked,
-      stale: origin.overrides
-        ? undefined
-        : staleEntries({ name, file, scenario }, outcomes, findings, baseline),
-      untestedRoutes: untestedRoutes(scenario, outcomes, tested),
+      ...conclusion?.facts,
     };
     const sweep = {
       scenario: name,
@@ -201,7 +210,7 @@ class MergedSweep {
       ...(coverages.length > 0 && { coverage: combinedCoverage(coverages) }),
     };
     return {
-      sweep: withRoutes(sweep, tested),
+      sweep: conclusion?.applyTo(sweep) ?? sweep,
       scenario,
       wallMs: sweeps.reduce((sum, { wallMs }) => sum + wallMs, 0),
       seedsAsked,

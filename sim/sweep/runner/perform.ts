@@ -25,11 +25,12 @@ import { runTwice } from './difference.ts';
 import { postGain } from './gains.ts';
 import type { Job, JobResult } from './job-data.ts';
 import { SharedShrinkProgress } from './job-data.ts';
+import { sweepPlugins } from './plugin.ts';
 import { RunMemory } from './run-memory.ts';
 import type { JobRunner } from './worker-pool.ts';
 
 /** What the runs of a job have in common. */
-interface Program extends Pick<Loaded, 'targeted'> {
+interface Program extends Pick<Loaded, 'hooks'> {
   readonly scenario: Scenario;
   readonly catalogue: Catalogue;
   readonly realTime?: RealTime | undefined;
@@ -46,14 +47,9 @@ export async function performJob(job: Job, program: Program, heartbeat?: Heartbe
     const { outcome, replies = {} } = await runs.recorded();
     return { outcome: withoutRecord(outcome), replies };
   }
-  if (job.listsRoutes) {
-    const { routeListing } = await import('../../../web/routes/listing.ts');
-    const routes = {};
-    const options = () => ({
-      ...settings,
-      inspection: routeListing(routes, job.triesReads === true),
-    });
-    return { outcome: await runs.simulate(scenario, seed, options), routes };
+  if (job.inspection !== undefined) {
+    const { inspection, found } = await sweepPlugins[0]!.inspect(job.inspection);
+    return { outcome: await runs.simulate(scenario, seed, () => ({ ...settings, inspection })), found };
   }
   if (job.shrink !== undefined && realTime === undefined) return shrinkJob(job.shrink, program, runs);
 
@@ -168,15 +164,8 @@ class JobRuns {
   }
 
   simulate(scenario: Scenario, seed: string, options: () => RunOptions): Promise<Outcome> {
-    const { catalogue, targeted, realTime } = this.#program;
-    const all = () =>
-      Object.assign(
-        {},
-        this.#memory.caches,
-        { remember: this.#remember },
-        targeted && { targeted },
-        options(),
-      );
+    const { catalogue, hooks, realTime } = this.#program;
+    const all = () => Object.assign({}, this.#memory.caches, { remember: this.#remember }, hooks, options());
     return runGuarded(scenario, seed, catalogue, all, this.#heartbeat, realTime);
   }
 }

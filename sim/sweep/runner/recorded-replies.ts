@@ -1,7 +1,9 @@
 /** What a failure file says about the servers of its runs. */
+
 import type { Finding } from '../../engine/explain/finding.ts';
 import { packReplies, type Transcripts } from '../../programs/databases/replies.ts';
 import type { Servers } from '../../programs/databases/server-facts.ts';
+import { restsOnLongRuns } from '../findings/plugin.ts';
 import type { Loaded } from '../load/load.ts';
 import { type OneRunOptions, runUntil } from './one-run.ts';
 
@@ -15,9 +17,8 @@ export async function withReplies(
   options: OneRunOptions,
   signal?: AbortSignal,
 ): Promise<Servers | undefined> {
-  // The verdict on an end state rests on several long runs, whose replies would fill megabytes.
-  if (loaded.services === undefined || finding.outcome.violations[0]?.evidence?.type === 'end-state')
-    return loaded.services;
+  // The replies of several long runs would fill megabytes.
+  if (loaded.services === undefined || restsOnLongRuns(finding.outcome.violations[0])) return loaded.services;
   // A seed of many experiments is never replayed. The script of its finding stands alone.
   const runs = finding.outcome.methodResults?.scripts
     ? []

@@ -5,7 +5,7 @@ import { createReadStream } from 'node:fs';
 import { readFile, stat } from 'node:fs/promises';
 import { createInterface } from 'node:readline';
 import type { JsonReport } from '../../../reports/index.ts';
-import { unmasked } from '../../platform/secrets/secrets.ts';
+import { unmasked } from '../../programs/secrets/secrets.ts';
 import { SpillFile } from './spill-file.ts';
 
 /** Parsing a string takes much more memory than its length. */

@@ -15,9 +15,9 @@ import { asShrunk } from '../../engine/search/shrink/shrunk.ts';
 import { hasTimings } from '../../engine/search/timings.ts';
 import { version } from '../../platform/installation.ts';
 import { sha256 } from '../../platform/program-hash.ts';
-import { withPremiseOf } from '../../../web/races/premise.ts';
 import { type Failure, isSameFailedRun, type KeptShrunk, readFailure } from '../findings/failure-file.ts';
 import { fateOf, isOtherFailure, likenessOf } from '../findings/fate.ts';
+import { withEvidenceOf } from '../findings/plugin.ts';
 import type { Loaded } from '../load/load.ts';
 import {
   type AttemptOptions,
@@ -167,7 +167,7 @@ interface Search {
 async function searchFor(subject: NamedRun, options: ReproduceOptions): Promise<Search> {
   const { loaded, seed, failure, hasSeed } = subject;
   const kept = failure?.shrunk;
-  const small = kept && { ...loaded, scenario: withPremiseOf(kept.scenario, kept.violations[0]!) };
+  const small = kept && { ...loaded, scenario: withEvidenceOf(kept.scenario, kept.violations[0]!) };
   const shrunk = kept && small && (await attempt(subject, small, kept.seed, options));
   const original = needsOriginal(subject, shrunk, options)
     ? await unlessInterrupted(attempt(subject, loaded, seed, options), options)

@@ -11,9 +11,9 @@ const failuresMax = 8;
 const keyOf = (scenario: Scenario, seed: string): string => JSON.stringify([seed, scenario]);
 
 export class RunMemory {
-  /** The seeds of a sweep, and the attempts of shrinking, share their agenda and their fault-free runs. */
+  /** The seeds of a sweep, and the attempts of shrinking, share the plan of their search method and their fault-free runs. */
   readonly caches = {
-    agendas: new WeakMap(),
+    methodCache: new WeakMap(),
     timescalesCache: new WeakMap(),
     readinessCache: new WeakMap(),
     endingsCache: new WeakMap(),

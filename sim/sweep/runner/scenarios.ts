@@ -5,6 +5,7 @@ import {
   judgeSweep,
   type Nondeterminism,
   type Outcome,
+  type Scenario,
   type SeedRequest,
   type Violation,
 } from '../../engine/index.ts';
@@ -18,11 +19,7 @@ import { partOfEffort } from '../../engine/search/single-fault-phase.ts';
 import { hasTimings, timingSeeds } from '../../engine/search/timings.ts';
 import { shellArguments } from '../../platform/shell.ts';
 import { errorAsData } from '../../sandbox/threads/job.ts';
-import { hasRoutes, testedRoutes, withRoutes } from '../../../web/routes/table.ts';
-import type { ListedRoutes } from '../../../web/routes/tested-routes.ts';
-import { untestedRoutes } from '../../../web/routes/untested.ts';
 import { isUnexpected, looksTolerated, untoleratedIn } from '../findings/identity.ts';
-import { staleEntries } from '../../../web/sweep/stale.ts';
 import { standingOf, type TriageOptions, triage } from '../findings/triage.ts';
 import { expectsFailure, type Loaded } from '../load/load.ts';
 import { abortedOutcome } from './aborted.ts';
@@ -31,6 +28,7 @@ import { type ExamineListener, type ExamineOptions, examinerOf, isWorthShrinking
 import { asExplored, explore } from './explore.ts';
 import { runFully } from './one-run.ts';
 import { callingThread } from './perform.ts';
+import { conclusionOf, sweepPlugins } from './plugin.ts';
 import { type CallOff, FailurePreview } from './preview.ts';
 import { type SweepOptions, type SweepResult, sweep } from './sweep.ts';
 import { tryWorkload } from './trial.ts';
@@ -106,17 +104,17 @@ export async function* runScenarios(
 ): AsyncGenerator<{ readonly loaded: Loaded; readonly result: Result }> {
   const { changesMax, deadline } = plan;
   const countsLines =
-    plan.coverage || (plan.countsLines && targets.some(({ loaded }) => hasRoutes(loaded.scenario)));
-  const routes = new Map<Loaded, ListedRoutes | undefined>();
+    plan.coverage || (plan.countsLines && targets.some(({ loaded }) => countsLinesOf(loaded.scenario)));
+  const found = new Map<Loaded, object | undefined>();
   for (const { loaded } of targets)
     if (!plan.signal?.aborted)
-      routes.set(loaded, await tryWorkload(loaded, plan, endOfSweeps(plan), plan.listener?.doubted));
+      found.set(loaded, await tryWorkload(loaded, plan, endOfSweeps(plan), plan.listener?.doubted));
   const budgetMs = deadline === undefined ? plan.budgetMs : Math.max(1, deadline.leftMs);
   const timed = { ...plan, budgetMs };
   const takesTurns = budgetMs !== undefined && targets.length > 1 && !countsLines && changesMax === undefined;
   for await (const swept of takesTurns ? await inTurns(targets, timed, budgetMs) : inOrder(targets, timed)) {
     const target = targets.find(({ loaded }) => loaded === swept.loaded)!;
-    const result = await examined(swept, plan, routes.get(swept.loaded));
+    const result = await examined(swept, plan, found.get(swept.loaded));
     // Shrinking may show that the failure at which a sweep has stopped is an accepted one. That must not leave the other seeds untried.
     const isFalseStop =
       result.stopped === 'bail' && swept.sweep.verdict === 'failed' && result.sweep.verdict !== 'failed';
@@ -129,10 +127,13 @@ export async function* runScenarios(
       ));
     yield {
       loaded: swept.loaded,
-      result: whole ? await examined(whole, plan, routes.get(swept.loaded)) : result,
+      result: whole ? await examined(whole, plan, found.get(swept.loaded)) : result,
     };
   }
 }
+
+const countsLinesOf = (scenario: Scenario): boolean =>
+  sweepPlugins.some((plugin) => plugin.countsLines(scenario));
 
 const endOfSweeps = ({ signal, deadline }: Plan): AbortSignal =>
   AbortSignal.any([signal ?? [], deadline?.endOfSweeps ?? []].flat());
@@ -226,7 +227,7 @@ async function sweepScenario(
     untilFailure:
       scenario.expect.verdict === 'failed' && plan.bail !== false && !plan.coverage && !plan.checkDeterminism,
     isTolerated,
-    ...(plan.countsLines && !plan.coverage && hasRoutes(scenario) && { coverage: 'lines' as const }),
+    ...(plan.countsLines && !plan.coverage && countsLinesOf(scenario) && { coverage: 'lines' as const }),
     whole:
       asked === undefined
         ? isOneRun
@@ -250,7 +251,7 @@ async function sweepScenario(
       progress?.note(
         outcome.verdict === 'failed' && isTolerated(outcome) ? { ...outcome, verdict: 'passed' } : outcome,
       );
-      if (outcome.methodResults?.raceCoverage !== undefined && parts++ === 0)
+      if (methodOf(loaded).plan?.revealsSize(outcome) && parts++ === 0)
         progress?.expect(dueSeeds(loaded, { seeds, whole: options.whole }, [outcome]).length - done);
       const hasScript = methodOf(loaded).scriptFor(outcome) !== undefined;
       if (outcome.verdict === 'failed' && !hasScript && isWorthShrinking(loaded, outcome, plan.shrink))
@@ -302,7 +303,7 @@ async function sweepScenario(
       : outcomes.length + (next === undefined ? 0 : next.runs - next.done);
   const stopping = estimate > outcomes.length ? rulesOfEffort(options) : options;
   const hasBailed = finishedAmong(outcomes).some((outcome) => endsSweep(scenario, stopping, outcome));
-  // If one part of an agenda cannot run, the others are not tried.
+  // If one share of a search method's work cannot run, the others are not tried.
   const hasGivenUp =
     result.verdict === 'inconclusive' &&
     outcomes.some(({ seed, verdict }) => verdict === 'inconclusive' && methodOf(loaded).isShare(seed));
@@ -331,20 +332,20 @@ const isOverridden = ({ set = [] }: Loaded): boolean => set.length > 0;
 async function examined(
   { loaded, sweep, preview, ...figures }: Swept,
   plan: Plan,
-  listed: ListedRoutes | undefined,
+  found: object | undefined,
 ): Promise<Result> {
   const findings = await triage(loaded, sweep.outcomes, examinerOf(loaded, plan, preview), plan);
-  const routes = listed && testedRoutes(loaded.scenario, listed, sweep.outcomes);
+  const baseline = isOverridden(loaded) ? undefined : plan.baseline;
+  const conclusion = conclusionOf({ subject: loaded, outcomes: sweep.outcomes, findings, found, baseline });
   const facts = {
     isPart: figures.origin?.asked[0]?.shard !== undefined,
     ...standingOf(loaded.scenario, findings),
     isInterrupted:
       figures.stopped === 'interrupt' || (figures.stopped === 'budget' && hasTimings(loaded.scenario)),
-    stale: isOverridden(loaded) ? undefined : staleEntries(loaded, sweep.outcomes, findings, plan.baseline),
-    untestedRoutes: untestedRoutes(loaded.scenario, sweep.outcomes, routes),
+    ...conclusion?.facts,
   };
   const judged =
-    (facts.areTolerated || facts.isInterrupted || facts.stale || facts.untestedRoutes.length > 0) &&
+    (facts.areTolerated || facts.isInterrupted || conclusion !== undefined) &&
     judgeSweep(
       sweep.explored ? { ...loaded, scenario: asExplored(loaded.scenario) } : loaded,
       sweep.outcomes,
@@ -360,8 +361,9 @@ async function examined(
   const outcomes = isMissing
     ? [await runFully(loaded, first.seed, plan), ...sweep.outcomes.filter((other) => other !== first)]
     : sweep.outcomes;
+  const whole = { ...sweep, ...judged, outcomes };
   return {
-    sweep: withRoutes({ ...sweep, ...judged, outcomes }, routes),
+    sweep: conclusion?.applyTo(whole) ?? whole,
     scenario: loaded.scenario,
     ...figures,
     findings,

@@ -5,13 +5,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { deflateRawSync, inflateRawSync } from 'node:zlib';
 import type { Outcome } from '../../engine/index.ts';
-import type { RaceResults } from '../../../web/races/results.ts';
-
-/** JSON reports have the results of the race finder next to the other fields. */
-type Field = keyof Outcome | keyof RaceResults;
 
 /** The fields that are moved to the file, because they are large and are read only a few times. */
-const inFile: ReadonlySet<string> = new Set<Field>([
+const inFile: ReadonlySet<string> = new Set<keyof Outcome>([
   'availability',
   'checks',
   'messages',
@@ -22,15 +18,13 @@ const inFile: ReadonlySet<string> = new Set<Field>([
   'exposed',
   'observed',
   'methodResults',
-  'raceCoverage',
 ]);
 /** The fields whose values are often the same in many runs. */
-const shared: ReadonlySet<string> = new Set<Field>([
+const shared: ReadonlySet<string> = new Set<keyof Outcome>([
   'violations',
   'reasons',
   'faults',
   'sometimes',
-  'notCompared',
   'handled',
   'undelivered',
   'clientFaults',

@@ -164,7 +164,7 @@ async function runBatches(
       isLast: ({ outcome }) => isLast(outcome),
       isFollowedUp: ({ outcome }) =>
         outcome.verdict === 'failed' ||
-        (outcomes.length === 0 && outcome.methodResults?.raceCoverage !== undefined),
+        (outcomes.length === 0 && methodOf(loaded).plan?.revealsSize(outcome) === true),
       onActivity: options.onActivity,
       signal: ending.signal,
       watchdogMs: options.watchdogMs,

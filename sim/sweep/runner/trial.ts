@@ -8,13 +8,11 @@ import { soleProtocol } from '../../engine/scenario/machines/spec.ts';
 import { workloadOf } from '../../engine/scenario/notation/workload-model.ts';
 import type { Issue } from '../../engine/scenario/problem.ts';
 import { ModuleError } from '../../sandbox/modules/module-error.ts';
-import { hasRoutes } from '../../../web/routes/table.ts';
-import type { ListedRoutes } from '../../../web/routes/tested-routes.ts';
-import { claimsAllRoutes } from '../../../web/routes/untested.ts';
 import type { Loaded } from '../load/load.ts';
 import { learntFileOf } from '../load/scenario-files.ts';
-import type { Job } from './job-data.ts';
+import type { Job, JobResult } from './job-data.ts';
 import { type OneRunOptions, runOne, runUntil } from './one-run.ts';
+import { sweepPlugins } from './plugin.ts';
 
 interface TrialOptions extends OneRunOptions {
   /** Is called if the trial has used up the events that the scenario allows, and so has shown nothing. */
@@ -24,7 +22,7 @@ interface TrialOptions extends OneRunOptions {
 /**
  * Whatever else goes wrong in the trial, such as an error that a request causes, is left for the sweep to report.
  * @param warn is told what is probably a mistake
- * @returns the routes of the programs, if a pass is to be measured against them
+ * @returns what a plug-in has found out in that run
  * @throws ModuleError with the place of the mistake in the scenario
  */
 export async function tryWorkload(
@@ -32,25 +30,21 @@ export async function tryWorkload(
   { onExhausted, ...options }: TrialOptions,
   signal?: AbortSignal,
   warn?: (problem: Problem) => void,
-): Promise<ListedRoutes | undefined> {
+): Promise<object | undefined> {
   const { scenario, catalogue } = loaded;
   for (const issue of misspeltPlaceholders(scenario.machines)) warn?.(problemOf(issue, loaded));
   const { tryOut, uses } = workloadOf(scenario.workload, catalogue);
   const isOwn = soleProtocol(scenario.machines) !== undefined && !isBuiltIn(scenario, catalogue);
   if (uses !== undefined && isOwn && !loaded.isRealTime) await tryClient(loaded, options);
   if (tryOut === undefined) return undefined;
-  const job: Job = {
-    seed: 'trial',
-    settings: { isTrial: true },
-    ...(hasRoutes(scenario) && !loaded.targeted && { listsRoutes: true }),
-  };
-  const withReads =
-    job.listsRoutes && claimsAllRoutes(scenario)
-      ? await runUntil(signal, loaded, { ...job, triesReads: true }, options)
-      : undefined;
-  // A read that takes its worker down must not cost the list of routes.
-  const { outcome, routes = job.listsRoutes && {} } =
-    withReads?.routes === undefined ? ((await runUntil(signal, loaded, job, options)) ?? {}) : withReads;
+  const job: Job = { seed: 'trial', settings: { isTrial: true } };
+  const inspections = sweepPlugins.flatMap((plugin) => plugin.inspectionsFor(loaded));
+  let result: JobResult | undefined;
+  for (const each of inspections.length === 0
+    ? [job]
+    : inspections.map((inspection) => ({ ...job, inspection })))
+    if (result?.found === undefined) result = await runUntil(signal, loaded, each, options);
+  const { outcome, found = inspections.length === 0 ? undefined : {} } = result ?? {};
   if (outcome === undefined) return undefined;
   for (const reason of outcome.reasons) {
     if (reason.type === 'limit' && reason.limit === 'events') onExhausted?.(outcome.virtualUs);
@@ -61,7 +55,7 @@ export async function tryWorkload(
     if (!isWarning) throw new ModuleError([problem]);
     warn?.(problem);
   }
-  return routes;
+  return found;
 }
 
 function problemOf(issue: Issue, { file, locate }: Loaded): Problem {

@@ -5,7 +5,7 @@ import type { Outcome } from '../../engine/index.ts';
 import { testHostId } from '../../engine/scenario/hosts.ts';
 import { locationText } from '../../engine/source-location.ts';
 import { withVariable } from '../../platform/shell.ts';
-import { masked } from '../../platform/secrets/secrets.ts';
+import { masked } from '../../programs/secrets/secrets.ts';
 import { errorLike, SimulationError } from '../check.ts';
 import { type TestLocation, testCommand } from '../commands.ts';
 import type { TestRun } from './search.ts';

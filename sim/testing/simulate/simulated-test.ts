@@ -1,6 +1,6 @@
 /** The course of one call of `simulate`: its saved failures, then its seeds, and then either shrinking or the verdict on all runs. */
 import { printableLines, traceLines } from '../../../reports/index.ts';
-import { masked } from '../../platform/secrets/secrets.ts';
+import { masked } from '../../programs/secrets/secrets.ts';
 import type { Loaded } from '../../sweep/load/load.ts';
 import type { TestLocation } from '../commands.ts';
 import type { SavedFailures, TestCase } from '../saved-failures.ts';

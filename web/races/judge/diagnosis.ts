@@ -16,9 +16,10 @@ import {
   kindOfData,
   readBy,
 } from '../../../sim/engine/world/programs/footprints.ts';
-import { guessRoute } from '../../../sim/programs/requests.ts';
-import type { Conflict, Route } from '../../../sim/http/evidence.ts';
+import type { Route } from '../../../sim/http/evidence.ts';
 import { causeOfKind, routeText } from '../../../sim/http/evidence.ts';
+import { guessRoute } from '../../../sim/programs/requests.ts';
+import type { Conflict } from '../../evidence.ts';
 import type { Call, Observed } from '../observation.ts';
 import { callsOf, routeOf, routeTextOf, sortedRoutes } from '../observation.ts';
 import { scalarsIn } from './noise.ts';

@@ -2,15 +2,17 @@
 
 import { bySeverity, type Violation } from '../../../sim/check/index.ts';
 import { endVerdicts } from '../../end-states.ts';
+import { serialEvidenceOf, webEvidenceOf } from '../../violations.ts';
 
 /** Whether a race has left wrong data or made a wrong call, rather than only given a wrong answer or upset a library's bookkeeping. */
-export const leavesDamage = ({ evidence }: Pick<Violation, 'evidence'>): boolean =>
-  evidence?.type !== 'serial' || evidence.leavesNoDamage !== true;
+export const leavesDamage = (violation: Pick<Violation, 'evidence'>): boolean =>
+  serialEvidenceOf(violation)?.leavesNoDamage !== true;
 
 /** Tells violations of the same severity apart. Higher is worse. */
-function weightOf({ evidence }: Pick<Violation, 'evidence'>): number {
-  if (evidence?.type === 'end-state') return endVerdicts.indexOf(evidence.state.verdict);
-  return leavesDamage({ evidence }) ? endVerdicts.length : 0;
+function weightOf(violation: Pick<Violation, 'evidence'>): number {
+  const evidence = webEvidenceOf(violation);
+  if (evidence?.type === 'web/end-state') return endVerdicts.indexOf(evidence.state.verdict);
+  return leavesDamage(violation) ? endVerdicts.length : 0;
 }
 
 type Ranked = Pick<Violation, 'cause' | 'evidence'>;

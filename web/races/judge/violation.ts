@@ -2,8 +2,8 @@
 
 import { type Cause, shownByOperations, type Violation } from '../../../sim/check/index.ts';
 import { isSql, readBy, writtenBy } from '../../../sim/engine/world/programs/footprints.ts';
-import type { AdditionCounts, ChangedData, SerialEvidence, SerialRow } from '../../../sim/http/evidence.ts';
-import { serialEquivalenceCheck } from '../../../sim/http/evidence.ts';
+import type { AdditionCounts, ChangedData, SerialEvidence, SerialRow } from '../../evidence.ts';
+import { serialEquivalenceCheck } from '../../evidence.ts';
 import { hangsUp } from '../experiment.ts';
 import {
   type Call,
@@ -140,7 +140,7 @@ export function violationOf(
     ...data.map((wrong) => changeOf(wrong).place),
   ];
   const evidence: SerialEvidence = {
-    type: 'serial',
+    type: 'web/serial',
     rows: [
       ...earlier.map((call, at) => rowOf(call, call, at)),
       ...calls.map((call, at) => rowOf(call, sample.calls[at], placeOf(at))),
@@ -181,7 +181,7 @@ export const evidenceOf = (
   culprits: readonly Call[],
   conflicts: SerialEvidence['conflicts'],
 ): SerialEvidence => ({
-  type: 'serial',
+  type: 'web/serial',
   rows,
   wrongPlace: 0,
   culprits: culprits.map(({ operation }) => operation.call),

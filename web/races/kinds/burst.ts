@@ -15,7 +15,7 @@
 import { distinctBy } from '../../../sim/check/collections.ts';
 import { entriesOf } from '../../../sim/engine/scenario/machines/spec.ts';
 import type { Change } from '../../../sim/engine/world/programs/changes.ts';
-import { serialEquivalenceCheck } from '../../../sim/http/evidence.ts';
+import { serialEquivalenceCheck } from '../../evidence.ts';
 import {
   type ClientMove,
   type Experiment,

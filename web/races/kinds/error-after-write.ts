@@ -6,7 +6,7 @@ import { shownByOperations } from '../../../sim/check/index.ts';
 import { propertiesOf } from '../../../sim/check/plain.ts';
 import type { Change } from '../../../sim/engine/world/programs/changes.ts';
 import { intersect } from '../../../sim/engine/world/programs/footprints.ts';
-import { serialEquivalenceCheck } from '../../../sim/http/evidence.ts';
+import { serialEquivalenceCheck } from '../../evidence.ts';
 import type { Experiment } from '../experiment.ts';
 import { marked } from '../judge/diagnosis.ts';
 import { leftoversOfError, suspectMockIn } from '../judge/leftovers.ts';

@@ -11,7 +11,7 @@ import { replicatedMachinesOf } from '../../../sim/engine/scenario/replicas/repl
 import { mayUseQuorums } from '../../../sim/engine/world/programs/quorums.ts';
 import type { StepFault } from '../../end-states.ts';
 import { endVerdicts, passes, stepFaultKinds, stepFaultMoments } from '../../end-states.ts';
-import { serialEquivalenceCheck } from '../../../sim/http/evidence.ts';
+import { serialEquivalenceCheck } from '../../evidence.ts';
 import type { ClientMove } from '../experiment.ts';
 import type { Lab } from '../lab/lab.ts';
 import { Abandoned, unlessAbandoned } from '../lab/lab.ts';

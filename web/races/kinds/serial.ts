@@ -3,7 +3,7 @@
 import { distinctBy } from '../../../sim/check/collections.ts';
 import { propertiesOf } from '../../../sim/check/plain.ts';
 import { kindOfData } from '../../../sim/engine/world/programs/footprints.ts';
-import type { SerialEvidence } from '../../../sim/http/evidence.ts';
+import type { SerialEvidence } from '../../evidence.ts';
 import type { Experiment } from '../experiment.ts';
 import { sequenceOf } from '../experiment.ts';
 import { Comparison } from '../judge/comparison.ts';

@@ -8,7 +8,8 @@ import { type Cause, shownByOperations, type Violation } from '../../../sim/chec
 import { roughly } from '../../../sim/check/plain.ts';
 import type { Access } from '../../../sim/engine/world/programs/accesses.ts';
 import { isSql, kindOfData } from '../../../sim/engine/world/programs/footprints.ts';
-import { causeOfKind, serialEquivalenceCheck } from '../../../sim/http/evidence.ts';
+import { causeOfKind } from '../../../sim/http/evidence.ts';
+import { serialEquivalenceCheck } from '../../evidence.ts';
 import type { ClientMove, Experiment, Round } from '../experiment.ts';
 import { isDisturbed, rateWindowUs, sequenceOf, unscheduled } from '../experiment.ts';
 import { burstOf, sizeMax } from '../judge/copies.ts';

@@ -10,7 +10,6 @@ import type { Driver } from '../../../sim/engine/run/driver.ts';
 import type { Interruptions } from '../../../sim/engine/run/drivers/interruptions.ts';
 import type { Outcome } from '../../../sim/engine/run/outcome.ts';
 import type { WorkloadContext } from '../../../sim/engine/scenario/catalogue/workload.ts';
-import type { Scenario } from '../../../sim/engine/scenario/scenario.ts';
 import type { Machine } from '../../../sim/engine/world/machines/machine.ts';
 import type { Change } from '../../../sim/engine/world/programs/changes.ts';
 import type { SerialSupport } from '../../../sim/http/serial-support.ts';
@@ -21,6 +20,7 @@ import type { Order } from '../judge/serial-runs.ts';
 import { duplicateOf, withValues } from '../moves.ts';
 import type { Call, Observed } from '../observation.ts';
 import { isUnserved } from '../observation.ts';
+import type { WebScenario } from '../scenario.ts';
 import type { TargetedTest } from '../targeted-test.ts';
 import { awaitQueuedWork } from './queued-work.ts';
 
@@ -70,7 +70,7 @@ export interface Staging<E extends Experiment = Experiment, Seen extends Observe
 
 /** Performs one run. `watch` is called with the `Run` before the first event. */
 export type LaunchWorld = (
-  scenario: Scenario,
+  scenario: WebScenario,
   seed: string,
   driver: Driver,
   watch: (run: Run) => void,
@@ -84,7 +84,7 @@ export interface BenchedSystem extends Declarations {
    * queued work.
    */
   readonly ambient?: readonly string[] | undefined;
-  readonly scenario: Scenario;
+  readonly scenario: WebScenario;
   readonly support: SerialSupport<WorkloadContext>;
   readonly launch: LaunchWorld;
   stagingOf(experiment: Experiment): Staging;

@@ -1,13 +1,15 @@
 /** Names an end state, and puts it into words. The name only says how it differs from the usual state, so that unrelated columns may change. */
 
+import { briefList } from '../../../reports/words/lists.ts';
 import { distinctBy, groupBy, maxBy } from '../../../sim/check/collections.ts';
 import type { Cause, Violation } from '../../../sim/check/index.ts';
 import { shownByOperations } from '../../../sim/check/index.ts';
 import { roughly } from '../../../sim/check/plain.ts';
 import { hashText } from '../../../sim/engine/kernel/choices.ts';
+import type { Route } from '../../../sim/http/evidence.ts';
+import { routeText } from '../../../sim/http/evidence.ts';
 import type { EndState, EndStateEvidence, EndVerdict, ShownEffect, StepFault } from '../../end-states.ts';
 import {
-  briefList,
   bugKinds,
   deltaText,
   endStateKind,
@@ -16,8 +18,7 @@ import {
   stepFaultsText,
   success,
 } from '../../end-states.ts';
-import type { Route } from '../../../sim/http/evidence.ts';
-import { routeText, serialEquivalenceCheck } from '../../../sim/http/evidence.ts';
+import { serialEquivalenceCheck } from '../../evidence.ts';
 import type { Field, WorkEffect } from './effects.ts';
 import { byOwner, effectKeyOf, fieldOf, without } from './effects.ts';
 import type { WorkState } from './lens.ts';
@@ -260,7 +261,7 @@ export function violationOf(
   restUs: number,
 ): Violation {
   const evidence: EndStateEvidence = {
-    type: 'end-state',
+    type: 'web/end-state',
     usual: endStateOf(ending.usual, 'complete', []),
     state: endStateOf(ending.state, ending.verdict, faults),
     operations,

@@ -97,14 +97,9 @@ export class LoneClient {
       const { sinceUs, position, deadlineUs, symptom } = this.#waiting;
       if (world.nowUs < deadlineUs) return void world.at(deadlineUs, watchDeadline);
       const recent = recorder.history().filter((each) => (each.return ?? position) >= position);
-<<<<<<< HEAD
-      const failures = recent.filter((each) => !isGranted(each));
+      const failures = recent.filter((each) => !hasSucceeded(each));
       // A few lost packets and long timeouts can use up the time by chance, so do not give up while the client is still trying and has only
       // had a few failures.
-=======
-      const failures = recent.filter((each) => !hasSucceeded(each));
-      // A few lost packets and long timeouts can use up the time by chance.
->>>>>>> main
       const isStillTrying =
         world.nowUs - (failures.at(-1)?.callUs ?? -Infinity) <= this.patienceUs + this.#pauseUsMax;
       if (isStillTrying && failures.length <= flakyFailuresMax)

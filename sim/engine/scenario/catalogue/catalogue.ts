@@ -194,3 +194,10 @@ export function entryOf<T>(noun: string, entries: ReadonlyMap<string, T>, name: 
   if (entry === undefined) throw new TypeError(`the catalogue has no ${noun} "${name}"`);
   return entry;
 }
+
+/** The catalogue with the checks and the engine's plug-ins of a built-in module. */
+export const withBuiltIn = (catalogue: Catalogue, { checks = [], plugins = [] }: Module): Catalogue => ({
+  ...catalogue,
+  checks: new Map([...catalogue.checks, ...byName(checks)]),
+  plugins: [...catalogue.plugins, ...plugins],
+});

@@ -7,6 +7,8 @@ import type { ConfiguredWorkload } from './workload.ts';
 export interface ScenarioPlugin {
   readonly name: string;
   readonly notation?: PluginNotation;
+  /** Valid pieces of scenarios for error messages, written as in `../hints/examples.ts`. */
+  readonly examples?: readonly string[];
 }
 
 /**
@@ -18,8 +20,6 @@ export interface PluginNotation {
   readonly sections: z.ZodRawShape;
   /** Further keys of `workload`, which are only allowed together with `model: self`. */
   readonly selfModelKeys: z.ZodRawShape;
-  /** Valid pieces of scenarios for error messages, written as in `../hints/examples.ts`. */
-  readonly examples: readonly string[];
   /** The default checks of a workload with `model: self`. */
   selfModelChecks(workload: ConfiguredWorkload): readonly string[];
   /**

@@ -5,7 +5,6 @@ import { distinctBy } from '../../../check/collections.ts';
 import { distances, listed, nameDistance } from '../../../check/names/nearest.ts';
 import { isMap, isObject, propertiesOf } from '../../../check/plain.ts';
 import type { Catalogue } from '../catalogue/catalogue.ts';
-import { notationsOf } from '../catalogue/plugin.ts';
 import { formatPath, type Issue, type Path } from '../problem.ts';
 import { byDefault, ownWorkloadOf } from '../promises.ts';
 import { generalExamples, optionExamples, programExamples } from './examples.ts';
@@ -48,7 +47,7 @@ export function examplesFor(written: unknown, catalogue: Catalogue): string[] {
     ...optionExamples('options', protocol?.options),
     ...optionExamples('workload', workload?.options),
     ...(mayHavePrograms
-      ? [...programExamples, ...notationsOf(catalogue).flatMap(({ examples }) => examples)]
+      ? [...programExamples, ...catalogue.plugins.flatMap(({ examples = [] }) => examples)]
       : []),
   ];
 }

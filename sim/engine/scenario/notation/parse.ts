@@ -42,7 +42,7 @@ export function readScenario(value: unknown, options: ParseOptions): Parsed {
 
 /** The parts of a scenario that may name files with code, and the date on which databases are prepared. */
 export interface Programs extends Partial<Pick<Scenario, 'machines' | 'invariants' | 'date'>> {
-  readonly workload?: Partial<Pick<Scenario['workload'], 'type' | 'settings'>>;
+  readonly workload?: Partial<Pick<Scenario['workload'], 'type' | 'model' | 'settings'>>;
 }
 
 /** What a draft runs. Its modules must be loaded before it can be parsed. The workload's settings are not validated yet. */
@@ -52,12 +52,15 @@ export function programsOf(draft: Draft, catalogue: Catalogue, set: readonly str
   if (!isMap(source.root)) return {};
   const { protocol, workload } = source.root;
   const sections = sectionsOf(catalogue);
-  if (typeof protocol === 'string') return { machines: shortForm(protocol) };
+  const written = isMap(workload) && {
+    workload: { type: String(workload.type), model: workload.model?.toString(), settings: workload },
+  };
+  if (typeof protocol === 'string') return { machines: shortForm(protocol), ...written };
   return {
     machines: check(sections.machines, source.root.machines, []).data,
     date: check(sections.date, source.root.date, []).data,
     invariants: check(sections.invariants, source.root.invariants, []).data,
-    ...(isMap(workload) && { workload: { type: String(workload.type), settings: workload } }),
+    ...written,
   };
 }
 

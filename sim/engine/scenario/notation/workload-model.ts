@@ -78,8 +78,15 @@ function misplacedKeys({ name, notation }: Workload, spec: WorkloadSpec, catalog
     .map(needsSelfModel);
 }
 
-function modelIssues({ operations = [] }: Workload, { models }: Catalogue, { model }: WorkloadSpec): Issue[] {
-  if (model === undefined || model === selfModel) return [];
+function modelIssues({ operations = [] }: Workload, catalogue: Catalogue, { model }: WorkloadSpec): Issue[] {
+  const { models } = catalogue;
+  if (model === undefined) return [];
+  if (model === selfModel) {
+    const hint = 'name a model that skerry list models shows';
+    return notationsOf(catalogue).length > 0
+      ? []
+      : [unsupported('model', 'no plug-in judges model: self', hint)];
+  }
   const known = models.get(model);
   if (known === undefined)
     return [unknownName('model', model, [selfModel, ...models.keys()], ['workload', 'model'])];

@@ -11,7 +11,7 @@ import type { DataMap } from '../../../../sim/engine/scenario/notation/source.ts
 import { readYaml } from '../../../../sim/engine/scenario/notation/yaml.ts';
 import { badScenarios, UsageError, unwritable } from '../../../../sim/platform/usage-error.ts';
 import { textIn } from '../../../../sim/programs/commands/files.ts';
-import { maskedExcept } from '../../../../sim/platform/secrets/secrets.ts';
+import { maskedExcept } from '../../../../sim/programs/secrets/secrets.ts';
 import { writeWhole, writeWithFolder } from '../../../../sim/sandbox/modules/whole-file.ts';
 import { basesOf } from '../../../../sim/sweep/extends.ts';
 import { withBases, writtenBases } from '../../../../sim/sweep/load/drafts.ts';

@@ -1,0 +1,21 @@
+/** What a plug-in can add to the page. The build puts its `page/index.tsx` before the page's own code. */
+
+import type { ComponentChildren } from 'preact';
+import type { PluginData } from '../../sim/check/evidence.ts';
+
+export interface PagePlugin {
+  /** The sections for `RequestTable.comparison`: above the requests, and below their code. */
+  comparisonViews(comparison: PluginData): {
+    readonly above?: ComponentChildren;
+    readonly below?: ComponentChildren;
+  };
+  /** The sections for `PageSweep.details`: above the findings, below their advice, and after what was covered. */
+  sweepViews(details: PluginData): {
+    readonly above?: ComponentChildren;
+    readonly below?: ComponentChildren;
+    readonly last?: ComponentChildren;
+  };
+}
+
+/** A plug-in adds itself when it is loaded. */
+export const pagePlugins: PagePlugin[] = [];

@@ -1,0 +1,27 @@
+/** Loads the plug-ins that a scenario needs, and no others. */
+
+import { type Catalogue, withBuiltIn } from '../../engine/scenario/catalogue/catalogue.ts';
+import type { Module } from '../../engine/scenario/catalogue/module.ts';
+import type { Programs } from '../../engine/scenario/index.ts';
+
+import * as registered from '../../plugins.ts';
+
+/** What loading a scenario asks of a plug-in. */
+export interface LoadablePlugin {
+  /** @param programs not validated yet, if they come from a file */
+  isNeededBy(programs: Programs): boolean;
+  /** Adds its hooks to findings, sweeps and reports in this thread, and resolves with what it adds to catalogues. */
+  load(): Promise<Module>;
+}
+
+/** The catalogue with the plug-ins that a scenario needs. Without `programs`, with all of them. */
+export async function withPlugins(catalogue: Catalogue, programs?: Programs): Promise<Catalogue> {
+  let extended = catalogue;
+  for (const plugin of Object.values<LoadablePlugin>(registered)) {
+    if (programs !== undefined && !plugin.isNeededBy(programs)) continue;
+    const module = await plugin.load();
+    if (!module.plugins?.some((known) => catalogue.plugins.includes(known)))
+      extended = withBuiltIn(extended, module);
+  }
+  return extended;
+}

@@ -1,0 +1,56 @@
+/** Importing this module adds the plug-in's views and words to the page. */
+
+import { pagePlugins } from '../../reports/page/plugin.ts';
+import { reportPlugins } from '../../reports/plugin.ts';
+import type { Comparison } from '../reports/comparison.ts';
+import type { SweepDetails } from '../reports/page-details.ts';
+import { reportPlugin } from '../reports/plugin.ts';
+import { Changes, Serial } from './comparison.tsx';
+import { EndStates } from './end-states.tsx';
+import { RouteTable } from './routes.tsx';
+
+reportPlugins.push(reportPlugin);
+pagePlugins.push({
+  comparisonViews: (data) => comparisonViews(data as Comparison),
+  sweepViews: (data) => sweepViews(data as SweepDetails),
+});
+
+const comparisonViews = (comparison: Comparison) =>
+  comparison.type === 'web/serial'
+    ? {
+        below: (
+          <>
+            <Serial comparison={comparison} />
+            <Changes comparison={comparison} />
+          </>
+        ),
+      }
+    : {
+        above: (
+          <section aria-label="The end state">
+            <h2>The end state</h2>
+            <EndStates grid={comparison.grid} />
+          </section>
+        ),
+      };
+
+const sweepViews = ({ routes, endStates, notCompared }: SweepDetails) => ({
+  above: endStates.map((summary) => (
+    <section key={summary.title} aria-label={summary.title}>
+      <h3>{summary.title}</h3>
+      <EndStates grid={summary} />
+      <p class="faint">{summary.about}.</p>
+    </section>
+  )),
+  below: routes.length > 0 && <RouteTable routes={routes} />,
+  last: notCompared.length > 0 && (
+    <>
+      <p class="faint">Not compared with serial runs:</p>
+      <ul class="tried faint">
+        {notCompared.map((line) => (
+          <li key={line}>{line}</li>
+        ))}
+      </ul>
+    </>
+  ),
+});
