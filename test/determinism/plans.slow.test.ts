@@ -178,7 +178,7 @@ describe('exported functions', () => {
 });
 
 describe('HTTP', () => {
-  const fixture = (name: string) => `${root}test/web/http/fixtures/${name}`;
+  const fixture = (name: string) => `${root}test/http/fixtures/${name}`;
   const shop = { machines: { shop: fixture('shop.js') }, target: 'http://shop:8080' };
   const book = {
     request: 'POST /shows/{show}/bookings',

@@ -59,7 +59,7 @@ describe.skipIf(!hasPackages)(`the routes of a running program (${withoutPackage
     ]);
   });
 
-  // `test/init/learn/learning.slow.test.ts` reads the routes of Express, too.
+  // `web/test/init/learn/learning.slow.test.ts` reads the routes of Express, too.
   for (const name of ['express', 'express-4'])
     test(`${name} has nested routers, a document with a wrong base, and a hidden sign-up`, async () => {
       const { routes, sources } = await findIn('./express.js', name);

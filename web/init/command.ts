@@ -15,7 +15,7 @@ import {
   startProgram,
 } from '../../sim/init/reading/scripts.ts';
 import { serviceFolders } from '../../sim/init/reading/workspaces.ts';
-import { readStack } from '../../sim/init/stack/machines.ts';
+import { readStack } from './stack/machines.ts';
 import { relativePath, withSlashes } from '../../sim/platform/paths.ts';
 import { UsageError } from '../../sim/platform/usage-error.ts';
 import { defaultScenario } from '../../sim/sweep/load/scenario-files.ts';

@@ -2,7 +2,7 @@
 import type { Palette } from '../../reports/palette.ts';
 import type { MissingHost } from './draft/missing-hosts.ts';
 import type { TrialResult } from './learn/trial.ts';
-import { machineName } from '../../sim/init/reading/machine-names.ts';
+import { machineName } from './machine-names.ts';
 import { programsOf, type ServiceProject } from '../../sim/init/reading/project.ts';
 
 export function companionLines(project: ServiceProject, trial: TrialResult, palette: Palette): string[] {

@@ -6,7 +6,7 @@ import { firstViolation } from '../../first-violation.ts';
 import { hasServers, withoutServers } from '../../programs/databases/servers.ts';
 import { projectOf } from '../../programs/process/projects.ts';
 import { type BodyOptions, check, checkBody } from '../../results.ts';
-import { fixture, problemOf, sweepOf } from '../../web/http/servers/scenarios.ts';
+import { fixture, problemOf, sweepOf } from '../../http/servers/scenarios.ts';
 
 const named = (name: string) => `${fixture('invariants.ts')}#${name}`;
 const payments = { routes: { 'POST /charges': {} } };

@@ -2,7 +2,7 @@
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { assertBody } from '../../results.ts';
-import { problemOf } from '../../web/http/servers/scenarios.ts';
+import { problemOf } from '../../http/servers/scenarios.ts';
 import { projectOf } from '../process/projects.ts';
 import { hasServers } from './servers.ts';
 

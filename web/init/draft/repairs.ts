@@ -13,7 +13,7 @@ import {
   usualPorts,
 } from '../../../sim/init/reading/environment.ts';
 import { type DraftProgram, programsOf, type ServiceProject } from '../../../sim/init/reading/project.ts';
-import { migrationsIn } from '../../../sim/init/stack/schemas.ts';
+import { migrationsIn } from '../stack/schemas.ts';
 import { type StartResult, subjectOf, type TriedDraft } from './tried.ts';
 import { afterMigration, keepsData } from './trouble.ts';
 

@@ -1,5 +1,5 @@
 /** What has happened when a draft of a scenario was tried. */
-import type { Trouble } from '../../../reports/words/trouble.ts';
+import type { Trouble } from './trouble-text.ts';
 import type { UnhealthyProgram, Unsupported } from '../../../sim/engine/run/outcome.ts';
 import type { Problem } from '../../../sim/engine/scenario/problem.ts';
 import type { DraftProgram, ServiceProject } from '../../../sim/init/reading/project.ts';

@@ -1,6 +1,6 @@
 /** Finds the one cause for which a service does not start or nearly all its routes fail, and the change to its machines that cures it. */
 import { insistsOnSsl, lastWordsOf } from '../../../reports/words/known-errors.ts';
-import type { Trouble } from '../../../reports/words/trouble.ts';
+import type { Trouble } from './trouble-text.ts';
 import { isCommand } from '../../../sim/engine/scenario/machines/command.ts';
 import { guesses } from '../../../sim/http/guesses.ts';
 import {

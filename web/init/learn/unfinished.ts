@@ -3,7 +3,7 @@
 import { createHash } from 'node:crypto';
 import { rmSync } from 'node:fs';
 import { deserialize, serialize } from 'node:v8';
-import { sourceText } from '../../../sim/init/reading/source-text.ts';
+import { sourceText } from '../source-text.ts';
 import { version } from '../../../sim/platform/installation.ts';
 import { unwritable } from '../../../sim/platform/usage-error.ts';
 import { textIn } from '../../../sim/programs/commands/files.ts';

@@ -9,7 +9,7 @@
 
 import { answerOf, isServerFailure, isThrottled } from '../../../sim/check/index.ts';
 import { changedBy, intersect, readBy, writtenBy } from '../../../sim/engine/world/programs/footprints.ts';
-import { mayDisagree } from '../../../sim/engine/world/programs/quorums.ts';
+import { mayDisagree } from '../recovery/quorums.ts';
 import { isQuorumRead } from '../moves.ts';
 import type { Call } from '../observation.ts';
 import { behaviourOf, callsOf, hasFault, hasSucceeded } from '../observation.ts';

@@ -8,7 +8,7 @@ import { distinctBy, groupBy } from '../../../sim/check/collections.ts';
 import type { Interruption } from '../../../sim/engine/scenario/interruption.ts';
 import { map, nameOf, text, whole } from '../../../sim/engine/scenario/notation/values.ts';
 import { replicatedMachinesOf } from '../../../sim/engine/scenario/replicas/replicas.ts';
-import { mayUseQuorums } from '../../../sim/engine/world/programs/quorums.ts';
+import { mayUseQuorums } from '../recovery/quorums.ts';
 import type { StepFault } from '../../end-states.ts';
 import { endVerdicts, passes, stepFaultKinds, stepFaultMoments } from '../../end-states.ts';
 import { serialEquivalenceCheck } from '../../evidence.ts';

@@ -1,5 +1,5 @@
 /** Judges a write to a quorum store by what can be read back, since it need not change every replica. */
-import { mayDisagree, measureRedundancy, type Redundancy } from '../../../sim/engine/world/programs/quorums.ts';
+import { mayDisagree, measureRedundancy, type Redundancy } from './quorums.ts';
 import { noSuccess, success } from '../../end-states.ts';
 import type { Bench } from '../lab/bench.ts';
 import { type Lab, unlessAbandoned } from '../lab/lab.ts';

@@ -6,7 +6,7 @@
 import { distinctBy, getOrCreate, groupBy } from '../../../sim/check/collections.ts';
 import { answerOf } from '../../../sim/check/index.ts';
 import type { Change } from '../../../sim/engine/world/programs/changes.ts';
-import type { Redundancy } from '../../../sim/engine/world/programs/quorums.ts';
+import type { Redundancy } from './quorums.ts';
 import { noSuccess, passes } from '../../end-states.ts';
 import type { ClientMove } from '../experiment.ts';
 import { unscheduled } from '../experiment.ts';

@@ -18,10 +18,10 @@ import {
   settingOf,
   usualDatabases,
 } from '../../../../sim/init/reading/environment.ts';
-import { machineName } from '../../../../sim/init/reading/machine-names.ts';
+import { machineName } from '../../machine-names.ts';
 import { type DraftProgram, programName, type ServiceProject } from '../../../../sim/init/reading/project.ts';
 import { asRelative, type NodeCommand, programOf } from '../../../../sim/init/reading/scripts.ts';
-import { sourceText } from '../../../../sim/init/reading/source-text.ts';
+import { sourceText } from '../../source-text.ts';
 import type { WatchedProcess } from './preload.ts';
 
 export interface WatchedStart {

@@ -1,0 +1,81 @@
+/** The services in examples/ do what their READMEs say. They get their packages from scenarios/packages instead of the registry. */
+
+import { spawnSync } from 'node:child_process';
+import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync, symlinkSync } from 'node:fs';
+import { delimiter, join } from 'node:path';
+import { describe, expect, test } from 'vitest';
+import { main, oneProcessor, workplace } from '../../../test/cli/skerry.ts';
+import { hasServers, withoutServers } from '../../../test/programs/databases/servers.ts';
+import { isRelease } from '../../../test/release.ts';
+import { commandsOf, fencesOf, wording } from '../../../test/reports/fences.ts';
+import { hasPackages, inPackages, withoutPackages } from '../../../test/packages/installed.ts';
+
+const jsonIn = (file: string) => JSON.parse(readFileSync(file, 'utf8'));
+const { folder } = workplace();
+
+function run(command: string, cwd: string) {
+  const env = {
+    ...process.env,
+    PATH: `${join(cwd, 'bin')}${delimiter}${process.env.PATH}`,
+    NODE_OPTIONS: `--require ${JSON.stringify(oneProcessor)}`,
+    NO_COLOR: '1',
+    FORCE_COLOR: undefined,
+    // Prisma would check for updates, and download an engine that it does not use here.
+    CHECKPOINT_DISABLE: '1',
+    PRISMA_SCHEMA_ENGINE_BINARY: process.execPath,
+  };
+  return spawnSync(command, { cwd, env, shell: true, encoding: 'utf8' });
+}
+
+function installedCopy(name: string, copyName = name): string {
+  const copy = join(folder, copyName);
+  cpSync(join('examples', name), copy, { recursive: true });
+  symlinkSync(inPackages('node_modules'), join(copy, 'node_modules'));
+  mkdirSync(join(copy, 'bin'));
+  symlinkSync(main, join(copy, 'bin/skerry'));
+  return copy;
+}
+
+describe.each(readdirSync('examples').filter((name) => existsSync(`examples/${name}/fix.patch`)))(
+  'examples/%s',
+  (name) => {
+    const [install, ...commands] = commandsOf(fencesOf(readFileSync(`examples/${name}/README.md`, 'utf8')));
+
+    test('asks for the versions that are tested, and takes skerry from its tarball', () => {
+      const { dependencies, devDependencies } = jsonIn(`examples/${name}/package.json`);
+      const { packages } = jsonIn(inPackages('package-lock.json'));
+      for (const [dependency, version] of Object.entries({ ...dependencies, ...devDependencies }))
+        expect(packages[`node_modules/${dependency}`]?.version, dependency).toBe(version);
+      expect(install!.line).toBe(`npm install --save-dev ./skerry-${jsonIn('package.json').version}.tgz`);
+    });
+
+    test.runIf(hasPackages && hasServers)(
+      `fails, and passes with its fix (${withoutPackages}; ${withoutServers})`,
+      { timeout: 900_000 },
+      () => {
+        const copy = installedCopy(name);
+        // Below the root of a repository, git would silently skip a patch that has a "diff --git" header.
+        expect(run('git init', folder).status).toBe(0);
+        const searches = commands.filter(({ line }) => line.startsWith('npm test'));
+        expect(searches.map(({ line }) => line)).toEqual([searches[0]!.line, searches[0]!.line]);
+        for (const command of commands) {
+          const { status, stdout, stderr } = run(
+            isRelease ? command.line : command.line.replace(/--seeds \d+/, '--seeds 1'),
+            copy,
+          );
+          expect(status, stdout + stderr).toBe(command === searches[0] ? 1 : 0);
+          for (const part of command.output.split('…')) expect(wording(stdout)).toContain(wording(part));
+        }
+      },
+    );
+  },
+);
+
+test.skipIf(!hasPackages || !hasServers)(
+  `skerry init says that it does not start a separate worker (${withoutPackages}; ${withoutServers})`,
+  () => {
+    const copy = installedCopy('bullmq-worker', 'without-scenario');
+    rmSync(join(copy, 'skerry.yaml'));
+    expect(run('skerry init', copy).stdout).toContain('run: npm run worker');
+  },
+);
