@@ -13,9 +13,9 @@ const isRelease = process.env.SKERRY_RELEASE === '1';
  * Each folder of `test` is a layer, and `npm test -- test/engine` runs all of one. A plain `npm test` leaves out the files whose names say
  * that they are slow: they start the built program or real servers, or search for long. `npm run test:slow` runs only those.
  */
-const slow = 'test/**/*.slow.test.ts';
+const slow = '{test,*/test}/**/*.slow.test.ts';
 const onlySlow = process.env.SKERRY_SLOW === '1';
-const named = process.argv.slice(2).filter((word) => word.startsWith('test/'));
+const named = process.argv.slice(2).filter((word) => /^(\w+\/)?test\//.test(word));
 const onlyFast = !onlySlow && !isRelease && !isLong && named.length === 0;
 
 /** These only run if the command names them. Naming a folder above them is not enough. */
@@ -57,9 +57,9 @@ const leftOut = onlyFast
 export default defineConfig({
   plugins: [plainExports],
   test: {
-    include: [onlySlow ? slow : 'test/**/*.test.ts'],
+    include: [onlySlow ? slow : '{test,*/test}/**/*.test.ts'],
     exclude: [
-      'test/**/fixtures/**',
+      '**/test/**/fixtures/**',
       '**/node_modules/**',
       ...onRequest.flatMap((path) => [`${path}.test.ts`, `${path}/**`]),
       ...(onlyFast ? [slow] : []),

@@ -1,4 +1,4 @@
-/** What a plug-in can add to the page. The build puts its `page/index.tsx` before the page's own code. */
+/** What a plug-in can add to the page. The build makes the page call `addViews` of its `page/index.tsx` first. */
 
 import type { ComponentChildren } from 'preact';
 import type { PluginData } from '../../sim/check/evidence.ts';

@@ -13,9 +13,6 @@
  * `npm run bench -- processes` measures ordinary Node programs on simulated machines.
  * `npm run bench -- executables` measures `SEEDS` seeds of etcd as an executable, side by side with its WebAssembly build.
  * `npm run bench -- services` measures what a fresh Postgres or Redis costs a seed.
- * `npm run bench -- races` measures `model: self` on two services, side by side with the build in the checkout `OTHER`, if given.
- * `npm run bench -- first-request` measures the start of a service with Postgres, side by side with plain Node and with `OTHER`.
- * `npm run bench -- first-finding` measures the time to a race among 300 routes, side by side with 30.
  * `npm run bench -- start` measures only how long the program takes to start.
  * `npm run bench -- gossip` counts rounds and messages instead of time.
  */
@@ -26,8 +23,6 @@ import { judging } from './check.ts';
 import { compare } from './compare.ts';
 import { depth } from './depth.ts';
 import { executables } from './executables.ts';
-import { firstFinding } from './first-finding.ts';
-import { firstRequest } from './first-request.ts';
 import { spreading } from './gossip.ts';
 import { exportHistories } from './histories.ts';
 import { measure } from './measure.ts';
@@ -38,7 +33,6 @@ import { placement } from './placement.ts';
 import { processes } from './processes.ts';
 import { processors } from './processors.ts';
 import { published } from './published/command.ts';
-import { races } from './races.ts';
 import { scenarios } from './scenarios.ts';
 import { services } from './services.ts';
 import { startLines } from './start.ts';
@@ -66,12 +60,6 @@ else if (words.includes('check')) {
   await processes(Number(process.env.RUNS ?? 400));
 } else if (words.includes('services')) {
   await services(Number(process.env.RUNS ?? 30));
-} else if (words.includes('races')) {
-  await races(process.env.OTHER, Number(process.env.ROUNDS ?? 3));
-} else if (words.includes('first-request')) {
-  firstRequest(process.env.OTHER, Number(process.env.ROUNDS ?? 5));
-} else if (words.includes('first-finding')) {
-  firstFinding(Number(process.env.ROUNDS ?? 3));
 } else if (words.includes('gossip')) await spreading(Number(process.env.SEEDS ?? 9));
 else if (words.includes('start')) console.log(startLines(9).join('\n'));
 else await others();

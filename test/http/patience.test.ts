@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { Refused, TimedOut } from '../../protocols/host.ts';
 import type { Delivery } from '../../sim/http/client/exchange.ts';
 import { patienceFor, sendPatiently } from '../../sim/http/client/patience.ts';
-import { reactionOf } from '../../web/test/init/learn/fake-service.ts';
+import { deliveryOf } from './deliveries.ts';
 
 const [refused, late] = [new Refused('ECONNREFUSED'), new TimedOut('no response in time')];
 
@@ -16,7 +16,7 @@ test.each([
 ] as const)('%s', async (_, purpose, answers, expected) => {
   const deliveries = answers.map(
     (answer): Delivery =>
-      typeof answer === 'number' ? reactionOf(answer) : { response: undefined, error: answer },
+      typeof answer === 'number' ? deliveryOf(answer) : { response: undefined, error: answer },
   );
   const { response, error } = await sendPatiently(patienceFor[purpose], {
     send: async () => deliveries.shift()!,

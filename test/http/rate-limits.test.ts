@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { outlastingRateLimit } from '../../sim/http/client/rate-limits.ts';
-import { reactionOf } from '../../web/test/init/learn/fake-service.ts';
+import { deliveryOf } from './deliveries.ts';
 
 test.each([
   [200, {}, []],
@@ -17,7 +17,7 @@ test.each([
 ])('a client that keeps getting %i with %j waits for %j ms', async (status, headers, expected) => {
   const waits: number[] = [];
   await outlastingRateLimit(
-    async () => reactionOf(status, null, headers),
+    async () => deliveryOf(status, null, headers),
     async (ms) => void waits.push(ms),
   );
   expect(waits).toEqual(expected);

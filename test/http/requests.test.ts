@@ -157,7 +157,6 @@ test.each<[string, RequestSettings & Partial<WorkloadSpec>, string]>([
   ['two bodies', { requests: { a: { request: 'POST http://api/ 1', json: 2 } } }, 'requests.a'],
   ['a result that is no path', { requests: { a: 'GET http://api/ -> items[' } }, 'requests.a'],
   ['a map without a request', { requests: { a: { weight: 2 } } }, 'requests.a'],
-  ['a setting of model: self without it', { requests: { a: get }, ignore: ['x'] }, 'ignore'],
 ])('%s is reported where it is', (_, written, path) => {
   const spec = {
     type: 'http',

@@ -1,8 +1,9 @@
 /** What can be said about the documentation without running it; `docs.slow.test.ts` runs it. */
+
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { expect, test } from 'vitest';
-import { illustratedPatterns } from '../../sim/sweep/findings/sources.ts';
+import { illustratedPatterns } from '../../web/sweep/guides.ts';
 import { publishedBugs } from '../bench/published/bugs.ts';
 import { skerryHere } from '../cli/skerry.ts';
 import { quotes } from './patterns-page.ts';

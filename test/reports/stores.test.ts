@@ -97,7 +97,7 @@ test('the table of a race has the messages of its requests, and no others', () =
     returnUs: 12_000,
   };
   const evidence = {
-    type: 'serial',
+    type: 'web/serial',
     rows: [{ operation }],
     culprits: [1],
     conflicts: [],

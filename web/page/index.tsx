@@ -1,4 +1,4 @@
-/** Importing this module adds the plug-in's views and words to the page. */
+/** The plug-in's views and words for the page. */
 
 import { pagePlugins } from '../../reports/page/plugin.ts';
 import { reportPlugins } from '../../reports/plugin.ts';
@@ -9,11 +9,14 @@ import { Changes, Serial } from './comparison.tsx';
 import { EndStates } from './end-states.tsx';
 import { RouteTable } from './routes.tsx';
 
-reportPlugins.push(reportPlugin);
-pagePlugins.push({
-  comparisonViews: (data) => comparisonViews(data as Comparison),
-  sweepViews: (data) => sweepViews(data as SweepDetails),
-});
+/** The page calls this before it shows anything. */
+export function addViews(): void {
+  reportPlugins.push(reportPlugin);
+  pagePlugins.push({
+    comparisonViews: (data) => comparisonViews(data as Comparison),
+    sweepViews: (data) => sweepViews(data as SweepDetails),
+  });
+}
 
 const comparisonViews = (comparison: Comparison) =>
   comparison.type === 'web/serial'

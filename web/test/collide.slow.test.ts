@@ -2,12 +2,11 @@
 
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { type CollideOptions, collide } from '../../sim/main.ts';
 import { scheduleOf } from '../../sim/testing/simulate/test-requests.ts';
-import { interleavings } from '../../web/races/kinds/schedules.ts';
 import { hasServers } from '../../test/programs/databases/servers.ts';
 import { projectOf } from '../../test/programs/process/projects.ts';
 import { assertBody } from '../../test/results.ts';
+import { interleavings } from '../../web/races/kinds/schedules.ts';
 
 const api = `
   import * as fs from 'node:fs/promises';

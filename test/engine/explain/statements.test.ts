@@ -1,4 +1,4 @@
-/** Which statements explain a race, and how they are shortened. */
+/** Which statements explain a failure, and how they are shortened. */
 
 import { describe, expect, test } from 'vitest';
 import { briefly } from '../../../reports/words/statements.ts';
@@ -13,59 +13,12 @@ import {
 import type { TraceEventOf } from '../../../sim/engine/index.ts';
 import { attributed } from '../../../sim/engine/run/observing/attribution.ts';
 import type { CallingLine } from '../../../sim/engine/world/programs/accesses.ts';
-import { footprintOf, loadParser } from '../../../sim/programs/databases/postgres/footprint.ts';
+import { loadParser } from '../../../sim/programs/databases/postgres/footprint.ts';
 import { framesOfCallingPackage } from '../../../sim/programs/process/tasks/packages.ts';
-import { statementsOf, statementsOfRace } from '../../../web/explain/race-statements.ts';
 import { projectOf } from '../../programs/process/projects.ts';
+import { many, period } from './periods.ts';
 
 await loadParser();
-
-/** Each line begins with the number of its connection and its operation. 0 is background work. */
-const period = (...lines: string[]) =>
-  lines.map((line) => {
-    const [connection, text] = [Number(line[0]), line.slice(2)];
-    const task = { operation: connection === 0 ? undefined : line[0] };
-    return {
-      type: 'statement',
-      connection,
-      text,
-      stage: 'done',
-      ...footprintOf(text),
-      task,
-    } as unknown as TraceEventOf<'statement'>;
-  });
-
-const shown = (periods: string[][], endsWrongly: boolean) =>
-  statementsOfRace(
-    periods.map((lines) => period(...lines)),
-    endsWrongly,
-  ).map(({ connection, text }) => `${connection} ${text}`);
-
-const race = [
-  '1 select n from seats',
-  '1 select n from seats',
-  '1 update seats set n = 0',
-  '2 update seats set n = 0',
-];
-const many = (sql: string) =>
-  Array.from({ length: 20 }, (_, id) => `${1 + (id % 2)} ${sql} where id = ${id}`);
-
-test('queries of tables that nobody writes are left out, but not a check that two requests make', () => {
-  expect(shown([[...many('select * from users'), ...race]], true)).toEqual(race);
-});
-
-test('of a long period, what leads to the conflict is kept', () => {
-  expect(shown([[...race, ...many('select * from seats')]], true).slice(0, 4)).toEqual(race);
-});
-
-test('a wrong final state is explained by the period with a conflict', () => {
-  expect(shown([race, ['1 insert into notes default values', '2 select * from notes']], false)).toEqual(race);
-});
-
-test('a race shows its own requests, and the background work on their data', () => {
-  const sent = period('1 select * from a', '0 delete from a', '0 delete from b', '2 delete from a');
-  expect(statementsOf(new Set(['1']), sent)).toEqual(sent.slice(0, 2));
-});
 
 test('many faults do not push out the last statements before a violation', () => {
   const trace = period(...many('delete from seats'), ...many('delete from users')).map((event, atUs) => ({

@@ -57,7 +57,7 @@ test('runs that end at an accepted finding must still show enough', () => {
 });
 
 test('what a plug-in finds untested keeps a whole sweep from passing, even if no operations are required', () => {
-  const reason = { type: 'untested-routes', routes: ['PUT /b'] } as const;
+  const reason = { type: 'strict/untested' } as const;
   const searched = {
     scenario: expecting({ verdict: 'passed' }, { operations: 0 }),
     catalogue: { ...createCatalogue(), plugins: [{ name: 'strict', untested: () => [reason] }] },

@@ -1,23 +1,10 @@
 /** Mocks that answer under the name of an outside host, and those that accept mail. */
 
-import { readFileSync, symlinkSync } from 'node:fs';
-import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { parse } from 'yaml';
-import { workplace } from '../../cli/skerry.ts';
-import { hasPackages, inPackages, withoutPackages } from '../../packages/installed.ts';
-import { projectOf } from '../../programs/process/projects.ts';
+import { hasPackages, withoutPackages } from '../../packages/installed.ts';
 import { assertBody } from '../../results.ts';
-import { collision, runOnly } from '../../../web/test/races/experiments.ts';
+import { mail, programOf } from './mail.ts';
 import { problemOf, sweepOf } from './scenarios.ts';
-
-const { folder, write, start } = workplace('built');
-
-function programOf(code: string): string {
-  const project = projectOf({ 'main.mjs': code });
-  if (hasPackages) symlinkSync(inPackages('node_modules'), join(project, 'node_modules'));
-  return join(project, 'main.mjs');
-}
 
 test('a mock answers under its real name, also over TLS, and records only what its routes match', () => {
   const app = programOf(`const init = { method: 'POST', headers: { connection: 'close' } };
@@ -39,28 +26,7 @@ test.each([
   expect(await problemOf({ machines })).toMatchObject({ path });
 });
 
-test('init writes mocks for the hosts that a service calls', { timeout: 120_000 }, async () => {
-  write('openapi.yaml', '{ openapi: 3.0.0, paths: { /orders: { post: {} } } }');
-  write(
-    'main.cjs',
-    `const app = { post: (_, handler) => require('http').createServer(handler).listen(80) };
-    fetch('https://in.metrics.io/batch', { method: 'POST' }).catch(() => {});
-    require('net').connect(9092, 'kafka.example.com').on('error', () => {});
-    require('net').connect(1025).on('error', () => {});
-    app.post('/orders', (_, res) => fetch('https://api.pay.com/v1/users/u17/charges', { method: 'POST' }).then(() => res.end()));`,
-  );
-  const { out, code } = await start(['init', 'main.cjs']).ended;
-  expect(code, out).toBe(0);
-  expect(parse(readFileSync(join(folder, 'skerry.learnt.yaml'), 'utf8')).machines).toEqual({
-    metrics: { host: 'in.metrics.io', faults: {} },
-    mail: { smtp: 1025, faults: {} },
-    pay: { host: 'api.pay.com', faults: {}, routes: { 'POST /v1/users/{id3}/charges': {} } },
-  });
-});
-
 describe.skipIf(!hasPackages)(`mail (${withoutPackages})`, () => {
-  const mail = { host: 'smtp.post.com', smtp: 1025, faults: {} };
-
   test('arrives over TLS, after STARTTLS and at localhost, and is decoded', () => {
     const text = `.Grüße https://shop/confirm?token=${'a'.repeat(90)}`;
     const message = {
@@ -107,23 +73,6 @@ describe.skipIf(!hasPackages)(`mail (${withoutPackages})`, () => {
         expect(sim.exposed('mail')!.effects).toHaveLength(count);
       },
     );
-  });
-
-  test('random tokens in messages do not make final states differ', async () => {
-    const api = programOf(`import mailer from 'nodemailer';
-      import { randomBytes } from 'node:crypto';
-      import { createServer } from 'node:http';
-      const transport = mailer.createTransport('smtp://localhost:1025?ignoreTLS=true');
-      createServer(async (_, response) => {
-        await transport.sendMail({ to: 'a@b.com', text: 'Open https://shop/reset?token=' + randomBytes(16).toString('hex') });
-        response.end();
-      }).listen(80);`);
-    const workload = { model: 'self', clients: 2, requests: { reset: 'POST http://api/reset' } };
-    const { outcomes, text } = await runOnly(collision(['reset', 'reset']), {
-      machines: { api, mail },
-      workload,
-    });
-    expect(outcomes[0]?.verdict, text).toBe('passed');
   });
 
   test('a client confirms its address with a token from a message', async () => {

@@ -2,8 +2,8 @@
 import { readFileSync, renameSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, expect, test } from 'vitest';
-import { isRelease } from '../../../test/release.ts';
 import { workplace } from '../../../test/cli/skerry.ts';
+import { isRelease } from '../../../test/release.ts';
 
 const { folder, write, skerry, reported } = workplace();
 const read = (path: string) => readFileSync(join(folder, path), 'utf8');
@@ -146,7 +146,7 @@ test('an accepted crash that keeps a request from ever succeeding makes the swee
       sweeps: [
         {
           reasons: [
-            { type: 'hidden-by-finding', hidden: [{ of: 'gift', isBlocked: true }] },
+            { type: 'web/hidden-by-finding', hidden: [{ of: 'gift', isBlocked: true }] },
             { type: 'never-succeeded', f: 'gift' },
           ],
         },
@@ -180,7 +180,7 @@ createServer(async (_, response) => {
   const merged = await reported('merge', 'out.json');
   expect([merged.code, merged.report.sweeps[0]!.reasons[0]]).toMatchObject([
     2,
-    { type: 'hidden-by-finding', hidden: [{ of: 'add × add', isBlocked: false }] },
+    { type: 'web/hidden-by-finding', hidden: [{ of: 'add × add', isBlocked: false }] },
   ]);
   const { code, report } = await run('--no-shrink');
   expect([code, ...report.groups.map(({ state }) => state)]).toEqual([1, 'new', 'accepted']);

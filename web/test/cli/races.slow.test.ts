@@ -3,8 +3,8 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, test } from 'vitest';
-import { hasServers, withoutServers } from '../../../test/programs/databases/servers.ts';
 import { failureIn, workplace } from '../../../test/cli/skerry.ts';
+import { hasServers, withoutServers } from '../../../test/programs/databases/servers.ts';
 
 const { folder, write, skerry, reported, start } = workplace();
 
@@ -69,7 +69,9 @@ describe.skipIf(!hasServers)(`a lost update in Redis (${withoutServers})`, () =>
     write('skerry.yaml', `${scenario.replace('api.mjs', 'server.mjs')}\nnemesis: {}`);
     const { report } = await reported('run', 'regressions');
     write('skerry.yaml', scenario);
-    expect(report.sweeps[0]!.reasons).toMatchObject([{ type: 'lost-premise', change: 'changes nothing' }]);
+    expect(report.sweeps[0]!.reasons).toMatchObject([
+      { type: 'web/lost-premise', change: 'changes nothing' },
+    ]);
   });
 
   test('passes if the scenario ignores its key', async () => {

@@ -1,9 +1,12 @@
 /** A service that changes: new routes, and sweeps that are limited to some. */
+
 import { symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, test } from 'vitest';
-import { hasPackages, inPackages, withoutPackages } from '../../../test/packages/installed.ts';
 import { workplace } from '../../../test/cli/skerry.ts';
+import { hasPackages, inPackages, withoutPackages } from '../../../test/packages/installed.ts';
+import { resultsOf } from '../../races/results.ts';
+import { testedRoutesOf } from '../../routes/tested-routes.ts';
 
 const { folder, write, skerry, reported } = workplace();
 
@@ -43,14 +46,14 @@ describe.skipIf(!hasPackages)(`a service (${withoutPackages})`, () => {
   test('--route collides one route with the others, and leaves an old race between those alone', async () => {
     const { code, report } = await reported('run', '--route', 'POST /sell');
     expect(code).toBe(0);
-    expect(report.sweeps[0]!.routes!.rows.map(({ standing }) => standing)).toEqual([
+    expect(testedRoutesOf(report.sweeps[0]!)!.rows.map(({ standing }) => standing)).toEqual([
       'requested',
       'skipped',
       'skipped',
     ]);
-    expect(report.results.map(({ raceCoverage }) => raceCoverage?.collided.map(String).sort())).toEqual([
-      ['double,sell', 'restock,sell', 'sell,sell'],
-    ]);
+    expect(
+      report.results.map((result) => resultsOf(result).raceCoverage?.collided.map(String).sort()),
+    ).toEqual([['double,sell', 'restock,sell', 'sell,sell']]);
   });
 
   test('a new route that nothing requests is inconclusive, even if the service dies of any other path', async () => {
@@ -91,7 +94,7 @@ app.get('/reset/:id', async (_, response) => {
     );
     expect([code, report.sweeps[0]!.reasons]).toMatchObject([
       2,
-      [{ type: 'untested-routes', routes: ['GET /reset/{id}'] }],
+      [{ type: 'web/untested-routes', routes: ['GET /reset/{id}'] }],
     ]);
   });
 

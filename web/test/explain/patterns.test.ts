@@ -2,17 +2,19 @@
 
 import { expect, test } from 'vitest';
 import { listingsOf, requestTable } from '../../../reports/requests/table.ts';
-import { duplicateFix, remedies } from '../../../reports/words/patterns.ts';
+import { duplicateFix } from '../../../reports/words/patterns.ts';
 import type { Counterexample, CounterexampleStep, Violation } from '../../../sim/engine/index.ts';
 import { footprintOf, loadParser } from '../../../sim/programs/databases/postgres/footprint.ts';
 import { patternOf } from '../../../web/explain/patterns.ts';
+import { remedies } from '../../reports/remedies.ts';
+import '../../install.ts';
 
 await loadParser();
 
 const violation = {
   cause: { kind: 'race condition' },
   evidence: {
-    type: 'serial',
+    type: 'web/serial',
     rows: [],
     culprits: [],
     changes: [],

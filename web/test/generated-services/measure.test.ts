@@ -3,7 +3,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import type { Severity } from '../../../sim/check/index.ts';
-import type { EndState, ShownEffect } from '../../end-states.ts';
+import type { EndState, EndStateEvidence, ShownEffect } from '../../end-states.ts';
+import type { SerialEvidence } from '../../evidence.ts';
 import { evidenceOf } from '../../races/judge/violation.ts';
 import { features } from './catalogue/features.ts';
 import { measure } from './measure.ts';
@@ -21,7 +22,7 @@ describe('the outcome of a sweep', () => {
       ...evidenceOf([], [], []),
       changes: [{ place, serial: { n: 2 }, observed: { n: 1 } }],
       ...more,
-    },
+    } as SerialEvidence,
   });
   const answering = (field: string) =>
     race('/likes/add', '', 'data', {
@@ -94,12 +95,12 @@ describe('end states', () => {
   ): ReportedViolation => ({
     message: `POST ${route} ends in another state`,
     evidence: {
-      type: 'end-state',
+      type: 'web/end-state',
       usual: stateOf(usual, 'success'),
       state: stateOf(effects, told),
       operations: [],
       steps: [],
-    },
+    } as EndStateEvidence,
   });
   const open = (...args: Parameters<typeof failing>) => ({ ...failing(...args), isOpen: true });
   const refunded = open([cancelled, charge, voided]);
@@ -113,7 +114,7 @@ describe('end states', () => {
       labelOf(parseSpec(`${name}@crashes`)),
       exitCode,
       violations,
-      ['open-end-states', ...more].map((type) => ({ type })),
+      ['web/open-end-states', ...more].map((type) => ({ type })),
     ).outcome;
 
   test.each<[string, string, number, ReportedViolation[], Outcome]>([

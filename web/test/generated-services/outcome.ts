@@ -1,8 +1,10 @@
 /** Compares the verdict of a sweep with the label of its service. */
+
 import type { Violation } from '../../../sim/check/index.ts';
 import { propertiesOf } from '../../../sim/check/plain.ts';
 import type { EndState, EndStateEvidence } from '../../end-states.ts';
-import type { ChangedData, SerialEvidence } from '../../../sim/http/evidence.ts';
+import type { ChangedData, SerialEvidence } from '../../evidence.ts';
+import { webEvidenceOf } from '../../violations.ts';
 import { features } from './catalogue/features.ts';
 import { noises } from './catalogue/noise.ts';
 import type { Label } from './spec.ts';
@@ -42,7 +44,7 @@ export function judge(
     defect && open.find((each) => ownerAccepts(each) === false && concerns(each, defect.feature));
   if (exitCode === 2) {
     if (rejected) return { outcome: 'found', violation: rejected };
-    const onlyNeedsOwner = open.length > 0 && reasons.every(({ type }) => type === 'open-end-states');
+    const onlyNeedsOwner = open.length > 0 && reasons.every(({ type }) => type === 'web/open-end-states');
     if (!onlyNeedsOwner || !open.every(ownerAccepts)) return { outcome: 'inconclusive' };
     return defect === undefined ? { outcome: 'passed' } : { outcome: 'false pass', violation: open[0] };
   }
@@ -55,8 +57,9 @@ export function judge(
 }
 
 /** Asks the feature whose work has ended in an open state. There is no answer if that feature expects no such states. */
-function ownerAccepts({ evidence }: ReportedViolation): boolean | undefined {
-  if (evidence?.type !== 'end-state') return undefined;
+function ownerAccepts(violation: ReportedViolation): boolean | undefined {
+  const evidence = webEvidenceOf(violation);
+  if (evidence?.type !== 'web/end-state') return undefined;
   const name = Object.keys(features).find((each) =>
     evidence.usual.effects.some(({ place }) => place === `db/${each}`),
   );
@@ -64,9 +67,10 @@ function ownerAccepts({ evidence }: ReportedViolation): boolean | undefined {
 }
 
 /** A violation concerns a feature if it names one of its routes, tables, keys or workers, unless only the data of noise differs. */
-function concerns({ message, cause, evidence }: ReportedViolation, feature: string): boolean {
-  if (evidence?.type === 'serial' && differsOnlyInNoise(evidence)) return false;
-  if (evidence?.type === 'end-state' && endsOnlyInOtherNoise(evidence)) return false;
+function concerns(violation: ReportedViolation, feature: string): boolean {
+  const [{ message, cause }, evidence] = [violation, webEvidenceOf(violation)];
+  if (evidence?.type === 'web/serial' && differsOnlyInNoise(evidence)) return false;
+  if (evidence?.type === 'web/end-state' && endsOnlyInOtherNoise(evidence)) return false;
   return new RegExp(`/${feature}(?![a-z])|\\b${feature}-`).test(JSON.stringify([message, cause]));
 }
 

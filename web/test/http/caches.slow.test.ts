@@ -5,11 +5,13 @@
 
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { coveredLines } from '../../../web/reports/covered.ts';
+import { coveredLines } from '../../../reports/words/covered.ts';
 import type { ScenarioValue } from '../../../sim/main.ts';
 import { loadInput } from '../../../sim/testing/input.ts';
 import { projectOf } from '../../../test/programs/process/projects.ts';
+import type { WebScenario } from '../../races/scenario.ts';
 import { copiesOf, reportOf, runOnly, runOrSweep, staleReplica, sweepOf } from '../races/experiments.ts';
+import '../../install.ts';
 
 /** `read` and `write` are the bodies of two handlers. In all code, `bug` says whether to have the defect. */
 interface Service {
@@ -81,7 +83,7 @@ test.each<[string, Service, RegExp]>([
 ])('a whole sweep finds %s, and its experiment passes without the defect', async (_, service, report) => {
   const sweep = await sweepOf(scenarioOf(service, true));
   expect(unwrapped(sweep)).toMatch(report);
-  const { experiment } = sweep.failure!.shrunk!.scenario.workload;
+  const { experiment } = (sweep.failure!.shrunk!.scenario as WebScenario).workload;
   expect(await runOrSweep(experiment!, scenarioOf(service))).toMatchObject(passed);
 });
 

@@ -7,6 +7,7 @@ import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import type { ScenarioValue } from '../../../sim/main.ts';
 import { projectOf } from '../../../test/programs/process/projects.ts';
+import type { WebScenario } from '../../races/scenario.ts';
 import { burst, endlessRefusal, runOrSweep, sweepOf } from '../races/experiments.ts';
 
 /** The handler returns a status. In both pieces of code, `bug` says whether to have the defect. */
@@ -111,7 +112,7 @@ describe('a whole sweep', () => {
   ])('finds %s, and its experiment passes without the defect', async (_, handler, report, options) => {
     const sweep = await sweepOf(scenarioOf(handler, true, options));
     expect(unwrapped(sweep)).toMatch(report);
-    const { experiment } = sweep.failure!.shrunk!.scenario.workload;
+    const { experiment } = (sweep.failure!.shrunk!.scenario as WebScenario).workload;
     expect(await runOrSweep(experiment!, scenarioOf(handler, false, options))).toMatchObject({
       verdict: 'passed',
       findings: [],

@@ -9,6 +9,7 @@ import type { ScenarioValue } from '../../../sim/main.ts';
 import { projectOf } from '../../../test/programs/process/projects.ts';
 import { isRelease, onceUnlessRelease } from '../../../test/release.ts';
 import { check } from '../../../test/results.ts';
+import { resultsOf } from '../../races/results.ts';
 import { sweepOf } from '../races/experiments.ts';
 
 const run = fileURLToPath(new URL('fixtures/designs.js', import.meta.url));
@@ -39,7 +40,7 @@ describe('a cookie that works once', () => {
   test('passes without it, and a few starts carry all collisions, because its files are put back', async () => {
     const { outcomes } = await sweepOf(scenarioOf(workload));
     expect(outcomes.map(({ verdict }) => verdict)).toEqual(['passed', 'passed']);
-    expect(outcomes[0]!.methodResults!.raceCoverage!.collisions).toBeGreaterThan(5);
+    expect(resultsOf(outcomes[0]!).raceCoverage!.collisions).toBeGreaterThan(5);
     expect(outcomes[0]!.processes).toBeLessThan(4);
   });
 });

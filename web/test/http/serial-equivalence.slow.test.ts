@@ -4,12 +4,13 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from 'vitest';
 import type { ScenarioError, ScenarioValue } from '../../../sim/main.ts';
-import type { SerialEvidence } from '../../../sim/http/evidence.ts';
 import { counterexampleOf } from '../../../test/counterexample.ts';
 import { firstViolation } from '../../../test/first-violation.ts';
 import { projectOf } from '../../../test/programs/process/projects.ts';
 import { isRelease, onceUnlessRelease, repetitions } from '../../../test/release.ts';
 import { check } from '../../../test/results.ts';
+import type { SerialEvidence } from '../../evidence.ts';
+import { resultsOf } from '../../races/results.ts';
 import type { Report } from '../races/experiments.ts';
 import { collision, fault, heldAfter, runOnly, runOrSweep, sweepOf } from '../races/experiments.ts';
 
@@ -144,7 +145,7 @@ describe('a service with logins, sequences that skip, tokens and reads of two st
       shrink: false,
     });
     const { outcome } = failure!.run!;
-    expect(outcome.violations[0]!.evidence).toMatchObject({ type: 'serial', finalRead: {} });
+    expect(outcome.violations[0]!.evidence).toMatchObject({ type: 'web/serial', finalRead: {} });
     // The crash comes after every request, and is the cause all the same.
     expect(counterexampleOf(outcome)!.steps).toContainEqual(
       expect.objectContaining({ event: expect.objectContaining({ type: 'kill', host: 'posts' }) }),
@@ -154,7 +155,7 @@ describe('a service with logins, sequences that skip, tokens and reads of two st
   test('passes with a field that varies by itself, and says that it was not compared', async () => {
     const { verdict, outcomes } = await runOrSweep(bookings, withBugs(shop, 'took'));
     expect(verdict).toBe('passed');
-    expect(outcomes[0]!.methodResults!.notCompared).toContainEqual({
+    expect(resultsOf(outcomes[0]!).notCompared).toContainEqual({
       reason: 'varying',
       path: ['list', 'took'],
     });
@@ -202,7 +203,7 @@ describe('a transfer between two accounts in a store', () => {
   test('ends in a state that a sweep finds, and leaves for the user to judge', async () => {
     expect(await sweepOf(crashing('two-writes'))).toMatchObject({
       verdict: 'inconclusive',
-      reasons: [{ type: 'open-end-states' }],
+      reasons: [{ type: 'web/open-end-states' }],
     });
   });
 
@@ -216,7 +217,7 @@ describe('a transfer between two accounts in a store', () => {
     const blind = { machines: scenario.machines, workload: { ...scenario.workload, observe: undefined } };
     expect(
       (await check(blind as ScenarioValue, { seeds: 1, jobs: 0, ...onceUnlessRelease })).reasons,
-    ).toMatchObject([{ type: 'never-worked' }]);
+    ).toMatchObject([{ type: 'web/never-worked' }]);
   });
 });
 

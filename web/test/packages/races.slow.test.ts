@@ -9,11 +9,17 @@ import { runFully } from '../../../sim/sweep/runner/one-run.ts';
 import { callingThread } from '../../../sim/sweep/runner/perform.ts';
 import { loadInput } from '../../../sim/testing/input.ts';
 import { counterexampleOf } from '../../../test/counterexample.ts';
+import {
+  hasPackages,
+  hasPrisma,
+  inPackages,
+  withoutPackages,
+  withoutPrisma,
+} from '../../../test/packages/installed.ts';
 import { hasServers, withoutServers } from '../../../test/programs/databases/servers.ts';
 import { isRelease } from '../../../test/release.ts';
 import { wording } from '../../../test/reports/fences.ts';
 import { misquoted, quotes } from '../../../test/reports/patterns-page.ts';
-import { hasPackages, hasPrisma, inPackages, withoutPackages, withoutPrisma } from '../../../test/packages/installed.ts';
 import {
   type Aftermath,
   cacheCase,
@@ -22,6 +28,7 @@ import {
   type RaceCase,
   raceScenario,
 } from './race-cases.ts';
+import '../../install.ts';
 
 const cases = [...databaseCases, cacheCase];
 const patterns = [...new Set(cases.map(({ pattern }) => pattern))];

@@ -2,10 +2,11 @@
 
 import { describe, expect, test } from 'vitest';
 import type { ScenarioValue } from '../../../sim/main.ts';
+import { hasPackages, inPackages, withoutPackages } from '../../../test/packages/installed.ts';
 import { hasServers, withoutServers } from '../../../test/programs/databases/servers.ts';
 import { projectOf } from '../../../test/programs/process/projects.ts';
+import { resultsOf } from '../../races/results.ts';
 import { collision, heldAfter, runOrSweep, sweepOf } from '../races/experiments.ts';
-import { hasPackages, inPackages, withoutPackages } from '../../../test/packages/installed.ts';
 
 const scenario = (name: string): ScenarioValue => ({ extends: inPackages(`seats/${name}.yaml`) });
 
@@ -56,7 +57,7 @@ describe.runIf(hasPackages)(`model: self (${withoutPackages})`, { timeout: 300_0
         },
       });
       expect(verdict).toBe('passed');
-      expect(outcomes[0]!.methodResults!.notCompared).toContainEqual({
+      expect(resultsOf(outcomes[0]!).notCompared).toContainEqual({
         reason: 'varying',
         path: ['db/post', 'n'],
       });

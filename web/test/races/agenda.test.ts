@@ -9,13 +9,13 @@ import { batchesOf, type SeedPlan } from '../../../sim/engine/search/batches.ts'
 import { writtenBy } from '../../../sim/engine/world/programs/footprints.ts';
 import { planRequests } from '../../../sim/http/requests/plan.ts';
 import { serialSupportOf } from '../../../sim/http/workload/serial-support.ts';
-import { webPlugin } from '../../../web/plugin.ts';
 import type { Round } from '../../../web/races/experiment.ts';
 import { disturbances, overtakings } from '../../../web/races/kinds/schedules.ts';
 import { type MoveSequence, Moves, valuesOf, withValues } from '../../../web/races/moves.ts';
 import { roundsOf, scriptOf } from '../../../web/races/script.ts';
 import { meetingsOf, walksOf } from '../../../web/races/survey/pairs.ts';
 import type { Profiler } from '../../../web/races/survey/profiles.ts';
+import { plugins } from '../../install.ts';
 import { access, call, footprintOf } from './observations.ts';
 
 const workload = { clients: 3, keys: 2 } as Scenario['workload'];
@@ -189,7 +189,7 @@ describe('a sweep with an agenda of nine parts', () => {
     const outcomes: Outcome[] = [];
     const raceCoverage = { parts: 9 };
     for (const { seeds, isLast } of batchesOf(
-      { scenario: { ...scenario, ...more }, catalogue: createCatalogue({ plugins: [webPlugin] }) },
+      { scenario: { ...scenario, ...more }, catalogue: createCatalogue({ plugins }) },
       { seeds: ['1', '2'], whole: { seeds: ['1', '2'] }, ...plan },
       outcomes,
     )) {

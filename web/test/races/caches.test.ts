@@ -2,11 +2,12 @@
 
 import { describe, expect, test } from 'vitest';
 import { adviceFor } from '../../../reports/terminal/advice.ts';
-import { coveredLines } from '../../../web/reports/covered.ts';
+import { coveredLines } from '../../../reports/words/covered.ts';
 import { describePairs } from './memory/pairs.ts';
 import type { Incoming, Process, Program, Reply, Service, Steps } from './memory/steps.ts';
 import { ask, read, shared, sleep, spawn, tell, update, write } from './memory/steps.ts';
 import { type Setting, sweepOf } from './memory/sweep.ts';
+import '../../install.ts';
 
 const show = 'GET /price';
 const change = { request: 'PUT /price', json: { price: '{value}' } };

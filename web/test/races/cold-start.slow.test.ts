@@ -6,6 +6,7 @@ import { agendaOf } from '../../../web/races/agenda.ts';
 import type { SearchContext } from '../../../web/races/kinds/kind.ts';
 import { Lab } from '../../../web/races/lab/lab.ts';
 import { withValues } from '../../../web/races/moves.ts';
+import type { WebScenario } from '../../races/scenario.ts';
 import { describePairs } from './memory/pairs.ts';
 import { increment, type Service, type Steps, sleep, spawn, until, update, write } from './memory/steps.ts';
 import { regressionVerdictOf, sweepOf, systemOf } from './memory/sweep.ts';
@@ -141,7 +142,7 @@ test('a regression test keeps its distinct values when it tries other timings', 
 
 test('a burst with too many orders to try is still compared where the order does not matter', async () => {
   const saved = await savedFor(withLast(true));
-  const experiment = saved.workload.experiment!;
+  const experiment = (saved as WebScenario).workload.experiment!;
   const round = [1, 2, 3, 4, 5].map((value) =>
     withValues(experiment.round[0]!, { value, label: `copy${value}` }),
   );

@@ -1,8 +1,9 @@
 /** Which races of two requests the search finds in services in memory, and which designs it accepts. */
 
 import { describe, expect, test } from 'vitest';
-import { coveredLines } from '../../../web/reports/covered.ts';
+import { coveredLines } from '../../../reports/words/covered.ts';
 import { replayExperiments } from '../../../web/races/replay.ts';
+import { resultsOf } from '../../races/results.ts';
 import { describePairs, type Pair } from './memory/pairs.ts';
 import type { Process, Reply, Service, Steps } from './memory/steps.ts';
 import {
@@ -19,6 +20,7 @@ import {
   write,
 } from './memory/steps.ts';
 import { regressionVerdictOf, sweepOf, systemOf } from './memory/sweep.ts';
+import '../../install.ts';
 
 /** Changes a state only if it is the expected one. */
 function* move(name: unknown, from: unknown, to: unknown): Steps<Reply> {
@@ -401,7 +403,10 @@ test.each([
     const system = systemOf(service, setting);
     const { verdict, methodResults } = await replayExperiments(system, '1', system.launch);
     expect(verdict).toBe('passed');
-    expect(methodResults!.notCompared).toContainEqual({ reason: 'gauge', path: ['cache/peak'] });
+    expect(resultsOf({ methodResults }).notCompared).toContainEqual({
+      reason: 'gauge',
+      path: ['cache/peak'],
+    });
   },
 );
 
@@ -452,7 +457,7 @@ test('a sweep reports each of its races, the worst first', async () => {
 
 test('a scenario without a write is inconclusive', async () => {
   const { reasons } = await sweepOf(designs(false), { requests: { count } });
-  expect(reasons).toEqual([{ type: 'never-worked', writes: [] }]);
+  expect(reasons).toEqual([{ type: 'web/never-worked', writes: [] }]);
 });
 
 test('a service that turns down every write with the status 200 proves nothing', async () => {
@@ -461,7 +466,7 @@ test('a service that turns down every write with the status 200 proves nothing',
     return { handlers: { deposit: refuse, balance: refuse } };
   };
   const { reasons } = await sweepOf(service, { requests: { deposit: 'POST /', balance: 'GET /' } });
-  expect(reasons).toEqual([{ type: 'never-worked', writes: ['deposit'] }]);
+  expect(reasons).toEqual([{ type: 'web/never-worked', writes: ['deposit'] }]);
 });
 
 const addAndList = { rounds: 2, requests: { add: 'POST /', list: { request: 'GET /', weight: 0 } } };

@@ -8,9 +8,10 @@ import { sourcesOf } from '../../../sim/sweep/findings/sources.ts';
 import { runFully } from '../../../sim/sweep/runner/one-run.ts';
 import { callingThread } from '../../../sim/sweep/runner/perform.ts';
 import { loadInput } from '../../../sim/testing/input.ts';
-import type { ClientMove, Round } from '../../../web/races/experiment.ts';
 import { isRelease } from '../../../test/release.ts';
 import { check } from '../../../test/results.ts';
+import type { ClientMove, Round } from '../../../web/races/experiment.ts';
+import '../../install.ts';
 
 /** Copies of a request from one client, each with a label of its own. */
 export const copiesOf = (f: string, count: number, value = {}, name = f): Round =>

@@ -13,10 +13,12 @@ import { violationOf } from '../../../web/races/judge/violation.ts';
 import { Lab } from '../../../web/races/lab/lab.ts';
 import { Moves } from '../../../web/races/moves.ts';
 import { totalOf } from '../../../web/races/outcomes.ts';
+import type { SerialEvidence } from '../../evidence.ts';
 import { ok } from './behaviours.ts';
 import { read, type Service, type Steps, send, sleep, spawn, until, update, write } from './memory/steps.ts';
 import { sweepOf, systemOf } from './memory/sweep.ts';
 import { access, call, judged, row, seen, verdictOf } from './observations.ts';
+import '../../install.ts';
 
 const examiner: Examiner = {
   isWorthShrinking: () => false,
@@ -57,7 +59,7 @@ test('a race is shown with its second charge, although the queue drops the dupli
   // The same holds if an earlier seed has only seen the wrong answer.
   const { violation } = findings[0]!;
   const damaged = { ...outcomes.at(-1)!, seed: '2', violations: [violation] };
-  const evidence = { ...violation.evidence, leavesNoDamage: true } as typeof violation.evidence;
+  const evidence = { ...violation.evidence, leavesNoDamage: true } as SerialEvidence;
   const mild = { ...damaged, seed: '1', violations: [{ ...violation, evidence }] };
   const [reported] = await triage({ file: 'skerry.yaml', scenario }, [mild, damaged], examiner);
   expect(reported!.outcome.seed).toBe('2');

@@ -1,12 +1,13 @@
 /** Bugs that take more than two requests, in services in memory: limits, bursts, endless refusals and start-ups. */
 
 import { expect, test } from 'vitest';
-import { coveredLines } from '../../../web/reports/covered.ts';
+import { coveredLines } from '../../../reports/words/covered.ts';
 import { raceCoveragesOf } from '../../../web/races/results.ts';
 import { describePairs } from './memory/pairs.ts';
 import type { Incoming, Program, Reply, Service, Steps } from './memory/steps.ts';
 import { claim, increment, read, sleep, spawn, until, update, write } from './memory/steps.ts';
 import { sweepOf } from './memory/sweep.ts';
+import '../../install.ts';
 
 const requests = { send: { request: 'POST /', status: 200 } };
 const setting = { requests };

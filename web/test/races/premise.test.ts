@@ -25,7 +25,7 @@ function doubtOf(then: Step[] | undefined, now: Step[], facts: Partial<OneAtATim
   };
   const outcome = { methodResults: { oneAtATime: { steps, isRace: true, ...facts } } };
   const [reason] = unprovenByExperiments(scenario as unknown as Scenario, [outcome as unknown as Outcome]);
-  return reason?.type === 'lost-premise' ? reason.change : reason?.type;
+  return reason?.type === 'web/lost-premise' ? reason.change : reason?.type;
 }
 
 const works = { succeeds: true };
@@ -45,7 +45,7 @@ test('a request that is refused even if it comes first no longer competes', () =
 });
 
 test('a premise that could not be checked confirms nothing', () => {
-  expect(doubtOf([writes, refused], [], { hasFailed: true })).toBe('fails-in-turn');
+  expect(doubtOf([writes, refused], [], { hasFailed: true })).toBe('web/fails-in-turn');
 });
 
 test('both requests of a lost update must still work and change something, wherever that is', () => {
@@ -66,11 +66,11 @@ test('a refusal with a successful status must still be another answer', () => {
 
 test('without a premise, only a refusal shows that the requests still compete', () => {
   expect(doubtOf(undefined, [writes, refused])).toBeUndefined();
-  expect(doubtOf(undefined, [writes, writes])).toBe('no-premise');
+  expect(doubtOf(undefined, [writes, writes])).toBe('web/no-premise');
 });
 
 test('transactions that an engine has kept apart confirm nothing', () => {
-  expect(doubtOf([writes, refused], [writes, refused], { areKeptApart: true })).toBe('kept-apart');
+  expect(doubtOf([writes, refused], [writes, refused], { areKeptApart: true })).toBe('web/kept-apart');
 });
 
 test.each([

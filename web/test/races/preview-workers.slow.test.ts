@@ -9,6 +9,7 @@ const { folder, write, skerry } = workplace('built');
 
 const server = `import { readFile, writeFile } from 'node:fs/promises';
 import { createServer } from 'node:http';
+import '../../install.ts';
 await writeFile('stock', '0');
 createServer(async ({ method }, response) => {
   if (method === 'POST') await writeFile('stock', String(Number(await readFile('stock')) + 1));

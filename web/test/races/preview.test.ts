@@ -2,7 +2,6 @@
 
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import type { Result } from '../../../reports/result.ts';
-import { progressLines } from '../../../web/reports/progress.ts';
 import type { Violation } from '../../../sim/check/index.ts';
 import { batchesOf } from '../../../sim/engine/search/batches.ts';
 import { judgeSweep } from '../../../sim/engine/search/sweep.ts';
@@ -11,9 +10,12 @@ import type { Loaded } from '../../../sim/sweep/load/load.ts';
 import { type ExamineOptions, examinerOf } from '../../../sim/sweep/runner/examine.ts';
 import { Preview } from '../../../web/races/preview.ts';
 import { promiseOf } from '../../../web/races/survey/promise.ts';
+import { progressLines } from '../../../web/reports/progress.ts';
+import { resultsOf } from '../../races/results.ts';
 import type { Process, Service } from './memory/steps.ts';
 import { increment, insert, mutex, read, write } from './memory/steps.ts';
 import { regressionVerdictOf, seedOf, systemOf } from './memory/sweep.ts';
+import '../../install.ts';
 
 const notes = Array.from({ length: 30 }, (_, at) => `note${at}`);
 
@@ -100,7 +102,7 @@ describe('the preview', () => {
       'race condition in POST /deliver on db/stock',
     ]);
     expect(learntIn(activities)).toEqual(['deliver', ...notes.slice(0, 7)]);
-    const [saved] = Object.values(outcome.methodResults!.scripts!);
+    const [saved] = Object.values(resultsOf(outcome).scripts!);
     expect(await regressionVerdictOf(saved!, warehouse, setting)).toBe('failed');
   });
 
@@ -133,7 +135,7 @@ describe('the preview', () => {
 
   test('lets a request that is safe from itself meet others', async () => {
     const { outcome } = await seedOf('preview', guarded, settingOf(['deliver', ...notes, 'sell']));
-    expect(outcome.methodResults!.progress!.tried).toEqual(['deliver × deliver', 'deliver × sell']);
+    expect(resultsOf(outcome).progress!.tried).toEqual(['deliver × deliver', 'deliver × sell']);
     expect(outcome.verdict).toBe('failed');
   });
 
@@ -145,7 +147,7 @@ describe('the preview', () => {
   ])('%s', async (_, severity, place, rows, expected) => {
     const preview = new Preview(systemOf(warehouse, settingOf(['deliver'])), '1');
     await preview.lab.during(() => preview.twins().next());
-    const evidence = { type: 'serial', changes: [{ place }], rows, wrongPlace: 1 };
+    const evidence = { type: 'web/serial', changes: [{ place }], rows, wrongPlace: 1 };
     expect(preview.vouchesFor({ cause: { severity }, evidence } as unknown as Violation)).toBe(expected);
   });
 

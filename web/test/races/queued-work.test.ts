@@ -74,7 +74,7 @@ test('work that never ends makes a sweep inconclusive', async () => {
   );
   expect([findings, untestedIn(outcomes, {})]).toEqual([
     [],
-    [{ type: 'unfinished-work', places: ['db/tries'] }],
+    [{ type: 'web/unfinished-work', places: ['db/tries'] }],
   ]);
 });
 

@@ -16,6 +16,7 @@ import type { Reply, Service, Steps } from './memory/steps.ts';
 import { claim, crash, increment, read, sleep, write } from './memory/steps.ts';
 import { type Setting, sweepOf, systemOf } from './memory/sweep.ts';
 import { call, footprintOf, seen } from './observations.ts';
+import '../../install.ts';
 
 const setting = { hasServers: true, requests: { add: 'POST /' } };
 const round = ['c1', 'c2'].map((client) => ({ client, f: 'add', value: { label: `${client}.1` } }));
@@ -179,9 +180,9 @@ test('a suspect whose replay comes to no verdict makes the sweep inconclusive', 
   await search.workThrough([item]);
   const { undecidedSuspects } = search;
   expect(untestedIn([{ methodResults: { undecidedSuspects } } as never], {})).toMatchObject([
-    { type: 'undecided-suspect', reasons },
+    { type: 'web/undecided-suspect', reasons },
   ]);
-  expect(reasonText({ type: 'undecided-suspect', ...undecidedSuspects[0]! })).toMatch(
+  expect(reasonText({ type: 'web/undecided-suspect', ...undecidedSuspects[0]! })).toMatch(
     /^the search suspects "race condition .*a store is locked/,
   );
 });

@@ -2,6 +2,7 @@
 
 import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from 'vitest';
+import { resultsOf } from '../../races/results.ts';
 import { fault, runOnly, sweepOf } from './experiments.ts';
 
 const requests = { put: 'PUT /{value}', get: 'GET /' };
@@ -80,7 +81,7 @@ describe('a lock', () => {
     const login = [{ request: 'POST /{client}', capture: { token: '$.token' } }];
     const workload = { login, headers: { authorization: '{token}' } };
     const { outcomes } = await sweepWith('lock-file', { REMEMBERS: '1', CLEARS: '1' }, workload);
-    expect(outcomes[0]!.methodResults?.notCompared).toContainEqual({ reason: 'rejected', path: ['put'] });
+    expect(resultsOf(outcomes[0]!).notCompared).toContainEqual({ reason: 'rejected', path: ['put'] });
   });
 
   test('is found on a replica that has a disk of its own', async () => {

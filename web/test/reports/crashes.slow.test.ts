@@ -1,10 +1,10 @@
 /** Crashes, hangs and races inside packages are reported with their requests and their code. */
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { omissionLines, unusedIgnoreLines } from '../../reports/omissions.ts';
 import type { ScenarioValue } from '../../../sim/main.ts';
 import { projectOf } from '../../../test/programs/process/projects.ts';
 import { check } from '../../../test/results.ts';
+import { omissionLines, unusedIgnoreLines } from '../../reports/omissions.ts';
 
 const program = () =>
   join(
@@ -78,6 +78,7 @@ export async function handle(response) {
 }`,
     'api.mjs': `import { createServer } from 'node:http';
 import { handle } from 'counter/index.mjs';
+import '../../install.ts';
 createServer((_, response) => handle(response)).listen(80);`,
   });
   const machines = { api: { run: join(folder, 'api.mjs') } };

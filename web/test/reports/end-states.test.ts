@@ -1,11 +1,12 @@
 /** What a row in a table of end states shows. */
 
 import { expect, test } from 'vitest';
-import { gridLines } from '../../reports/end-state-tables.ts';
 import type { Result } from '../../../reports/result.ts';
 import { plainStyle } from '../../../reports/style.ts';
-import { endStateSummaries, gridOf } from '../../reports/end-states.ts';
 import type { EndState, ShownEffect } from '../../end-states.ts';
+import { gridLines } from '../../reports/end-state-tables.ts';
+import { endStateSummaries, gridOf } from '../../reports/end-states.ts';
+import '../../install.ts';
 
 const added = (
   place: string,

@@ -3,14 +3,16 @@
 import { expect, test } from 'vitest';
 import { plainStyle } from '../../../reports/style.ts';
 import { counterexampleLines, violationText } from '../../../reports/terminal/counterexample.ts';
-import { omissionLines } from '../../reports/omissions.ts';
 import type { Outcome } from '../../../sim/engine/index.ts';
 import type { Change } from '../../../sim/engine/world/programs/changes.ts';
+import { counterexampleOf } from '../../../test/counterexample.ts';
 import { violationOf } from '../../races/judge/violation.ts';
 import type { Call } from '../../races/observation.ts';
-import { counterexampleOf } from '../../../test/counterexample.ts';
+import type { RaceResults } from '../../races/results.ts';
+import { omissionLines } from '../../reports/omissions.ts';
 import { added } from '../races/behaviours.ts';
 import { access, call, judged, row, seen } from '../races/observations.ts';
+import '../../install.ts';
 
 const booking = (client: number): Call => {
   const times = { call: client, return: 9 + client, callUs: 1_000, returnUs: 8_000 + 1_000 * client };
@@ -146,9 +148,9 @@ test('lists what the runs of a sweep have not compared, each part once', () => {
   ] as const;
   expect(
     omissionLines([
-      { methodResults: { notCompared: first } },
+      { methodResults: { notCompared: first } as RaceResults },
       {},
-      { methodResults: { notCompared: second } },
+      { methodResults: { notCompared: second } as RaceResults },
     ]),
   ).toEqual([
     'values that also vary one at a time, such as new ids and times: GET /carts/* → tag, book.at, list.*.at',

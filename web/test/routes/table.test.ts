@@ -1,14 +1,17 @@
 /** How a sweep is measured against the routes that its programs have. */
+
 import { describe, expect, test } from 'vitest';
 import { adviceFor } from '../../../reports/terminal/advice.ts';
-import { routeLines, routeSummaries } from '../../../web/reports/routes.ts';
-import { includesRouteOf } from '../../../sim/cli/run/baseline.ts';
 import type { Scenario, Sweep } from '../../../sim/engine/index.ts';
 import { unexecutedIn } from '../../../sim/sweep/pages/unexecuted.ts';
-import { webPlugin } from '../../../web/plugin.ts';
+import { routeLines, routeSummaries } from '../../../web/reports/routes.ts';
 import { testedRoutes, withRoutes } from '../../../web/routes/table.ts';
 import type { ServedRoute } from '../../../web/routes/tested-routes.ts';
 import { untestedRoutes } from '../../../web/routes/untested.ts';
+import { plugins } from '../../install.ts';
+import type { WebFacts } from '../../races/unproven.ts';
+import { testedRoutesOf } from '../../routes/tested-routes.ts';
+import { includesRouteOf } from '../../sweep/limit.ts';
 
 const routeOf = (title: string): ServedRoute => {
   const [, method = '', path = '', operation, sameAs] = /^(\S+) (\S+)(?: \((\w+)\))?(?: = (.*))?$/.exec(
@@ -142,8 +145,8 @@ describe('a pass', () => {
   const judged = (titles: readonly string[], settings = {}, sweep = passed) => {
     const scenario = scenarioWith({ requests: { a: 'PUT /a' }, ...settings });
     const routes = testedRoutes(scenario, { api: titles.map(routeOf) }, sweep.outcomes);
-    const facts = { untestedRoutes: untestedRoutes(scenario, sweep.outcomes, routes) };
-    const reasons = [...webPlugin.untested!(sweep.outcomes, facts), ...sweep.reasons];
+    const facts: WebFacts = { untestedRoutes: untestedRoutes(scenario, sweep.outcomes, routes) };
+    const reasons = [...plugins[0]!.untested!(sweep.outcomes, facts), ...sweep.reasons];
     const verdict = reasons.length > 0 ? 'inconclusive' : 'passed';
     return { scenario, sweep: withRoutes({ ...sweep, reasons, verdict }, routes) };
   };
@@ -154,7 +157,7 @@ describe('a pass', () => {
       const result = judged(['PUT /a', 'PUT /b', 'GET /c'], { routes });
       expect(result.sweep).toMatchObject({
         verdict: 'inconclusive',
-        reasons: [{ type: 'untested-routes', routes: ['PUT /b'] }],
+        reasons: [{ type: 'web/untested-routes', routes: ['PUT /b'] }],
       });
       expect(adviceFor(result as never).join()).toMatch(
         /run skerry init api\.yaml.*leftOut.*'PUT \/b'.*routes: some/,
@@ -164,17 +167,20 @@ describe('a pass', () => {
 
   test.each([['some'], [['a']]])('only lists that route with routes: %j', (routes) => {
     const { sweep } = judged(['PUT /a', 'GET /c', 'PUT /b'], { routes });
-    expect([sweep.verdict, routeLines(sweep)]).toEqual(['passed', ['not requested: PUT /b, GET /c']]);
+    expect([sweep.verdict, routeLines(testedRoutesOf(sweep))]).toEqual([
+      'passed',
+      ['not requested: PUT /b, GET /c'],
+    ]);
   });
 
   test('counts a requested GET route as a write once it has changed something', () => {
     const { sweep } = judged(['GET /a', 'GET /b'], { requests: { a: 'GET /a', b: 'GET /b' } });
-    expect(sweep.routes!.rows.map(({ isWrite }) => isWrite)).toEqual([true, false]);
+    expect(testedRoutesOf(sweep)!.rows.map(({ isWrite }) => isWrite)).toEqual([true, false]);
   });
 
   test('names a route that writes and is only sent to log in', () => {
     const { sweep } = judged(['PUT /a', 'POST /login'], { login: ['POST /login'] });
-    expect([sweep.verdict, routeLines(sweep)]).toEqual([
+    expect([sweep.verdict, routeLines(testedRoutesOf(sweep))]).toEqual([
       'passed',
       [expect.stringMatching(/only sent by.*: POST \/login$/)],
     ]);
@@ -182,7 +188,7 @@ describe('a pass', () => {
 
   test('says if the routes cannot be listed', () => {
     const { sweep } = judged([]);
-    expect([sweep.verdict, routeLines(sweep)]).toEqual([
+    expect([sweep.verdict, routeLines(testedRoutesOf(sweep))]).toEqual([
       'passed',
       [expect.stringContaining('routes of api cannot be listed')],
     ]);

@@ -15,6 +15,7 @@ import { withWorkerPool } from '../../../sim/sweep/runner/worker-pool.ts';
 import { loadInput } from '../../../sim/testing/input.ts';
 import { hasServers, withoutServers } from '../../../test/programs/databases/servers.ts';
 import { projectOf } from '../../../test/programs/process/projects.ts';
+import { resultsOf } from '../../races/results.ts';
 
 const losesUpdates = `
   import { once } from 'node:events';
@@ -56,7 +57,7 @@ test.skipIf(!hasServers)(
     expect(outcome.violations[0]?.check).toBe('serial-equivalence');
 
     builds = 0;
-    const scenario = Object.values(outcome.methodResults!.scripts!)[0]!;
+    const scenario = Object.values(resultsOf(outcome).scripts!)[0]!;
     const shrunk = asShrunk(scenario, outcome, await runFully({ ...loaded, scenario }, '1', options))!;
     const services = await withReplies(loaded, { outcome, shrunk }, options);
     expect(builds).toBe(0);

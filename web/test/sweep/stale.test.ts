@@ -5,6 +5,7 @@ import type { BaselineEntry, ReportedFinding } from '../../../reports/result.ts'
 import type { Outcome, Scenario } from '../../../sim/engine/index.ts';
 import { Baseline } from '../../../sim/sweep/findings/baseline.ts';
 import { staleEntries } from '../../../web/sweep/stale.ts';
+import '../../install.ts';
 
 const requests = { book: 'POST /seats/{key}', pay: 'POST /payments' };
 const race: BaselineEntry = {

@@ -1,6 +1,10 @@
 /** A service that is only a table of functions in the test's own process. The learner can try it without a simulation. */
 
 import { propertiesOf } from '../../../../sim/check/plain.ts';
+import { bodyText, type Outgoing, parsed } from '../../../../sim/http/messages.ts';
+import type { ServiceRoute } from '../../../../sim/http/routes/route.ts';
+import type { Untyped } from '../../../../sim/sandbox/modules/node-internals.ts';
+import { deliveryOf } from '../../../../test/http/deliveries.ts';
 import { noKnowledge, type ServiceKnowledge } from '../../../init/learn/knowledge.ts';
 import { type GivenRequests, Learner } from '../../../init/learn/learner.ts';
 import type { Reaction, ServiceProbe } from '../../../init/learn/requests/reaction.ts';
@@ -8,10 +12,6 @@ import { TrialSession } from '../../../init/learn/requests/session.ts';
 import { writtenSignIn } from '../../../init/learn/scenario/written.ts';
 import { SessionGate } from '../../../init/learn/sign-in/gate.ts';
 import { SignInSearch } from '../../../init/learn/sign-in/sign-in.ts';
-import type { Untyped } from '../../../../sim/sandbox/modules/node-internals.ts';
-import { bodyText, type Outgoing, parsed } from '../../../../sim/http/messages.ts';
-import { classify } from '../../../../sim/http/responses/classify.ts';
-import type { ServiceRoute } from '../../../../sim/http/routes/route.ts';
 
 /** A handler may set the fields of `seen`, such as the tables that it has changed. */
 interface FakeRequest {
@@ -34,10 +34,8 @@ export function reactionOf(
   body: unknown = null,
   fields: Record<string, string> = {},
 ): Reaction {
-  const [text, headers] = [typeof body === 'string' ? body : JSON.stringify(body), new Headers(fields)];
-  const answer = classify({ method: 'POST', url: 'http://app/', headers: {} }, { status, headers, body });
   return {
-    response: { status, headers, text, body, answer, bytes: new Uint8Array(), changesCookies: false },
+    ...deliveryOf(status, body, fields),
     ...{ read: [], written: [], changed: [], updated: [], statements: [], errors: [], printed: [] },
     ...{ lookups: [], missed: [], mismatches: new Map(), issues: [] },
     ...{ isParsed: true, isEnumerated: false, claims: undefined, promise: 0, mayBlameMock: false },

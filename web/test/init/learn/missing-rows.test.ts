@@ -2,13 +2,14 @@
 
 import { expect, test } from 'vitest';
 import { plainStyle } from '../../../../reports/style.ts';
-import { routeLines } from '../../../init/summary.ts';
 import type { ServiceKnowledge } from '../../../init/learn/knowledge.ts';
 import type { Reaction } from '../../../init/learn/requests/reaction.ts';
 import type { TrialSession } from '../../../init/learn/requests/session.ts';
 import { writtenSignIn } from '../../../init/learn/scenario/written.ts';
 import { MissingRows } from '../../../init/learn/sign-in/missing-rows.ts';
+import { routeLines } from '../../../init/summary.ts';
 import { routeNamed } from './fake-service.ts';
+import '../../../install.ts';
 
 const columns = ['plan', 'billing.plan'].flatMap((relation) =>
   Object.entries({ owner: 'text', max_guests: 'integer' }).map(([name, type]) => ({

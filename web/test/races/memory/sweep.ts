@@ -1,7 +1,7 @@
 /** Lets the real race finder loose on a service in memory: its survey, its agenda, its search and its confirmations. */
 
 import { programClients } from '../../../../protocols/clients.ts';
-import { catalogue as builtIn } from '../../../../scenarios/catalogue.ts';
+import { catalogue as core } from '../../../../scenarios/catalogue.ts';
 import type { History } from '../../../../sim/check/index.ts';
 import type { Outcome, Scenario } from '../../../../sim/engine/index.ts';
 import { parseDraft, writeScenario } from '../../../../sim/engine/index.ts';
@@ -11,8 +11,9 @@ import type { MachineSpec } from '../../../../sim/engine/scenario/machines/spec.
 import { readValue } from '../../../../sim/engine/scenario/notation/source.ts';
 import { parseSeed } from '../../../../sim/engine/search/seed.ts';
 import { clientOn } from '../../../../sim/http/client/on-machine.ts';
+import { withPlugins } from '../../../../sim/sweep/load/plugins.ts';
 import { raceMethodOf } from '../../../../web/races/method.ts';
-import type { RaceControls } from '../../../../web/races/options.ts';
+import type { WebControls, WebHooks } from '../../../../web/races/options.ts';
 import { totalOf } from '../../../../web/races/outcomes.ts';
 import { withPremiseOf } from '../../../../web/races/premise.ts';
 import { raceCoveragesOf } from '../../../../web/races/results.ts';
@@ -20,8 +21,11 @@ import { runExperiments, testedSystem, withOneAtATime } from '../../../../web/ra
 import type { TestedSystem } from '../../../../web/races/system.ts';
 import { steadyScenario } from '../../../../web/races/system.ts';
 import { unprovenByExperiments } from '../../../../web/races/unproven.ts';
+import { resultsOf } from '../../../races/results.ts';
 import { MemoryBench } from './bench.ts';
 import type { Service } from './steps.ts';
+
+const builtIn = await withPlugins(core);
 
 /** A scenario with the program `api`. Any other key belongs to its workload. */
 export interface Setting {
@@ -89,9 +93,14 @@ export function systemOf(service: Service, setting: Setting): TestedSystem {
 }
 
 /** Works through the agenda until something damages data. Unlike a real sweep, it has no random runs. */
-export async function sweepOf(service: Service, setting: Setting, controls: RaceControls = {}) {
+export async function sweepOf(service: Service, setting: Setting, controls: WebControls = {}) {
   const { scenario, catalogue } = parsed(written(setting));
-  const options = { openBench: benchFor(service), agendas: new WeakMap(), stopsAtDamage: true, ...controls };
+  const options = {
+    openBench: benchFor(service),
+    methodCache: new WeakMap(),
+    stopsAtDamage: true,
+    ...controls,
+  };
   const outcomes: Outcome[] = [];
   const isDamaged = ({ violations }: Outcome) => violations[0]?.cause?.severity === 'data';
   do
@@ -118,7 +127,7 @@ export async function sweepOf(service: Service, setting: Setting, controls: Race
     scenario,
     outcomes,
     coverage: raceCoveragesOf(outcomes)[0]!,
-    notCompared: outcomes.flatMap(({ methodResults }) => methodResults!.notCompared ?? []),
+    notCompared: outcomes.flatMap((outcome) => resultsOf(outcome).notCompared ?? []),
   };
 }
 
@@ -153,7 +162,7 @@ export function randomRunOf(
     seed: parseSeed('1+random'),
     catalogue,
     pump: pumpUntil(stopsAt, onActivity).stopping,
-    options: { openBench: benchFor(service) },
+    options: { openBench: benchFor(service) } as WebHooks,
     async runWorld(watch) {
       watch?.(run);
       return totalOf('1+random', []);
@@ -167,7 +176,7 @@ export async function seedOf(
   service: Service,
   setting: Setting,
   stopsAt = /$^/,
-  controls: RaceControls = {},
+  controls: WebControls = {},
 ) {
   const { scenario, catalogue } = parsed(written(setting));
   const { activities, stopping } = pumpUntil(stopsAt);

@@ -2,14 +2,16 @@
 
 import { describe, expect, test } from 'vitest';
 import type { Result } from '../../../../reports/result.ts';
+import { passes } from '../../../../web/end-states.ts';
 import { endStateSummaries } from '../../../../web/reports/end-states.ts';
 import { progressLines } from '../../../../web/reports/progress.ts';
-import { passes } from '../../../../web/end-states.ts';
+import { resultsOf } from '../../../races/results.ts';
 import { describePairs } from '../memory/pairs.ts';
 import type { Reply, Service, Steps } from '../memory/steps.ts';
 import { increment, read, send, sleep, spawn, update, write } from '../memory/steps.ts';
 import { type Setting, seedOf, sweepOf } from '../memory/sweep.ts';
 import { StepFailed } from '../memory/world.ts';
+import '../../../install.ts';
 
 /** The service takes one order. Its worker looks at the status of that order, and goes on after any error unless it is fragile. */
 const shop =
@@ -335,7 +337,7 @@ describe('a compensation', () => {
       for (const step of steps) yield* step();
     });
     const { outcomes } = await sweepOf(service, crashing);
-    const [table] = outcomes.flatMap(({ methodResults }) => methodResults!.endStates ?? []);
+    const [table] = outcomes.flatMap((outcome) => resultsOf(outcome).endStates ?? []);
     return table!.states.flatMap(({ verdict, effects, faults }) =>
       passes(verdict)
         ? []
@@ -389,7 +391,7 @@ test('a write without background work or calls is not followed', async () => {
     },
   });
   const { outcomes, coverage } = await sweepOf(service, crashing);
-  expect([outcomes[0]!.methodResults!.endStates, coverage.faults > 0]).toEqual([undefined, true]);
+  expect([resultsOf(outcomes[0]!).endStates, coverage.faults > 0]).toEqual([undefined, true]);
 });
 
 describe('a search that is stopped', () => {
@@ -400,7 +402,7 @@ describe('a search that is stopped', () => {
 
   test('has confirmed the bad states so far, and says how many faults remain', async () => {
     const { outcome } = await seedOf('1', forgetful, crashing, /if api crashes after "write db\/parcel"/);
-    const [table] = outcome.methodResults!.endStates!;
+    const [table] = resultsOf(outcome).endStates!;
     expect([outcome.verdict, outcome.isCutShort]).toEqual(['failed', true]);
     expect(table!.states.map(({ finding }) => finding)).toContain(outcome.violations[0]!.cause!.name);
     expect(table!.remaining).toEqual({ stage: 'once', faults: expect.toSatisfy((count) => count > 0) });
@@ -415,7 +417,7 @@ describe('a search that is stopped', () => {
       ...crashing,
       requests: { order: 'POST /', reorder: 'POST /again' },
     });
-    expect(outcomes[0]!.methodResults!.endStates).toHaveLength(1);
+    expect(resultsOf(outcomes[0]!).endStates).toHaveLength(1);
   });
 
   test('keeps a state that it had no time to confirm, but does not fail because of it', async () => {
@@ -425,7 +427,7 @@ describe('a search that is stopped', () => {
       crashing,
       /if api crashes after "write db\/order" \(no. 2/,
     );
-    const { endStates, progress } = outcome.methodResults!;
+    const { endStates, progress } = resultsOf(outcome);
     expect(outcome.violations).toEqual([]);
     expect(progress!.unconfirmed).toEqual([endStates![0]!.states.at(-1)!.finding]);
     const [summary] = endStateSummaries({
@@ -470,7 +472,7 @@ describe('a search for end states that has to wait for collisions', () => {
       tables: endStateSummaries(result),
       progress: progressLines(result).join('\n'),
       faults: activities.filter((text) => text.startsWith('following order if')),
-      counted: outcome.methodResults!.raceCoverage?.faults,
+      counted: resultsOf(outcome).raceCoverage?.faults,
     };
   }
 
@@ -489,7 +491,7 @@ describe('a search for end states that has to wait for collisions', () => {
 
   test('does not add its later runs to the table of its first faults', async () => {
     const { outcome } = await seedOf('1', service, setting, /$^/, { hasBudget: true });
-    expect(outcome.methodResults!.endStates!.find(({ isOpening }) => isOpening)!.runs.once).toBe(12);
+    expect(resultsOf(outcome).endStates!.find(({ isOpening }) => isOpening)!.runs.once).toBe(12);
   });
 
   test('then goes on where it has left off, and ends with the same table', async () => {

@@ -78,7 +78,7 @@ function explained(
     },
   ).sort((left, right) => left.atUs - right.atUs);
   const pattern = patternOf(
-    { evidence: { type: 'end-state', state: { verdict }, steps } } as unknown as Violation,
+    { evidence: { type: 'web/end-state', state: { verdict }, steps } } as unknown as Violation,
     [],
   );
   return `${pattern}: ${steps.map(({ atUs, role }) => all[atUs]!.step + (role ? ` (${role})` : '')).join(', ')}`;

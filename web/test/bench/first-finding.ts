@@ -1,7 +1,7 @@
-/** `npm run bench -- first-finding`: how the processor time to the first finding grows with the number of routes. */
+/** `npm run bench:web -- first-finding`: how the processor time to the first finding grows with the number of routes. */
 import { writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { processorSeconds, sideBySide } from './processor-time.ts';
+import { processorSeconds, sideBySide } from '../../../test/bench/processor-time.ts';
 import { installedSubject } from './races.ts';
 
 const sizes = [30, 300];

@@ -1,7 +1,7 @@
-/** `npm run bench -- first-request`: the processor time in which `skerry run` gets the first response from a small service with Postgres. */
+/** `npm run bench:web -- first-request`: the processor time in which `skerry run` gets the first response from a small service with Postgres. */
 import { writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { processorSeconds, sideBySide } from './processor-time.ts';
+import { processorSeconds, sideBySide } from '../../../test/bench/processor-time.ts';
 import { installedSubject } from './races.ts';
 
 /** A capture that matches nothing ends the command at the first response. */

@@ -1,13 +1,13 @@
-/** `npm run bench -- races`: how many distinct interleavings `model: self` checks per second of processor time, and how long a race takes from the command to its report. */
+/** `npm run bench:web -- races`: how many distinct interleavings `model: self` checks per second of processor time, and how long a race takes from the command to its report. */
 
 import { execFileSync } from 'node:child_process';
 import { cpSync, existsSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import type { Operation } from '../../sim/check/index.ts';
-import type { RaceResults } from '../../web/races/results.ts';
-import { processorSeconds, sideBySide } from './processor-time.ts';
+import type { Operation } from '../../../sim/check/index.ts';
+import { processorSeconds, sideBySide } from '../../../test/bench/processor-time.ts';
+import type { RaceResults } from '../../races/results.ts';
 
-type Skerry = typeof import('../../sim/main.ts');
+type Skerry = typeof import('../../../sim/main.ts');
 
 /** The subjects have packages of their own, which are installed in this copy of them. */
 const folder = resolve('.skerry/speed');
@@ -66,7 +66,7 @@ async function countInterleavings(build: string): Promise<number> {
   const parts = (await sweep(loading.loaded, { seeds: ['1'], whole: { seeds: ['1'] } })).outcomes.flatMap(
     (outcome) => {
       // Older builds have these results in the outcome itself.
-      const { raceCoverage } = outcome.methodResults ?? (outcome as RaceResults);
+      const { raceCoverage } = (outcome.methodResults ?? outcome) as RaceResults;
       return raceCoverage?.parts ? raceCoverage : [];
     },
   );

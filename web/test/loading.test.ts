@@ -1,0 +1,35 @@
+/** When the plug-in is loaded, and what it adds then. */
+
+import { expect, test } from 'vitest';
+import { catalogue } from '../../scenarios/catalogue.ts';
+import { parseDraft, programsOf } from '../../sim/engine/index.ts';
+import { readValue } from '../../sim/engine/scenario/notation/source.ts';
+import { withPlugins } from '../../sim/sweep/load/plugins.ts';
+
+const requests = { a: 'GET http://api/' };
+const draftOf = (keys: object) => readValue({ machines: { api: './api.js' }, ...keys }, 'service');
+const catalogueFor = (keys: object) => withPlugins(catalogue, programsOf(draftOf(keys), catalogue));
+
+test.each([
+  [true, { workload: { requests, model: 'self' } }],
+  [true, { protocol: 'raft', workload: { model: 'self' } }],
+  [true, { workload: { requests }, invariants: { balanced: './balanced.js' } }],
+  [false, { workload: { requests } }],
+  [false, { workload: { requests, model: 'kv' } }],
+  [false, { protocol: 'raft' }],
+])('whether the plug-in is loaded is %s for %j', async (isLoaded, keys) => {
+  expect((await catalogueFor(keys)).checks.has('serial-equivalence')).toBe(isLoaded);
+});
+
+test('a key of model: self without that model is reported where it is', async () => {
+  const keys = { workload: { requests, ignore: ['x'] } };
+  expect(parseDraft(draftOf(keys), { catalogue: await catalogueFor(keys) })).toMatchObject({
+    problems: [{ path: 'workload.ignore', hint: 'write model: self' }],
+  });
+});
+
+test('a catalogue without the plug-in refuses model: self', () => {
+  expect(parseDraft(draftOf({ workload: { requests, model: 'self' } }), { catalogue })).toMatchObject({
+    problems: [{ path: 'workload.model', code: 'unsupported' }],
+  });
+});
