@@ -1,10 +1,10 @@
 /** What a plug-in can add to reports. Each hook only speaks up about the plug-in's own data. */
 
-import type { PluginData } from '../sim/check/evidence.ts';
 import type {
   CounterexampleStep,
   DataStore,
   Operation,
+  PluginData,
   SweepReason,
   TraceEventOf,
   Violation,

@@ -2,6 +2,7 @@
  * The rules of the architecture: which layer may import which, what portable code may use, and where state may live.
  * Each rule is a function of a file's path and text, and is itself tested with a violation.
  */
+
 import { readFileSync } from 'node:fs';
 import { join, posix } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -9,6 +10,7 @@ import ts from 'typescript';
 import { describe, expect, test } from 'vitest';
 import { filesIn } from '../sim/platform/program-hash.ts';
 import { each, isNameOfSomething, lineOf, namesDeclaredIn, type Source, sourceOf } from './house/source.ts';
+import { plugins } from './plugins.ts';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
 
@@ -46,7 +48,6 @@ const engine = ['kernel', 'world', 'scenario', 'verdict', 'run', 'search', 'expl
 const sandbox = ['guards', 'modules', 'threads'].map((name) => `sim/sandbox/${name}`);
 /** Each of these may import anything except those that follow it. */
 const topLayers = [
-  'web/routes',
   'sim/sweep/findings',
   'sim/sweep/load',
   'sim/sweep/pages',
@@ -76,6 +77,34 @@ const portable = (name: string, mayImport: string[], mayImportTypes?: string[]) 
   layerAt(name, true, mayImport, mayImportTypes);
 const onNode = (name: string, mayImport: string[], mayImportTypes?: string[]) =>
   layerAt(name, false, ['node:', 'sim/platform', ...mayImport], mayImportTypes);
+
+/** The one file that names plug-ins, and those that ask it for them. This is the only import that goes upwards. */
+const registry = 'sim/plugins.ts';
+const asksPlugins = ['sim/cli/plugins.ts', 'sim/sweep/load/plugins.ts'];
+
+const inPlugins = (paths: string): RegExp[] =>
+  plugins.map((folder) => new RegExp(`^${folder}/(?!test/)(${paths})`));
+const portableApi = ['plugin-api/engine.ts', 'plugin-api/reports.ts'];
+const pluginLayers: readonly Layer[] = [
+  {
+    name: 'search of plug-ins',
+    at: inPlugins('races/|explain/|(catalogue|end-states|evidence|violations|routes/tested-routes)\\.ts'),
+    mayImport: [...portableApi, 'zod'],
+    isPortable: true,
+  },
+  {
+    name: 'reports of plug-ins',
+    at: inPlugins('reports/|page/|try/report'),
+    mayImport: [...portableApi, 'search of plug-ins', 'reports/page/plugin.ts', 'preact'],
+    isPortable: true,
+  },
+  {
+    name: 'plug-ins',
+    at: inPlugins(''),
+    mayImport: ['plugin-api', 'search of plug-ins', 'reports of plug-ins', 'packages'],
+    isPortable: false,
+  },
+];
 
 /** A file belongs to the first layer that contains its path. */
 const layers: readonly Layer[] = [
@@ -218,13 +247,8 @@ const layers: readonly Layer[] = [
   ]),
 
   {
-    name: 'data of web',
-    at: [
-      'web/end-states.ts',
-      'sim/http/evidence.ts',
-      'sim/http/serial-support.ts',
-      'web/routes/tested-routes.ts',
-    ],
+    name: 'data of sim/http',
+    at: ['sim/http/evidence.ts', 'sim/http/serial-support.ts'],
     mayImport: [],
     mayImportTypes: ['sim/check', 'protocols/host.ts'],
     isPortable: true,
@@ -233,8 +257,8 @@ const layers: readonly Layer[] = [
   {
     name: 'sim/http on Node',
     at: [
-      /^sim\/web\/http\/client\/(connections|fetch|local-steps|on-machine)\.ts$/,
-      /^sim\/web\/http\/servers\/(?!notation)/,
+      /^sim\/http\/client\/(connections|fetch|local-steps|on-machine)\.ts$/,
+      /^sim\/http\/servers\/(?!notation)/,
     ],
     mayImport: [
       ...['jws', 'letterparser', 'node:'],
@@ -250,6 +274,25 @@ const layers: readonly Layer[] = [
     mayImportTypes: ['sim/engine/world', 'protocols/host.ts'],
     isPortable: false,
   },
+  portable('sim/http/judging', [
+    ...engine,
+    'sim/check',
+    'sim/programs/requests.ts',
+    'data of sim/http',
+    'sim/http/forwarding.ts',
+  ]),
+  portable('sim/http/explain', [...engine, 'sim/check', 'data of sim/http']),
+  {
+    name: 'the module of sim/http',
+    at: ['sim/http/index.ts', 'sim/http/plugin.ts', 'sim/http/additions.ts'],
+    mayImport: ['sim/http', 'sim/http/judging', 'sim/http/explain'],
+    mayImportTypes: ['sim/engine', 'sim/engine/explain', 'data of sim/http'],
+    isPortable: true,
+  },
+  {
+    ...layerAt('sim/http/routes', false, ['*']),
+    never: [...topLayers, 'sim/main.ts', 'sim/cli', ...outsideSkerry],
+  },
   portable(
     'sim/http',
     [
@@ -257,7 +300,7 @@ const layers: readonly Layer[] = [
       'sim/engine/scenario',
       'sim/programs/open-requests.ts',
       'sim/programs/requests.ts',
-      'data of web',
+      'data of sim/http',
       ...interfaces,
       'protocols/assert.ts',
       'protocols/building-blocks/hash.ts',
@@ -266,26 +309,6 @@ const layers: readonly Layer[] = [
     ],
     ['sim/engine/world/programs/process-host.ts'],
   ),
-  portable('sim/http/judging', [
-    ...engine,
-    'sim/check',
-    'sim/programs/requests.ts',
-    'data of web',
-    'sim/http/forwarding.ts',
-  ]),
-  portable('web/explain', [...engine, 'sim/check', 'data of web']),
-  portable(
-    'web/races',
-    [...engine, 'sim/check', 'sim/programs/requests.ts', 'data of web', 'sim/http/judging', 'zod'],
-    interfaces,
-  ),
-  {
-    name: 'the plug-in of web',
-    at: ['web/plugin.ts', 'sim/http/additions.ts', 'web/index.ts'],
-    mayImport: ['sim/http/judging', 'web/explain', 'web/races'],
-    mayImportTypes: ['sim/engine', 'data of web', 'sim/http'],
-    isPortable: true,
-  },
 
   portable('sim/sweep/extends.ts', ['sim/check/plain.ts', 'sim/engine/scenario']),
   ...topLayers.map(
@@ -311,8 +334,6 @@ const layers: readonly Layer[] = [
       'protocols',
       'sim/check',
       'sim/http/index.ts',
-      'web/plugin.ts',
-      'sim/http/evidence.ts',
       'sim/programs/functions',
       'sim/engine/verdict/excuses.ts',
       'sim/engine/verdict/programming-errors.ts',
@@ -355,7 +376,7 @@ const layers: readonly Layer[] = [
       ],
       ...['preact', 'preact/hooks'],
     ],
-    mayImportTypes: ['sim/engine', 'web/index.ts'],
+    mayImportTypes: ['sim/engine', 'data of sim/http', 'sim/http/explain'],
     isPortable: false,
   },
   portable(
@@ -380,10 +401,7 @@ const layers: readonly Layer[] = [
       'sim/engine/verdict/fatal-errors.ts',
       'sim/engine/verdict/reason.ts',
       'sim/engine/search/undelivered.ts',
-      'web/end-states.ts',
-      'web/races/progress.ts',
-      'web/races/results.ts',
-      'web/races/symptoms.ts',
+      'sim/engine/search/timings.ts',
       'sim/engine/source-location.ts',
       'sim/engine/run/observing/exposed.ts',
       'sim/engine/scenario/cluster.ts',
@@ -396,11 +414,17 @@ const layers: readonly Layer[] = [
       'sim/engine/scenario/machines/spec.ts',
       'sim/engine/scenario/standby-checks.ts',
     ],
-    mayImportTypes: ['sim/engine', 'web/index.ts'],
+    mayImportTypes: ['sim/engine', 'data of sim/http', 'sim/http/explain'],
     isPortable: true,
   },
-  { name: 'test', at: ['test/'], mayImport: ['*'], isPortable: false },
+  layerAt(registry, false, ['plug-ins']),
+  { ...layerAt('plugin-api', false, ['*']), never: outsideSkerry },
+  ...(plugins.length === 0 ? [] : pluginLayers),
+  { name: 'test', at: ['test/', /^\w+\/test\//], mayImport: ['*'], isPortable: false },
 ];
+
+const isOfPlugins = (path: string): boolean =>
+  path === registry || ['plugin-api', ...plugins].some((folder) => path.startsWith(`${folder}/`));
 
 const layerOf = (path: string): Layer | undefined =>
   layers.find(({ at }) =>
@@ -425,9 +449,12 @@ const importsWhatItMay: Rule = (source) => {
       allowed === target ||
       (allowed === 'packages' && !specifier.startsWith('.')) ||
       (allowed === 'node:' && target.startsWith('node:')) ||
-      (allowed === '*' && layer.never?.includes(other?.name ?? '') !== true);
+      (allowed === '*' &&
+        layer.never?.includes(other?.name ?? '') !== true &&
+        (layer.name === 'test' || !isOfPlugins(target)));
     const isAllowed =
       (other !== undefined && layer === other) ||
+      (target === registry && asksPlugins.includes(path)) ||
       (target === 'sim/engine/source-location.ts' && path.startsWith('sim/')) ||
       layer.mayImport.some(fits) ||
       (isType && (layer.mayImportTypes ?? []).some(fits));
@@ -471,7 +498,7 @@ const touchesNothingReal: Rule = ({ path, tree }) => {
 
 /** Nothing depends on what differs between versions, engines or locales. */
 const computesTheSameEverywhere: Rule = ({ path, tree }) => {
-  if (path.startsWith('test/') || /^sim\/cli\/(?!real|histories)/.test(path)) return [];
+  if (layerOf(path)?.name === 'test' || /^sim\/cli\/(?!real|histories)/.test(path)) return [];
   const complaints: string[] = [];
   const complain = (node: ts.Node, what: string) =>
     complaints.push(`${path}:${lineOf(tree, node)}: ${what} is not the same everywhere`);
@@ -493,6 +520,8 @@ const computesTheSameEverywhere: Rule = ({ path, tree }) => {
 const keepsNothing: Rule = ({ path, tree }) => {
   const layer = layerOf(path);
   if (layer?.isPortable !== true && layer?.name !== 'protocols on Node') return [];
+  // A plug-in adds its words once, when it is loaded. They never change a run.
+  if (path === 'reports/plugin.ts') return [];
   return tree.statements.filter(ts.isVariableStatement).flatMap(({ declarationList: list }) => {
     const isConstant = (list.flags & ts.NodeFlags.Const) !== 0;
     return list.declarations
@@ -541,11 +570,11 @@ const readsForeignErrors = [
 ];
 /** Rewording a message must not change what the program does. */
 const readsNoSentences: Rule = ({ path, tree }) => {
-  if (['test', 'reports'].includes(layerOf(path)?.name ?? '')) return [];
+  if (['test', 'reports', 'reports of plug-ins'].includes(layerOf(path)?.name ?? '')) return [];
   // The learner has nothing to go by but the responses of other people's services.
   if (
     readsForeignErrors.includes(path) ||
-    /^sim\/init\/(learn\/(requests\/|sign-in\/|learner)|cluster\/meanings)/.test(path)
+    /^\w+\/init\/(learn\/(requests\/|sign-in\/|learner)|cluster\/meanings)/.test(path)
   )
     return [];
   const isSentence = (node: ts.Node): boolean =>
@@ -597,7 +626,7 @@ const isAnotherMeaning = (path: string, node: ts.Node): boolean =>
   (path.startsWith('sim/engine/world/sockets/') && /route/i.test(node.getText())) ||
   node.parent.getText() === 'Promise.race';
 
-/** What a request, a route or a race means is decided in `web`. The engine and the checkers only pass its results along. */
+/** What a request, a route or a race means is decided in `sim/http` or a plug-in. The engine and the checkers only pass its results along. */
 const knowsNothingOfWeb: Rule = ({ path, tree }) => {
   if (!/^sim\/(engine|check)\//.test(path)) return [];
   const isWebText = (text: string) =>
@@ -612,7 +641,9 @@ const knowsNothingOfWeb: Rule = ({ path, tree }) => {
       : (ts.isMemberName(node) || ts.isLiteralExpression(node) || ts.isTemplateLiteralToken(node)) &&
         isWebText(node.text);
     if (isWeb && !isAnotherMeaning(path, node))
-      complaints.push(`${path}:${lineOf(tree, node)}: ${node.getText(tree)} belongs in web`);
+      complaints.push(
+        `${path}:${lineOf(tree, node)}: ${node.getText(tree)} belongs in sim/http or a plug-in`,
+      );
   });
   return complaints;
 };
@@ -620,7 +651,7 @@ const knowsNothingOfWeb: Rule = ({ path, tree }) => {
 /** Fields of the same name mean different things in different protocols. Only users select by them, in systems of their own. */
 const selectsViewsByKind: Rule = ({ path, tree }) => {
   if (
-    path.startsWith('test/') ||
+    layerOf(path)?.name === 'test' ||
     path === 'sim/check/invariants/selector.ts' ||
     layerOf(path)?.name === 'example programs'
   )
@@ -659,7 +690,8 @@ const layerGraph = (sources: readonly Source[]): Graph =>
 
 /** The graph of the top-level folders, in which each folder of `sim`, and the page of `reports`, stands by itself. */
 function folderGraph(sources: readonly Source[]): Graph {
-  const folderOf = (path: string) => /^(sim\/[^/]+|reports\/page|[^/]+)/.exec(path)![1]!;
+  const folderOf = (path: string) =>
+    layerOf(path)?.name === 'test' ? 'test' : /^(sim\/[^/]+|reports\/page|[^/]+)/.exec(path)![1]!;
   const graph = new Map<string, string[]>();
   for (const { path, imports } of sources) {
     const targets = imports.map(({ target }) => folderOf(target));
@@ -699,10 +731,11 @@ function cyclesIn(graph: Graph): string[][] {
 
 async function allSources(): Promise<Source[]> {
   const sources: Source[] = [];
-  for (const folder of ['protocols', 'sim', 'scenarios', 'reports', 'test']) {
+  for (const folder of ['protocols', 'sim', 'scenarios', 'reports', 'plugin-api', 'test', ...plugins]) {
     for (const path of await filesIn(`${folder}/`)) {
       // Prisma writes its client next to the program that uses it.
-      if (!/(?<!\.d)\.tsx?$/.test(path) || path.includes('/generated/')) continue;
+      if (!/(?<!\.d)\.tsx?$/.test(path) || path.includes('/generated/') || /^\w+\/examples\//.test(path))
+        continue;
       sources.push(sourceOf(path, readFileSync(join(root, path), 'utf8')));
     }
   }
@@ -711,6 +744,7 @@ async function allSources(): Promise<Source[]> {
 
 describe('the source code', async () => {
   const sources = await allSources();
+  const downwards = sources.filter(({ path }) => path !== registry);
 
   test('has files in every layer', () => {
     const used = new Set(sources.map(({ path }) => layerOf(path)?.name));
@@ -721,16 +755,23 @@ describe('the source code', async () => {
     expect(sources.flatMap(rule)).toEqual([]);
   });
 
+  test('has no plug-in that extends a module by declaration merging', () => {
+    const merging = sources.filter(
+      ({ path, tree }) => isOfPlugins(path) && tree.statements.some(ts.isModuleDeclaration),
+    );
+    expect(merging.map(({ path }) => path)).toEqual([]);
+  });
+
   test('no two layers import each other, even indirectly', () => {
-    expect(cyclesIn(layerGraph(sources))).toEqual([]);
+    expect(cyclesIn(layerGraph(downwards))).toEqual([]);
   });
 
   test('no two folders of sim import each other, even indirectly', () => {
-    expect(cyclesIn(folderGraph(sources))).toEqual([]);
+    expect(cyclesIn(folderGraph(downwards))).toEqual([]);
   });
 
   test('no two files import each other, even indirectly', () => {
-    expect(cyclesIn(fileGraph(sources))).toEqual([]);
+    expect(cyclesIn(fileGraph(downwards))).toEqual([]);
   });
 });
 
@@ -755,7 +796,7 @@ describe('each rule detects violations', () => {
     ['sim/engine/scenario/x.ts', 'sim/engine/run/outcome.ts'],
     ['sim/engine/run/x.ts', 'sim/engine/search/sweep-result.ts'],
     ['sim/engine/run/x.ts', 'sim/http/responses/classify.ts'],
-    ['sim/engine/search/x.ts', 'web/races/run.ts'],
+    ['sim/engine/search/x.ts', 'sim/http/plugin.ts'],
     ['sim/engine/search/x.ts', 'scenarios/catalogue.ts'],
     ['sim/sandbox/guards/x.ts', 'sim/sandbox/modules/loader.ts'],
     ['sim/sandbox/harness/x.ts', 'sim/programs/process/process.ts'],
@@ -862,7 +903,7 @@ describe('each rule detects violations', () => {
     'names.push(task.route);',
     "if (name === 'http/request') skip();",
   ])('knowledge of the web: %s', (text) => {
-    expect(verdict(knowsNothingOfWeb, 'sim/check/x.ts', text)).toContain('belongs in web');
+    expect(verdict(knowsNothingOfWeb, 'sim/check/x.ts', text)).toContain('belongs in sim/http or a plug-in');
     expect(verdict(knowsNothingOfWeb, 'sim/http/x.ts', text)).toBe('');
   });
 

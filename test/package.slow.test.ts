@@ -1,4 +1,5 @@
 /** The packed package, installed by npm, pnpm and yarn in projects with other packages. These tests need the npm registry. */
+
 import { execFile } from 'node:child_process';
 import { mkdir, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -7,6 +8,7 @@ import { fileURLToPath } from 'node:url';
 import { publint } from 'publint';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { nodeOfVersion } from './node-versions.ts';
+import { plugins } from './plugins.ts';
 import { isRelease } from './release.ts';
 import { commandsOf, fencesOf, fits, shape, writeFences } from './reports/fences.ts';
 
@@ -168,10 +170,10 @@ describe('in an empty project', () => {
       expect(files).toContain(join('sim', 'programs', 'databases', name));
     // Examples and starters are there to be copied.
     expect(
-      files.filter((name) => /^(?!examples|sim.init.protocol.starters).*(?<!\.d)\.ts$/.test(name)),
+      files.filter((name) => /^(?!(\w+.)?examples|sim.init.protocol.starters).*(?<!\.d)\.ts$/.test(name)),
     ).toEqual([]);
-    for (const name of ['services/agents.md', 'services/patterns.md'])
-      expect(files).toContain(join('docs', name));
+    expect(files).toContain(join('docs', 'guides', 'machines.md'));
+    for (const plugin of plugins) expect(files).toContain(join(plugin, 'docs', 'patterns.md'));
     expect(files).toContain(join('scenarios', 'raft', 'partition.yaml'));
   });
 

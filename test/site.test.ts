@@ -125,7 +125,7 @@ describe.skipIf(!isBuilt || browserPath === undefined)(
       await page.getByRole('searchbox').fill('rolling deployment');
       await page.locator('a.result[href*="machines"]').first().click();
       await page.locator('h1', { hasText: 'machines' }).waitFor();
-      expect(page.url()).toContain('docs/services/machines.html');
+      expect(page.url()).toContain('docs/guides/machines.html');
     });
 
     test('a link that is copied from the playground shows someone else the same run at the same time', async () => {

@@ -43,7 +43,7 @@ function skerry(command, expectedStatus = 0) {
 }
 
 mkdirSync(folder);
-const quickStart = readFileSync(join(root, 'docs/services/quick-start.md'), 'utf8');
+const quickStart = readFileSync(join(root, 'web/docs/quick-start.md'), 'utf8');
 for (const [, file, body] of quickStart.matchAll(/^```(?:js|sql) file=(\S+)\n(.*?)^```$/gms))
   writeFileSync(join(folder, file), body);
 writeFileSync(join(folder, 'package.json'), '{ "type": "module" }');
@@ -73,7 +73,7 @@ for (const colorScheme of ['light', 'dark']) {
   await rest.evaluateAll((elements) => {
     for (const element of elements) element.remove();
   });
-  await view.screenshot({ path: join(root, `docs/images/race-${colorScheme}.png`), fullPage: true });
+  await view.screenshot({ path: join(root, `web/docs/images/race-${colorScheme}.png`), fullPage: true });
 }
 
 // The diagram of a failure.

@@ -1,24 +1,33 @@
 /** Targeted tests: given requests collide in every way, on the machines and with the logins of a scenario. */
 
 import { isDeepStrictEqual } from 'node:util';
-import { hintFor } from '../sim/check/names/nearest.ts';
-import { propertiesOf } from '../sim/check/plain.ts';
-import { clientIds } from '../sim/engine/scenario/hosts.ts';
-import { postgresPrimaries } from '../sim/engine/scenario/invariants.ts';
-import { workloadOf } from '../sim/engine/scenario/notation/workload-model.ts';
-import type { FullStep, RequestSettings, SetUpStep } from '../sim/http/requests/notation.ts';
-import { stepsIn } from '../sim/http/requests/notation.ts';
-import { type Flow, planRequests, type RequestPlan } from '../sim/http/requests/plan.ts';
-import { masked } from '../sim/programs/secrets/secrets.ts';
-import { ModuleError } from '../sim/sandbox/modules/module-error.ts';
-import { readDraft } from '../sim/sweep/load/drafts.ts';
-import type { Loaded } from '../sim/sweep/load/load.ts';
-import { errorLike, SimulationError } from '../sim/testing/check.ts';
-import { callingLocation, type TestLocation } from '../sim/testing/commands.ts';
-import { ScenarioError } from '../sim/testing/input.ts';
-import { checkOptionNames } from '../sim/testing/option-names.ts';
-import { runTest, type TestOptions } from '../sim/testing/run-test.ts';
-import { loadForTest } from '../sim/testing/test-inputs.ts';
+import {
+  callingLocation,
+  checkOptionNames,
+  errorLike,
+  loadForTest,
+  runTest,
+  ScenarioError,
+  SimulationError,
+  type TestLocation,
+  type TestOptions,
+} from '../plugin-api/commands.ts';
+import {
+  clientIds,
+  type Flow,
+  type FullStep,
+  hintFor,
+  planRequests,
+  postgresPrimaries,
+  propertiesOf,
+  type RequestPlan,
+  type RequestSettings,
+  type SetUpStep,
+  stepsIn,
+  workloadOf,
+} from '../plugin-api/engine.ts';
+import { ModuleError, masked } from '../plugin-api/node.ts';
+import { type Loaded, readDraft } from '../plugin-api/sweep.ts';
 import { Moves } from '../web/races/moves.ts';
 import type { Call } from '../web/races/observation.ts';
 import type { TargetedTest } from '../web/races/targeted-test.ts';

@@ -1,7 +1,7 @@
 /** What the simulator knows of the plug-in for web services before it needs it. Everything else is loaded on use. */
 
-import type { CommandPlugin } from '../sim/cli/plugins.ts';
-import type { LoadablePlugin } from '../sim/sweep/load/plugins.ts';
+import type { CommandPlugin } from '../plugin-api/commands.ts';
+import type { LoadablePlugin } from '../plugin-api/sweep.ts';
 
 /** The keys of `workload` that only the race finder reads. Without `model: self`, it explains that they need that. */
 const workloadKeys = ['experiment', 'rounds', 'consistency', 'ignore'];

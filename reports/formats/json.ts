@@ -2,6 +2,7 @@
 
 import type {
   Finding,
+  MethodResults,
   Nondeterminism,
   Outcome,
   RunReason,
@@ -12,7 +13,6 @@ import type {
   SweepReason,
   Violation,
 } from '../../sim/engine/index.ts';
-import type { MethodResults } from '../../sim/engine/run/outcome.ts';
 import { type FailureGroup, groupFailures } from '../groups.ts';
 import {
   expectedIn,

@@ -1,7 +1,13 @@
 /** What a page contains, as JSON. The page turns it into words and pictures with the same code as all other reports. */
 
-import type { PluginData } from '../../sim/check/evidence.ts';
-import type { Outcome, RunReason, SweepReason, TraceEvent, Violation } from '../../sim/engine/index.ts';
+import type {
+  Outcome,
+  PluginData,
+  RunReason,
+  SweepReason,
+  TraceEvent,
+  Violation,
+} from '../../sim/engine/index.ts';
 import type { CheckReport } from '../commands/check.ts';
 import type { JsonFinding, JsonSweep } from '../formats/json.ts';
 import type { FailureGroup } from '../groups.ts';

@@ -1,7 +1,9 @@
 /** What a plug-in can add to the page. The build makes the page call `addViews` of its `page/index.tsx` first. */
 
 import type { ComponentChildren } from 'preact';
-import type { PluginData } from '../../sim/check/evidence.ts';
+import type { PluginData } from '../../sim/engine/index.ts';
+
+export { CommandLine } from './text.tsx';
 
 export interface PagePlugin {
   /** The sections for `RequestTable.comparison`: above the requests, and below their code. */

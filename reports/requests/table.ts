@@ -1,9 +1,9 @@
 /** A counterexample organised by request. The terminal and the page both render this model, each in its own way. */
 
-import type { PluginData } from '../../sim/check/evidence.ts';
 import type {
   CounterexampleStep,
   Operation,
+  PluginData,
   SourceLocation,
   TraceEvent,
   TraceEventOf,

@@ -1,7 +1,6 @@
 /** Why a verdict is inconclusive or unexpected, in words. */
 
-import type { PluginData } from '../../sim/check/evidence.ts';
-import type { RunReason, SweepReason, UndeliveredMessage } from '../../sim/engine/index.ts';
+import type { PluginData, RunReason, SweepReason, UndeliveredMessage } from '../../sim/engine/index.ts';
 import { locationText } from '../../sim/engine/source-location.ts';
 import { counted, duration, grouped, moment, percent, virtual } from '../numbers.ts';
 import { askPlugins } from '../plugin.ts';

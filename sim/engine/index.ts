@@ -3,6 +3,7 @@ export type { Value } from '../../protocols/clients.ts';
 export type { Ratio } from '../../protocols/host.ts';
 export type { OptionTable, OptionValues } from '../../protocols/options.ts';
 export type { Assumptions, Protocol } from '../../protocols/protocol.ts';
+export type { PluginData } from '../check/evidence.ts';
 export * from '../check/index.ts';
 export type { CounterexampleStep, StatementRole } from './explain/candidates.ts';
 export {
@@ -14,6 +15,7 @@ export type * from './explain/steps.ts';
 export { Choices } from './kernel/choices.ts';
 export type { Outage, OutageSubject } from './run/observing/outages.ts';
 export type { Tap } from './run/observing/tap.ts';
+export type { MethodResults } from './run/outcome.ts';
 export * from './run/outcome.ts';
 export type { HistoryStep, PlanDifference } from './run/plan.ts';
 export * from './scenario/catalogue/catalogue.ts';

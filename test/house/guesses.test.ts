@@ -1,17 +1,18 @@
 /** The code that starts and learns a service guesses from words in one place only: the table in `sim/http/guesses.ts`. */
+
 import { readFileSync } from 'node:fs';
 import ts from 'typescript';
 import { expect, test } from 'vitest';
 import { filesIn } from '../../sim/platform/program-hash.ts';
+import { plugins } from '../plugins.ts';
 import { each, lineOf, type Source, sourceOf } from './source.ts';
 
 const folders = [
-  'web/init/learn/',
-  'web/routes/',
+  'sim/http/routes/',
   'sim/init/reading/',
   'sim/init/stack/',
-  'web/init/draft/',
   'sim/cli/init/',
+  ...plugins.flatMap((folder) => [`${folder}/init/`, `${folder}/routes/`]),
 ];
 
 /** Facts about named frameworks and packages, and the rules for privacy, which nobody may switch off. */
@@ -21,7 +22,7 @@ const exemptFiles = [
   'reading/workspaces.ts',
   'reading/unsupported-stores.ts',
   'stack/signs.ts',
-  'reading/source-text.ts',
+  'init/source-text.ts',
 ];
 
 /** Constants and functions that list what a standard or a named tool defines, or what is private. */
@@ -82,7 +83,9 @@ function guessesIn({ path, tree }: Source): string[] {
       .match(/[a-z]{3,}/g);
     const word = words?.find((other) => !exemptWords.includes(other));
     if (word !== undefined && !ts.findAncestor(node, isExempt))
-      complaints.push(`${path}:${lineOf(tree, node)}: a guess about "${word}" belongs in sim/http/guesses.ts`);
+      complaints.push(
+        `${path}:${lineOf(tree, node)}: a guess about "${word}" belongs in sim/http/guesses.ts`,
+      );
   });
   return complaints;
 }

@@ -1,10 +1,12 @@
 /** What a newcomer relies on: few folders with a README each, a short overview, and an engine that stands by itself. */
+
 import { spawnSync } from 'node:child_process';
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { dirname, relative } from 'node:path';
 import { expect, test } from 'vitest';
 import { withSlashes } from '../../sim/platform/paths.ts';
 import { filesIn } from '../../sim/platform/program-hash.ts';
+import { plugins } from '../plugins.ts';
 
 const foldersIn = (folder: string): string[] =>
   readdirSync(folder, { withFileTypes: true }).flatMap((entry) => (entry.isDirectory() ? entry.name : []));
@@ -46,7 +48,11 @@ test('ARCHITECTURE.md has at most 1,200 words', () => {
 });
 
 test('the files and folders that the READMEs of the source code name exist', async () => {
-  const paths = (await Promise.all(['sim/', 'protocols/', 'reports/'].map(filesIn))).flat();
+  const paths = (
+    await Promise.all(
+      ['sim', 'protocols', 'reports', 'plugin-api', ...plugins].map((folder) => filesIn(`${folder}/`)),
+    )
+  ).flat();
   const pages = ['ARCHITECTURE.md', ...paths.filter((path) => path.endsWith('/README.md'))];
   const missing = pages.flatMap((page) =>
     [...readFileSync(page, 'utf8').matchAll(/`([\w./-]+(?:\.(?:tsx?|c|md)|\/))`|\]\(([\w./-]+)/g)]
@@ -63,7 +69,6 @@ test('each folder of tests belongs to a folder of the source, or tests skerry as
     'contract',
     'determinism',
     'endings',
-    'generated-services',
     'house',
     'packages',
     'probes',

@@ -2,22 +2,28 @@
  * The rules for names: a name must say what it stands for, and the name of an exported type must stand for one thing only.
  * Each rule is a function of source files, and is itself tested with a violation.
  */
+
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import ts from 'typescript';
 import { describe, expect, test } from 'vitest';
 import { filesIn } from '../../sim/platform/program-hash.ts';
+import { plugins } from '../plugins.ts';
 import { each, lineOf, type Source, sourceOf } from './source.ts';
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
 
-/** The TypeScript and JavaScript files below some folders, without the examples that need packages of their own. */
+const pluginFolders = plugins.map((folder) => `${folder}/`);
+
+/** The TypeScript and JavaScript files below some folders, without tests and the examples that need packages of their own. */
 async function sourcesIn(...folders: readonly string[]): Promise<Source[]> {
   const paths = await Promise.all(folders.map((folder) => filesIn(folder)));
   return paths
     .flat()
-    .filter((path) => /\.(tsx?|mjs)$/.test(path) && !path.startsWith('scenarios/packages/'))
+    .filter(
+      (path) => /\.(tsx?|mjs)$/.test(path) && !/^(scenarios\/packages|\w+\/(test|examples))\//.test(path),
+    )
     .map((path) => sourceOf(path, readFileSync(join(root, path), 'utf8')));
 }
 
@@ -67,7 +73,14 @@ function sharedTypeNames(sources: readonly Source[]): string[] {
 
 describe('nothing is called own or one', () => {
   test('in the source folders', async () => {
-    const sources = await sourcesIn('sim/', 'reports/', 'protocols/', 'scenarios/', 'tools/');
+    const sources = await sourcesIn(
+      'sim/',
+      'reports/',
+      'protocols/',
+      'scenarios/',
+      'tools/',
+      ...pluginFolders,
+    );
     expect(sources.map(({ path }) => path)).toEqual(
       expect.arrayContaining(['sim/main.ts', 'tools/build.mjs']),
     );
@@ -99,7 +112,7 @@ describe('nothing is called own or one', () => {
 
 describe('no two exported types share a name', () => {
   test('in sim and reports', async () => {
-    const sources = await sourcesIn('sim/', 'reports/');
+    const sources = await sourcesIn('sim/', 'reports/', ...pluginFolders);
     expect(sources.flatMap(exportedTypesOf)).toContain('Scenario');
     expect(sharedTypeNames(sources)).toEqual([]);
   });

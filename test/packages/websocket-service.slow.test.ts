@@ -1,5 +1,5 @@
 import { describe } from 'vitest';
-import { testService } from '../http/verdicts/services.ts';
+import { testService } from '../http/judging/services.ts';
 import { hasPackages, inPackages, withoutPackages } from './installed.ts';
 
 describe.skipIf(!hasPackages)(`a service that asks over a WebSocket (${withoutPackages})`, () =>

@@ -17,7 +17,7 @@ const service = {
   'package.json': '{ "type": "module" }',
   'schema.sql': 'create table booking (seat text);',
   'server.js': /^```js file=server\.js\n(.*?)^```/ms.exec(
-    readFileSync(pathOf('../../docs/services/quick-start.md'), 'utf8'),
+    readFileSync(pathOf('../../web/docs/quick-start.md'), 'utf8'),
   )![1]!,
 };
 

@@ -1,12 +1,11 @@
 /** What can be said about the documentation without running it; `docs.slow.test.ts` runs it. */
 
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { dirname, join, sep } from 'node:path';
 import { expect, test } from 'vitest';
-import { illustratedPatterns } from '../../web/sweep/guides.ts';
 import { publishedBugs } from '../bench/published/bugs.ts';
 import { skerryHere } from '../cli/skerry.ts';
-import { quotes } from './patterns-page.ts';
+import { docsFolders, plugins } from '../plugins.ts';
 
 const filesIn = (folders: readonly string[], ending: RegExp): string[] =>
   folders
@@ -15,12 +14,13 @@ const filesIn = (folders: readonly string[], ending: RegExp): string[] =>
     )
     .filter((file) => ending.test(file) && !file.includes('node_modules'));
 
-const docs = filesIn(['docs'], /\.md$/);
+const docs = filesIn(docsFolders, /\.md$/);
 const otherPages = [
   ...['README.md', 'ARCHITECTURE.md', 'CHANGELOG.md', 'CONTRIBUTING.md', 'scenarios/packages/README.md'],
-  ...filesIn(['examples', 'protocols', 'reports', 'sim', 'test'], /README\.md$/),
+  ...filesIn(['examples', 'protocols', 'reports', 'sim', 'plugin-api', 'test', ...plugins], /README\.md$/),
 ];
-const source = filesIn(['sim', 'reports'], /\.tsx?$/)
+const source = filesIn(['sim', 'reports', ...plugins], /\.tsx?$/)
+  .filter((file) => !file.includes(`${sep}test${sep}`))
   .map((file) => readFileSync(file, 'utf8'))
   .join();
 
@@ -86,10 +86,9 @@ test('the commands that sentences mention exist, and have those options', async 
   }
 });
 
-test('the pages and sections to which the program points exist', () => {
-  const named = source.match(/\bdocs\/[\w/-]+\.md/g)!;
+test('the pages to which the program points exist', () => {
+  const named = source.match(/\b(\w+\/)?docs\/[\w/-]+\.md/g)!;
   expect(named.filter((page) => !existsSync(page))).toEqual([]);
-  expect(illustratedPatterns.filter((pattern) => !quotes.has(pattern))).toEqual([]);
 });
 
 test('every link leads to a file, and to a heading in it', () => {

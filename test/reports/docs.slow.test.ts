@@ -12,6 +12,7 @@
  * other pages are only validated, since their sweeps repeat what other tests try, with more seeds.
  * `UPDATE_DOCS=1` writes what the commands print into the pages, to be read in review.
  */
+
 import { spawnSync } from 'node:child_process';
 import {
   cpSync,
@@ -31,6 +32,7 @@ import { oneProcessor, skerryIn } from '../cli/skerry.ts';
 import { freePorts } from '../contract/node.ts';
 import { docstringExamples } from '../docstrings.ts';
 import { hasPackages, inPackages } from '../packages/installed.ts';
+import { docsFolders } from '../plugins.ts';
 import { hasServers } from '../programs/databases/servers.ts';
 import { isRelease } from '../release.ts';
 import { v8Flags } from '../v8-flags.ts';
@@ -39,11 +41,15 @@ import { commandsOf, fencesOf, fits, shape, writeFences } from './fences.ts';
 const root = fileURLToPath(new URL('../..', import.meta.url));
 const update = process.env.UPDATE_DOCS === '1';
 /** The tests in test/packages run what the page of patterns quotes; see `patterns-page.ts`. The files `products.test.ts` in test/programs run the other two. */
-const leftOut = ['docs/services/patterns.md', 'docs/guides/go.md', 'docs/guides/executables.md'];
+const leftOut = ['web/docs/patterns.md', 'docs/guides/go.md', 'docs/guides/executables.md'];
 const pages = [
   'README.md',
-  ...readdirSync(join(root, 'docs'), { recursive: true, encoding: 'utf8' })
-    .map((name) => `docs/${name.replaceAll('\\', '/')}`)
+  ...docsFolders
+    .flatMap((folder) =>
+      readdirSync(join(root, folder), { recursive: true, encoding: 'utf8' }).map(
+        (name) => `${folder}/${name.replaceAll('\\', '/')}`,
+      ),
+    )
     .filter((name) => name.endsWith('.md') && !leftOut.includes(name))
     .sort(),
 ];
@@ -147,15 +153,27 @@ const testedElsewhere = /^(git bisect|docker build|client: \{|\{"skerry")/m;
 const folders = new Map(pages.map((page) => [page, workshop()]));
 const examples = new Set(docstringExamples().map((code) => code.trim()));
 
-// Some pages talk about "your service", which is that of the quick start, or a larger one.
-const quickStart = fencesOf(readFileSync(join(root, 'docs/services/quick-start.md'), 'utf8'));
-for (const page of ['README.md', 'docs/services/init.md'])
+/** Some pages talk about "your service", and get the files that another page writes. */
+const sourcesOfFiles = {
+  'web/docs/quick-start.md': ['README.md', 'web/docs/init.md'],
+  'docs/guides/requests.md': ['web/docs/collide.md'],
+};
+const withShop = [
+  'docs/guides/machines.md',
+  'docs/guides/requests.md',
+  'web/docs/collide.md',
+  'web/docs/verdicts.md',
+];
+for (const [page, folder] of folders) {
+  if (withShop.includes(page)) cpSync(join(root, 'test/reports/fixtures'), folder, { recursive: true });
+  const [source] = Object.entries(sourcesOfFiles).find(([, others]) => others.includes(page)) ?? [];
+  if (source === undefined || !folders.has(source)) continue;
+  const fences = fencesOf(readFileSync(join(root, source), 'utf8'));
   writeFences(
-    quickStart.filter(({ language }) => language !== 'diff'),
-    folders.get(page)!,
+    fences.filter(({ language }) => language !== 'diff'),
+    folder,
   );
-for (const name of ['machines', 'requests', 'verdicts'])
-  cpSync(join(root, 'test/reports/fixtures'), folders.get(`docs/services/${name}.md`)!, { recursive: true });
+}
 
 describe.each(pages)('%s', (page) => {
   const path = join(root, page);
@@ -177,11 +195,11 @@ describe.each(pages)('%s', (page) => {
       test(line, { timeout: 300_000 }, () => install(large, folder));
     // The README runs the service of the quick start, too.
     const isForRelease =
-      page === 'docs/services/quick-start.md' ||
-      (line.includes(' raft.yaml') && page.endsWith('programs.md'));
+      page === 'web/docs/quick-start.md' || (line.includes(' raft.yaml') && page.endsWith('programs.md'));
     if (notHere.test(line) || (isForRelease && !isRelease && !update)) continue;
     const needsPostgres =
-      /services\/|programs\.md$/.test(page) || (page === 'README.md' && /skerry (init|run)$/.test(line));
+      /^web\/|(machines|requests|programs)\.md$/.test(page) ||
+      (page === 'README.md' && /skerry (init|run)$/.test(line));
     const skip = needsPostgres && !(hasPackages && hasServers);
     // Later fences may change the files that init writes, so it always runs. So does try, which takes only seconds.
     if (!isRelease && !update && page !== 'README.md' && !/^npx skerry (init|try)/.test(line)) {

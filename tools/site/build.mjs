@@ -42,13 +42,22 @@ function skerry(words, expectedStatus = 0) {
 
 /** Pages keep their places in the repository, so that the same links work on GitHub, in the package and on the site. */
 function copyPages() {
-  const examples = readdirSync(join(root, 'examples')).map((name) => `examples/${name}`);
+  const examples = ['examples', 'web/examples'].flatMap((folder) =>
+    readdirSync(join(root, folder)).map((name) => `${folder}/${name}`),
+  );
   // ARCHITECTURE.md links to the README of each source folder.
-  const folders = ['protocols', 'reports', ...readdirSync(join(root, 'sim')).map((name) => `sim/${name}`)];
+  const folders = [
+    'protocols',
+    'reports',
+    'plugin-api',
+    'web',
+    'test',
+    ...readdirSync(join(root, 'sim')).map((name) => `sim/${name}`),
+  ];
   const readmes = [...examples, ...folders]
     .map((folder) => `${folder}/README.md`)
     .filter((path) => existsSync(join(root, path)));
-  for (const path of ['docs', 'ARCHITECTURE.md', 'CHANGELOG.md', 'CONTRIBUTING.md', ...readmes])
+  for (const path of ['docs', 'web/docs', 'ARCHITECTURE.md', 'CHANGELOG.md', 'CONTRIBUTING.md', ...readmes])
     cpSync(join(root, path), join(source, path), { recursive: true });
   cpSync(join(site, 'pages'), source, { recursive: true });
 }
@@ -76,12 +85,13 @@ function writePlaygrounds() {
 }
 
 function writeReports() {
-  const quickStart = readFileSync(join(root, 'docs/services/quick-start.md'), 'utf8');
+  const quickStart = readFileSync(join(root, 'web/docs/quick-start.md'), 'utf8');
   for (const [, file, body] of quickStart.matchAll(/^```(?:js|sql) file=(\S+)\n(.*?)^```$/gms))
     writeFileSync(join(project, file), body);
   writeFileSync(join(project, 'package.json'), '{ "type": "module" }');
   // Reports point to the guides of the installed package.
-  cpSync(join(root, 'docs'), join(project, 'node_modules/skerry/docs'), { recursive: true });
+  for (const docs of ['docs', 'web/docs'])
+    cpSync(join(root, docs), join(project, 'node_modules/skerry', docs), { recursive: true });
   mkdirSync(published('reports'));
   skerry(['init']);
   const report = (name, words, status) => {

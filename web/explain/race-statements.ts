@@ -1,8 +1,12 @@
 /** Selects the SQL statements and Redis commands that explain a race. */
 
-import { statementsMax, withoutRepetitions, writtenIn } from '../../sim/engine/explain/statements.ts';
-import type { TraceEventOf } from '../../sim/engine/world/events.ts';
-import { intersect } from '../../sim/engine/world/programs/footprints.ts';
+import {
+  intersect,
+  statementsMax,
+  type TraceEventOf,
+  withoutRepetitions,
+  writtenIn,
+} from '../../plugin-api/engine.ts';
 
 type StatementEvent = TraceEventOf<'statement'>;
 type Period = readonly StatementEvent[];

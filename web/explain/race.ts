@@ -3,19 +3,21 @@
  * ones.
  */
 
-import type { PeriodUs } from '../../sim/check/availability.ts';
-import { groupBy } from '../../sim/check/collections.ts';
-import type { Operation, Violation } from '../../sim/check/index.ts';
 import {
   type Candidate,
+  deadlockIn,
   eventStep,
+  groupBy,
   isAboutFault,
+  type Operation,
   operationStep,
+  type PeriodUs,
   type StatementRole,
-} from '../../sim/engine/explain/candidates.ts';
-import { deadlockIn } from '../../sim/engine/explain/deadlock.ts';
-import { withoutFailedLookups } from '../../sim/engine/explain/statements.ts';
-import type { TraceEvent, TraceEventOf } from '../../sim/engine/world/events.ts';
+  type TraceEvent,
+  type TraceEventOf,
+  type Violation,
+  withoutFailedLookups,
+} from '../../plugin-api/engine.ts';
 import type { Conflict, SerialEvidence } from '../evidence.ts';
 import { statementsOf, statementsOfRace } from './race-statements.ts';
 

@@ -1,12 +1,11 @@
 /** Advice that would mislead unless the facts bear it out. */
 
-import type { Problem } from '../../sim/engine/scenario/problem.ts';
+import type { Database } from '../../plugin-api/commands.ts';
+import type { Problem } from '../../plugin-api/engine.ts';
+import { guesses, type ServiceRoute, titleOf } from '../../plugin-api/node.ts';
 import { isAboutStep } from './draft/choose-migrations.ts';
 import type { RouteCoverage } from './learn/coverage.ts';
 import type { LearntRequest, SignIn } from './learn/knowledge.ts';
-import type { Database } from '../../sim/init/reading/environment.ts';
-import { guesses } from '../../sim/http/guesses.ts';
-import { type ServiceRoute, titleOf } from '../../sim/http/routes/route.ts';
 
 /** @param variables those that the program has, or has looked for */
 export function rateLimitAdvice(variables: readonly string[]): string {

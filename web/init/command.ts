@@ -2,23 +2,24 @@
 
 import { realpathSync } from 'node:fs';
 import { parse, resolve, sep } from 'node:path';
-import type { CommandContext } from '../../sim/cli/command.ts';
-import type { ExitCode } from '../../sim/cli/exit.ts';
-import type { InitRequest } from '../../sim/cli/plugins.ts';
-import { projectToWatch, readProject, type ServiceProject } from '../../sim/init/reading/project.ts';
 import {
   asRelative,
+  type CommandContext,
+  type ExitCode,
+  type InitRequest,
   isFile,
   NeedsWatching,
   type NodeCommand,
   programOf,
+  projectToWatch,
+  readProject,
+  type ServiceProject,
+  serviceFolders,
   startProgram,
-} from '../../sim/init/reading/scripts.ts';
-import { serviceFolders } from '../../sim/init/reading/workspaces.ts';
+} from '../../plugin-api/commands.ts';
+import { relativePath, UsageError, withSlashes } from '../../plugin-api/node.ts';
+import { defaultScenario } from '../../plugin-api/sweep.ts';
 import { readStack } from './stack/machines.ts';
-import { relativePath, withSlashes } from '../../sim/platform/paths.ts';
-import { UsageError } from '../../sim/platform/usage-error.ts';
-import { defaultScenario } from '../../sim/sweep/load/scenario-files.ts';
 
 const budgetMsDefault = 180_000;
 

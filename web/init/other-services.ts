@@ -1,9 +1,10 @@
 /** What the summary says about the services that get no requests from clients, and about those that are missing. */
-import type { Palette } from '../../reports/palette.ts';
+
+import { programsOf, type ServiceProject } from '../../plugin-api/commands.ts';
+import type { Palette } from '../../plugin-api/reports.ts';
 import type { MissingHost } from './draft/missing-hosts.ts';
 import type { TrialResult } from './learn/trial.ts';
 import { machineName } from './machine-names.ts';
-import { programsOf, type ServiceProject } from '../../sim/init/reading/project.ts';
 
 export function companionLines(project: ServiceProject, trial: TrialResult, palette: Palette): string[] {
   const { entry = project.program.name, companionPorts: ports = {} } = trial;

@@ -2,8 +2,7 @@
 
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { relativePath } from '../../sim/platform/paths.ts';
-import { foldersBelow, textIn } from '../../sim/programs/commands/files.ts';
+import { foldersBelow, relativePath, textIn } from '../../plugin-api/node.ts';
 
 const codeFile = /\.([cm]?[jt]sx?|prisma|graphql|gql)$/;
 /** Files to ignore, because they may contain accounts and passwords. */

@@ -1,13 +1,20 @@
 /** Tells the user on one screen what a trial has shown to work, and what they must fill in. */
 
-import { counted } from '../../reports/numbers.ts';
-import type { Palette } from '../../reports/palette.ts';
-import { startUpLines } from '../../reports/terminal/unhealthy.ts';
-import { absenceLines } from '../../reports/words/absences.ts';
+import { isFile, type Terminal, workerScript } from '../../plugin-api/commands.ts';
+import { asRequest, asWritten } from '../../plugin-api/engine.ts';
+import { guesses, isWrite, titleOf } from '../../plugin-api/node.ts';
+import { absenceLines, counted, type Palette, startUpLines } from '../../plugin-api/reports.ts';
 import { unsentLines } from '../reports/covered.ts';
-import { troubleLines } from './draft/trouble-text.ts';
+import {
+  budgetAdvice,
+  isEmptyUpdate,
+  rateLimitAdvice,
+  shellScriptAdvice,
+  sqliteRoleAdvice,
+} from './advice.ts';
 import { missingHosts } from './draft/missing-hosts.ts';
 import { mockText } from './draft/mocks.ts';
+import { troubleLines } from './draft/trouble-text.ts';
 import type { RouteCoverage } from './learn/coverage.ts';
 import type { LearntRequest, MissingRow, ServiceKnowledge, SignIn } from './learn/knowledge.ts';
 import { isBrokenWrite } from './learn/requests/broken-writes.ts';
@@ -18,20 +25,8 @@ import { cureLines, listOf } from './learn/scenario/text.ts';
 import { isUsedBy } from './learn/scenario/workload.ts';
 import type { LearntService } from './learn/service.ts';
 import type { TrialResult } from './learn/trial.ts';
-import { isFile, workerScript } from '../../sim/init/reading/scripts.ts';
-import { sourceText } from './source-text.ts';
-import { guesses } from '../../sim/http/guesses.ts';
-import { asRequest, asWritten } from '../../sim/http/requests/local-steps.ts';
-import { isWrite, titleOf } from '../../sim/http/routes/route.ts';
-import type { Terminal } from '../../sim/cli/terminal/terminal.ts';
-import {
-  budgetAdvice,
-  isEmptyUpdate,
-  rateLimitAdvice,
-  shellScriptAdvice,
-  sqliteRoleAdvice,
-} from './advice.ts';
 import { companionLines, missingHostLines } from './other-services.ts';
+import { sourceText } from './source-text.ts';
 
 /** About this many left-out routes are shown with their responses. */
 const examplesMax = 8;

@@ -1,5 +1,4 @@
-import type { Catalogue } from '../../sim/engine/scenario/catalogue/catalogue.ts';
-import { asRegression } from '../../sim/engine/scenario/regression.ts';
+import { asRegression, type Catalogue } from '../../plugin-api/engine.ts';
 import { serialEquivalenceCheck } from '../evidence.ts';
 import { type Experiment, replicaOf } from './experiment.ts';
 import { duplicateOf, isQuorumRead } from './moves.ts';

@@ -1,7 +1,6 @@
 /** How the parts of an experiment are written in a file. They look just as they do in memory. */
 import { z } from 'zod';
-import { interruption } from '../../sim/engine/scenario/notation/interruption.ts';
-import { hostId, map, text } from '../../sim/engine/scenario/notation/values.ts';
+import { hostId, interruption, map, text } from '../../plugin-api/engine.ts';
 
 export const microseconds = z.int().min(0);
 

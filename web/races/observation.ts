@@ -1,14 +1,18 @@
 /** The observed results of an experiment, as plain data. */
 
-import type { Operation } from '../../sim/check/index.ts';
-import { answerOf, isThrottled } from '../../sim/check/index.ts';
-import type { Interruption } from '../../sim/engine/scenario/interruption.ts';
-import type { Change } from '../../sim/engine/world/programs/changes.ts';
-import type { Footprint } from '../../sim/engine/world/programs/footprints.ts';
-import { changedBy, isSql } from '../../sim/engine/world/programs/footprints.ts';
-import type { Route } from '../../sim/http/evidence.ts';
-import { routeText } from '../../sim/http/evidence.ts';
-import type { OperationTraits } from '../../sim/http/serial-support.ts';
+import {
+  answerOf,
+  type Change,
+  changedBy,
+  type Footprint,
+  type Interruption,
+  isSql,
+  isThrottled,
+  type Operation,
+  type OperationTraits,
+  type Route,
+  routeText,
+} from '../../plugin-api/engine.ts';
 
 /** The result of one request in an experiment. */
 export interface Call extends OperationTraits {

@@ -3,9 +3,15 @@
  * requests overlap. That is only a hint, so the requests are then raced from the same state and judged as usual.
  */
 
-import { distinctBy, groupBy } from '../../sim/check/collections.ts';
-import { answerOf, type History, isThrottled, type Operation } from '../../sim/check/index.ts';
-import type { Run } from '../../sim/engine/run/build.ts';
+import {
+  answerOf,
+  distinctBy,
+  groupBy,
+  type History,
+  isThrottled,
+  type Operation,
+  type Run,
+} from '../../plugin-api/engine.ts';
 import { type Experiment, type Round, sequenceOf } from './experiment.ts';
 import type { Order } from './judge/serial-runs.ts';
 import { CollisionSearch } from './kinds/collision.ts';

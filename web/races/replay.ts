@@ -3,13 +3,19 @@
  * rollback cannot affect the verdict. An experiment can only fail a sweep through such a replay.
  */
 
-import { distinctBy } from '../../sim/check/collections.ts';
-import type { Violation } from '../../sim/check/index.ts';
-import { testCheck } from '../../sim/engine/run/driver.ts';
-import { causeOf } from '../../sim/engine/run/judging/causes.ts';
-import type { Outcome } from '../../sim/engine/run/outcome.ts';
-import { amended, entriesOf } from '../../sim/engine/verdict/ledger.ts';
-import { changedBy, intersect, isSql, writtenBy } from '../../sim/engine/world/programs/footprints.ts';
+import {
+  amended,
+  causeOf,
+  changedBy,
+  distinctBy,
+  intersect,
+  isSql,
+  type Outcome,
+  testCheck,
+  type Violation,
+  violationEntries,
+  writtenBy,
+} from '../../plugin-api/engine.ts';
 import type { Experiment } from './experiment.ts';
 import { sequenceOf } from './experiment.ts';
 import { FreshReferences, UnknownNoise } from './judge/references.ts';
@@ -215,5 +221,5 @@ function withJudgements(
     (each) => each.check === testCheck || outcome.violations.some((other) => isSame(each, other)),
   );
   const violations = distinctBy([...first, ...outcome.violations, ...found], (each) => causeOf(each).name);
-  return amended(compared, entriesOf(violations), system.scenario);
+  return amended(compared, violationEntries(violations), system.scenario);
 }

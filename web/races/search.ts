@@ -1,12 +1,15 @@
 /** Runs the planned searches for races (the *agenda*), and confirms each suspected bug by replaying it from a fresh start. */
 
-import { distinctBy } from '../../sim/check/collections.ts';
-import type { Violation } from '../../sim/check/index.ts';
-import { isWarning } from '../../sim/check/verdict.ts';
-import type { Outcome } from '../../sim/engine/run/outcome.ts';
-import { isClient } from '../../sim/engine/scenario/hosts.ts';
-import type { Scenario } from '../../sim/engine/scenario/scenario.ts';
-import { amended, entriesOf } from '../../sim/engine/verdict/ledger.ts';
+import {
+  amended,
+  distinctBy,
+  isClient,
+  isWarning,
+  type Outcome,
+  type Scenario,
+  type Violation,
+  violationEntries,
+} from '../../plugin-api/engine.ts';
 import type { EndState, EndStateTable } from '../end-states.ts';
 import { serialEquivalenceCheck } from '../evidence.ts';
 import type { Agenda } from './agenda.ts';
@@ -61,7 +64,7 @@ export function withFindings(passed: Outcome, findings: readonly ConfirmedBug[])
   );
   const violations = findings.map(({ violation }) => violation);
   const outcome = { ...withResults(passed, { scripts }), ...(unhealthy && { unhealthy }) };
-  return amended(outcome, entriesOf(violations), findings[0]!.scenario);
+  return amended(outcome, violationEntries(violations), findings[0]!.scenario);
 }
 
 /** Runs an experiment from a fresh start, as its failure file would. */

@@ -1,6 +1,6 @@
 /** Summarises what would flood a table of end states: a stream, a table of events, or a list inside JSON. */
 
-import { groupBy, maxBy } from '../../sim/check/collections.ts';
+import { groupBy, maxBy } from '../../plugin-api/engine.ts';
 import { hiddenValue, type ShownEffect } from '../end-states.ts';
 
 type Fields = ShownEffect['fields'];

@@ -1,10 +1,15 @@
 /** The plug-in's part in reports. */
 
-import type { Headline, ReportPlugin } from '../../reports/plugin.ts';
-import type { Result } from '../../reports/result.ts';
-import { indented, type Style, wrapped } from '../../reports/style.ts';
-import { routesText } from '../../reports/words/crashes.ts';
-import type { Operation, Violation } from '../../sim/engine/index.ts';
+import type { Operation, Violation } from '../../plugin-api/engine.ts';
+import {
+  type Headline,
+  indented,
+  type ReportPlugin,
+  type Result,
+  routesText,
+  type Style,
+  wrapped,
+} from '../../plugin-api/reports.ts';
 import { type StepFault, stepFaultEvent, stepFaultText } from '../end-states.ts';
 import type { SerialEvidence } from '../evidence.ts';
 import { previewSeed, raceCoveragesOf } from '../races/results.ts';

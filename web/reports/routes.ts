@@ -1,10 +1,7 @@
 /** What a sweep has done about the routes of a service. */
 
-import { counted } from '../../reports/numbers.ts';
-import type { Result } from '../../reports/result.ts';
-import { abridged } from '../../reports/words/lists.ts';
-import { groupBy } from '../../sim/check/collections.ts';
-import type { Interruption, Sweep } from '../../sim/engine/index.ts';
+import { groupBy, type Interruption, type Sweep } from '../../plugin-api/engine.ts';
+import { abridged, counted, type Result } from '../../plugin-api/reports.ts';
 import type { EndStateTable } from '../end-states.ts';
 import { raceCoveragesOf, resultsOf } from '../races/results.ts';
 import { type RouteRow, type TestedRoutes, testedRoutesOf } from '../routes/tested-routes.ts';

@@ -1,16 +1,17 @@
 /** Asks the programs of a trial run for their routes. */
-import type { Host } from '../../protocols/host.ts';
-import type { TrialInspection } from '../../sim/engine/run/drivers/trial.ts';
-import type { Scenario } from '../../sim/engine/scenario/scenario.ts';
-import { deliver } from '../../sim/http/client/exchange.ts';
-import { fill } from '../../sim/http/requests/fill.ts';
-import type { RequestSettings } from '../../sim/http/requests/notation.ts';
-import { planRequests, type RequestPlan } from '../../sim/http/requests/plan.ts';
-import { User } from '../../sim/http/workload/user.ts';
-import { RouteFinder } from '../../sim/http/routes/finder.ts';
+import {
+  deliver,
+  fill,
+  type Host,
+  planRequests,
+  type RequestPlan,
+  type RequestSettings,
+  type Scenario,
+  type TrialInspection,
+  User,
+} from '../../plugin-api/engine.ts';
+import { defined, isWrite, RouteFinder, type ServiceRoute, titleOf } from '../../plugin-api/node.ts';
 import { programsOf } from './programs.ts';
-import { isWrite, type ServiceRoute, titleOf } from '../../sim/http/routes/route.ts';
-import { defined } from '../../sim/http/routes/schemas.ts';
 import { testedRoutes } from './table.ts';
 import type { ListedRoutes, RouteRow, ServedRoute } from './tested-routes.ts';
 import { findWritingReads, type Get } from './writing-reads.ts';

@@ -1,10 +1,21 @@
 /** Computes route coverage: which of the routes that the programs currently serve were tested, and why the others were not. */
 
-import { distinctBy } from '../../sim/check/collections.ts';
-import type { Outcome, Scenario, Sweep, SweepReason } from '../../sim/engine/index.ts';
-import type { RequestSettings } from '../../sim/http/requests/notation.ts';
-import { planRequests, type RequestTemplate, stepsOf } from '../../sim/http/requests/plan.ts';
-import { isSelected, lineOf, namesRoute, routesFor, titleOf } from '../../sim/http/requests/routes.ts';
+import {
+  distinctBy,
+  isSelected,
+  lineOf,
+  namesRoute,
+  type Outcome,
+  planRequests,
+  type RequestSettings,
+  type RequestTemplate,
+  routesFor,
+  type Scenario,
+  type Sweep,
+  type SweepReason,
+  stepsOf,
+  titleOf,
+} from '../../plugin-api/engine.ts';
 import { raceCoveragesOf } from '../races/results.ts';
 import { hasAgenda } from '../races/sweep.ts';
 import type { WebReason } from '../races/unproven.ts';

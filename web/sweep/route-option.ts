@@ -1,10 +1,11 @@
 /** `--route`. */
-import { UsageError } from '../../sim/platform/usage-error.ts';
-import type { Loaded } from '../../sim/sweep/load/load.ts';
-import { limitedTo, requestsOf } from './limit.ts';
-import { lineOf, selects, titleOf } from '../../sim/http/requests/routes.ts';
+
+import { near, quoted } from '../../plugin-api/commands.ts';
+import { lineOf, selects, titleOf } from '../../plugin-api/engine.ts';
+import { UsageError } from '../../plugin-api/node.ts';
+import type { Loaded } from '../../plugin-api/sweep.ts';
 import { hasRoutes } from '../../web/routes/table.ts';
-import { near, quoted } from '../../sim/cli/arguments.ts';
+import { limitedTo, requestsOf } from './limit.ts';
 
 const canBeLimited = ({ scenario }: Loaded): boolean =>
   hasRoutes(scenario) && scenario.workload.settings?.run === undefined;

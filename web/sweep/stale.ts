@@ -1,13 +1,9 @@
 /** Finds the entries of a baseline whose bugs are gone. If they stayed, they would accept those bugs when they come back. */
 
-import type { BaselineEntry, ReportedFinding } from '../../reports/result.ts';
-import type { Outcome } from '../../sim/engine/index.ts';
-import type { SweepFacts } from '../../sim/engine/search/sweep-result.ts';
-import { planRequests, stepsOf } from '../../sim/http/requests/plan.ts';
-import { selects } from '../../sim/http/requests/routes.ts';
-import { near } from '../../sim/sandbox/modules/module-error.ts';
-import type { Baseline } from '../../sim/sweep/findings/baseline.ts';
-import type { FindingSubject } from '../../sim/sweep/findings/subject.ts';
+import { type Outcome, planRequests, type SweepFacts, selects, stepsOf } from '../../plugin-api/engine.ts';
+import { near } from '../../plugin-api/node.ts';
+import type { BaselineEntry, ReportedFinding } from '../../plugin-api/reports.ts';
+import type { Baseline, FindingSubject } from '../../plugin-api/sweep.ts';
 import { type RaceCoverage, raceCoveragesOf } from '../../web/races/results.ts';
 import { isLimited } from '../../web/races/sweep.ts';
 import { resultsOf } from '../races/results.ts';

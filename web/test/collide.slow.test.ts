@@ -7,6 +7,7 @@ import { hasServers } from '../../test/programs/databases/servers.ts';
 import { projectOf } from '../../test/programs/process/projects.ts';
 import { assertBody } from '../../test/results.ts';
 import { interleavings } from '../../web/races/kinds/schedules.ts';
+import { type CollideOptions, collide } from '../main.ts';
 
 const api = `
   import * as fs from 'node:fs/promises';

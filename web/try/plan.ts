@@ -1,18 +1,28 @@
 /** Turns a scenario and the arguments of `skerry try` into a workload. The scenario needs nothing but its machines. */
 import { existsSync, readFileSync } from 'node:fs';
 import { dirname } from 'node:path';
-import { hintFor } from '../../sim/check/names/nearest.ts';
-import { isMap, propertiesOf } from '../../sim/check/plain.ts';
-import { check } from '../../sim/engine/scenario/notation/issues.ts';
-import type { DataMap, Draft } from '../../sim/engine/scenario/notation/source.ts';
-import { readYaml } from '../../sim/engine/scenario/notation/yaml.ts';
-import type { Issue } from '../../sim/engine/scenario/problem.ts';
-import { badScenarios, UsageError } from '../../sim/platform/usage-error.ts';
-import { requestIssues } from '../../sim/http/requests/issues.ts';
-import { type RequestSettings, requestKeys } from '../../sim/http/requests/notation.ts';
-import { readDraft, withBases, writtenBases } from '../../sim/sweep/load/drafts.ts';
-import { type Loaded, loadScenario } from '../../sim/sweep/load/load.ts';
-import { learntFileOf } from '../../sim/sweep/load/scenario-files.ts';
+import {
+  check,
+  type DataMap,
+  type Draft,
+  hintFor,
+  type Issue,
+  isMap,
+  propertiesOf,
+  type RequestSettings,
+  readYaml,
+  requestIssues,
+  requestKeys,
+} from '../../plugin-api/engine.ts';
+import { badScenarios, UsageError } from '../../plugin-api/node.ts';
+import {
+  type Loaded,
+  learntFileOf,
+  loadScenario,
+  readDraft,
+  withBases,
+  writtenBases,
+} from '../../plugin-api/sweep.ts';
 
 export interface TryPlan {
   readonly loaded: Loaded;

@@ -1,21 +1,27 @@
 /** The output of `skerry try`: text and JSON. */
-import type {
-  Absence,
-  RunReason,
-  SourceLocation,
-  TraceEventOf,
-  UnhealthyProgram,
-  Unsupported,
-} from '../../sim/engine/index.ts';
-import { locationText } from '../../sim/engine/source-location.ts';
-import { counted } from '../../reports/numbers.ts';
-import { cut, onOneLine } from '../../reports/printable.ts';
-import { type Style, wrapped } from '../../reports/style.ts';
-import { startUpLines } from '../../reports/terminal/unhealthy.ts';
-import { absenceLines } from '../../reports/words/absences.ts';
-import { reasonText } from '../../reports/words/reasons.ts';
-import { briefly, outcomeText, queryText } from '../../reports/words/statements.ts';
-import { unsupportedText } from '../../reports/words/unsupported.ts';
+import {
+  type Absence,
+  locationText,
+  type RunReason,
+  type SourceLocation,
+  type TraceEventOf,
+  type UnhealthyProgram,
+  type Unsupported,
+} from '../../plugin-api/engine.ts';
+import {
+  absenceLines,
+  briefly,
+  counted,
+  cut,
+  onOneLine,
+  outcomeText,
+  queryText,
+  reasonText,
+  type Style,
+  startUpLines,
+  unsupportedText,
+  wrapped,
+} from '../../plugin-api/reports.ts';
 
 /** What the programs have done for a request. */
 export interface ProgramActivity {

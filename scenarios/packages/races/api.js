@@ -1,4 +1,4 @@
-// Serves the functions that docs/services/patterns.md quotes. The argument names their module, such as prisma/fixed.
+// Serves the functions that web/docs/patterns.md quotes. The argument names their module, such as prisma/fixed.
 import { createServer } from 'node:http';
 import { pool } from './pg/db.js';
 

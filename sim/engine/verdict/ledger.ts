@@ -34,7 +34,7 @@ export interface LedgerEntry {
 }
 
 /** An entry with the name of its check. */
-export type CheckEntry = readonly [check: string, entry: LedgerEntry];
+export type NamedEntry = readonly [check: string, entry: LedgerEntry];
 
 export const noSubject: LedgerEntry = { result: { is: 'no-subject' }, violations: [] };
 
@@ -162,7 +162,7 @@ export interface RunVerdict {
  * @param doubts reasons to be inconclusive that concern the whole run and not one check, such as a limit that the run has exceeded
  */
 export function verdictOf(
-  entries: ReadonlyMap<string, LedgerEntry> | readonly CheckEntry[],
+  entries: ReadonlyMap<string, LedgerEntry> | readonly NamedEntry[],
   doubts: readonly RunReason[],
   { warnings, regression }: Policy,
 ): RunVerdict {
@@ -192,11 +192,11 @@ export function verdictOf(
 type JudgedRun = RunVerdict & { readonly checks: Readonly<Record<string, CheckResult>> };
 
 /** The entries for violations that were found after a run, as by comparing it with other runs. */
-export const entriesOf = (violations: readonly Violation[]): CheckEntry[] =>
+export const violationEntries = (violations: readonly Violation[]): NamedEntry[] =>
   violations.map((violation) => [violation.check, violated([violation])]);
 
 /** The entry for a check that has turned out after its run to be undecided. */
-export const undecidedEntry = (check: string, text: string): CheckEntry => [
+export const undecidedEntry = (check: string, text: string): NamedEntry => [
   check,
   undecided({ type: 'check', check, text }),
 ];
@@ -207,7 +207,7 @@ export const undecidedEntry = (check: string, text: string): CheckEntry => [
  */
 export function amended<Judged extends JudgedRun>(
   outcome: Judged,
-  late: readonly CheckEntry[],
+  late: readonly NamedEntry[],
   { warnings }: Policy,
 ): Judged {
   const checks = { ...outcome.checks };
@@ -217,6 +217,6 @@ export function amended<Judged extends JudgedRun>(
       ([check, entry]) =>
         check === violation.check && entry.violations.some((other) => isSameFinding(violation, other)),
     );
-  const earlier = entriesOf(outcome.violations.filter((violation) => !isRepeated(violation)));
+  const earlier = violationEntries(outcome.violations.filter((violation) => !isRepeated(violation)));
   return { ...outcome, checks, ...verdictOf([...late, ...earlier], outcome.reasons, { warnings }) };
 }

@@ -37,9 +37,9 @@ function guideTo(counterexample: Counterexample): string | undefined {
   const type = counterexample.steps.find((step) => step.type === 'violation')?.violation.evidence?.type;
   const [section] =
     type === 'deployment'
-      ? ['docs/services/patterns.md#dropped-requests']
+      ? ['docs/guides/machines.md#deployments']
       : findingsPlugins.flatMap((plugin) => plugin.guideTo(counterexample) ?? []);
-  return section && shippedPath(section);
+  return section?.replace(/^[^#]*/, shippedPath);
 }
 
 /** The lines around a place, or undefined if its file cannot be read. */

@@ -15,7 +15,7 @@ import { focusedOn, isTolerated } from '../../engine/run/judging/causes.ts';
 import { methodOf } from '../../engine/search/method.ts';
 import { shrinkBudgetDefault } from '../../engine/search/shrink/budget.ts';
 import { asShrunk } from '../../engine/search/shrink/shrunk.ts';
-import { amended, entriesOf } from '../../engine/verdict/ledger.ts';
+import { amended, violationEntries } from '../../engine/verdict/ledger.ts';
 import { shellArguments, shellWord } from '../../platform/shell.ts';
 import { writeWithFolder } from '../../sandbox/modules/whole-file.ts';
 import { type Failure, ownFailurePath, saveFailure } from '../findings/failure-file.ts';
@@ -174,7 +174,7 @@ async function runScript(
     { seed, settings: { record: 'full', isAlone: true } },
     options,
   );
-  return result && amended(result.outcome, entriesOf([found!]), loaded.scenario);
+  return result && amended(result.outcome, violationEntries([found!]), loaded.scenario);
 }
 
 export function isWorthShrinking(loaded: Loaded, outcome: Outcome, { what }: Shrinking): boolean {

@@ -1,10 +1,10 @@
 /** Deployments behind a load balancer, as their clients see them. */
 
 import { expect, test } from 'vitest';
+import { misquoted, quotes } from '../../../web/test/packages/patterns-page.ts';
 import { firstViolation } from '../../first-violation.ts';
 import { isRelease } from '../../release.ts';
 import { wording } from '../../reports/fences.ts';
-import { misquoted, quotes } from '../../reports/patterns-page.ts';
 import { fixture, sweepOf } from './scenarios.ts';
 
 const folder = 'scenarios/programs/deployment';

@@ -49,7 +49,7 @@ export default defineConfig({
   themeConfig: {
     logo: { src: '/logo.svg', alt: '' },
     nav: [
-      { text: 'Guides', link: '/docs/README', activeMatch: '^/docs/(guides|services|protocols|README)' },
+      { text: 'Guides', link: '/docs/README', activeMatch: '^/(web/|docs/(guides|protocols|README))' },
       {
         text: 'Reference',
         items: [

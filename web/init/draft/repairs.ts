@@ -1,18 +1,21 @@
 /** Gives a program what it lacks to start or to answer at all: variables, tables, a database, or another address, name or user for one. */
-import { insistsOnSsl } from '../../../reports/words/known-errors.ts';
-import { problemLines } from '../../../sim/engine/scenario/problem.ts';
-import { guesses } from '../../../sim/http/guesses.ts';
-import { preparations } from '../../../sim/init/reading/databases.ts';
+
 import {
   type Database,
+  type DraftProgram,
   databasesFor,
   plausibleValue,
+  preparations,
+  programsOf,
+  type ServiceProject,
   settingFor,
   settingOf,
   usualDatabases,
   usualPorts,
-} from '../../../sim/init/reading/environment.ts';
-import { type DraftProgram, programsOf, type ServiceProject } from '../../../sim/init/reading/project.ts';
+} from '../../../plugin-api/commands.ts';
+import { problemLines } from '../../../plugin-api/engine.ts';
+import { guesses } from '../../../plugin-api/node.ts';
+import { insistsOnSsl } from '../../../plugin-api/reports.ts';
 import { migrationsIn } from '../stack/schemas.ts';
 import { type StartResult, subjectOf, type TriedDraft } from './tried.ts';
 import { afterMigration, keepsData } from './trouble.ts';

@@ -1,9 +1,9 @@
 /** What has happened when a draft of a scenario was tried. */
-import type { Trouble } from './trouble-text.ts';
-import type { UnhealthyProgram, Unsupported } from '../../../sim/engine/run/outcome.ts';
-import type { Problem } from '../../../sim/engine/scenario/problem.ts';
-import type { DraftProgram, ServiceProject } from '../../../sim/init/reading/project.ts';
+
+import type { DraftProgram, ServiceProject } from '../../../plugin-api/commands.ts';
+import type { Problem, UnhealthyProgram, Unsupported } from '../../../plugin-api/engine.ts';
 import type { Symptoms } from './symptoms.ts';
+import type { Trouble } from './trouble-text.ts';
 
 /** How far a service has got in starting. */
 export interface StartResult {

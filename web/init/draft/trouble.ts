@@ -1,8 +1,5 @@
 /** Finds the one cause for which a service does not start or nearly all its routes fail, and the change to its machines that cures it. */
-import { insistsOnSsl, lastWordsOf } from '../../../reports/words/known-errors.ts';
-import type { Trouble } from './trouble-text.ts';
-import { isCommand } from '../../../sim/engine/scenario/machines/command.ts';
-import { guesses } from '../../../sim/http/guesses.ts';
+
 import {
   type Database,
   databasesFor,
@@ -10,9 +7,13 @@ import {
   pointedAt,
   serviceAt,
   usualDatabases,
-} from '../../../sim/init/reading/environment.ts';
+} from '../../../plugin-api/commands.ts';
+import { isCommand } from '../../../plugin-api/engine.ts';
+import { guesses } from '../../../plugin-api/node.ts';
+import { insistsOnSsl, lastWordsOf } from '../../../plugin-api/reports.ts';
 import type { Unreached } from './symptoms.ts';
 import type { StartResult } from './tried.ts';
+import type { Trouble } from './trouble-text.ts';
 
 /**
  * Counts how the attempts to call the routes went. Routes that use no stored data, or that lack something another route must create, are

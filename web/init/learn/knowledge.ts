@@ -1,7 +1,7 @@
 /** What has been learnt about a service. It is plain data, so learning can go on in another run or another worker. */
-import type { FullStep, SetUpStep, StatementStep } from '../../../sim/http/requests/notation.ts';
+import type { FullStep, SetUpStep, StatementStep } from '../../../plugin-api/engine.ts';
+import type { RouteLink, ServiceRoute } from '../../../plugin-api/node.ts';
 import type { WorkingRequest } from '../../races/survey/preconditions.ts';
-import type { RouteLink, ServiceRoute } from '../../../sim/http/routes/route.ts';
 
 export interface ServiceKnowledge {
   routes: ServiceRoute[];

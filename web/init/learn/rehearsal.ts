@@ -4,9 +4,14 @@
  */
 
 import { isDeepStrictEqual } from 'node:util';
-import { isThrottled, isWorking } from '../../../sim/check/index.ts';
-import { changedBy } from '../../../sim/engine/world/programs/footprints.ts';
-import { variablesIn } from '../../../sim/http/template.ts';
+import {
+  changedBy,
+  isThrottled,
+  isWorking,
+  type ListedRequest,
+  variablesIn,
+} from '../../../plugin-api/engine.ts';
+import { isWrite } from '../../../plugin-api/node.ts';
 import { sequenceOf } from '../../races/experiment.ts';
 import { WorldEnded } from '../../races/lab/bench.ts';
 import { Lab, unlessAbandoned } from '../../races/lab/lab.ts';
@@ -14,8 +19,6 @@ import { type MoveSequence, Moves } from '../../races/moves.ts';
 import { type Call, hasSucceeded, statusOf } from '../../races/observation.ts';
 import { PreconditionSearch, refusalIn } from '../../races/survey/preconditions.ts';
 import type { TestedSystem } from '../../races/system.ts';
-import { isWrite } from '../../../sim/http/routes/route.ts';
-import type { ListedRequest } from '../../../sim/http/serial-support.ts';
 import {
   chainOf,
   endRehearsal,

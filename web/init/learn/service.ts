@@ -1,14 +1,23 @@
 /** Learns the service in the working directory: starts it, finds out what each route can do, and writes that down for its scenario. */
 
-import { isMap, propertiesOf } from '../../../sim/check/plain.ts';
-import type { DataMap } from '../../../sim/engine/scenario/notation/source.ts';
-import { parseDuration } from '../../../sim/engine/scenario/notation/units.ts';
-import type { Problem } from '../../../sim/engine/scenario/problem.ts';
-import { badScenarios, UsageError } from '../../../sim/platform/usage-error.ts';
-import { WatchedWorker } from '../../../sim/sandbox/harness/watched.ts';
-import { type Loaded, loadScenario } from '../../../sim/sweep/load/load.ts';
-import { firstTargetOf, type RequestSettings } from '../../../sim/http/requests/notation.ts';
-import { titleOf } from '../../../sim/http/routes/route.ts';
+import {
+  missedAmong,
+  preparations,
+  programsOf,
+  type ServiceProject,
+  usualDatabases,
+} from '../../../plugin-api/commands.ts';
+import {
+  type DataMap,
+  firstTargetOf,
+  isMap,
+  type Problem,
+  parseDuration,
+  propertiesOf,
+  type RequestSettings,
+} from '../../../plugin-api/engine.ts';
+import { badScenarios, titleOf, UsageError, WatchedWorker } from '../../../plugin-api/node.ts';
+import { type Loaded, loadScenario } from '../../../plugin-api/sweep.ts';
 import { chooseMigrations } from '../draft/choose-migrations.ts';
 import { withoutFailedCompanion } from '../draft/companions.ts';
 import { obstacleTo, withEngines } from '../draft/engines.ts';
@@ -16,9 +25,6 @@ import { tryWithMocks } from '../draft/mocks.ts';
 import { tryWithRepairs } from '../draft/repairs.ts';
 import type { TriedDraft } from '../draft/tried.ts';
 import { type RouteFates, troubleOf } from '../draft/trouble.ts';
-import { preparations } from '../../../sim/init/reading/databases.ts';
-import { missedAmong, usualDatabases } from '../../../sim/init/reading/environment.ts';
-import { programsOf, type ServiceProject } from '../../../sim/init/reading/project.ts';
 import { sourceText } from '../source-text.ts';
 import { migrationsIn } from '../stack/schemas.ts';
 import { coverageOf, type RouteCoverage, testsWrite } from './coverage.ts';

@@ -1,21 +1,28 @@
 /** Drafts the machines of a stack: one for each service and each database, with variables that lead from one to another. */
-import { shellScriptsOf } from '../../../sim/init/reading/databases.ts';
 import {
+  type Addressee,
   type Database,
+  type DraftProgram,
+  defaultsIn,
   environmentOf,
+  isProxy,
+  mentions,
+  type ServiceProject,
+  type StackMember,
+  servesHttp,
   settingFor,
   settingOf,
+  shellScriptsOf,
   usualDatabases,
-} from '../../../sim/init/reading/environment.ts';
+  variableNames,
+  variablesWhere,
+  writeCount,
+} from '../../../plugin-api/commands.ts';
 import { machineName } from '../machine-names.ts';
-import { type DraftProgram, type ServiceProject, variableNames } from '../../../sim/init/reading/project.ts';
 import { linksIn, type ServiceLink } from './addresses.ts';
 import { type DatabaseUse, usesOf } from './connections.ts';
-import { type Addressee, mentions, type StackMember, variablesWhere } from '../../../sim/init/stack/member.ts';
 import { preparationsFor } from './schemas.ts';
-import { isProxy, servesHttp, writeCount } from '../../../sim/init/stack/signs.ts';
 import { findStack } from './stack.ts';
-import { defaultsIn } from '../../../sim/init/stack/variables.ts';
 
 interface LinkedService {
   readonly machine: string;

@@ -3,9 +3,7 @@
  * the same experiment without the write. It performs no runs.
  */
 
-import { groupBy } from '../../../sim/check/collections.ts';
-import { answerOf } from '../../../sim/check/index.ts';
-import { writtenBy } from '../../../sim/engine/world/programs/footprints.ts';
+import { answerOf, groupBy, writtenBy } from '../../../plugin-api/engine.ts';
 import { replicaOf } from '../experiment.ts';
 import type { Call, Observed } from '../observation.ts';
 import { callsOf, hasSucceeded, isTurnedAway, statusOf } from '../observation.ts';

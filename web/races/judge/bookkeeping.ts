@@ -3,21 +3,21 @@
  * to tolerate differences between a run and a serial run of the same requests.
  */
 
-import { propertiesOf } from '../../../sim/check/plain.ts';
-import { isCrash } from '../../../sim/engine/scenario/interruption.ts';
-import type { Change } from '../../../sim/engine/world/programs/changes.ts';
 import {
+  type Change,
   changedBy,
   type Footprint,
   inheritedBy,
   intersect,
+  isCrash,
   isFileAmong,
   isSql,
   kindOfData,
+  propertiesOf,
   readBy,
   temporaryFilesIn,
   writtenBy,
-} from '../../../sim/engine/world/programs/footprints.ts';
+} from '../../../plugin-api/engine.ts';
 import { healingUsMax } from '../experiment.ts';
 import type { Observed } from '../observation.ts';
 import { callsOf, hasFault, requestAccessesIn, writesTo } from '../observation.ts';

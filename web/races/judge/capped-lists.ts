@@ -4,9 +4,7 @@
  * condition and its confirming run from here.
  */
 
-import { propertiesOf } from '../../../sim/check/plain.ts';
-import type { Change } from '../../../sim/engine/world/programs/changes.ts';
-import { writtenBy } from '../../../sim/engine/world/programs/footprints.ts';
+import { type Change, propertiesOf, writtenBy } from '../../../plugin-api/engine.ts';
 import type { Experiment } from '../experiment.ts';
 import { callsOf } from '../observation.ts';
 import { isOnlyWritten, varies } from './bookkeeping.ts';

@@ -3,9 +3,7 @@
  * number of successes, instead of one for each permutation.
  */
 
-import { distinctBy } from '../../../sim/check/collections.ts';
-import { changedBy } from '../../../sim/engine/world/programs/footprints.ts';
-import type { ListedRequest } from '../../../sim/http/serial-support.ts';
+import { changedBy, distinctBy, type ListedRequest } from '../../../plugin-api/engine.ts';
 import type { ClientMove, Round } from '../experiment.ts';
 import { duplicateOf, Moves, valuesOf, withValues } from '../moves.ts';
 import type { Call, Observed } from '../observation.ts';

@@ -4,21 +4,23 @@
  * it.
  */
 
-import { groupBy } from '../../../sim/check/collections.ts';
-import type { BugIdentity, Cause } from '../../../sim/check/index.ts';
-import { deadlockCode } from '../../../sim/engine/explain/deadlock.ts';
-import type { Access } from '../../../sim/engine/world/programs/accesses.ts';
-import type { Change } from '../../../sim/engine/world/programs/changes.ts';
 import {
+  type Access,
+  type BugIdentity,
+  type Cause,
+  type Change,
+  causeOfKind,
   changedBy,
+  deadlockCode,
   type Footprint,
+  groupBy,
+  guessRoute,
   intersect,
   kindOfData,
+  type Route,
   readBy,
-} from '../../../sim/engine/world/programs/footprints.ts';
-import type { Route } from '../../../sim/http/evidence.ts';
-import { causeOfKind, routeText } from '../../../sim/http/evidence.ts';
-import { guessRoute } from '../../../sim/programs/requests.ts';
+  routeText,
+} from '../../../plugin-api/engine.ts';
 import type { Conflict } from '../../evidence.ts';
 import type { Call, Observed } from '../observation.ts';
 import { callsOf, routeOf, routeTextOf, sortedRoutes } from '../observation.ts';

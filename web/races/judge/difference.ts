@@ -1,7 +1,6 @@
 /** The ways in which an observation can differ from a serial run, and the evidence by which each is weighed. */
 
-import type { Change } from '../../../sim/engine/world/programs/changes.ts';
-import { intersect, kindOfData, queriedIn } from '../../../sim/engine/world/programs/footprints.ts';
+import { type Change, intersect, kindOfData, queriedIn } from '../../../plugin-api/engine.ts';
 import type { Call, Observed } from '../observation.ts';
 import { callsOf } from '../observation.ts';
 import type { ExcuseName, Omission } from '../results.ts';

@@ -7,12 +7,19 @@
  * excuses and one that must still be reported. The examples for end states are in `recovery/states.test.ts`.
  */
 
-import { answerOf, isServerFailure, isThrottled } from '../../../sim/check/index.ts';
-import { changedBy, intersect, readBy, writtenBy } from '../../../sim/engine/world/programs/footprints.ts';
-import { mayDisagree } from '../recovery/quorums.ts';
+import {
+  answerOf,
+  changedBy,
+  intersect,
+  isServerFailure,
+  isThrottled,
+  readBy,
+  writtenBy,
+} from '../../../plugin-api/engine.ts';
 import { isQuorumRead } from '../moves.ts';
 import type { Call } from '../observation.ts';
 import { behaviourOf, callsOf, hasFault, hasSucceeded } from '../observation.ts';
+import { mayDisagree } from '../recovery/quorums.ts';
 import type { ExcuseName } from '../results.ts';
 import {
   followsOtherOrder,

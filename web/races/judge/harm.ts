@@ -1,6 +1,6 @@
 /** Ranks violations, so that a report leads with the one that does the most harm. */
 
-import { bySeverity, type Violation } from '../../../sim/check/index.ts';
+import { bySeverity, type Violation } from '../../../plugin-api/engine.ts';
 import { endVerdicts } from '../../end-states.ts';
 import { serialEvidenceOf, webEvidenceOf } from '../../violations.ts';
 

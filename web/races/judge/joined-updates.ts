@@ -1,7 +1,4 @@
-import { groupBy } from '../../../sim/check/collections.ts';
-import { propertiesOf } from '../../../sim/check/plain.ts';
-import type { Change } from '../../../sim/engine/world/programs/changes.ts';
-import { isSql } from '../../../sim/engine/world/programs/footprints.ts';
+import { type Change, groupBy, isSql, propertiesOf } from '../../../plugin-api/engine.ts';
 import { qualifiedPlaceOf } from './result.ts';
 
 /** Joining takes quadratic time, so a table with more changed rows is left as it is. */

@@ -3,9 +3,13 @@
  * Linearizability Checker*, PLDI 2010, §2), and says how much each difference matters. It performs no runs.
  */
 
-import { answerOf, bySeverity, type Severity } from '../../../sim/check/index.ts';
-import { propertiesOf } from '../../../sim/check/plain.ts';
-import type { Change } from '../../../sim/engine/world/programs/changes.ts';
+import {
+  answerOf,
+  bySeverity,
+  type Change,
+  propertiesOf,
+  type Severity,
+} from '../../../plugin-api/engine.ts';
 import type { Observed } from '../observation.ts';
 import { statusOf } from '../observation.ts';
 import type { Omission } from '../results.ts';

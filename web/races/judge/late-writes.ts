@@ -1,9 +1,6 @@
 /** A request may query some data, answer, and only then write it back. Such requests also race when they are sent one at a time. */
 
-import { distinctBy } from '../../../sim/check/collections.ts';
-import type { Access } from '../../../sim/engine/world/programs/accesses.ts';
-import type { Footprint } from '../../../sim/engine/world/programs/footprints.ts';
-import { intersect, publishes } from '../../../sim/engine/world/programs/footprints.ts';
+import { type Access, distinctBy, type Footprint, intersect, publishes } from '../../../plugin-api/engine.ts';
 import { quietUs } from '../lab/bench.ts';
 import type { Call, Observed } from '../observation.ts';
 import { callsOf } from '../observation.ts';

@@ -1,8 +1,6 @@
 /** Finds the data that a request leaves behind when it fails on its own, without a fault or a concurrent request. */
 
-import { epochUs } from '../../../sim/engine/world/machines/clock.ts';
-import type { Change } from '../../../sim/engine/world/programs/changes.ts';
-import { changedBy, type Footprint, intersect } from '../../../sim/engine/world/programs/footprints.ts';
+import { type Change, changedBy, epochUs, type Footprint, intersect } from '../../../plugin-api/engine.ts';
 import type { Observed } from '../observation.ts';
 import { statusOf } from '../observation.ts';
 import { expiresSoon } from './bookkeeping.ts';

@@ -1,9 +1,6 @@
 /** Weighs the differences in the data that a library, such as a queue, keeps for itself. */
 
-import { bySeverity } from '../../../sim/check/index.ts';
-import { isClient } from '../../../sim/engine/scenario/hosts.ts';
-import type { Change } from '../../../sim/engine/world/programs/changes.ts';
-import { changedBy } from '../../../sim/engine/world/programs/footprints.ts';
+import { bySeverity, type Change, changedBy, isClient } from '../../../plugin-api/engine.ts';
 import { type Experiment, isFaulty } from '../experiment.ts';
 import { type Lab, unlessAbandoned } from '../lab/lab.ts';
 import type { Observed } from '../observation.ts';

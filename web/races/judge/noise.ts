@@ -3,8 +3,7 @@
  * common (Plotkin, *A Note on Inductive Generalization*, 1970): JSON data in which some parts are `Varying`. Lists have no order.
  */
 
-import { addTo, groupBy } from '../../../sim/check/collections.ts';
-import { isMap, propertiesOf } from '../../../sim/check/plain.ts';
+import { addTo, groupBy, isMap, propertiesOf } from '../../../plugin-api/engine.ts';
 
 /** The fields that lead to a part of some data. `*` is any element of a list, or any field with a varying name. */
 export type FieldPath = readonly string[];

@@ -3,8 +3,7 @@
  * while there is only one item. The rule `second-success` in `excuses.ts` takes its confirming run from here.
  */
 
-import { same } from '../../../sim/check/plain.ts';
-import { changedBy, intersect, kindOfData } from '../../../sim/engine/world/programs/footprints.ts';
+import { changedBy, intersect, kindOfData, same } from '../../../plugin-api/engine.ts';
 import { type ClientMove, sequenceOf, unscheduled } from '../experiment.ts';
 import { unlessAbandoned } from '../lab/lab.ts';
 import { duplicateOf, Moves } from '../moves.ts';

@@ -1,8 +1,6 @@
 /** Tells a second success that does no harm, such as that of a deletion, from one that hands something out twice. */
 
-import { answerOf } from '../../../sim/check/index.ts';
-import type { Change } from '../../../sim/engine/world/programs/changes.ts';
-import { changedBy } from '../../../sim/engine/world/programs/footprints.ts';
+import { answerOf, type Change, changedBy } from '../../../plugin-api/engine.ts';
 import { callsOf, hasSucceeded } from '../observation.ts';
 import { without } from '../recovery/effects.ts';
 import type { ComparisonEvidence } from './difference.ts';

@@ -4,8 +4,7 @@
  * explains everything else, which shows that it had no effect.
  */
 
-import { distinctBy } from '../../../sim/check/collections.ts';
-import { changedBy, kindOfData } from '../../../sim/engine/world/programs/footprints.ts';
+import { changedBy, distinctBy, kindOfData } from '../../../plugin-api/engine.ts';
 import type { Call, Observed } from '../observation.ts';
 import { callsOf, comparedAccessesOf, hasSucceeded, statusOf } from '../observation.ts';
 import { leavesOf } from './noise.ts';

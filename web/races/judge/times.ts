@@ -4,7 +4,7 @@
  * value from comparison.
  */
 
-import { groupBy } from '../../../sim/check/collections.ts';
+import { groupBy } from '../../../plugin-api/engine.ts';
 import type { Observed } from '../observation.ts';
 import { type FieldPath, leavesOf, type Mismatch, Varying } from './noise.ts';
 import type { ComparedResult } from './result.ts';

@@ -1,7 +1,13 @@
 /** Builds the violation for a run that matches no serial order of its requests, and describes it in terms of the scenario's requests. */
 
-import { type Cause, shownByOperations, type Violation } from '../../../sim/check/index.ts';
-import { isSql, readBy, writtenBy } from '../../../sim/engine/world/programs/footprints.ts';
+import {
+  type Cause,
+  isSql,
+  readBy,
+  shownByOperations,
+  type Violation,
+  writtenBy,
+} from '../../../plugin-api/engine.ts';
 import type { AdditionCounts, ChangedData, SerialEvidence, SerialRow } from '../../evidence.ts';
 import { serialEquivalenceCheck } from '../../evidence.ts';
 import { hangsUp } from '../experiment.ts';

@@ -1,7 +1,6 @@
 /** Experiments for tests that call `collide` with their own assertion, which replaces the usual comparison with serial orders. */
 
-import { testCheck } from '../../../sim/engine/run/driver.ts';
-import type { Interruption } from '../../../sim/engine/scenario/interruption.ts';
+import { type Interruption, testCheck } from '../../../plugin-api/engine.ts';
 import type { Experiment, Round } from '../experiment.ts';
 import { roundUs } from '../experiment.ts';
 import { sizeMax } from '../judge/copies.ts';

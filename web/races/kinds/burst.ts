@@ -12,9 +12,7 @@
  * To save time, the lab usually *restores* the databases between experiments, and leaves the programs running with what they remember.
  */
 
-import { distinctBy } from '../../../sim/check/collections.ts';
-import { entriesOf } from '../../../sim/engine/scenario/machines/spec.ts';
-import type { Change } from '../../../sim/engine/world/programs/changes.ts';
+import { type Change, distinctBy, entriesOf } from '../../../plugin-api/engine.ts';
 import { serialEquivalenceCheck } from '../../evidence.ts';
 import {
   type ClientMove,

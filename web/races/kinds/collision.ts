@@ -1,8 +1,6 @@
 /** A *collision* lets requests overlap in a chosen way. What they answer and leave must be that of some serial order. */
 
-import { distinctBy } from '../../../sim/check/collections.ts';
-import type { Footprint } from '../../../sim/engine/world/programs/footprints.ts';
-import { changedBy } from '../../../sim/engine/world/programs/footprints.ts';
+import { changedBy, distinctBy, type Footprint } from '../../../plugin-api/engine.ts';
 import type { Experiment, Round } from '../experiment.ts';
 import { isFaulty } from '../experiment.ts';
 import type { Order } from '../judge/serial-runs.ts';

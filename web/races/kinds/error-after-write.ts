@@ -1,11 +1,13 @@
 /** An *error after a write*: alone and without a fault, a request commits some data, and then answers 500. */
 
-import { distinctBy } from '../../../sim/check/collections.ts';
-import type { Violation } from '../../../sim/check/index.ts';
-import { shownByOperations } from '../../../sim/check/index.ts';
-import { propertiesOf } from '../../../sim/check/plain.ts';
-import type { Change } from '../../../sim/engine/world/programs/changes.ts';
-import { intersect } from '../../../sim/engine/world/programs/footprints.ts';
+import {
+  type Change,
+  distinctBy,
+  intersect,
+  propertiesOf,
+  shownByOperations,
+  type Violation,
+} from '../../../plugin-api/engine.ts';
 import { serialEquivalenceCheck } from '../../evidence.ts';
 import type { Experiment } from '../experiment.ts';
 import { marked } from '../judge/diagnosis.ts';

@@ -1,7 +1,7 @@
 /** What a kind of experiment must provide. Each kind has a file in this folder, and an entry in `index.ts`. */
 
 import type { z } from 'zod';
-import type { Cause, Violation } from '../../../sim/check/index.ts';
+import type { Cause, Violation } from '../../../plugin-api/engine.ts';
 import type { EndStateTable } from '../../end-states.ts';
 import type { Experiment, Round } from '../experiment.ts';
 import { sequenceOf, unscheduled } from '../experiment.ts';

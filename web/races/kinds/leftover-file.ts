@@ -4,11 +4,15 @@
  * The programs are restarted before the probes, in serial runs too, so that only what they have stored can make a difference.
  */
 
-import { distinctBy } from '../../../sim/check/collections.ts';
-import { answerOf } from '../../../sim/check/index.ts';
-import { same } from '../../../sim/check/plain.ts';
-import { mayMeet, temporaryFilesIn, writtenFilesIn } from '../../../sim/engine/world/programs/footprints.ts';
-import { causeOfKind } from '../../../sim/http/evidence.ts';
+import {
+  answerOf,
+  causeOfKind,
+  distinctBy,
+  mayMeet,
+  same,
+  temporaryFilesIn,
+  writtenFilesIn,
+} from '../../../plugin-api/engine.ts';
 import { type ClientMove, type Experiment, healingUsMax, type Round } from '../experiment.ts';
 import { diagnose } from '../judge/diagnosis.ts';
 import type { Order } from '../judge/serial-runs.ts';

@@ -3,8 +3,7 @@
  * an experiment kind itself: it finds the state just before the limit, and schedules collisions and bursts from that state.
  */
 
-import { distinctBy } from '../../../sim/check/collections.ts';
-import { answerOf } from '../../../sim/check/index.ts';
+import { answerOf, distinctBy } from '../../../plugin-api/engine.ts';
 import type { ClientMove } from '../experiment.ts';
 import { rateWindowUs, roundUs, sequenceOf } from '../experiment.ts';
 import { quietUs } from '../lab/bench.ts';

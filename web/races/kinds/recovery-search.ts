@@ -3,11 +3,9 @@
  * one at each step of the recovery, and finally tries faults with two requests.
  */
 
-import { distinctBy, groupBy } from '../../../sim/check/collections.ts';
-import type { Cause } from '../../../sim/check/index.ts';
+import { type Cause, distinctBy, groupBy, routeText } from '../../../plugin-api/engine.ts';
 import type { EndState, EndStateTable, StepFault } from '../../end-states.ts';
 import { endVerdicts, passes, stepFaultsText } from '../../end-states.ts';
-import { routeText } from '../../../sim/http/evidence.ts';
 import type { ClientMove } from '../experiment.ts';
 import { unlessAbandoned } from '../lab/lab.ts';
 import { routeOf } from '../observation.ts';

@@ -4,11 +4,16 @@
  */
 
 import { z } from 'zod';
-import { distinctBy, groupBy } from '../../../sim/check/collections.ts';
-import type { Interruption } from '../../../sim/engine/scenario/interruption.ts';
-import { map, nameOf, text, whole } from '../../../sim/engine/scenario/notation/values.ts';
-import { replicatedMachinesOf } from '../../../sim/engine/scenario/replicas/replicas.ts';
-import { mayUseQuorums } from '../recovery/quorums.ts';
+import {
+  distinctBy,
+  groupBy,
+  type Interruption,
+  map,
+  nameOf,
+  replicatedMachinesOf,
+  text,
+  whole,
+} from '../../../plugin-api/engine.ts';
 import type { StepFault } from '../../end-states.ts';
 import { endVerdicts, passes, stepFaultKinds, stepFaultMoments } from '../../end-states.ts';
 import { serialEquivalenceCheck } from '../../evidence.ts';
@@ -19,6 +24,7 @@ import { clientMove, microseconds } from '../move-notation.ts';
 import { duplicateOf, Moves, quorumLabel, withValues } from '../moves.ts';
 import type { WorkEnding } from '../recovery/findings.ts';
 import { causeOf, violationOf } from '../recovery/findings.ts';
+import { mayUseQuorums } from '../recovery/quorums.ts';
 import { awaitTime } from '../recovery/rest.ts';
 import { studyOf } from '../recovery/study.ts';
 import { timelineOf } from '../recovery/timeline.ts';

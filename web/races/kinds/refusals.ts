@@ -3,9 +3,7 @@
  * time leave it open, then a slot, a lock or a count has leaked. The searches of other kinds look for that with these functions.
  */
 
-import type { Cause } from '../../../sim/check/index.ts';
-import type { Route } from '../../../sim/http/evidence.ts';
-import { causeOfKind, routeText } from '../../../sim/http/evidence.ts';
+import { type Cause, causeOfKind, type Route, routeText } from '../../../plugin-api/engine.ts';
 import {
   type ClientMove,
   type Experiment,

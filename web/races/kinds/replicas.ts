@@ -1,10 +1,16 @@
 /** Reads from every replica of a program after a write. `judge/agreement.ts` has the rules by which their answers are compared. */
 
-import { distinctBy } from '../../../sim/check/collections.ts';
-import { type Cause, shownByOperations, type Violation } from '../../../sim/check/index.ts';
-import { roughly } from '../../../sim/check/plain.ts';
-import { changedBy, intersect, readBy } from '../../../sim/engine/world/programs/footprints.ts';
-import { causeOfKind } from '../../../sim/http/evidence.ts';
+import {
+  type Cause,
+  causeOfKind,
+  changedBy,
+  distinctBy,
+  intersect,
+  readBy,
+  roughly,
+  shownByOperations,
+  type Violation,
+} from '../../../plugin-api/engine.ts';
 import { serialEquivalenceCheck } from '../../evidence.ts';
 import { type ClientMove, type Experiment, replicaOf } from '../experiment.ts';
 import { type Disagreement, judgeAgreement, withStaleLast } from '../judge/agreement.ts';

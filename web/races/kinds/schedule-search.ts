@@ -3,8 +3,7 @@
  * starting state is restored between them.
  */
 
-import { distinctBy } from '../../../sim/check/collections.ts';
-import { changedBy } from '../../../sim/engine/world/programs/footprints.ts';
+import { changedBy, distinctBy } from '../../../plugin-api/engine.ts';
 import type { Experiment, Round } from '../experiment.ts';
 import { isFaulty, kindOfSchedule } from '../experiment.ts';
 import type { Comparison } from '../judge/comparison.ts';

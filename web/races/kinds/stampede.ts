@@ -3,12 +3,18 @@
  * Facebook*, NSDI 2013, §3.2.1, where it is called a thundering herd). The evidence for a cache is that reads one at a time share a load.
  */
 
-import { distinctBy, groupBy } from '../../../sim/check/collections.ts';
-import { type Cause, shownByOperations, type Violation } from '../../../sim/check/index.ts';
-import { roughly } from '../../../sim/check/plain.ts';
-import type { Access } from '../../../sim/engine/world/programs/accesses.ts';
-import { isSql, kindOfData } from '../../../sim/engine/world/programs/footprints.ts';
-import { causeOfKind } from '../../../sim/http/evidence.ts';
+import {
+  type Access,
+  type Cause,
+  causeOfKind,
+  distinctBy,
+  groupBy,
+  isSql,
+  kindOfData,
+  roughly,
+  shownByOperations,
+  type Violation,
+} from '../../../plugin-api/engine.ts';
 import { serialEquivalenceCheck } from '../../evidence.ts';
 import type { ClientMove, Experiment, Round } from '../experiment.ts';
 import { isDisturbed, rateWindowUs, sequenceOf, unscheduled } from '../experiment.ts';

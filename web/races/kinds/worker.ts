@@ -4,17 +4,18 @@
  */
 
 import { z } from 'zod';
-import { distinctBy } from '../../../sim/check/collections.ts';
-import type { Violation } from '../../../sim/check/index.ts';
-import { text, whole } from '../../../sim/engine/scenario/notation/values.ts';
 import {
   changedBy,
+  distinctBy,
   type Footprint,
   intersect,
   kindOfData,
   readBy,
+  text,
+  type Violation,
+  whole,
   writtenBy,
-} from '../../../sim/engine/world/programs/footprints.ts';
+} from '../../../plugin-api/engine.ts';
 import type { ClientMove, Experiment } from '../experiment.ts';
 import { unscheduled } from '../experiment.ts';
 import { Comparison } from '../judge/comparison.ts';

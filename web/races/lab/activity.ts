@@ -1,7 +1,6 @@
 /** Decides when the work that follows a request is over, for the race finder and for `skerry init`. */
 
-import type { Run } from '../../../sim/engine/run/build.ts';
-import { publishes } from '../../../sim/engine/world/programs/footprints.ts';
+import { publishes, type Run } from '../../../plugin-api/engine.ts';
 import { busyUsMax, patienceUs, quietUs } from './bench.ts';
 
 export class ActivityWatcher {

@@ -1,10 +1,14 @@
 /** Waits for the jobs that a round has queued. Two requests queue more of them than one, so no fixed time is enough. */
 
-import { distinctBy, groupBy } from '../../../sim/check/collections.ts';
-import type { Run } from '../../../sim/engine/run/build.ts';
-import type { Access } from '../../../sim/engine/world/programs/accesses.ts';
-import type { Change } from '../../../sim/engine/world/programs/changes.ts';
-import { changedBy, kindOfData } from '../../../sim/engine/world/programs/footprints.ts';
+import {
+  type Access,
+  type Change,
+  changedBy,
+  distinctBy,
+  groupBy,
+  kindOfData,
+  type Run,
+} from '../../../plugin-api/engine.ts';
 import { isAccessIgnored, isChangeIgnored, sidesOf } from '../judge/result.ts';
 import { isTime } from '../judge/times.ts';
 

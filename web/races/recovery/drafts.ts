@@ -3,8 +3,7 @@
  * status file. A draft left behind by a fault shows how far the work got, but does not count as one of its results.
  */
 
-import type { Change } from '../../../sim/engine/world/programs/changes.ts';
-import { intersect, kindOfData } from '../../../sim/engine/world/programs/footprints.ts';
+import { type Change, intersect, kindOfData } from '../../../plugin-api/engine.ts';
 import { isPlainText } from '../judge/result.ts';
 import { generalPlace, withoutIds } from './steps.ts';
 

@@ -1,9 +1,6 @@
 /** Takes the changes in stores apart into *effects*: one for each row, call, key, and element of a collection. */
 
-import { groupBy } from '../../../sim/check/collections.ts';
-import { propertiesOf } from '../../../sim/check/plain.ts';
-import type { Change } from '../../../sim/engine/world/programs/changes.ts';
-import { isSql } from '../../../sim/engine/world/programs/footprints.ts';
+import { type Change, groupBy, isSql, propertiesOf } from '../../../plugin-api/engine.ts';
 import type { ShownEffect } from '../../end-states.ts';
 import { isFields } from '../judge/noise.ts';
 import { answerIn, isPlainText, qualifiedPlaceOf, sidesOf } from '../judge/result.ts';

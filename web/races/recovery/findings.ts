@@ -1,13 +1,18 @@
 /** Names an end state, and puts it into words. The name only says how it differs from the usual state, so that unrelated columns may change. */
 
-import { briefList } from '../../../reports/words/lists.ts';
-import { distinctBy, groupBy, maxBy } from '../../../sim/check/collections.ts';
-import type { Cause, Violation } from '../../../sim/check/index.ts';
-import { shownByOperations } from '../../../sim/check/index.ts';
-import { roughly } from '../../../sim/check/plain.ts';
-import { hashText } from '../../../sim/engine/kernel/choices.ts';
-import type { Route } from '../../../sim/http/evidence.ts';
-import { routeText } from '../../../sim/http/evidence.ts';
+import {
+  type Cause,
+  distinctBy,
+  groupBy,
+  hashText,
+  maxBy,
+  type Route,
+  roughly,
+  routeText,
+  shownByOperations,
+  type Violation,
+} from '../../../plugin-api/engine.ts';
+import { briefList } from '../../../plugin-api/reports.ts';
 import type { EndState, EndStateEvidence, EndVerdict, ShownEffect, StepFault } from '../../end-states.ts';
 import {
   bugKinds,

@@ -3,10 +3,14 @@
  * of end states happens here, and `omissions` lists what was left out.
  */
 
-import { distinctBy, groupBy } from '../../../sim/check/collections.ts';
-import { propertiesOf } from '../../../sim/check/plain.ts';
-import type { Change } from '../../../sim/engine/world/programs/changes.ts';
-import { intersect, isSql } from '../../../sim/engine/world/programs/footprints.ts';
+import {
+  type Change,
+  distinctBy,
+  groupBy,
+  intersect,
+  isSql,
+  propertiesOf,
+} from '../../../plugin-api/engine.ts';
 import { hiddenValue, noSuccess, success } from '../../end-states.ts';
 import { expiresSoon } from '../judge/bookkeeping.ts';
 import type { OtherRequests } from '../judge/difference.ts';

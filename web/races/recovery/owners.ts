@@ -3,8 +3,7 @@
  * The new rows in the first table that it adds to are the *owners* of all effects that contain their ids.
  */
 
-import { groupBy } from '../../../sim/check/collections.ts';
-import { propertiesOf } from '../../../sim/check/plain.ts';
+import { groupBy, propertiesOf } from '../../../plugin-api/engine.ts';
 import type { WorkEffect } from './effects.ts';
 import { effectKeyOf } from './effects.ts';
 

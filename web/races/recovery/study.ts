@@ -3,10 +3,7 @@
  * work with faults, and judges the end state against that baseline.
  */
 
-import { distinctBy, getOrCreate, groupBy } from '../../../sim/check/collections.ts';
-import { answerOf } from '../../../sim/check/index.ts';
-import type { Change } from '../../../sim/engine/world/programs/changes.ts';
-import type { Redundancy } from './quorums.ts';
+import { answerOf, type Change, distinctBy, getOrCreate, groupBy } from '../../../plugin-api/engine.ts';
 import { noSuccess, passes } from '../../end-states.ts';
 import type { ClientMove } from '../experiment.ts';
 import { unscheduled } from '../experiment.ts';
@@ -29,6 +26,7 @@ import { leaseUsOn, watchIdle } from './idle.ts';
 import type { WorkState } from './lens.ts';
 import { Lens, lastArrival, outlineOf } from './lens.ts';
 import { Masks } from './masks.ts';
+import type { Redundancy } from './quorums.ts';
 import { readBack, redundancyOf } from './read-back.ts';
 import { awaitRest, ignoredRepetitionsMax } from './rest.ts';
 import type { WorkStep } from './steps.ts';

@@ -1,7 +1,6 @@
 /** Chooses the steps with which a report explains an end state, and marks those that are to blame. None of this affects a verdict. */
 
-import { groupBy } from '../../../sim/check/collections.ts';
-import { intersect } from '../../../sim/engine/world/programs/footprints.ts';
+import { groupBy, intersect } from '../../../plugin-api/engine.ts';
 import { type EndStateEvidence, hiddenValue } from '../../end-states.ts';
 import { scalarsIn } from '../judge/noise.ts';
 import { parsed } from '../judge/result.ts';

@@ -3,8 +3,7 @@
  * has its own normal end state, and so gets its own table of end states.
  */
 
-import { groupBy } from '../../../sim/check/collections.ts';
-import { isSql } from '../../../sim/engine/world/programs/footprints.ts';
+import { groupBy, isSql } from '../../../plugin-api/engine.ts';
 import type { ClientMove } from '../experiment.ts';
 import { scalarsIn } from '../judge/noise.ts';
 import type { MoveSequence, Moves } from '../moves.ts';

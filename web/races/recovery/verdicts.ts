@@ -1,6 +1,6 @@
 /** Judges an end state by what the same work does without a fault. Everything here is a function of plain data. */
 
-import { groupBy } from '../../../sim/check/collections.ts';
+import { groupBy } from '../../../plugin-api/engine.ts';
 import type { EndVerdict } from '../../end-states.ts';
 import { noSuccess, success } from '../../end-states.ts';
 import type { WorkEffect } from './effects.ts';

@@ -11,7 +11,7 @@ import {
   kindOfData,
   readBy,
   writtenBy,
-} from '../../../sim/engine/world/programs/footprints.ts';
+} from '../../../plugin-api/engine.ts';
 import { mismatches } from '../judge/noise.ts';
 import { namedValuesIn, parsed } from '../judge/result.ts';
 import { isTime } from '../judge/times.ts';

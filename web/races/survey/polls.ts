@@ -1,7 +1,6 @@
 /** How quickly workers take up what a request has left for them. */
 
-import type { Footprint } from '../../../sim/engine/world/programs/footprints.ts';
-import { changedBy, intersect } from '../../../sim/engine/world/programs/footprints.ts';
+import { changedBy, type Footprint, intersect } from '../../../plugin-api/engine.ts';
 import type { Call, Observed } from '../observation.ts';
 
 /** The longest interval between two polls of the given tables or keys while the system is idle. Infinite if they are never polled. */

@@ -1,8 +1,6 @@
 /** Suggests the states, values and clients with which a request may succeed, for the survey and for `skerry init`. */
 
-import { distinctBy } from '../../../sim/check/collections.ts';
-import { type Footprint, writtenBy } from '../../../sim/engine/world/programs/footprints.ts';
-import type { ListedRequest } from '../../../sim/http/serial-support.ts';
+import { distinctBy, type Footprint, type ListedRequest, writtenBy } from '../../../plugin-api/engine.ts';
 import { labelOf, type MoveSequence, type Moves, sourceOf, valuesOf } from '../moves.ts';
 import type { Situation } from './profiles.ts';
 import { bearingOn, type RefusedRequest, remediesAmong } from './remedies.ts';

@@ -1,19 +1,20 @@
 /** Learns what a request reads and writes, whether it has any effect, and what it takes to undo it. */
 
-import { distinctBy, groupBy } from '../../../sim/check/collections.ts';
-import { isWorking } from '../../../sim/check/index.ts';
-import { entriesOf } from '../../../sim/engine/scenario/machines/spec.ts';
 import {
   changedBy,
+  distinctBy,
+  entriesOf,
   type Footprint,
+  groupBy,
+  guessRoute,
   intersect,
   isSql,
+  isWorking,
   kindOfData,
   publishes,
   readBy,
   writtenBy,
-} from '../../../sim/engine/world/programs/footprints.ts';
-import { guessRoute } from '../../../sim/programs/requests.ts';
+} from '../../../plugin-api/engine.ts';
 import type { ClientMove, Experiment } from '../experiment.ts';
 import { sequenceOf } from '../experiment.ts';
 import { leftoversOfError } from '../judge/leftovers.ts';

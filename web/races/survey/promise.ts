@@ -1,8 +1,6 @@
 /** Guesses from its statements how likely a request is to have a race that matters. That only decides what is tried first. */
 
-import type { Access } from '../../../sim/engine/world/programs/accesses.ts';
-import type { Footprint } from '../../../sim/engine/world/programs/footprints.ts';
-import { intersect, kindOfData, writtenBy } from '../../../sim/engine/world/programs/footprints.ts';
+import { type Access, type Footprint, intersect, kindOfData, writtenBy } from '../../../plugin-api/engine.ts';
 
 /** The usual names of columns that hold a balance, a count or a state. */
 const stakes =

@@ -4,10 +4,14 @@
  * them behind.
  */
 
-import { distinctBy } from '../../../sim/check/collections.ts';
-import { propertiesOf } from '../../../sim/check/plain.ts';
-import type { Change } from '../../../sim/engine/world/programs/changes.ts';
-import { changedBy, isSql, readBy } from '../../../sim/engine/world/programs/footprints.ts';
+import {
+  type Change,
+  changedBy,
+  distinctBy,
+  isSql,
+  propertiesOf,
+  readBy,
+} from '../../../plugin-api/engine.ts';
 import { fieldsIn, leavesOf, valueAt } from '../judge/noise.ts';
 import { changedPart, parsed } from '../judge/result.ts';
 import { isTime } from '../judge/times.ts';

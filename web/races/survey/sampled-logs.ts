@@ -4,9 +4,7 @@
  * and that no write is seen to add a row of its own beside a sampled one.
  */
 
-import { addTo, getOrCreate, groupBy } from '../../../sim/check/collections.ts';
-import type { Access } from '../../../sim/engine/world/programs/accesses.ts';
-import { changedBy, isSql } from '../../../sim/engine/world/programs/footprints.ts';
+import { type Access, addTo, changedBy, getOrCreate, groupBy, isSql } from '../../../plugin-api/engine.ts';
 import type { Call, Observed } from '../observation.ts';
 import { behaviourOf, hasSucceeded, statusOf } from '../observation.ts';
 

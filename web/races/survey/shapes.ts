@@ -1,7 +1,6 @@
 /** The *shape* of an answer is its status, the names and types of its fields, and its flags. Other values are no part of it. */
 
-import { distinctBy } from '../../../sim/check/collections.ts';
-import { answerOf, type Operation } from '../../../sim/check/index.ts';
+import { answerOf, distinctBy, type Operation } from '../../../plugin-api/engine.ts';
 import { isFields } from '../judge/noise.ts';
 import { parsed } from '../judge/result.ts';
 import { callsOf, type Observed } from '../observation.ts';

@@ -1,7 +1,6 @@
 /** Summarises what the survey, which tries each request by itself, has learnt about a system. Judging an experiment needs this context. */
 
-import { distinctBy } from '../../../sim/check/collections.ts';
-import { inheritedBy, kindOfData, queriedIn, writtenBy } from '../../../sim/engine/world/programs/footprints.ts';
+import { distinctBy, inheritedBy, kindOfData, queriedIn, writtenBy } from '../../../plugin-api/engine.ts';
 import type { OtherRequests } from '../judge/difference.ts';
 import { steadyScenario, type TestedSystem } from '../system.ts';
 import type { Profiler, Situation } from './profiles.ts';

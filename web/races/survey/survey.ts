@@ -4,10 +4,14 @@
  * attempt.
  */
 
-import { distinctBy } from '../../../sim/check/collections.ts';
-import { entriesOf } from '../../../sim/engine/scenario/machines/spec.ts';
-import { intersect, isSql, readBy } from '../../../sim/engine/world/programs/footprints.ts';
-import type { ListedRequest } from '../../../sim/http/serial-support.ts';
+import {
+  distinctBy,
+  entriesOf,
+  intersect,
+  isSql,
+  type ListedRequest,
+  readBy,
+} from '../../../plugin-api/engine.ts';
 import type { ClientMove } from '../experiment.ts';
 import { burstOf } from '../judge/copies.ts';
 import type { InTurn } from '../lab/bench.ts';

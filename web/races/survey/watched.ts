@@ -3,9 +3,7 @@
  * workload functions, and the workloads of protocols.
  */
 
-import { distinctBy } from '../../../sim/check/collections.ts';
-import type { Operation } from '../../../sim/check/index.ts';
-import type { Outcome } from '../../../sim/engine/run/outcome.ts';
+import { distinctBy, type Operation, type Outcome } from '../../../plugin-api/engine.ts';
 import type { ClientMove } from '../experiment.ts';
 import { scalarsIn } from '../judge/noise.ts';
 import { WorldEnded } from '../lab/bench.ts';

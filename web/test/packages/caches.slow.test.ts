@@ -1,12 +1,12 @@
-/** The sections in docs/services/patterns.md about caches in memory quote code that runs. */
+/** The sections in web/docs/patterns.md about caches in memory quote code that runs. */
 
 import { describe, expect, test } from 'vitest';
 import type { ScenarioValue } from '../../../sim/main.ts';
+import { hasPackages, inPackages, withoutPackages } from '../../../test/packages/installed.ts';
 import { hasServers, withoutServers } from '../../../test/programs/databases/servers.ts';
 import { wording } from '../../../test/reports/fences.ts';
-import { misquoted, quotes } from '../../../test/reports/patterns-page.ts';
 import { runOrSweep, staleReplica, stampede } from '../races/experiments.ts';
-import { hasPackages, inPackages, withoutPackages } from '../../../test/packages/installed.ts';
+import { misquoted, quotes } from './patterns-page.ts';
 
 const show = 'GET /price';
 const change = { request: 'PUT /price', json: { price: '{value}' } };

@@ -1,14 +1,14 @@
-/** The services in examples/ do what their READMEs say. They get their packages from scenarios/packages instead of the registry. */
+/** The services in web/examples/ do what their READMEs say. They get their packages from scenarios/packages instead of the registry. */
 
 import { spawnSync } from 'node:child_process';
 import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync, symlinkSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { main, oneProcessor, workplace } from '../../../test/cli/skerry.ts';
+import { hasPackages, inPackages, withoutPackages } from '../../../test/packages/installed.ts';
 import { hasServers, withoutServers } from '../../../test/programs/databases/servers.ts';
 import { isRelease } from '../../../test/release.ts';
 import { commandsOf, fencesOf, wording } from '../../../test/reports/fences.ts';
-import { hasPackages, inPackages, withoutPackages } from '../../../test/packages/installed.ts';
 
 const jsonIn = (file: string) => JSON.parse(readFileSync(file, 'utf8'));
 const { folder } = workplace();
@@ -29,20 +29,22 @@ function run(command: string, cwd: string) {
 
 function installedCopy(name: string, copyName = name): string {
   const copy = join(folder, copyName);
-  cpSync(join('examples', name), copy, { recursive: true });
+  cpSync(join('web/examples', name), copy, { recursive: true });
   symlinkSync(inPackages('node_modules'), join(copy, 'node_modules'));
   mkdirSync(join(copy, 'bin'));
   symlinkSync(main, join(copy, 'bin/skerry'));
   return copy;
 }
 
-describe.each(readdirSync('examples').filter((name) => existsSync(`examples/${name}/fix.patch`)))(
+describe.each(readdirSync('web/examples').filter((name) => existsSync(`web/examples/${name}/fix.patch`)))(
   'examples/%s',
   (name) => {
-    const [install, ...commands] = commandsOf(fencesOf(readFileSync(`examples/${name}/README.md`, 'utf8')));
+    const [install, ...commands] = commandsOf(
+      fencesOf(readFileSync(`web/examples/${name}/README.md`, 'utf8')),
+    );
 
     test('asks for the versions that are tested, and takes skerry from its tarball', () => {
-      const { dependencies, devDependencies } = jsonIn(`examples/${name}/package.json`);
+      const { dependencies, devDependencies } = jsonIn(`web/examples/${name}/package.json`);
       const { packages } = jsonIn(inPackages('package-lock.json'));
       for (const [dependency, version] of Object.entries({ ...dependencies, ...devDependencies }))
         expect(packages[`node_modules/${dependency}`]?.version, dependency).toBe(version);

@@ -2,9 +2,9 @@
 
 import { describe, expect, test } from 'vitest';
 import type { ScenarioValue } from '../../../sim/main.ts';
+import { hasPackages, inPackages, withoutPackages } from '../../../test/packages/installed.ts';
 import { hasServers, withoutServers } from '../../../test/programs/databases/servers.ts';
 import { reportOf } from '../races/experiments.ts';
-import { hasPackages, inPackages, withoutPackages } from '../../../test/packages/installed.ts';
 
 /** Each request is sent by a client of its own: `POST /withdraw/1`, with any further keys of its operation. */
 function scenarioOf(lines: readonly (string | [string, object])[], env = {}, more = {}): ScenarioValue {
@@ -82,7 +82,7 @@ describe.runIf(hasPackages && hasServers)(`findings (${withoutPackages}; ${witho
       const { findings, text } = await reportOf(scenarioOf(requests));
       expect(findings).toMatchObject([{ title }]);
       expect(text).toContain(`Pattern: ${pattern}.`);
-      expect(text).toContain(`docs/services/patterns.md#${pattern.replaceAll(' ', '-')}\n`);
+      expect(text).toContain(`web/docs/patterns.md#${pattern.replaceAll(' ', '-')}\n`);
       expect(text).toMatch(explanation);
       expect(text).not.toContain('ignore');
       expect((await reportOf(scenarioOf(requests, { FIXED: '1' }))).verdict).toBe('passed');

@@ -1,14 +1,14 @@
-/** The sections in docs/services/patterns.md about more than two requests quote code that runs, and the pools of libraries are watched for deadlocks. */
+/** The sections in web/docs/patterns.md about more than two requests quote code that runs, and the pools of libraries are watched for deadlocks. */
 
 import { describe, expect, test } from 'vitest';
 import { asRegression } from '../../../sim/engine/scenario/regression.ts';
 import type { ScenarioValue } from '../../../sim/main.ts';
 import { loadInput } from '../../../sim/testing/input.ts';
+import { hasPackages, inPackages, withoutPackages } from '../../../test/packages/installed.ts';
 import { hasServers, withoutServers } from '../../../test/programs/databases/servers.ts';
 import { wording } from '../../../test/reports/fences.ts';
-import { quotes } from '../../../test/reports/patterns-page.ts';
 import { burst, copiesOf, endlessRefusal, heldAfter, runOrSweep, sweepOf } from '../races/experiments.ts';
-import { hasPackages, inPackages, withoutPackages } from '../../../test/packages/installed.ts';
+import { quotes } from './patterns-page.ts';
 
 const startUp = {
   kind: 'start-up',

@@ -1,9 +1,9 @@
-/** The requests that provoke each race of docs/services/patterns.md in the programs of scenarios/packages/races. */
+/** The requests that provoke each race of web/docs/patterns.md in the programs of scenarios/packages/races. */
 
 import type { Interruption } from '../../../sim/engine/scenario/interruption.ts';
 import type { ScenarioValue } from '../../../sim/main.ts';
-import type { Pattern } from '../../explain/patterns.ts';
 import { inPackages } from '../../../test/packages/installed.ts';
+import type { Pattern } from '../../explain/patterns.ts';
 
 interface RaceRequest {
   readonly f: string;

@@ -19,7 +19,7 @@ import {
 import { hasServers, withoutServers } from '../../../test/programs/databases/servers.ts';
 import { isRelease } from '../../../test/release.ts';
 import { wording } from '../../../test/reports/fences.ts';
-import { misquoted, quotes } from '../../../test/reports/patterns-page.ts';
+import { misquoted, quotes } from './patterns-page.ts';
 import {
   type Aftermath,
   cacheCase,

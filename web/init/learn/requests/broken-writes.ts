@@ -1,6 +1,6 @@
 /** A request that commits data and then answers 500, or crashes after its success, has a bug. It stays in the scenario, where a run can report it. */
 
-import { type ServiceRoute, titleOf } from '../../../../sim/http/routes/route.ts';
+import { type ServiceRoute, titleOf } from '../../../../plugin-api/node.ts';
 import type { LearntRequest } from '../knowledge.ts';
 import { effectsOf, hasWorked, type Reaction } from './reaction.ts';
 

@@ -1,12 +1,21 @@
 /** The fields of a request that is being worked out, with the values that each has had. */
 
-import { propertiesOf } from '../../../../sim/check/plain.ts';
-import { guesses, someList } from '../../../../sim/http/guesses.ts';
-import type { FullStep } from '../../../../sim/http/requests/notation.ts';
-import { asText, escapeTemplate, variablesIn } from '../../../../sim/http/template.ts';
-import { flattened, type Schema } from '../../../../sim/http/routes/json-schema.ts';
-import { parametersIn, shapeOf } from '../../../../sim/http/routes/paths.ts';
-import type { ServiceRoute } from '../../../../sim/http/routes/route.ts';
+import {
+  asText,
+  escapeTemplate,
+  type FullStep,
+  propertiesOf,
+  variablesIn,
+} from '../../../../plugin-api/engine.ts';
+import {
+  flattened,
+  guesses,
+  parametersIn,
+  type Schema,
+  type ServiceRoute,
+  shapeOf,
+  someList,
+} from '../../../../plugin-api/node.ts';
 import type { LearntRequest, ReferringField, SentField } from '../knowledge.ts';
 import { isRemoval, nounOf, routeSubject, routeWords, stemOf, subjectOf, usualHeader } from './names.ts';
 import type { RequestPlace } from './reads.ts';

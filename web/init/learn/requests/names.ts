@@ -1,8 +1,7 @@
 /** What the names of routes, fields and headers suggest. They only decide what is tried; the service decides what works. */
 
-import { guesses, wordsOf } from '../../../../sim/http/guesses.ts';
-import { asText } from '../../../../sim/http/template.ts';
-import type { ServiceRoute } from '../../../../sim/http/routes/route.ts';
+import { asText } from '../../../../plugin-api/engine.ts';
+import { guesses, type ServiceRoute, wordsOf } from '../../../../plugin-api/node.ts';
 import type { RouteFeature } from '../knowledge.ts';
 
 /** A cache for `nounOf`. Each field is compared with each column, and a large application has a thousand columns. */

@@ -3,11 +3,16 @@
  * those that the program has looked for, or else changes one field and keeps the change if the request gets further.
  */
 
-import { guesses, someList, wordsOf } from '../../../../sim/http/guesses.ts';
-import type { FullStep } from '../../../../sim/http/requests/notation.ts';
-import { fillText } from '../../../../sim/http/template.ts';
-import { flattened, type Schema } from '../../../../sim/http/routes/json-schema.ts';
-import { isWrite, type ServiceRoute } from '../../../../sim/http/routes/route.ts';
+import { type FullStep, fillText } from '../../../../plugin-api/engine.ts';
+import {
+  flattened,
+  guesses,
+  isWrite,
+  type Schema,
+  type ServiceRoute,
+  someList,
+  wordsOf,
+} from '../../../../plugin-api/node.ts';
 import type { HeaderTemplates, LearntRequest } from '../knowledge.ts';
 import { complaintsIn, type FieldComplaint } from './complaints.ts';
 import { holdsFields, type Preferences, type RequestField, RequestFields } from './fields.ts';

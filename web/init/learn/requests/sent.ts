@@ -1,11 +1,14 @@
 /** Extracts the values that a scenario step sends in its headers, query and body, whether the step was learnt or written by hand. */
 
-import { propertiesOf } from '../../../../sim/check/plain.ts';
-import { bodyText, parsed } from '../../../../sim/http/messages.ts';
-import { fill } from '../../../../sim/http/requests/fill.ts';
-import type { FullStep } from '../../../../sim/http/requests/notation.ts';
-import { planRequests } from '../../../../sim/http/requests/plan.ts';
-import type { ServiceRoute } from '../../../../sim/http/routes/route.ts';
+import {
+  bodyText,
+  type FullStep,
+  fill,
+  parsed,
+  planRequests,
+  propertiesOf,
+} from '../../../../plugin-api/engine.ts';
+import type { ServiceRoute } from '../../../../plugin-api/node.ts';
 import type { RequestPlace } from './reads.ts';
 
 type Sent = readonly [path: RequestPlace, value: unknown];

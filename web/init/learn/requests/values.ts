@@ -1,10 +1,14 @@
 /** Values to try for a field that is not a reference. Strings vary with `{key}`. */
 import { sample, stringMatching } from 'fast-check';
-import { getOrCreate } from '../../../../sim/check/collections.ts';
-import { asString, propertiesOf } from '../../../../sim/check/plain.ts';
-import { fieldValues, guesses, someList, suggestedBy, wordsOf } from '../../../../sim/http/guesses.ts';
-import { escapeTemplate } from '../../../../sim/http/template.ts';
-import type { Schema } from '../../../../sim/http/routes/json-schema.ts';
+import { asString, escapeTemplate, getOrCreate, propertiesOf } from '../../../../plugin-api/engine.ts';
+import {
+  fieldValues,
+  guesses,
+  type Schema,
+  someList,
+  suggestedBy,
+  wordsOf,
+} from '../../../../plugin-api/node.ts';
 import type { Column } from './tables.ts';
 
 export interface ValueClues {

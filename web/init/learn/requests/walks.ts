@@ -3,13 +3,12 @@
  * them into scenario steps. The search sees each request with one variable that selects its variant, and sees the guest (a second user) as
  * a second client.
  */
-import type { FullStep } from '../../../../sim/http/requests/notation.ts';
+import type { FullStep, ListedRequest, RequestVariable } from '../../../../plugin-api/engine.ts';
+import { isWrite, titleOf } from '../../../../plugin-api/node.ts';
 import type { ClientMove } from '../../../races/experiment.ts';
 import { type MoveSequence, Moves, valuesOf } from '../../../races/moves.ts';
 import { PreconditionSearch, type WorkingRequest } from '../../../races/survey/preconditions.ts';
 import { bearingOn } from '../../../races/survey/remedies.ts';
-import { isWrite, titleOf } from '../../../../sim/http/routes/route.ts';
-import type { ListedRequest, RequestVariable } from '../../../../sim/http/serial-support.ts';
 import type { LearntRequest, Setback, ValueSource } from '../knowledge.ts';
 import { isBrokenWrite } from './broken-writes.ts';
 import {

@@ -1,11 +1,13 @@
 /** Turns what was learnt into the keys of a workload. */
 
-import { guesses, wordsOf } from '../../../../sim/http/guesses.ts';
-import type { FullStep } from '../../../../sim/http/requests/notation.ts';
-import { lineOf, mentions, type RequestLine } from '../../../../sim/http/requests/routes.ts';
-import { variablesIn } from '../../../../sim/http/template.ts';
-import { shapeOf } from '../../../../sim/http/routes/paths.ts';
-import { isWrite, type ServiceRoute } from '../../../../sim/http/routes/route.ts';
+import {
+  type FullStep,
+  lineOf,
+  mentions,
+  type RequestLine,
+  variablesIn,
+} from '../../../../plugin-api/engine.ts';
+import { guesses, isWrite, type ServiceRoute, shapeOf, wordsOf } from '../../../../plugin-api/node.ts';
 import type {
   HeaderTemplates,
   LearntRequest,

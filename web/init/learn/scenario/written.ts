@@ -1,20 +1,22 @@
 /** Reads the hand-written part of a scenario, so that `skerry init` respects the owner's requests and sign-in steps while it learns. */
 
 import { z } from 'zod';
-import { isMap, propertiesOf } from '../../../../sim/check/plain.ts';
-import type { DataMap } from '../../../../sim/engine/scenario/notation/source.ts';
-import { mergePatch } from '../../../../sim/sweep/extends.ts';
-import { asRequest } from '../../../../sim/http/requests/local-steps.ts';
 import {
+  asRequest,
+  type DataMap,
   type FullStep,
+  fillJson,
   firstTargetOf,
+  isMap,
+  propertiesOf,
   type RequestSettings,
   requestKeys,
   type SetUpStep,
   stepsIn,
+  variablesIn,
   type WrittenStep,
-} from '../../../../sim/http/requests/notation.ts';
-import { fillJson, variablesIn } from '../../../../sim/http/template.ts';
+} from '../../../../plugin-api/engine.ts';
+import { mergePatch } from '../../../../plugin-api/sweep.ts';
 import type { SignIn } from '../knowledge.ts';
 import { learntStep } from '../sign-in/entry.ts';
 import type { ChangedRequests } from './workload.ts';

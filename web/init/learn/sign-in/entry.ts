@@ -1,6 +1,6 @@
 /** The steps with which a client signs in. */
-import type { FullStep } from '../../../../sim/http/requests/notation.ts';
-import { type ServiceRoute, titleOf } from '../../../../sim/http/routes/route.ts';
+import type { FullStep } from '../../../../plugin-api/engine.ts';
+import { type ServiceRoute, titleOf } from '../../../../plugin-api/node.ts';
 import { type LearntRequest, type SignIn, unobserved } from '../knowledge.ts';
 import type { RequestAttempt } from '../requests/search.ts';
 import type { Credential } from './gate.ts';

@@ -1,8 +1,7 @@
 /** Reads the codes that a service sends by mail. */
 
-import { guesses } from '../../../../sim/http/guesses.ts';
-import type { Received } from '../../../../sim/http/messages.ts';
-import type { ServiceRoute } from '../../../../sim/http/routes/route.ts';
+import type { Received } from '../../../../plugin-api/engine.ts';
+import { guesses, type ServiceRoute } from '../../../../plugin-api/node.ts';
 import { type LearntRequest, unobserved } from '../knowledge.ts';
 import type { TrialSession } from '../requests/session.ts';
 

@@ -1,12 +1,13 @@
 /** Gets accounts: one for each client if anybody may sign up, and that of an administrator if the service has one. */
 
-import { type Guess, guesses } from '../../../../sim/http/guesses.ts';
-import { CookieJar } from '../../../../sim/http/client/cookies.ts';
-import { patienceFor } from '../../../../sim/http/client/patience.ts';
-import type { Received } from '../../../../sim/http/messages.ts';
-import type { FullStep } from '../../../../sim/http/requests/notation.ts';
-import { escapeTemplate } from '../../../../sim/http/template.ts';
-import { isWrite, type ServiceRoute, titleOf } from '../../../../sim/http/routes/route.ts';
+import {
+  CookieJar,
+  escapeTemplate,
+  type FullStep,
+  patienceFor,
+  type Received,
+} from '../../../../plugin-api/engine.ts';
+import { type Guess, guesses, isWrite, type ServiceRoute, titleOf } from '../../../../plugin-api/node.ts';
 import type { LearntRequest, SignIn } from '../knowledge.ts';
 import { routeWords } from '../requests/names.ts';
 import { effectsOf, hasWorked, obstacleIn, type Reaction } from '../requests/reaction.ts';

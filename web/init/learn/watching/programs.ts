@@ -3,24 +3,33 @@ import { spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { parse, sep } from 'node:path';
 import { quote } from 'shell-quote';
-import { isInPackage, relativePath } from '../../../../sim/platform/paths.ts';
-import { UsageError } from '../../../../sim/platform/usage-error.ts';
-import { textIn, workspaceAround } from '../../../../sim/programs/commands/files.ts';
-import { preloadsOf, typeScriptHooks } from '../../../../sim/programs/process/node-arguments.ts';
-import { guesses } from '../../../../sim/http/guesses.ts';
 import {
+  asRelative,
   confidential,
   type Database,
+  type DraftProgram,
+  type NodeCommand,
   override,
   plausibleValue,
   pointedAt,
+  programName,
+  programOf,
+  type ServiceProject,
   serviceAt,
   settingOf,
   usualDatabases,
-} from '../../../../sim/init/reading/environment.ts';
+} from '../../../../plugin-api/commands.ts';
+import {
+  guesses,
+  isInPackage,
+  preloadsOf,
+  relativePath,
+  textIn,
+  typeScriptHooks,
+  UsageError,
+  workspaceAround,
+} from '../../../../plugin-api/node.ts';
 import { machineName } from '../../machine-names.ts';
-import { type DraftProgram, programName, type ServiceProject } from '../../../../sim/init/reading/project.ts';
-import { asRelative, type NodeCommand, programOf } from '../../../../sim/init/reading/scripts.ts';
 import { sourceText } from '../../source-text.ts';
 import type { WatchedProcess } from './preload.ts';
 

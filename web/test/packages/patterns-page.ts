@@ -1,6 +1,6 @@
 /** What the page about the patterns of races quotes. The tests of those programs compare it with their code and their reports. */
 import { readFileSync } from 'node:fs';
-import { fencesOf } from './fences.ts';
+import { fencesOf } from '../../../test/reports/fences.ts';
 
 interface Quotes {
   readonly fixes: readonly string[];
@@ -13,7 +13,7 @@ const bodiesIn = (text: string, wanted: string): string[] =>
 
 /** By the heading of their section, in lower case. */
 export const quotes: ReadonlyMap<string, Quotes> = new Map(
-  readFileSync(new URL('../../docs/services/patterns.md', import.meta.url), 'utf8')
+  readFileSync(new URL('../../docs/patterns.md', import.meta.url), 'utf8')
     .split(/^## /m)
     .slice(1)
     .map((section) => {
