@@ -22,7 +22,7 @@ import { namesSource } from './names.ts';
 const schema = scenarioJsonSchema(catalogue);
 const config = {
   ...DEFAULT_CONFIG,
-  path: 'reports/formats/json.ts',
+  path: '{reports/formats/json,sim/http/additions}.ts',
   tsconfig: 'tsconfig.json',
   topRef: false,
   skipTypeCheck: true,

@@ -28,6 +28,11 @@ test('a key of model: self without that model is reported where it is', async ()
   });
 });
 
+test('the keys of the plug-in are known once it is loaded, although the file was first read without it', async () => {
+  const keys = { workload: { requests, model: 'self' }, premise: [{ request: 1, succeeds: true }] };
+  expect(parseDraft(draftOf(keys), { catalogue: await catalogueFor(keys) })).toMatchObject({ ok: true });
+});
+
 test('a catalogue without the plug-in refuses model: self', () => {
   expect(parseDraft(draftOf({ workload: { requests, model: 'self' } }), { catalogue })).toMatchObject({
     problems: [{ path: 'workload.model', code: 'unsupported' }],

@@ -718,7 +718,6 @@ export interface OptionsByObjectWorkload {
 
 export interface OptionsByCheck {
   linearizable: None;
-  'serial-equivalence': None;
   progress: { within?: string; share?: number | string };
   available: {
     within?: string;

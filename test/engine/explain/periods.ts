@@ -4,7 +4,7 @@ import type { TraceEventOf } from '../../../sim/engine/index.ts';
 import { footprintOf } from '../../../sim/programs/databases/postgres/footprint.ts';
 
 /** Each line begins with the number of its connection and its operation. 0 is background work. */
-export const period = (...lines: string[]) =>
+export const period = (...lines: string[]): TraceEventOf<'statement'>[] =>
   lines.map((line) => {
     const [connection, text] = [Number(line[0]), line.slice(2)];
     const task = { operation: connection === 0 ? undefined : line[0] };

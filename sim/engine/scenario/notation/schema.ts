@@ -474,25 +474,22 @@ export const scenarioFile = map({
 
 /** The sections of a file, with the kinds of machines that a catalogue has, and the keys of its plug-ins. */
 export function sectionsOf(catalogue: Catalogue): typeof scenarioFile.shape {
-  const known = sectionsByKinds.get(catalogue.machineKinds);
+  const known = sectionsByPlugins.get(catalogue.plugins);
   const sections = known ?? {
     ...scenarioFile.shape,
     machines: machinesSection(catalogue).optional(),
     workload: workloadSection(catalogue).prefault({}),
     ...pluginKeys(catalogue, 'sections'),
   };
-  sectionsByKinds.set(catalogue.machineKinds, sections);
+  sectionsByPlugins.set(catalogue.plugins, sections);
   return sections;
 }
 
 const workloadSection = (catalogue: Catalogue) =>
   workload.extend(pluginKeys(catalogue, 'selfModelKeys') as Record<never, never>);
 
-/**
- * Caches the result of `sectionsOf`. The key is `machineKinds`, because catalogues that derive from the same one share that array, and have
- * the same plug-ins.
- */
-const sectionsByKinds = new WeakMap<object, typeof scenarioFile.shape>();
+/** Caches the result of `sectionsOf`. Catalogues that share their array of plug-ins also have the same kinds of machines. */
+const sectionsByPlugins = new WeakMap<object, typeof scenarioFile.shape>();
 
 /** A scenario as a file writes it, with any entries under `machines` and any keys under `workload`. */
 export type WrittenScenario = z.input<typeof scenarioFile>;
