@@ -28,11 +28,11 @@ import {
 } from '../plugin-api/engine.ts';
 import { ModuleError, masked } from '../plugin-api/node.ts';
 import { type Loaded, readDraft } from '../plugin-api/sweep.ts';
-import { Moves } from '../web/races/moves.ts';
-import type { Call } from '../web/races/observation.ts';
-import type { TargetedTest } from '../web/races/targeted-test.ts';
+import { Moves } from './races/moves.ts';
+import type { Call } from './races/observation.ts';
 import type { WebHooks } from './races/options.ts';
 import { resultsOf, withResults } from './races/results.ts';
+import type { TargetedTest } from './races/targeted-test.ts';
 import { omissionLines } from './reports/omissions.ts';
 import { limitedTo } from './sweep/limit.ts';
 

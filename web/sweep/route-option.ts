@@ -4,7 +4,7 @@ import { near, quoted } from '../../plugin-api/commands.ts';
 import { lineOf, selects, titleOf } from '../../plugin-api/engine.ts';
 import { UsageError } from '../../plugin-api/node.ts';
 import type { Loaded } from '../../plugin-api/sweep.ts';
-import { hasRoutes } from '../../web/routes/table.ts';
+import { hasRoutes } from '../routes/table.ts';
 import { limitedTo, requestsOf } from './limit.ts';
 
 const canBeLimited = ({ scenario }: Loaded): boolean =>

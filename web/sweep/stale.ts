@@ -4,10 +4,9 @@ import { type Outcome, planRequests, type SweepFacts, selects, stepsOf } from '.
 import { near } from '../../plugin-api/node.ts';
 import type { BaselineEntry, ReportedFinding } from '../../plugin-api/reports.ts';
 import type { Baseline, FindingSubject } from '../../plugin-api/sweep.ts';
-import { type RaceCoverage, raceCoveragesOf } from '../../web/races/results.ts';
-import { isLimited } from '../../web/races/sweep.ts';
-import { resultsOf } from '../races/results.ts';
+import { type RaceCoverage, raceCoveragesOf, resultsOf } from '../races/results.ts';
 import type { WebScenario } from '../races/scenario.ts';
+import { isLimited } from '../races/sweep.ts';
 
 /**
  * The entries that should have shown in a sweep, whatever its seeds are, and have not. Not for a sweep with overrides, which may have

@@ -6,8 +6,8 @@ import { scheduleOf } from '../../sim/testing/simulate/test-requests.ts';
 import { hasServers } from '../../test/programs/databases/servers.ts';
 import { projectOf } from '../../test/programs/process/projects.ts';
 import { assertBody } from '../../test/results.ts';
-import { interleavings } from '../../web/races/kinds/schedules.ts';
 import { type CollideOptions, collide } from '../main.ts';
+import { interleavings } from '../races/kinds/schedules.ts';
 
 const api = `
   import * as fs from 'node:fs/promises';

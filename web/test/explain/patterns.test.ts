@@ -5,7 +5,7 @@ import { listingsOf, requestTable } from '../../../reports/requests/table.ts';
 import { duplicateFix } from '../../../reports/words/patterns.ts';
 import type { Counterexample, CounterexampleStep, Violation } from '../../../sim/engine/index.ts';
 import { footprintOf, loadParser } from '../../../sim/programs/databases/postgres/footprint.ts';
-import { patternOf } from '../../../web/explain/patterns.ts';
+import { patternOf } from '../../explain/patterns.ts';
 import { remedies } from '../../reports/remedies.ts';
 import '../../install.ts';
 

@@ -1,7 +1,7 @@
 /** What some small services do one request at a time, as plain data. */
 
 import type { Change } from '../../../sim/engine/world/programs/changes.ts';
-import type { Call } from '../../../web/races/observation.ts';
+import type { Call } from '../../races/observation.ts';
 import { call, footprintOf, row, type SerialBehaviour, seen } from './observations.ts';
 
 export const times = <T>(count: number, make: (at: number) => T): T[] =>

@@ -7,15 +7,15 @@ import type { Interruption } from '../../../sim/engine/scenario/interruption.ts'
 import type { ScenarioValue } from '../../../sim/main.ts';
 import { makePump } from '../../../sim/sandbox/guards/pump.ts';
 import { loadInput } from '../../../sim/testing/input.ts';
-import type { ClientMove, Experiment, Round } from '../../../web/races/experiment.ts';
-import { sequenceOf } from '../../../web/races/experiment.ts';
-import { Lab } from '../../../web/races/lab/lab.ts';
-import type { Call, Observed } from '../../../web/races/observation.ts';
-import { callsOf, statusOf } from '../../../web/races/observation.ts';
-import { testedSystem } from '../../../web/races/run.ts';
-import { steadyScenario, type TestedSystem } from '../../../web/races/system.ts';
 import { hasServers, withoutServers } from '../../../test/programs/databases/servers.ts';
 import { projectOf } from '../../../test/programs/process/projects.ts';
+import type { ClientMove, Experiment, Round } from '../../races/experiment.ts';
+import { sequenceOf } from '../../races/experiment.ts';
+import { Lab } from '../../races/lab/lab.ts';
+import type { Call, Observed } from '../../races/observation.ts';
+import { callsOf, statusOf } from '../../races/observation.ts';
+import { testedSystem } from '../../races/run.ts';
+import { steadyScenario, type TestedSystem } from '../../races/system.ts';
 import { read, type Service, type Steps, sleep, spawn, write } from './memory/steps.ts';
 import { systemOf } from './memory/sweep.ts';
 

@@ -2,10 +2,10 @@
 
 import { expect, test, vi } from 'vitest';
 import type { Scenario } from '../../../sim/engine/index.ts';
-import { agendaOf } from '../../../web/races/agenda.ts';
-import type { SearchContext } from '../../../web/races/kinds/kind.ts';
-import { Lab } from '../../../web/races/lab/lab.ts';
-import { withValues } from '../../../web/races/moves.ts';
+import { agendaOf } from '../../races/agenda.ts';
+import type { SearchContext } from '../../races/kinds/kind.ts';
+import { Lab } from '../../races/lab/lab.ts';
+import { withValues } from '../../races/moves.ts';
 import type { WebScenario } from '../../races/scenario.ts';
 import { describePairs } from './memory/pairs.ts';
 import { increment, type Service, type Steps, sleep, spawn, until, update, write } from './memory/steps.ts';

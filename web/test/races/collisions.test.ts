@@ -2,7 +2,7 @@
 
 import { describe, expect, test } from 'vitest';
 import { coveredLines } from '../../../reports/words/covered.ts';
-import { replayExperiments } from '../../../web/races/replay.ts';
+import { replayExperiments } from '../../races/replay.ts';
 import { resultsOf } from '../../races/results.ts';
 import { describePairs, type Pair } from './memory/pairs.ts';
 import type { Process, Reply, Service, Steps } from './memory/steps.ts';

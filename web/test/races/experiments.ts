@@ -10,7 +10,7 @@ import { callingThread } from '../../../sim/sweep/runner/perform.ts';
 import { loadInput } from '../../../sim/testing/input.ts';
 import { isRelease } from '../../../test/release.ts';
 import { check } from '../../../test/results.ts';
-import type { ClientMove, Round } from '../../../web/races/experiment.ts';
+import type { ClientMove, Round } from '../../races/experiment.ts';
 import '../../install.ts';
 
 /** Copies of a request from one client, each with a label of its own. */

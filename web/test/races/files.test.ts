@@ -1,7 +1,7 @@
 /** What skerry says about an experiment in a file that it cannot run. */
 
 import { expect, test } from 'vitest';
-import { experimentsOf, problemWith } from '../../../web/races/replay.ts';
+import { experimentsOf, problemWith } from '../../races/replay.ts';
 import { systemOf } from './memory/sweep.ts';
 
 const add = (client: string, more = {}) => ({ client, f: 'add', ...more });

@@ -1,9 +1,9 @@
 /** When a lab undoes, waits or starts afresh. */
 
 import { expect, test } from 'vitest';
-import { type Round, sequenceOf } from '../../../web/races/experiment.ts';
-import { Abandoned, Lab } from '../../../web/races/lab/lab.ts';
-import { forever } from '../../../web/races/lab/retention.ts';
+import { type Round, sequenceOf } from '../../races/experiment.ts';
+import { Abandoned, Lab } from '../../races/lab/lab.ts';
+import { forever } from '../../races/lab/retention.ts';
 import { MemoryBench } from './memory/bench.ts';
 import { crash, increment, type Service } from './memory/steps.ts';
 import { systemOf } from './memory/sweep.ts';

@@ -2,14 +2,14 @@
 
 import { expect, test } from 'vitest';
 import type { Change } from '../../../sim/engine/world/programs/changes.ts';
-import { type Experiment, sequenceOf } from '../../../web/races/experiment.ts';
-import { libraryWeigher } from '../../../web/races/judge/libraries.ts';
-import type { Lab } from '../../../web/races/lab/lab.ts';
-import { valuesOf } from '../../../web/races/moves.ts';
-import { Notes } from '../../../web/races/notes.ts';
-import { KnownLibraries } from '../../../web/races/recovery/idle.ts';
-import { stepOf } from '../../../web/races/recovery/steps.ts';
-import type { TestedSystem } from '../../../web/races/system.ts';
+import { type Experiment, sequenceOf } from '../../races/experiment.ts';
+import { libraryWeigher } from '../../races/judge/libraries.ts';
+import type { Lab } from '../../races/lab/lab.ts';
+import { valuesOf } from '../../races/moves.ts';
+import { Notes } from '../../races/notes.ts';
+import { KnownLibraries } from '../../races/recovery/idle.ts';
+import { stepOf } from '../../races/recovery/steps.ts';
+import type { TestedSystem } from '../../races/system.ts';
 import { ok } from './behaviours.ts';
 import { access, seen, verdictOf } from './observations.ts';
 

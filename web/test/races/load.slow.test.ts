@@ -2,7 +2,7 @@
 
 import { expect, test } from 'vitest';
 import { coveredLines } from '../../../reports/words/covered.ts';
-import { raceCoveragesOf } from '../../../web/races/results.ts';
+import { raceCoveragesOf } from '../../races/results.ts';
 import { describePairs } from './memory/pairs.ts';
 import type { Incoming, Program, Reply, Service, Steps } from './memory/steps.ts';
 import { claim, increment, read, sleep, spawn, until, update, write } from './memory/steps.ts';

@@ -4,22 +4,18 @@ import { propertiesOf } from '../../../sim/check/plain.ts';
 import type { Access } from '../../../sim/engine/world/programs/accesses.ts';
 import type { Change } from '../../../sim/engine/world/programs/changes.ts';
 import { classify } from '../../../sim/http/responses/classify.ts';
-import { type Experiment, sequenceOf } from '../../../web/races/experiment.ts';
-import { BurstComparison } from '../../../web/races/judge/burst-comparison.ts';
-import {
-  Comparison,
-  type ComparisonMeans,
-  type SerialSampler,
-} from '../../../web/races/judge/comparison.ts';
-import { ControlRuns } from '../../../web/races/judge/control-runs.ts';
-import type { Fit } from '../../../web/races/judge/judge.ts';
-import type { Declarations } from '../../../web/races/judge/result.ts';
-import { excusesOf } from '../../../web/races/kinds/index.ts';
-import type { InTurn } from '../../../web/races/lab/bench.ts';
-import type { Lab } from '../../../web/races/lab/lab.ts';
-import type { Call, Observed } from '../../../web/races/observation.ts';
-import { Routine } from '../../../web/races/survey/routine.ts';
-import type { TestedSystem } from '../../../web/races/system.ts';
+import { type Experiment, sequenceOf } from '../../races/experiment.ts';
+import { BurstComparison } from '../../races/judge/burst-comparison.ts';
+import { Comparison, type ComparisonMeans, type SerialSampler } from '../../races/judge/comparison.ts';
+import { ControlRuns } from '../../races/judge/control-runs.ts';
+import type { Fit } from '../../races/judge/judge.ts';
+import type { Declarations } from '../../races/judge/result.ts';
+import { excusesOf } from '../../races/kinds/index.ts';
+import type { InTurn } from '../../races/lab/bench.ts';
+import type { Lab } from '../../races/lab/lab.ts';
+import type { Call, Observed } from '../../races/observation.ts';
+import { Routine } from '../../races/survey/routine.ts';
+import type { TestedSystem } from '../../races/system.ts';
 
 /** `r db/seat` reads, `w db/seat` writes and commits, `t db/seat` writes in a transaction, and `c` commits that. */
 export function access(text: string, atUs = 0, more: Partial<Access> = {}): Access {

@@ -2,14 +2,14 @@
 
 import { expect, test } from 'vitest';
 import type { Cause, Operation } from '../../../sim/check/index.ts';
-import { type Experiment, sequenceOf } from '../../../web/races/experiment.ts';
-import { type SearchContext, TriedItem } from '../../../web/races/kinds/kind.ts';
-import { WorldEnded } from '../../../web/races/lab/bench.ts';
-import { Lab } from '../../../web/races/lab/lab.ts';
-import { chooseAmong, oddAnswersIn } from '../../../web/races/odd-answers.ts';
-import { totalOf } from '../../../web/races/outcomes.ts';
-import { AgendaSearch } from '../../../web/races/search.ts';
-import { shapeOf } from '../../../web/races/survey/shapes.ts';
+import { type Experiment, sequenceOf } from '../../races/experiment.ts';
+import { type SearchContext, TriedItem } from '../../races/kinds/kind.ts';
+import { WorldEnded } from '../../races/lab/bench.ts';
+import { Lab } from '../../races/lab/lab.ts';
+import { chooseAmong, oddAnswersIn } from '../../races/odd-answers.ts';
+import { totalOf } from '../../races/outcomes.ts';
+import { AgendaSearch } from '../../races/search.ts';
+import { shapeOf } from '../../races/survey/shapes.ts';
 import { increment, read, type Service, sleep } from './memory/steps.ts';
 import { randomRunOf, sweepOf, systemOf } from './memory/sweep.ts';
 import { call } from './observations.ts';

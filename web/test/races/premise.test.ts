@@ -2,11 +2,11 @@
 
 import { expect, test } from 'vitest';
 import type { Outcome, Scenario } from '../../../sim/engine/index.ts';
-import type { Call } from '../../../web/races/observation.ts';
-import { areKeptApart } from '../../../web/races/premise.ts';
-import type { PremiseStep } from '../../../web/races/premise-notation.ts';
-import type { OneAtATime } from '../../../web/races/results.ts';
-import { unprovenByExperiments } from '../../../web/races/unproven.ts';
+import type { Call } from '../../races/observation.ts';
+import { areKeptApart } from '../../races/premise.ts';
+import type { PremiseStep } from '../../races/premise-notation.ts';
+import type { OneAtATime } from '../../races/results.ts';
+import { unprovenByExperiments } from '../../races/unproven.ts';
 
 type Step = Omit<PremiseStep, 'request'> & {
   readonly addsAgain?: string[];

@@ -3,9 +3,9 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import type { Change } from '../../../sim/engine/world/programs/changes.ts';
-import { isFields } from '../../../web/races/judge/noise.ts';
-import type { Call, Observed } from '../../../web/races/observation.ts';
 import { repetitions } from '../../../test/release.ts';
+import { isFields } from '../../races/judge/noise.ts';
+import type { Call, Observed } from '../../races/observation.ts';
 import { type Circumstances, type SerialBehaviour, verdictOf } from './observations.ts';
 
 export type JudgedCase = readonly [

@@ -2,16 +2,16 @@
 
 import { describe, expect, test } from 'vitest';
 import { reasonText } from '../../../reports/words/reasons.ts';
-import { sequenceOf } from '../../../web/races/experiment.ts';
-import { Comparison } from '../../../web/races/judge/comparison.ts';
-import { ControlRuns } from '../../../web/races/judge/control-runs.ts';
-import { collisionItem } from '../../../web/races/kinds/collision.ts';
-import { type SearchContext, subjectLike } from '../../../web/races/kinds/kind.ts';
-import { Lab } from '../../../web/races/lab/lab.ts';
-import { Notes } from '../../../web/races/notes.ts';
-import { AgendaSearch } from '../../../web/races/search.ts';
-import { Routine } from '../../../web/races/survey/routine.ts';
-import { untestedIn } from '../../../web/races/unproven.ts';
+import { sequenceOf } from '../../races/experiment.ts';
+import { Comparison } from '../../races/judge/comparison.ts';
+import { ControlRuns } from '../../races/judge/control-runs.ts';
+import { collisionItem } from '../../races/kinds/collision.ts';
+import { type SearchContext, subjectLike, TriedItem } from '../../races/kinds/kind.ts';
+import { Lab } from '../../races/lab/lab.ts';
+import { Notes } from '../../races/notes.ts';
+import { AgendaSearch } from '../../races/search.ts';
+import { Routine } from '../../races/survey/routine.ts';
+import { untestedIn } from '../../races/unproven.ts';
 import type { Reply, Service, Steps } from './memory/steps.ts';
 import { claim, crash, increment, read, sleep, write } from './memory/steps.ts';
 import { type Setting, sweepOf, systemOf } from './memory/sweep.ts';
@@ -213,4 +213,14 @@ test.each([
     weigh: async (fits) => fits,
   });
   expect(await comparison.repeat([0, 1])).toBe(works);
+});
+
+test('a suspect is still pursued if the second attempt at its item has missed it', async () => {
+  const first = await tried(serviceOf(losing));
+  const attempts = [first, new TriedItem()];
+  const passed = { outcome: { verdict: 'passed', violations: [], reasons: [] } };
+  const search = new AgendaSearch(contextFor(serviceOf(counting)), async () => passed as never);
+  await search.workThrough([{ ...item, search: async () => attempts.shift()! }]);
+  expect([attempts.length, search.tried.size > 1]).toEqual([0, true]);
+  expect(search.omissions).toContainEqual({ reason: 'unconfirmed', path: [first.suspects[0]!.cause.name] });
 });

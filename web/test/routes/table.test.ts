@@ -4,13 +4,13 @@ import { describe, expect, test } from 'vitest';
 import { adviceFor } from '../../../reports/terminal/advice.ts';
 import type { Scenario, Sweep } from '../../../sim/engine/index.ts';
 import { unexecutedIn } from '../../../sim/sweep/pages/unexecuted.ts';
-import { routeLines, routeSummaries } from '../../../web/reports/routes.ts';
-import { testedRoutes, withRoutes } from '../../../web/routes/table.ts';
-import type { ServedRoute } from '../../../web/routes/tested-routes.ts';
-import { untestedRoutes } from '../../../web/routes/untested.ts';
 import { plugins } from '../../install.ts';
 import type { WebFacts } from '../../races/unproven.ts';
+import { routeLines, routeSummaries } from '../../reports/routes.ts';
+import { testedRoutes, withRoutes } from '../../routes/table.ts';
+import type { ServedRoute } from '../../routes/tested-routes.ts';
 import { testedRoutesOf } from '../../routes/tested-routes.ts';
+import { untestedRoutes } from '../../routes/untested.ts';
 import { includesRouteOf } from '../../sweep/limit.ts';
 
 const routeOf = (title: string): ServedRoute => {

@@ -9,11 +9,11 @@ import type { RequestPlan, RequestTemplate } from '../../../../sim/http/requests
 import { planRequests, stepsOf } from '../../../../sim/http/requests/plan.ts';
 import { find } from '../../../../sim/http/responses/captures.ts';
 import { classify } from '../../../../sim/http/responses/classify.ts';
-import type { ClientMove } from '../../../../web/races/experiment.ts';
-import { isIgnored } from '../../../../web/races/judge/result.ts';
-import { sourceOf, valuesOf } from '../../../../web/races/moves.ts';
-import type { Call } from '../../../../web/races/observation.ts';
-import type { TestedSystem } from '../../../../web/races/system.ts';
+import type { ClientMove } from '../../../races/experiment.ts';
+import { isIgnored } from '../../../races/judge/result.ts';
+import { sourceOf, valuesOf } from '../../../races/moves.ts';
+import type { Call } from '../../../races/observation.ts';
+import type { TestedSystem } from '../../../races/system.ts';
 import type { Incoming, Reply } from './steps.ts';
 import { latencyUs, type MemoryWorld } from './world.ts';
 

@@ -2,7 +2,7 @@
 import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from 'vitest';
 import type { Change } from '../../../../sim/engine/world/programs/changes.ts';
-import { withoutDrafts } from '../../../../web/races/recovery/drafts.ts';
+import { withoutDrafts } from '../../../races/recovery/drafts.ts';
 import { copiesOf, runOnly, sweepOf } from '../experiments.ts';
 
 describe('a draft', () => {

@@ -2,10 +2,10 @@
 
 import { describe, expect, test } from 'vitest';
 import type { Result } from '../../../../reports/result.ts';
-import { passes } from '../../../../web/end-states.ts';
-import { endStateSummaries } from '../../../../web/reports/end-states.ts';
-import { progressLines } from '../../../../web/reports/progress.ts';
+import { passes } from '../../../end-states.ts';
 import { resultsOf } from '../../../races/results.ts';
+import { endStateSummaries } from '../../../reports/end-states.ts';
+import { progressLines } from '../../../reports/progress.ts';
 import { describePairs } from '../memory/pairs.ts';
 import type { Reply, Service, Steps } from '../memory/steps.ts';
 import { increment, read, send, sleep, spawn, update, write } from '../memory/steps.ts';

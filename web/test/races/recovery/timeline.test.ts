@@ -2,11 +2,11 @@
 
 import { expect, test } from 'vitest';
 import type { Violation } from '../../../../sim/check/index.ts';
-import type { EndVerdict, StepFault } from '../../../../web/end-states.ts';
-import { patternOf } from '../../../../web/explain/patterns.ts';
-import { effectsOfChange } from '../../../../web/races/recovery/effects.ts';
-import { stepOf } from '../../../../web/races/recovery/steps.ts';
-import { timelineOf } from '../../../../web/races/recovery/timeline.ts';
+import type { EndVerdict, StepFault } from '../../../end-states.ts';
+import { patternOf } from '../../../explain/patterns.ts';
+import { effectsOfChange } from '../../../races/recovery/effects.ts';
+import { stepOf } from '../../../races/recovery/steps.ts';
+import { timelineOf } from '../../../races/recovery/timeline.ts';
 import { access, call, row } from '../observations.ts';
 
 /**
