@@ -19,7 +19,7 @@ export interface FailureGroup {
   readonly cure?: string;
   readonly check: string;
   readonly severity: Severity;
-  /** Only `new` fails a command. `open` is an end state that its owner has yet to judge. */
+  /** Only `new` fails a command. `open` is a finding that the user has yet to review. */
   readonly state: 'new' | 'open' | 'warning' | 'accepted';
   /** Why the baseline accepts it. */
   readonly reason?: string;

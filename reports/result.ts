@@ -104,7 +104,7 @@ export interface ReportedFinding extends Finding {
   /** How many of those seeds were not shrunk, and so only resemble it. Default: 0. */
   readonly unexamined?: number;
   readonly accepted?: BaselineEntry;
-  /** Set for an end state that its owner has yet to judge. It makes a sweep inconclusive, but does not fail it. */
+  /** Set for a finding that the user has yet to review. It makes a sweep inconclusive, but does not fail it. */
   readonly isOpen?: true;
   /** The entry that probably stands for it under an older name, and the command that updates that entry. */
   readonly renamed?: { readonly entry: BaselineEntry; readonly command: string };
@@ -131,7 +131,7 @@ export interface BaselineEntry {
   readonly routes?: readonly string[];
   readonly data?: readonly string[];
   readonly details?: readonly string[];
-  /** For an end state: the values in its unusual rows. Only the columns that both the entry and a finding have are compared. */
+  /** The values in the rows at stake. Only the columns that both the entry and a finding have are compared. */
   readonly values?: Readonly<Record<string, string>>;
   readonly faults?: Cause['faults'];
   /** Where a route may stand for different code: for the label of each request, a hash of what it sends. Either identifies it. */

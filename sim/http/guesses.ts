@@ -1,7 +1,7 @@
 /**
  * Everything that `skerry init` guesses from words: the habits with which programmers name routes, fields, tables, variables, scripts and
  * files, and phrase their messages. A guess chooses what to try first, and never overrules what the service has shown. Each row has a case
- * in `web/test/init/learn/guesses.slow.test.ts` that fails without it. Syntax, standards and facts about a particular tool do not belong here.
+ * in the tests that fails without it. Syntax, standards and facts about a particular tool do not belong here.
  */
 import { writeSync } from 'node:fs';
 import { debuglog } from 'node:util';

@@ -3,7 +3,7 @@ import { createHash } from 'node:crypto';
 import { readdir, readFile } from 'node:fs/promises';
 import { packageRoot, runsFromSource } from './installation.ts';
 
-const sources = ['protocols/', 'scenarios/', 'sim/check/', 'sim/engine/', 'web/'];
+const sources = ['protocols/', 'scenarios/', 'sim/check/', 'sim/engine/', 'sim/http/'];
 
 let known: Promise<string> | undefined;
 

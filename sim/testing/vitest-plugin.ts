@@ -36,7 +36,7 @@ export interface VitestPlugin {
 const ownFolder = fileURLToPath(new URL('.', import.meta.url));
 const wrappers = fileURLToPath(new URL(runsFromSource ? 'wrappers.ts' : 'wrappers.js', import.meta.url));
 const timeoutMs = 60_000;
-const importOfSkerry = /["']skerry(\/sim|\/vitest|\/fast-check)?["']/;
+const importOfSkerry = /["']skerry(\/sim|\/vitest|\/fast-check|\/web)?["']/;
 
 /**
  * Wraps timers, clocks and random numbers before any library can copy them, and raises the timeout of tests to a minute unless you set one.

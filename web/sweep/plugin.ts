@@ -26,6 +26,7 @@ export const findingsPlugin: FindingsPlugin = {
   wouldShow: includesRouteOf,
   isHarmless: (violation) => !leavesDamage(violation),
   restsOnLongRuns: (violation) => webEvidenceOf(violation)?.type === 'web/end-state',
+  hidingReasons: ['web/unfinished-work', 'web/locked-out'],
   asRegression: withPremiseOf,
   guideTo,
 };

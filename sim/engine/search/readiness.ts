@@ -31,7 +31,7 @@ export async function measureReadyUs(
   const options = { observer: observeTimescales, setUp, ...guardHooksOf(hooks) };
   const { outcome } = await runOnce(measuredScenario(scenario), seed, catalogue, pump, options);
   const readyUs = (outcome.observed as Timescales).start?.expectedUs;
-  // A run that must start again, because its modules were not ready, has shown nothing.
+  // A run also ends as `unsupported` if a module has yet to be loaded. It then starts again, so its measurement must not be cached.
   if (outcome.unsupported === undefined) readinessCache?.set(scenario, readyUs);
   return readyUs;
 }

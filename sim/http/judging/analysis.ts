@@ -1,4 +1,4 @@
-/** What the web layer adds to each run: the requests that programs and balancers have seen, and why a request has hung or crashed. */
+/** What the HTTP layer adds to each run: the requests that programs and balancers have seen, and why a request has hung or crashed. */
 
 import type { AnalysedRun, RunAnalysis } from '../../engine/run/plugin.ts';
 import { isComparedSerially } from '../../engine/scenario/self-model.ts';

@@ -16,6 +16,8 @@ export interface FindingsPlugin {
   isHarmless(violation: Violation): boolean;
   /** Whether the verdict on a violation rests on several long runs, which are neither repeated for the report nor recorded. */
   restsOnLongRuns(violation: Violation): boolean;
+  /** The types of its reasons for an inconclusive sweep which mean that a saved failure may still be there. */
+  readonly hidingReasons: readonly string[];
   /** Adds to a regression test what the violation from which it was made says about it. */
   asRegression(regression: Scenario, violation: Violation): Scenario;
   /** The section of its documentation with examples of a bug, as a path in the package with an anchor. */

@@ -12,6 +12,7 @@ import { seedsOf } from '../../engine/search/seeds.ts';
 import { mayHideViolation } from '../../engine/verdict/reason.ts';
 import type { Baseline } from '../findings/baseline.ts';
 import { looksTolerated } from '../findings/identity.ts';
+import { findingsPlugins } from '../findings/plugin.ts';
 import { type Loaded, loadScenario } from '../load/load.ts';
 import {
   type AttemptOptions,
@@ -123,8 +124,6 @@ const hidingReasons: readonly SweepReason['type'][] = [
   'undelivered',
   'idle-nemesis',
   'early-faults',
-  'unfinished-work',
-  'locked-out',
 ];
 
 /** Those reasons for which a sweep with these outcomes is inconclusive that may also hide a failure. */
@@ -134,6 +133,7 @@ function doubtsAboutSeeds(loaded: Loaded, outcomes: readonly Outcome[]): SweepRe
   return reasons.filter((reason) =>
     reason.type === 'inconclusive-seeds'
       ? isNoneJudged || reason.first.reasons.some((ofRun) => mayHideViolation(ofRun))
-      : hidingReasons.includes(reason.type),
+      : hidingReasons.includes(reason.type) ||
+        findingsPlugins.some((plugin) => plugin.hidingReasons.includes(reason.type)),
   );
 }
