@@ -1,37 +1,7 @@
 /** What a report says about the inside of a store. */
 
 import { expect, test } from 'vitest';
-import { plainStyle } from '../../reports/style.ts';
-import { counterexampleLines } from '../../reports/terminal/counterexample.ts';
-import type { Outcome, Violation } from '../../sim/engine/index.ts';
-import { counterexampleOf } from '../counterexample.ts';
-
-const command = (client: string, text: string, result: string, facts: object = {}) => ({
-  ...{ type: 'statement', stage: 'done', host: 'cache', store: 'redis', reads: [], writes: [] },
-  ...{ client, connection: Number(client.at(-1)), text, result, task: { name: 'background' }, ...facts },
-});
-
-const push = (stage: 'sent' | 'received', client: string, text: string, sentMs: number) => ({
-  ...{ type: 'push', stage, host: stage === 'sent' ? 'cache' : client, service: 'cache', client },
-  ...{ kind: 'message', channel: 'news', text, connection: client, offset: sentMs, sentUs: 1000 * sentMs },
-});
-
-const publish = (text: string, result: string, facts: object = {}) =>
-  command('app1', `PUBLISH news ${text}`, result, { published: [{ channel: 'news', text }], ...facts });
-
-/** @param events each after its time in milliseconds */
-function report(
-  events: [number, object][],
-  violation: Partial<Violation> = {},
-  history: object[] = [],
-): string {
-  const trace = events.map(([ms, facts], seq) => ({ seq, event: seq, cause: -1, atUs: 1000 * ms, ...facts }));
-  const violations = [{ check: 'assertions', message: '', about: {}, ...violation }];
-  const record = { trace, history, faults: [], hosts: [] };
-  const outcome = { violations, record, virtualUs: 1e6, processes: [] };
-  const counterexample = counterexampleOf(outcome as unknown as Outcome)!;
-  return counterexampleLines({ counterexample }, undefined, { ...plainStyle, columns: 100 }).join('\n');
-}
+import { command, publish, push, report } from './store-events.ts';
 
 test('shows the expiry of a key that a statement uses and what a script wrote, but no attempt twice', () => {
   const lock = { reads: ['cache/lock'], writes: ['cache/lock'] };
@@ -83,45 +53,5 @@ test('says where and when each message arrived, and who missed it', () => {
       0.020s  PUBLISH news c → 1
                 ↳ app3 was not subscribed at the time, and missed the message
       0.020s  a message on news was sent to app2, but had not arrived when the check failed: c"
-  `);
-});
-
-test('the table of a race has the messages of its requests, and no others', () => {
-  const operation = {
-    call: 1,
-    id: 'c1.1',
-    client: 'c1',
-    title: 'PUT /prices',
-    type: 'ok',
-    callUs: 5000,
-    returnUs: 12_000,
-  };
-  const evidence = {
-    type: 'web/serial',
-    rows: [{ operation }],
-    culprits: [1],
-    conflicts: [],
-    changes: [],
-    differences: [],
-  };
-  expect(
-    report(
-      [
-        [1, push('sent', 'app2', 'a', 1)],
-        [2, push('received', 'app2', 'a', 1)],
-        [10, publish('b', '1', { task: { name: 'PUT /prices', operation: 'c1.1' } })],
-        [10, push('sent', 'app2', 'b', 10)],
-        [300, push('received', 'app2', 'b', 10)],
-      ],
-      { evidence } as unknown as Violation,
-      [operation],
-    ),
-  ).toMatchInlineSnapshot(`
-    "
-              A: PUT /prices
-              c1 → app1 → cache#1
-      0.010s  PUBLISH news b → 1
-      0.012s  succeeds
-      0.300s  a message on news reached app2 after 290 ms: b"
   `);
 });

@@ -7,7 +7,8 @@ import { readValue } from '../../sim/engine/scenario/notation/source.ts';
 import { withPlugins } from '../../sim/sweep/load/plugins.ts';
 
 const requests = { a: 'GET http://api/' };
-const draftOf = (keys: object) => readValue({ machines: { api: './api.js' }, ...keys }, 'service');
+const draftOf = (keys: object) =>
+  readValue({ machines: { api: { mock: { 'GET /': { body: 'ok' } } } }, ...keys }, 'service');
 const catalogueFor = (keys: object) => withPlugins(catalogue, programsOf(draftOf(keys), catalogue));
 
 test.each([

@@ -22,6 +22,7 @@ import { shortForm, systemName } from '../../../sim/engine/scenario/machines/spe
 import { readValue } from '../../../sim/engine/scenario/notation/source.ts';
 import { readYaml } from '../../../sim/engine/scenario/notation/yaml.ts';
 import { defineScenario } from '../../../sim/sweep/load/define-scenario.ts';
+import { withPlugins } from '../../../sim/sweep/load/plugins.ts';
 import { scenarioFiles } from './arbitrary.ts';
 import { catalogue, EXAMPLE, LEAST, parse } from './fixture.ts';
 
@@ -268,8 +269,8 @@ describe('writing a scenario', () => {
 describe('schema.json', () => {
   const stored = JSON.parse(readFileSync(new URL('../../../schema.json', import.meta.url), 'utf8'));
 
-  it('is up to date (otherwise run npm run docs)', () => {
-    expect(stored).toEqual(JSON.parse(JSON.stringify(editorJsonSchema(builtIn))));
+  it('is up to date (otherwise run npm run docs)', async () => {
+    expect(stored).toEqual(JSON.parse(JSON.stringify(editorJsonSchema(await withPlugins(builtIn)))));
   });
 
   it('matches docs/reference/scenarios.md, which describes every kind of fault', () => {

@@ -93,7 +93,7 @@ describe('merging', async () => {
     const failed = whole!.results.find(({ verdict }) => verdict === 'failed')!;
     const passed = { ...failed, verdict: 'passed' as const, violations: [] };
     const progress = { unsent: [], blocked: [], tried: [], untried: [], unconfirmed: ['a race'] };
-    const cut = [passed, { ...passed, progress }, failed];
+    const cut = [passed, { ...passed, methodResults: { progress } }, failed];
     const reports = [...cut.map((result) => ({ ...result, isCutShort: true as const })), passed].map(
       (result, rank) => ({
         ...whole!,

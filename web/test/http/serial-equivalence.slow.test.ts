@@ -4,13 +4,13 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from 'vitest';
 import type { ScenarioError, ScenarioValue } from '../../../sim/main.ts';
-import { counterexampleOf } from '../../../test/counterexample.ts';
 import { firstViolation } from '../../../test/first-violation.ts';
 import { projectOf } from '../../../test/programs/process/projects.ts';
 import { isRelease, onceUnlessRelease, repetitions } from '../../../test/release.ts';
 import { check } from '../../../test/results.ts';
 import type { SerialEvidence } from '../../evidence.ts';
 import { resultsOf } from '../../races/results.ts';
+import { counterexampleOf } from '../counterexample.ts';
 import type { Report } from '../races/experiments.ts';
 import { collision, fault, heldAfter, runOnly, runOrSweep, sweepOf } from '../races/experiments.ts';
 

@@ -1,10 +1,10 @@
 /** Replication can announce a commit before it is visible. The same pair of queries shows that on a real, busy server. */
 
 import { describe, expect, test } from 'vitest';
-import { counterexampleOf } from '../../../test/counterexample.ts';
+import { hasPackages, inPackages, withoutPackages } from '../../../test/packages/installed.ts';
 import { hasServers, withoutServers } from '../../../test/programs/databases/servers.ts';
 import { followed } from '../../../test/programs/process/followed.ts';
-import { hasPackages, inPackages, withoutPackages } from '../../../test/packages/installed.ts';
+import { counterexampleOf } from '../counterexample.ts';
 
 const schema = `
   create table orders (id text primary key);

@@ -8,7 +8,6 @@ import type { Outcome, ScenarioValue } from '../../../sim/main.ts';
 import { runFully } from '../../../sim/sweep/runner/one-run.ts';
 import { callingThread } from '../../../sim/sweep/runner/perform.ts';
 import { loadInput } from '../../../sim/testing/input.ts';
-import { counterexampleOf } from '../../../test/counterexample.ts';
 import {
   hasPackages,
   hasPrisma,
@@ -19,6 +18,7 @@ import {
 import { hasServers, withoutServers } from '../../../test/programs/databases/servers.ts';
 import { isRelease } from '../../../test/release.ts';
 import { wording } from '../../../test/reports/fences.ts';
+import { counterexampleOf } from '../counterexample.ts';
 import { misquoted, quotes } from './patterns-page.ts';
 import {
   type Aftermath,

@@ -5,14 +5,13 @@ import { plainStyle } from '../../../reports/style.ts';
 import { counterexampleLines, violationText } from '../../../reports/terminal/counterexample.ts';
 import type { Outcome } from '../../../sim/engine/index.ts';
 import type { Change } from '../../../sim/engine/world/programs/changes.ts';
-import { counterexampleOf } from '../../../test/counterexample.ts';
 import { violationOf } from '../../races/judge/violation.ts';
 import type { Call } from '../../races/observation.ts';
 import type { RaceResults } from '../../races/results.ts';
 import { omissionLines } from '../../reports/omissions.ts';
+import { counterexampleOf } from '../counterexample.ts';
 import { added } from '../races/behaviours.ts';
 import { access, call, judged, row, seen } from '../races/observations.ts';
-import '../../install.ts';
 
 const booking = (client: number): Call => {
   const times = { call: client, return: 9 + client, callUs: 1_000, returnUs: 8_000 + 1_000 * client };
