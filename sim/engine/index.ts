@@ -27,7 +27,6 @@ export type { SetUpFailure } from './scenario/catalogue/workload.ts';
 export * from './scenario/catalogue/workload.ts';
 export * from './scenario/hosts.ts';
 export * from './scenario/index.ts';
-export type { Interruption } from './scenario/interruption.ts';
 export { asRegression } from './scenario/regression.ts';
 export type { CheckTotals } from './search/check-totals.ts';
 export * from './search/comparison.ts';

@@ -71,12 +71,7 @@ const cheats = {
     real().then((result) => (first.result ??= Promise.resolve(result))),
 } as const;
 
-const occasions = [
-  'from the start',
-  'after a restart',
-  'on one key',
-  'for a quarter of the calls',
-] as const;
+const occasions = ['from the start', 'after a restart', 'on one key', 'for a quarter of the calls'] as const;
 
 export interface Cheating {
   readonly method: Method;

@@ -1,12 +1,12 @@
 /** What becomes of a session while other clients wait for a rate limit. */
 import { expect, test } from 'vitest';
 import { getOrCreate } from '../../sim/check/collections.ts';
-import type { Untyped } from '../../sim/sandbox/modules/node-internals.ts';
 import { planRequests, type RequestPlan } from '../../sim/http/requests/plan.ts';
 import { signToken } from '../../sim/http/servers/tokens.ts';
 import { Logins } from '../../sim/http/workload/logins.ts';
 import { sendInOrder } from '../../sim/http/workload/set-up.ts';
 import { User } from '../../sim/http/workload/user.ts';
+import type { Untyped } from '../../sim/sandbox/modules/node-internals.ts';
 
 const workload = {
   target: 'http://api',

@@ -3,11 +3,11 @@
 import { join } from 'node:path';
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import type { ScenarioValue, WorkloadContext } from '../../sim/main.ts';
 import { type Outgoing, parsed, type Received } from '../../sim/http/messages.ts';
 import { fill } from '../../sim/http/requests/fill.ts';
 import { Memory } from '../../sim/http/workload/memory.ts';
 import { References } from '../../sim/http/workload/references.ts';
+import type { ScenarioValue, WorkloadContext } from '../../sim/main.ts';
 import { projectOf } from '../programs/process/projects.ts';
 import { repetitions } from '../release.ts';
 import { check } from '../results.ts';

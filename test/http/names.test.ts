@@ -1,7 +1,7 @@
 /** What skerry guesses from the words of a URL. */
 import { expect, test } from 'vitest';
-import { withoutIds } from '../../sim/programs/requests.ts';
 import { guesses } from '../../sim/http/guesses.ts';
+import { withoutIds } from '../../sim/programs/requests.ts';
 
 test.each([
   '/logout',

@@ -1,13 +1,7 @@
 /** The one syntax of templates. */
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import {
-  escapeTemplate,
-  fillJson,
-  fillText,
-  templateProblem,
-  variablesIn,
-} from '../../sim/http/template.ts';
+import { escapeTemplate, fillJson, fillText, templateProblem, variablesIn } from '../../sim/http/template.ts';
 
 const values = { a: 1, body: { items: ['x'] } };
 

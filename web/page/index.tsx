@@ -2,7 +2,7 @@
 
 import { reportPlugins } from '../../plugin-api/reports.ts';
 import { pagePlugins } from '../../reports/page/plugin.ts';
-import type { Comparison } from '../reports/comparison.ts';
+import type { ShownComparison } from '../reports/comparison.ts';
 import type { SweepDetails } from '../reports/page-details.ts';
 import { reportPlugin } from '../reports/plugin.ts';
 import { Changes, Serial } from './comparison.tsx';
@@ -13,12 +13,12 @@ import { RouteTable } from './routes.tsx';
 export function addViews(): void {
   reportPlugins.push(reportPlugin);
   pagePlugins.push({
-    comparisonViews: (data) => comparisonViews(data as Comparison),
+    comparisonViews: (data) => comparisonViews(data as ShownComparison),
     sweepViews: (data) => sweepViews(data as SweepDetails),
   });
 }
 
-const comparisonViews = (comparison: Comparison) =>
+const comparisonViews = (comparison: ShownComparison) =>
   comparison.type === 'web/serial'
     ? {
         below: (

@@ -18,7 +18,7 @@ import { webEvidenceOf } from '../violations.ts';
 import { gridLines } from './end-state-tables.ts';
 import { type EndStateGrid, gridOf } from './end-states.ts';
 
-export type Comparison = SerialComparison | { readonly type: 'web/end-state'; readonly grid: EndStateGrid };
+export type ShownComparison = SerialComparison | { readonly type: 'web/end-state'; readonly grid: EndStateGrid };
 
 export interface SerialComparison {
   readonly type: 'web/serial';
@@ -51,13 +51,13 @@ export function tablePartOf(violation: Violation): TablePart | undefined {
       wrong: { call: undefined, why },
       // Work that is followed to its end uses many connections.
       hasColumnPerProgram: true,
-      comparison: (): Comparison => ({ type: evidence.type, grid: gridOf([evidence.usual, evidence.state]) }),
+      comparison: (): ShownComparison => ({ type: evidence.type, grid: gridOf([evidence.usual, evidence.state]) }),
     };
   const { rows, culprits, wrongPlace, differences, changes } = evidence;
   return {
     culprits,
     wrong: { call: rows.find(({ place }) => place === wrongPlace)?.operation.call, why },
-    comparison: (steps, nameOf): Comparison => ({
+    comparison: (steps, nameOf): ShownComparison => ({
       type: evidence.type,
       serial: serialRows(evidence, steps, nameOf),
       differences: differences.map(differenceOf),
@@ -67,7 +67,7 @@ export function tablePartOf(violation: Violation): TablePart | undefined {
 }
 
 export function comparisonLines(data: PluginData, style: Style): string[][] {
-  const comparison = data as Comparison;
+  const comparison = data as ShownComparison;
   if (comparison.type === 'web/serial') return [serialLines(comparison, style), dataLines(comparison, style)];
   // A sweep ends with the whole table.
   return style.isExplained ? [gridLines(comparison.grid, style)] : [];

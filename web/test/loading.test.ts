@@ -8,7 +8,7 @@ import { withPlugins } from '../../sim/sweep/load/plugins.ts';
 
 const requests = { a: 'GET http://api/' };
 const draftOf = (keys: object) =>
-  readValue({ machines: { api: { mock: { 'GET /': { body: 'ok' } } } }, ...keys }, 'service');
+  readValue({ machines: { api: { routes: { 'GET /': { json: {} } } } }, ...keys }, 'service');
 const catalogueFor = (keys: object) => withPlugins(catalogue, programsOf(draftOf(keys), catalogue));
 
 test.each([

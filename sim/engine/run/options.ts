@@ -11,7 +11,7 @@ import type { Timescales } from './settings/timescales.ts';
 import type { Observer, RunAside } from './strategy.ts';
 
 /** What the caller of a run can ask of a search method whose seeds consist of many runs. */
-export interface MethodControls {
+interface MethodControls {
   /** Runs a script without the further runs that judge it. The verdict then leaves out the checks that need those. */
   readonly isAlone?: boolean;
   /** Whether a seed ends at its first run that damages data. */

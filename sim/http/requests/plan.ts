@@ -2,8 +2,8 @@
 
 import { parseDuration } from '../../engine/scenario/notation/units.ts';
 import type { Path } from '../../engine/scenario/problem.ts';
-import type { AcceptedDesign } from '../serial-support.ts';
 import type { ResponseMeanings } from '../messages.ts';
+import type { AcceptedDesign } from '../serial-support.ts';
 import { variablesIn } from '../template.ts';
 import { isReadRequest, withEscapedSelections } from './graphql.ts';
 import { asRequest } from './local-steps.ts';

@@ -1,10 +1,10 @@
 /** What the clients of one run have learned from responses. It outlasts their restarts, as a browser's storage does. */
 import type { HostId } from '../../../protocols/host.ts';
 import type { Reply } from '../../engine/scenario/catalogue/session.ts';
-import type { OperationTraits } from '../serial-support.ts';
 import type { CookieJar } from '../client/cookies.ts';
 import type { Outgoing, Received } from '../messages.ts';
 import { findAgain, likenessAt } from '../responses/captures.ts';
+import type { OperationTraits } from '../serial-support.ts';
 import type { Values } from '../template.ts';
 import { Identity } from './identity.ts';
 

@@ -6,19 +6,14 @@ import type { Host } from '../../../protocols/host.ts';
 import { getOrCreate } from '../../check/collections.ts';
 import { isMap } from '../../check/plain.ts';
 import { ServerChoice } from '../../engine/scenario/catalogue/server-choice.ts';
-import type {
-  ClientCommand,
-  Invocation,
-  Reply,
-  Session,
-} from '../../engine/scenario/catalogue/session.ts';
+import type { ClientCommand, Invocation, Reply, Session } from '../../engine/scenario/catalogue/session.ts';
 import type { WorkloadContext } from '../../engine/scenario/catalogue/workload.ts';
 import type { Gate } from '../../engine/scenario/interruption.ts';
 import type { ProcessHost } from '../../engine/world/programs/process-host.ts';
-import type { Route } from '../evidence.ts';
 import type { CookieJar } from '../client/cookies.ts';
 import { drawHangUpMs, type Sender, sendWithRetries } from '../client/exchange.ts';
 import { type Replica, replicasAt, replicasNamedBy } from '../client/replicas.ts';
+import type { Route } from '../evidence.ts';
 import { bodyText, exchangeText, type Outgoing, type Received } from '../messages.ts';
 import { fill, type Template } from '../requests/fill.ts';
 import { isGraphQl, isReadRequest } from '../requests/graphql.ts';

@@ -2,11 +2,7 @@
 
 import { type ProgramClient, programClients } from '../../../protocols/clients.ts';
 import type { Host } from '../../../protocols/host.ts';
-import {
-  finalOption,
-  preservingWrites,
-  writesOption,
-} from '../../engine/scenario/catalogue/key-writes.ts';
+import { finalOption, preservingWrites, writesOption } from '../../engine/scenario/catalogue/key-writes.ts';
 import {
   type ConfiguredWorkload,
   defineWorkload,

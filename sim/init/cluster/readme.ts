@@ -1,10 +1,10 @@
 /** What the documents of a project say about starting and using it. */
 
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { parsed } from '../../http/messages.ts';
 import { joinPath } from '../../platform/paths.ts';
 import { isFile, manifestIn } from '../../programs/commands/files.ts';
 import { takeOption } from '../../programs/commands/shell.ts';
-import { parsed } from '../../http/messages.ts';
 import { commandsOf, unquoted } from './shell-script.ts';
 import { isForClients, words } from './words.ts';
 

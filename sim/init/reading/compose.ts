@@ -2,8 +2,8 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { basename, dirname } from 'node:path';
 import { parseEnv } from 'node:util';
-import { joinPath, relativePath } from '../../platform/paths.ts';
 import { guesses } from '../../http/guesses.ts';
+import { joinPath, relativePath } from '../../platform/paths.ts';
 import { composeFileIn, readComposeFile } from './compose-file.ts';
 import { type EnvironmentVariables, enclosingFolders, isFile } from './scripts.ts';
 

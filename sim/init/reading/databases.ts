@@ -1,9 +1,9 @@
 /** Finds out which databases a project uses, and what prepares them. */
 
 import { existsSync, readdirSync, statSync } from 'node:fs';
+import { guesses } from '../../http/guesses.ts';
 import { joinPath } from '../../platform/paths.ts';
 import { foldersBelow, isFile, isFolder, manifestIn } from '../../programs/commands/files.ts';
-import { guesses } from '../../http/guesses.ts';
 import type { Code } from './code.ts';
 import type { Container } from './compose.ts';
 import { type Database, settingOf, usualDatabases } from './environment.ts';

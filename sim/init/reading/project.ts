@@ -2,8 +2,8 @@
 
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { foldersBelow } from '../../programs/commands/files.ts';
 import { guesses } from '../../http/guesses.ts';
+import { foldersBelow } from '../../programs/commands/files.ts';
 import { Code } from './code.ts';
 import { exampleVariables, readContainers } from './compose.ts';
 import { findDatabases } from './databases.ts';

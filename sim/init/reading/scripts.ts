@@ -1,6 +1,7 @@
 /** Chooses the scripts of a package.json that start a service, and that prepare its database. */
 import { existsSync, realpathSync } from 'node:fs';
 import { dirname, isAbsolute, join } from 'node:path';
+import { type Guess, guesses } from '../../http/guesses.ts';
 import { isInPackage, relativePath } from '../../platform/paths.ts';
 import { shellWord } from '../../platform/shell.ts';
 import { UsageError } from '../../platform/usage-error.ts';
@@ -9,7 +10,6 @@ import { type GoLaunch, mainFilesIn } from '../../programs/commands/go.ts';
 import { isGoLaunch, launchesOf, type ProgramLaunch } from '../../programs/commands/launches.ts';
 import { CommandError, NeedsShell } from '../../programs/commands/shell.ts';
 import { preloadsOf } from '../../programs/process/node-arguments.ts';
-import { type Guess, guesses } from '../../http/guesses.ts';
 
 export { isFile };
 

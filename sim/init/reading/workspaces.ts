@@ -1,7 +1,7 @@
 /** Finds the services in a repository with several packages. */
 import { readdirSync } from 'node:fs';
-import { textIn } from '../../programs/commands/files.ts';
 import { guesses } from '../../http/guesses.ts';
+import { textIn } from '../../programs/commands/files.ts';
 
 export const webFrameworks = ['express', 'fastify', 'koa', 'hono', 'restify', '@hapi/hapi', '@nestjs/core'];
 const framework = new RegExp(`"(${webFrameworks.join('|')})"\\s*:`);

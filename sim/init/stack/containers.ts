@@ -1,10 +1,10 @@
 /** Finds the Node program that a container runs among the files of the project. */
 import { posix } from 'node:path';
 import { isCommand } from '../../engine/scenario/machines/command.ts';
+import { guesses, wordsOf } from '../../http/guesses.ts';
 import { joinPath, relativePath } from '../../platform/paths.ts';
 import { UsageError } from '../../platform/usage-error.ts';
 import { isFile, isFolder, sourceOf, textIn } from '../../programs/commands/files.ts';
-import { guesses, wordsOf } from '../../http/guesses.ts';
 import { filledIn } from '../reading/compose.ts';
 import { codeOf } from '../reading/project.ts';
 import { asRelative, type NodeCommand, programOf, startProgram } from '../reading/scripts.ts';

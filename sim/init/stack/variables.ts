@@ -2,10 +2,10 @@
 import { readdirSync } from 'node:fs';
 import { basename } from 'node:path';
 import { parseEnv } from 'node:util';
+import { guesses } from '../../http/guesses.ts';
 import { joinPath } from '../../platform/paths.ts';
 import { sha256 } from '../../platform/program-hash.ts';
 import { isFile, textIn } from '../../programs/commands/files.ts';
-import { guesses } from '../../http/guesses.ts';
 import type { Code } from '../reading/code.ts';
 import { interpolated } from '../reading/compose.ts';
 import { confidential, plausibleValue, settingOf } from '../reading/environment.ts';

@@ -6,10 +6,10 @@ import type { BaselineEntry } from '../../../reports/result.ts';
 import type { BugIdentity, Cause } from '../../check/index.ts';
 import { propertiesOf } from '../../check/plain.ts';
 import type { Scenario } from '../../engine/scenario/scenario.ts';
-import { relativePath } from '../../platform/paths.ts';
-import { readSource } from '../../sandbox/modules/whole-file.ts';
 import { planRequests, stepsOf } from '../../http/requests/plan.ts';
 import { lineOf, titleOf } from '../../http/requests/routes.ts';
+import { relativePath } from '../../platform/paths.ts';
+import { readSource } from '../../sandbox/modules/whole-file.ts';
 import { hashOf } from './failure-file.ts';
 
 export type Traits = Pick<

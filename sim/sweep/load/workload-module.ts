@@ -1,9 +1,10 @@
 /** Loads the module that a scenario names as `workload.run`. */
+
+import type { WorkloadFunctions } from '../../http/workload/functions.ts';
+import { createHttpWorkload } from '../../http/workload/workload.ts';
 import { watchLoading } from '../../sandbox/harness/this-thread.ts';
 import { ModuleError, near } from '../../sandbox/modules/module-error.ts';
 import { loadModule } from '../../sandbox/modules/modules.ts';
-import type { WorkloadFunctions } from '../../http/workload/functions.ts';
-import { createHttpWorkload } from '../../http/workload/workload.ts';
 import { joinModules, type WithMachines } from './machines.ts';
 
 /**

@@ -3,10 +3,10 @@ import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import type { ScenarioSim } from '../../../sim/testing/simulate/types.ts';
 import { firstViolation } from '../../first-violation.ts';
+import { fixture, problemOf, sweepOf } from '../../http/servers/scenarios.ts';
 import { hasServers, withoutServers } from '../../programs/databases/servers.ts';
 import { projectOf } from '../../programs/process/projects.ts';
 import { type BodyOptions, check, checkBody } from '../../results.ts';
-import { fixture, problemOf, sweepOf } from '../../http/servers/scenarios.ts';
 
 const named = (name: string) => `${fixture('invariants.ts')}#${name}`;
 const payments = { routes: { 'POST /charges': {} } };

@@ -1,9 +1,9 @@
 /** What `skerry init` proposes to write about the responses of a cluster. */
 import { expect, test } from 'vitest';
-import { absenceIn, leaderIn, refusalIn } from '../../../sim/init/cluster/meanings.ts';
 import { replicasAt } from '../../../sim/http/client/replicas.ts';
 import { meets } from '../../../sim/http/responses/conditions.ts';
 import { placeOf } from '../../../sim/http/responses/replies.ts';
+import { absenceIn, leaderIn, refusalIn } from '../../../sim/init/cluster/meanings.ts';
 
 const response = (status: number, body: unknown, headers = {}) => ({
   status,

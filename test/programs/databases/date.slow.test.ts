@@ -1,8 +1,8 @@
 /** The key `date` says when runs begin. */
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { assertBody } from '../../results.ts';
 import { problemOf } from '../../http/servers/scenarios.ts';
+import { assertBody } from '../../results.ts';
 import { projectOf } from '../process/projects.ts';
 import { hasServers } from './servers.ts';
 

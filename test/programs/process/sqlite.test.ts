@@ -8,8 +8,8 @@ import { describe, expect, test } from 'vitest';
 import { trackChanges } from '../../../sim/engine/world/programs/changes.ts';
 import { splitSql } from '../../../sim/programs/process/sqlite/sql.ts';
 import { inSteps, restart } from '../../engine/world/tracked.ts';
-import { hasPackages, inPackages, withoutPackages } from '../../packages/installed.ts';
 import { sweepOf } from '../../http/servers/scenarios.ts';
+import { hasPackages, inPackages, withoutPackages } from '../../packages/installed.ts';
 import { printedBy, printedByNode, projectOf, simulated } from './projects.ts';
 
 test('a semicolon in a text, a comment or a trigger ends no statement', () => {

@@ -1,5 +1,5 @@
 /** Judges a write to a quorum store by what can be read back, since it need not change every replica. */
-import { mayDisagree, measureRedundancy, type Redundancy } from './quorums.ts';
+
 import { noSuccess, success } from '../../end-states.ts';
 import type { Bench } from '../lab/bench.ts';
 import { type Lab, unlessAbandoned } from '../lab/lab.ts';
@@ -7,6 +7,7 @@ import { type Call, hasSucceeded, isUnserved, routeTextOf } from '../observation
 import { effectKeyOf, without } from './effects.ts';
 import type { WorkEnding } from './findings.ts';
 import type { Lens, WorkState } from './lens.ts';
+import { mayDisagree, measureRedundancy, type Redundancy } from './quorums.ts';
 import { effectsKeyOf } from './verdicts.ts';
 import { lullUs, type RecoveryExperiment, type WorkSoFar } from './work.ts';
 

@@ -1,16 +1,11 @@
 /** Advice is only given if the facts bear it out. */
 import { expect, test } from 'vitest';
-import {
-  budgetAdvice,
-  hasFailedMigration,
-  isEmptyUpdate,
-  rateLimitAdvice,
-} from '../../init/advice.ts';
-import { accountLines } from '../../init/summary.ts';
 import type { Problem } from '../../../sim/engine/scenario/problem.ts';
-import { writtenSignIn } from '../../init/learn/scenario/written.ts';
-import { missedAmong } from '../../../sim/init/reading/environment.ts';
 import { refusalHint } from '../../../sim/http/workload/set-up.ts';
+import { missedAmong } from '../../../sim/init/reading/environment.ts';
+import { budgetAdvice, hasFailedMigration, isEmptyUpdate, rateLimitAdvice } from '../../init/advice.ts';
+import { writtenSignIn } from '../../init/learn/scenario/written.ts';
+import { accountLines } from '../../init/summary.ts';
 import { routeNamed } from './learn/fake-service.ts';
 
 test('a rate limit is not to be raised under env without a variable, nor to be accepted in a login', () => {

@@ -1,10 +1,16 @@
 /** Each case of the gallery fails as its scenario expects, and its fix passes under the same faults. */
 import { describe, expect, test } from 'vitest';
 import type { AssertOptions } from '../../../sim/main.ts';
+import {
+  hasPackages,
+  hasPrisma,
+  inPackages,
+  withoutPackages,
+  withoutPrisma,
+} from '../../../test/packages/installed.ts';
 import { hasServers, withoutServers } from '../../../test/programs/databases/servers.ts';
 import { isRelease } from '../../../test/release.ts';
 import { check } from '../../../test/results.ts';
-import { hasPackages, hasPrisma, inPackages, withoutPackages, withoutPrisma } from '../../../test/packages/installed.ts';
 
 /** The scenario that fails, that of its fix, and what the violation must name. */
 const cases = [

@@ -1,10 +1,10 @@
 /** A worker takes a job in the middle of the statement that replaces it, as in issue 580 of graphile-worker. */
 
 import { describe, expect, test } from 'vitest';
+import { hasPackages, inPackages, withoutPackages } from '../../../test/packages/installed.ts';
 import { hasServers, withoutServers } from '../../../test/programs/databases/servers.ts';
 import { projectOf } from '../../../test/programs/process/projects.ts';
 import { sweepOf } from '../races/experiments.ts';
-import { hasPackages, inPackages, withoutPackages } from '../../../test/packages/installed.ts';
 
 /** A waiting job is replaced, and one that has been taken gives up its key. Without the lock, it may be taken between those two steps. */
 const schemaOf = (isLocked: boolean) => `

@@ -17,6 +17,8 @@ import {
   withoutMachineFaults,
 } from '../../../engine/scenario/machines/spec.ts';
 import type { Machine } from '../../../engine/world/machines/machine.ts';
+import { mockProgram } from '../../../http/servers/mock.ts';
+import type { MockSpec } from '../../../http/servers/notation.ts';
 import type { Image, Instance } from '../../../programs/databases/engine.ts';
 import type { ImageBuilder } from '../../../programs/databases/init.ts';
 import { type DatabasePlan, databaseProgram } from '../../../programs/databases/machine.ts';
@@ -24,8 +26,6 @@ import { LoopError } from '../../../sandbox/guards/endless-loop.ts';
 import { runGuarded } from '../../../sandbox/harness/guarded.ts';
 import { reasonOf } from '../../../sandbox/harness/watched.ts';
 import { ModuleError, near } from '../../../sandbox/modules/module-error.ts';
-import { mockProgram } from '../../../http/servers/mock.ts';
-import type { MockSpec } from '../../../http/servers/notation.ts';
 import { infrastructureRole } from '../programs.ts';
 
 /** The machine of a migration program. */

@@ -1,12 +1,12 @@
 /** With several services, a fault is put down to the program, the database or the host that has it. */
 import { expect, test } from 'vitest';
-import { missingHostLines } from '../../../init/other-services.ts';
+import type { ServiceProject } from '../../../../sim/init/reading/project.ts';
 import { chooseMigrations } from '../../../init/draft/choose-migrations.ts';
 import { missingHosts } from '../../../init/draft/missing-hosts.ts';
 import type { Unreached } from '../../../init/draft/symptoms.ts';
 import type { TriedDraft } from '../../../init/draft/tried.ts';
 import { troubleOf } from '../../../init/draft/trouble.ts';
-import type { ServiceProject } from '../../../../sim/init/reading/project.ts';
+import { missingHostLines } from '../../../init/other-services.ts';
 
 const program = (name: string) => ({
   name,

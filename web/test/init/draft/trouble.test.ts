@@ -1,12 +1,12 @@
 /** The one cause for which a service fails as a whole: how it is found, named and repaired. */
 import { expect, onTestFinished, test } from 'vitest';
-import { troubleLines } from '../../../init/draft/trouble-text.ts';
+import type { ServiceProject } from '../../../../sim/init/reading/project.ts';
+import { workplace } from '../../../../test/cli/skerry.ts';
 import { tryWithRepairs } from '../../../init/draft/repairs.ts';
 import { holderOf } from '../../../init/draft/symptoms.ts';
 import type { StartResult } from '../../../init/draft/tried.ts';
 import { keepsData, type RouteFates, troubleOf } from '../../../init/draft/trouble.ts';
-import type { ServiceProject } from '../../../../sim/init/reading/project.ts';
-import { workplace } from '../../../../test/cli/skerry.ts';
+import { troubleLines } from '../../../init/draft/trouble-text.ts';
 
 const machines = { app: { run: './api.js' }, db: { service: 'postgres', init: './a.sql' } } as const;
 const failing = { working: 0, rejected: 0, failures: ['500 no', '500 no'] };

@@ -2,6 +2,23 @@
 
 import { describe, expect, test } from 'vitest';
 import { propertiesOf } from '../../../../sim/check/plain.ts';
+import { guesses, someList } from '../../../../sim/http/guesses.ts';
+import { graphql } from '../../../../sim/http/routes/graphql.ts';
+import { openApi } from '../../../../sim/http/routes/openapi.ts';
+import type { RouteReader } from '../../../../sim/http/routes/reader.ts';
+import { type ServiceRoute, titleOf } from '../../../../sim/http/routes/route.ts';
+import { exampleVariables } from '../../../../sim/init/reading/compose.ts';
+import { preparations } from '../../../../sim/init/reading/databases.ts';
+import { environmentOf, plausibleValue } from '../../../../sim/init/reading/environment.ts';
+import {
+  migrationCommands,
+  seedCommand,
+  startProgram,
+  workerScript,
+} from '../../../../sim/init/reading/scripts.ts';
+import { serviceFolders } from '../../../../sim/init/reading/workspaces.ts';
+import type { Untyped } from '../../../../sim/sandbox/modules/node-internals.ts';
+import { inProject } from '../../../../test/init/projects.ts';
 import { rateLimitAdvice } from '../../../init/advice.ts';
 import { tryWithRepairs } from '../../../init/draft/repairs.ts';
 import { holderOf } from '../../../init/draft/symptoms.ts';
@@ -19,25 +36,8 @@ import { SessionGate, tokensIn } from '../../../init/learn/sign-in/gate.ts';
 import { rolesIn } from '../../../init/learn/sign-in/roles.ts';
 import { passwordsInProject, seededAccounts } from '../../../init/learn/sign-in/seeded-accounts.ts';
 import { adminValue, claimsFor, insertion } from '../../../init/learn/sign-in/user-rows.ts';
-import { exampleVariables } from '../../../../sim/init/reading/compose.ts';
-import { preparations } from '../../../../sim/init/reading/databases.ts';
-import { environmentOf, plausibleValue } from '../../../../sim/init/reading/environment.ts';
-import {
-  migrationCommands,
-  seedCommand,
-  startProgram,
-  workerScript,
-} from '../../../../sim/init/reading/scripts.ts';
-import { serviceFolders } from '../../../../sim/init/reading/workspaces.ts';
 import { isNamedAfter } from '../../../init/stack/addresses.ts';
 import { packageParts } from '../../../init/stack/packages.ts';
-import type { Untyped } from '../../../../sim/sandbox/modules/node-internals.ts';
-import { guesses, someList } from '../../../../sim/http/guesses.ts';
-import { graphql } from '../../../../sim/http/routes/graphql.ts';
-import { openApi } from '../../../../sim/http/routes/openapi.ts';
-import type { RouteReader } from '../../../../sim/http/routes/reader.ts';
-import { type ServiceRoute, titleOf } from '../../../../sim/http/routes/route.ts';
-import { inProject } from '../../../../test/init/projects.ts';
 import {
   type FakeHandler,
   type FakeHandlers,

@@ -1,9 +1,9 @@
 /** How learning goes on when a request has cost it its worker. */
 import { expect, test } from 'vitest';
+import type { WatchedWorker } from '../../../../sim/sandbox/harness/watched.ts';
 import { noKnowledge, type ServiceKnowledge } from '../../../init/learn/knowledge.ts';
 import { tryInWorker } from '../../../init/learn/service.ts';
 import type { TrialJob } from '../../../init/learn/trial-job.ts';
-import type { WatchedWorker } from '../../../../sim/sandbox/harness/watched.ts';
 import { learnt } from './fake-service.ts';
 
 const route = 'POST /spin';

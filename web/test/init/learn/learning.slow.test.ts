@@ -4,11 +4,11 @@ import { readFileSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { parse } from 'yaml';
-import type { ServiceProbe } from '../../../init/learn/requests/reaction.ts';
-import { seededAccounts } from '../../../init/learn/sign-in/seeded-accounts.ts';
 import { skerryIn, workplace } from '../../../../test/cli/skerry.ts';
 import { hasPackages, inPackages, withoutPackages } from '../../../../test/packages/installed.ts';
 import { hasServers } from '../../../../test/programs/databases/servers.ts';
+import type { ServiceProbe } from '../../../init/learn/requests/reaction.ts';
+import { seededAccounts } from '../../../init/learn/sign-in/seeded-accounts.ts';
 
 const { folder, write, start } = workplace('built');
 

@@ -4,11 +4,11 @@ import { readFileSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { parse } from 'yaml';
-import { hintedValues } from '../../../init/learn/requests/values.ts';
-import { insertion, userTables } from '../../../init/learn/sign-in/user-rows.ts';
 import { workplace } from '../../../../test/cli/skerry.ts';
 import { hasPackages, inPackages, withoutPackages } from '../../../../test/packages/installed.ts';
 import { hasServers } from '../../../../test/programs/databases/servers.ts';
+import { hintedValues } from '../../../init/learn/requests/values.ts';
+import { insertion, userTables } from '../../../init/learn/sign-in/user-rows.ts';
 
 const { folder, write, start } = workplace('built');
 

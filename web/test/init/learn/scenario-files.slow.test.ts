@@ -4,6 +4,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { beforeEach, expect, test } from 'vitest';
 import { propertiesOf } from '../../../../sim/check/plain.ts';
+import type { FullStep } from '../../../../sim/http/requests/notation.ts';
+import { readDraft } from '../../../../sim/sweep/load/drafts.ts';
+import { findScenarios } from '../../../../sim/sweep/load/scenario-files.ts';
 import { coverageOf } from '../../../init/learn/coverage.ts';
 import { type LearntRequest, noKnowledge, unobserved } from '../../../init/learn/knowledge.ts';
 import { ScenarioFiles } from '../../../init/learn/scenario/files.ts';
@@ -11,9 +14,6 @@ import { workloadText } from '../../../init/learn/scenario/text.ts';
 import { workloadOf } from '../../../init/learn/scenario/workload.ts';
 import { changedRequests, flowsIn, writtenSignIn } from '../../../init/learn/scenario/written.ts';
 import { readService } from '../../../init/learn/service.ts';
-import { readDraft } from '../../../../sim/sweep/load/drafts.ts';
-import { findScenarios } from '../../../../sim/sweep/load/scenario-files.ts';
-import type { FullStep } from '../../../../sim/http/requests/notation.ts';
 
 beforeEach(() => {
   const [before, folder] = [process.cwd(), mkdtempSync(join(tmpdir(), 'skerry-test-'))];

@@ -4,11 +4,11 @@ import { spawn, spawnSync } from 'node:child_process';
 import { existsSync, readFileSync, symlinkSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { beforeAll, describe, expect, onTestFinished, test } from 'vitest';
-import type { WatchedProcess } from '../../../init/learn/watching/preload.ts';
-import { projectOf } from '../../../init/learn/watching/programs.ts';
 import { workplace } from '../../../../test/cli/skerry.ts';
 import { hasPackages, inPackages } from '../../../../test/packages/installed.ts';
 import { hasServers } from '../../../../test/programs/databases/servers.ts';
+import type { WatchedProcess } from '../../../init/learn/watching/preload.ts';
+import { projectOf } from '../../../init/learn/watching/programs.ts';
 
 const { folder, write, start } = workplace('built');
 const read = (file: string) => readFileSync(join(folder, file), 'utf8');

@@ -1,7 +1,7 @@
 /** Which variables lead to another service, and what they become. */
 import { expect, test } from 'vitest';
-import { linksIn } from '../../../init/stack/addresses.ts';
 import { defaultsIn } from '../../../../sim/init/stack/variables.ts';
+import { linksIn } from '../../../init/stack/addresses.ts';
 
 const service = (name: string, ...ports: [number, number][]) =>
   [name, { name, hosts: [name], ports: new Map(ports) }] as const;

@@ -1,11 +1,11 @@
 /** The machines that are drafted for a project with several services. No program is started. */
 import { describe, expect, test } from 'vitest';
-import { shellScriptAdvice } from '../../../init/advice.ts';
-import { machineName } from '../../../init/machine-names.ts';
 import { programsOf } from '../../../../sim/init/reading/project.ts';
-import { readStack } from '../../../init/stack/machines.ts';
 import { partForDatabase } from '../../../../sim/programs/databases/sql-migrations.ts';
 import { inProject } from '../../../../test/init/projects.ts';
+import { shellScriptAdvice } from '../../../init/advice.ts';
+import { machineName } from '../../../init/machine-names.ts';
+import { readStack } from '../../../init/stack/machines.ts';
 
 type Files = Readonly<Record<string, string>>;
 

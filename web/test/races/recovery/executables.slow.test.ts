@@ -3,7 +3,11 @@ import { spawnSync } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from 'vitest';
 import { goFixture, hasGo, withoutGo } from '../../../../test/programs/go/installed.ts';
-import { canRunExecutables, compile, withoutExecutables } from '../../../../test/programs/linux/executables.ts';
+import {
+  canRunExecutables,
+  compile,
+  withoutExecutables,
+} from '../../../../test/programs/linux/executables.ts';
 import { copiesOf, fault, type Report, runOnly, sweepOf } from '../experiments.ts';
 
 const hasRedis = spawnSync('redis-server', ['--version']).status === 0;

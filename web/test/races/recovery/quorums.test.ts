@@ -1,10 +1,6 @@
 /** When the machines a to e may disagree about a write. */
 import { expect, test } from 'vitest';
-import {
-  type DisturbedWrite,
-  mayDisagree,
-  measureRedundancy,
-} from '../../../races/recovery/quorums.ts';
+import { type DisturbedWrite, mayDisagree, measureRedundancy } from '../../../races/recovery/quorums.ts';
 
 const on = (machines: string, after: object = { text: 'hello' }) =>
   [...machines].map((machine) => ({ place: `${machine}/note`, after }));
