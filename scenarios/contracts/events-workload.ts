@@ -1,5 +1,7 @@
 /** Clients that send events and consume those of all. `event-log.ts` describes the notation. */
+
 import { eventLogClients, type LogConsumer, type LoggedEvent } from '../../protocols/contracts/event-log.ts';
+import { isRefused } from '../../protocols/host.ts';
 import { distinctBy, groupBy } from '../../sim/check/collections.ts';
 import type { History } from '../../sim/check/index.ts';
 import { show } from '../../sim/check/plain.ts';
@@ -37,7 +39,7 @@ export const events = defineWorkload({
   operations: ['send', 'assign', 'poll'],
   checks: ['event-log', 'events-delivered', 'offsets-agree', 'progress'],
   view: ({ client }) => (isImplemented(client.partitions) ? client.partitions!(topic) : undefined),
-  handlers({ client: log, keys, operate }) {
+  handlers({ client: log, keys, operate, run }) {
     let consumer: LogConsumer | undefined;
     let partitions = isImplemented(log.partitions) ? log.partitions!(topic) : keys;
     /** Whether the consumer belongs to its group, as far as it knows. */
@@ -49,7 +51,12 @@ export const events = defineWorkload({
       consumer ??= await log.consumer!(topic, group);
       const mustLeave = isMember;
       isMember = false;
-      if (mustLeave) await consumer.leave?.();
+      try {
+        if (mustLeave) await consumer.leave?.();
+      } catch (error) {
+        // The last client pauses for so long that its group may have expelled it already.
+        if (!(run.isRecovering && isRefused(error))) throw error;
+      }
       const share = await consumer.join([...partitions]);
       isMember = true;
       return Array.isArray(share) ? [...share] : partitions;
@@ -144,19 +151,25 @@ async function sendAndRead(
   key: string,
   context: Omit<ProbeContext, 'view'>,
 ): Promise<boolean> {
-  const { fresh, earlier, isMeasuring, lacks } = context;
+  const { fresh, earlier, isMeasuring, awaitEffect, lacks } = context;
   const event = fresh();
   if (!(await attempt({ f: 'send', value: [['send', key, event]] }))) return false;
   const sent = [event, ...earlier.flatMap(({ f, value }) => (f === 'send' ? (value as Sending)[0][2] : []))];
-  for (let reached = -1; ; ) {
-    const reply = await attempt({ key, ...poll });
-    if (reply === undefined) return false;
-    const entries = polledIn(reply.value)[key] ?? [];
-    if (isMeasuring || entries.some(([, found]) => sent.includes(found as number))) return true;
-    const [last = reached] = entries.at(-1) ?? [];
-    if (last <= reached) return lacks(`a client sent ${event} to "${key}", but did not find it there`);
-    reached = last;
-  }
+  const look = async () => {
+    for (let reached = -1; ; ) {
+      const reply = await attempt({ key, ...poll });
+      if (reply === undefined) return undefined;
+      const entries = polledIn(reply.value)[key] ?? [];
+      if (isMeasuring && awaitEffect === undefined) return true;
+      if (entries.some(([, found]) => sent.includes(found as number))) return true;
+      const [last = reached] = entries.at(-1) ?? [];
+      if (last <= reached) return false;
+      reached = last;
+    }
+  };
+  const hasShown = await (awaitEffect?.(look) ?? look());
+  if (hasShown === undefined) return false;
+  return hasShown || lacks(`a client sent ${event} to "${key}", but did not find it there`);
 }
 
 /** The partitions that the client lists, and those to which events were sent. */

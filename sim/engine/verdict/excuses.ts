@@ -7,7 +7,8 @@
  * An *omission* is something that a check does not judge, such as a key that nobody read at the end. The check's result counts its
  * omissions.
  */
-import type { Violation } from '../../check/index.ts';
+import { writtenBy } from '../../check/consistency/registers.ts';
+import type { History, Operation, Violation } from '../../check/index.ts';
 import { isWarning } from '../../check/verdict.ts';
 import type { FinishedRun } from '../scenario/catalogue/content.ts';
 import type { Obligation, Stage } from '../scenario/catalogue/obligation.ts';
@@ -20,7 +21,7 @@ import { type LedgerEntry, type RunExcuse, violated } from './ledger.ts';
 export interface Circumstances
   extends Pick<
     FinishedRun,
-    'stall' | 'locks' | 'orphanedLocks' | 'wallClocks' | 'clockErrorUs' | 'workloadOptions'
+    'history' | 'stall' | 'locks' | 'orphanedLocks' | 'wallClocks' | 'clockErrorUs' | 'workloadOptions'
   > {
   /**
    * The violations that the check still found after the wall clocks were corrected. Undefined if the check gave no clear result at that
@@ -43,6 +44,15 @@ interface Excuse {
 /** Whether a violation of `progress` names the operations that were not served, and the key of each of them satisfies `hasKey`. */
 const isStallOf = ({ check, about: { operations = [] } }: Violation, hasKey: (key?: string) => boolean) =>
   check === progressCheck && operations.length > 0 && operations.every(({ key }) => hasKey(key));
+
+/** Whether an operation is a read, and has returned what a client has written. It only finds nothing that way if a client has removed something. */
+const returnsWrite = ({ f, key, output = null }: Operation, history: History): boolean =>
+  f === 'get' &&
+  history.some((each) => {
+    if (each.type === 'fail') return false;
+    if (output === null) return each.f === 'invalidate' || (each.f === 'delete' && each.key === key);
+    return each.key === key && [output].flat().some((value) => value === writtenBy(each)?.value);
+  });
 
 const excuses: readonly Excuse[] = [
   // The check `lease` only makes this a warning if it has found the fault that explains the loss.
@@ -75,10 +85,10 @@ const excuses: readonly Excuse[] = [
   {
     name: 'overruled write',
     class: 'liveness',
-    covers: (violation, { stall, clockErrorUs = 0 }) =>
+    covers: (violation, { stall, history, clockErrorUs = 0 }) =>
       stall?.symptom.type === 'no-effect' &&
       isStallOf(violation, () => true) &&
-      stall.failures.at(-1)!.f === 'get' &&
+      returnsWrite(stall.failures.at(-1)!, history) &&
       2 * clockErrorUs >= stall.untilUs - stall.sinceUs,
   },
   {
@@ -104,12 +114,12 @@ export const omissions = {
    */
   'wrong clocks': ['round of probes under a wrong clock', 'rounds of probes under a wrong clock'],
   /**
-   * A clock has been wrong, so a replica may rightly ignore a probe's write because its timestamp looks older than that of the stored
-   * value.
+   * A clock has been wrong, or the probe has just deleted the key, so a replica may rightly ignore the probe's write because its timestamp
+   * looks older than that of the stored value.
    */
   'overruled writes': [
-    'write that a wrong clock may have overruled',
-    'writes that a wrong clock may have overruled',
+    'write that an earlier one may have overruled',
+    'writes that earlier ones may have overruled',
   ],
   /** The run has no final reads, or they have stalled. */
   'unread keys': ['key that nobody read in the end', 'keys that nobody read in the end'],
