@@ -112,19 +112,19 @@ export type {
 export type { Sweep, SweepFacts, SweepReason } from '../sim/engine/search/sweep-result.ts';
 export { sumOfCounts } from '../sim/engine/search/unproven.ts';
 export { locationText } from '../sim/engine/source-location.ts';
-export { amended, type Policy, undecidedEntry, violationEntries } from '../sim/engine/verdict/ledger.ts';
 export type { RunReason } from '../sim/engine/verdict/reason.ts';
+export { amended, type Policy, undecidedEntry, violationEntries } from '../sim/engine/verdict/results.ts';
 export type { SourceLocation, TraceEvent, TraceEventOf } from '../sim/engine/world/events.ts';
 export { allowsFault } from '../sim/engine/world/faults/permissions.ts';
 export { epochUs } from '../sim/engine/world/machines/clock.ts';
 export { Machine } from '../sim/engine/world/machines/machine.ts';
-export type { Absence } from '../sim/engine/world/programs/absences.ts';
 export type { Access, CallingLine, PendingResult } from '../sim/engine/world/programs/accesses.ts';
 export type { OpenedConnection, OutgoingAttempt } from '../sim/engine/world/programs/attempts.ts';
 export { trackChanges } from '../sim/engine/world/programs/changes.ts';
+export type { InspectedThread, ProgramInspector } from '../sim/engine/world/programs/inspector.ts';
+export type { MissingFeature } from '../sim/engine/world/programs/missing-features.ts';
 export {
   changedBy,
-  type Footprint,
   inheritedBy,
   intersect,
   isFileAmong,
@@ -133,19 +133,19 @@ export {
   mayMeet,
   publishes,
   queriedIn,
+  type ReadWriteSet,
   readBy,
   schemaIn,
   temporaryFilesIn,
   writtenBy,
   writtenFilesIn,
-} from '../sim/engine/world/programs/footprints.ts';
-export type { InspectedThread, ProgramInspector } from '../sim/engine/world/programs/inspector.ts';
+} from '../sim/engine/world/programs/read-write-sets.ts';
 export type { SqliteDatabase } from '../sim/engine/world/programs/sqlite-databases.ts';
 export type { Change } from '../sim/engine/world/programs/store.ts';
 export { World } from '../sim/engine/world/world.ts';
 export { CookieJar, nameAndValueOf } from '../sim/http/client/cookies.ts';
 export { type Delivery, deliver, listens, type Sender } from '../sim/http/client/exchange.ts';
-export { type Patience, patienceFor, sendPatiently } from '../sim/http/client/patience.ts';
+export { type RetryPolicy, retryPolicies, sendWithRetries } from '../sim/http/client/retry-policies.ts';
 export { causeOfKind, type Route, routeText } from '../sim/http/evidence.ts';
 export { type RequestPattern, readsInvisibleCommit, statementsIn } from '../sim/http/explain/patterns.ts';
 export { poolDeadlockIn, waitInMemory } from '../sim/http/judging/hangs.ts';

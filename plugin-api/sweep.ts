@@ -1,7 +1,7 @@
 /** What plug-ins may import of the loading of scenarios, sweeps and findings. */
 
 export { basesOf, mergePatch } from '../sim/sweep/extends.ts';
-export { Baseline } from '../sim/sweep/findings/baseline.ts';
+export { AcceptedFindings } from '../sim/sweep/findings/accepted-findings.ts';
 export { type FindingsPlugin, findingsPlugins } from '../sim/sweep/findings/plugin.ts';
 export type { FindingSubject } from '../sim/sweep/findings/subject.ts';
 export type { ScenarioFile } from '../sim/sweep/load/define-scenario.ts';

@@ -51,7 +51,7 @@ export const reachable = (name: string): void => tellMonitor('sometimes', true, 
 
 /**
  * Shows the state of this machine to checks such as `agrees` and `durable`, to `skerry replay --until` and to the cluster view. Faults
- * that aim at the `leader` strike the machines whose `role` is `'leader'`. A later call replaces the view.
+ * that aim at the `leader` hit the machines whose `role` is `'leader'`. A later call replaces the view.
  *
  * The view is called after every event, and must be cheap and have no side effects. If it throws, the run fails.
  *

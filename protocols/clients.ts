@@ -12,7 +12,7 @@ export interface Connect<T> {
   // biome-ignore lint/suspicious/noExplicitAny: a client calls its own protocol's messages, which the caller cannot name.
   (host: Host<any>, servers: readonly HostId[], options: never): T;
   /** What the library promises, such as its `isolation`. Each entry is the default of a workload's option with that name. */
-  readonly promises?: Readonly<Record<string, string>> | undefined;
+  readonly guarantees?: Readonly<Record<string, string>> | undefined;
 }
 
 /**

@@ -1,8 +1,8 @@
 /** What a protocol consists of: programs by role, client libraries, and its options as data. */
 import type { Clients } from './clients.ts';
+import type { Guarantees, KnownBug, OptionConflict, RoleCounts } from './guarantees.ts';
 import type { AnyProgram } from './host.ts';
 import type { OptionTable } from './options.ts';
-import type { KnownBug, OptionConflict, Promises, RoleCounts } from './promises.ts';
 
 /**
  * Defines a distributed system that skerry can simulate, including the program for each role, the client libraries and the
@@ -39,7 +39,7 @@ export interface Protocol {
   /** A description of the protocol's guarantee and its source, such as a paper and section. */
   readonly guarantee?: string;
   /** Its workload, operations and guarantees, or a function that returns them for the options and machines of a scenario. */
-  readonly promises?: Promises | ((options: never, counts: RoleCounts) => Promises);
+  readonly guarantees?: Guarantees | ((options: never, counts: RoleCounts) => Guarantees);
   /** The conditions that it needs in order to keep them, or a function that returns those in the same way. */
   readonly assumes?: Assumptions | ((options: never, counts: RoleCounts) => Assumptions | undefined);
   /** Returns why it cannot work with these options and machines. Such a scenario is rejected, and no seed draws such settings. */

@@ -59,5 +59,5 @@ export { traceLines } from './terminal/trace.ts';
 export { coveredLines } from './words/covered.ts';
 export { causeLines, differenceText } from './words/difference.ts';
 export { factNames, reportingLine } from './words/facts.ts';
-export { caveatLines } from './words/promises.ts';
+export { caveatLines } from './words/guarantees.ts';
 export { reasonsText, reasonText } from './words/reasons.ts';

@@ -8,7 +8,7 @@ export interface Palette {
   /** A failure. */
   readonly bad: Paint;
   /** Nothing proved either way. */
-  readonly doubt: Paint;
+  readonly caution: Paint;
   /** Should be read first. */
   readonly strong: Paint;
   /** May be skipped. */
@@ -23,7 +23,7 @@ const same: Paint = (text) => text;
 export const plainPalette: Palette = {
   good: same,
   bad: same,
-  doubt: same,
+  caution: same,
   strong: same,
   faint: same,
   command: same,

@@ -103,11 +103,11 @@ export interface ReportedFinding extends Finding {
   readonly seeds?: number;
   /** How many of those seeds were not shrunk, and so only resemble it. Default: 0. */
   readonly unexamined?: number;
-  readonly accepted?: BaselineEntry;
+  readonly accepted?: AcceptedFinding;
   /** Set for a finding that the user has yet to review. It makes a sweep inconclusive, but does not fail it. */
   readonly isOpen?: true;
   /** The entry that probably stands for it under an older name, and the command that updates that entry. */
-  readonly renamed?: { readonly entry: BaselineEntry; readonly command: string };
+  readonly renamed?: { readonly entry: AcceptedFinding; readonly command: string };
   /** The code around the lines that its statements name, by `file:line`. */
   readonly sources?: Readonly<Record<string, SourceExcerpt>>;
   /** The path of the page with the usual fixes. Each pattern of race has a page, and hangs and leaks have a `#section` of a shared page. */
@@ -123,7 +123,7 @@ export interface SourceExcerpt {
 }
 
 /** An accepted finding. It applies to all scenarios that run its `program`, and is expected to occur in its `scenario`. */
-export interface BaselineEntry {
+export interface AcceptedFinding {
   /** The name of its cause. It only identifies the finding if the entry has no `kind`. */
   readonly finding: string;
   readonly kind?: string;
@@ -162,7 +162,7 @@ export interface Report {
   /** Present if the command was interrupted. `notRun` counts the scenarios that have no result. */
   readonly interruption?: { readonly notRun: number };
   /** The accepted findings that did not occur, and the path of their file. */
-  readonly absent?: { readonly baseline: string; readonly entries: readonly BaselineEntry[] };
+  readonly absent?: { readonly acceptedFindings: string; readonly entries: readonly AcceptedFinding[] };
 }
 
 /**

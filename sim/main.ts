@@ -28,14 +28,14 @@ export {
 // It only adds fields to the exported types, such as the evidence of a hang.
 import './http/additions.ts';
 
+export type { Guarantees } from '../protocols/guarantees.ts';
 export type { OptionsOf, OptionTable, OptionValues } from '../protocols/options.ts';
-export type { Promises } from '../protocols/promises.ts';
 export type { Assumptions, Protocol, Role } from '../protocols/protocol.ts';
 export type { History, Operation } from './check/history.ts';
 export {
   atTheEnd,
-  defineCoveragePoint,
   defineInvariant,
+  defineSometimes,
   type Observation,
 } from './check/invariants/invariant.ts';
 export { exposing, type Selector, withRole } from './check/invariants/selector.ts';
@@ -43,8 +43,8 @@ export { defineModel } from './check/models/custom.ts';
 export { illegal, type Model } from './check/models/model.ts';
 export { failed, inconclusive, passed, type Subject, type Verdict, type Violation } from './check/verdict.ts';
 export type { Counterexample, Finding, Outcome, RunRecord, TraceEvent } from './engine/index.ts';
+export type { CheckTiming } from './engine/scenario/catalogue/check-timing.ts';
 export type { Check, Data, FinishedRun } from './engine/scenario/catalogue/content.ts';
-export type { Obligation } from './engine/scenario/catalogue/obligation.ts';
 export type { ClientCommand, Invocation, Reply, Session } from './engine/scenario/catalogue/session.ts';
 export {
   type Ask,
@@ -59,7 +59,7 @@ export {
   type WorkloadDefinition,
 } from './engine/scenario/catalogue/workload.ts';
 export { listStrategies } from './engine/search/seeds.ts';
-export type { CheckResult } from './engine/verdict/ledger.ts';
+export type { CheckResult } from './engine/verdict/results.ts';
 export type { HttpClient } from './http/workload/functions.ts';
 export { defineScenario, type ScenarioExtension, type ScenarioFile } from './sweep/load/define-scenario.ts';
 export { type Loaded, loadScenario } from './sweep/load/load.ts';

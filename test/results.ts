@@ -5,7 +5,7 @@ import { type AssertOptions, checkAt } from '../sim/testing/check.ts';
 import { callingLocation, type TestLocation } from '../sim/testing/commands.ts';
 import { currentTest } from '../sim/testing/current-test.ts';
 import type { ScenarioValue } from '../sim/testing/input.ts';
-import { doubtError, failureError } from '../sim/testing/simulate/failure.ts';
+import { failureError, inconclusiveError } from '../sim/testing/simulate/failure.ts';
 import type { AnyOptions } from '../sim/testing/simulate/options.ts';
 import { caseOf, isHopeless, type TestRun } from '../sim/testing/simulate/search.ts';
 import { prepare } from '../sim/testing/simulate/simulate.ts';
@@ -52,14 +52,14 @@ export async function checkBody(
     return { outcomes, failure, error: failureError(location, run, { seed: run.testCase.seed, notes: [] }) };
   }
   const again = twice ? (await search.run(caseOf(all[0]!))).outcome : outcomes[0]!;
-  const doubts = [
-    ...search.doubtsAbout(runs),
+  const inconclusiveReasons = [
+    ...search.whyInconclusive(runs),
     ...(again.fingerprint === outcomes[0]!.fingerprint ? [] : ['two runs differed']),
   ];
   return {
     outcomes,
     failure: undefined,
-    error: doubts.length === 0 ? undefined : doubtError(location, doubts),
+    error: inconclusiveReasons.length === 0 ? undefined : inconclusiveError(location, inconclusiveReasons),
   };
 }
 

@@ -15,7 +15,7 @@ export const stepFaultKinds = [
 ] as const;
 export const stepFaultMoments = ['before', 'after', 'idle'] as const;
 
-/** A fault that strikes one step of some work. */
+/** A fault that hits one step of some work. */
 export interface StepFault {
   /** `error` and `timeout` are faults of a mock. */
   readonly by: (typeof stepFaultKinds)[number];
@@ -28,7 +28,7 @@ export interface StepFault {
   /** The statement or call without its values, or else `start`, `connect` or `respond`. */
   readonly step: string;
   /**
-   * Which occurrence of the step the fault strikes, counted from 1 since the previous fault. If `when` is `after`, only steps that change
+   * Which occurrence of the step the fault hits, counted from 1 since the previous fault. If `when` is `after`, only steps that change
    * something are counted.
    */
   readonly nth: number;
@@ -132,7 +132,7 @@ export interface EndStateEvidence {
   readonly steps: readonly {
     readonly atUs: number;
     readonly host: string;
-    readonly role?: 'struck' | 'repeated' | 'retried' | 'skips' | 'overwrites' | undefined;
+    readonly role?: 'hit' | 'repeated' | 'retried' | 'skips' | 'overwrites' | undefined;
   }[];
 }
 

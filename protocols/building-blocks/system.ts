@@ -74,7 +74,7 @@ export function combine(parts: readonly Part[]): Pick<Protocol, 'roles' | 'clien
           serversOf(createNaming(part), servers),
           part.options as never,
         );
-      clients[kind] ??= Object.assign(inPart, { promises: connect.promises });
+      clients[kind] ??= Object.assign(inPart, { guarantees: connect.guarantees });
     }
   }
   return { roles: Object.fromEntries(roles), clients };

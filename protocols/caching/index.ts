@@ -7,6 +7,7 @@ import { weightsFor } from '../placement/view.ts';
 import type { Protocol } from '../protocol.ts';
 import type { CacheClient } from './cache.ts';
 import { CachingClient, storeClient } from './client.ts';
+import { cachingConflict, cachingGuarantees } from './guarantees.ts';
 import type { CacheWire, StoreWire } from './messages.ts';
 import {
   type CachingOptions,
@@ -17,7 +18,6 @@ import {
   isStore,
   storePrefix,
 } from './options.ts';
-import { cachingConflict, cachingPromises } from './promises.ts';
 import { type CachingRules, soundRules } from './rules.ts';
 import { cacheServer } from './server.ts';
 import { store } from './store.ts';
@@ -46,7 +46,7 @@ export function cachingWith(replaced: Partial<CachingRules>) {
       'or the members change. Nishtala et al., Scaling Memcache at Facebook, NSDI 2013, §3.2.1 (leases), §4.1 ' +
       '(invalidation by the log of the store); Terry et al., Session Guarantees for Weakly Consistent Replicated Data, ' +
       'PDIS 1994.',
-    promises: cachingPromises,
+    guarantees: cachingGuarantees,
     validate: cachingConflict,
     assumes: { maxDrift: `${driftPpmMax}ppm` },
     options: cachingOptions,

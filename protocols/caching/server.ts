@@ -225,7 +225,7 @@ class CacheServer {
   #promise(ttlMs: number): void {
     this.#promisedTtlMs = ttlMs;
     const staleMs = Math.ceil((Math.ceil(ttlMs) * 1_000_000) / (1_000_000 - driftPpmMax));
-    this.#host.report(cacheContract, { type: 'promises', staleMs });
+    this.#host.report(cacheContract, { type: 'guarantees', staleMs });
   }
 
   #invalidateAll(isConcerned: (key: string) => boolean): number {

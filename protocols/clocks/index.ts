@@ -2,9 +2,9 @@
 import { callAnyServer, type RetryOptions, retryOptions } from '../building-blocks/calls.ts';
 import { withReplaced } from '../building-blocks/replaced-rules.ts';
 import { clientKind } from '../clients.ts';
+import { asDuration, limitations } from '../guarantees.ts';
 import type { Host, HostId, Message } from '../host.ts';
 import type { OptionTable } from '../options.ts';
-import { asDuration, limitations } from '../promises.ts';
 import type { Protocol } from '../protocol.ts';
 import { type HybridTimestamp, hybridClock } from './hybrid.ts';
 import { lamportClock } from './lamport.ts';
@@ -27,7 +27,7 @@ interface Kind<Timestamp extends Message, Options> {
   readonly name: string;
   readonly about: string;
   readonly guarantee: string;
-  readonly promises: NonNullable<Protocol['promises']>;
+  readonly guarantees: NonNullable<Protocol['guarantees']>;
   readonly options: OptionTable;
   clock(options: Options): LogicalClock<Timestamp>;
 }
@@ -58,7 +58,7 @@ export function lamportClocksWith(rules: Partial<LogicalClock<number>>) {
     guarantee:
       'If event a happened before event b, a has the smaller timestamp, even across restarts. Lamport, Time, Clocks, ' +
       'and the Ordering of Events in a Distributed System, CACM 21(7), 1978.',
-    promises: { checks: ['clock-condition', 'progress'], notPromised: limitations.lostDisks },
+    guarantees: { checks: ['clock-condition', 'progress'], notGuaranteed: limitations.lostDisks },
     options: lamportOptions,
     clock: (options: LamportOptions) => withReplaced(lamportClock(options), rules),
   });
@@ -80,9 +80,9 @@ export function vectorClocksWith(rules: Partial<LogicalClock<VectorTimestamp>>) 
     guarantee:
       'Event a happened before event b if and only if a has the smaller timestamp, even across restarts. Mattern, ' +
       'Virtual Time and Global States of Distributed Systems, 1989; Fidge, Timestamps in Message-Passing Systems, 1988.',
-    promises: {
+    guarantees: {
       checks: ['clock-condition', 'strong-clock-condition', 'progress'],
-      notPromised: limitations.lostDisks,
+      notGuaranteed: limitations.lostDisks,
     },
     options: retryOptions,
     clock: (_: RetryOptions) => withReplaced(vectorClock, rules),
@@ -106,13 +106,13 @@ export function hybridClocksWith(rules: Partial<LogicalClock<HybridTimestamp>>) 
       'If event a happened before event b, a has the smaller timestamp, even across restarts and when wall clocks ' +
       'jump. A server with a correct wall clock is never further ahead of it than aheadMax and reserve allow. Kulkarni ' +
       'et al., Logical Physical Clocks, OPODIS 2014, figure 5.',
-    promises: ({ aheadMax, reserve }: HybridClockOptions) => ({
+    guarantees: ({ aheadMax, reserve }: HybridClockOptions) => ({
       checks: [
         'clock-condition',
         { 'hybrid-clock-sound': { ahead: asDuration(aheadMax + reserve), own: asDuration(reserve) } },
         'progress',
       ],
-      notPromised: limitations.lostDisks,
+      notGuaranteed: limitations.lostDisks,
     }),
     options: hybridOptions,
     clock: (options: HybridClockOptions) => withReplaced(hybridClock(options), rules),

@@ -54,8 +54,8 @@ export type TransactionFact =
   | { readonly type: 'read'; readonly transaction: string; readonly key: string };
 
 interface TransactionContract extends Contract<TransactionalClient, TransactionFact> {
-  /** @param promises the level that is checked, unless a scenario says `workload: { isolation: … }`. One of the two must name a level */
-  clients(connect: Connect<TransactionalClient>, promises?: { readonly isolation: Isolation }): Clients;
+  /** @param guarantees the level that is checked, unless a scenario says `workload: { isolation: … }`. One of the two must name a level */
+  clients(connect: Connect<TransactionalClient>, guarantees?: { readonly isolation: Isolation }): Clients;
 }
 
 /**
@@ -89,9 +89,9 @@ export const transactionContract: TransactionContract = {
   }),
   about: 'Transactions over several keys are isolated as declared, and lists keep what was committed.',
   workload: 'txn',
-  clients(connect, promises) {
+  clients(connect, guarantees) {
     // A copy, because protocols with different promises may share a library.
     const copy: typeof connect = (...parameters) => connect(...parameters);
-    return { [txnClients.name]: Object.assign(copy, { promises }) };
+    return { [txnClients.name]: Object.assign(copy, { guarantees }) };
   },
 };

@@ -3,8 +3,8 @@
 import { learnersClient, membersClient } from '../building-blocks/log/members.ts';
 import type { Service } from '../building-blocks/log/state.ts';
 import { withReplaced } from '../building-blocks/replaced-rules.ts';
+import { limitations } from '../guarantees.ts';
 import type { Host, HostId } from '../host.ts';
-import { limitations } from '../promises.ts';
 import type { Protocol } from '../protocol.ts';
 import {
   createService,
@@ -52,7 +52,7 @@ export function coordinationWith(
       'a majority of the servers is up and connected. etcd API guarantees (etcd.io); Hunt et al., ZooKeeper: Wait-free ' +
       'coordination for Internet-scale systems (USENIX ATC 2010), §2; Ongaro, Consensus: Bridging Theory and Practice, ' +
       '§6.3.',
-    promises: { workload: { type: 'coordinate' }, notPromised: limitations.drift },
+    guarantees: { workload: { type: 'coordinate' }, notGuaranteed: limitations.drift },
     assumes: { steadyClocks: true },
     options: coordinationOptions,
     roles: {

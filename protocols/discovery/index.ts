@@ -2,8 +2,8 @@
 
 import { withReplaced } from '../building-blocks/replaced-rules.ts';
 import { coordination, coordinationServer } from '../coordination/index.ts';
+import { asDuration } from '../guarantees.ts';
 import type { Host, HostId } from '../host.ts';
-import { asDuration } from '../promises.ts';
 import type { Protocol } from '../protocol.ts';
 import type { RaftWire } from '../raft/index.ts';
 import { registryClient } from './client.ts';
@@ -65,9 +65,9 @@ export function gossipDiscoveryWith(replaced: Partial<DiscoveryRules>) {
       'extends this limit accordingly). This holds however long messages take, and even for clients that cannot reach ' +
       'the registry. Available as long as one server can be reached. Once machines can reach each other, all clients ' +
       'find all healthy instances. Leases: Gray & Cheriton, SOSP 1989; gossip: Demers et al., PODC 1987, §1.3 (pull).',
-    promises: ({ ttl }: GossipDiscoveryOptions) => ({
+    guarantees: ({ ttl }: GossipDiscoveryOptions) => ({
       checks: [{ 'dead-not-called': { within: asDuration(1.05 * ttl) } }, 'healthy-found', 'progress'],
-      notPromised: deadInstances,
+      notGuaranteed: deadInstances,
     }),
     assumes: { steadyClocks: true },
     options: gossipDiscoveryOptions,
@@ -116,7 +116,7 @@ export const coordinationDiscovery = (() => {
       'there is a new leader, after the election. A client that loses the registry stops using what it has found after ' +
       'another ttl. Available while a majority of the servers is up and connected. Service registration in ZooKeeper: Hunt et ' +
       'al., USENIX ATC 2010, §2.4 (group membership).',
-    promises: { checks: ['healthy-found', 'progress'], notPromised: deadInstances },
+    guarantees: { checks: ['healthy-found', 'progress'], notGuaranteed: deadInstances },
     assumes: { steadyClocks: true },
     options: coordinationDiscoveryOptions,
     roles: {

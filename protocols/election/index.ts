@@ -11,9 +11,9 @@ import { count, nothing, object } from '../building-blocks/shape.ts';
 import { viewKind } from '../building-blocks/view-kind.ts';
 import { clientKind } from '../clients.ts';
 import { logContract } from '../contracts/log.ts';
+import { exceeding, limitations } from '../guarantees.ts';
 import type { Host, HostId, Random } from '../host.ts';
 import { duration, type OptionsOf, type OptionTable } from '../options.ts';
-import { exceeding, limitations } from '../promises.ts';
 import type { Protocol } from '../protocol.ts';
 import type { VoteView } from './vote.ts';
 
@@ -185,9 +185,9 @@ export function electionWith(replaced: Partial<ElectionRules>) {
       '§5.2.',
     validate: (options: ElectionOptions) =>
       exceeding(options, 'heartbeatInterval', 'electionTimeout', 'no leader could stay in office'),
-    promises: {
+    guarantees: {
       checks: ['election-safety', 'one-vote', 'votes-count', 'progress'],
-      notPromised: limitations.outages,
+      notGuaranteed: limitations.outages,
     },
     options: electionOptions,
     roles: {

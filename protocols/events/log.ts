@@ -2,8 +2,8 @@
 
 import { learnersClient, membersClient } from '../building-blocks/log/members.ts';
 import { withReplaced } from '../building-blocks/replaced-rules.ts';
+import { limitations } from '../guarantees.ts';
 import type { Host, HostId } from '../host.ts';
-import { limitations } from '../promises.ts';
 import type { Protocol } from '../protocol.ts';
 import { createService, paperRules, type RaftWire, type Rules, raftServer } from '../raft/index.ts';
 import { eventClient } from './client.ts';
@@ -32,7 +32,7 @@ export function eventLogWith(replaced: Partial<EventRules>, replacedOfRaft: Part
       'repeated when a partition passes to another consumer. With at-most-once delivery, no event is repeated, but ' +
       'events can be missed at such a handover. Available while a majority of the servers is up and connected. Kreps, ' +
       'Narkhede & Rao, Kafka: a Distributed Messaging System for Log Processing, NetDB 2011; replicated by Raft.',
-    promises: { notPromised: limitations.outages },
+    guarantees: { notGuaranteed: limitations.outages },
     options: eventOptions,
     roles: {
       node: {

@@ -17,14 +17,14 @@ export function gossipWith(rules: Partial<TombstoneRules>) {
       'concurrent writes to a key, the one with the larger timestamp wins. An entry that a server has seen deleted never ' +
       'reappears there, however long other servers were disconnected. Demers et al., Epidemic Algorithms for Replicated ' +
       'Database Maintenance, PODC 1987, §1 and §2; Karp et al., Randomized Rumor Spreading, FOCS 2000.',
-    promises: ({ durable }: GossipOptions) => ({
+    guarantees: ({ durable }: GossipOptions) => ({
       checks: [
         { converges: { fields: 'entries.*.value', lossy: !durable } },
         ...(durable ? ['deleted-stays-deleted', 'writes-stored'] : []),
         'clock-ahead',
         'progress',
       ],
-      notPromised: { 'that a read returns the latest write': 'checks: [bounded-staleness]' },
+      notGuaranteed: { 'that a read returns the latest write': 'checks: [bounded-staleness]' },
     }),
     options: gossipOptions,
     roles: {

@@ -1,8 +1,8 @@
 /** Unique ids. */
 import { callAnyServer } from '../building-blocks/calls.ts';
 import { withReplaced } from '../building-blocks/replaced-rules.ts';
+import { limitations } from '../guarantees.ts';
 import type { Host, HostId } from '../host.ts';
-import { limitations } from '../promises.ts';
 import type { Protocol } from '../protocol.ts';
 import { allocator } from './allocator.ts';
 import type { IdClient } from './id-client.ts';
@@ -30,7 +30,7 @@ export function snowflakeWith(rules: Partial<Rules>) {
       'Ids are unique, even across restarts and when wall clocks jump, as long as disks keep what was synced and all ' +
       'servers have the same list of servers. Available while at least one server is up. Twitter, Announcing ' +
       'Snowflake, 2010.',
-    promises: { checks: ['unique-ids', 'progress'], notPromised: limitations.unorderedIds },
+    guarantees: { checks: ['unique-ids', 'progress'], notGuaranteed: limitations.unorderedIds },
     validate: layoutConflict,
     options: idOptions,
     roles: {
@@ -67,9 +67,9 @@ export function leasedSnowflakeWith(replaced: Partial<LeasedRules>) {
       'and their wall clocks. This requires that the disk of the allocator keeps what was synced, and that no clock runs ' +
       'faster than another by more than driftPpm. Workers need the allocator only to renew their leases and to reserve ' +
       'more time for ids. Twitter, Announcing Snowflake, 2010; Gray & Cheriton, Leases, SOSP 1989.',
-    promises: {
+    guarantees: {
       checks: ['unique-ids', 'worker-number-exclusive', 'bound-kept', 'progress'],
-      notPromised: limitations.unorderedIds,
+      notGuaranteed: limitations.unorderedIds,
     },
     assumes: { steadyClocks: true },
     options: leasedIdOptions,

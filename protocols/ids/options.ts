@@ -1,6 +1,6 @@
 import { retryOptions } from '../building-blocks/calls.ts';
+import type { OptionConflict, RoleCounts } from '../guarantees.ts';
 import { duration, integer, type OptionsOf, type OptionTable } from '../options.ts';
-import type { OptionConflict, RoleCounts } from '../promises.ts';
 
 /** The layout must not change while old ids are in use. */
 export const idOptions = {

@@ -4,9 +4,9 @@ import { callAnyServer, retryOptions, retryUntilAnswered } from '../building-blo
 import { decodeJson, encodeJson } from '../building-blocks/json.ts';
 import { withReplaced } from '../building-blocks/replaced-rules.ts';
 import { integer as integerShape, nothing, object } from '../building-blocks/shape.ts';
+import { limitations } from '../guarantees.ts';
 import type { Host, HostId } from '../host.ts';
 import { integer, type OptionsOf, type OptionTable } from '../options.ts';
-import { limitations } from '../promises.ts';
 import type { Protocol } from '../protocol.ts';
 import type { IdClient } from './id-client.ts';
 import type { IdWire } from './worker.ts';
@@ -50,7 +50,7 @@ export function counterWith(replaced: Partial<CounterRules>) {
       'Every id is greater than all that were generated before, as long as the disk of the server keeps what was ' +
       'synced. Each id costs a write to disk, and no ids are issued while the server is down. Gaps are possible. ' +
       'Flickr, Ticket Servers: Distributed Unique Primary Keys on the Cheap, 2010.',
-    promises: { checks: ['rising-ids', 'unique-ids', 'progress'], notPromised: limitations.lostDisks },
+    guarantees: { checks: ['rising-ids', 'unique-ids', 'progress'], notGuaranteed: limitations.lostDisks },
     options: retryOptions,
     roles: {
       counter: {
@@ -113,7 +113,7 @@ export function rangesWith(replaced: Partial<CounterRules>) {
       'Ids are unique as long as the disk of the counter keeps what was synced. The ids of one worker increase, but ' +
       'ids from different workers are not ordered. Workers need the counter only once per range. Known as hi/lo: ' +
       'Ambler, Mapping Objects to Relational Databases, 2000.',
-    promises: { checks: ['unique-ids', 'progress'], notPromised: limitations.unorderedIds },
+    guarantees: { checks: ['unique-ids', 'progress'], notGuaranteed: limitations.unorderedIds },
     options: rangeOptions,
     roles: {
       node: { prefix: prefixes.worker, count: 3, program: rangeWorker },

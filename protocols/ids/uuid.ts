@@ -1,8 +1,8 @@
 /** UUIDs of version 7: a time, a counter and random bits (RFC 9562, §5.7 and §6.2, method 1). */
 import { callAnyServer, type RetryOptions, retryOptions } from '../building-blocks/calls.ts';
 import { nothing } from '../building-blocks/shape.ts';
+import { limitations } from '../guarantees.ts';
 import type { Host, HostId } from '../host.ts';
-import { limitations } from '../promises.ts';
 import type { Protocol } from '../protocol.ts';
 import type { IdClient } from './id-client.ts';
 import type { IdWire } from './worker.ts';
@@ -58,7 +58,7 @@ export function uuidWith(replaced: { readonly entropy?: Entropy } = {}) {
       'independent: 62 bits are random in each. The ids of one worker sort by time between two restarts, even if the ' +
       'wall clock goes back; ids from different workers sort by time only as far as their clocks agree. RFC 9562, §5.7 ' +
       'and §6.2.',
-    promises: { checks: ['unique-ids', 'progress'], notPromised: limitations.outages },
+    guarantees: { checks: ['unique-ids', 'progress'], notGuaranteed: limitations.outages },
     options: retryOptions,
     roles: { node: { prefix: 'n', count: 3, program: () => worker } },
     clients: {

@@ -4,6 +4,7 @@ import { withReplaced } from '../building-blocks/replaced-rules.ts';
 import type { Host, HostId } from '../host.ts';
 import type { Protocol, Role } from '../protocol.ts';
 import { createLockClients } from './clients.ts';
+import { lockConflict, redlockGuarantees, singleServerGuarantees } from './guarantees.ts';
 import type { LockWire } from './messages.ts';
 import {
   isNode,
@@ -14,7 +15,6 @@ import {
   resourcePrefix,
   singleServerOptions,
 } from './options.ts';
-import { lockConflict, redlockPromises, singleServerPromises } from './promises.ts';
 import { redlock, redlockQuorums, redlockServersMin } from './redlock.ts';
 import { guardedResource } from './resource.ts';
 import { type LockRules, soundRules } from './rules.ts';
@@ -43,7 +43,7 @@ export function singleServerLockWith(replaced: Partial<LockRules>) {
       'synced data. A lock expires after its ttl, which starts again when the server restarts. No locks are ' +
       'granted while the server is down. Distributed Locks with Redis (redis.io), "Correct implementation ' +
       'with a single instance"; Kleppmann, How to do distributed locking (2016).',
-    promises: singleServerPromises,
+    guarantees: singleServerGuarantees,
     validate: lockConflict,
     assumes: { steadyClocks: true },
     options: singleServerOptions,
@@ -82,7 +82,7 @@ export function redlockWith(replaced: Partial<LockRules>) {
       'while a majority of the servers is up; a restarted server only counts after ttlMax, unless it writes ' +
       'every change to disk. Distributed Locks with Redis (redis.io), "The Redlock algorithm"; Kleppmann, ' +
       'How to do distributed locking (2016); antirez, Is Redlock safe? (2016).',
-    promises: redlockPromises,
+    guarantees: redlockGuarantees,
     validate: lockConflict,
     assumes: { steadyClocks: true },
     options: redlockOptions,

@@ -2,8 +2,8 @@
 import { callAnyServer } from '../building-blocks/calls.ts';
 import { withReplaced } from '../building-blocks/replaced-rules.ts';
 import { clientKind, type MembersClient } from '../clients.ts';
+import { exceeding, limitations } from '../guarantees.ts';
 import type { Host, HostId } from '../host.ts';
-import { exceeding, limitations } from '../promises.ts';
 import type { Protocol } from '../protocol.ts';
 import { type Rules, type SwimWire, swimMember } from './member.ts';
 import { type SwimOptions, swimOptions } from './options.ts';
@@ -32,9 +32,9 @@ export function swimWith(rules: Partial<Rules>) {
       'thresholds ask for, even if it is cut off. Members that respond are eventually considered alive, and all ' +
       'members learn who joins, leaves or returns. Servers that are gone are remembered and probed forever, so names ' +
       'should be reused. Das, Gupta & Motivala, SWIM, DSN 2002, §3-4.',
-    promises: {
+    guarantees: {
       checks: ['standing-never-goes-back', 'returns-newer', 'members-agree', 'progress'],
-      notPromised: limitations.lostDisks,
+      notGuaranteed: limitations.lostDisks,
     },
     validate: (options: SwimOptions) =>
       exceeding(options, 'pingTimeout', 'period', 'no probe could end in time'),

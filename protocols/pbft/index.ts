@@ -22,7 +22,7 @@ export function pbftWith(replaced: Partial<Rules>) {
       'do not count if their disks keep what was synced. Available while 2f + 1 correct servers are up and connected. No signatures: ' +
       'machines must know reliably who sent a message, as with the option provesName of nodeHost. Castro and Liskov, Practical Byzantine ' +
       'Fault Tolerance, OSDI 1999, §4; Practical Byzantine Fault Tolerance and Proactive Recovery, ACM TOCS 20(4), 2002, §4.',
-    promises: {
+    guarantees: {
       checks: ['linearizable', 'state-machine-safety', 'progress'],
       faults: [
         { kind: 'byzantine', weight: 5, variants: ['under-a-third'] },
@@ -32,7 +32,7 @@ export function pbftWith(replaced: Partial<Rules>) {
         'pause',
         'clock',
       ],
-      notPromised: {
+      notGuaranteed: {
         'surviving a third or more of the servers being Byzantine':
           'faults: [{ at: 1s, byzantine: { targets: majority } }]',
       },

@@ -1,9 +1,9 @@
 /** A key-value store whose keys are shared among servers by hashing, and move when servers join or leave. */
 
 import { withReplaced } from '../building-blocks/replaced-rules.ts';
+import { limitations } from '../guarantees.ts';
 import type { Host, HostId } from '../host.ts';
 import type { OptionTable } from '../options.ts';
-import { limitations } from '../promises.ts';
 import type { Protocol } from '../protocol.ts';
 import { placementClient } from './client.ts';
 import { directory, directoryMembers } from './directory.ts';
@@ -43,9 +43,9 @@ const createProtocol = <Options extends PlacementOptions>(kind: Kind<Options>, r
     name: kind.name,
     about: kind.about,
     guarantee: guarantee + kind.source,
-    promises: {
+    guarantees: {
       checks: ['linearizable', 'one-owner', 'moves-only-where-needed', 'progress'],
-      notPromised: limitations.outages,
+      notGuaranteed: limitations.outages,
     },
     options: kind.options,
     roles: {

@@ -3,8 +3,8 @@ import { learnersClient, membersClient } from '../building-blocks/log/members.ts
 import { withReplaced } from '../building-blocks/replaced-rules.ts';
 import type { Protocol } from '../protocol.ts';
 import { raftClient } from './client.ts';
+import { raftAssumptions, raftConflict, raftGuarantees } from './guarantees.ts';
 import { raftMapOptions, type ServerOptions } from './options.ts';
-import { raftAssumptions, raftConflict, raftPromises } from './promises.ts';
 import { paperRules, type Rules } from './rules.ts';
 import { raftServer } from './server.ts';
 
@@ -20,7 +20,7 @@ export function raftWith(rules: Partial<Rules>) {
       'and connected. A leader that is slow, but not silent, is not replaced. Ongaro and Ousterhout, In Search of an ' +
       'Understandable Consensus Algorithm (extended version), §5, §7 and §8; Ongaro, Consensus: Bridging Theory and ' +
       'Practice, §4.1, §4.2, §5, §6 and §9.6.',
-    promises: raftPromises,
+    guarantees: raftGuarantees,
     assumes: raftAssumptions,
     validate: raftConflict,
     options: raftMapOptions,

@@ -2,8 +2,8 @@
 import { inBackground } from '../building-blocks/background.ts';
 import { withReplaced } from '../building-blocks/replaced-rules.ts';
 import { coordinationServer } from '../coordination/index.ts';
+import { limitations, type RoleCounts, tooManyCopies } from '../guarantees.ts';
 import type { Host, HostId } from '../host.ts';
-import { limitations, type RoleCounts, tooManyCopies } from '../promises.ts';
 import type { Protocol } from '../protocol.ts';
 import { createService, paperRules, type RaftWire, raftServer } from '../raft/index.ts';
 import { ShardClient } from './client.ts';
@@ -54,10 +54,10 @@ export function shardsWith(replaced: Partial<ShardRules>) {
       'transaction has locked it, majorities of the other groups concerned. No single machine can block a transaction: ' +
       'others end it if its client crashes. Gray & Lamport, Consensus on Transaction Commit, 2006, §3; Corbett et al., ' +
       'Spanner (OSDI 2012), §4.2.1; Peng & Dabek, Percolator (OSDI 2010), §2.2.',
-    promises: {
+    guarantees: {
       workload: { type: 'moving-shards' },
       checks: ['transactions-linearizable', 'shard-moved', 'progress'],
-      notPromised: limitations.lostDisks,
+      notGuaranteed: limitations.lostDisks,
     },
     validate: ({ replicas }: ShardOptions, { node = 0 }: RoleCounts) =>
       tooManyCopies('replicas', replicas, node),

@@ -3,8 +3,8 @@
 import { withReplaced } from '../building-blocks/replaced-rules.ts';
 import { nullable, number, object } from '../building-blocks/shape.ts';
 import { clientKind } from '../clients.ts';
+import { limitations } from '../guarantees.ts';
 import type { Host, HostId, Sketch } from '../host.ts';
-import { limitations } from '../promises.ts';
 import type { Protocol } from '../protocol.ts';
 import { Admission, Deadline } from './admission.ts';
 import { Balancer, type StrategyName } from './balancer.ts';
@@ -129,7 +129,7 @@ export function trafficWith(replaced: Partial<TrafficRules>) {
       'Once a fault is over, as many requests succeed as before, provided that the servers can handle the usual load and a few ' +
       'retries. Beyer et al., Site Reliability Engineering (2016), chapters 21 and 22; Bronson et al., Metastable Failures ' +
       'in Distributed Systems, HotOS 2021.',
-    promises: { notPromised: limitations.outages },
+    guarantees: { notGuaranteed: limitations.outages },
     options: trafficOptions,
     roles: { node: { prefix: 'n', count: 3, program: (options: TrafficOptions) => server(options) } },
     clients: {

@@ -62,7 +62,7 @@ export function checkText(data: CheckReport, style: Style): string {
       lines.push(`${palette.good('✓')} ${name}  passed: ${figures(report)}`);
       break;
     case 'inconclusive':
-      lines.push(`${palette.doubt('?')} ${name}  ${palette.doubt('inconclusive')}: ${figures(report)}`);
+      lines.push(`${palette.caution('?')} ${name}  ${palette.caution('inconclusive')}: ${figures(report)}`);
       lines.push(indented(report.reason ?? '', style));
       break;
     case 'failed':

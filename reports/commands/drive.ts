@@ -43,7 +43,7 @@ export function driveText(report: DriveReport, { palette, columns }: Style): str
     ...(info > 0 ? [`${grouped(info)} with unknown outcome`] : []),
   ];
   const isGood = ok > 0 && uncaught.length === 0 && !['stalled', 'no server'].includes(end);
-  const sign = isGood ? palette.good('✓') : uncaught.length > 0 ? palette.bad('✗') : palette.doubt('?');
+  const sign = isGood ? palette.good('✓') : uncaught.length > 0 ? palette.bad('✗') : palette.caution('?');
   const lines = [`${sign} ${palette.strong(`${protocol} ${workload}`)}  ${figures.join(', ')}`];
   const latencies = latenciesOf(report);
   if (latencies !== undefined) {
@@ -54,12 +54,12 @@ export function driveText(report: DriveReport, { palette, columns }: Style): str
     );
   }
   const gap = report.availability?.longestGap;
-  if (gap !== undefined && isLong(gap)) lines.push(`  ${palette.doubt(gapText(gap))}`);
+  if (gap !== undefined && isLong(gap)) lines.push(`  ${palette.caution(gapText(gap))}`);
   if (silent.length > 0) {
-    lines.push(`  ${palette.doubt(`${silent.join(', ')} never answered`)}`);
+    lines.push(`  ${palette.caution(`${silent.join(', ')} never answered`)}`);
   }
   const why = reasons[end];
-  if (why !== undefined) lines.push(indented(why, { columns }, palette.doubt));
+  if (why !== undefined) lines.push(indented(why, { columns }, palette.caution));
   for (const error of uncaught) lines.push(`  ${palette.bad(error)}`);
   if (next !== undefined) lines.push(`  the history is not checked yet; run: ${palette.command(next)}`);
   return lines.join('\n');

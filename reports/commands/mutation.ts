@@ -50,7 +50,7 @@ export function mutationText(
   ];
   return [
     head,
-    ...(missing.length > 0 ? [palette.doubt(`Not complete: ${missing.join(', ')}.`)] : []),
+    ...(missing.length > 0 ? [palette.caution(`Not complete: ${missing.join(', ')}.`)] : []),
     ...section('Survived: runs changed, but no check failed', of('survived'), ({ kind }) =>
       hints[kind](faults.includes('kill')),
     ),

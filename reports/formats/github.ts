@@ -10,11 +10,11 @@ import { isGood, type Report, type Result, type Status, statusOf, statusTexts } 
 import type { Reporter } from '../style.ts';
 import { plainStyle } from '../style.ts';
 import { violationsOf } from '../terminal/counterexample.ts';
-import { absenceTexts, occurrenceText, renameText, standingText } from '../terminal/findings.ts';
+import { missingFeatureTexts, occurrenceText, renameText, standingText } from '../terminal/findings.ts';
 import { findingText, resultText } from '../terminal/text.ts';
 import { coveredLines } from '../words/covered.ts';
 import { headlineOf } from '../words/crashes.ts';
-import { caveatLines } from '../words/promises.ts';
+import { caveatLines } from '../words/guarantees.ts';
 import { mermaidDiagram } from './mermaid.ts';
 import { runsOf } from './runs.ts';
 
@@ -23,11 +23,11 @@ export const githubReporter: Reporter = {
   about: 'annotations for GitHub Actions',
   result: annotations,
   end: (report) =>
-    absenceTexts(report)
+    missingFeatureTexts(report)
       .map((text) =>
         annotation(
           'notice',
-          { file: report.absent!.baseline, line: 1 },
+          { file: report.absent!.acceptedFindings, line: 1 },
           'An accepted finding no longer occurs',
           text,
         ),
@@ -130,7 +130,7 @@ function findingsTable(report: Report): string[] {
     ...groupFailures(report.results).flatMap(({ title, renamed }) =>
       renamed ? ['', cell(`${title}. ${renameText(renamed.from, renamed.command)}`)] : [],
     ),
-    ...absenceTexts(report).flatMap((text) => ['', cell(text)]),
+    ...missingFeatureTexts(report).flatMap((text) => ['', cell(text)]),
   ];
 }
 

@@ -7,7 +7,7 @@ import type { Reporter } from '../style.ts';
 import { plainStyle } from '../style.ts';
 import { findingText, resultText } from '../terminal/text.ts';
 import { coveredLines } from '../words/covered.ts';
-import { caveatLines } from '../words/promises.ts';
+import { caveatLines } from '../words/guarantees.ts';
 
 export const junitReporter: Reporter = {
   name: 'junit',

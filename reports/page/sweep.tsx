@@ -1,4 +1,4 @@
-/** The overview of a sweep: every seed, the findings, and coverage points that were never reached. */
+/** The overview of a sweep: every seed, the findings, and sometimes assertions that were never reached. */
 
 import { counted, duration, grouped, percent, virtual } from '../numbers.ts';
 import { isGood, type Status } from '../result.ts';

@@ -58,7 +58,7 @@ function timeline({ columns, rows }: RequestTable, style: Style): string[] {
   const linesOf = (row: RequestRow): string[] => {
     const { column, kind, isWrong, mark, effects = [] } = row;
     const plain = kind === 'store' ? palette.command : (text: string) => text;
-    const paint = isWrong || kind === 'crash' ? palette.bad : mark ? palette.doubt : plain;
+    const paint = isWrong || kind === 'crash' ? palette.bad : mark ? palette.caution : plain;
     const effectLines = (width: number) =>
       effects
         .flatMap((effect) => folded(`${isAscii ? '+' : '↳'} ${effect}`, width - 2))
@@ -96,7 +96,7 @@ function sideLines({ sides }: RequestTable, { palette, columns }: Style): string
     ...Object.entries({ holds, 'waits for': waitsFor }).flatMap(([label, claim]) =>
       claim === undefined
         ? []
-        : `    ${label.padEnd(11)}${wrapped(claim.text, 15, 15, columns)}${claim.mark ? palette.doubt(` <${claim.mark}>`) : ''}`,
+        : `    ${label.padEnd(11)}${wrapped(claim.text, 15, 15, columns)}${claim.mark ? palette.caution(` <${claim.mark}>`) : ''}`,
     ),
   ]);
 }
@@ -105,7 +105,7 @@ function markLines({ marks, rows }: RequestTable, { palette, columns = columnsDe
   const notes = marks.map(({ note, where, caller }, at) => {
     const isNew = caller !== undefined && marks.findIndex((other) => other.caller === caller) === at;
     const place = where === undefined ? '' : `: ${palette.command(packageRelativeText(where))}`;
-    return `  ${palette.doubt(`<${at + 1}>`)} ${note}${place}${isNew ? palette.faint(`, called from ${caller}`) : ''}`;
+    return `  ${palette.caution(`<${at + 1}>`)} ${note}${place}${isNew ? palette.faint(`, called from ${caller}`) : ''}`;
   });
   // A statement goes on below its line, but the reason for a crash is usually above it.
   const before = rows.some(({ kind }) => kind === 'crash') ? 3 : 0;

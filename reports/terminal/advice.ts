@@ -30,7 +30,7 @@ const proofAdvice: Partial<Record<SweepReason['type'], string>> = {
   'never-reached': 'Correct the port, or take that address away from the clients.',
   'lone-server':
     'Add the settings or the setup requests that tell the servers about each other, and list all of them in target.',
-  'early-faults': `Raise duration, or start the faults later, so that they strike a system that is working. ${waiver}`,
+  'early-faults': `Raise duration, or start the faults later, so that they hit a system that is working. ${waiver}`,
   'never-read': `Add a request that reads what the others write. ${waiver}`,
 };
 
@@ -55,8 +55,8 @@ export function adviceOn(
     return reason.facts.map(({ type, about }) => `'${type}': ${about}`).join(' ');
   if (reason.type === 'idle-roles')
     return `Choose a workload that uses ${reason.idle.length === 1 ? 'it' : 'them'}. If this is intended, write atLeast: { roles: [${reason.others.join(', ')}] }.`;
-  if (reason.type === 'stale-baseline')
-    return `Delete ${reason.findings.length === 1 ? 'that entry' : 'those entries'} from ${reason.baseline}. Otherwise, a bug that comes back would be accepted again.`;
+  if (reason.type === 'stale-acceptance')
+    return `Delete ${reason.findings.length === 1 ? 'that entry' : 'those entries'} from ${reason.acceptedFindings}. Otherwise, a bug that comes back would be accepted again.`;
   if (reason.type === 'never-succeeded' && regression !== undefined)
     return `If its route was renamed, update the request in the scenario, and its name here if that changes. Otherwise: ${outdatedTestAdvice}`;
   if (reason.type === 'never-succeeded' && reason.isAfterFaults) return recoveryAdvice;

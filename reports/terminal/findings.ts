@@ -19,21 +19,21 @@ export function occurrenceText(
   { lines, seeds, unexamined, state, scenarios }: FailureGroup,
   namesScenarios = false,
 ): string {
-  const doubt =
+  const caution =
     state === 'accepted' && unexamined > 0
       ? `, of which ${unexamined} only resemble it and were not fully shrunk`
       : '';
   const where = namesScenarios
     ? ` of ${scenarios.length > 3 ? counted(scenarios.length, 'scenario') : scenarios.join(', ')}`
     : '';
-  return [...lines.slice(0, 3), `in ${counted(seeds, 'seed')}${where}${doubt}`].join(', ');
+  return [...lines.slice(0, 3), `in ${counted(seeds, 'seed')}${where}${caution}`].join(', ');
 }
 
 /** A sentence for each accepted finding that did not occur. */
-export const absenceTexts = ({ absent }: Pick<Report, 'absent'>): string[] =>
+export const missingFeatureTexts = ({ absent }: Pick<Report, 'absent'>): string[] =>
   (absent?.entries ?? []).map(
     ({ finding: name, faults }) =>
-      `"${causeText({ name, faults })}" is accepted, but no longer occurs with these seeds. If it is fixed, delete it from ${absent!.baseline}.`,
+      `"${causeText({ name, faults })}" is accepted, but no longer occurs with these seeds. If it is fixed, delete it from ${absent!.acceptedFindings}.`,
   );
 
 /** What to do about a finding that the baseline knows by an older name. */
@@ -68,8 +68,8 @@ export function findingLines(report: Report, { palette, columns }: Style): strin
     const [sign, paint] = (
       {
         new: ['✗', palette.bad],
-        open: ['?', palette.doubt],
-        warning: ['!', palette.doubt],
+        open: ['?', palette.caution],
+        warning: ['!', palette.caution],
         accepted: ['-', palette.faint],
       } as const
     )[state];
@@ -86,7 +86,7 @@ export function findingLines(report: Report, { palette, columns }: Style): strin
       ...(renamed === undefined
         ? []
         : [
-            below(`probably renamed from "${renamed.from}"`, palette.doubt),
+            below(`probably renamed from "${renamed.from}"`, palette.caution),
             `${below('update the baseline:')} ${palette.command(renamed.command)}`,
           ]),
       ...(isShownAbove || state === 'accepted'
@@ -101,8 +101,8 @@ export function findingLines(report: Report, { palette, columns }: Style): strin
   return [
     ...(groups.length === 0 ? [] : [`\n${palette.strong(heading)}`, ...rows]),
     ...(file === undefined ? [] : [groups.length > 1 ? hint.replace('keep it', 'keep one') : hint]),
-    ...absenceTexts(report).map(
-      (text, at) => `${at === 0 ? '\n' : ''}${palette.doubt(wrapped(text, 2, 0, columns))}`,
+    ...missingFeatureTexts(report).map(
+      (text, at) => `${at === 0 ? '\n' : ''}${palette.caution(wrapped(text, 2, 0, columns))}`,
     ),
   ];
 }

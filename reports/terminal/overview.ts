@@ -1,4 +1,4 @@
-/** What many sweeps say together: rare coverage points and slow seeds. */
+/** What many sweeps say together: rare sometimes assertions and slow seeds. */
 import { counted, duration, grouped } from '../numbers.ts';
 import type { Result } from '../result.ts';
 import { type Style, spoken } from '../style.ts';
@@ -8,11 +8,11 @@ const shownMax = 10;
 const slowestMax = 3;
 
 export function overviewLines(results: readonly Result[], style: Style): string[] {
-  return [...coveragePoints(results, style), ...slowest(results, style)];
+  return [...sometimesAssertions(results, style), ...slowest(results, style)];
 }
 
-/** The rarest coverage points first: more seeds or other faults would show more of them. */
-function coveragePoints(results: readonly Result[], style: Style): string[] {
+/** The rarest sometimes assertions first: more seeds or other faults would show more of them. */
+function sometimesAssertions(results: readonly Result[], style: Style): string[] {
   const all = results.flatMap(({ sweep }) =>
     Object.entries(sweep.sometimes).map(([name, count]) => ({ name, count, sweep })),
   );
@@ -20,9 +20,9 @@ function coveragePoints(results: readonly Result[], style: Style): string[] {
   const rare = all.sort((left, right) => share(left) - share(right)).slice(0, shownMax);
   const rows = rare.map(({ name, count, sweep }) => {
     const text = `${sweep.scenario}: ${spoken(name)} in ${grouped(count)} of ${counted(sweep.outcomes.length, 'seed')}`;
-    return `  ${count === 0 ? style.palette.doubt(text) : text}`;
+    return `  ${count === 0 ? style.palette.caution(text) : text}`;
   });
-  return section('Coverage points that were reached least often', rows, style);
+  return section('Sometimes assertions that were reached least often', rows, style);
 }
 
 function slowest(results: readonly Result[], style: Style): string[] {

@@ -61,7 +61,7 @@ export const neededFaultLines = (finding: Finding, style: Style): string[] => [
   ...[...exclusionTexts(finding), ...relianceTexts(finding)].map((text) =>
     indented(text, style, style.palette.faint),
   ),
-  ...shrinkingCaveats(finding.shrunk ?? {}).map((text) => indented(text, style, style.palette.doubt)),
+  ...shrinkingCaveats(finding.shrunk ?? {}).map((text) => indented(text, style, style.palette.caution)),
 ];
 
 /** Which of the remaining faults the failure needs. */

@@ -18,15 +18,15 @@ import {
   totalsOf,
 } from '../result.ts';
 import { indented, type Reporter, type Style, spoken, wrapped } from '../style.ts';
-import { absenceLines } from '../words/absences.ts';
 import { noFailoverLines } from '../words/attacks.ts';
 import { coveredLines } from '../words/covered.ts';
 import { causeLines, differenceText } from '../words/difference.ts';
 import { engineLimits } from '../words/engines.ts';
+import { knownBugLines, notGuaranteedLines } from '../words/guarantees.ts';
 import { cureOf, leaseHint, leaseLines } from '../words/leases.ts';
 import { gradingText } from '../words/maelstrom.ts';
+import { missingFeatureLines } from '../words/missing-features.ts';
 import { outageLines } from '../words/outages.ts';
-import { knownBugLines, notPromisedLines } from '../words/promises.ts';
 import { idleFaultText, reasonText, undeliveredText } from '../words/reasons.ts';
 import { shownLines } from '../words/shown.ts';
 import { fixedTimesLines, localhostLines, thinPassLines } from '../words/treatment.ts';
@@ -61,7 +61,7 @@ export function resultText(result: Result, style: Style): string {
   if (outcomes.length === 0 && result.origin?.asked.some(({ shard }) => shard !== undefined)) return '';
   return lines(
     texts[statusOf(result)](result, result.replay === undefined ? style : { ...style, isExplained: true }),
-    ...knownBugLines(result).map((text) => indented(text, style, style.palette.doubt)),
+    ...knownBugLines(result).map((text) => indented(text, style, style.palette.caution)),
     statusOf(result) === 'failed' ? '' : replayLine(result, style),
     ...(statusOf(result) === 'passed'
       ? coveredLines(result).map((line, at) =>
@@ -75,10 +75,10 @@ export function resultText(result: Result, style: Style): string {
     ...outcomes.flatMap(({ idleFault }) =>
       idleFault ? [indented(idleFaultText(idleFault), style, style.palette.faint)] : [],
     ),
-    ...[...localhostLines(outcomes), ...absenceLines(outcomes)].map((text) =>
+    ...[...localhostLines(outcomes), ...missingFeatureLines(outcomes)].map((text) =>
       indented(text, style, style.palette.faint),
     ),
-    ...engineLimits(result.scenario).map((text) => indented(text, style, style.palette.doubt)),
+    ...engineLimits(result.scenario).map((text) => indented(text, style, style.palette.caution)),
     ...(explored === undefined ? [] : [indented(exploredText(explored), style)]),
     // Lines alone are only counted for a page.
     ...(coverage === undefined || (coverage.operations.length === 0 && result.sweep.methodResults)
@@ -102,13 +102,13 @@ function passed(result: Result, style: Style): string {
   return lines(
     `${style.palette.good('✓')} ${summary(result, style, shown.length === 0)}`,
     ...shown.map((line) => indented(line, style, style.palette.faint)),
-    ...(shown.length === 0 ? [] : notPromisedLines(sweep)).map((line) => indented(line, style)),
+    ...(shown.length === 0 ? [] : notGuaranteedLines(sweep)).map((line) => indented(line, style)),
     ...[
       ...(shown.length === 0 ? [] : noFailoverLines(sweep.outcomes, scenario.study)),
       // Even a brief ✓ must not be taken for the answer to a more general question.
       ...(replay !== undefined || isOwnAccount ? [] : fixedTimesLines(result)),
       ...(shown.length === 0 ? [] : thinPassLines(result)),
-    ].map((line) => indented(line, style, style.palette.doubt)),
+    ].map((line) => indented(line, style, style.palette.caution)),
     ...undelivered(result, style),
     protocolsOf(result.scenario.machines).some(isMaelstromNode)
       ? indented(gradingText(result.sweep.outcomes), style)
@@ -125,7 +125,7 @@ function passed(result: Result, style: Style): string {
 function undelivered({ sweep: { outcomes, reasons } }: Result, style: Style): string[] {
   if (reasons.some(({ type }) => type === 'undelivered')) return [];
   return neverDelivered(outcomes).map((message) =>
-    indented(`note: ${undeliveredText(message)}`, style, style.palette.doubt),
+    indented(`note: ${undeliveredText(message)}`, style, style.palette.caution),
   );
 }
 
@@ -139,7 +139,7 @@ function outages({ sweep: { availability } }: Result, style: Style): string {
 function found(result: Result, style: Style): string {
   const { palette } = style;
   const [first] = result.findings;
-  const sign = palette.doubt('●');
+  const sign = palette.caution('●');
   if (first === undefined) return lines(`${sign} ${summary(result, style)}`, cutShort(result, style));
   const [violation] = violationsOf(first);
   const head = `${name(result, style)}  fails as expected in ${palette.strong(`seed ${first.outcome.seed}`)}: `;
@@ -168,7 +168,7 @@ function failed(result: Result, style: Style): string {
   const shown = findings.filter((finding) => finding.cause === undefined || isNew(result.scenario, finding));
   const blocks = shown.map((finding, index) => {
     const { seed, verdict } = finding.outcome;
-    const mark = verdict === 'inconclusive' ? palette.doubt('?') : sign;
+    const mark = verdict === 'inconclusive' ? palette.caution('?') : sign;
     const head = `${index === 0 ? '' : '\n'}${mark} ${name(result, style)}  ${palette.strong(`seed ${seed}`)}${seedNote(seed, result)}`;
     const isAlike = shown
       .slice(0, index)
@@ -199,11 +199,11 @@ function seedNote(seed: string, result: Result): string {
 
 /** What happened, how it came about, and how to see it again. */
 export function findingText(result: Result, finding: ReportedFinding, style: Style): string {
-  const { bad, doubt } = style.palette;
-  const paint = isNew(result.scenario, finding) ? bad : doubt;
+  const { bad, caution } = style.palette;
+  const paint = isNew(result.scenario, finding) ? bad : caution;
   return lines(
     ...violationsOf(finding).map((violation) => indented(violationText(violation), style, paint)),
-    ...finding.outcome.reasons.map((reason) => indented(reasonText(reason), style, doubt)),
+    ...finding.outcome.reasons.map((reason) => indented(reasonText(reason), style, caution)),
     ...counterexample(finding, style),
     ...lockAdvice(finding, style),
     ...unhealthyLines(finding.run?.outcome ?? finding.outcome, style),
@@ -223,10 +223,10 @@ function lockAdvice(finding: ReportedFinding, { palette, columns }: Style): stri
 }
 
 function inconclusive(result: Result, style: Style): string {
-  const { doubt } = style.palette;
+  const { caution } = style.palette;
   return lines(
-    `${doubt('?')} ${summary(result, style)}`,
-    ...result.sweep.reasons.map((reason) => indented(`inconclusive: ${reasonText(reason)}`, style, doubt)),
+    `${caution('?')} ${summary(result, style)}`,
+    ...result.sweep.reasons.map((reason) => indented(`inconclusive: ${reasonText(reason)}`, style, caution)),
     ...undelivered(result, style),
     ...unhealthyLines(
       result.sweep.reasons.length === 1 && result.findings.some(({ isOpen }) => isOpen)
@@ -256,17 +256,17 @@ function nondeterministic(result: Result, style: Style): string {
 
 /** Each capability once, however many seeds needed it. */
 function unsupported(result: Result, style: Style): string {
-  const { doubt, faint } = style.palette;
+  const { caution, faint } = style.palette;
   const refused = result.sweep.outcomes.filter((outcome) => outcome.unsupported !== undefined);
   const told = new Map<string, string>();
   for (const { seed, unsupported: need } of refused) {
     if (need === undefined || told.has(need.capability)) continue;
-    const text = indented(`seed ${seed}: ${unsupportedText(need)}`, style, doubt);
+    const text = indented(`seed ${seed}: ${unsupportedText(need)}`, style, caution);
     told.set(need.capability, lines(text, indented(need.instead, style)));
   }
   const of = `${grouped(refused.length)} of ${counted(result.sweep.outcomes.length, 'seed')}`;
   return lines(
-    `${doubt('?')} ${name(result, style)}  unsupported in ${of}`,
+    `${caution('?')} ${name(result, style)}  unsupported in ${of}`,
     ...told.values(),
     indented('This is a limitation of skerry. It does not mean that your program has a bug.', style, faint),
   );
@@ -399,7 +399,7 @@ function cutShort(result: Result, style: Style): string {
         ? 'For shorter runs, lower --rate, --time-limit or --node-count'
         : `To see what keeps it busy, run it with --seed ${abandoned.seed} --set limits.events=20000`);
   return lines(
-    indented(text + (unjudged ?? ''), style, style.palette.doubt),
+    indented(text + (unjudged ?? ''), style, style.palette.caution),
     ...reportPlugins.flatMap((plugin) => plugin.stoppedLines(result)).map((line) => indented(line, style)),
   );
 }
@@ -419,14 +419,14 @@ function endText(report: Report, style: Style): string {
     counts.set(word, (counts.get(word) ?? 0) + 1);
   }
   const paint = new Map([
-    ['passed', interruption ? palette.doubt : palette.good],
-    ['failed as expected', palette.doubt],
-    ['inconclusive', palette.doubt],
-    ['unsupported', palette.doubt],
+    ['passed', interruption ? palette.caution : palette.good],
+    ['failed as expected', palette.caution],
+    ['inconclusive', palette.caution],
+    ['unsupported', palette.caution],
   ]);
   const parts = [...counts].map(([word, count]) => (paint.get(word) ?? palette.bad)(`${count} ${word}`));
   const notRun = interruption?.notRun ?? 0;
-  if (notRun > 0) parts.push(palette.doubt(`${notRun} not run (interrupted)`));
+  if (notRun > 0) parts.push(palette.caution(`${notRun} not run (interrupted)`));
   const rate = wallMs >= 1 ? `, ${compact((events * 1000) / wallMs)} events/s` : '';
   const figures = `${counted(seeds, 'seed')}, ${compact(events)} events in ${duration(wallMs)}${rate}`;
   const all = `\n${counted(results.length + notRun, 'scenario')}: ${parts.join(', ')}   ${palette.faint(figures)}`;

@@ -19,7 +19,7 @@ const LABEL_WIDTH = 13;
 export const verboseReporter: Reporter = {
   name: 'verbose',
   about:
-    'the default report, plus failure diagrams, medians, coverage points, message counts and fingerprints',
+    'the default report, plus failure diagrams, medians, sometimes assertions, message counts and fingerprints',
   result: (result, style) =>
     [resultText(result, { ...style, isExplained: true, isBrief: false }), ...details(result, style)].join(
       '\n',
@@ -37,7 +37,7 @@ function details(result: Result, style: Style): string[] {
     ['operations', operations(outcomes)],
     ...availability(result),
     ['messages', messages(outcomes)],
-    ...coveragePoints(result),
+    ...sometimesAssertions(result),
     ...inconclusive(result),
     ...disks(outcomes),
     ...drawn(outcomes),
@@ -109,7 +109,7 @@ function messages(outcomes: readonly Outcome[]): string {
   return `${total('sent')} sent, ${total('delivered')} delivered, ${total('lost')} lost, ${total('duplicated')} duplicated`;
 }
 
-function coveragePoints({ sweep }: Result): [string, string][] {
+function sometimesAssertions({ sweep }: Result): [string, string][] {
   return Object.entries(sweep.sometimes).map(([name, count]) => [
     'coverage',
     `${name} reached in ${grouped(count)} of ${counted(sweep.outcomes.length, 'seed')}`,

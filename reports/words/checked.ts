@@ -1,17 +1,17 @@
 /** The line "checked:" of a pass: what each check has judged, and what was left out. */
 import type { CheckTotals, Scenario, Sweep } from '../../sim/engine/index.ts';
 import { progressCheck } from '../../sim/engine/scenario/progress-bound.ts';
-import { type OmissionName, omissions } from '../../sim/engine/verdict/excuses.ts';
+import { type OmissionName, omissions } from '../../sim/engine/verdict/exemptions.ts';
 import { counted, duration } from '../numbers.ts';
 import { listed } from './faults.ts';
 
-/** Coverage points that were never true are left out, and so are the checks that are merely on offer. */
+/** Sometimes assertions that were never true are left out, and so are the checks that are merely on offer. */
 export function checkedText(scenario: Scenario, sweep: Sweep): string {
   const { outcomes, sometimes, unusedChecks = [] } = sweep;
   const all = Object.entries(sweep.checks).filter(
     ([name]) => sometimes[name] !== 0 && !unusedChecks.some(({ check }) => check === name),
   );
-  const isDecided = ({ seeds }: CheckTotals) => (seeds.held ?? seeds.excused ?? seeds.violated) !== undefined;
+  const isDecided = ({ seeds }: CheckTotals) => (seeds.held ?? seeds.exempt ?? seeds.violated) !== undefined;
   const decided = all.flatMap(([name, totals]) => {
     const title = name === 'invariants' ? Object.keys(scenario.invariants ?? {}).join(', ') : name;
     const details = [...evidenceOf(name, totals, scenario, sweep), ...exceptionsOf(totals)];
@@ -54,10 +54,10 @@ function evidenceOf(
 /** In a sweep that has passed, a violation is a warning or an accepted finding. */
 const exceptionsOf = ({
   seeds: { violated, undecided },
-  excuses = {},
+  exemptions = {},
   unjudged = {},
 }: CheckTotals): string[] => [
-  ...Object.entries(excuses).map(
+  ...Object.entries(exemptions).map(
     ([by, seeds]) => `excused by ${/^[aeiou]/.test(by) ? 'an' : 'a'} ${by} in ${counted(seeds, 'seed')}`,
   ),
   ...(violated ? [`violated in ${counted(violated, 'seed')}`] : []),

@@ -75,7 +75,7 @@ export function reasonText(reason: RunReason | SweepReason): string {
       return 'the sweep did not finish';
     case 'ended-at-finding':
       return `${grouped(reason.ended)} of ${counted(reason.seeds, 'seed')} ended at an accepted finding (${abridged(reason.findings, 3)})`;
-    case 'stale-baseline': {
+    case 'stale-acceptance': {
       const names = reason.findings.map((name) => `"${name}"`).join(', ');
       return `${names} ${reason.findings.length === 1 ? 'is accepted, but no longer occurs' : 'are accepted, but no longer occur'} in any experiment`;
     }

@@ -55,7 +55,7 @@ function missedLeaderText(outcomes: readonly Outcome[]): string {
   const { length } = outcomes.filter(({ hasMissedLeader }) => hasMissedLeader);
   return length === 0
     ? ''
-    : `in ${counted(length, 'seed')}, a fault that was meant for the leader struck a random server`;
+    : `in ${counted(length, 'seed')}, a fault that was meant for the leader hit a random server`;
 }
 
 function undirectedText(scenario: Scenario, outcomes: readonly Outcome[]): string {
@@ -94,12 +94,12 @@ function faultsIn(outcomes: readonly Outcome[]): Map<FaultKind, FaultTotals> {
 }
 
 function faultsText(faults: ReadonlyMap<FaultKind, FaultTotals>, tried: readonly FaultKind[]): string {
-  const struck = [...faults].map(
+  const injected = [...faults].map(
     ([kind, { count, longestUs }]) =>
       `${kind}×${grouped(count)}${longestUs > 0 ? ` (up to ${duration(longestUs / 1000)})` : ''}`,
   );
   const idle = tried.filter((kind) => !faults.has(kind));
-  return [struck.join(', '), idle.length > 0 && `${listed(idle)} had no effect`].filter(Boolean).join('; ');
+  return [injected.join(', '), idle.length > 0 && `${listed(idle)} had no effect`].filter(Boolean).join('; ');
 }
 
 /** A line that is labelled `cluster` or `service`, since the two are searched in different ways. */
@@ -134,16 +134,16 @@ function absentText(
 ): string {
   if (tried.length === 0) return 'any fault';
   const untried = usualKinds.filter((kind) => !tried.includes(kind));
-  const struck = (side: 'clientFaults' | 'serverFaults', kind: string) =>
+  const injected = (side: 'clientFaults' | 'serverFaults', kind: string) =>
     outcomes.some((outcome) => outcome[side]?.includes(kind as FaultKind));
   const kinds = Object.entries(ofMachines);
   // A standing error is on all clocks.
   const isSkewed = (kind: string) => kind === 'clock' && largest(outcomes, 'skewUs') > 0;
   const ofClients = kinds.flatMap(([kind, text]) =>
-    struck('clientFaults', kind) || isSkewed(kind) ? [] : text,
+    injected('clientFaults', kind) || isSkewed(kind) ? [] : text,
   );
   const ofServers = kinds.flatMap(([kind, text]) =>
-    struck('clientFaults', kind) && !struck('serverFaults', kind) ? text : [],
+    injected('clientFaults', kind) && !injected('serverFaults', kind) ? text : [],
   );
   return [
     untried.length > 0 && `${listed(untried, 'or')} faults`,

@@ -63,9 +63,9 @@ export function fixedTimesLines({ scenario }: Pick<Result, 'scenario'>): string[
     ({ atUs, every, when }) => atUs !== undefined && every === undefined && when === undefined,
   );
   if (faults.length === 0 || !areFixed || nemesis !== undefined || workload.script !== undefined) return [];
-  const [struck, aimed] = faults.length === 1 ? ['the fault', 'it'] : ['each fault', 'them'];
+  const [injected, aimed] = faults.length === 1 ? ['the fault', 'it'] : ['each fault', 'them'];
   return [
-    `one moment tried: ${struck} struck at the same time in every seed, and may do harm at another. Remove "at" to let each seed aim ${aimed}`,
+    `one moment tried: ${injected} hit at the same time in every seed, and may do harm at another. Remove "at" to let each seed aim ${aimed}`,
   ];
 }
 

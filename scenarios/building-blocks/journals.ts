@@ -2,7 +2,7 @@
 
 import { journalView } from '../../protocols/building-blocks/compacted-journal.ts';
 import { integer } from '../../protocols/options.ts';
-import { defineCoveragePoint, defineInvariant, shownByStates } from '../../sim/check/index.ts';
+import { defineInvariant, defineSometimes, shownByStates } from '../../sim/check/index.ts';
 import type { Check } from '../../sim/engine/index.ts';
 import { withOptions } from '../../sim/engine/scenario/catalogue/with-options.ts';
 import { madeFor } from '../general/made-for.ts';
@@ -29,7 +29,7 @@ const bounded = withOptions(
     ),
 );
 
-const rewritten = defineCoveragePoint(
+const rewritten = defineSometimes(
   'log-rewritten',
   'A log is compacted.',
   exposedLog,

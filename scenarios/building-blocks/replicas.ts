@@ -4,21 +4,21 @@ import type { Configuration } from '../../protocols/building-blocks/log/entry.ts
 import { duration } from '../../protocols/options.ts';
 import {
   atTheEnd,
-  defineCoveragePoint,
   defineInvariant,
+  defineSometimes,
   failed,
   inconclusive,
   passed,
   shownByStates,
 } from '../../sim/check/index.ts';
 import type { Check } from '../../sim/engine/index.ts';
-import { usualObligations } from '../../sim/engine/scenario/catalogue/obligation.ts';
+import { usualCheckTimings } from '../../sim/engine/scenario/catalogue/check-timing.ts';
 import { withOptions } from '../../sim/engine/scenario/catalogue/with-options.ts';
 import { madeFor } from '../general/made-for.ts';
 import { entriesStay } from './entries-stay.ts';
 import { builtOnRaft, type LogServer, leadership, logServer } from './log-servers.ts';
 
-const snapshotInstalled: Check = defineCoveragePoint(
+const snapshotInstalled: Check = defineSometimes(
   'snapshot-installed',
   'A server installs a snapshot, because the leader has discarded the entries that it lacks.',
   logServer,
@@ -32,7 +32,7 @@ const leads = ({ role }: Pick<MembersView, 'role'>): boolean => role === 'leader
 export const hasChangedMembers = ({ configuration, commitIndex }: MembersView): boolean =>
   configuration.index > 0 && configuration.index <= commitIndex;
 
-const membersChanged = defineCoveragePoint(
+const membersChanged = defineSometimes(
   'members-changed',
   'A configuration other than the first one is committed.',
   logServer,
@@ -183,7 +183,7 @@ const followersCatchUp: Check = withOptions(
         };
       },
     ),
-  { ...usualObligations.finally, boundOption: 'within' },
+  { ...usualCheckTimings.finally, boundOption: 'within' },
 );
 
 export const replicaChecks: readonly Check[] = madeFor(

@@ -8,13 +8,13 @@ import { backingStoreView } from '../../protocols/caching/store.ts';
 import {
   alwaysOver,
   atMostOneInFlight,
-  type CoveragePoint,
-  defineCoveragePoint,
+  defineSometimes,
   failed,
   type History,
   inconclusive,
   type Operation,
   passed,
+  type SometimesAssertion,
   select,
   shownByOperations,
   shownByStates,
@@ -137,10 +137,10 @@ const fresh: Check = {
   judge: ({ history }) => freshAfterInvalidation(history),
 };
 
-const counted = (name: string, about: string, of: keyof CacheServerView['statistics']): CoveragePoint =>
-  defineCoveragePoint(name, about, cacheView.of, ({ state }) => state.statistics[of] > 0);
+const counted = (name: string, about: string, of: keyof CacheServerView['statistics']): SometimesAssertion =>
+  defineSometimes(name, about, cacheView.of, ({ state }) => state.statistics[of] > 0);
 
-const coveragePoints: readonly CoveragePoint[] = [
+const sometimesAssertions: readonly SometimesAssertion[] = [
   counted('cache-hit', 'A request is a cache hit.', 'hits'),
   counted('stale-fill-refused', 'A cache refuses an outdated value.', 'refusedFills'),
   counted('entry-evicted', 'An entry is evicted.', 'evictions'),
@@ -149,5 +149,5 @@ const coveragePoints: readonly CoveragePoint[] = [
 
 export const cachingChecks: readonly Check[] = [
   fresh,
-  ...madeFor(['caching'], singleFlight, feedDurable, feedApplied, ...coveragePoints),
+  ...madeFor(['caching'], singleFlight, feedDurable, feedApplied, ...sometimesAssertions),
 ];

@@ -7,8 +7,8 @@ import { timestampText } from '../../protocols/clocks/timestamp-text.ts';
 import { vectorClock } from '../../protocols/clocks/vector.ts';
 import { duration } from '../../protocols/options.ts';
 import {
-  defineCoveragePoint,
   defineInvariant,
+  defineSometimes,
   type HybridReading,
   hybridClockSound,
   type Observation,
@@ -214,7 +214,7 @@ const hybridSound: Check = withOptions(
     ),
 );
 
-const resumed = defineCoveragePoint(
+const resumed = defineSometimes(
   'clock-resumed',
   'A machine uses its clock after a restart.',
   clockView.of,

@@ -8,18 +8,18 @@ import {
   select,
 } from '../../sim/check/index.ts';
 import type { Check } from '../../sim/engine/index.ts';
-import { throughout } from '../../sim/engine/scenario/catalogue/obligation.ts';
+import { throughout } from '../../sim/engine/scenario/catalogue/check-timing.ts';
 import { staleWarningMs } from '../general/outdated.ts';
-import { cacheDangers } from './dangers/cache.ts';
+import { cacheNearMisses } from './near-misses/cache.ts';
 import { fromFacts, latestFacts, mayBeIdle, ofType, reading } from './reading.ts';
-import { atRest, settlingObligation } from './settling.ts';
+import { atRest, settlingTiming } from './settling.ts';
 
-type Promised = Extract<CacheFact, { readonly type: 'promises' }>;
+type Promised = Extract<CacheFact, { readonly type: 'guarantees' }>;
 
-const { stores, caches, promises } = cacheContract.facts;
+const { stores, caches, guarantees } = cacheContract.facts;
 const contents = reading<readonly CacheFact[]>({
   kinds: [stores, caches],
-  dangers: cacheDangers,
+  nearMisses: cacheNearMisses,
   start: () => latestFacts((fact: CacheFact) => ({ ...fact })),
 });
 
@@ -38,12 +38,12 @@ const coherent = cacheCoherent(
 const coherentAtRest: Check = {
   // A time to live is often minutes long.
   ...atRest(coherent, { settleMs: 600_000, afterReads: false }),
-  obligation: (options) => ({ ...settlingObligation(options), warnsAfterMs: staleWarningMs }),
+  timing: (options) => ({ ...settlingTiming(options), warnsAfterMs: staleWarningMs }),
 };
 
 /** The weakest promise so far. A read may go to any cache, also to that of another protocol in the scenario. */
-const weakestPromise = reading({
-  kinds: [promises],
+const weakestGuarantee = reading({
+  kinds: [guarantees],
   start() {
     let staleMs = 0;
     return (reports) => {
@@ -53,23 +53,23 @@ const weakestPromise = reading({
   },
 });
 
-const freshAsPromised: Check = {
+const freshAsGuaranteed: Check = {
   name: 'fresh-as-promised',
   about: 'No read returns a value that was overwritten longer ago than the cache has promised.',
   kind: 'history',
-  obligation: throughout,
-  staleMs: (_, reported) => weakestPromise.state(reported) ?? 0,
+  timing: throughout,
+  staleMs: (_, reported) => weakestGuarantee.state(reported) ?? 0,
   judge({ history }, _, reported) {
     // An invalidation neither reads nor writes.
     const operations = history.filter(({ f }) => f !== 'invalidate');
     if (!operations.every(({ f }) => ['get', 'put', 'cas', 'delete'].includes(f)))
       return inconclusive('the workload does not read and write keys');
-    const withinUs = Math.ceil(1000 * weakestPromise.state(reported)!);
+    const withinUs = Math.ceil(1000 * weakestGuarantee.state(reported)!);
     return boundedStaleness(operations, { versions: 1, withinUs });
   },
 };
 
 export const cacheChecks: readonly Check[] = [
   mayBeIdle(fromFacts(coherentAtRest, contents, [stores, caches])),
-  fromFacts(freshAsPromised, weakestPromise, [promises]),
+  fromFacts(freshAsGuaranteed, weakestGuarantee, [guarantees]),
 ];

@@ -13,17 +13,20 @@ import {
   shownByStates,
 } from '../../sim/check/index.ts';
 import type { Check } from '../../sim/engine/index.ts';
-import { inTime } from '../../sim/engine/scenario/catalogue/obligation.ts';
+import { inTime } from '../../sim/engine/scenario/catalogue/check-timing.ts';
 import { withOptions } from '../../sim/engine/scenario/catalogue/with-options.ts';
-import { commitDangers } from './dangers/commit.ts';
-import { transactionDangers } from './dangers/transactions.ts';
 import { books, moneyConserved } from './money.ts';
+import { commitNearMisses } from './near-misses/commit.ts';
+import { transactionNearMisses } from './near-misses/transactions.ts';
 import { factsOf, fromFacts, reading } from './reading.ts';
 import { atRest, pendingWork } from './settling.ts';
 
 const { begun, voted, decided, gained } = commitContract.facts;
 /** A transactional store must agree on its decisions, too. It has no votes. */
-const commits = factsOf([commitContract, transactionContract], [...commitDangers, ...transactionDangers]);
+const commits = factsOf(
+  [commitContract, transactionContract],
+  [...commitNearMisses, ...transactionNearMisses],
+);
 
 const commitment = atomicCommitment(
   'atomic-commitment',
@@ -32,7 +35,7 @@ const commitment = atomicCommitment(
 );
 
 /** A vote for yes, after which a participant may not decide by itself. */
-interface Doubt {
+interface InDoubtVote {
   readonly sinceUs: number;
   /** Whether the participant has been up since the transaction began. */
   readonly isSurvivor: boolean;
@@ -42,14 +45,14 @@ interface Doubt {
  * By transaction. A participant that has restarted is only in doubt about the votes that it reports again, and never
  * about a transaction that it has decided, since a late request may make it repeat its vote.
  */
-const doubts = reading<ReadonlyMap<string, Doubt>>({
+const inDoubtVotes = reading<ReadonlyMap<string, InDoubtVote>>({
   kinds: [begun, voted, decided],
   start() {
     const begunUs = new Map<string, number>();
     const life = (incarnation: number, bootUs: number) => ({
       incarnation,
       bootUs,
-      open: new Map<string, Doubt>(),
+      open: new Map<string, InDoubtVote>(),
     });
     const machineOf = perMachine(() => ({ life: life(1, 0), closed: new Set<string>() }));
     return (reports, { host, incarnation, atUs }) => {
@@ -95,7 +98,7 @@ const inDoubt = withOptions(
       'No running participant is in doubt about a transaction for longer than a bound.',
       'transaction',
       { withinUs: within * 1000, fromUs: from * 1000 },
-      select(doubts.state, (open) =>
+      select(inDoubtVotes.state, (open) =>
         [...open].flatMap(([transaction, { isSurvivor }]) =>
           isSurvivor || !onlySurvivors ? transaction : [],
         ),
@@ -109,9 +112,9 @@ const transactionsEnd = atTheEnd(
   'transactions-end',
   'In the end, every participant that has voted yes knows the decision.',
   () => {
-    const openAt = new Map<string, ReadonlyMap<string, Doubt> | undefined>();
+    const openAt = new Map<string, ReadonlyMap<string, InDoubtVote> | undefined>();
     return {
-      observe: ({ host, state }) => void openAt.set(host, doubts.state(state)),
+      observe: ({ host, state }) => void openAt.set(host, inDoubtVotes.state(state)),
       judge(_, healed, { nowUs }) {
         const [host, open] = [...openAt].find(([, some]) => some !== undefined && some.size > 0) ?? [];
         if (host === undefined) return passed;
@@ -133,7 +136,7 @@ const transactionsEnd = atTheEnd(
 
 export const commitChecks: readonly Check[] = [
   fromFacts(commitment, commits, [begun, voted, decided], [transactionContract.facts.decided]),
-  fromFacts(inDoubt, doubts, [voted, decided]),
-  fromFacts(atRest(transactionsEnd, pendingWork), doubts, [voted, decided]),
+  fromFacts(inDoubt, inDoubtVotes, [voted, decided]),
+  fromFacts(atRest(transactionsEnd, pendingWork), inDoubtVotes, [voted, decided]),
   fromFacts(atRest(moneyConserved, pendingWork), books, [gained]),
 ];

@@ -16,8 +16,8 @@ import {
 import { show } from '../../sim/check/plain.ts';
 import { failedForGood, type Violation } from '../../sim/check/verdict.ts';
 import type { Check } from '../../sim/engine/index.ts';
+import { onceRead, throughout } from '../../sim/engine/scenario/catalogue/check-timing.ts';
 import { startOf } from '../../sim/engine/scenario/catalogue/content.ts';
-import { onceRead, throughout } from '../../sim/engine/scenario/catalogue/obligation.ts';
 import { offsetsAgree } from './offsets.ts';
 
 export const beginning = 'beginning';
@@ -68,7 +68,7 @@ const kept: Check = {
   name: 'event-log',
   about: 'Every acknowledged event is kept once and in order, and consumers skip none.',
   kind: 'history',
-  obligation: throughout,
+  timing: throughout,
   options: {
     duplicates: flag(
       false,
@@ -161,7 +161,7 @@ const delivered: Check = {
     ),
   },
   fits: ({ name }) => name === 'events',
-  obligation: onceRead,
+  timing: onceRead,
   // A script only has final reads if it asks for them.
   hasSubject: (run) => startOf(run, 'reads') !== undefined || !run.isScripted,
   judge(run) {

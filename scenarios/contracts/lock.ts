@@ -11,14 +11,14 @@ import {
   sometimesOver,
 } from '../../sim/check/index.ts';
 import type { Check } from '../../sim/engine/index.ts';
-import { lockDangers } from './dangers/lock.ts';
+import { lockNearMisses } from './near-misses/lock.ts';
 import { factsOf, fromFacts, latestFacts, mayBeIdle, ofType, reading } from './reading.ts';
 
 type Holding = Extract<LockFact, { readonly type: 'holds' }>;
 type Write = Extract<LockFact, { readonly type: 'accepted' }>;
 
 const { holds, accepted } = lockContract.facts;
-const writes = factsOf([lockContract], lockDangers);
+const writes = factsOf([lockContract], lockNearMisses);
 const acceptedWrites = select(writes.state, (facts) => ofType(facts, 'accepted'));
 
 /** A machine that reports its locks whenever they change, instead of as a function, holds them until its next report or its end. */

@@ -21,7 +21,7 @@ import {
   shownByStates,
 } from '../../sim/check/index.ts';
 import type { Check } from '../../sim/engine/index.ts';
-import { type LogServer, logDangers } from './dangers/log.ts';
+import { type LogServer, logNearMisses } from './near-misses/log.ts';
 import {
   byMount,
   fromFacts,
@@ -43,7 +43,7 @@ interface Turn {
 const { state, voted, applied, members } = logContract.facts;
 
 const logs = skippingRepeats(
-  byMount<LogFact, Turn>([state, voted, applied, members], logDangers, () => {
+  byMount<LogFact, Turn>([state, voted, applied, members], logNearMisses, () => {
     const prefixes = new Prefixes();
     const mirrorOf = perMachine(() => new LogMirror(prefixes));
     return (facts, host) => {

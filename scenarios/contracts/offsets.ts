@@ -5,7 +5,7 @@ import { shownByStates } from '../../sim/check/index.ts';
 import { alwaysOver } from '../../sim/check/invariants/invariant.ts';
 import { same, show, showUs } from '../../sim/check/plain.ts';
 import type { Check } from '../../sim/engine/index.ts';
-import { eventLogDangers } from './dangers/event-log.ts';
+import { eventLogNearMisses } from './near-misses/event-log.ts';
 import { byMount, fromFacts, ofType, onEachMount, skippingRepeats } from './reading.ts';
 
 type Facts = readonly EventLogFact[];
@@ -49,7 +49,7 @@ function inWords({ host, sinceUs, shows: { offset, previous, event } }: Commit):
 }
 
 const { facts } = eventLogContract;
-const reader = byMount<EventLogFact, Facts>(Object.values(facts), eventLogDangers, () => (turn) => turn);
+const reader = byMount<EventLogFact, Facts>(Object.values(facts), eventLogNearMisses, () => (turn) => turn);
 
 export const offsetsAgree: Check = fromFacts(onEachMount(oneChain), skippingRepeats(reader), [
   facts.committed,

@@ -3,14 +3,14 @@ import type { Fact, FactKind, FactTable } from '../../protocols/building-blocks/
 import { flag } from '../../protocols/options.ts';
 import { getOrCreate, groupBy } from '../../sim/check/collections.ts';
 import {
-  type CoveragePoint,
   type Invariant,
   type Observation,
   perMachine,
   type Selector,
+  type SometimesAssertion,
   type Watcher,
 } from '../../sim/check/index.ts';
-import type { Check, Danger, FactReader, ReportedFact } from '../../sim/engine/index.ts';
+import type { Check, FactReader, NearMissRule, ReportedFact } from '../../sim/engine/index.ts';
 
 /** A reader with the selector for what it makes of a turn. */
 export interface Reading<State> extends FactReader<State> {
@@ -26,11 +26,11 @@ export const reading = <State>(reader: FactReader<State>): Reading<State> => ({
 /** Reads the facts of a turn as they are. */
 export const factsOf = <F extends Fact>(
   contracts: readonly Pick<FactTable, 'facts'>[],
-  dangers: readonly Danger<readonly F[]>[] = [],
+  nearMisses: readonly NearMissRule<readonly F[]>[] = [],
 ): Reading<readonly F[]> =>
   reading({
     kinds: contracts.flatMap(({ facts }) => Object.values(facts)),
-    dangers,
+    nearMisses,
     start: () => (reports) => reports.map(({ fact }) => fact as F),
   });
 
@@ -45,12 +45,12 @@ export const skippingRepeats = <State>(reader: Reading<State>): Reading<State> =
 /** Reads the facts of each mount separately, since each has an instance of the protocol of its own. */
 export const byMount = <F extends Fact, State>(
   kinds: readonly FactKind[],
-  dangers: readonly Danger<State>[],
+  nearMisses: readonly NearMissRule<State>[],
   start: () => (facts: readonly F[], host: string) => State,
 ): Reading<Mounts<State>> =>
   reading({
     kinds,
-    dangers: dangers.map(inSomeMount),
+    nearMisses: nearMisses.map(inSomeMount),
     start() {
       const readers = new Map<string, ReturnType<typeof start>>();
       const read = (mount: string, reports: readonly ReportedFact[], host: string) => {
@@ -67,18 +67,18 @@ export const byMount = <F extends Fact, State>(
     },
   });
 
-/** Watches each mount for a danger. All of them see that their machine is down. */
-const inSomeMount = <State>(danger: Danger<State>): Danger<Mounts<State>> => ({
-  ...danger,
+/** Watches each mount for a near miss. All of them see that their machine is down. */
+const inSomeMount = <State>(nearMiss: NearMissRule<State>): NearMissRule<Mounts<State>> => ({
+  ...nearMiss,
   start() {
-    const watchers = new Map<string, ReturnType<Danger<State>['start']>>();
+    const watchers = new Map<string, ReturnType<NearMissRule<State>['start']>>();
     return {
       enters(observation) {
         let hasEntered = false;
         if (!observation.up)
           for (const watcher of watchers.values()) watcher.enters(withState(observation, undefined));
         for (const mounted of observation.state ?? [])
-          if (getOrCreate(watchers, mounted[0], danger.start).enters(withState(observation, mounted[1])))
+          if (getOrCreate(watchers, mounted[0], nearMiss.start).enters(withState(observation, mounted[1])))
             hasEntered = true;
         return hasEntered;
       },
@@ -144,11 +144,11 @@ export function onEachMount(...rules: readonly [Invariant, ...Invariant[]]): Inv
   };
 }
 
-/** A coverage point that one mount of a `byMount` reader must reach by itself. */
-export const onSomeMount = (point: CoveragePoint): CoveragePoint => ({
+/** A sometimes assertion that one mount of a `byMount` reader must reach by itself. */
+export const onSomeMount = (point: SometimesAssertion): SometimesAssertion => ({
   ...point,
   start() {
-    const watchers = new Map<string, ReturnType<CoveragePoint['start']>>();
+    const watchers = new Map<string, ReturnType<SometimesAssertion['start']>>();
     let isTrue = false;
     return {
       observe(observation) {

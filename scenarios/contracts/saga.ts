@@ -2,11 +2,11 @@
 import { sagaContract } from '../../protocols/contracts/index.ts';
 import { sagaOrder, sagasEnd } from '../../sim/check/index.ts';
 import type { Check } from '../../sim/engine/index.ts';
-import { sagaDangers } from './dangers/saga.ts';
+import { sagaNearMisses } from './near-misses/saga.ts';
 import { exoneratedBy, factsOf, fromFacts } from './reading.ts';
 import { atRest, pendingWork } from './settling.ts';
 
-const sagas = factsOf([sagaContract], sagaDangers);
+const sagas = factsOf([sagaContract], sagaNearMisses);
 const { begun, done, compensated } = sagaContract.facts;
 
 const order = sagaOrder(

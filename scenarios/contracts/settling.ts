@@ -2,7 +2,7 @@
 import { duration, flag, type OptionValues } from '../../protocols/options.ts';
 import type { FinalInvariant } from '../../sim/check/index.ts';
 import type { Check } from '../../sim/engine/index.ts';
-import { type Obligation, onceSettled } from '../../sim/engine/scenario/catalogue/obligation.ts';
+import { type CheckTiming, onceSettled } from '../../sim/engine/scenario/catalogue/check-timing.ts';
 
 /** The defaults of the options. */
 interface Settling {
@@ -24,8 +24,8 @@ export const settlingOptions = ({ settleMs, afterReads }: Settling) => ({
   afterReads: flag(afterReads, 'Judges the state after the final reads, so that a reader may repair it.'),
 });
 
-/** The obligation of a check with those options. */
-export const settlingObligation = (options: OptionValues): Obligation =>
+/** The timing of a check with those options. */
+export const settlingTiming = (options: OptionValues): CheckTiming =>
   options.settle === 0
     ? { class: 'liveness', due: ['quiet', 'right-clocks'] }
     : onceSettled(options.afterReads ? 'reads' : 'quiet', options);
@@ -33,6 +33,6 @@ export const settlingObligation = (options: OptionValues): Obligation =>
 /** While the invariant fails after the recovery phase, clients stop and the run goes on. */
 export const atRest = (invariant: FinalInvariant, settling: Settling): Check => ({
   ...invariant,
-  obligation: settlingObligation,
+  timing: settlingTiming,
   options: settlingOptions(settling),
 });

@@ -9,7 +9,7 @@ import {
 } from '../../sim/check/index.ts';
 import type { Check } from '../../sim/engine/index.ts';
 import { configurationsOverlap } from './configurations.ts';
-import { storeDangers } from './dangers/store.ts';
+import { storeNearMisses } from './near-misses/store.ts';
 import { byMount, fromFacts, lastOfType, ofType, onEachMount } from './reading.ts';
 
 type Facts = readonly (StoreFact | LogFact)[];
@@ -19,7 +19,7 @@ const { members, state } = logContract.facts;
 
 const quorums = byMount<Facts[number], Facts>(
   [quorum, sizes, configuration, members, state],
-  storeDangers,
+  storeNearMisses,
   () => (facts) => facts,
 );
 const turn: Selector<Facts> = (facts) => facts as Facts;

@@ -16,7 +16,7 @@ import {
 import { show } from '../../sim/check/plain.ts';
 import { assertTransactions } from '../../sim/check/transactions/transaction.ts';
 import type { Check } from '../../sim/engine/index.ts';
-import { throughout } from '../../sim/engine/scenario/catalogue/obligation.ts';
+import { throughout } from '../../sim/engine/scenario/catalogue/check-timing.ts';
 import { atRest, type Leftover } from '../general/at-rest.ts';
 
 const undeclared = 'undeclared';
@@ -49,7 +49,7 @@ const transactionsIsolated: Check = {
   name: 'transactions-isolated',
   about: 'Transactions show no anomaly that their isolation level forbids.',
   kind: 'history',
-  obligation: throughout,
+  timing: throughout,
   options: { level: isolationOption('The level to check, in place of the isolation of the workload.') },
   fits: ({ operations = ['txn'] }) => operations.includes('txn'),
   complete({ level }, { isolation }) {

@@ -4,8 +4,8 @@ import { coordinationView } from '../../protocols/coordination/store.ts';
 import { duration } from '../../protocols/options.ts';
 import {
   alwaysOver,
-  defineCoveragePoint,
   defineInvariant,
+  defineSometimes,
   hasAny,
   linearizable,
   modelNamed,
@@ -16,7 +16,7 @@ import {
   shownByStates,
 } from '../../sim/check/index.ts';
 import type { Check } from '../../sim/engine/index.ts';
-import { inTime, throughout } from '../../sim/engine/scenario/catalogue/obligation.ts';
+import { inTime, throughout } from '../../sim/engine/scenario/catalogue/check-timing.ts';
 import { ofCurrentLeader } from '../building-blocks/current-leader.ts';
 import { raftLeader, stateMachine } from '../building-blocks/log-servers.ts';
 import { madeFor } from '../general/made-for.ts';
@@ -28,7 +28,7 @@ const transactionsLinearizable: Check = {
   name: 'transactions-linearizable',
   about: 'Every transaction appears to take effect at one moment between its call and its return.',
   kind: 'history',
-  obligation: throughout,
+  timing: throughout,
   fits: ({ operations = [] }) => operations.includes('transact'),
   judge({ history }) {
     const transactions = history.filter(({ f }) => f === 'transact' || f === 'get').map(asTransaction);
@@ -126,7 +126,7 @@ const sessionEnds: Check = {
   name: 'session-ends',
   about: 'No session stays open for longer than a bound without a renewal.',
   kind: 'always',
-  obligation: inTime,
+  timing: inTime,
   reads: (state) => hasAny(storeOf(state)?.sessions),
   options: {
     within: duration(
@@ -148,7 +148,7 @@ const sessionEnds: Check = {
 };
 
 /** Without this, a run says nothing about sessions that end by themselves. */
-const sessionOutlived = defineCoveragePoint(
+const sessionOutlived = defineSometimes(
   'session-outlived',
   'A session ends because its client does not renew it.',
   storeOf,

@@ -5,14 +5,14 @@ import { duration } from '../../protocols/options.ts';
 import {
   alwaysOver,
   atTheEnd,
-  defineCoveragePoint,
+  defineSometimes,
   failed,
   inconclusive,
   passed,
   shownByStates,
 } from '../../sim/check/index.ts';
 import type { Check } from '../../sim/engine/index.ts';
-import { inTime, usualObligations } from '../../sim/engine/scenario/catalogue/obligation.ts';
+import { inTime, usualCheckTimings } from '../../sim/engine/scenario/catalogue/check-timing.ts';
 import { withOptions } from '../../sim/engine/scenario/catalogue/with-options.ts';
 import { madeFor } from '../general/made-for.ts';
 import { callerView } from './workload.ts';
@@ -110,10 +110,10 @@ const healthyFound: Check = withOptions(
         },
       };
     }),
-  { ...usualObligations.finally, boundOption: 'within' },
+  { ...usualCheckTimings.finally, boundOption: 'within' },
 );
 
-const instanceUnhealthy = defineCoveragePoint(
+const instanceUnhealthy = defineSometimes(
   'instance-unhealthy',
   'An instance fails its health checks.',
   instanceIn,

@@ -8,7 +8,7 @@ import { depotView } from '../../protocols/events/shipping/depot.ts';
 import { shopView, topic } from '../../protocols/events/shipping/shop.ts';
 import {
   atTheEnd,
-  defineCoveragePoint,
+  defineSometimes,
   either,
   type FinalInvariant,
   failed,
@@ -139,7 +139,7 @@ const shipped = aboutOrders(
   },
 );
 
-const deadLetter = defineCoveragePoint(
+const deadLetter = defineSometimes(
   'dead-letter',
   'An event that cannot be handled is set aside.',
   eventLogIn,

@@ -2,7 +2,7 @@
 
 import { orderClients } from '../../protocols/events/main.ts';
 import { defineWorkload } from '../../sim/engine/scenario/catalogue/workload.ts';
-import { elementsOf, type Ledger, withLedger } from '../general/promises.ts';
+import { elementsOf, type Ledger, withLedger } from '../general/promises-kept.ts';
 import { asking, deadline, nothing, percentage, repeatedly } from '../general/workload.ts';
 
 const ledger: Ledger = {

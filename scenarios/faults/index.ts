@@ -1,4 +1,4 @@
-import type { Promises } from '../../protocols/promises.ts';
+import type { Guarantees } from '../../protocols/guarantees.ts';
 import type { Protocol } from '../../protocols/protocol.ts';
 import { ignoresErrors, noChecksum } from './file-per-key.ts';
 import { heartbeatPrimary } from './heartbeat-primary.ts';
@@ -14,9 +14,9 @@ import { slowCas } from './slow-cas.ts';
 import { valueAhead } from './value-ahead.ts';
 
 /** A small store that one kind of fault breaks, as the scenario of that name in this folder shows. It is too simple for most others. */
-const brokenBy = (scenario: string, protocol: Protocol, promises: Promises): Protocol => ({
+const brokenBy = (scenario: string, protocol: Protocol, guarantees: Guarantees): Protocol => ({
   ...protocol,
-  promises: { checks: ['linearizable'], ...promises },
+  guarantees: { checks: ['linearizable'], ...guarantees },
   knownBug: { about: protocol.about, scenario: `faults/${scenario}` },
 });
 

@@ -2,8 +2,8 @@
 import { duration } from '../../protocols/options.ts';
 import { failed, type History, type Operation, shownByOperations } from '../../sim/check/index.ts';
 import type { Check, FinishedRun, Workload } from '../../sim/engine/index.ts';
+import { onceRead } from '../../sim/engine/scenario/catalogue/check-timing.ts';
 import { startOf } from '../../sim/engine/scenario/catalogue/content.ts';
-import { onceRead } from '../../sim/engine/scenario/catalogue/obligation.ts';
 
 /** What is wrong with the last reads, and the operations that show it. */
 export interface Leftover {
@@ -16,7 +16,7 @@ interface Definition {
   readonly about: string;
   /** The default of the option `settle`. */
   readonly settleMs: number;
-  /** See `Obligation`. */
+  /** See `CheckTiming`. */
   readonly warnsAfterMs?: number;
   fits(workload: Workload): boolean;
   /** The keys that must have been read before the check can judge. */
@@ -49,7 +49,7 @@ export const atRest = ({
     ),
   },
   fits,
-  obligation: (options) => ({ ...onceRead(options), ...(warnsAfterMs && { warnsAfterMs }) }),
+  timing: (options) => ({ ...onceRead(options), ...(warnsAfterMs && { warnsAfterMs }) }),
   hasSubject(run) {
     const reads = lastReads(run);
     return reads.size > 0 && [...keysOf(run.history, run.workload!)].every((key) => reads.has(key));

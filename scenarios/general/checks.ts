@@ -15,7 +15,7 @@ import {
   type Verdict,
 } from '../../sim/check/index.ts';
 import type { Check } from '../../sim/engine/index.ts';
-import { throughout } from '../../sim/engine/scenario/catalogue/obligation.ts';
+import { throughout } from '../../sim/engine/scenario/catalogue/check-timing.ts';
 import { progress } from './progress.ts';
 
 const isLinearizable: Check = {
@@ -23,7 +23,7 @@ const isLinearizable: Check = {
   about:
     'The servers behave like a single copy of the data: every operation takes effect at one moment between its call and its return.',
   kind: 'history',
-  obligation: throughout,
+  timing: throughout,
   fits: ({ model }) => model !== undefined && model !== 'self',
   judge({ history, model, isScripted = false }) {
     if (model === undefined) return inconclusive('the workload has no model to check its history against');
@@ -67,7 +67,7 @@ const isAvailable: Check = {
   name: 'available',
   about: 'Operations succeed quickly for enough of the time, with and without faults.',
   kind: 'history',
-  obligation: { class: 'rate', due: ['recovery'] },
+  timing: { class: 'rate', due: ['recovery'] },
   options: {
     within: duration(1000, 'The time within which an operation must succeed to count.'),
     share: {
@@ -115,7 +115,7 @@ const recoversGoodput: Check = {
   name: 'goodput-recovers',
   about: 'Some time after the faults, as many operations succeed per second as before them.',
   kind: 'eventually',
-  obligation: { class: 'rate', due: ['recovery'], boundOption: 'within' },
+  timing: { class: 'rate', due: ['recovery'], boundOption: 'within' },
   options: {
     baseline: duration(
       2000,

@@ -4,7 +4,7 @@ import { testsBound } from '../../sim/check/consistency/staleness.ts';
 import { checkers, type History, inconclusive, kv, type Verdict } from '../../sim/check/index.ts';
 import { showUs } from '../../sim/check/plain.ts';
 import type { Check } from '../../sim/engine/index.ts';
-import { throughout } from '../../sim/engine/scenario/catalogue/obligation.ts';
+import { throughout } from '../../sim/engine/scenario/catalogue/check-timing.ts';
 import { convergenceOfRuns, hasRead, readsAndWritesIn } from './convergence.ts';
 
 type HistoryCheck = Extract<Check, { judge: unknown }>;
@@ -33,7 +33,7 @@ export const consistencyChecks: readonly Check[] = [...checkers.values()]
       options: Object.fromEntries(
         Object.entries(options).flatMap(([key, option]) => (option.type === 'json' ? [] : [[key, option]])),
       ),
-      obligation: throughout,
+      timing: throughout,
       // A read of siblings returns several values.
       fits: ({ name: workload, operations = [] }) =>
         workload !== 'siblings' &&

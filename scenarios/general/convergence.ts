@@ -15,10 +15,10 @@ import { same } from '../../sim/check/plain.ts';
 import { failed, failedForGood, pending } from '../../sim/check/verdict.ts';
 import { calledAt, named, namedWithKey } from '../../sim/check/wording.ts';
 import type { Check, FinishedRun } from '../../sim/engine/index.ts';
+import { onceRead } from '../../sim/engine/scenario/catalogue/check-timing.ts';
 import { startOf } from '../../sim/engine/scenario/catalogue/content.ts';
-import { onceRead } from '../../sim/engine/scenario/catalogue/obligation.ts';
 import { restartsAll } from '../../sim/engine/scenario/catalogue/stall.ts';
-import { omitted } from '../../sim/engine/verdict/excuses.ts';
+import { omitted } from '../../sim/engine/verdict/exemptions.ts';
 
 const check = 'convergence';
 
@@ -30,7 +30,7 @@ export const hasRead = ({ type, output }: Operation): boolean => type === 'ok' &
 export const convergenceOfRuns = {
   comparesServers: true,
   // It needs two rounds of reads after its `settle`, and the pauses between rounds triple.
-  obligation: ({ settle }) => ({ ...onceRead({ settle: 4 * Number(settle) + 60_000 }), mayBeVolatile: true }),
+  timing: ({ settle }) => ({ ...onceRead({ settle: 4 * Number(settle) + 60_000 }), mayBeVolatile: true }),
   judge(run, options) {
     const { name: stage, fromUs = 0 } = run.stages?.at(-1) ?? {};
     if (stage === 'probes') return afterProbes(run, options, fromUs);

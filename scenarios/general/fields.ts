@@ -9,7 +9,7 @@ import {
   type Watcher,
 } from '../../sim/check/index.ts';
 import type { Check } from '../../sim/engine/index.ts';
-import { settlingObligation, settlingOptions } from '../contracts/settling.ts';
+import { settlingOptions, settlingTiming } from '../contracts/settling.ts';
 
 const fields: Option = {
   type: 'text',
@@ -52,7 +52,7 @@ export const fieldChecks: readonly Check[] = [
     about:
       'Once faults are over and clients have stopped, all machines expose the same values of these fields, and lack no acknowledged put or add of a key that clients never delete.',
     kind: 'finally',
-    obligation: (options) => ({ ...settlingObligation(options), mayBeVolatile: true }),
+    timing: (options) => ({ ...settlingTiming(options), mayBeVolatile: true }),
     options: {
       fields,
       ...settlingOptions({ settleMs: 100_000, afterReads: false }),

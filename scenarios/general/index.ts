@@ -7,7 +7,7 @@ import { consistencyChecks } from './consistency.ts';
 import { fieldChecks } from './fields.ts';
 import { fewValues, kv } from './kv.ts';
 import { freshAtRest, outdated, writesKept } from './outdated.ts';
-import { allOrNothing, promisesKept } from './promises.ts';
+import { allOrNothing, promisesKept } from './promises-kept.ts';
 
 export const workloads = [kv, fewValues];
 

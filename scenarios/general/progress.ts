@@ -38,7 +38,7 @@ import { isFinal } from '../../sim/engine/scenario/catalogue/key-writes.ts';
 import { type FinalStall, stallText, witnessesOf } from '../../sim/engine/scenario/catalogue/stall.ts';
 import { finalDownUs, progressCheck, progressMsDefault } from '../../sim/engine/scenario/progress-bound.ts';
 import { isComparedSerially } from '../../sim/engine/scenario/self-model.ts';
-import { omitted } from '../../sim/engine/verdict/excuses.ts';
+import { omitted } from '../../sim/engine/verdict/exemptions.ts';
 
 export const progress = {
   name: progressCheck,
@@ -56,10 +56,10 @@ export const progress = {
       about: 'The proportion of its operations that a client which is alone must get served in the end.',
     },
   },
-  obligation: ({ within }) => ({
+  timing: ({ within }) => ({
     class: 'liveness',
     due: ['recovery', 'quiet', 'reads', 'final-faults', 'probes'],
-    patienceMs: Number(within),
+    timeoutMs: Number(within),
   }),
   judge(run, { within }) {
     const verdict = run.stall
@@ -67,7 +67,7 @@ export const progress = {
       : judgeOperations(run, Math.round(1000 * Number(within)));
     return isComparedSerially(run.workload ?? {})
       ? verdict
-      : withOperationHint(givenDoubt(verdict, run), run);
+      : withOperationHint(givenDiagnosis(verdict, run), run);
   },
 } satisfies Check;
 
@@ -95,13 +95,14 @@ const workingKindsOf = ({ history, isService }: FinishedRun): ReadonlySet<string
   isService ? new Set(history.flatMap((each) => (answerOf(each) === 'success' ? each.f : []))) : undefined;
 
 /** A rejection is not the system's fault if a login has merely expired, which the clients need time to find out. */
-function givenDoubt(verdict: Verdict, { doubt, stages }: FinishedRun): Verdict {
+function givenDiagnosis(verdict: Verdict, { diagnosis, stages }: FinishedRun): Verdict {
   const [violation] = verdict.verdict === 'failed' ? verdict.violations : [];
   if (violation && !violation.about.operations?.every(({ answer }) => answer?.kind === 'rejected'))
     return verdict;
-  if (doubt?.reason !== undefined) return (stages?.length === 1 ? pending : inconclusive)(doubt.reason);
-  return violation && doubt?.finding
-    ? failed({ ...violation, message: `${violation.message}; ${doubt.finding}` })
+  if (diagnosis?.reason !== undefined)
+    return (stages?.length === 1 ? pending : inconclusive)(diagnosis.reason);
+  return violation && diagnosis?.finding
+    ? failed({ ...violation, message: `${violation.message}; ${diagnosis.finding}` })
     : verdict;
 }
 
@@ -194,9 +195,10 @@ function judgeOperations(run: FinishedRun, withinUs: number): Verdict {
     return pending('the run ended before its last operations did');
   const reservations = isRecovering ? [] : [...orphansOf(run), ...silentServersOf(run)];
   if (reservations.length > 0) return failedForGood(...reservations);
-  const doubt =
+  const diagnosis =
     lackOfEvidence(run, first) ?? (share.verdict === 'inconclusive' ? pending(share.reason) : undefined);
-  if (doubt !== undefined && !run.probed) return isRecovering ? doubt : { ...doubt, isPending: false };
+  if (diagnosis !== undefined && !run.probed)
+    return isRecovering ? diagnosis : { ...diagnosis, isPending: false };
   const hadFaults = Boolean(run.faultTimeline.faults?.length);
   const warning = hadFaults && !isRecovering ? slowRecovery(run, first) : undefined;
   if (warning !== undefined) return failedForGood(warning);
@@ -236,7 +238,7 @@ function judgeShare(run: FinishedRun, { ended, terms }: CalmPeriod, isRecovering
   return isRecovering ? mostlyAnswered(ended, terms) : passed;
 }
 
-/** Nobody waits for such a lock, or probes it. The scenario has declared an excuse for it, which the report then names. */
+/** Nobody waits for such a lock, or probes it. The scenario has declared an exemption for it, which the report then names. */
 const orphansOf = ({ orphanedLocks = new Set(), history }: FinishedRun): Violation[] =>
   [...orphanedLocks].map((key) => ({
     check: progressCheck,

@@ -2,11 +2,11 @@ import { duration, type OptionValues } from '../../protocols/options.ts';
 import type { History, Operation } from '../../sim/check/index.ts';
 import { show } from '../../sim/check/plain.ts';
 import { pending, type Verdict } from '../../sim/check/verdict.ts';
+import { type CheckTiming, usualCheckTimings } from '../../sim/engine/scenario/catalogue/check-timing.ts';
 import { type FinishedRun, startOf } from '../../sim/engine/scenario/catalogue/content.ts';
-import { type Obligation, usualObligations } from '../../sim/engine/scenario/catalogue/obligation.ts';
 import { keysIn } from '../../sim/engine/scenario/catalogue/workload.ts';
 import { patientProgressMs } from '../../sim/engine/scenario/progress-bound.ts';
-import { omitted } from '../../sim/engine/verdict/excuses.ts';
+import { omitted } from '../../sim/engine/verdict/exemptions.ts';
 
 export const settleOption = duration(
   0,
@@ -32,15 +32,15 @@ function unreadKeysIn(history: History, isRead: (operation: Operation) => boolea
   return keysIn(served).filter((key) => !read.has(key));
 }
 
-/** The obligation and the `judge` of a check of such reads. The final reads are repeated until every key has one that is late enough. */
+/** The timing and the `judge` of a check of such reads. The final reads are repeated until every key has one that is late enough. */
 export const ofQuietReads = (
   isRead: (operation: Operation) => boolean,
   judge: (history: History) => Verdict,
 ) => ({
-  obligation: ({ settle }: OptionValues): Obligation =>
+  timing: ({ settle }: OptionValues): CheckTiming =>
     settle === 0
-      ? usualObligations.history
-      : { class: 'liveness', due: ['reads', 'final-faults'], patienceMs: Number(settle) + patientProgressMs },
+      ? usualCheckTimings.history
+      : { class: 'liveness', due: ['reads', 'final-faults'], timeoutMs: Number(settle) + patientProgressMs },
   judge(run: FinishedRun, { settle }: OptionValues): Verdict {
     const history = withQuietReads(run.history, isRead, Number(settle));
     const verdict = judge(history);

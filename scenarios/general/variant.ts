@@ -1,16 +1,16 @@
 /** Makes a known-bad protocol out of a correct one. */
 
+import type { GuaranteedCheck, Guarantees, RoleCounts } from '../../protocols/guarantees.ts';
+import { declared } from '../../protocols/guarantees.ts';
 import type { Option, OptionValues } from '../../protocols/options.ts';
-import type { PromisedCheck, Promises, RoleCounts } from '../../protocols/promises.ts';
-import { declared } from '../../protocols/promises.ts';
 import type { Protocol } from '../../protocols/protocol.ts';
 
 /** What a bug needs in order to show. The correct protocol must pass with the same settings. */
-export interface BugSettings extends Pick<Promises, 'workload' | 'faults'>, Pick<Protocol, 'assumes'> {
+export interface BugSettings extends Pick<Guarantees, 'workload' | 'faults'>, Pick<Protocol, 'assumes'> {
   /** Defaults of the protocol's options, with durations in milliseconds. */
   readonly options?: OptionValues;
   /** They replace the checks that the protocol promises. */
-  readonly checks?: readonly PromisedCheck[];
+  readonly checks?: readonly GuaranteedCheck[];
 }
 
 /** A protocol in which a rule was replaced by a bug that the checks must find. A scenario of the same name shows that bug. */
@@ -20,7 +20,7 @@ export function variant(
   protocol: Protocol,
   { options = {}, assumes, ...changed }: BugSettings = {},
 ): Protocol {
-  const { promises, options: table } = protocol;
+  const { guarantees, options: table } = protocol;
   const defaults = Object.entries(options).map(([key, value]) => [
     key,
     { ...table[key], default: value } as Option,
@@ -31,8 +31,8 @@ export function variant(
     about,
     knownBug: { about, scenario: name },
     options: { ...table, ...Object.fromEntries(defaults) },
-    promises(values: never, counts: RoleCounts) {
-      const { notPromised: _, ...usual } = declared(promises, { options: values, counts }) ?? {};
+    guarantees(values: never, counts: RoleCounts) {
+      const { notGuaranteed: _, ...usual } = declared(guarantees, { options: values, counts }) ?? {};
       const hasOtherWorkload = changed.workload?.type !== undefined;
       return hasOtherWorkload
         ? changed

@@ -3,8 +3,8 @@
 import { type Entry as GossipEntry, supersedes, timestampText } from '../../protocols/gossip/entries.ts';
 import { gossipView } from '../../protocols/gossip/server.ts';
 import {
-  defineCoveragePoint,
   defineInvariant,
+  defineSometimes,
   deletedStaysDeleted,
   select,
   shownByStates,
@@ -72,7 +72,7 @@ const writesStored = defineInvariant(
   },
 );
 
-const forgotten = defineCoveragePoint(
+const forgotten = defineSometimes(
   'tombstone-forgotten',
   'A tombstone is dropped.',
   gossiper,

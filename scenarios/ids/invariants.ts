@@ -4,7 +4,7 @@ import { allocatorView } from '../../protocols/ids/allocator.ts';
 import { leasedIdView } from '../../protocols/ids/leased-worker.ts';
 import {
   alwaysOver,
-  defineCoveragePoint,
+  defineSometimes,
   linearizable,
   modelNamed,
   mutualExclusion,
@@ -54,7 +54,7 @@ const boundKept = alwaysOver(
   },
 );
 
-const passedOn = defineCoveragePoint(
+const passedOn = defineSometimes(
   'worker-number-passed-on',
   'A number is assigned to another worker.',
   allocatorView.of,

@@ -1,7 +1,7 @@
 /** Invariants about transactions that wait for each other. */
 
 import { databaseView } from '../../protocols/locks/database/server.ts';
-import { defineCoveragePoint, defineInvariant, shownByStates, where } from '../../sim/check/index.ts';
+import { defineInvariant, defineSometimes, shownByStates, where } from '../../sim/check/index.ts';
 import type { Check } from '../../sim/engine/index.ts';
 import { madeFor } from '../general/made-for.ts';
 
@@ -32,7 +32,7 @@ const noDeadlock = defineInvariant(
 );
 
 /** Without this, a run says nothing about deadlocks. */
-const deadlockEnded = defineCoveragePoint(
+const deadlockEnded = defineSometimes(
   'deadlock-ended',
   'A transaction is rolled back to end a deadlock.',
   database,

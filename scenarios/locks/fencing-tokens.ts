@@ -9,7 +9,7 @@ import {
   type Verdict,
 } from '../../sim/check/index.ts';
 import type { Check } from '../../sim/engine/index.ts';
-import { throughout } from '../../sim/engine/scenario/catalogue/obligation.ts';
+import { throughout } from '../../sim/engine/scenario/catalogue/check-timing.ts';
 
 const name = 'fencing-tokens';
 
@@ -24,7 +24,7 @@ export const fencingTokens: Check = {
   about:
     'Each holder of a lock gets a higher token than those before it, and the resource refuses a write after one with a higher token.',
   kind: 'history',
-  obligation: throughout,
+  timing: throughout,
   fits: ({ name: workload }) => workload === 'lock',
   hasSubject: ({ history }) => history.some(({ f, output }) => f === 'acquire' && typeof output === 'number'),
   judge: ({ history }) => judgeTokens(history),

@@ -3,18 +3,18 @@
 import { resourceView } from '../../protocols/locks/resource.ts';
 import { duration } from '../../protocols/options.ts';
 import {
-  type CoveragePoint,
-  defineCoveragePoint,
   defineInvariant,
+  defineSometimes,
   hasAny,
   type Pending,
   pendingAtMost,
+  type SometimesAssertion,
   select,
   shownByStates,
   sometimesOver,
 } from '../../sim/check/index.ts';
 import type { Check } from '../../sim/engine/index.ts';
-import { inTime } from '../../sim/engine/scenario/catalogue/obligation.ts';
+import { inTime } from '../../sim/engine/scenario/catalogue/check-timing.ts';
 import { withOptions } from '../../sim/engine/scenario/catalogue/with-options.ts';
 import { ofCurrentLeader } from '../building-blocks/current-leader.ts';
 import { madeFor } from '../general/made-for.ts';
@@ -51,7 +51,7 @@ const lockReleased = sometimesOver(
 );
 
 /** Without this, a run says nothing about fencing. */
-const staleWriteRefused: CoveragePoint = defineCoveragePoint(
+const staleWriteRefused: SometimesAssertion = defineSometimes(
   'stale-write-refused',
   'The resource refuses a write of an earlier holder.',
   resourceView.of,
@@ -95,7 +95,7 @@ export const noOvertaking = defineInvariant(
 );
 
 /** Without this, a run says nothing about the queue. */
-const lineFormed: CoveragePoint = defineCoveragePoint(
+const lineFormed: SometimesAssertion = defineSometimes(
   'line-formed',
   'Several clients wait for one key.',
   tableOf,
@@ -104,7 +104,7 @@ const lineFormed: CoveragePoint = defineCoveragePoint(
 );
 
 /** Without this, a run says nothing about renewals. */
-const lockRenewed: CoveragePoint = defineCoveragePoint(
+const lockRenewed: SometimesAssertion = defineSometimes(
   'lock-renewed',
   'A lock is renewed at least three times.',
   tableOf,
@@ -133,7 +133,7 @@ const workStops = withOptions(
 );
 
 /** Without this, a run says nothing about lost locks. */
-const workStopped: CoveragePoint = defineCoveragePoint(
+const workStopped: SometimesAssertion = defineSometimes(
   'work-stopped',
   'Work stops because its lock is lost.',
   lockHolderView.of,
@@ -144,7 +144,7 @@ const lockFreed: Check = {
   name: 'lock-freed',
   about: 'No key stays locked for longer than a bound without a renewal.',
   kind: 'always',
-  obligation: inTime,
+  timing: inTime,
   reads: (state) => (tableOf(state)?.locked.length ?? 0) > 0,
   options: {
     within: duration(

@@ -2,9 +2,9 @@
 
 import { sectionsView } from '../../protocols/locks/local/sections.ts';
 import {
-  type CoveragePoint,
-  defineCoveragePoint,
   defineInvariant,
+  defineSometimes,
+  type SometimesAssertion,
   shownByStates,
 } from '../../sim/check/index.ts';
 import type { Check } from '../../sim/engine/index.ts';
@@ -38,7 +38,7 @@ export const sectionsAreExclusive = defineInvariant(
 );
 
 /** Without this, a run says nothing about lost locks. */
-const sectionStopped: CoveragePoint = defineCoveragePoint(
+const sectionStopped: SometimesAssertion = defineSometimes(
   'section-stopped',
   'A critical section is aborted because its lock is lost.',
   sections,

@@ -45,7 +45,7 @@ const afterRecovery = (
   about,
   fits: of(...workloads),
   kind: 'eventually',
-  obligation: { class: 'liveness', due: ['recovery'], boundOption: 'within' },
+  timing: { class: 'liveness', due: ['recovery'], boundOption: 'within' },
   options: {
     within: duration(quietMs, 'How long the nodes may take to agree.'),
   },

@@ -4,8 +4,8 @@ import { swimView } from '../../protocols/membership/member.ts';
 import { rankOf, rankText } from '../../protocols/membership/state.ts';
 import { duration } from '../../protocols/options.ts';
 import {
-  defineCoveragePoint,
   defineInvariant,
+  defineSometimes,
   failuresDetected,
   select,
   shownByStates,
@@ -13,7 +13,7 @@ import {
   viewsConverge,
 } from '../../sim/check/index.ts';
 import type { Check } from '../../sim/engine/index.ts';
-import { inTime } from '../../sim/engine/scenario/catalogue/obligation.ts';
+import { inTime } from '../../sim/engine/scenario/catalogue/check-timing.ts';
 import { madeFor } from '../general/made-for.ts';
 
 const swimMember = swimView.of;
@@ -56,7 +56,7 @@ const deathsFound: Check = {
   name: 'deaths-found',
   about: 'Every member detects the failure of any other one in bounded time, whatever the network does.',
   kind: 'always',
-  obligation: inTime,
+  timing: inTime,
   reads: (state) => swimMember(state) !== undefined,
   options: {
     within: duration(
@@ -105,21 +105,21 @@ const returnsNewer = defineInvariant(
   },
 );
 
-const condemned = defineCoveragePoint(
+const condemned = defineSometimes(
   'member-condemned',
   'A member is considered dead.',
   swimMember,
   ({ state }) => [...state.members.values()].some(({ status }) => status === 'dead'),
 );
 
-const joined = defineCoveragePoint(
+const joined = defineSometimes(
   'member-joined',
   'A server joins that was not among the initial members.',
   swimMember,
   ({ state }) => state.isMember && state.isNew,
 );
 
-const left = defineCoveragePoint(
+const left = defineSometimes(
   'member-left',
   'A member leaves, and another one knows it.',
   swimMember,

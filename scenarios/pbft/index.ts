@@ -2,7 +2,7 @@
 
 import { pbft } from '../../protocols/pbft/main.ts';
 import { pbftView } from '../../protocols/pbft/view.ts';
-import { defineCoveragePoint } from '../../sim/check/index.ts';
+import { defineSometimes } from '../../sim/check/index.ts';
 import { madeFor } from '../general/made-for.ts';
 import { knownBad } from './known-bad.ts';
 
@@ -12,13 +12,13 @@ export const protocols = [pbft, ...knownBad];
 
 export const checks = madeFor(
   ['pbft'],
-  defineCoveragePoint(
+  defineSometimes(
     'view-changed',
     'A new view begins after the first one.',
     replica,
     ({ state }) => state.isActive && state.view > 0,
   ),
-  defineCoveragePoint(
+  defineSometimes(
     'requests-collected',
     'A checkpoint is stable, and the requests before it are discarded.',
     replica,

@@ -2,12 +2,12 @@
 
 import { placementView } from '../../protocols/placement/server.ts';
 import {
-  type CoveragePoint,
-  defineCoveragePoint,
   defineInvariant,
+  defineSometimes,
   type Invariant,
   mutualExclusion,
   needlessMove,
+  type SometimesAssertion,
   select,
   shownByStates,
 } from '../../sim/check/index.ts';
@@ -92,7 +92,7 @@ export const movesOnlyWhereNeeded = defineInvariant(
   ({ owners }) => owners.length > 0,
 );
 
-const keyMoved: CoveragePoint = defineCoveragePoint(
+const keyMoved: SometimesAssertion = defineSometimes(
   'key-moved',
   'A server receives a key from its previous owner.',
   placementView.of,

@@ -1,6 +1,6 @@
 /** What is particular to Raft. Its safety properties are in ../contracts/log.ts. */
 
-import { defineCoveragePoint, defineInvariant, shownByStates } from '../../sim/check/index.ts';
+import { defineInvariant, defineSometimes, shownByStates } from '../../sim/check/index.ts';
 import type { Check } from '../../sim/engine/index.ts';
 import { builtOnRaft, raftServer } from '../building-blocks/log-servers.ts';
 import { madeFor } from '../general/made-for.ts';
@@ -40,7 +40,7 @@ export const raftChecks: readonly Check[] = madeFor(
   leaseExclusive,
   readsConfirmed,
   termsBounded,
-  defineCoveragePoint(
+  defineSometimes(
     'learner-follows',
     'A learner has applied what the leader has committed.',
     raftServer,

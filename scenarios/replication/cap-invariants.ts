@@ -1,7 +1,7 @@
 /** Invariants about stores that detect partitions. */
 
 import { capView } from '../../protocols/replication/cap/messages.ts';
-import { defineCoveragePoint, sometimesOver } from '../../sim/check/index.ts';
+import { defineSometimes, sometimesOver } from '../../sim/check/index.ts';
 import type { Check } from '../../sim/engine/index.ts';
 import { madeFor } from '../general/made-for.ts';
 
@@ -9,7 +9,7 @@ const server = capView.of;
 
 export const capChecks: readonly Check[] = madeFor(
   ['replication/cap'],
-  defineCoveragePoint(
+  defineSometimes(
     'partition-detected',
     'A server finds that it cannot reach another one.',
     server,

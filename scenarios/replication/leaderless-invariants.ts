@@ -6,9 +6,8 @@ import type { LeaderlessView, MultiPrimaryView } from '../../protocols/replicati
 import { multiPrimaryView } from '../../protocols/replication/multi-primary/primary.ts';
 import {
   atTheEnd,
-  type CoveragePoint,
-  defineCoveragePoint,
   defineInvariant,
+  defineSometimes,
   either,
   type FinalInvariant,
   failed,
@@ -16,6 +15,7 @@ import {
   passed,
   perMachine,
   type Selector,
+  type SometimesAssertion,
   select,
   shownByStates,
   siblingsKept,
@@ -251,16 +251,19 @@ function raise(times: Map<string, number>, key: string, time: number): void {
   if (time > (times.get(key) ?? -1)) times.set(key, time);
 }
 
-const did = (name: string, about: string, statistic: keyof LeaderlessView['statistics']): CoveragePoint =>
-  defineCoveragePoint(name, about, server, ({ state }) => state.statistics[statistic] > 0);
+const did = (
+  name: string,
+  about: string,
+  statistic: keyof LeaderlessView['statistics'],
+): SometimesAssertion => defineSometimes(name, about, server, ({ state }) => state.statistics[statistic] > 0);
 
-const happened: readonly CoveragePoint[] = [
+const happened: readonly SometimesAssertion[] = [
   did('read-written-back', 'A read writes back the version that it returns.', 'writeBacks'),
   did('read-repaired', 'A read repairs an outdated replica.', 'readRepairs'),
   did('hint-handed-over', 'A server receives writes that another one kept for it.', 'handoffs'),
   did('replicas-exchanged', 'A comparison of replicas finds a missing write.', 'exchanged'),
   did('siblings-read', 'A read returns siblings.', 'siblingReads'),
-  defineCoveragePoint(
+  defineSometimes(
     'replica-replaced',
     'The members change twice, and keys move to different replicas.',
     server,

@@ -2,7 +2,7 @@
 
 import type { MultiPrimaryView } from '../../protocols/replication/main.ts';
 import { multiPrimaryView } from '../../protocols/replication/multi-primary/primary.ts';
-import { defineCoveragePoint, sometimesOver } from '../../sim/check/index.ts';
+import { defineSometimes, sometimesOver } from '../../sim/check/index.ts';
 import type { Check } from '../../sim/engine/index.ts';
 import { madeFor } from '../general/made-for.ts';
 import { updatesKept } from './updates-kept.ts';
@@ -10,7 +10,7 @@ import { updatesKept } from './updates-kept.ts';
 const primary = multiPrimaryView.of;
 
 const did = (name: string, about: string, statistic: keyof MultiPrimaryView['statistics']): Check =>
-  defineCoveragePoint(name, about, primary, ({ state }) => state.statistics[statistic] > 0);
+  defineSometimes(name, about, primary, ({ state }) => state.statistics[statistic] > 0);
 
 const replaced = sometimesOver(
   'members-replaced',

@@ -1,6 +1,6 @@
 /** What is particular to a primary and its secondaries. The invariants of their log are in ../contracts/log.ts. */
 
-import { defineCoveragePoint, defineInvariant, shownByStates } from '../../sim/check/index.ts';
+import { defineInvariant, defineSometimes, shownByStates } from '../../sim/check/index.ts';
 import type { Check } from '../../sim/engine/index.ts';
 import { entriesStay } from '../building-blocks/entries-stay.ts';
 import { primaryOrSecondary } from '../building-blocks/log-servers.ts';
@@ -46,19 +46,19 @@ export const primaryChecks: readonly Check[] = madeFor(
   ['replication/primary-secondary'],
   leaseRespected,
   replicatedStays,
-  defineCoveragePoint(
+  defineSometimes(
     'tail-cut',
     'A server removes entries that a later primary does not have.',
     primaryOrSecondary,
     ({ state }) => state.statistics.entriesCut > 0,
   ),
-  defineCoveragePoint(
+  defineSometimes(
     'acknowledged-lost',
     'A server removes entries that had been acknowledged.',
     primaryOrSecondary,
     ({ state }) => state.statistics.acknowledgedCut > 0,
   ),
-  defineCoveragePoint(
+  defineSometimes(
     'read-at-secondary',
     'A secondary answers a read.',
     primaryOrSecondary,

@@ -2,7 +2,7 @@
 
 import { groupView } from '../../protocols/shards/group.ts';
 import { shards } from '../../protocols/shards/main.ts';
-import { defineCoveragePoint, type Selector, select } from '../../sim/check/index.ts';
+import { defineSometimes, type Selector, select } from '../../sim/check/index.ts';
 import { raftServer, stateMachine } from '../building-blocks/log-servers.ts';
 import { hasChangedMembers } from '../building-blocks/replicas.ts';
 import { madeFor } from '../general/made-for.ts';
@@ -15,14 +15,14 @@ export const workloads = [moving];
 
 const shardGroup = select(stateMachine, groupView.of);
 
-/** A coverage point about any group of a server, which exposes its groups under their names. */
+/** A sometimes assertion about any group of a server, which exposes its groups under their names. */
 const inSomeGroup = <State>(
   name: string,
   about: string,
   selector: Selector<State>,
   isTrue: (group: State) => boolean,
 ) =>
-  defineCoveragePoint<object>(name, about, ({ state = {} }) =>
+  defineSometimes<object>(name, about, ({ state = {} }) =>
     Object.entries(state).some(([mount, exposed]) => {
       const group = mount === 'map' ? undefined : selector(exposed);
       return group !== undefined && isTrue(group);

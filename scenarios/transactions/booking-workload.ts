@@ -1,7 +1,7 @@
 import { bookingClients } from '../../protocols/transactions/main.ts';
 import type { Operation } from '../../sim/check/index.ts';
 import { defineWorkload } from '../../sim/engine/scenario/catalogue/workload.ts';
-import { elementsOf, type Ledger, withLedger } from '../general/promises.ts';
+import { elementsOf, type Ledger, withLedger } from '../general/promises-kept.ts';
 import { concurrency, deadline, nothing, percentage, repeatedly } from '../general/workload.ts';
 
 type Step = [service: string, item: number];

@@ -6,8 +6,8 @@ import { identityOf } from '../../protocols/transactions/order/order.ts';
 import { orchestratorView } from '../../protocols/transactions/saga/orchestrator.ts';
 import {
   atTheEnd,
-  defineCoveragePoint,
   defineInvariant,
+  defineSometimes,
   failed,
   inconclusive,
   passed,
@@ -108,7 +108,7 @@ const conserved = defineInvariant(
   ({ account }) => account !== undefined,
 );
 
-const parked = defineCoveragePoint(
+const parked = defineSometimes(
   'order-parked',
   'An order that could not be undone is reported.',
   orchestrator,

@@ -3,7 +3,7 @@ import { type Order, type ShopClient, shopClients } from '../../protocols/transa
 import { identityOf } from '../../protocols/transactions/order/order.ts';
 import type { History } from '../../sim/check/index.ts';
 import { defineWorkload } from '../../sim/engine/scenario/catalogue/workload.ts';
-import { elementsOf, type Ledger, withLedger } from '../general/promises.ts';
+import { elementsOf, type Ledger, withLedger } from '../general/promises-kept.ts';
 import { asking, concurrency, deadline, nothing, percentage } from '../general/workload.ts';
 
 function orderOf(value: unknown): Order {

@@ -1,7 +1,7 @@
 import { integer } from '../../protocols/options.ts';
 import { bankClients } from '../../protocols/transactions/main.ts';
 import { defineWorkload } from '../../sim/engine/scenario/catalogue/workload.ts';
-import { type Ledger, withLedger } from '../general/promises.ts';
+import { type Ledger, withLedger } from '../general/promises-kept.ts';
 import { concurrency, deadline, nothing, percentage, repeatedly } from '../general/workload.ts';
 
 const ledger: Ledger = {

@@ -83,15 +83,15 @@ export {
 export {
   alwaysOver,
   atTheEnd,
-  type CoveragePoint,
-  defineCoveragePoint,
   defineInvariant,
+  defineSometimes,
   type FinalInvariant,
   hasAny,
   type Invariant,
   type Observation,
   perMachine,
   type RecoveryUs,
+  type SometimesAssertion,
   sometimesOver,
   type Watcher,
 } from './invariants/invariant.ts';

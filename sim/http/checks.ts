@@ -3,8 +3,8 @@
 import { duration } from '../../protocols/options.ts';
 import { atTheEnd, failed, passed, type Violation } from '../check/index.ts';
 import { failedForGood } from '../check/verdict.ts';
+import { throughout } from '../engine/scenario/catalogue/check-timing.ts';
 import type { Check, FinishedRun } from '../engine/scenario/catalogue/content.ts';
-import { throughout } from '../engine/scenario/catalogue/obligation.ts';
 import { withOptions } from '../engine/scenario/catalogue/with-options.ts';
 import { isClient } from '../engine/scenario/hosts.ts';
 import { type OpenRequests, openRequestsView } from '../programs/open-requests.ts';
@@ -86,14 +86,14 @@ export const answersRequests = withOptions(
   ({ within, grace }) => ({
     class: 'liveness',
     due: ['quiet'],
-    patienceMs: Math.max(Number(within), Number(grace)),
+    timeoutMs: Math.max(Number(within), Number(grace)),
   }),
 );
 
 type Shutdown = NonNullable<FinishedRun['shutdowns']>[number];
 
 /** A shutdown disturbed by a fault may drop requests once it has waited this long, since the fault may have delayed them. */
-const patienceUs = 1_000_000;
+const timeoutUs = 1_000_000;
 
 /** The requests that a program had accepted, and whose callers still waited when it closed their connections. */
 function cutOffBy({ before, after, wasKilled }: Shutdown): string[] {
@@ -113,7 +113,7 @@ export const shutsDownGracefully: Check = {
   about:
     'A program finishes the HTTP requests that it has accepted before it exits, and a deployment behind a load balancer fails no request.',
   kind: 'history',
-  obligation: throughout,
+  timing: throughout,
   hasSubject: ({ shutdowns = [], forwarded = [] }) => shutdowns.length > 0 || forwarded.some(meetsDeployment),
   judge({ shutdowns = [], forwarded = [], history }) {
     const seenByClients = judgeDeployments(forwarded, history);
@@ -121,7 +121,7 @@ export const shutsDownGracefully: Check = {
     for (const shutdown of shutdowns) {
       const { host, fromUs, toUs, wasKilled, isDisturbed } = shutdown;
       const [request, ...others] = cutOffBy(shutdown);
-      if (request === undefined || (isDisturbed && toUs - fromUs >= patienceUs)) continue;
+      if (request === undefined || (isDisturbed && toUs - fromUs >= timeoutUs)) continue;
       const more = others.length === 0 ? '' : ` and ${others.length} more`;
       return failed({
         check: gracefulShutdown,

@@ -20,10 +20,10 @@ export const afterSignal = (us: number): string =>
   `${us < 1000 ? 'right' : `${(us / 1_000_000).toFixed(3)} s`} after SIGTERM`;
 
 /**
- * Thresholds for the probability that errors coincided with a deployment by chance. Below `proof`, the deployment is blamed; below `doubt`,
+ * Thresholds for the probability that errors coincided with a deployment by chance. Below `proof`, the deployment is blamed; below `suspicion`,
  * the run is inconclusive.
  */
-const chanceMax = { proof: 1e-5, doubt: 0.02 };
+const chanceMax = { proof: 1e-5, suspicion: 0.02 };
 /**
  * The minimum duration of a request that counts as `late`. A faster one may only have waited for a new connection, even if its client gave
  * up.
@@ -73,7 +73,7 @@ export function judgeDeployments(forwarded: readonly Forwarded[], history: Histo
     const [first] = group as [Request];
     const chance = chanceOf(group, requests, steady);
     if (chance < chanceMax.proof) return violationOf(first, suspects, requests);
-    if (chance < chanceMax.doubt)
+    if (chance < chanceMax.suspicion)
       verdict = inconclusive(
         `${seen(first)} while ${first.to.host} was ${first.phase}, but there are too few requests to blame the deployment; raise the rate`,
       );

@@ -18,7 +18,7 @@ export const returnsConnections: Check = {
   name: check,
   about: 'Borrowed connections and open transactions do not pile up as a request is repeated.',
   kind: 'history',
-  obligation: ({ grace }) => ({ class: 'liveness', due: ['quiet'], patienceMs: Number(grace) }),
+  timing: ({ grace }) => ({ class: 'liveness', due: ['quiet'], timeoutMs: Number(grace) }),
   options: {
     grace: duration(60_000, 'How long the run waits for work that continues after a response has been sent.'),
   },

@@ -1,6 +1,6 @@
 /** Keeps the failures of a scenario that has a protocol, a workload or a check as a value. No command can replay those, but their test can. */
 import type { Scenario } from '../engine/index.ts';
-import { wasStruck } from '../engine/search/unproven.ts';
+import { hadFaults } from '../engine/search/unproven.ts';
 import type { Loaded } from '../sweep/load/load.ts';
 import type { TestLocation } from './commands.ts';
 import { currentTest } from './current-test.ts';
@@ -28,7 +28,7 @@ export class KeptScenarios {
       const notes = [`this failure was saved in ${this.#saved.file}, and was the only run`];
       const result = await runTest(this.#location, input, { seed, shrink: false, twice: false }, { notes });
       if (result.verdict === 'failed') return result;
-      if (plan?.faults.length && !result.outcomes.some(wasStruck)) warnOnce(this.#saved.disarmedText);
+      if (plan?.faults.length && !result.outcomes.some(hadFaults)) warnOnce(this.#saved.disarmedText);
     }
     return undefined;
   }

@@ -3,7 +3,7 @@ import { judgeSweep, type Outcome, type SweepReason } from '../engine/index.ts';
 import type { Searchable } from '../engine/search/method.ts';
 import { reportedIn } from '../engine/search/offers.ts';
 import { isUnjudged, lacksEvidence } from '../engine/search/sweep.ts';
-import { wasStruck } from '../engine/search/unproven.ts';
+import { hadFaults } from '../engine/search/unproven.ts';
 
 /** Fewer runs cannot tell bad luck from a scenario that shows too little. */
 const runsMin = 20;
@@ -35,26 +35,26 @@ export class PropertyRuns {
   #discardedInRow = 0;
   /** The first run in which a scripted fault had no effect. */
   #idle: Outcome | undefined;
-  #hasFaultStruck = false;
+  #hasInjectedFault = false;
   /** A busy run without a fact that its checks need, for as long as no other run has reported that fact. */
   #lacking: Outcome | undefined;
 
   /** Takes a run that has neither failed nor ended the property. Returns reasons if the property has no hope of passing. */
   add(searched: Searchable, outcome: Outcome): 'passed' | 'discarded' | readonly SweepReason[] {
-    this.#hasFaultStruck ||= wasStruck(outcome);
+    this.#hasInjectedFault ||= hadFaults(outcome);
     // Generated scenarios are often uneventful. That says nothing about the other runs, so it does not count against them.
     if (outcome.verdict !== 'inconclusive') {
       const isSettled = this.#isEnough && this.#outcomes.length >= settledRuns;
       this.#outcomes.push(outcome);
       // A sweep of one seed asks for that very run, and so is not expected to have faults.
       const isFirstIdle =
-        this.#outcomes.length === 1 && searched.scenario.nemesis !== undefined && !this.#hasFaultStruck;
+        this.#outcomes.length === 1 && searched.scenario.nemesis !== undefined && !this.#hasInjectedFault;
       this.#isEnough = isSettled || (!isFirstIdle && judge(searched, this.#outcomes).verdict === 'passed');
     }
     if (outcome.reasons.some(({ type }) => type === 'idle-fault')) this.#idle ??= outcome;
     if (isUnjudged(outcome)) this.#lacking ??= outcome;
     if (this.#lacking && !isUnjudged(this.#lacking, reportedIn(this.#outcomes))) this.#lacking = undefined;
-    const obstacle = this.#lacking ?? (this.#hasFaultStruck ? undefined : this.#idle);
+    const obstacle = this.#lacking ?? (this.#hasInjectedFault ? undefined : this.#idle);
     // If only a fault had no effect, the checks have still judged the run.
     if (
       this.#isEnough &&

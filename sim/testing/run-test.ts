@@ -23,7 +23,7 @@ import type { Finding, Nondeterminism, Outcome, Sweep, Violation } from '../engi
 import { withVariable } from '../platform/shell.ts';
 import { masked } from '../programs/secrets/secrets.ts';
 import { isUnexpected, looksTolerated } from '../sweep/findings/identity.ts';
-import { loadBaseline } from '../sweep/load/baseline.ts';
+import { loadAcceptedFindings } from '../sweep/load/accepted-findings.ts';
 import { seedCommand } from '../sweep/runner/examine.ts';
 import { callingThread } from '../sweep/runner/perform.ts';
 import { type Plan, runScenarios } from '../sweep/runner/scenarios.ts';
@@ -34,7 +34,7 @@ import { type SeedOptions, seedInFocus, seedsFor, seedsText } from './seeds.ts';
 import { warningsOfPass, warnOnce } from './warnings.ts';
 
 /** The reasons whose advice also suits a test, whose scenario may have no file. */
-const alwaysAdvised = ['untested-routes', 'hidden-by-finding', 'ended-at-finding', 'stale-baseline'];
+const alwaysAdvised = ['untested-routes', 'hidden-by-finding', 'ended-at-finding', 'stale-acceptance'];
 
 export interface TestOptions extends SeedOptions {
   /**
@@ -44,7 +44,7 @@ export interface TestOptions extends SeedOptions {
   readonly jobs?: number;
   /**
    * A time budget in real milliseconds, after which no new seeds start. If you set a budget and the scenario has random faults,
-   * skerry also branches from runs that reached rare coverage points.
+   * skerry also branches from runs that reached rare sometimes assertions.
    */
   readonly budgetMs?: number;
   /** Whether to stop at the first failing seed. `assertHolds` does by default. */
@@ -79,7 +79,7 @@ export interface TestResult extends Sweep {
    * includes the paths to its failure file and HTML report. Absent if `ok` is true.
    */
   readonly failure?: Finding & Pick<ReportedFinding, 'file' | 'page'>;
-  /** One entry for each distinct bug, most severe first. This includes warnings and findings accepted in `skerry-baseline.yaml`. */
+  /** One entry for each distinct bug, most severe first. This includes warnings and findings accepted in `skerry-accepted.yaml`. */
   readonly findings: readonly FailureGroup[];
   /** A human-readable explanation, which `assertHolds` uses as its error message. Empty if `ok` is true. */
   readonly text: string;
@@ -123,10 +123,10 @@ export async function runTest(
   const again = (seed: string): string =>
     kind.command ?? (isFixed ? whole : withVariable('SKERRY_SEED', seed, whole));
   const warnings: string[] = [];
-  const baseline =
-    loaded.isInMemory || loaded.hooks ? undefined : await loadBaseline().catch(asScenarioError);
+  const acceptedFindings =
+    loaded.isInMemory || loaded.hooks ? undefined : await loadAcceptedFindings().catch(asScenarioError);
   const result = await sweepSeeds({ ...input, loaded }, seeds, options, {
-    baseline,
+    acceptedFindings,
     ...(options.signal && { signal: options.signal }),
     ...(loaded.isInMemory && {
       describeTest: (finding) => ({
@@ -148,7 +148,7 @@ export async function runTest(
   const { sweep, findings, nondeterministic } = result;
   const fresh = findings.filter((finding) => isNew(scenario, finding));
   const isToBlame = (outcome: Outcome) =>
-    !looksTolerated(loaded, outcome, baseline) ||
+    !looksTolerated(loaded, outcome, acceptedFindings) ||
     fresh.some((finding) => finding.outcome.seed === outcome.seed);
   const failing = sweep.outcomes.filter(
     (outcome) => sweep.verdict === 'failed' && isUnexpected(scenario, outcome) && isToBlame(outcome),

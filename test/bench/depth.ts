@@ -134,7 +134,7 @@ async function search(loaded: Loaded, from: number, limits: Limits): Promise<Sea
   const seeds = seedsBetween(from, from + seedsPerSearch - 1, scenario).map((seed, at) =>
     strategies.length === 0 ? seed : `${from + at}+${strategies[at % strategies.length]}`,
   );
-  const options = { timescalesCache: new WeakMap(), observe: 'near-misses' } as const;
+  const options = { calibrationCache: new WeakMap(), observe: 'near-misses' } as const;
   const [heartbeat, branches] = [new Heartbeat(), new Branches()];
   const outcomes: Outcome[] = [];
   const result: Search = { failing: [], work: 0 };

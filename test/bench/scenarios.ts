@@ -33,13 +33,13 @@ function subject(name: string, text: () => string): Subject {
     unit: 'events',
     async round(ms) {
       const scenario = scenarioOf(text(), name);
-      const timescalesCache = new WeakMap();
+      const calibrationCache = new WeakMap();
       const pump = await makePump();
       const startMs = processorMs();
       let [count, virtualUs] = [0, 0];
       do {
         seed += 1;
-        const outcome = await simulate(scenario, String(seed), catalogue, pump, { timescalesCache });
+        const outcome = await simulate(scenario, String(seed), catalogue, pump, { calibrationCache });
         count += outcome.events;
         virtualUs += outcome.virtualUs;
       } while (processorMs() - startMs < ms);

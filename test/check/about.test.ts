@@ -39,7 +39,7 @@ const others = [
   'needlessMove',
   'perMachine',
   'quorumSizesProblem',
-  'defineCoveragePoint',
+  'defineSometimes',
   'vectorClockProblem',
   'wordsOf',
 ];

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { defineCoveragePoint, type Observation } from '../../sim/check/index.ts';
+import { defineSometimes, type Observation } from '../../sim/check/index.ts';
 
 type Shown = Partial<Observation> & { readonly value?: number };
 
@@ -13,8 +13,8 @@ const shown = ({ value, ...more }: Shown, seq: number): Observation => ({
   ...more,
 });
 
-test('a coverage point remains true, but only in its own run', () => {
-  const invariant = defineCoveragePoint('busy', 'A host is busy.', ({ state }) => state === 'busy');
+test('a sometimes assertion remains true, but only in its own run', () => {
+  const invariant = defineSometimes('busy', 'A host is busy.', ({ state }) => state === 'busy');
   const watcher = invariant.start();
   const states = ['idle', 'busy', 'idle'];
   expect(states.map((state, seq) => watcher.observe(shown({ state }, seq)))).toEqual([false, true, true]);

@@ -378,7 +378,7 @@ describe('a wrong clock', () => {
     ['the rival runs slow', late, of('w2', 0, Infinity, drift(-20))],
     ['the rival stands still', late, of('w2', 5000, Infinity, frozen)],
     ['the timers of the rival fired early long ago', late, of('w2', 5000, Infinity, skip)],
-  ])('is no excuse if %s', (_, ms, clock) => {
+  ])('is no exemption if %s', (_, ms, clock) => {
     expect(judgedAt(ms, clock)).toBe('two holders');
   });
 

@@ -1,8 +1,8 @@
 import { expect, expectTypeOf, test } from 'vitest';
 import {
   atTheEnd,
-  defineCoveragePoint,
   defineInvariant,
+  defineSometimes,
   either,
   exposing,
   type Observation,
@@ -52,8 +52,8 @@ test('an invariant with a selector sees only the selected machines, and judges n
   expect([shown(0), { inside: 9 }].map((state) => invariant.reads?.(state))).toEqual([true, false]);
 });
 
-test('a coverage point with a selector ignores other machines', () => {
-  const full = defineCoveragePoint('full', '', door, ({ state }) => state.inside === 5);
+test('a sometimes assertion with a selector ignores other machines', () => {
+  const full = defineSometimes('full', '', door, ({ state }) => state.inside === 5);
   expect(cameIn(full, ['c1', { inside: 5 }], ['d1', 'down'])).toBe(false);
   expect(cameIn(full, ['d1', shown(5)])).toBe(true);
 });
@@ -75,8 +75,8 @@ test('naming or reading a field that is not exposed does not compile', () => {
   // @ts-expect-error: a door has no seats
   exposing<Door>('seats');
   // @ts-expect-error: a door has no seats
-  defineCoveragePoint('full', '', door, ({ state }) => state.seats === 0);
-  defineCoveragePoint<Door>('full', '', ({ state }) => {
+  defineSometimes('full', '', door, ({ state }) => state.seats === 0);
+  defineSometimes<Door>('full', '', ({ state }) => {
     expectTypeOf(state).toEqualTypeOf<Door | undefined>();
     return false;
   });

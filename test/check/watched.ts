@@ -1,10 +1,10 @@
 /** Invariants about exposed states, for tests: hosts show one state after another. */
 import type { OptionValues } from '../../protocols/options.ts';
 import type {
-  CoveragePoint,
   FinalInvariant,
   Invariant,
   Observation,
+  SometimesAssertion,
   Verdict,
   Violation,
 } from '../../sim/check/index.ts';
@@ -50,8 +50,8 @@ export function endOf(invariant: FinalInvariant, ...shown: readonly Shown[]): re
   return first === undefined ? verdict.verdict : (first.about.hosts ?? []);
 }
 
-/** Whether a coverage point came true. */
-export function cameIn(invariant: CoveragePoint, ...shown: readonly Shown[]): boolean {
+/** Whether a sometimes assertion came true. */
+export function cameIn(invariant: SometimesAssertion, ...shown: readonly Shown[]): boolean {
   const watcher = invariant.start();
   return [...observations(shown)].map((observation) => watcher.observe(observation)).includes(true);
 }
@@ -74,8 +74,8 @@ export function finallyNamed(
   return { ...check, start: () => check.start(options) };
 }
 
-export function sometimesNamed(checks: readonly Check[], name: string): CoveragePoint {
+export function sometimesNamed(checks: readonly Check[], name: string): SometimesAssertion {
   const check = checks.find((candidate) => candidate.name === name);
-  if (check?.kind !== 'sometimes') throw new Error(`there is no coverage point "${name}"`);
+  if (check?.kind !== 'sometimes') throw new Error(`there is no sometimes assertion "${name}"`);
   return { ...check, start: () => check.start({}) };
 }

@@ -211,7 +211,7 @@ describe('the life of a bug', slow, () => {
     expect(await signal('run', 'store.yaml', '--seed', '2')).toBe(green);
     expect(await signal('replay', failure)).toBe(red);
     expect(await signal('run', kept)).toBe(red);
-    rmSync(join(folder, 'skerry-baseline.yaml'));
+    rmSync(join(folder, 'skerry-accepted.yaml'));
   });
 });
 

@@ -47,10 +47,10 @@ async function expectLaw(
   { scenario, catalogue }: Pick<Loaded, 'scenario' | 'catalogue'>,
   seeds: readonly string[],
 ) {
-  const timescalesCache = new WeakMap();
+  const calibrationCache = new WeakMap();
   let operations = 0;
   for (const seed of new Set([...seeds, ...(isRelease ? seedsOfStrategies(scenario).slice(1) : [])])) {
-    const run = (given: Scenario) => runGuarded(given, seed, catalogue, { record: 'full', timescalesCache });
+    const run = (given: Scenario) => runGuarded(given, seed, catalogue, { record: 'full', calibrationCache });
     const original = await run(scenario);
     // A fault without an effect makes the run inconclusive, but is only mentioned in its plan.
     if (scenario.nemesis === undefined && original.reasons.some(({ type }) => type === 'idle-fault'))

@@ -23,7 +23,7 @@ export const shortened = (scenario: Scenario): Scenario => ({
   durationUs: 3_000_000,
 });
 
-const timescalesCache = new WeakMap();
+const calibrationCache = new WeakMap();
 
 /** Runs a scenario in this thread. */
 export async function outcomeOf(
@@ -33,7 +33,7 @@ export async function outcomeOf(
 ): Promise<Outcome> {
   const { way, ...rest } = options;
   return simulate(scenario, seed, catalogue, await makePump(way === undefined ? {} : { way }), {
-    timescalesCache,
+    calibrationCache,
     ...rest,
   });
 }

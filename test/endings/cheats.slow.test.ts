@@ -67,7 +67,7 @@ async function verdictOf(loaded: Loaded, cheating: Cheating | undefined, count =
   const watch = ({ world }: Run) => {
     cheater = cheating && new Cheater(cheating, () => world.serverMachines.some(({ boots }) => boots > 1));
   };
-  const options = { watch, timescalesCache: new WeakMap(), endingsCache: new WeakMap() };
+  const options = { watch, calibrationCache: new WeakMap(), endingsCache: new WeakMap() };
   const outcomes: Outcome[] = [];
   for (const seed of seedsBetween(1, count, scenario)) {
     const outcome = await simulate(

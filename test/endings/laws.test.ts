@@ -3,12 +3,12 @@ import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { isWarning } from '../../sim/check/verdict.ts';
 import {
-  Ledger,
-  type LedgerEntry,
+  CheckResults,
   type Policy,
+  type ResultEntry,
   type RunVerdict,
   verdictOf,
-} from '../../sim/engine/verdict/ledger.ts';
+} from '../../sim/engine/verdict/results.ts';
 import { untilNothingIsPending } from '../../sim/engine/verdict/waiting.ts';
 import { entries } from './entries.ts';
 import { judgeProgress, operation, second } from './histories.ts';
@@ -20,19 +20,23 @@ const badnessOf = ({ verdict, violations }: RunVerdict, { warnings }: Policy = {
     ? 2
     : Number(verdict === 'inconclusive');
 
-const anyEntry = fc.constantFrom<LedgerEntry>(...Object.values(entries));
+const anyEntry = fc.constantFrom<ResultEntry>(...Object.values(entries));
 const anyPolicy = fc.record({
   warnings: fc.constantFrom('pass', 'fail'),
   regression: fc.constantFrom(undefined, '0'),
 });
 
 /** @param checks the entries of each check, stage by stage */
-function badnessOfChecks(checks: readonly (readonly LedgerEntry[])[], policy: Policy): number {
-  const ledger = new Ledger();
+function badnessOfChecks(checks: readonly (readonly ResultEntry[])[], policy: Policy): number {
+  const checkResults = new CheckResults();
   for (const [name, stages] of checks.entries())
-    for (const entry of stages) ledger.record(String(name), entry);
+    for (const entry of stages) checkResults.record(String(name), entry);
   return badnessOf(
-    verdictOf(new Map(checks.map((_, name) => [String(name), ledger.entryOf(String(name))])), [], policy),
+    verdictOf(
+      new Map(checks.map((_, name) => [String(name), checkResults.entryOf(String(name))])),
+      [],
+      policy,
+    ),
     policy,
   );
 }
@@ -40,11 +44,11 @@ function badnessOfChecks(checks: readonly (readonly LedgerEntry[])[], policy: Po
 const anyChecks = fc.array(fc.array(anyEntry, { maxLength: 2 }), { maxLength: 3 });
 
 /** A check that holds from some time on. */
-const anyWait = fc.record({ holdsUs: fc.nat(100), patienceUs: fc.nat(100) });
+const anyWait = fc.record({ holdsUs: fc.nat(100), timeoutUs: fc.nat(100) });
 
 /** The results of such checks in a stage whose planned end is at 20, and that may end from `earliestUs` on. */
 function resultsAfterWaiting(
-  checks: readonly { holdsUs: number; patienceUs: number }[],
+  checks: readonly { holdsUs: number; timeoutUs: number }[],
   stepUs: number,
   earliestUs: number,
 ): string[] {
@@ -55,10 +59,10 @@ function resultsAfterWaiting(
     isBusy: () => nowUs < earliestUs,
     advance: (usMax: number) => Math.min(usMax, stepUs),
   };
-  const due = checks.map(({ holdsUs, patienceUs }, at) => ({
-    patienceUs,
+  const due = checks.map(({ holdsUs, timeoutUs }, at) => ({
+    timeoutUs,
     look: () => (nowUs >= holdsUs ? entries.held : { ...entries.error, isPending: true }),
-    conclude({ result }: LedgerEntry) {
+    conclude({ result }: ResultEntry) {
       expect(results[at], 'a check is concluded once').toBeUndefined();
       results[at] = result.is;
     },
@@ -126,8 +130,8 @@ describe('adding a check never improves a verdict', () => {
         fc.integer({ min: 1, max: 50 }),
         fc.nat(20),
         (checks, stepUs, earliestUs) => {
-          const expected = checks.map(({ holdsUs, patienceUs }) =>
-            holdsUs <= 20 + patienceUs ? 'held' : 'violated',
+          const expected = checks.map(({ holdsUs, timeoutUs }) =>
+            holdsUs <= 20 + timeoutUs ? 'held' : 'violated',
           );
           expect(resultsAfterWaiting(checks, stepUs, earliestUs)).toEqual(expected);
         },
@@ -144,7 +148,7 @@ describe('adding a check never improves a verdict', () => {
 
 describe('adding a warning never improves a verdict', () => {
   test('in a ledger, even if the check that warns has given up or failed before', () => {
-    const decided = fc.constantFrom<LedgerEntry>(entries.held, entries.gaveUp, entries.error);
+    const decided = fc.constantFrom<ResultEntry>(entries.held, entries.gaveUp, entries.error);
     fc.assert(
       fc.property(anyChecks, decided, anyPolicy, (checks, first, policy) => {
         const before = badnessOfChecks([[first], ...checks], policy);

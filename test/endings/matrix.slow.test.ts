@@ -187,7 +187,7 @@ describe.each(['protocol', 'functions', 'HTTP'] as const)(
 
       test('is excused if the workload says that locks do not expire', async () => {
         const { progress } = await expectPass(orphaned('healthy', { expires: false }, attempts));
-        expect(progress).toEqual({ is: 'excused', by: 'crashed holder' });
+        expect(progress).toEqual({ is: 'exempt', by: 'crashed holder' });
       });
 
       test('is not excused for being stuck on another key', async () => {

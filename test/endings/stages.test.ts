@@ -313,7 +313,7 @@ describe('once the probes have succeeded', () => {
 
 test.each([
   ['recoverable', 'log', 'violated'],
-  ['any', 'log', 'excused'],
+  ['any', 'log', 'exempt'],
   ['any', false, 'violated'],
 ] as const)(
   'a disk fault only excuses a stall if any damage is allowed, and it has had an effect: %s, %s',
@@ -438,10 +438,10 @@ describe('while the wall clock is behind', () => {
   const file = { faults: [stepBack], checks: ['ticket-expires', 'linearizable', 'progress'] };
 
   test('a late expiry is excused, and skips no stage', async () => {
-    expect(resultsOf(await runOf(healthy, file))).toEqual(['excused', 'held', 'held']);
+    expect(resultsOf(await runOf(healthy, file))).toEqual(['exempt', 'held', 'held']);
     const losing: Ailment = ({ f, isClockBehind }) => f === 'put' && isClockBehind && 'forget';
     const outcome = await runOf(losing, { ...file, readBack: 'restart' });
-    expect(resultsOf(outcome)).toEqual(['excused', 'violated', 'held']);
+    expect(resultsOf(outcome)).toEqual(['exempt', 'violated', 'held']);
     expect(outcome.violations[0]!.cause!.severity).toBe('data');
   });
 
@@ -463,7 +463,7 @@ describe('while the wall clock is behind', () => {
     [
       'returns with the right time',
       ({ f, isClockBehind }) => f === 'get' && isClockBehind && 'forget',
-      'excused',
+      'exempt',
     ],
     ['is lost', ({ f, upMs }) => f === 'get' && upMs > 500 && 'forget', 'violated'],
   ])('data that %s', async (_, ailment, result) => {
@@ -518,10 +518,10 @@ test.each<[object, string]>([
 });
 
 test.each<[object, string]>([
-  [{ obligation: { class: 'live', due: ['reads'] } }, 'unknown class'],
-  [{ obligation: { class: 'liveness', due: [] } }, 'never due'],
-  [{ obligation: { class: 'liveness', due: ['read'] } }, 'unknown stage'],
-  [{ obligation: { class: 'liveness', due: ['reads'], patienceMs: Infinity } }, 'finite'],
+  [{ timing: { class: 'live', due: ['reads'] } }, 'unknown class'],
+  [{ timing: { class: 'liveness', due: [] } }, 'never due'],
+  [{ timing: { class: 'liveness', due: ['read'] } }, 'unknown stage'],
+  [{ timing: { class: 'liveness', due: ['reads'], timeoutMs: Infinity } }, 'finite'],
 ])('a check with %j is rejected', (more, words) => {
   expect(() =>
     createCatalogue({ checks: [{ name: 'own', about: '', kind: 'history', judge() {}, ...more } as never] }),

@@ -24,7 +24,7 @@ import {
   type Workload,
 } from '../../sim/engine/index.ts';
 import { workloadDriver } from '../../sim/engine/run/drivers/workload.ts';
-import { inTime, type Stage } from '../../sim/engine/scenario/catalogue/obligation.ts';
+import { inTime, type Stage } from '../../sim/engine/scenario/catalogue/check-timing.ts';
 import { makePump } from '../../sim/sandbox/guards/pump.ts';
 
 type Wire = {
@@ -107,11 +107,11 @@ function protocolOf(ailment: Ailment): Protocol {
 const tickets = select(exposing<{ tickets: string[] }>('tickets'), (state) => state.tickets);
 const odd = { message: 'that is odd', about: {}, cause: { name: 'odd', severity: 'warning' } } as const;
 
-const fromTenSeconds = (name: string, stage: Stage, patienceMs: number): Check => ({
+const fromTenSeconds = (name: string, stage: Stage, timeoutMs: number): Check => ({
   name,
   about: '',
   kind: 'history',
-  obligation: { class: 'liveness', due: [stage], patienceMs },
+  timing: { class: 'liveness', due: [stage], timeoutMs },
   judge: ({ faultTimeline }) =>
     faultTimeline.endUs! > 10_000_000 ? passed : failed({ check: name, message: 'not yet', about: {} }),
 });
@@ -143,7 +143,7 @@ const ownChecks: Check[] = [
   }),
   {
     ...pendingAtMost('ticket-in-time', '', 'ticket', { withinUs: 2_000_000 }, tickets),
-    obligation: { ...inTime({ within: 2000 }), boundOption: undefined },
+    timing: { ...inTime({ within: 2000 }), boundOption: undefined },
   },
   { name: 'cannot-tell', about: '', kind: 'history', judge: () => inconclusive('too little') },
   { name: 'warns-in-the-end', about: '', kind: 'eventually', judge: () => failed({ check: '', ...odd }) },

@@ -29,7 +29,7 @@ const exemptFiles = [
 const exemptDeclarations = [
   ...['usualHeader', 'prose', 'staticFile', 'programFile', 'plainText', 'byType', 'scalars'],
   ...[
-    'typeProbe',
+    'typeTest',
     'listMethod',
     'toolPatterns',
     'validatorOptions',

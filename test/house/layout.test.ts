@@ -32,7 +32,7 @@ test('the engine and the checkers compile with nothing but the interface of prot
     'protocols/clients.ts',
     'protocols/host.ts',
     'protocols/options.ts',
-    'protocols/promises.ts',
+    'protocols/guarantees.ts',
     'protocols/protocol.ts',
   ]);
 });

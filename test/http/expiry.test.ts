@@ -29,7 +29,7 @@ async function afterControl(status: number) {
   await gets(25, 200);
   await gets(25.1, status);
   await gets(45, status);
-  expect([state.session, expiry.doubt]).toMatchObject([
+  expect([state.session, expiry.diagnosis]).toMatchObject([
     0,
     { untilUs: 46_000_000, reason: expect.any(String) },
   ]);
@@ -42,14 +42,18 @@ test.each([401, 403])('%i means an expiry if a new session also gets it at that 
   const { state, expiry, gets } = await afterControl(status);
   await gets(47, 200, 'page');
   await gets(48, status);
-  expect([state.session, expiry.doubt.reason, expiry.doubt.finding]).toEqual([3, undefined, undefined]);
+  expect([state.session, expiry.diagnosis.reason, expiry.diagnosis.finding]).toEqual([
+    3,
+    undefined,
+    undefined,
+  ]);
 });
 
 test('a session was lost if a new one outlasts it, and the client goes back to it for good', async () => {
   const { state, expiry, gets } = await afterControl(401);
   await gets(47, 200);
   await gets(60, 401);
-  expect([state.session, expiry.doubt.reason, expiry.doubt.finding]).toEqual([
+  expect([state.session, expiry.diagnosis.reason, expiry.diagnosis.finding]).toEqual([
     0,
     undefined,
     expect.any(String),
@@ -60,7 +64,7 @@ test('nothing is in doubt once a refused session turns out to work', async () =>
   const { expiry, gets } = await afterControl(401);
   for (const seconds of [47, 48]) await gets(seconds, 200);
   await gets(50, 401);
-  expect(expiry.doubt).toEqual({ untilUs: 46_000_000 });
+  expect(expiry.diagnosis).toEqual({ untilUs: 46_000_000 });
 });
 
 test('a 403 leaves no doubt if the login cannot be repeated, but other requests still work', async () => {
@@ -70,13 +74,13 @@ test('a 403 leaves no doubt if the login cannot be repeated, but other requests 
   await gets(20, 403);
   await gets(21, 200, 'page');
   await gets(22, 403);
-  expect(expiry.doubt.reason).toBeUndefined();
+  expect(expiry.diagnosis.reason).toBeUndefined();
 });
 
 test('credentials that say that they have expired leave no doubt', async () => {
   const { state, expiry, gets } = client(() => true);
   await gets(20, 302);
-  expect([state.session, expiry.doubt.reason]).toEqual([1, undefined]);
+  expect([state.session, expiry.diagnosis.reason]).toEqual([1, undefined]);
 });
 
 test('a refusal after a logout is no expiry', async () => {
@@ -92,7 +96,7 @@ test('nor is a 403 that a new session gets as well', async () => {
   const { state, expiry, gets } = client();
   for (const seconds of [1, 2]) await gets(seconds, 200);
   for (const seconds of [20, 20.1, 30]) await gets(seconds, 403);
-  expect([state.logins, expiry.doubt.reason]).toEqual([1, undefined]);
+  expect([state.logins, expiry.diagnosis.reason]).toEqual([1, undefined]);
 });
 
 test.each([
@@ -104,6 +108,6 @@ test.each([
     const { state, expiry, gets } = client(() => hasExpired);
     state.failure = 'POST /users got 409';
     await gets(20, 401);
-    expect(expiry.doubt.reason).toEqual(reason);
+    expect(expiry.diagnosis.reason).toEqual(reason);
   },
 );

@@ -148,7 +148,7 @@ describe('in a simulation', { timeout: 60_000 }, () => {
     expect(printed.flat()).toEqual(['bad.js,data,main.js,tmp']);
     expect(outcome).toMatchObject({
       verdict: 'passed',
-      absences: [
+      missingFeatures: [
         { kind: 'step', name: 'tsc' },
         { kind: 'process', name: '/bad.js' },
       ],

@@ -57,7 +57,7 @@ export interface Plan {
 export interface Result {
   readonly verdict: Verdict;
   readonly history: ReturnType<typeof historyOf>;
-  /** The coverage points that were satisfied. */
+  /** The sometimes assertions that were satisfied. */
   readonly came: readonly string[];
 }
 

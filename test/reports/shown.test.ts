@@ -47,13 +47,13 @@ test('a check comes with the seeds in which it did not hold', () => {
   expect(
     checked(
       { lease: held },
-      { lease: { is: 'excused', by: 'lost lease' } },
+      { lease: { is: 'exempt', by: 'lost lease' } },
       { lease: { is: 'undecided', why: { type: 'check', check: 'lease', text: '' } } },
     ),
   ).toBe('lease (600 operations, excused by a lost lease in 1 seed, undecided in 1 seed)');
 });
 
-test('a coverage point that was never true does not count as checked', () => {
+test('a sometimes assertion that was never true does not count as checked', () => {
   const checks = { fencing: held, 'lock-passed-on': idle };
   expect(lineOf('checked', '', [{ checks }], { 'lock-passed-on': 0 })).toBe('fencing (600 operations)');
 });

@@ -1,6 +1,6 @@
 /** What a pass advises if it has tried little. */
 import { describe, expect, test } from 'vitest';
-import { notPromisedLines } from '../../reports/words/promises.ts';
+import { notGuaranteedLines } from '../../reports/words/guarantees.ts';
 import { singleFaultsText } from '../../reports/words/single-faults.ts';
 import { fixedTimesLines } from '../../reports/words/treatment.ts';
 import type { Outcome, Sweep } from '../../sim/engine/index.ts';
@@ -12,7 +12,7 @@ const linesFor = (...lines: string[]) => fixedTimesLines({ scenario: scenarioOf(
 
 test('a pass with only timed faults says that one moment was tried, and how to try others', () => {
   expect(linesFor('faults: [{ at: 1s, kill: one }]')).toEqual([
-    'one moment tried: the fault struck at the same time in every seed, and may do harm at another. Remove "at" to let each seed aim it',
+    'one moment tried: the fault hit at the same time in every seed, and may do harm at another. Remove "at" to let each seed aim it',
   ]);
 });
 
@@ -24,9 +24,9 @@ test.each([
 ])('a pass with %j does not', (lines) => expect(linesFor(...lines)).toEqual([]));
 
 test('a pass does not advise a check that it has just run', () => {
-  const notPromised = { durability: 'checks: [writes-kept]', linearizability: 'checks: [linearizable]' };
+  const notGuaranteed = { durability: 'checks: [writes-kept]', linearizability: 'checks: [linearizable]' };
   const checks = checkTotalsOf([outcome(0, { checks: { 'writes-kept': { is: 'no-subject' } } })]);
-  expect(notPromisedLines({ notPromised, checks })).toEqual([
+  expect(notGuaranteedLines({ notGuaranteed, checks })).toEqual([
     'not promised: durability, although these runs showed no violation',
     'not promised: linearizability; a full sweep with checks: [linearizable] shows why',
   ]);

@@ -1,7 +1,7 @@
 /** The checks of the final reads, on made-up histories. */
 import { describe, expect, test } from 'vitest';
 import { freshAtRest } from '../../scenarios/general/outdated.ts';
-import { allOrNothing } from '../../scenarios/general/promises.ts';
+import { allOrNothing } from '../../scenarios/general/promises-kept.ts';
 import { book } from '../../scenarios/transactions/booking-workload.ts';
 import { transfer } from '../../scenarios/transactions/transfer-workload.ts';
 import type { Check, FinishedRun, Operation } from '../../sim/engine/index.ts';

@@ -70,7 +70,13 @@ describe('fresh-as-promised', () => {
     const read = check.facts!.reader.start();
     const turns = promisesMs.map((staleMs) =>
       read(
-        [{ kind: cacheContract.facts.promises, fact: { type: 'promises', staleMs } as CacheFact, mount: '' }],
+        [
+          {
+            kind: cacheContract.facts.guarantees,
+            fact: { type: 'guarantees', staleMs } as CacheFact,
+            mount: '',
+          },
+        ],
         {} as never,
       ),
     );

@@ -12,7 +12,7 @@ test.each<[string, () => unknown]>([
     },
   ],
   [
-    'promises',
+    'guarantees',
     async () => {
       for (;;) await null;
     },

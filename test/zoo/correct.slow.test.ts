@@ -19,7 +19,7 @@ describe.each(correct.map((loaded) => [loaded.name, loaded] as const))('%s', (_,
     const alarms = outcomes.filter((outcome) => outcome.verdict === 'failed');
     expect(alarms.map(({ seed, violations }) => `seed ${seed}: ${violations[0]?.message}`)).toEqual([]);
     expect({ verdict, reasons }).toEqual({ verdict: 'passed', reasons: [] });
-    // Short runs are small on purpose. Their verdict already requires `atLeast` and every coverage point.
+    // Short runs are small on purpose. Their verdict already requires `atLeast` and every sometimes assertion.
     if (isOpen(loaded.scenario, 'duration')) return;
     expect(medians.operations).toBeGreaterThanOrEqual(100);
     if (loaded.name !== withManyKeys) expect(medians.overlapping).toBeGreaterThanOrEqual(0.3);

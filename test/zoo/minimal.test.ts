@@ -76,7 +76,7 @@ test('what a scenario says overrides what its protocol assumes', () => {
 
 test('no seed draws a duration beyond the time at which the clients stop', () => {
   const scenario = minimal('transactions/order-2pc');
-  const timescales = {
+  const calibration = {
     timersUs: [],
     callTimeoutsUs: [3_000_000],
     leasesUs: [],
@@ -87,7 +87,7 @@ test('no seed draws a duration beyond the time at which the clients stop', () =>
     isReliable: true,
   };
   const durations = Array.from({ length: 50 }, (_, seed) =>
-    drawSettings(scenario, new Choices(String(seed)), { catalogue, timescales, contention: [0, 1] }),
+    drawSettings(scenario, new Choices(String(seed)), { catalogue, calibration, contention: [0, 1] }),
   ).flatMap((settings) => settings.flatMap(({ changes }) => changes.durationUs ?? []));
   expect(new Set(durations)).toEqual(new Set([scenario.durationUs]));
 });

@@ -4,7 +4,7 @@ import { parse } from 'yaml';
 import type { JsonReport } from '../../reports/formats/json.ts';
 import { catalogue } from '../../scenarios/catalogue.ts';
 import type { Protocol } from '../../sim/engine/index.ts';
-import { byDefault, promisesOf } from '../../sim/engine/scenario/promises.ts';
+import { byDefault, guaranteesOf } from '../../sim/engine/scenario/guarantees.ts';
 import { effortDefault } from '../../sim/engine/search/effort.ts';
 import { skerryIn, workplace } from '../cli/skerry.ts';
 import { isRelease } from '../release.ts';
@@ -62,7 +62,7 @@ test('a pass says what the protocol does not promise', async () => {
 test.each([
   ['raft', false],
   ['replication/leaderless', true],
-])('a pass of %s says that there was no leader to strike: %s', async (protocol, isSaid) => {
+])('a pass of %s says that there was no leader to hit: %s', async (protocol, isSaid) => {
   const scenario = `{ protocol: ${protocol}, duration: 2s, faults: [{ at: 1s, for: 500ms, pause: leader }] }`;
   expect((await textOf(scenario, '--seeds', '1')).includes('no leader: in 1 seed')).toBe(isSaid);
 });
@@ -127,7 +127,7 @@ export const protocol = { name: 'store', about: '', options: {}, roles: { node: 
 if (isRelease)
   describe('with the default effort', () => {
     const limitations = correct.flatMap((protocol) =>
-      Object.values(promisesOf(byDefault(protocol)).notPromised!).map(
+      Object.values(guaranteesOf(byDefault(protocol)).notGuaranteed!).map(
         (line) => [protocol.name, line] as const,
       ),
     );

@@ -19,12 +19,12 @@ export async function failingRun(
   isWanted: (outcome: Outcome) => boolean = () => true,
 ): Promise<Outcome> {
   const seeds = seedsToFailure(scenario);
-  const timescalesCache = new WeakMap();
+  const calibrationCache = new WeakMap();
   for (const seed of seeds) {
     const isPinned = scenario.seeds.includes(seed);
-    if (!isPinned && (await runGuarded(scenario, seed, catalogue, { timescalesCache })).verdict !== 'failed')
+    if (!isPinned && (await runGuarded(scenario, seed, catalogue, { calibrationCache })).verdict !== 'failed')
       continue;
-    const outcome = await runGuarded(scenario, seed, catalogue, { record: 'full', timescalesCache });
+    const outcome = await runGuarded(scenario, seed, catalogue, { record: 'full', calibrationCache });
     if (outcome.verdict === 'failed' && isWanted(outcome)) return outcome;
   }
   throw new Error(`the bug of ${name} was not found within ${seeds.length} seeds`);

@@ -20,6 +20,6 @@ test(`over ${seeds} seeds nothing is lost, and a healed majority makes progress`
   const alarms = outcomes.filter((outcome) => outcome.verdict === 'failed');
   expect(alarms.map(({ seed, violations }) => `seed ${seed}: ${violations[0]?.message}`)).toEqual([]);
   expect({ verdict, reasons }).toEqual({ verdict: 'passed', reasons: [] });
-  const struck = new Set(outcomes.flatMap(({ faults }) => Object.keys(faults)));
-  expect([...struck].sort(), 'every kind took effect in some seed').toEqual(tolerated.toSorted());
+  const injected = new Set(outcomes.flatMap(({ faults }) => Object.keys(faults)));
+  expect([...injected].sort(), 'every kind took effect in some seed').toEqual(tolerated.toSorted());
 });

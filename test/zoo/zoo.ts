@@ -55,7 +55,7 @@ export async function sweepOver(loaded: Loaded, seeds: readonly string[]): Promi
   if (isLong || seeds.length > fewSeeds) return sweep(loaded, { seeds, pool });
   const pump = await makePump({});
   const outcomes: Outcome[] = [];
-  const options = { timescalesCache: new WeakMap() };
+  const options = { calibrationCache: new WeakMap() };
   for (const seed of seeds)
     outcomes.push(await simulate(loaded.scenario, seed, loaded.catalogue, pump, options));
   return judged(loaded, outcomes);

@@ -34,9 +34,9 @@ export function endStateSteps(
       event.type === 'statement' && event.stage === 'done' && byMoment.get(`${event.atUs} ${event.client}`);
     return step ? { event, role: step.role } : [];
   });
-  // SQLite statements take no simulated time, so many may share the moment of a fault. Only mark the last of them as struck.
+  // SQLite statements take no simulated time, so many may share the moment of a fault. Only mark the last of them as hit.
   for (const [at, statement] of statements.entries())
-    if (statement.role === 'struck' && statements[at + 1]?.event.atUs === statement.event.atUs)
+    if (statement.role === 'hit' && statements[at + 1]?.event.atUs === statement.event.atUs)
       statement.role = undefined;
   const middle = statements.findIndex(({ event }) => event.seq > (faults[0]?.seq ?? 0));
   const first = Math.min(

@@ -16,11 +16,11 @@ export function companionLines(project: ServiceProject, trial: TrialResult, pale
       ({ name, run }) => `${mark} ${name}: ${run}${ports[name] ? ` listens on port ${ports[name]}` : ''}`,
     ),
     ...project.omitted.map(
-      ({ name, reason }) => `${palette.doubt('?')} ${name} is left out, because ${reason}`,
+      ({ name, reason }) => `${palette.caution('?')} ${name} is left out, because ${reason}`,
     ),
     ...(idle.length > 0
       ? [
-          `${palette.doubt('?')} clients only call ${entry}, and no request has reached ${idle.join(', ')}`,
+          `${palette.caution('?')} clients only call ${entry}, and no request has reached ${idle.join(', ')}`,
           `  If a worker calls ${idle[0]} later, write nemesis: {} in the scenario, and skerry run will follow that work.`,
           `  To test another service, name a scenario after it: ${palette.command(`skerry init ${idle[0]}.yaml`)}`,
         ]

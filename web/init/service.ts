@@ -81,7 +81,7 @@ export async function initService(
       )
     ) {
       print('If the service creates its own tables, delete the "init" of its database.');
-      for (const line of shellScriptAdvice(databases)) print(`${palette.doubt('?')} ${line}`);
+      for (const line of shellScriptAdvice(databases)) print(`${palette.caution('?')} ${line}`);
     }
     throw badScenarios(learnt.problems);
   }
@@ -119,7 +119,7 @@ function explainEngines(embedded: readonly Database[], { print, palette }: Termi
   if (embedded.length === 0) return;
   for (const database of embedded) {
     const { message = 'SKERRY_ENGINE is set to embedded', hint } = obstacleTo(database) ?? {};
-    print(`${palette.doubt('?')} ${database.name} uses an embedded engine, because ${message}`);
+    print(`${palette.caution('?')} ${database.name} uses an embedded engine, because ${message}`);
     print(`  This engine ${engineLimit(database.service)}.`);
     if (hint !== undefined) print(`  For the real server, ${hint}. Then run skerry init again.`);
   }

@@ -3,7 +3,7 @@
 import { isFile, type Terminal, workerScript } from '../../plugin-api/commands.ts';
 import { asRequest, asWritten } from '../../plugin-api/engine.ts';
 import { guesses, isWrite, titleOf } from '../../plugin-api/node.ts';
-import { absenceLines, counted, type Palette, startUpLines } from '../../plugin-api/reports.ts';
+import { counted, missingFeatureLines, type Palette, startUpLines } from '../../plugin-api/reports.ts';
 import { unsentLines } from '../reports/covered.ts';
 import {
   budgetAdvice,
@@ -40,7 +40,7 @@ export function summaryOf(
 ): string[] {
   const { project, trial, coverage, notes, machines } = summary;
   const { knowledge, entry = Object.keys(machines).find((name) => machines[name]!.run)! } = trial;
-  const [good, doubt] = [palette.good('✓'), palette.doubt('?')];
+  const [good, caution] = [palette.good('✓'), palette.caution('?')];
   const cut = (line: string) => (line.length > columns ? `${line.slice(0, columns - 1)}…` : line);
   const trouble = startFailureOf(trial);
   const hasFailed = coverage.leftOut.some(({ kind }) => kind === 'error');
@@ -96,14 +96,14 @@ export function summaryOf(
     ...(trial.trouble?.cure
       ? [...cureLines(trial.trouble.cure).map((line) => palette.command(`    ${line}`)), '']
       : []),
-    ...notes.map((line) => (line.startsWith(' ') ? line : `${doubt} ${line}`)),
+    ...notes.map((line) => (line.startsWith(' ') ? line : `${caution} ${line}`)),
     ...(project
       ? []
       : [palette.faint('- The machines are those of your scenario. For a new draft, delete that section.')]),
     ...Object.entries(machines).flatMap(
       ([name, machine]) => databaseLine(name, machine, trial, palette) ?? [],
     ),
-    `${trouble ? doubt : good} ${entry}: ${machines[entry]!.run} ${trouble ?? `listens on port ${trial.port}`}`,
+    `${trouble ? caution : good} ${entry}: ${machines[entry]!.run} ${trouble ?? `listens on port ${trial.port}`}`,
     ...(project ? companionLines(project, trial, palette) : []),
     ...(trial.mocks ?? []).map((mock) => `${good} ${mockText(mock)}`),
     ...accountLines(knowledge?.signIn, requests).map((line) => `${good} ${line}`),
@@ -116,11 +116,11 @@ export function summaryOf(
       : []),
     ...missingHosts(trial.symptoms?.unreached ?? [], () => sourceText('.')).flatMap((missing) =>
       missingHostLines(missing, Object.keys(machines)).map((line, at) =>
-        at === 0 ? `${doubt} ${line}` : line,
+        at === 0 ? `${caution} ${line}` : line,
       ),
     ),
-    ...absenceLines([trial.outside ?? {}]).map((line) => palette.faint(cut(`- ${line}`))),
-    ...gaps.map((gap) => `${doubt} ${gap}`),
+    ...missingFeatureLines([trial.outside ?? {}]).map((line) => palette.faint(cut(`- ${line}`))),
+    ...gaps.map((gap) => `${caution} ${gap}`),
     ...(trouble && trial.health && trial.trouble?.cause.kind !== 'ssl' ? startUpLines([trial.health]) : []),
   ];
 }
@@ -212,7 +212,7 @@ export function routeLines(
   palette: Palette,
   cut: (line: string) => string,
 ): string[] {
-  const doubt = palette.doubt('?');
+  const caution = palette.caution('?');
   const duplicates = all.filter((route) => route.sameAs !== undefined && !accepted.includes(route));
   // Without any database, all data is in memory, and only a run can tell what changes it.
   const hasStore = [...requests.values()].some(({ changed }) => changed.length > 0);
@@ -223,7 +223,7 @@ export function routeLines(
   const routes = all.filter((route) => !duplicates.includes(route));
   if (routes.length === 0)
     return [
-      `${doubt} no routes were found: add an openapi.yaml, or list the requests under "workload" in your scenario`,
+      `${caution} no routes were found: add an openapi.yaml, or list the requests under "workload" in your scenario`,
     ];
   const [writes, workingWrites] = [routes, working].map((some) => some.filter(isWrite).length);
   const features = [...requests.values()].flatMap(({ route, feature }) =>
@@ -235,7 +235,7 @@ export function routeLines(
   const shown = Math.max(1, Math.floor(examplesMax / leftOut.length));
   const shares = `${working.length} of ${counted(routes.length, 'route')} and ${workingWrites} of ${counted(writes!, 'write')} work`;
   return [
-    `${workingWrites! > 0 ? palette.good('✓') : doubt} ${palette.strong(shares)} ${palette.faint(`(from ${new Intl.ListFormat('en-GB').format(origins) || 'your scenario'})`)}`,
+    `${workingWrites! > 0 ? palette.good('✓') : caution} ${palette.strong(shares)} ${palette.faint(`(from ${new Intl.ListFormat('en-GB').format(origins) || 'your scenario'})`)}`,
     ...(signIn?.addedRows ?? []).map(
       (row) => `${palette.good('✓')} ${lookupText(row)}, so a step under "${row.stage}" now inserts one`,
     ),
@@ -249,14 +249,14 @@ export function routeLines(
     ...(idle.length > 0
       ? [
           cut(
-            `${doubt} ${idle.length} of these writes changed no database or file right away: ${idle.map(({ id }) => id).join(', ')}`,
+            `${caution} ${idle.length} of these writes changed no database or file right away: ${idle.map(({ id }) => id).join(', ')}`,
           ),
         ]
       : []),
     ...(empty.length > 0
       ? [
           cut(
-            `${doubt} not counted, because only an empty body was accepted, which changed nothing: ${empty.join(', ')}`,
+            `${caution} not counted, because only an empty body was accepted, which changed nothing: ${empty.join(', ')}`,
           ),
         ]
       : []),
@@ -277,7 +277,7 @@ export function routeLines(
     ...(bugs.size > examplesMax
       ? [`${palette.bad('✗')} such bugs in ${counted(bugs.size - examplesMax, 'more route')}`]
       : []),
-    ...unsentLines(unsent).map((line) => `${doubt} ${line}`),
+    ...unsentLines(unsent).map((line) => `${caution} ${line}`),
     ...(duplicates.length > 0
       ? [
           palette.faint(
@@ -289,7 +289,7 @@ export function routeLines(
       .map((group) => ({ ...group, routes: group.routes.filter((route) => !duplicates.includes(route)) }))
       .filter(({ kind, routes: some }) => kind !== 'no-data' && some.length > 0)
       .flatMap(({ kind, reason, routes: some }) => [
-        `${doubt} ${some.length} left out because ${reason}${kind === 'time' ? `: ${budgetAdvice(requests.size)}` : some.length > shown ? ', such as' : ''}`,
+        `${caution} ${some.length} left out because ${reason}${kind === 'time' ? `: ${budgetAdvice(requests.size)}` : some.length > shown ? ', such as' : ''}`,
         ...some.slice(0, kind === 'time' ? 0 : shown).flatMap((route) => {
           const detail = obstacles.get(titleOf(route))?.detail;
           const row = setbacks.get(titleOf(route))?.missingRow;
@@ -314,7 +314,7 @@ function databaseLine(
   if (tables && !emptyDatabases.includes(name))
     return `${palette.good('✓')} ${line}, prepared by ${steps || 'the service itself'}`;
   if (tables === undefined) return `${palette.faint('-')} ${line}${steps && `, with ${steps}`}`;
-  return `${palette.doubt('?')} ${line} has no tables${steps && ` after ${steps}`}: put your migrations under "init"`;
+  return `${palette.caution('?')} ${line} has no tables${steps && ` after ${steps}`}: put your migrations under "init"`;
 }
 
 function startFailureOf({ port, unsupported, failure, isLate }: TrialResult): string | undefined {

@@ -4,12 +4,12 @@ import {
   answerOf,
   type Change,
   changedBy,
-  type Footprint,
   type Interruption,
   isSql,
   isThrottled,
   type Operation,
   type OperationTraits,
+  type ReadWriteSet,
   type Route,
   routeText,
 } from '../../plugin-api/engine.ts';
@@ -17,7 +17,7 @@ import {
 /** The result of one request in an experiment. */
 export interface Call extends OperationTraits {
   readonly operation: Operation;
-  readonly footprint: Footprint;
+  readonly readWriteSet: ReadWriteSet;
   /** Whether the request is not meant to change anything. */
   readonly isRead: boolean;
   /** Whether the request could not be sent, because an earlier response lacks what it refers to. */
@@ -33,7 +33,7 @@ export interface Call extends OperationTraits {
   ignores?(place: string): boolean;
   /** The machine that has answered it. */
   readonly servedBy?: string | undefined;
-  /** The fault that has struck it. */
+  /** The fault that has hit it. */
   readonly fault?: Interruption | undefined;
 }
 
@@ -44,7 +44,7 @@ export interface Observed {
   readonly probes: readonly Call[];
   readonly changes: readonly Change[];
   /** The accesses of workers and webhooks. */
-  readonly background: Footprint;
+  readonly background: ReadWriteSet;
   /** The calls that have led to the state. */
   readonly earlier: readonly Call[];
   /** When it has begun and ended, in virtual microseconds. */
@@ -61,13 +61,13 @@ export interface Observed {
 
 export const callsOf = ({ calls }: Observed): Call[] => calls.flatMap((call) => call ?? []);
 
-export const requestAccessesIn = (seen: Observed): Footprint =>
-  callsOf(seen).flatMap(({ footprint }) => footprint);
+export const requestAccessesIn = (seen: Observed): ReadWriteSet =>
+  callsOf(seen).flatMap(({ readWriteSet }) => readWriteSet);
 
 /** Counts the attempts to write to a table, key or file, by the requests under test and the reads that follow them. */
 export const writesTo = (place: string, seen: Observed): number =>
   [...callsOf(seen), ...seen.probes]
-    .flatMap(({ footprint }) => footprint)
+    .flatMap(({ readWriteSet }) => readWriteSet)
     .filter(({ writes }) => writes.includes(place)).length;
 
 /** Whether a request succeeded. If the workload does not classify its responses, an output of `false` means that a condition failed. */
@@ -100,8 +100,8 @@ export function sortedRoutes(routes: readonly Route[]): Route[] {
 }
 
 /** The accesses of a call, apart from those that only write to places which are left out of comparisons. */
-export const comparedAccessesOf = ({ footprint, ignores }: Call): Footprint =>
-  footprint.filter(({ writes }) => writes.length === 0 || !writes.every((place) => ignores?.(place)));
+export const comparedAccessesOf = ({ readWriteSet, ignores }: Call): ReadWriteSet =>
+  readWriteSet.filter(({ writes }) => writes.length === 0 || !writes.every((place) => ignores?.(place)));
 
 /**
  * Summarises a call as its status and what it changed, without values. Names of keys and files may be random, so only the kind of store is
@@ -121,7 +121,7 @@ export function behaviourOf(call: Call): string {
 export const outlineOf = (observation: Observed): string =>
   JSON.stringify([callsOf(observation).map(behaviourOf), observation.probes.map(statusOf)]);
 
-/** Whether a fault has struck a request, or it had to be sent again. */
+/** Whether a fault has hit a request, or it had to be sent again. */
 export const hasFault = (seen: Observed): boolean =>
   callsOf(seen).some(({ fault, wasRepeated }) => fault ?? wasRepeated);
 

@@ -60,7 +60,7 @@ export function totalOf(seed: string, worlds: readonly Outcome[], earlier: reado
     for (const [f, counts] of Object.entries(world.exercised?.kinds ?? {}))
       kinds[f] = sumOfCounts({ ...counts, afterFaults: 0, succeededAfterFaults: 0 }, kinds[f]);
   }
-  const absences = distinctBy(worlds.flatMap((world) => world.absences ?? []));
+  const missingFeatures = distinctBy(worlds.flatMap((world) => world.missingFeatures ?? []));
   const replicas = distinctBy(worlds.flatMap(({ exercised }) => exercised?.replicas ?? []));
   const received = distinctBy(
     [...earlier, ...worlds].flatMap(({ exercised }) => exercised?.received ?? []),
@@ -90,7 +90,7 @@ export function totalOf(seed: string, worlds: readonly Outcome[], earlier: reado
     operations: sumOf(worlds.map(({ operations }) => operations)),
     sometimes: Object.fromEntries(reached),
     exercised: { kinds, ...(replicas.length > 0 && { replicas }), ...(received.length > 0 && { received }) },
-    ...(absences.length > 0 && { absences }),
+    ...(missingFeatures.length > 0 && { missingFeatures }),
     ...(unhealthy && { unhealthy }),
   };
 }
@@ -99,13 +99,16 @@ export function totalOf(seed: string, worlds: readonly Outcome[], earlier: reado
 export function totalTally(all: readonly Partial<CoverageShare>[]): CoverageShare {
   const valuesFor = <Key extends keyof CoverageShare>(key: Key) =>
     all.flatMap((each) => (key in each ? [each[key] as CoverageShare[Key]] : []));
-  const struck = groupBy(valuesFor('struck').flatMap(Object.entries<readonly Interruption[]>), ([f]) => f);
+  const injected = groupBy(
+    valuesFor('injected').flatMap(Object.entries<readonly Interruption[]>),
+    ([f]) => f,
+  );
   return {
     collided: distinctBy(valuesFor('collided').flat()),
     collisions: valuesFor('collisions').reduce((sum, count) => sum + count, 0),
     faults: valuesFor('faults').reduce((sum, count) => sum + count, 0),
-    struck: Object.fromEntries(
-      [...struck].map(([f, entries]) => [f, distinctBy(entries.flatMap(([, faults]) => faults))]),
+    injected: Object.fromEntries(
+      [...injected].map(([f, entries]) => [f, distinctBy(entries.flatMap(([, faults]) => faults))]),
     ),
     compared: distinctBy(valuesFor('compared').flat()),
     caches: Object.assign({}, ...valuesFor('caches')),
@@ -117,5 +120,5 @@ export function totalTally(all: readonly Partial<CoverageShare>[]): CoverageShar
   };
 }
 
-export const countsOf = (omissions: readonly Omission[]): RaceResults['excused'] =>
+export const countsOf = (omissions: readonly Omission[]): RaceResults['exempt'] =>
   sumOf(omissions.map(({ reason }) => ({ [reason]: 1 })));

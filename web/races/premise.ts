@@ -122,7 +122,7 @@ export async function sendInTurn(
     if (isBurst) break;
   }
   const steps = calls.map((call, at) => {
-    const changes = dataIn(changedBy(call.footprint), lab.entries);
+    const changes = dataIn(changedBy(call.readWriteSet), lab.entries);
     const twin = calls[at - 1];
     const differs =
       twin?.operation.f === call.operation.f &&
@@ -150,14 +150,14 @@ export async function sendInTurn(
 
 /** Whether some of the calls begin a transaction, during which an embedded Postgres would serve no other. */
 export const areKeptApart = (
-  calls: readonly Pick<Call, 'footprint'>[],
+  calls: readonly Pick<Call, 'readWriteSet'>[],
   machines: WebScenario['machines'],
 ): boolean =>
   entriesOf(machines, 'service').some(
     ([, { service, engine }]) => service === 'postgres' && engine === 'embedded',
   ) &&
-  calls.some(({ footprint }) =>
-    footprint.some(({ store, syntax }) => store === 'postgres' && syntax?.command === 'begin'),
+  calls.some(({ readWriteSet }) =>
+    readWriteSet.some(({ store, syntax }) => store === 'postgres' && syntax?.command === 'begin'),
   );
 
 /** What an answer says apart from its numbers, ids and lists: `{ "booked": false }`, or `already done`. */

@@ -79,10 +79,10 @@ export class Preview {
     const waiting: ListedRequest[] = [];
     let waited = 0;
     for await (const [request, situation] of this.#learn()) {
-      const { footprint } = situation.call;
-      if (readsThenWrites(footprint)) {
+      const { readWriteSet } = situation.call;
+      if (readsThenWrites(readWriteSet)) {
         this.#promising.push(request);
-        if (hasStake(footprint) && !this.#preparesOthers(request)) yield* this.#twinsOf(request);
+        if (hasStake(readWriteSet) && !this.#preparesOthers(request)) yield* this.#twinsOf(request);
         else waiting.push(request);
       }
       if (waiting.length > 0 && ++waited % lookahead === 0) yield* this.#twinsOf(waiting.shift()!);
@@ -97,7 +97,7 @@ export class Preview {
     const known = distinctBy([...this.#promising, ...working], ({ signature }) => signature)
       .map((request) => {
         const first = this.#profiler.profiles.get(request.name)!.situations[0]!;
-        return { request, data: dataOf(first), promise: promiseOf(first.call.footprint) };
+        return { request, data: dataOf(first), promise: promiseOf(first.call.readWriteSet) };
       })
       .sort((left, right) => right.promise - left.promise);
     const met = new Set<string>();

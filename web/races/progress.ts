@@ -43,10 +43,10 @@ export function progressIn(outcomes: readonly Pick<Outcome, 'methodResults'>[]):
   if (all.length === 0) return undefined;
   const coverages = raceCoveragesOf(outcomes);
   const joined = (list: keyof SearchProgress) => distinctBy(all.flatMap((progress) => progress[list] ?? []));
-  const covered = coverages.flatMap(({ collided, bursts, struck }) => [
+  const covered = coverages.flatMap(({ collided, bursts, injected }) => [
     ...collided.map((pair) => pair.join(' × ')),
     ...Object.keys(bursts).map(burstsTitleOf),
-    ...Object.keys(struck).map(faultsTitleOf),
+    ...Object.keys(injected).map(faultsTitleOf),
   ]);
   const tried = distinctBy([...joined('tried'), ...covered]);
   const confirmed = outcomes.flatMap(({ methodResults }) => Object.keys(methodResults?.scripts ?? {}));

@@ -178,8 +178,8 @@ function withoutRemoteProbes(
   const written = [...seen.changes.map(({ place }) => place), ...writtenBy(requestAccessesIn(seen))];
   const isRemote = (probe: Call) =>
     !isUnserved(probe) &&
-    probe.footprint.length > 0 &&
-    probe.footprint.every(
+    probe.readWriteSet.length > 0 &&
+    probe.readWriteSet.every(
       (access) => isSql(access) && access.writes.length === 0 && !intersect(access.reads, written),
     );
   const count = Math.max(named.length, seen.probes.findLastIndex((probe) => !isRemote(probe)) + 1);

@@ -9,7 +9,7 @@ export interface RaceResults extends MethodResults {
   /** What was left out of the comparison with serial orders. */
   readonly notCompared?: readonly Omission[];
   /** For each reason in `notCompared`: how often a comparison has needed it. */
-  readonly excused?: Readonly<Partial<Record<Omission['reason'], number>>>;
+  readonly exempt?: Readonly<Partial<Record<Omission['reason'], number>>>;
   readonly undecidedSuspects?: readonly UndecidedSuspect[];
   /** Why a client seems to have taken part in the experiments without a valid session. */
   readonly lockOut?: string;
@@ -96,8 +96,8 @@ export interface CoverageShare {
   readonly collisions: number;
   /** The number of its experiments with a fault. */
   readonly faults: number;
-  /** Where those faults have struck, by the name of the request. */
-  readonly struck: Readonly<Record<string, readonly Interruption[]>>;
+  /** Where those faults have hit, by the name of the request. */
+  readonly injected: Readonly<Record<string, readonly Interruption[]>>;
   /** The entries of the programs whose replicas this part has compared after a write. */
   readonly compared: readonly string[];
   /**
@@ -126,8 +126,8 @@ export interface HiddenExperiments {
   readonly isBlocked: boolean;
 }
 
-/** The rows of the table in `judge/excuses.ts`. */
-export type ExcuseName =
+/** The rows of the table in `judge/exemptions.ts`. */
+export type ExemptionName =
   | 'ignored'
   | 'stale'
   | 'varying'
@@ -176,14 +176,14 @@ export type ExcuseName =
  * - `missed`: a step did not recur in the run that was meant to inject a fault into it.
  * - `other-state`: a regression test reached an end state that only a full search can judge.
  */
-export type RecoveryGap =
+export type RecoveryOmission =
   | 'texts'
   | ('unbroken' | 'unpaired' | 'loop-steps' | 'second-faults' | 'missed' | 'other-state');
 
 /** Something that was not tested or compared, so a passing result does not cover it. */
 export interface Omission {
   /**
-   * A row of the table in `judge/excuses.ts`, a `RecoveryGap`, or one of these gaps:
+   * A row of the table in `judge/exemptions.ts`, a `RecoveryOmission`, or one of these gaps:
    * - `unrelated`: a read has not gone to each replica after a write that does not seem to concern it.
    * - `unrecorded`: operations do not contain this part. The path is its name.
    * - `abandoned`: another check has ended one of a pair, so its other schedules were not tried.
@@ -195,8 +195,8 @@ export interface Omission {
    * - `unconfirmed`: an experiment went wrong during the search, but not from a fresh start.
    */
   readonly reason:
-    | ExcuseName
-    | RecoveryGap
+    | ExemptionName
+    | RecoveryOmission
     | 'unrelated'
     | 'unrecorded'
     | 'abandoned'

@@ -22,7 +22,7 @@ import { type Experiment, sequenceOf } from './experiment.ts';
 import { failureScenarioOf } from './failure-scenario.ts';
 import { ControlRuns } from './judge/control-runs.ts';
 import type { OtherRequests } from './judge/difference.ts';
-import { excusesOf, kindOf } from './kinds/index.ts';
+import { exemptionsOf, kindOf } from './kinds/index.ts';
 import type { AgendaItem, SearchContext } from './kinds/kind.ts';
 import { findsEndStates, openingOf } from './kinds/recovery.ts';
 import { allowedFor, allowedLike } from './kinds/schedules.ts';
@@ -159,7 +159,7 @@ export function testedSystem(
     consistency,
     ignore,
     stagingOf: kindOf,
-    excusesOf,
+    exemptionsOf,
     established: new Notes(),
     ...means,
   };
@@ -513,7 +513,7 @@ class RaceRun {
       : notComparedIn(this.#system, [...omissions, ...search.omissions]);
     const passed = withResults(total, {
       notCompared,
-      excused: countsOf(search.omissions),
+      exempt: countsOf(search.omissions),
       ...this.#endStates,
       ...(undecidedSuspects.length > 0 && { undecidedSuspects }),
     });

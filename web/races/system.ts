@@ -6,12 +6,12 @@ import type { Bench, BenchedSystem, BenchOptions } from './lab/bench.ts';
 import { EngineBench } from './lab/engine-bench.ts';
 import type { Notes } from './notes.ts';
 import type { Observed } from './observation.ts';
-import type { ExcuseName } from './results.ts';
+import type { ExemptionName } from './results.ts';
 import type { WebScenario } from './scenario.ts';
 
 export interface TestedSystem extends BenchedSystem {
-  /** The extra rules for tolerating differences that this kind of experiment opts in to; see `judge/excuses.ts`. */
-  excusesOf(experiment: Experiment): readonly ExcuseName[];
+  /** The extra rules for tolerating differences that this kind of experiment opts in to; see `judge/exemptions.ts`. */
+  exemptionsOf(experiment: Experiment): readonly ExemptionName[];
   /** Set if the scenario has invariants instead of `model: self`. Only recovery experiments are then run, and results are not compared. */
   readonly lacksModel?: boolean;
   /**

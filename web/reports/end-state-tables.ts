@@ -44,7 +44,7 @@ export function gridLines(
     Math.max(name.length, ...rows.flatMap(({ cells }) => cells[at]!.lines.map(({ length }) => length))),
   );
   const fits = widths.reduce((sum, width) => sum + width + gap.length, margin.length - gap.length) <= most;
-  const paints = { good: palette.good, open: palette.doubt, bad: palette.bad, unjudged: palette.faint };
+  const paints = { good: palette.good, open: palette.caution, bad: palette.bad, unjudged: palette.faint };
   const fold = (text: string) => wrapped(text, margin.length + 2, margin.length, most);
   const beside = ({ cells, standing }: EndStateRow) =>
     Array.from({ length: Math.max(...cells.map(({ lines }) => lines.length)) }, (_, line) =>

@@ -32,12 +32,12 @@ export const reportPlugin: ReportPlugin = {
   coveredLines,
   caveatLines(result, style) {
     const { verdict, outcomes } = result.sweep;
-    const { faint, doubt } = style.palette;
+    const { faint, caution } = style.palette;
     return [
       ...(verdict === 'failed'
         ? idleLines(outcomes).map((line) => indented(line, style, faint))
         : notCompared(result, style)),
-      ...unusedIgnoreLines(outcomes).map((line) => indented(line, style, doubt)),
+      ...unusedIgnoreLines(outcomes).map((line) => indented(line, style, caution)),
     ];
   },
   stoppedLines: progressLines,

@@ -155,7 +155,7 @@ export const roleNotes: Readonly<Record<string, string>> = {
   committed: 'makes this change permanent',
   failed: 'fails to make this change',
   'cached read': 'reads data that its replica then keeps',
-  struck: 'meets the fault here',
+  hit: 'meets the fault here',
   repeated: 'makes this change again',
   retried: 'keeps trying this',
   skips: 'tries again, finds what its first attempt has written, and does nothing more',

@@ -103,7 +103,7 @@ export function routeSummaries({ sweep }: Result): RouteSummary[] {
     const rivals = pairs.flatMap((pair) =>
       pair.flatMap((f, at) => (requests.includes(f) ? pair.toSpliced(at, 1).flatMap(routesOf) : [])),
     );
-    const faults = coverages.flatMap(({ struck }) => requests.flatMap((f) => struck[f] ?? []));
+    const faults = coverages.flatMap(({ injected }) => requests.flatMap((f) => injected[f] ?? []));
     return {
       title: nameOf(row),
       isWrite,

@@ -10,7 +10,7 @@ import {
   stepsOf,
 } from '../../plugin-api/engine.ts';
 import { sha256 } from '../../plugin-api/node.ts';
-import type { BaselineEntry } from '../../plugin-api/reports.ts';
+import type { AcceptedFinding } from '../../plugin-api/reports.ts';
 import type { Loaded } from '../../plugin-api/sweep.ts';
 import { isLimited } from '../races/sweep.ts';
 
@@ -34,7 +34,7 @@ export function limitedTo(loaded: Loaded, names: readonly string[]): Loaded {
 
 /** A limited sweep only tries the collisions of its own routes, and no random faults. */
 export function includesRouteOf(
-  { routes = [], faults = [] }: Pick<BaselineEntry, 'routes' | 'faults'>,
+  { routes = [], faults = [] }: Pick<AcceptedFinding, 'routes' | 'faults'>,
   scenario: Scenario,
 ): boolean {
   if (!isLimited(scenario)) return true;

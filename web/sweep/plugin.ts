@@ -50,11 +50,11 @@ export const sweepPlugin: SweepPlugin = {
   },
   foundIn: (results) => (results as TestedRoutes).listed,
   countsLines: hasRoutes,
-  conclude({ subject, outcomes, findings, found, baseline }) {
+  conclude({ subject, outcomes, findings, found, acceptedFindings }) {
     if (found === undefined && raceCoveragesOf(outcomes).length === 0) return undefined;
     const routes = found && testedRoutes(subject.scenario, found as ListedRoutes, outcomes);
     const facts: WebFacts = {
-      stale: staleEntries(subject, outcomes, findings, baseline),
+      stale: staleEntries(subject, outcomes, findings, acceptedFindings),
       untestedRoutes: untestedRoutes(subject.scenario, outcomes, routes),
     };
     return { facts, applyTo: (sweep) => withRoutes(sweep, routes) };

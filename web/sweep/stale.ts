@@ -2,8 +2,8 @@
 
 import { type Outcome, planRequests, type SweepFacts, selects, stepsOf } from '../../plugin-api/engine.ts';
 import { near } from '../../plugin-api/node.ts';
-import type { BaselineEntry, ReportedFinding } from '../../plugin-api/reports.ts';
-import type { Baseline, FindingSubject } from '../../plugin-api/sweep.ts';
+import type { AcceptedFinding, ReportedFinding } from '../../plugin-api/reports.ts';
+import type { AcceptedFindings, FindingSubject } from '../../plugin-api/sweep.ts';
 import { type RaceCoverage, raceCoveragesOf, resultsOf } from '../races/results.ts';
 import type { WebScenario } from '../races/scenario.ts';
 import { isLimited } from '../races/sweep.ts';
@@ -16,19 +16,19 @@ export function staleEntries(
   subject: FindingSubject & { readonly name: string },
   outcomes: readonly Outcome[],
   findings: readonly ReportedFinding[],
-  baseline: Baseline | undefined,
+  acceptedFindings: AcceptedFindings | undefined,
 ): SweepFacts['stale'] {
-  if (baseline === undefined || !hasTriedEverything(subject.scenario, outcomes)) return undefined;
+  if (acceptedFindings === undefined || !hasTriedEverything(subject.scenario, outcomes)) return undefined;
   const occurred = findings.map(({ accepted, renamed }) => accepted ?? renamed?.entry);
-  const stale = baseline.entries.filter(
+  const stale = acceptedFindings.entries.filter(
     (entry) =>
       !occurred.includes(entry) &&
-      baseline.isExpectedIn(entry, subject, subject.name) &&
+      acceptedFindings.isExpectedIn(entry, subject, subject.name) &&
       wasLookedFor(entry, subject.scenario, raceCoveragesOf(outcomes)),
   );
   return stale.length === 0
     ? undefined
-    : { findings: stale.map(({ finding }) => finding), baseline: near(baseline.path) };
+    : { findings: stale.map(({ finding }) => finding), acceptedFindings: near(acceptedFindings.path) };
 }
 
 /** Whether all of the agenda has run and been decided, on engines that let transactions overlap. */
@@ -53,15 +53,15 @@ function hasTriedEverything(scenario: WebScenario, outcomes: readonly Outcome[])
 const searches: Readonly<Record<string, (coverage: RaceCoverage, f: string) => boolean>> = {
   'race condition': ({ collided }, f) => collided.flat().includes(f),
   deadlock: ({ collided }, f) => collided.flat().includes(f),
-  'partial write': ({ struck }, f) => struck[f]?.some(({ by }) => by === 'kill') === true,
-  'leftover file': ({ struck }, f) => struck[f]?.some(({ by }) => by === 'kill') === true,
+  'partial write': ({ injected }, f) => injected[f]?.some(({ by }) => by === 'kill') === true,
+  'leftover file': ({ injected }, f) => injected[f]?.some(({ by }) => by === 'kill') === true,
   'error after a write': ({ writes }, f) => f in writes,
-  'unsafe retry': ({ struck }, f) => f in struck,
+  'unsafe retry': ({ injected }, f) => f in injected,
   'cache stampede': ({ caches }, f) => f in caches,
 };
 
 function wasLookedFor(
-  { kind = '', routes = [] }: BaselineEntry,
+  { kind = '', routes = [] }: AcceptedFinding,
   { workload }: WebScenario,
   coverages: readonly RaceCoverage[],
 ): boolean {

@@ -1,7 +1,7 @@
 /** The output of `skerry try`: text and JSON. */
 import {
-  type Absence,
   locationText,
+  type MissingFeature,
   type RunReason,
   type SourceLocation,
   type TraceEventOf,
@@ -9,10 +9,10 @@ import {
   type Unsupported,
 } from '../../plugin-api/engine.ts';
 import {
-  absenceLines,
   briefly,
   counted,
   cut,
+  missingFeatureLines,
   onOneLine,
   outcomeText,
   queryText,
@@ -73,7 +73,7 @@ export interface TryReport {
   /** What has ended the run early, such as a crash. */
   readonly end?: { readonly message: string } | { readonly reason: RunReason } | undefined;
   readonly unsupported?: Unsupported | undefined;
-  readonly absences?: readonly Absence[] | undefined;
+  readonly missingFeatures?: readonly MissingFeature[] | undefined;
 }
 
 /** Whether everything that was asked for has been sent, has succeeded, and has captured what it should. */
@@ -139,11 +139,13 @@ export function tryLines(report: TryReport, style: Style): string[] {
       ? []
       : [`${bad} ${palette.strong(crash)}`, ...stack.map((line) => palette.faint(`  ${line}`))],
     unsupported
-      ? [`${palette.doubt('?')} ${unsupportedText(unsupported)}`, `  Instead, ${unsupported.instead}.`]
+      ? [`${palette.caution('?')} ${unsupportedText(unsupported)}`, `  Instead, ${unsupported.instead}.`]
       : [],
     [
       ...(unsent.length > 0 ? [`not sent: ${unsent.join(', ')}`] : []),
-      ...(haveAllSucceeded(report) ? [] : absenceLines([{ absences: report.absences ?? [] }])),
+      ...(haveAllSucceeded(report)
+        ? []
+        : missingFeatureLines([{ missingFeatures: report.missingFeatures ?? [] }])),
     ].map((line) => palette.faint(`- ${line}`)),
   ];
   return paragraphs

@@ -87,7 +87,7 @@ export async function tryRequests(file: string, requests: readonly string[]): Pr
     }),
     end,
     unsupported: outcome?.unsupported,
-    absences: outcome?.absences,
+    missingFeatures: outcome?.missingFeatures,
   };
 }
 

@@ -2,9 +2,9 @@
 import { retryUntilAnswered } from '../../building-blocks/calls.ts';
 import { withReplaced } from '../../building-blocks/replaced-rules.ts';
 import { clientKind } from '../../clients.ts';
+import { limitations } from '../../guarantees.ts';
 import type { Host, HostId } from '../../host.ts';
 import { duration, integer, type OptionsOf, type OptionTable } from '../../options.ts';
-import { limitations } from '../../promises.ts';
 import type { Protocol } from '../../protocol.ts';
 import type { RaftWire } from '../../raft/index.ts';
 import { eventClient } from '../client.ts';
@@ -67,7 +67,7 @@ export function shippingWith(replaced: Partial<ShippingRules>) {
       'shipment, or to a dead letter if the depot rejects it. These guarantees assume that disks keep what was synced. ' +
       'Richardson, Microservices Patterns, §3.3 (transactional outbox, idempotent consumer); Helland, Idempotence Is ' +
       'Not a Medical Condition, ACM Queue 2012.',
-    promises: { notPromised: limitations.lostDisks },
+    guarantees: { notGuaranteed: limitations.lostDisks },
     options: shippingOptions,
     roles: {
       ...eventLogWith(rules).roles,

@@ -6,6 +6,7 @@ import type { Host, HostId } from '../../host.ts';
 import type { Protocol } from '../../protocol.ts';
 import { paperRules, type RaftWire } from '../../raft/index.ts';
 import { createLockClients } from '../clients.ts';
+import { fencedGuarantees, lockConflict } from '../guarantees.ts';
 import type { LockWire } from '../messages.ts';
 import {
   type CoordinationLockOptions,
@@ -15,7 +16,6 @@ import {
   nodePrefix,
   resourcePrefix,
 } from '../options.ts';
-import { fencedPromises, lockConflict } from '../promises.ts';
 import { guardedResource } from '../resource.ts';
 import { type LockRules, soundRules } from '../rules.ts';
 import { coordinationLocks, type QueueRules } from './backend.ts';
@@ -34,7 +34,7 @@ export function coordinationLockWith(replaced: Partial<LockRules & QueueRules>) 
       'holder. Fair clients are served in the order of their requests, and a release wakes only the next one. Locks are ' +
       'granted while a majority of the servers is up and connected. Hunt et al., ZooKeeper (USENIX ATC 2010), §2.4: simple locks ' +
       'without herd effect, read/write locks; Burrows, The Chubby lock service (OSDI 2006), §2.4.',
-    promises: fencedPromises,
+    guarantees: fencedGuarantees,
     validate: lockConflict,
     assumes: { steadyClocks: true },
     options: coordinationLockOptions,

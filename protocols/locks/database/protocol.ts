@@ -1,8 +1,8 @@
 import { answerOf, retryPauseMs } from '../../building-blocks/calls.ts';
 import { withReplaced } from '../../building-blocks/replaced-rules.ts';
 import type { BankClient } from '../../contracts/commit.ts';
+import { limitations } from '../../guarantees.ts';
 import { type Host, type HostId, isRefused, Refused } from '../../host.ts';
-import { limitations } from '../../promises.ts';
 import type { Protocol } from '../../protocol.ts';
 import { nodePrefix } from '../options.ts';
 import { type DatabaseOptions, databaseOptions } from './options.ts';
@@ -67,9 +67,9 @@ export function databaseLockWith(replaced: Partial<DeadlockRules>) {
       'locking). A deadlock is found as soon as it arises, and the youngest transaction in it is rolled back. Available ' +
       'while the server is up. Bernstein, Hadzilacos & Goodman, Concurrency Control and Recovery in Database Systems ' +
       '(1987), §3.2 and §3.4.',
-    promises: {
+    guarantees: {
       checks: ['no-deadlock', 'money-conserved', 'promises-kept', 'all-or-nothing', 'progress'],
-      notPromised: limitations.outages,
+      notGuaranteed: limitations.outages,
     },
     options: databaseOptions,
     roles: {

@@ -1,8 +1,8 @@
 import { withReplaced } from '../../building-blocks/replaced-rules.ts';
-import { limitations } from '../../promises.ts';
+import { limitations } from '../../guarantees.ts';
 import type { Protocol } from '../../protocol.ts';
+import { lockConflict } from '../guarantees.ts';
 import { type LocalOptions, localOptions, nodePrefix } from '../options.ts';
-import { lockConflict } from '../promises.ts';
 import { type LockRules, soundRules } from '../rules.ts';
 import { sectionClient, sectionsHost } from './sections.ts';
 
@@ -18,9 +18,9 @@ export function localLockWith(replaced: Partial<LockRules>) {
       'that its lock is lost. Tasks get a key in the order in which they asked for it, and may reacquire a key that ' +
       'they already hold. Keys must be acquired in a fixed order, which prevents deadlocks; violations are refused. ' +
       'Coffman, Elphick and Shoshani, System Deadlocks (Computing Surveys, 1971).',
-    promises: {
+    guarantees: {
       checks: ['sections-exclusive', 'no-overtaking', 'progress'],
-      notPromised: limitations.outages,
+      notGuaranteed: limitations.outages,
     },
     validate: lockConflict,
     options: localOptions,

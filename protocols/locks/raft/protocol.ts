@@ -3,6 +3,7 @@ import type { Host, HostId } from '../../host.ts';
 import type { Protocol } from '../../protocol.ts';
 import { createService, paperRules, type RaftWire, type Rules, raftServer } from '../../raft/index.ts';
 import { createLockClients } from '../clients.ts';
+import { fencedGuarantees, lockConflict } from '../guarantees.ts';
 import type { LockWire } from '../messages.ts';
 import {
   isNode,
@@ -12,7 +13,6 @@ import {
   raftLockOptions,
   resourcePrefix,
 } from '../options.ts';
-import { fencedPromises, lockConflict } from '../promises.ts';
 import { guardedResource } from '../resource.ts';
 import { type LockRules, soundRules } from '../rules.ts';
 import { raftLocks } from './backend.ts';
@@ -37,7 +37,7 @@ export function raftLockWith(replaced: Partial<LockRules>, replacedOfRaft: Parti
       'granted while a majority of the servers is up and connected. A lock expires after its ttl, not ' +
       'counting the time without a leader. Ongaro, Consensus: Bridging Theory and Practice, §6.3; Burrows, ' +
       'The Chubby lock service (OSDI 2006), §2.4.',
-    promises: fencedPromises,
+    guarantees: fencedGuarantees,
     validate: lockConflict,
     assumes: { steadyClocks: true },
     options: raftLockOptions,

@@ -1,8 +1,9 @@
 import { withReplaced } from '../../building-blocks/replaced-rules.ts';
+import { exceeding } from '../../guarantees.ts';
 import type { Host, HostId } from '../../host.ts';
-import { exceeding } from '../../promises.ts';
 import type { Protocol } from '../../protocol.ts';
 import { createLockClients } from '../clients.ts';
+import { fencedGuarantees, lockConflict } from '../guarantees.ts';
 import type { LockWire } from '../messages.ts';
 import {
   isNode,
@@ -13,7 +14,6 @@ import {
   resourcePrefix,
   sentinelPrefix,
 } from '../options.ts';
-import { fencedPromises, lockConflict } from '../promises.ts';
 import { guardedResource } from '../resource.ts';
 import { type LockRules, soundRules } from '../rules.ts';
 import { replicatedLocks } from './backend.ts';
@@ -38,7 +38,7 @@ export function replicatedLockWith(replaced: Partial<LockRules>) {
       'down, and the sentinel, if it is up, soon promotes another server. A lock expires after its ttl, which ' +
       'starts again with every failover. Distributed Locks with Redis (redis.io), "Why Failover-based ' +
       'Implementations Are Not Enough"; Oki and Liskov, Viewstamped Replication (PODC 1988).',
-    promises: fencedPromises,
+    guarantees: fencedGuarantees,
     validate: (options: ReplicatedOptions) =>
       lockConflict(options) ??
       exceeding(options, 'pingInterval', 'downAfter', 'every primary would be taken for dead'),

@@ -13,9 +13,9 @@ import {
   capSiblingsClient,
   soundClientRules,
 } from './client.ts';
+import { capAssumptions, capConflict, capGuarantees } from './guarantees.ts';
 import type { CapWire } from './messages.ts';
 import { type CapOptions, capOptions } from './options.ts';
-import { capAssumptions, capConflict, capPromises } from './promises.ts';
 import { capServer } from './server.ts';
 
 /** The store with some rules of its clients replaced, for known-bad protocols. */
@@ -37,7 +37,7 @@ export function capWith(replaced: Partial<ClientRules>) {
       'and read reports how old it may be. Gilbert and Lynch, Brewer’s Conjecture and the Feasibility of Consistent, ' +
       'Available, Partition-Tolerant Web Services (2002); Brewer, CAP Twelve Years Later (2012): detect the partition, ' +
       'limit operations, recover.',
-    promises: capPromises,
+    guarantees: capGuarantees,
     assumes: capAssumptions,
     validate: capConflict,
     options: capOptions,

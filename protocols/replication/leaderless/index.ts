@@ -8,9 +8,9 @@ import type { Resolution } from '../conflicts/resolution.ts';
 import { siblingsBy } from '../conflicts/siblings.ts';
 import { firstWriteWins, lastWriteWins } from '../conflicts/stamped.ts';
 import { siblingsClient, valuesClient } from './client.ts';
+import { leaderlessConflict, leaderlessGuarantees } from './guarantees.ts';
 import type { LeaderlessWire } from './messages.ts';
 import { type LeaderlessOptions, leaderlessOptions } from './options.ts';
-import { leaderlessConflict, leaderlessPromises } from './promises.ts';
 import { type Rules, soundRules } from './rules.ts';
 import { leaderlessServer } from './server.ts';
 
@@ -63,7 +63,7 @@ export function leaderlessWith({
       'removed, one at a time, while a majority of the old and of the new replicas of each key is up. DeCandia et al., ' +
       'Dynamo (SOSP 2007); Attiya, Bar-Noy & Dolev, Sharing Memory Robustly in Message-Passing Systems (JACM 1995); ' +
       'Lynch & Shvartsman (FTCS 1997), and RAMBO (DISC 2002); Apache Cassandra.',
-    promises: leaderlessPromises,
+    guarantees: leaderlessGuarantees,
     validate: leaderlessConflict,
     assumes: { allServers: true },
     options: leaderlessOptions,

@@ -1,8 +1,8 @@
 import { withReplaced } from '../../building-blocks/replaced-rules.ts';
+import { asDuration } from '../../guarantees.ts';
 import type { Host, HostId } from '../../host.ts';
-import { asDuration } from '../../promises.ts';
 import type { Protocol } from '../../protocol.ts';
-import { convergencePromises } from '../conflicts/promises.ts';
+import { convergenceGuarantees } from '../conflicts/guarantees.ts';
 import type { Merge } from '../conflicts/siblings.ts';
 import { choosingWith, conflictChoices } from './choices.ts';
 import { objectsClient, registerSiblingsClient, registersClient } from './client.ts';
@@ -44,8 +44,8 @@ export function multiPrimaryWith({
       'Deleted keys, elements and fields leave a version vector behind. Shapiro et al., Conflict-free Replicated Data ' +
       'Types (SSS 2011); Almeida, Shoker & Baquero, Delta State Replicated Data Types (JPDC 2018); Preguiça et al., ' +
       'Dotted Version Vectors (2010).',
-    promises: ({ conflict, exchangeInterval }: MultiPrimaryOptions) =>
-      convergencePromises(conflict, asDuration(10 * exchangeInterval)),
+    guarantees: ({ conflict, exchangeInterval }: MultiPrimaryOptions) =>
+      convergenceGuarantees(conflict, asDuration(10 * exchangeInterval)),
     // One server is enough to answer, but it takes all of them to converge.
     assumes: { allServers: true },
     options: multiPrimaryOptions,

@@ -5,9 +5,9 @@ import { withReplaced } from '../../building-blocks/replaced-rules.ts';
 import type { Host, HostId } from '../../host.ts';
 import type { Protocol } from '../../protocol.ts';
 import { primarySecondaryClient } from './client.ts';
+import { primaryAssumptions, primaryConflict, primaryGuarantees } from './guarantees.ts';
 import type { PrimarySecondaryWire } from './messages.ts';
 import { effective, type PrimarySecondaryOptions, primarySecondaryOptions } from './options.ts';
-import { primaryAssumptions, primaryConflict, primaryPromises } from './promises.ts';
 import { type Rules, soundRules } from './rules.ts';
 import { primarySecondaryServer } from './server.ts';
 
@@ -36,7 +36,7 @@ export function primarySecondaryWith(replaced: Partial<Rules>) {
       'and Day, A Principle for Resilient Sharing of Distributed Resources (ICSE 1976); Oki and Liskov, Viewstamped ' +
       'Replication (PODC 1988); Liskov and Cowling, Viewstamped Replication Revisited (2012), §4 and §5; MySQL ' +
       'Reference Manual, Semisynchronous Replication; Redis Sentinel.',
-    promises: primaryPromises,
+    guarantees: primaryGuarantees,
     assumes: primaryAssumptions,
     validate: primaryConflict,
     options: primarySecondaryOptions,

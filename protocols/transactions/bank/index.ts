@@ -5,7 +5,7 @@ import type { Rules } from '../commitment/rules.ts';
 import { createThreePhaseCommit } from '../commitment/three-phase.ts';
 import { createTryConfirmCancel } from '../commitment/try-confirm.ts';
 import { createTwoPhaseCommit } from '../commitment/two-phase.ts';
-import { bankPromises } from '../promises.ts';
+import { bankGuarantees } from '../guarantees.ts';
 import { Accounts, accountsOf } from './accounts.ts';
 import { bankClient } from './client.ts';
 import { accountOptions } from './options.ts';
@@ -27,12 +27,12 @@ const bankWhere = (isExclusive: boolean) => ({
 /** Each with some rules replaced, for tests and known-bad protocols. */
 export const twoPhaseCommitWith = (replaced: Partial<Rules>) =>
   createTwoPhaseCommit(
-    { ...bankWhere(true), name: 'transactions/two-phase-commit', promises: bankPromises.twoPhases },
+    { ...bankWhere(true), name: 'transactions/two-phase-commit', guarantees: bankGuarantees.twoPhases },
     replaced,
   );
 export const tryConfirmCancelWith = (replaced: Partial<Rules>) =>
   createTryConfirmCancel(
-    { ...bankWhere(false), name: 'transactions/tcc', promises: bankPromises.reservations },
+    { ...bankWhere(false), name: 'transactions/tcc', guarantees: bankGuarantees.reservations },
     replaced,
   );
 
@@ -54,7 +54,7 @@ export const twoPhaseCommit = twoPhaseCommitWith({});
 export const threePhaseCommit = createThreePhaseCommit({
   ...bankWhere(true),
   name: 'transactions/three-phase-commit',
-  promises: bankPromises.threePhases,
+  guarantees: bankGuarantees.threePhases,
 });
 /**
  * `transactions/tcc` implements transfers between accounts using reservations that expire. Eventually, either all participants

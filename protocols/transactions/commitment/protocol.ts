@@ -1,8 +1,8 @@
 import { withReplaced } from '../../building-blocks/replaced-rules.ts';
 import type { Clients } from '../../clients.ts';
+import type { Guarantees } from '../../guarantees.ts';
 import type { Host } from '../../host.ts';
 import type { OptionsOf, OptionTable } from '../../options.ts';
-import type { Promises } from '../../promises.ts';
 import type { Protocol } from '../../protocol.ts';
 import type { StatefulRole } from '../role.ts';
 import { coordinatorPrefix, transactionClient } from './client.ts';
@@ -25,7 +25,7 @@ export interface TransactionsDefinition<
   readonly name: string;
   readonly about: string;
   /** See `Protocol.promises`. */
-  readonly promises?: Promises;
+  readonly guarantees?: Guarantees;
   /** The participant roles, by name. The names `coordinator` and `t` are reserved. */
   readonly participants: Readonly<Record<Name, ParticipantRole<OptionsOf<Table> & CommitOptions>>>;
   /** Options to add to the commit protocol's own options. */
@@ -36,7 +36,14 @@ export interface TransactionsDefinition<
 
 /** @param guarantee what the commit protocol guarantees, and the source */
 export function createTransactions<Table extends OptionTable, Name extends string, Kinds extends Clients>(
-  { name, about, promises = {}, participants, options, clients }: TransactionsDefinition<Table, Name, Kinds>,
+  {
+    name,
+    about,
+    guarantees = {},
+    participants,
+    options,
+    clients,
+  }: TransactionsDefinition<Table, Name, Kinds>,
   guarantee: string,
   replaced: Partial<Rules>,
 ) {
@@ -52,7 +59,7 @@ export function createTransactions<Table extends OptionTable, Name extends strin
     name,
     about,
     guarantee,
-    promises,
+    guarantees,
     options: { ...commitOptions, ...(options as Table) },
     roles: {
       coordinator: {

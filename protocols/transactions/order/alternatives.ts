@@ -7,8 +7,8 @@ import type { CommitOptions } from '../commitment/options.ts';
 import type { ParticipantRole } from '../commitment/protocol.ts';
 import { createTryConfirmCancel } from '../commitment/try-confirm.ts';
 import { createTwoPhaseCommit } from '../commitment/two-phase.ts';
+import { shopGuarantees } from '../guarantees.ts';
 import { start } from '../ids.ts';
-import { shopPromises } from '../promises.ts';
 import type { SagaWire } from '../saga/messages.ts';
 import { createSaga } from '../saga/protocol.ts';
 import { lockRole, prefixes, type ShopClient, servicesAmong, shopClient } from './client.ts';
@@ -56,7 +56,7 @@ export const orderInTwoPhases: Protocol = withLock(
   createTwoPhaseCommit({
     ...transactions(true),
     name: 'transactions/order-2pc',
-    promises: shopPromises.twoPhases,
+    guarantees: shopGuarantees.twoPhases,
     about: 'Orders across separate services, executed by two-phase commit.',
   }),
 );
@@ -65,7 +65,7 @@ export const orderWithReservations: Protocol = withLock(
   createTryConfirmCancel({
     ...transactions(false),
     name: 'transactions/order-tcc',
-    promises: shopPromises.reservations,
+    guarantees: shopGuarantees.reservations,
     about: 'Orders across separate services, executed by Try-Confirm/Cancel.',
   }),
 );
@@ -103,6 +103,6 @@ const naive = createSaga({
 export const orderNaively: Protocol = withLock({
   ...naive,
   guarantee: 'None: if a service or the client fails, an order stays half done.',
-  promises: {},
+  guarantees: {},
   knownBug: { about: 'Its clients undo nothing if a step fails, so the order stays half done.' },
 });

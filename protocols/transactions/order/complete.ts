@@ -4,7 +4,7 @@ import { Outbox } from '../../events/outbox.ts';
 import type { Host, HostId } from '../../host.ts';
 import { defaultsOf, duration, type OptionsOf } from '../../options.ts';
 import type { Protocol } from '../../protocol.ts';
-import { shopPromises } from '../promises.ts';
+import { shopGuarantees } from '../guarantees.ts';
 import { paperRules } from '../saga/rules.ts';
 import { service } from '../saga/service.ts';
 import { announcements, createdTopic } from './announcements.ts';
@@ -45,7 +45,7 @@ export const shop = {
   guarantee:
     `${orders.guarantee} Every order that succeeds is announced by exactly one event, and no other is. The storefront ` +
     'shows no stock that is older than cacheTtl. Richardson, Microservices Patterns, §3.3 (transactional outbox).',
-  promises: shopPromises.storefront,
+  guarantees: shopGuarantees.storefront,
   options: { ...orders.options, ...orderOptions, ...shopOptions },
   roles: {
     ...orders.roles,

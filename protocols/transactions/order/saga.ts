@@ -1,7 +1,7 @@
 import { withReplaced } from '../../building-blocks/replaced-rules.ts';
 import type { Host, HostId } from '../../host.ts';
 import type { Protocol } from '../../protocol.ts';
-import { shopPromises } from '../promises.ts';
+import { shopGuarantees } from '../guarantees.ts';
 import { orchestratorPrefix, sagaClient } from '../saga/client.ts';
 import type { SagaWire, Step } from '../saga/messages.ts';
 import { createSaga } from '../saga/protocol.ts';
@@ -77,7 +77,7 @@ export function ordersWith(replaced: Partial<OrderRules>) {
       'while sending it. These guarantees assume that disks keep synced data. Others may see an order half done. ' +
       'Garcia-Molina & Salem, Sagas, SIGMOD 1987; Mehrotra et al., A Transaction Model for Multidatabase Systems, ' +
       'ICDCS 1992 (steps that cannot be undone).',
-    promises: shopPromises.sagas,
+    guarantees: shopGuarantees.sagas,
     roles: { ...sagas.roles, lock: lockRole },
   } satisfies Protocol;
 }

@@ -1,8 +1,8 @@
 import { withReplaced } from '../../building-blocks/replaced-rules.ts';
 import type { Clients } from '../../clients.ts';
+import { limitations } from '../../guarantees.ts';
 import type { Host } from '../../host.ts';
 import type { OptionsOf, OptionTable } from '../../options.ts';
-import { limitations } from '../../promises.ts';
 import type { Protocol } from '../../protocol.ts';
 import type { StatefulRole } from '../role.ts';
 import { orchestratorPrefix, sagaClient } from './client.ts';
@@ -95,7 +95,7 @@ export function createSaga<Table extends OptionTable, Name extends string, Kinds
       'Every saga ends as T1 … Tn, or as T1 … Tj, Cj … C1, with each step and compensation taking effect ' +
       'at most once, whatever crashes, provided that disks keep synced data. Sagas are not isolated: ' +
       'others may see one half done. Garcia-Molina & Salem, Sagas, SIGMOD 1987, §2 and §5.',
-    promises: { notPromised: limitations.lostDisks },
+    guarantees: { notGuaranteed: limitations.lostDisks },
     options: { ...(sagaOptions as Omit<typeof sagaOptions, keyof Table>), ...(options as Table) },
     roles: {
       orchestrator: {

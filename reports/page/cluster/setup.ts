@@ -13,7 +13,7 @@ export interface PageSetup {
   readonly roles: Readonly<Record<string, string>>;
   /** The functions that clients can be asked to perform. */
   readonly operations: readonly string[];
-  /** What the checks guarantee, by their names. Coverage points guarantee nothing. */
+  /** What the checks guarantee, by their names. Sometimes assertions guarantee nothing. */
   readonly guarantees: Readonly<Record<string, Guarantee>>;
 }
 

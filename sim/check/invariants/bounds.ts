@@ -27,7 +27,7 @@ class Ledger {
   /** By name: the last update that had it. */
   readonly names = new Map<string, number>();
   updates = 0;
-  /** The pending obligations that have not been reported, in the order of their deadlines. */
+  /** The pending timings that have not been reported, in the order of their deadlines. */
   readonly open = new Map<string, Beginning & Pick<Pending, 'about'>>();
 }
 

@@ -2,10 +2,10 @@
 import { showUs } from '../plain.ts';
 import { shownByStates } from '../verdict.ts';
 import {
-  type CoveragePoint,
   defineInvariant,
   type Invariant,
   perMachine,
+  type SometimesAssertion,
   sometimesOver,
 } from './invariant.ts';
 import { type Selector, where } from './selector.ts';
@@ -64,7 +64,7 @@ export function leaderReplaced<View>(
   name: string,
   about: string,
   leadership: Leadership<View>,
-): CoveragePoint {
+): SometimesAssertion {
   const leader = where(leadership.view, leadership.leads);
   return sometimesOver(name, about, () => {
     let first = Number.POSITIVE_INFINITY;

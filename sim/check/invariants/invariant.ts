@@ -72,7 +72,7 @@ export interface Watcher {
 }
 
 /** Becomes true in at least one run of a sweep; otherwise the sweep has not tested it. */
-export interface CoveragePoint extends Named {
+export interface SometimesAssertion extends Named {
   readonly kind: 'sometimes';
   /** A fresh watcher for one run, which says whether it has become true yet. */
   start(): { observe(observation: Observation): boolean };
@@ -214,36 +214,36 @@ function watching(
 type Condition<State> = (observation: Observation<State>) => boolean;
 
 /**
- * Creates a coverage point. In at least one run of a sweep, `isTrue` must return `true` for a machine that matches `selector`.
+ * Creates a sometimes assertion. In at least one run of a sweep, `isTrue` must return `true` for a machine that matches `selector`.
  * Otherwise, the sweep is inconclusive because it never tested that case.
  *
  * @example
- * import { defineCoveragePoint, exposing } from 'skerry';
+ * import { defineSometimes, exposing } from 'skerry';
  *
  * const door = exposing<{ inside: number }>('inside');
  *
- * export const checks = [defineCoveragePoint('room-full', 'The room is full at least once.', door, ({ state }) => state.inside === 5)];
+ * export const checks = [defineSometimes('room-full', 'The room is full at least once.', door, ({ state }) => state.inside === 5)];
  */
-export function defineCoveragePoint<State>(
+export function defineSometimes<State>(
   name: string,
   about: string,
   selector: Selector<State>,
   isTrue: Condition<State>,
-): CoveragePoint;
+): SometimesAssertion;
 /**
- * Creates a coverage point without a selector. `isTrue` observes every machine, even when it goes down. skerry does not verify
+ * Creates a sometimes assertion without a selector. `isTrue` observes every machine, even when it goes down. skerry does not verify
  * that the exposed state has the type `State`.
  */
-export function defineCoveragePoint<State = unknown>(
+export function defineSometimes<State = unknown>(
   name: string,
   about: string,
   isTrue: Condition<State | undefined>,
-): CoveragePoint;
-export function defineCoveragePoint(
+): SometimesAssertion;
+export function defineSometimes(
   name: string,
   about: string,
   ...rest: [Condition<unknown>] | [Selector<unknown>, Condition<unknown>]
-): CoveragePoint {
+): SometimesAssertion {
   const [selector, isTrue] = rest.length === 1 ? [undefined, ...rest] : rest;
   return sometimesOver(name, about, () => {
     const selection = new Selection(selector);
@@ -254,12 +254,12 @@ export function defineCoveragePoint(
   });
 }
 
-/** A coverage point that depends on earlier observations: `start` is called once per run. */
+/** A sometimes assertion that depends on earlier observations: `start` is called once per run. */
 export function sometimesOver(
   name: string,
   about: string,
   start: () => (observation: Observation) => boolean | undefined,
-): CoveragePoint {
+): SometimesAssertion {
   return {
     name,
     about,
@@ -291,7 +291,7 @@ type StartFinal<State> = () => {
 
 /**
  * Creates an invariant that must hold at the end of the recovery phase, when the system has settled. If the next reader may finish
- * what is pending, add `obligation: { class: 'liveness', due: ['reads'], patienceMs: 100_000 }` to the result.
+ * what is pending, add `timing: { class: 'liveness', due: ['reads'], timeoutMs: 100_000 }` to the result.
  *
  * `start` is called once per run and returns a watcher, which observes the machines that match `selector`. The watcher should
  * return an inconclusive verdict if it observed nothing.

@@ -131,12 +131,12 @@ class Progress {
     return {
       message: `saga ${show(effect.saga)}: ${what} took effect on ${host} at ${showUs(atUs)}, ${words}`,
       ...shownByStates([...others, sighting].map(stateOf), { ids: [effect.saga] }),
-      ...(before === undefined && this.doubt),
+      ...(before === undefined && this.caveat),
     };
   }
 
   /** A crash can come between storing an effect and reporting it. That looks like a missing effect, unless the machine makes up for it. */
-  get doubt(): Pick<Violation, 'explanation'> {
+  get caveat(): Pick<Violation, 'explanation'> {
     const silent = [...this.#restarted].filter((host) => !this.#repeaters.has(host));
     const text = `after a restart, ${silent.join(' and ')} reported no earlier effect again; a service must report the effects that it recovers, or they count as missing`;
     return silent.length === 0 ? {} : { explanation: [text] };
@@ -193,7 +193,7 @@ export function sagasEnd(name: string, about: string, events: Selector<SagaEvent
             `${inEffect.map(({ effect }) => effect.step).join(', ')} took effect and ` +
             `${inEffect.length === 1 ? 'was' : 'were'} not compensated`;
           const shown = shownByStates(inEffect.map(stateOf), { ids: [id] });
-          return [{ check: name, message, ...shown, ...progress.doubt, atUs: endUs }];
+          return [{ check: name, message, ...shown, ...progress.caveat, atUs: endUs }];
         });
         if (violations.length > 0) return failed(...violations);
         const [unknown] = begun.find(([, { stages }]) => stages === undefined) ?? [];

@@ -12,7 +12,7 @@ import { linearizable } from '../linearizable/linearizable.ts';
 import { risingIds } from '../models/ids.ts';
 import { show, showUs } from '../plain.ts';
 import { failed, inconclusive, passed, type Verdict, type Violation } from '../verdict.ts';
-import { Excuses } from './excuses.ts';
+import { LeaseExemptions } from './exemptions.ts';
 import { type ClockDeviation, endsLease, type Hindrance, type LockHold, type LockLog } from './holds.ts';
 import { isGoingOn } from './overtime.ts';
 
@@ -32,7 +32,7 @@ interface Overlap {
   readonly loser: LockHold;
   readonly winner: LockHold;
   /** Undefined if no fault explains it. */
-  readonly excuse: Hindrance | undefined;
+  readonly exemption: Hindrance | undefined;
   /** False if the winner may just as well be the one that had lost the lock. */
   readonly isCertain: boolean;
 }
@@ -85,38 +85,38 @@ class Judge {
   readonly #log: LockLog;
   readonly #history: History;
   readonly #endUs: number;
-  readonly #excuses: Excuses;
+  readonly #exemptions: LeaseExemptions;
 
   constructor(log: LockLog, history: History, endUs: number) {
     this.#log = log;
     this.#history = history;
     this.#endUs = endUs;
-    this.#excuses = new Excuses(log);
+    this.#exemptions = new LeaseExemptions(log);
     this.#overlaps = this.#findOverlaps();
-    this.#explained = this.#overlaps.filter(({ excuse }) => excuse !== undefined);
+    this.#explained = this.#overlaps.filter(({ exemption }) => exemption !== undefined);
   }
 
   losses(): LostLease[] {
-    return this.#explained.map(({ loser, excuse }) => ({
-      fault: this.#log.faultBehind(excuse!) ?? `a delay of ${excuse!.machine}`,
-      isBreakdown: endsLease(excuse!),
-      isOfSession: this.#excuses.leaseStartUs(loser) < this.#excuses.grantedUs(loser),
+    return this.#explained.map(({ loser, exemption }) => ({
+      fault: this.#log.faultBehind(exemption!) ?? `a delay of ${exemption!.machine}`,
+      isBreakdown: endsLease(exemption!),
+      isOfSession: this.#exemptions.leaseStartUs(loser) < this.#exemptions.grantedUs(loser),
     }));
   }
 
   unexplainedOverlap(): Violation | undefined {
-    const overlap = this.#overlaps.find(({ excuse }) => excuse === undefined);
+    const overlap = this.#overlaps.find(({ exemption }) => exemption === undefined);
     if (overlap === undefined) return undefined;
     const { atUs, loser, winner } = overlap;
     const suspects = this.#log.holds.filter((hold) => this.#mayBeStaleRelease(hold, overlap));
     if (suspects.length > 0) return this.#staleRelease(suspects, overlap);
     const { leaseUs } = this.#log.terms;
-    const ageUs = atUs - this.#excuses.leaseStartUs(loser);
-    const [fault] = this.#excuses
+    const ageUs = atUs - this.#exemptions.leaseStartUs(loser);
+    const [fault] = this.#exemptions
       .duringLease(loser, atUs)
       .harmless.flatMap((each) => this.#log.faultBehind(each) ?? []);
     const minority =
-      fault === undefined ? '' : `; ${fault} is no excuse, since a majority of the stores was unaffected`;
+      fault === undefined ? '' : `; ${fault} is no exemption, since a majority of the stores was unaffected`;
     const although =
       leaseUs !== undefined && ageUs < leaseUs
         ? `its lease of ${moment(leaseUs)} cannot have run out`
@@ -142,7 +142,7 @@ class Judge {
     const { noticeUs } = this.#log.terms;
     for (const { atUs, loser, winner, isCertain } of this.#explained) {
       if (!isCertain || !loser.canBeTold) continue;
-      const calm = this.#excuses.calmest(loser, { fromUs: atUs, toUs: loser.untilUs ?? this.#endUs });
+      const calm = this.#exemptions.calmest(loser, { fromUs: atUs, toUs: loser.untilUs ?? this.#endUs });
       if (calm.toUs - calm.fromUs < noticeUs) continue;
       const dueUs = calm.fromUs + noticeUs;
       const message = `${loser.client} lost ${show(loser.key)} to ${winner.client} at ${moment(atUs)}, and had still not been told at ${moment(dueUs)}, although nothing had hindered it for ${moment(noticeUs)}`;
@@ -165,9 +165,9 @@ class Judge {
   lostLease(): Violation | undefined {
     const [first] = this.#explained;
     if (first === undefined || this.#log.terms.leaseUs !== undefined) return undefined;
-    const { atUs, loser, winner, excuse } = first;
-    const fault = this.#log.faultBehind(excuse!);
-    const message = `${loser.client} and ${winner.client} both held ${show(loser.key)} at ${moment(atUs)}, because ${fault === undefined ? '' : `of ${fault}: `}${excuseText(excuse!, atUs)}`;
+    const { atUs, loser, winner, exemption } = first;
+    const fault = this.#log.faultBehind(exemption!);
+    const message = `${loser.client} and ${winner.client} both held ${show(loser.key)} at ${moment(atUs)}, because ${fault === undefined ? '' : `of ${fault}: `}${exemptionText(exemption!, atUs)}`;
     // Nothing suggests that any other lock is a lease. It may well promise a single holder, whatever happens.
     const isLease = this.#log.hasStore || loser.canBeTold;
     return this.#violation('lost lease', message, atUs, [loser, winner], isLease ? 'warning' : 'data');
@@ -197,7 +197,7 @@ class Judge {
       if (other === undefined) continue;
       const overlap = this.#overlapOf(other, hold);
       // A lock need not last for longer than the work.
-      const isOverdue = overlap.excuse === undefined && (overlap.loser.doneUs ?? atUs) < atUs;
+      const isOverdue = overlap.exemption === undefined && (overlap.loser.doneUs ?? atUs) < atUs;
       if (!isOverdue) overlaps.push(overlap);
       change(overlap.loser.client, atUs);
     }
@@ -211,11 +211,13 @@ class Judge {
       (operation) =>
         operation.key === first.key && answerOf(operation) === 'busy' && operation.returnUs! < atUs,
     );
-    const excuse = this.#excuses.forLoss(first, atUs, refusal?.callUs);
-    const ofSecond = this.#excuses.follows(second, first) ? undefined : this.#excuses.forLoss(second, atUs);
-    return excuse === undefined && ofSecond !== undefined
-      ? { atUs, loser: second, winner: first, excuse: ofSecond, isCertain: true }
-      : { atUs, loser: first, winner: second, excuse, isCertain: ofSecond === undefined };
+    const exemption = this.#exemptions.forLoss(first, atUs, refusal?.callUs);
+    const ofSecond = this.#exemptions.follows(second, first)
+      ? undefined
+      : this.#exemptions.forLoss(second, atUs);
+    return exemption === undefined && ofSecond !== undefined
+      ? { atUs, loser: second, winner: first, exemption: ofSecond, isCertain: true }
+      : { atUs, loser: first, winner: second, exemption, isCertain: ofSecond === undefined };
   }
 
   /** Whether a client that no longer had the lock may have been releasing it during the hold that was then overtaken. */
@@ -229,10 +231,10 @@ class Judge {
       .filter((late) => late.kind === 'delay' && late.machine === hold.machine)
       .filter((late) => late.fromUs <= endedUs && late.toUs > fromUs)
       .reduce((latestUs, late) => Math.max(latestUs, late.toUs), endedUs);
-    if (fromUs >= atUs || toUs <= this.#excuses.grantedUs(loser)) return false;
+    if (fromUs >= atUs || toUs <= this.#exemptions.grantedUs(loser)) return false;
     return (
       hold.wasTold === true ||
-      this.#excuses.forLoss(hold, fromUs) !== undefined ||
+      this.#exemptions.forLoss(hold, fromUs) !== undefined ||
       this.#overlaps.some((overlap) => overlap.loser === hold) ||
       toUs - fromUs >= this.#log.terms.marginUs
     );
@@ -254,7 +256,7 @@ class Judge {
         key: hold.key,
         type: 'ok',
         output: sorted.findIndex((token) => token >= hold.token!),
-        call: this.#excuses.grantedUs(hold),
+        call: this.#exemptions.grantedUs(hold),
         return: hold.fromUs,
       }),
     );
@@ -267,7 +269,7 @@ class Judge {
         .findLast(
           (other) =>
             other.token! >= later.token! &&
-            (other.token! <= later.token! || this.#excuses.follows(later, other)),
+            (other.token! <= later.token! || this.#exemptions.follows(later, other)),
         );
       if (earlier !== undefined) return [earlier, later];
     }
@@ -301,7 +303,7 @@ class Judge {
 
 const moment = (us: number): string => showUs(1000 * Math.round(us / 1000));
 
-function excuseText({ kind, machine, peer, fromUs, toUs, error = {} }: Hindrance, atUs: number): string {
+function exemptionText({ kind, machine, peer, fromUs, toUs, error = {} }: Hindrance, atUs: number): string {
   const period = toUs > atUs ? `since ${moment(fromUs)}` : `from ${moment(fromUs)} to ${moment(toUs)}`;
   return {
     stall: `${machine} had been paused or too slow ${period}`,

@@ -1,5 +1,5 @@
 /** When a client keeps a lock although its work is done, so that the run shows whether a former holder is told of its loss. */
-import { Excuses } from './excuses.ts';
+import { LeaseExemptions } from './exemptions.ts';
 import type { LeaseTerms, LockHold, LockLog } from './holds.ts';
 
 export const isLong = ({ workUs }: LockHold, { holdUs }: LeaseTerms): boolean => 2 * workUs >= holdUs;
@@ -22,10 +22,10 @@ export function shouldGoOn(hold: LockHold, log: LockLog, nowUs: number): boolean
     ofKey.slice(at + 1),
   ];
   if (!hold.canBeTold || former.length + later.length === 0) return false;
-  const excuses = new Excuses(log);
-  const successor = later.find((other) => excuses.follows(other, hold));
+  const exemptions = new LeaseExemptions(log);
+  const successor = later.find((other) => exemptions.follows(other, hold));
   if (successor === undefined)
-    return former.some((other) => excuses.follows(hold, other) && !excuses.isHindered(other, nowUs));
-  const calm = excuses.calmest(hold, { fromUs: successor.fromUs, toUs: nowUs });
+    return former.some((other) => exemptions.follows(hold, other) && !exemptions.isHindered(other, nowUs));
+  const calm = exemptions.calmest(hold, { fromUs: successor.fromUs, toUs: nowUs });
   return isLong(hold, terms) && calm.toUs - calm.fromUs < terms.noticeUs;
 }

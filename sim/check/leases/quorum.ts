@@ -48,10 +48,17 @@ export function survivable(
   const renewals = writes.filter(
     ({ key, hasChanged }) => hasChanged && requests.some((each) => each.key === key),
   );
-  const absences = ofStores.map((each) => ({ ...each, toUs: affectedUntilUs(each, renewals, log.terms) }));
+  const missingFeatures = ofStores.map((each) => ({
+    ...each,
+    toUs: affectedUntilUs(each, renewals, log.terms),
+  }));
   const unaffectedAt = (atUs: number) =>
-    granting.filter((store) => !absences.some((each) => each.peer === store && touches(each, atUs, atUs)));
-  return absences.every(({ fromUs }) => 2 * unaffectedAt(fromUs).length > stores.length) ? ofStores : [];
+    granting.filter(
+      (store) => !missingFeatures.some((each) => each.peer === store && touches(each, atUs, atUs)),
+    );
+  return missingFeatures.every(({ fromUs }) => 2 * unaffectedAt(fromUs).length > stores.length)
+    ? ofStores
+    : [];
 }
 
 /** An `acquire` may try many times. The attempt that succeeded reaches back until a majority of the stores has accepted a write. */

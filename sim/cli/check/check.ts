@@ -184,7 +184,9 @@ async function writeCore(
   const [first] = violations;
   if (first === undefined || first.witnesses.length === 0) {
     terminal.say(
-      terminal.sayPalette.doubt(`warning: nothing was written to ${path}: there is no contradiction to show`),
+      terminal.sayPalette.caution(
+        `warning: nothing was written to ${path}: there is no contradiction to show`,
+      ),
     );
     return;
   }

@@ -9,14 +9,14 @@ import {
   type OptionValues,
   type Workload,
 } from '../../engine/index.ts';
-import { readOptions } from '../../engine/scenario/notation/options.ts';
 import {
   byDefault,
+  guaranteesOf,
+  guarantorFor,
   ownWorkloadOf,
-  promiserFor,
-  promisesOf,
   workloadDefaults,
-} from '../../engine/scenario/promises.ts';
+} from '../../engine/scenario/guarantees.ts';
+import { readOptions } from '../../engine/scenario/notation/options.ts';
 import { version } from '../../platform/installation.ts';
 import { UsageError, unwritable } from '../../platform/usage-error.ts';
 import { type Abouts, type Driven, drive as start } from '../../sweep/real/drive.ts';
@@ -145,8 +145,12 @@ async function buildPlan(given: ParsedArgs): Promise<Plan> {
   const workload = workloadNamed(chosen, given.text('workload'));
   const words = given.list('set').filter((word) => !word.startsWith(protocolPrefix));
   const table = { ...workload.options, ...loadOptions };
-  const promiser = promiserFor(workload, [byDefault(chosen.protocol)], chosen.catalogue);
-  const { values } = readOptions(promiser ? workloadDefaults(workload, promisesOf(promiser)) : {}, table, []);
+  const guarantor = guarantorFor(workload, [byDefault(chosen.protocol)], chosen.catalogue);
+  const { values } = readOptions(
+    guarantor ? workloadDefaults(workload, guaranteesOf(guarantor)) : {},
+    table,
+    [],
+  );
   const { clients, rate, keys, ...workloadOptions } = parseOptionValues(words, table, workload, values);
   const load = { clients: Number(clients), rate: Number(rate), keys: Number(keys) };
   const history = given.text('history') ?? historyDefault;
@@ -227,7 +231,7 @@ async function driveServers(
       onEvent,
       ...security,
       onPeerFailed: (peer, reason) =>
-        terminal.say(terminal.sayPalette.doubt(`no connection to ${peer}: ${reason}`)),
+        terminal.say(terminal.sayPalette.caution(`no connection to ${peer}: ${reason}`)),
       ...load,
       waitMs: milliseconds('budget wait', given.text('budget wait')) ?? defaults.waitMs,
       options: (abouts) => {
@@ -240,7 +244,7 @@ async function driveServers(
       onSilent: (silent) => {
         if (silent.length === 0) return;
         const text = `warning: ${listed(silent)} did not answer; starting the clients anyway`;
-        terminal.say(terminal.sayPalette.doubt(text));
+        terminal.say(terminal.sayPalette.caution(text));
       },
       onStart: (standing) => {
         progress = shown(terminal, standing, operations);

@@ -203,7 +203,7 @@ class ClusterInit {
       !mayBeCluster(trial) &&
       !copiesNameEachOther(found)
     ) {
-      this.#doubt(
+      this.#caution(
         stuckIn(trial) ??
           `the programs of ${start.source} never talk to each other, so they are taken for a service, not a cluster`,
       );
@@ -220,14 +220,14 @@ class ClusterInit {
         `Install the project's packages, as with ${'language' in trial && trial.language === 'python' ? 'pip' : 'npm'} install, and run skerry init again.`,
       );
     for (const file of start.missingFiles)
-      this.#doubt(`${start.source} takes variables from ${file}, which does not exist`);
-    for (const { name, reason } of start.omitted) this.#doubt(`${name} is left out, because ${reason}`);
+      this.#caution(`${start.source} takes variables from ${file}, which does not exist`);
+    for (const { name, reason } of start.omitted) this.#caution(`${name} is left out, because ${reason}`);
     return this.#finish([schemaLine('.'), ...linesOf(start)], trial, setup);
   }
 
   #explainPassedOver(): void {
     for (const [file, reason] of this.#search.passedOver)
-      this.#doubt(`${file} is not used, because ${reason}`);
+      this.#caution(`${file} is not used, because ${reason}`);
   }
 
   #withLibrary(library: Library): ExitCode {
@@ -237,7 +237,7 @@ class ClusterInit {
       : this.#clientFile(libraryClientText(type, library.specifier, addresses));
     this.#writeClient(client);
     this.#write(this.#place.file, [schemaLine('.'), ...text.libraryLines(library, client.run)]);
-    this.#doubt(`this is a library of ${subject}, so its clients need a few lines of code`);
+    this.#caution(`this is a library of ${subject}, so its clients need a few lines of code`);
     return this.#askForCalls(client);
   }
 
@@ -259,7 +259,7 @@ class ClusterInit {
 
   #askForCalls({ files }: ClientProgram): ExitCode {
     return this.#ask(
-      `Fill in the calls in ${this.#shown(Object.keys(files)[0]!)}, which are marked ${text.gapMark}`,
+      `Fill in the calls in ${this.#shown(Object.keys(files)[0]!)}, which are marked ${text.blankMark}`,
       'run',
     );
   }
@@ -269,14 +269,14 @@ class ClusterInit {
     const start = this.#firstStart;
     if (start === undefined || this.#files.length > 0 || !describesCluster()) return code;
     this.#writeWithoutWorkload(linesOf(start));
-    return this.#ask(`Fill in the workload, which is marked ${text.gapMark}`, 'run', code);
+    return this.#ask(`Fill in the workload, which is marked ${text.blankMark}`, 'run', code);
   }
 
   #writeWithoutWorkload(machines: readonly string[]): void {
     this.#write(this.#place.file, [
       schemaLine('.'),
       ...machines,
-      ...text.workloadGapLines(),
+      ...text.workloadBlankLines(),
       ...text.guaranteeLines('kv', 'kept'),
     ]);
   }
@@ -301,11 +301,11 @@ class ClusterInit {
     const calls = 'problems' in trial || head.includes('sleep ') ? [] : trial.startUpCalls;
     const [caller, callee] = calls.find(([from, to]) => waitsFor(from, to, calls)) ?? [];
     if (caller !== undefined)
-      this.#doubt(
+      this.#caution(
         `${caller} calls ${callee} as soon as it starts, and machines boot in any order; unless it tries again, let it wait, as in run: sleep 1 && node server.js`,
       );
     const haveStarted = 'programs' in trial && trial.programs.every(hasStarted);
-    return this.#finish([(haveStarted ? text.withoutMachineGap(head) : head).trimEnd()], trial, []);
+    return this.#finish([(haveStarted ? text.withoutMachineBlank(head) : head).trimEnd()], trial, []);
   }
 
   #searching<Result>(work: Promise<Result>): Promise<Result> {
@@ -318,7 +318,7 @@ class ClusterInit {
 
   async #withOneServer(program: NodeCommand): Promise<ExitCode> {
     const machines = { server: entryOf(program) };
-    this.#doubt('nothing starts several nodes, so this is taken for one lock server with many clients');
+    this.#caution('nothing starts several nodes, so this is taken for one lock server with many clients');
     const trial = await this.#searching(this.#search.probe(machines));
     return this.#finish([schemaLine('.'), ...text.machinesLines('package.json', machines)], trial, []);
   }
@@ -346,13 +346,13 @@ class ClusterInit {
     const isNoService = program !== undefined && cannotBeService(program);
     if (named !== undefined && !isNoService) {
       if (describesCluster() && program !== undefined)
-        this.#doubt(
+        this.#caution(
           `the project speaks of a cluster, but ${named} is one program, so it is taken for a service`,
         );
       return undefined;
     }
     if (program === undefined && describesCluster())
-      this.#doubt(
+      this.#caution(
         'the README speaks of a cluster, but this folder has no program; for that, run skerry init in its folder',
       );
     const source = program === undefined ? '' : sourceOf(program);
@@ -367,11 +367,11 @@ class ClusterInit {
     )
       return undefined;
     if (program !== undefined && usesDatabase(program)) {
-      this.#doubt('the project speaks of a cluster, but it uses a database, so it is taken for a service');
+      this.#caution('the project speaks of a cluster, but it uses a database, so it is taken for a service');
       return undefined;
     }
-    this.#writeWithoutWorkload(text.machineGapLines(program, source));
-    this.#doubt(
+    this.#writeWithoutWorkload(text.machineBlankLines(program, source));
+    this.#caution(
       named === undefined
         ? 'this looks like a cluster, but no Compose file, script or command in the README starts several nodes'
         : `${named} does not seem to start several nodes; in a script, skerry follows variables, loops and functions, but runs no command`,
@@ -380,7 +380,7 @@ class ClusterInit {
       this.#context.terminal.print(
         `  If it is a service on one machine, delete ${this.#shown(this.#place.file)}, and name its file: skerry init ${program?.run ?? 'server.js'}`,
       );
-    return this.#ask(`Fill in the settings of the nodes, which are marked ${text.gapMark}`, 'init');
+    return this.#ask(`Fill in the settings of the nodes, which are marked ${text.blankMark}`, 'init');
   }
 
   /** @param head the lines of the scenario before its workload */
@@ -389,9 +389,9 @@ class ClusterInit {
     const writeWith = (workload: readonly string[], guarantees: readonly string[]) =>
       this.#write(file, [...head, ...workload, ...(this.#keptLines ?? guarantees)]);
     if ('problems' in trial) {
-      writeWith(text.workloadGapLines(), text.guaranteeLines('kv', 'kept'));
+      writeWith(text.workloadBlankLines(), text.guaranteeLines('kv', 'kept'));
       if (trial.stuck !== undefined) {
-        this.#doubt(trial.stuck);
+        this.#caution(trial.stuck);
         return this.#ask('Correct the program or its settings', 'init');
       }
       this.#context.terminal.print(this.#written().trim());
@@ -432,28 +432,28 @@ class ClusterInit {
       return this.#confirm();
     }
     if (!isRunning || (type === 'kv' && servesClientsOverHttp(trial))) {
-      writeWith(text.workloadGapLines({ ...trial, successes }), text.guaranteeLines('kv', durability));
+      writeWith(text.workloadBlankLines({ ...trial, successes }), text.guaranteeLines('kv', durability));
       if (!isRunning) return this.#ask('Correct the machines', 'init', unsupported && exitCodes.unsupported);
-      this.#doubt('no request has written a value that another one could read back');
+      this.#caution('no request has written a value that another one could read back');
       for (const [route, answers] of Object.entries(trial.answers).slice(0, 4))
         for (const answer of answers) this.#context.terminal.print(`  ${route} answered ${answer}`);
       for (const line of outputLines(programs, ({ host }) => `${host} was running`))
         this.#context.terminal.print(`  ${line}`);
-      return this.#ask(`Fill in the two requests, which are marked ${text.gapMark}`, 'run');
+      return this.#ask(`Fill in the two requests, which are marked ${text.blankMark}`, 'run');
     }
     if (trial.connected.length === 0 && programs.length > 1)
-      this.#doubt(
+      this.#caution(
         'the nodes have not talked to each other; unless they only do so for a request, check their settings',
       );
     const guessed = addressesIn(trial).flatMap(({ address, isGuess }) => (isGuess ? address : []));
     if (guessed.length > 0)
-      this.#doubt(`nothing shows which ports are for clients, so check ${listed(guessed)} in the client`);
+      this.#caution(`nothing shows which ports are for clients, so check ${listed(guessed)} in the client`);
     const request = { type, addresses: addressesIn(trial), scenario: this.#stem, commands: trial.runs };
     const client =
       (trial.language && clientWriters[trial.language](request)) ?? this.#clientFile(clientText(type, trial));
     this.#writeClient(client);
     writeWith(text.clientWorkloadLines(type, client.run), text.guaranteeLines(type, durability));
-    this.#doubt(
+    this.#caution(
       type === 'kv'
         ? 'the nodes take no writes over HTTP, so the clients need a few lines of code'
         : 'the clients of a lock need a few lines of code',
@@ -488,20 +488,20 @@ class ClusterInit {
           ),
         );
     for (const [first, ...more] of explanations.slice(0, 3)) {
-      if (first !== undefined) this.#doubt(first);
+      if (first !== undefined) this.#caution(first);
       for (const line of more) print(`  ${line}`);
     }
     const lasting = lastingRefusals(trial);
-    if (lasting.length > 0) this.#doubt('some connections never succeed:');
+    if (lasting.length > 0) this.#caution('some connections never succeed:');
     for (const line of refusalLines(lasting)) print(line);
     if (lasting.length > 0) print('  If a node is missing, add it to "machines".');
     if (operations === undefined) {
       if (trial.gaveUpUs !== undefined)
-        this.#doubt(
+        this.#caution(
           `the nodes are so busy that the search has stopped after ${virtual(trial.gaveUpUs)} of virtual time`,
         );
       const [first, ...more] = deathLines(programs.filter(hasStarted));
-      if (first !== undefined) this.#doubt(first);
+      if (first !== undefined) this.#caution(first);
       for (const line of more) print(line);
       return;
     }
@@ -512,11 +512,11 @@ class ClusterInit {
         `nodes that do not lead refuse requests${(put.leader ?? get.leader) ? ', and name the leader' : ''}`,
       );
     if (failing.length > 0)
-      this.#doubt(
+      this.#caution(
         `a write through ${listed(failing, 'or')} is neither stored nor refused, even without faults`,
       );
     if (gap !== undefined) {
-      this.#doubt(
+      this.#caution(
         `${gap.reader} does not return a value that was written through ${gap.writer}, even without faults`,
       );
       print(
@@ -528,7 +528,7 @@ class ClusterInit {
     if (isDurable === undefined) return;
     if (isDurable) good('a value survives a restart of all nodes');
     else if (keepsFiles(trial)) {
-      this.#doubt(
+      this.#caution(
         'after a restart of all nodes, the latest value cannot be read, although they seem to keep files',
       );
       print(
@@ -550,7 +550,7 @@ class ClusterInit {
     };
     await tryWorkload({ ...loading.loaded, scenario: bounded }, { onExhausted }, this.#context.signal);
     if (gaveUpUs !== undefined) {
-      this.#doubt(
+      this.#caution(
         `the clients or the nodes are so busy that the trial has stopped after ${virtual(gaveUpUs)} of virtual time`,
       );
       return this.#ask('Check that they pause before they try again', 'run');
@@ -586,9 +586,9 @@ class ClusterInit {
     print(`${palette.good('✓')} ${line}`);
   }
 
-  #doubt(line: string): void {
+  #caution(line: string): void {
     const { print, palette } = this.#context.terminal;
-    print(`${palette.doubt('?')} ${line}`);
+    print(`${palette.caution('?')} ${line}`);
   }
 
   #shown(file: string): string {

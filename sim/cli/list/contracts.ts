@@ -8,7 +8,7 @@ import { catalogue } from '../../../scenarios/catalogue.ts';
 import { alerts } from '../../../scenarios/general/alerts.ts';
 import { fieldChecks } from '../../../scenarios/general/fields.ts';
 import { distinctBy } from '../../check/collections.ts';
-import { type Check, type Danger, listed, type Workload } from '../../engine/index.ts';
+import { type Check, listed, type NearMissRule, type Workload } from '../../engine/index.ts';
 import { type ListStyle, paragraph, section } from './layout.ts';
 
 export function contractPage(contract: Contract<unknown>, layout: ListStyle): string[] {
@@ -25,7 +25,7 @@ export function contractPage(contract: Contract<unknown>, layout: ListStyle): st
     ...section('Checks, and what they need', rows, layout),
     ...section(
       'Near misses, to which the search returns',
-      dangersOf(contract).map(({ name, about }) => [name, about] as const),
+      nearMissesOf(contract).map(({ name, about }) => [name, about] as const),
       layout,
     ),
     '',
@@ -33,10 +33,10 @@ export function contractPage(contract: Contract<unknown>, layout: ListStyle): st
   ];
 }
 
-function dangersOf({ name }: Contract<unknown>): Danger[] {
+function nearMissesOf({ name }: Contract<unknown>): NearMissRule[] {
   const readers = new Set([...catalogue.checks.values()].flatMap(({ facts }) => facts?.reader ?? []));
-  return [...readers].flatMap(({ kinds, dangers = [] }) =>
-    dangers.filter(({ contracts = [kinds[0]!.contract] }) => contracts.includes(name)),
+  return [...readers].flatMap(({ kinds, nearMisses = [] }) =>
+    nearMisses.filter(({ contracts = [kinds[0]!.contract] }) => contracts.includes(name)),
   );
 }
 

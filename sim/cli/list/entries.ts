@@ -2,7 +2,7 @@
 
 import { readFile } from 'node:fs/promises';
 import { checkerOptionText } from '../../../reports/index.ts';
-import { notPromisedLines } from '../../../reports/words/promises.ts';
+import { notGuaranteedLines } from '../../../reports/words/guarantees.ts';
 import { capitalized } from '../../../reports/words/sentences.ts';
 import { catalogue, families } from '../../../scenarios/catalogue.ts';
 import { contracts } from '../../../scenarios/contracts/index.ts';
@@ -18,8 +18,8 @@ import {
   targetsAbout,
   type Workload,
 } from '../../engine/index.ts';
-import { obligationOf } from '../../engine/scenario/catalogue/obligation.ts';
-import { byDefault, checkNamesIn, ownWorkloadOf, promisesOf } from '../../engine/scenario/promises.ts';
+import { timingOfCheck } from '../../engine/scenario/catalogue/check-timing.ts';
+import { byDefault, checkNamesIn, guaranteesOf, ownWorkloadOf } from '../../engine/scenario/guarantees.ts';
 import { loadScenario } from '../../sweep/load/load.ts';
 import { type BuiltInScenario, builtInScenarios } from '../../sweep/load/scenario-files.ts';
 import { dashed } from '../check/options.ts';
@@ -115,13 +115,13 @@ const scenarioEntry = ({ name, file }: BuiltInScenario): ListEntry => ({
 });
 
 /** What a scenario of one line tests. */
-function promiseLines(protocol: Protocol): string[] {
-  const promises = promisesOf(byDefault(protocol));
+function guaranteeLines(protocol: Protocol): string[] {
+  const guarantees = guaranteesOf(byDefault(protocol));
   const workload = ownWorkloadOf(byDefault(protocol), catalogue)!;
-  const checks = promises.checks ? checkNamesIn(promises) : workload.checks;
+  const checks = guarantees.checks ? checkNamesIn(guarantees) : workload.checks;
   return [
     `With its default options, the workload ${workload.name} tests it for: ${checks.join(', ')}`,
-    ...notPromisedLines({ notPromised: promises.notPromised ?? {} }).map((line) => capitalized(line)),
+    ...notGuaranteedLines({ notGuaranteed: guarantees.notGuaranteed ?? {} }).map((line) => capitalized(line)),
   ];
 }
 
@@ -130,7 +130,7 @@ const protocolPage = (
   layout: ListStyle,
 ): string[] => [
   ...paragraph(`Guarantee: ${guarantee}`, layout),
-  ...promiseLines(catalogue.protocols.get(name)!).flatMap((line) => paragraph(line, layout)),
+  ...guaranteeLines(catalogue.protocols.get(name)!).flatMap((line) => paragraph(line, layout)),
   ...section('Roles', rolesOf(roles), layout),
   ...section('Options', optionRows(options), layout),
   ...section(
@@ -195,10 +195,10 @@ function faultPage(
 function whenJudged(check: Check): string {
   if (check.everywhere) return 'It applies to every run, even if the scenario does not list it.';
   if (check.kind === 'sometimes')
-    return 'A coverage point: unless at least one seed of a sweep reaches it, the sweep is inconclusive.';
+    return 'A sometimes assertion: unless at least one seed of a sweep reaches it, the sweep is inconclusive.';
   if (check.kind === 'always')
     return 'An invariant, checked after every step of a machine: one violation ends the run.';
-  const { class: checkClass, due } = obligationOf(check);
+  const { class: checkClass, due } = timingOfCheck(check);
   if (checkClass === 'safety')
     return `A safety check, which judges the whole run${due.includes('probes') ? '' : ' up to its probes'}.`;
   return `A ${checkClass} check, which is due at these stages after the faults: ${due.join(', ')}.`;

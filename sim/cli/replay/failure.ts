@@ -74,7 +74,7 @@ export async function warnOfChanges(
   { terminal }: CommandContext,
 ): Promise<void> {
   if (failure === undefined) return;
-  const warn = (text: string): void => terminal.say(terminal.sayPalette.doubt(`warning: ${text}`));
+  const warn = (text: string): void => terminal.say(terminal.sayPalette.caution(`warning: ${text}`));
   const { file, hash, set } = failure.scenario;
   for (const { path, isMissing } of envChangesSince(failure))
     warn(
@@ -141,7 +141,7 @@ export function shrinkingVisibly(
   pool: JobRunner,
   { terminal, signal }: CommandContext,
 ): Pick<ReproduceOptions, 'shrink' | 'pool' | 'signal'> {
-  const warn = (text: string) => terminal.say(terminal.sayPalette.doubt(text));
+  const warn = (text: string) => terminal.say(terminal.sayPalette.caution(text));
   const shrink: ReproduceOptions['shrink'] = async (loaded, { seed, violations: [focus] }) => {
     const replayed = Object.values(loaded.services ?? {}).find(({ replies }) => replies !== undefined);
     if (replayed !== undefined) return void warn(`not shrunk: that needs ${replayed.version}`);

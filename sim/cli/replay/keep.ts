@@ -10,13 +10,13 @@ import { joinPath } from '../../platform/paths.ts';
 import { UsageError, unwritable } from '../../platform/usage-error.ts';
 import { masked } from '../../programs/secrets/secrets.ts';
 import { near } from '../../sandbox/modules/module-error.ts';
-import type { Baseline, NamedFinding } from '../../sweep/findings/baseline.ts';
+import type { AcceptedFindings, NamedFinding } from '../../sweep/findings/accepted-findings.ts';
 import { isFailureFile } from '../../sweep/findings/failure-file.ts';
 import { isGone } from '../../sweep/findings/fate.ts';
 import { identify } from '../../sweep/findings/identity.ts';
 import { withEvidenceOf } from '../../sweep/findings/plugin.ts';
 import { saveRegression } from '../../sweep/findings/regression-file.ts';
-import { loadBaseline } from '../../sweep/load/baseline.ts';
+import { loadAcceptedFindings } from '../../sweep/load/accepted-findings.ts';
 import type { Loaded } from '../../sweep/load/load.ts';
 import { baseOf } from '../../sweep/load/regression-base.ts';
 import { mergeReports } from '../../sweep/runner/merge.ts';
@@ -44,7 +44,7 @@ export const keep: Command = {
     accept: {
       value: 'REASON',
       about:
-        'Instead of writing a test, add the finding to skerry-baseline.yaml. Pass scenarios or JSON reports to accept all their findings. The reason "renamed" only updates the entries of renamed findings',
+        'Instead of writing a test, add the finding to skerry-accepted.yaml. Pass scenarios or JSON reports to accept all their findings. The reason "renamed" only updates the entries of renamed findings',
       example: '"see ticket 212"',
     },
   },
@@ -184,14 +184,14 @@ async function accept(given: ParsedArgs, context: CommandContext): Promise<ExitC
       'For example: skerry keep FILE --accept "see ticket 212"',
     );
   }
-  const baseline = await loadBaseline();
+  const acceptedFindings = await loadAcceptedFindings();
   const [findings, reports, scenarios]: [Found[], string[], string[]] = [[], [], []];
   for (const target of given.positional) {
     if (given.flag('seed') || (await isFailureFile(target)))
       findings.push(...(await findingOf(target, given, context)));
     else (/\.json$/i.test(target) ? reports : scenarios).push(target);
   }
-  const results = await mergeReports(reports, baseline);
+  const results = await mergeReports(reports, acceptedFindings);
   const vague = results
     .flatMap((result) => result.findings)
     .find(
@@ -203,13 +203,13 @@ async function accept(given: ParsedArgs, context: CommandContext): Promise<ExitC
     );
   findings.push(...results.flatMap(findingsIn));
   if (scenarios.length > 0 || given.positional.length === 0)
-    findings.push(...(await sweepFor(scenarios, baseline, context)));
+    findings.push(...(await sweepFor(scenarios, acceptedFindings, context)));
   if (signal.aborted) return exitCodes.interrupted;
 
-  const path = near(baseline.path);
+  const path = near(acceptedFindings.path);
   if (reason === 'renamed') {
-    const renames = baseline.renamesIn(findings);
-    await baseline.update(renames).catch(unwritable(path));
+    const renames = acceptedFindings.renamesIn(findings);
+    await acceptedFindings.update(renames).catch(unwritable(path));
     for (const [{ finding }, { cause }] of renames) terminal.print(`renamed: ${finding} → ${cause.name}`);
     terminal.say(
       renames.size === 0
@@ -218,7 +218,7 @@ async function accept(given: ParsedArgs, context: CommandContext): Promise<ExitC
     );
     return exitCodes.ok;
   }
-  const added = await baseline
+  const added = await acceptedFindings
     .accept(
       findings.filter(({ isAccepted }) => !isAccepted),
       reason,
@@ -258,7 +258,7 @@ const findingsIn = ({ sweep, scenario, findings }: Result): Found[] =>
 /** Runs scenarios as `skerry run` does by default. */
 async function sweepFor(
   named: readonly string[],
-  baseline: Baseline,
+  acceptedFindings: AcceptedFindings,
   context: CommandContext,
 ): Promise<Found[]> {
   const scenarios = await loadScenarios(named);
@@ -269,7 +269,7 @@ async function sweepFor(
     jobs: jobCount(undefined),
     named,
     set: [],
-    baseline,
+    acceptedFindings,
     isThorough: true,
   };
   return withWorkerPool(context.pool, async (pool) => {

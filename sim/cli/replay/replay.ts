@@ -8,7 +8,7 @@ import { masked } from '../../programs/secrets/secrets.ts';
 import { readFailure, saveFailure } from '../../sweep/findings/failure-file.ts';
 import { identify } from '../../sweep/findings/identity.ts';
 import { sourcesOf } from '../../sweep/findings/sources.ts';
-import { loadBaseline } from '../../sweep/load/baseline.ts';
+import { loadAcceptedFindings } from '../../sweep/load/accepted-findings.ts';
 import type { Loaded } from '../../sweep/load/load.ts';
 import { asOwnRun } from '../../sweep/runner/attempts.ts';
 import { withReplies } from '../../sweep/runner/recorded-replies.ts';
@@ -192,7 +192,7 @@ async function showResult(
   const output = new ResultPrinter(given, context.terminal, [subject.loaded]);
   // The other timings have about as much effort again.
   const effort = (context.effort ?? effortDefault) / 2;
-  const search = { seeds: seedsDefault, effort, baseline: await loadBaseline() };
+  const search = { seeds: seedsDefault, effort, acceptedFindings: await loadAcceptedFindings() };
   const reproduction = await withProgress('replaying the run', context.terminal, (stop) =>
     reproduce(subject, makingWayForShrinking(previewing({ ...options, search }, subject, context), stop)),
   );
@@ -234,8 +234,9 @@ async function showResult(
 }
 
 /** The verdict of all the runs that have looked for a failure, if the one that is shown does not speak for them. */
-function verdictAfterSearch({ fate, doubts }: Reproduction): Partial<Sweep> {
-  if (doubts.length > 0) return { verdict: 'inconclusive', expected: false, reasons: doubts };
+function verdictAfterSearch({ fate, inconclusiveReasons }: Reproduction): Partial<Sweep> {
+  if (inconclusiveReasons.length > 0)
+    return { verdict: 'inconclusive', expected: false, reasons: inconclusiveReasons };
   return fate?.sighting === 'none' ? { verdict: 'passed', expected: true, reasons: [] } : {};
 }
 
@@ -282,7 +283,7 @@ async function wordsToRepeat(
   return saveFailure(source, { ...finding, ...(newlyShrunk && { shrunk: newlyShrunk }) }).then(
     (file) => (newlyShrunk === undefined ? `${shellWord(file)} --no-shrink` : shellWord(file)),
     (error) => {
-      terminal.say(terminal.sayPalette.doubt(`warning: the failure was not saved: ${fileTrouble(error)}`));
+      terminal.say(terminal.sayPalette.caution(`warning: the failure was not saved: ${fileTrouble(error)}`));
       return newlyShrunk === undefined ? words : `${words} --shrink`;
     },
   );
@@ -301,7 +302,7 @@ async function lookInside(
   if (finding.outcome.isAborted) {
     const asked = ['log', 'trace', 'history'].find((name) => given.flag(name));
     const warning = `warning: --${asked} has nothing to show, because the run had to be stopped in the middle of an event; end it earlier with --until`;
-    if (asked !== undefined) terminal.say(terminal.sayPalette.doubt(warning));
+    if (asked !== undefined) terminal.say(terminal.sayPalette.caution(warning));
     return;
   }
   const { history = [], trace = [], hosts = [] } = masked(finding.run?.outcome.record) ?? {};

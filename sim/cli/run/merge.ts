@@ -3,7 +3,7 @@ import { type ReportedFinding, type Result, statusOf } from '../../../reports/in
 import { badScenarios, UsageError } from '../../platform/usage-error.ts';
 import { ModuleError } from '../../sandbox/modules/module-error.ts';
 import { saveFailure } from '../../sweep/findings/failure-file.ts';
-import { loadBaseline } from '../../sweep/load/baseline.ts';
+import { loadAcceptedFindings } from '../../sweep/load/accepted-findings.ts';
 import { type Loaded, loadFromValue } from '../../sweep/load/load.ts';
 import { mergeReports } from '../../sweep/runner/merge.ts';
 import { shellWord } from '../arguments.ts';
@@ -11,7 +11,7 @@ import type { Command, CommandContext, ParsedArgs } from '../command.ts';
 import { codeOf, type ExitCode, exitCodes, exitCodesHelp, worst } from '../exit.ts';
 import { outputOptions, ResultPrinter } from '../terminal/output.ts';
 import type { Terminal } from '../terminal/terminal.ts';
-import { absentFrom } from './baseline.ts';
+import { absentFrom } from './accepted-findings.ts';
 import { warnNotSaved } from './sweeps.ts';
 
 export const merge: Command = {
@@ -38,8 +38,8 @@ async function mergeCommand(given: ParsedArgs, { terminal }: CommandContext): Pr
       'skerry run … --reporter json:reports/1.json writes a report.',
     );
   }
-  const baseline = await loadBaseline();
-  const results = await mergeReports(given.positional, baseline);
+  const acceptedFindings = await loadAcceptedFindings();
+  const results = await mergeReports(given.positional, acceptedFindings);
   const output = new ResultPrinter(
     given,
     terminal,
@@ -50,7 +50,7 @@ async function mergeCommand(given: ParsedArgs, { terminal }: CommandContext): Pr
     output.result({ ...result, findings }, output.hasPage ? await programOf(result) : undefined);
   }
   const wallMs = results.reduce((sum, result) => sum + result.wallMs, 0);
-  await output.end({ isMerged: true, wallMs, ...absentFrom(results, baseline) });
+  await output.end({ isMerged: true, wallMs, ...absentFrom(results, acceptedFindings) });
   // The report of an interrupted command lacks the scenarios that it never started.
   const isCutShort = results.some(({ stopped }) => stopped === 'interrupt');
   return worst([

@@ -3,7 +3,7 @@
 import { counted, type Result, reporters, statusOf } from '../../../reports/index.ts';
 import { runsProcesses } from '../../engine/scenario/machines/spec.ts';
 import { UsageError, unwritable } from '../../platform/usage-error.ts';
-import { loadBaseline } from '../../sweep/load/baseline.ts';
+import { loadAcceptedFindings } from '../../sweep/load/accepted-findings.ts';
 import type { Loaded } from '../../sweep/load/load.ts';
 import type { Shrinking } from '../../sweep/runner/examine.ts';
 import { Journal } from '../../sweep/runner/journal.ts';
@@ -29,7 +29,7 @@ import { outputOptions, ResultPrinter } from '../terminal/output.ts';
 import { sayPrinted } from '../terminal/printed.ts';
 import { whileLoading } from '../terminal/progress.ts';
 import { parseShrinkCost, shrinkOptions } from '../terminal/shrinking.ts';
-import { absentFrom } from './baseline.ts';
+import { absentFrom } from './accepted-findings.ts';
 import { dryRun } from './dry-run.ts';
 import { type CommandPlan, type SweepResources, sweeps } from './sweeps.ts';
 
@@ -89,7 +89,7 @@ export const run: Command = {
     ],
   ],
   details: `Failures are shrunk, and saved in .skerry/failures for skerry replay. Warnings, and the findings in \
-skerry-baseline.yaml, do not fail the command. A scenario with "expect: failed" passes if its \
+skerry-accepted.yaml, do not fail the command. A scenario with "expect: failed" passes if its \
 bug is found. With --reporter json:PATH, an interrupted sweep resumes when you repeat the command.
 
 ${exitCodesHelp}`,
@@ -142,7 +142,7 @@ function changesMax(given: ParsedArgs): number | undefined {
 
 async function runCommand(given: ParsedArgs, commandContext: CommandContext): Promise<ExitCode> {
   const startMs = performance.now();
-  const plan = { ...buildPlan(given), baseline: await loadBaseline() };
+  const plan = { ...buildPlan(given), acceptedFindings: await loadAcceptedFindings() };
   if (given.flag('dry-run')) {
     // The printer is created only so that it rejects unknown reporters.
     new ResultPrinter(given, commandContext.terminal, []);
@@ -178,7 +178,7 @@ async function runCommand(given: ParsedArgs, commandContext: CommandContext): Pr
     }
     const notRun = scenarios.length - output.results.length;
     await output.end({
-      ...absentFrom(output.results, plan.baseline),
+      ...absentFrom(output.results, plan.acceptedFindings),
       ...(commandContext.signal.aborted && { interruption: { notRun } }),
     });
     isFinished = !commandContext.signal.aborted;

@@ -102,9 +102,9 @@ function requestFor(loaded: Loaded, { asked, hasSeeds, named }: CommandPlan): Se
 }
 
 function createListener(terminal: Terminal, deadline: Deadline | undefined): ScenarioListener {
-  const warn = (text: string) => terminal.say(terminal.sayPalette.doubt(text));
+  const warn = (text: string) => terminal.say(terminal.sayPalette.caution(text));
   return {
-    doubted: (problem) => warnAbout(terminal, problem),
+    warned: (problem) => warnAbout(terminal, problem),
     sweeping({ seeds, effortPartOf, ...facts }) {
       const tally = new Tally(seeds, effortPartOf);
       let activity = '';
@@ -132,10 +132,10 @@ function createListener(terminal: Terminal, deadline: Deadline | undefined): Sce
 
 function warnAbout({ say, sayPalette }: Terminal, problem: Problem): void {
   const [first, ...notes] = problemLines(problem);
-  for (const line of [sayPalette.doubt(`warning: ${first}`), ...notes]) say(line);
+  for (const line of [sayPalette.caution(`warning: ${first}`), ...notes]) say(line);
 }
 
 export function warnNotSaved(terminal: Terminal, seed: string, error: unknown): void {
   const text = `warning: could not save the failure file for seed ${seed} in .skerry/failures: ${fileTrouble(error)}`;
-  terminal.say(terminal.sayPalette.doubt(text));
+  terminal.say(terminal.sayPalette.caution(text));
 }

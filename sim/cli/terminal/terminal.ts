@@ -100,7 +100,7 @@ const paint = (style: ChalkInstance) => (text: string) => style(rendered(text)).
 const colors: Palette = {
   good: paint(chalk.green),
   bad: paint(chalk.red),
-  doubt: paint(chalk.yellow),
+  caution: paint(chalk.yellow),
   strong: paint(chalk.bold),
   faint: paint(chalk.dim),
   command: paint(chalk.cyan),

@@ -124,7 +124,7 @@ export const candidatesIn = (scene: Scene): Candidate[] => [
 /** These kinds of faults affect nearly every operation, so it means nothing that an operation is near one. */
 const wideFaults: ReadonlySet<FaultKind> = new Set(['partition', 'packet', 'hold', 'bandwidth', 'members']);
 
-/** Whether a fault struck a machine that the operations in evidence reached, while they went on. */
+/** Whether a fault hit a machine that the operations in evidence reached, while they went on. */
 function isNear(event: TraceEvent, { reach }: Scene): boolean {
   const isHostFault = event.type === 'fault' && !wideFaults.has(event.fault.kind);
   if (event.type !== 'kill' && !isHostFault) return false;

@@ -1,7 +1,7 @@
 /** Finds the sides of a deadlock in a database, however many other transactions are queued behind them. */
 import { groupBy } from '../../check/collections.ts';
 import type { TraceEventOf } from '../world/events.ts';
-import { intersect } from '../world/programs/footprints.ts';
+import { intersect } from '../world/programs/read-write-sets.ts';
 import { type Candidate, type ContestedLock, eventStep } from './candidates.ts';
 import type { Scene } from './scene.ts';
 

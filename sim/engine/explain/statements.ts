@@ -2,7 +2,7 @@
 
 import { groupBy } from '../../check/collections.ts';
 import type { TraceEventOf } from '../world/events.ts';
-import { intersect } from '../world/programs/footprints.ts';
+import { intersect } from '../world/programs/read-write-sets.ts';
 import type { Candidate } from './candidates.ts';
 import { isServedEarlier, type Scene } from './scene.ts';
 

@@ -47,8 +47,8 @@ export class Heartbeat {
     this.#values[slots.isSlow] = Number(isSlow);
   }
 
-  /** Called at the start and at the end of each slice of events. */
-  toggleSlice(): void {
+  /** Called at the start and at the end of each quantum of events. */
+  toggleQuantum(): void {
     this.#values[slots.slice] = this.slice + 1;
   }
 
@@ -62,13 +62,13 @@ export class Heartbeat {
     return this.#values[slots.machine]!;
   }
 
-  /** Grows at the start and at the end of each slice. */
+  /** Grows at the start and at the end of each quantum. */
   get slice(): number {
     return this.#values[slots.slice]!;
   }
 
   /** Whether simulated programs are running, rather than the preparation of the run or its checks. */
-  get isInSlice(): boolean {
+  get isInQuantum(): boolean {
     return this.slice % 2 === 1;
   }
 

@@ -26,9 +26,9 @@ export interface Pump {
    * virtual time is free to jump. If it throws, the run fails with that error.
    */
   readonly isEarly?: (atUs: number, nowUs: number) => boolean;
-  /** Called before a slice of events: turns guards on, and passes on rejections that no code handles. */
+  /** Called before a quantum of events: turns guards on, and passes on rejections that no code handles. */
   enter(onUnhandled: (reason: unknown) => void): void;
-  /** Called after a slice of events. */
+  /** Called after a quantum of events. */
   leave(): void;
   readonly heartbeat: Heartbeat;
 }
@@ -72,7 +72,7 @@ export type Stop =
   | { readonly reason: 'limit'; readonly limit: keyof Limits; readonly value: number; readonly atUs: number };
 
 /** Real time after which the runtime's own event loop gets a turn. */
-const sliceMs = 50;
+const quantumMs = 50;
 /** Events between two readings of the real clock, which costs about as much as an event. */
 const eventsPerReading = 64;
 
@@ -90,7 +90,7 @@ export class Loop {
   #instantEvents = 0;
   #stop: Stop | undefined;
   #startMs: number | undefined;
-  /** What `resume` has left for the next slice to do first. */
+  /** What `resume` has left for the next quantum to do first. */
   #prelude: (() => void) | undefined;
 
   constructor(handler: EventHandler, limits: Limits = limitsDefault) {
@@ -143,8 +143,8 @@ export class Loop {
     const queue = this.queue;
     const unhandled = (reason: unknown) => handler.unhandled(reason);
     return new Promise((resolve, reject) => {
-      const slice = () => {
-        const untilMs = pump.nowMs() + sliceMs;
+      const quantum = () => {
+        const untilMs = pump.nowMs() + quantumMs;
         pump.enter(unhandled);
         try {
           if (this.#runPrelude()) drain();
@@ -168,9 +168,9 @@ export class Loop {
           pump.leave();
         }
         if (this.#stop !== undefined) resolve(this.#stop);
-        else pump.macrotask(slice);
+        else pump.macrotask(quantum);
       };
-      pump.macrotask(slice);
+      pump.macrotask(quantum);
     });
   }
 
@@ -179,7 +179,7 @@ export class Loop {
     const unhandled = (reason: unknown) => this.#handler.unhandled(reason);
     for (;;) {
       await macrotask();
-      const untilMs = pump.nowMs() + sliceMs;
+      const untilMs = pump.nowMs() + quantumMs;
       pump.enter(unhandled);
       try {
         if (this.#runPrelude()) await pump.hop();

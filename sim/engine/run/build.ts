@@ -49,11 +49,11 @@ import { Phases } from './phases/phases.ts';
 import { Recovery } from './phases/recovery.ts';
 import type { AnalysedRun, RunAnalysis } from './plugin.ts';
 import { analysesOf } from './plugin.ts';
+import { type Calibration, needsCalibration } from './settings/calibration.ts';
 import { type ChosenSetting, createSetting, replacing, withSettings } from './settings/chosen.ts';
 import { drawSettings } from './settings/draw.ts';
 import { drawIncident } from './settings/incidents.ts';
-import { laterStop, withTimeToRecover } from './settings/patience.ts';
-import { needsTimescales, type Timescales } from './settings/timescales.ts';
+import { laterStop, withTimeToRecover } from './settings/time-to-recover.ts';
 import type { Seed } from './strategy.ts';
 
 export interface BuildOptions {
@@ -68,7 +68,7 @@ export interface BuildOptions {
   /**
    * How fast the system was in a fault-free run. Without this, seeds draw no times, and those that the scenario omits keep their defaults.
    */
-  readonly timescales?: Timescales | undefined;
+  readonly calibration?: Calibration | undefined;
   /** Is called with each event of a recorded run when it happens. */
   readonly watchTrace?: (event: TraceEvent) => void;
   /**
@@ -98,19 +98,21 @@ export function buildRun(given: Scenario, seed: Seed, catalogue: Catalogue, opti
   const chosen = settingsOf(given, seed, catalogue, options, choices);
   const system = systemOf(given, catalogue);
   const drawn = withSettings(given, chosen);
-  const patient = options.timescales ? withTimeToRecover(drawn, given, options.timescales, catalogue) : drawn;
+  const patient = options.calibration
+    ? withTimeToRecover(drawn, given, options.calibration, catalogue)
+    : drawn;
   const later = laterStop(patient, given, catalogue);
-  const start = mayWarmUp(given, seed, options) ? options.timescales?.start : undefined;
+  const start = mayWarmUp(given, seed, options) ? options.calibration?.start : undefined;
   if (
     start &&
-    isSlowStart(start, options.timescales!.operationUs, given) &&
+    isSlowStart(start, options.calibration!.operationUs, given) &&
     choices.chance(warmUpOdds, 'draw warm-up')
   )
     later.push(
       createSetting('nemesis.start', 'at the first success', waitingFor(start, withSettings(patient, later))),
     );
   const settings = replacing(chosen, later);
-  const { study } = options.timescales ?? {};
+  const { study } = options.calibration ?? {};
   const scenario = withSettings(study ? { ...patient, study } : patient, later);
 
   const checks = new CheckRunner(scenario, catalogue, options.outlastsInvariants === true);
@@ -163,7 +165,7 @@ export function buildRun(given: Scenario, seed: Seed, catalogue: Catalogue, opti
   world.programs.accesses.isFollowing = world.observers.isTraced || followsRequests;
   world.programs.accesses.judgesRequests = followsRequests;
   if (!followsRequests && !isJudgedAsService(scenario)) world.programs.stacks.beSparing();
-  world.programs.absences.trustsTasks = followsRequests;
+  world.programs.missingFeatures.trustsTasks = followsRequests;
   world.programs.exported.areCalled = callsFunctions(scenario);
   world.programs.processIds.mayChange = !isComparedSerially(scenario.workload);
   checks.watch(world);
@@ -172,7 +174,7 @@ export function buildRun(given: Scenario, seed: Seed, catalogue: Catalogue, opti
   const faults = new Faults(world, new Set(scenario.without), scenario.study?.leader ?? leadership);
   // V8 creates a function in the old generation if it is assigned to a property right away, and there it would keep the whole run alive.
   const disturbedUntilUs = (): number => (faults.areHeld ? 0 : plannedDurationUs(context));
-  world.programs.absences.explainsRequests = () =>
+  world.programs.missingFeatures.explainsRequests = () =>
     faults.started.length + world.programs.disturbances.periods.length === 0;
   world.programs.disturbances.untilUs = disturbedUntilUs;
   const limited = scenario.nemesis && besideStandingErrors(scenario.nemesis, scenario, given.clocks);
@@ -191,8 +193,8 @@ export function buildRun(given: Scenario, seed: Seed, catalogue: Catalogue, opti
     faults,
     script,
     nemesis,
-    phases: new Phases(world, nemesis, scenario, options.timescales?.startEvents),
-    timescales: needsTimescales(given) ? options.timescales : undefined,
+    phases: new Phases(world, nemesis, scenario, options.calibration?.startEvents),
+    calibration: needsCalibration(given) ? options.calibration : undefined,
     pacing: new Pacing(),
     attacks: { effective: {}, tried: [], failovers: 0 },
     singleFaults: { total: 0, parts: 0, tried: [], missed: [], skipped: [], rounds: [] },
@@ -237,7 +239,7 @@ function driverOf(scenario: Scenario): Driver {
   return script === undefined ? workloadDriver : scriptDriver(script, isScripted(scenario));
 }
 
-/** What a seed draws in place of the scenario's values. The numbers of machines do not depend on `options.timescales`. */
+/** What a seed draws in place of the scenario's values. The numbers of machines do not depend on `options.calibration`. */
 export function settingsOf(
   scenario: Scenario,
   seed: Seed,
@@ -247,11 +249,11 @@ export function settingsOf(
 ): ChosenSetting[] {
   const { contention = [1, 3], allowsIncidents, hasSingleFault, undrawn = [] } = seed.strategy;
   const varying = drawsSettings(seed, options) ? scenario : withoutOpenSettings(scenario);
-  const timescales = needsTimescales(scenario) ? options.timescales : undefined;
-  const settings = drawSettings(varying, choices, { catalogue, timescales, contention });
+  const calibration = needsCalibration(scenario) ? options.calibration : undefined;
+  const settings = drawSettings(varying, choices, { catalogue, calibration, contention });
   if (seed.strategy.settings !== undefined && isOpen(scenario) && options.driver?.controlsRun !== true) {
     const wanted = seed.strategy
-      .settings({ given: scenario, scenario: withSettings(scenario, settings), choices, timescales })
+      .settings({ given: scenario, scenario: withSettings(scenario, settings), choices, calibration })
       .filter(({ path }) => isOpen(scenario, path));
     const isKept = ({ path }: ChosenSetting) =>
       (wanted.length > 0 || hasSingleFault) &&
@@ -296,7 +298,7 @@ export function finishedRun(run: Run): FinishedRun {
   const { core, phaseUs } = run.recovery;
   const { model } = workload;
   const { faults, endUs } = createFaultTimeline(run.faults.started, run.world.nowUs);
-  const { doubt, unexpectedReplies = 0 } = run.driving.report();
+  const { diagnosis, unexpectedReplies = 0 } = run.driving.report();
   const databases = run.world.machines.flatMap(({ database }) => database ?? []);
   const finished: FinishedRun = {
     isScripted: run.driver.isScripted,
@@ -325,7 +327,7 @@ export function finishedRun(run: Run): FinishedRun {
     hasDiverged: unexpectedReplies > 0,
     isService: run.driving.context !== undefined && isJudgedAsService(run.scenario),
     wallClocks: run.recovery.wallClocks,
-    doubt,
+    diagnosis,
     retransmittedUs: run.recovery.settledUs,
     plannedEndUs: run.phases.recoveryEndUs,
   };

@@ -5,7 +5,7 @@ import type { Verdict, Violation } from '../../check/index.ts';
 import type { Catalogue } from '../scenario/catalogue/catalogue.ts';
 import type {
   ConfiguredWorkload,
-  Doubt,
+  RejectionDiagnosis,
   SetUpFailure,
   WorkloadContext,
 } from '../scenario/catalogue/workload.ts';
@@ -65,7 +65,7 @@ export type Step = () => void | Promise<void>;
 interface DriverReport {
   /** Why the clients cannot begin, or have not yet. */
   readonly setUpFailure?: SetUpFailure | undefined;
-  readonly doubt?: Doubt | undefined;
+  readonly diagnosis?: RejectionDiagnosis | undefined;
   /** The servers to which its clients can be sent, unless they choose by themselves. */
   readonly steerableTo?: readonly HostId[] | undefined;
   /** How many operations of a script have got another reply than they expect. */

@@ -7,10 +7,10 @@ import { hasArgument, startIn, withPatientClients } from '../scenario/slow-start
 import { Timeouts } from '../world/machines/timeouts.ts';
 import type { Run } from './build.ts';
 import { observeBehaviours } from './observing/behaviours.ts';
-import type { Timescales } from './settings/timescales.ts';
+import type { Calibration } from './settings/calibration.ts';
 
 /** By scenario. It must only be shared by runs of the same programs. */
-export type TimescalesCache = WeakMap<Scenario, Timescales>;
+export type CalibrationCache = WeakMap<Scenario, Calibration>;
 
 /** The run is looked at this often, and ends once so many operations have succeeded and the system works. */
 const stepUs = 500_000;
@@ -21,7 +21,7 @@ const operationsMin = 10;
  */
 const durationUsMax = 80_000_000;
 
-/** The scenario for the fault-free run that measures the timescales. It has the file's own values, not those that a seed would draw. */
+/** The scenario for the fault-free run that measures the calibration. It has the file's own values, not those that a seed would draw. */
 export const measuredScenario = (scenario: Scenario): Scenario => ({
   ...withPatientClients(faultFreeScenario(scenario), durationUsMax),
   durationUs: durationUsMax,
@@ -29,7 +29,7 @@ export const measuredScenario = (scenario: Scenario): Scenario => ({
 });
 
 /** Watches the run of a `measuredScenario`, and ends it as soon as it has seen enough. */
-export function observeTimescales({ world, recorder, system, scenario, workload }: Run): () => Timescales {
+export function calibrate({ world, recorder, system, scenario, workload }: Run): () => Calibration {
   const [timers, calls, leases] = [new Timeouts(), new Timeouts(), new Timeouts()];
   let startEvents = 0;
   /** Whether the workload has no operations. */

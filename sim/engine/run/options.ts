@@ -3,11 +3,11 @@
 import type { Scenario } from '../scenario/index.ts';
 import type { BuildOptions, Run } from './build.ts';
 import type { TrialInspection } from './drivers/trial.ts';
-import type { TimescalesCache } from './fault-free-run.ts';
+import type { CalibrationCache } from './fault-free-run.ts';
 import type { GuardHooks } from './judging/guard-reports.ts';
 import type { Tap } from './observing/tap.ts';
 import type { Outcome } from './outcome.ts';
-import type { Timescales } from './settings/timescales.ts';
+import type { Calibration } from './settings/calibration.ts';
 import type { Observer, RunAside } from './strategy.ts';
 
 /** What the caller of a run can ask of a search method whose seeds consist of many runs. */
@@ -25,7 +25,7 @@ interface MethodControls {
 /** How far a run goes, and what its outcome contains. */
 export interface RunControls
   extends MethodControls,
-    Omit<BuildOptions, 'driver' | 'setUp' | 'watchTrace' | 'timescales'> {
+    Omit<BuildOptions, 'driver' | 'setUp' | 'watchTrace' | 'calibration'> {
   /** Only sets the system up and tries the requests, without faults. A mistake becomes a reason of the type `set-up`. */
   readonly isTrial?: boolean;
   /** Measures how well clients were served by the operations of this function only. Default: by all. */
@@ -39,7 +39,7 @@ export interface RunControls
  */
 export type StudyProcedure = (
   scenario: Scenario,
-  timescales: Timescales,
+  calibration: Calibration,
   runAside: RunAside,
 ) => Promise<Scenario['study']>;
 
@@ -48,7 +48,7 @@ export interface RunHooks extends Pick<BuildOptions, 'driver' | 'setUp' | 'watch
   readonly observer?: Observer;
 
   /** Saves the fault-free run that the settings of all seeds are scaled to. It must only be shared by runs of the same programs. */
-  readonly timescalesCache?: TimescalesCache;
+  readonly calibrationCache?: CalibrationCache;
   /** Saves each scenario with what its checks have learnt from fault-free runs. Only runs of the same programs may share it. */
   readonly endingsCache?: WeakMap<Scenario, Scenario>;
   /** Saves when the system of a regression test is ready. Only runs of the same programs may share it. */

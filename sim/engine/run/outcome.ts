@@ -5,14 +5,14 @@ import type { Availability, ClientGap, History } from '../../check/index.ts';
 import type { Tape } from '../kernel/choices.ts';
 import type { Scenario, ScriptedOperation } from '../scenario/scenario.ts';
 import type { SourceLocation } from '../source-location.ts';
-import type { CheckResult, RunVerdict } from '../verdict/ledger.ts';
-import type { DamageTotals } from '../world/disk/damage-ledger.ts';
+import type { CheckResult, RunVerdict } from '../verdict/results.ts';
+import type { DamageTotals } from '../world/disk/damage-account.ts';
 import type { FaultFacts, ScriptedFault, TraceEvent } from '../world/events.ts';
 import type { IdleFault } from '../world/faults/script.ts';
 import type { CodeLineTable } from '../world/machines/code-lines.ts';
 import type { UndeliveredMessage } from '../world/machines/undelivered.ts';
 import type { Mishap } from '../world/network/network.ts';
-import type { Absence } from '../world/programs/absences.ts';
+import type { MissingFeature } from '../world/programs/missing-features.ts';
 import type { ListeningPlace } from '../world/programs/process-host.ts';
 import type { FaultKind } from '../world/spec.ts';
 import type { Outage } from './observing/outages.ts';
@@ -74,11 +74,11 @@ export interface Measurements {
   readonly faults: Readonly<Partial<Record<FaultKind, number>>>;
   /** How long the longest of those faults lasted, by kind, in virtual microseconds. Faults that never ended are left out. */
   readonly longestFaultsUs?: Readonly<Partial<Record<FaultKind, number>>>;
-  /** The kinds of those faults that have struck a client. Absent if there are none. */
+  /** The kinds of those faults that have hit a client. Absent if there are none. */
   readonly clientFaults?: readonly FaultKind[];
-  /** The kinds of those faults that have struck a server. Absent if there are none. */
+  /** The kinds of those faults that have hit a server. Absent if there are none. */
   readonly serverFaults?: readonly FaultKind[];
-  /** Set if a timed fault was aimed at the leader when none was known, and struck a random server. */
+  /** Set if a timed fault was aimed at the leader when none was known, and hit a random server. */
   readonly hasMissedLeader?: true;
   /** Which entries are replicas, if the scenario says so or a fault-free run has shown it. */
   readonly replicas?: Scenario['replicas'];
@@ -134,7 +134,7 @@ export interface Measurements {
 export interface Diagnostics {
   /** The behaviour that the run showed to work. Absent if the run was aborted. */
   readonly exercised?: Exercised;
-  /** Whether each coverage point was true in this run, by name. */
+  /** Whether each sometimes assertion was true in this run, by name. */
   readonly sometimes: Readonly<Record<string, boolean>>;
   /** The kinds of facts that were reported to the checks, such as `saga/done`. */
   readonly reportedFacts?: readonly string[];
@@ -149,7 +149,7 @@ export interface Diagnostics {
   /** Set if a protocol used global timers, clocks or random numbers, such as `setTimeout`. HTML pages cannot repeat such a run. */
   readonly usesGlobals?: true;
   /** What the programs had to run without, such as addons, commands or outside hosts. Absent if nothing was missing. */
-  readonly absences?: readonly Absence[];
+  readonly missingFeatures?: readonly MissingFeature[];
   /** By port of localhost: the machine to which other machines' connections and datagrams were passed on. Absent if there are none. */
   readonly forwardedPorts?: Readonly<Record<number, string>>;
   /** The programs that died or never served a client. Absent if there are none. */
@@ -414,7 +414,7 @@ export interface AttackTally {
   readonly effective: Record<string, number>;
   /** The attacks that have had a round. A run may end before each has had its turn. */
   readonly tried: string[];
-  /** How often the other servers have replaced a leader that was struck. */
+  /** How often the other servers have replaced a leader that was hit. */
   failovers: number;
 }
 

@@ -12,9 +12,9 @@ import type { NearMisses } from './observing/near-misses.ts';
 import type { AttackTally, SingleFaultTally } from './outcome.ts';
 import type { Phases } from './phases/phases.ts';
 import type { Recovery } from './phases/recovery.ts';
+import type { Calibration } from './settings/calibration.ts';
 import type { Census } from './settings/census.ts';
 import type { ChosenSetting } from './settings/chosen.ts';
-import type { Timescales } from './settings/timescales.ts';
 
 /** A way to look for failures. A seed names the one that its run uses: `17+events`. */
 export interface Strategy {
@@ -41,8 +41,8 @@ export interface Strategy {
   readonly skipsWarmUp?: boolean;
   /** The odds that its seeds draw a contended run: a few clients that keep using one key. Default: one in three. */
   readonly contention?: Odds;
-  /** Lists the steps of the system in runs of its own. Its seeds find the result in their timescales. */
-  takeCensus?(scenario: Scenario, timescales: Timescales, runAside: RunAside): Promise<Census>;
+  /** Lists the steps of the system in runs of its own. Its seeds find the result in their calibration. */
+  takeCensus?(scenario: Scenario, calibration: Calibration, runAside: RunAside): Promise<Census>;
   /** How random choices are made. Default: all are drawn from the seed. */
   choices?(seed: Seed): ChoicesOptions;
   /** Called before the first event. It may only cause what the scenario allows, or its failures would not be bugs. */
@@ -60,7 +60,7 @@ interface DrawnSeed {
   readonly scenario: Scenario;
   readonly choices: Choices;
   /** Undefined if no time is left open. */
-  readonly timescales: Timescales | undefined;
+  readonly calibration: Calibration | undefined;
 }
 
 /** What decides which strategies suit a sweep. */
@@ -93,7 +93,7 @@ export interface RunContext {
   readonly pacing: Pacing;
   readonly nearMisses: NearMisses;
   /** Undefined if no time is left open. */
-  readonly timescales: Timescales | undefined;
+  readonly calibration: Calibration | undefined;
   readonly attacks: AttackTally;
   readonly singleFaults: SingleFaultTally;
   /** What the seed has drawn. `scenario` has these values. */

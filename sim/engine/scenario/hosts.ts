@@ -1,6 +1,7 @@
 /** Names the machines of a run, and finds the role of a server from its name. No other module should do either. */
+
+import type { RoleCounts } from '../../../protocols/guarantees.ts';
 import type { HostId } from '../../../protocols/host.ts';
-import type { RoleCounts } from '../../../protocols/promises.ts';
 import type { Protocol, Role } from '../../../protocols/protocol.ts';
 import { groupBy } from '../../check/collections.ts';
 import type { World } from '../world/world.ts';

@@ -29,7 +29,7 @@ export interface Interruption {
   readonly awaitsJobs?: boolean | undefined;
   /**
    * Counts only the accesses to this table or mock, so that a cold cache does not shift the number. `background` counts those of
-   * workers instead, and `response` strikes when the operation has ended.
+   * workers instead, and `response` hits when the operation has ended.
    */
   readonly on?: string | undefined;
 }

@@ -9,7 +9,7 @@ import { allowsFault } from '../world/faults/permissions.ts';
 import { isUntimed } from '../world/faults/script.ts';
 import { alternativesOf, countsOf } from './alternatives.ts';
 import { type Catalogue, isBuiltIn } from './catalogue/catalogue.ts';
-import { classOf } from './catalogue/obligation.ts';
+import { classOf } from './catalogue/check-timing.ts';
 import { hasShortRuns, isCluster, isClusterOfPrograms, mayLoseServers, runsClientCode } from './cluster.ts';
 import { holdsObjects } from './machines/objects.ts';
 import { protocolsOf, soleProtocol } from './machines/spec.ts';

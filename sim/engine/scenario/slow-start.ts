@@ -57,7 +57,7 @@ export const isSlowStart = (start: SystemStart, operationUs: number, scenario: S
   (isOpen(scenario, 'duration') && start.waitedUs > instantOperations * operationUs) ||
   start.expectedUs > Math.min(1_000_000, scenario.durationUs / 4);
 
-/** The odds that a seed waits for a slow start. The other seeds strike during it. */
+/** The odds that a seed waits for a slow start. The other seeds hit during it. */
 export const warmUpOdds: Odds = [7, 8];
 
 /** The options of workloads that say when, in milliseconds since the run began, clients stop doing something. */
@@ -79,7 +79,7 @@ export const withPatientClients = (scenario: Scenario, us: number): Scenario =>
   merged(scenario, withLaterDeadlines(scenario, us / 1000));
 
 /** The settings of a seed may slow the start down. Faults wait for at most so many times its usual length. */
-const patience = 8;
+const timeoutFactor = 8;
 
 /**
  * The changes that make random faults wait for the first success. Deadlines of the workload must move by as much as the safety phase does,
@@ -88,7 +88,7 @@ const patience = 8;
 export function waitingFor({ expectedUs, trivialKinds }: SystemStart, scenario: Scenario): Changes {
   const ms = Math.ceil(expectedUs / 1000);
   const [usMin, usMax] =
-    deadlinesOf(scenario).length > 0 ? [1000 * ms, 1000 * ms] : [0, patience * 1000 * ms];
+    deadlinesOf(scenario).length > 0 ? [1000 * ms, 1000 * ms] : [0, timeoutFactor * 1000 * ms];
   return {
     nemesis: { warmUp: { usMin, usMax, expectedUs, trivialKinds } },
     ...withLaterDeadlines(scenario, ms),

@@ -40,7 +40,7 @@ export const study = map({
     ),
   )
   .describe(
-    'Corrects what skerry finds out about your cluster before the first seed. The lengths of faults and the patience of clients follow from it.',
+    'Corrects what skerry finds out about your cluster before the first seed. The lengths of faults and the timeout of clients follow from it.',
   );
 
 export const writeStudy = ({

@@ -155,7 +155,7 @@ export function* batchesOf(
   }
 }
 
-/** Whether a sweep has passed so far. A coverage point that has not been reached, or a few undecided runs, are a reason to search on, not to stop. */
+/** Whether a sweep has passed so far. A sometimes assertion that has not been reached, or a few undecided runs, are a reason to search on, not to stop. */
 function maySearchOn(searched: Searchable, outcomes: readonly Outcome[]): boolean {
   const { verdict, reasons } = judgeSweep(searched, outcomes, { areTolerated: true });
   if (verdict !== 'inconclusive') return verdict === 'passed';

@@ -1,7 +1,7 @@
 /** Merges the results that the runs of a sweep have for each check. */
 
 import type { Outcome } from '../run/outcome.ts';
-import type { CheckResult, RunExcuse } from '../verdict/ledger.ts';
+import type { CheckResult, RunExemption } from '../verdict/results.ts';
 
 /** What the runs of a sweep have shown about one check. */
 export interface CheckTotals {
@@ -14,7 +14,7 @@ export interface CheckTotals {
   /** What it has left out in all runs, by reason. Absent if there is nothing. */
   readonly unjudged?: Readonly<Record<string, number>>;
   /** The number of runs in which it was excused, by excuse. Absent if there are none. */
-  readonly excuses?: Readonly<Partial<Record<RunExcuse, number>>>;
+  readonly exemptions?: Readonly<Partial<Record<RunExemption, number>>>;
 }
 
 export function checkTotalsOf(outcomes: readonly Pick<Outcome, 'checks'>[]): Record<string, CheckTotals> {
@@ -26,7 +26,7 @@ export function checkTotalsOf(outcomes: readonly Pick<Outcome, 'checks'>[]): Rec
       totals[name] ??= { seeds: {} };
       const total = totals[name];
       counted(total.seeds, result.is);
-      if (result.is === 'excused') total.excuses = counted(total.excuses ?? {}, result.by);
+      if (result.is === 'exempt') total.exemptions = counted(total.exemptions ?? {}, result.by);
       for (const [reason, count] of Object.entries(result.unjudged ?? {}))
         total.unjudged = counted({ ...total.unjudged }, reason, count);
       if ('recoveredUs' in result && result.recoveredUs)

@@ -3,7 +3,7 @@ import { servedShare } from '../../check/availability.ts';
 import type { ServiceByPeriod } from '../../check/index.ts';
 import type { Outcome } from '../run/outcome.ts';
 import type { Catalogue } from '../scenario/catalogue/catalogue.ts';
-import { classOf } from '../scenario/catalogue/obligation.ts';
+import { classOf } from '../scenario/catalogue/check-timing.ts';
 import type { Scenario } from '../scenario/index.ts';
 import { withoutOpenSettings } from '../scenario/open.ts';
 import { combinedAvailability } from './statistics.ts';

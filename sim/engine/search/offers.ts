@@ -3,7 +3,7 @@
 import type { Outcome } from '../run/outcome.ts';
 import { isBuiltIn } from '../scenario/catalogue/catalogue.ts';
 import { described, type FactDescription, lackOf } from '../scenario/catalogue/facts.ts';
-import { promisesIn } from '../scenario/promises.ts';
+import { guaranteesIn } from '../scenario/guarantees.ts';
 import { checksIn } from '../scenario/standby-checks.ts';
 import type { Searchable } from './method.ts';
 import type { SweepReason, UnusedCheck } from './sweep-result.ts';
@@ -40,7 +40,7 @@ export function unsentOperations(
   const sent = new Set(outcomes.flatMap(({ exercised }) => Object.keys(exercised?.kinds ?? {})));
   const weights = Object.entries(catalogue.workloads.get(type)?.weights ?? {});
   if (script !== undefined || sent.size === 0) return [];
-  const { operations } = promisesIn(scenario, catalogue);
+  const { operations } = guaranteesIn(scenario, catalogue);
   const isUnwanted = (f: string, option: string) =>
     options[option] === 0 && (operations?.includes(f) ?? true);
   return weights.flatMap(([f, option]) => (sent.has(f) || isUnwanted(f, option) ? [] : f));

@@ -4,11 +4,11 @@
  */
 
 import type { Pump } from '../kernel/loop.ts';
-import { measuredScenario, observeTimescales } from '../run/fault-free-run.ts';
+import { calibrate, measuredScenario } from '../run/fault-free-run.ts';
 import { guardHooksOf } from '../run/judging/guard-reports.ts';
 import type { RunHooks } from '../run/options.ts';
 import { runOnce } from '../run/run.ts';
-import type { Timescales } from '../run/settings/timescales.ts';
+import type { Calibration } from '../run/settings/calibration.ts';
 import { plainSeed } from '../run/strategy.ts';
 import type { Catalogue } from '../scenario/catalogue/catalogue.ts';
 import type { Scenario } from '../scenario/index.ts';
@@ -28,9 +28,9 @@ export async function measureReadyUs(
   const { readinessCache, setUp } = hooks;
   if (readinessCache?.has(scenario)) return readinessCache.get(scenario);
   const seed = plainSeed(pinnedBaseOf(scenario) ?? '1');
-  const options = { observer: observeTimescales, setUp, ...guardHooksOf(hooks) };
+  const options = { observer: calibrate, setUp, ...guardHooksOf(hooks) };
   const { outcome } = await runOnce(measuredScenario(scenario), seed, catalogue, pump, options);
-  const readyUs = (outcome.observed as Timescales).start?.expectedUs;
+  const readyUs = (outcome.observed as Calibration).start?.expectedUs;
   // A run also ends as `unsupported` if a module has yet to be loaded. It then starts again, so its measurement must not be cached.
   if (outcome.unsupported === undefined) readinessCache?.set(scenario, readyUs);
   return readyUs;

@@ -3,7 +3,7 @@
  *
  * - `17+events`: with the strategy of this name.
  * - `17+fault-free~label~3~9`: the draw with this label and ordinal is 9.
- * - `17+events~5000000.3`: the run of `17+events` until 5 s, given in microseconds. There the search strikes at the last near
+ * - `17+events~5000000.3`: the run of `17+events` until 5 s, given in microseconds. There the search hits at the last near
  *   miss, and draws all later choices anew. 3 is the number of this attempt. It can have branches in turn: `17~5000000.3~7500000.1`.
  *
  * So a seed identifies one run, and a plain seed never changes its meaning because of these.
@@ -12,7 +12,7 @@ import type { Seed, Strategy } from '../run/strategy.ts';
 import { strategies } from './strategies/index.ts';
 import { random } from './strategies/random.ts';
 import { pairLabel, singleFaults } from './strategies/single-faults/strategy.ts';
-import { strikeAtBranches } from './strategies/steps/steps.ts';
+import { injectAtBranches } from './strategies/steps/steps.ts';
 
 const notation = /^(.*?)(?:\+([a-z-]+)((?:~[^~]+~\d+~\d+)*))?((?:~\d+\.\d+)*)$/s;
 
@@ -44,7 +44,7 @@ const withBranches = (strategy: Strategy): Strategy => ({
   ...strategy,
   install(run) {
     strategy.install(run);
-    strikeAtBranches(run);
+    injectAtBranches(run);
   },
 });
 

@@ -5,7 +5,7 @@ import type { Availability } from '../../check/index.ts';
 import type { Outage } from '../run/observing/outages.ts';
 import type { GapInRun, Outcome } from '../run/outcome.ts';
 import type { FactDescription } from '../scenario/catalogue/facts.ts';
-import type { KnownBadProtocol } from '../scenario/promises.ts';
+import type { KnownBadProtocol } from '../scenario/guarantees.ts';
 import type { MissingFacts, RunReason } from '../verdict/reason.ts';
 import type { UndeliveredMessage } from '../world/machines/undelivered.ts';
 import type { FaultKind } from '../world/spec.ts';
@@ -51,10 +51,10 @@ export interface Sweep {
   /** The operations of the workload that no client has sent, usually because the system does not support them. */
   readonly unsentOperations?: readonly string[];
   /** What the protocol does not promise, each with the line of a scenario that shows why. */
-  readonly notPromised?: Readonly<Record<string, string>>;
+  readonly notGuaranteed?: Readonly<Record<string, string>>;
   /** The protocols of the scenario that are wrong by design. */
   readonly knownBugs?: readonly KnownBadProtocol[];
-  /** The number of runs in which each coverage point was true, by name. */
+  /** The number of runs in which each sometimes assertion was true, by name. */
   readonly sometimes: Readonly<Record<string, number>>;
   /**
    * Percentiles across all runs, keyed by metric name. Metrics include rates, latencies, measurements from checks (`figures.…`),
@@ -87,7 +87,7 @@ interface StaleEntries {
   /** The names of their causes. */
   readonly findings: readonly string[];
   /** The path of the file that accepts them. */
-  readonly baseline: string;
+  readonly acceptedFindings: string;
 }
 
 /** Values are rounded to three digits if there are more than 1,000 seeds. */
@@ -169,7 +169,7 @@ type EngineReason =
       readonly seeds: number;
     }
   /** The baseline would accept bugs that are gone, if they came back. */
-  | ({ readonly type: 'stale-baseline' } & StaleEntries)
+  | ({ readonly type: 'stale-acceptance' } & StaleEntries)
   /** The run of a failure file passes, but there is no script to try with other timings. */
   | { readonly type: 'one-timing' }
   /** In the search for a saved failure, two runs of this seed have differed. */
@@ -203,7 +203,7 @@ type EngineReason =
   | { readonly type: 'omitted'; readonly name: string; readonly why: string }
   /** Some roles have taken part in no run. */
   | { readonly type: 'idle-roles'; readonly idle: readonly string[]; readonly others: readonly string[] }
-  /** A coverage point was true in no run. */
+  /** A sometimes assertion was true in no run. */
   | { readonly type: 'never-true'; readonly check: string; readonly seeds: number }
   /** The scenario has random faults, but none of them had an effect in any run. */
   | { readonly type: 'idle-nemesis'; readonly kinds: readonly FaultKind[]; readonly seeds: number }

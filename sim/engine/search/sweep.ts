@@ -4,10 +4,10 @@ import { distinctBy } from '../../check/collections.ts';
 import { causeOf, isTolerated } from '../run/judging/causes.ts';
 import type { Outcome } from '../run/outcome.ts';
 import { hasShortRuns } from '../scenario/cluster.ts';
+import { guaranteesIn, knownBugsIn } from '../scenario/guarantees.ts';
 import type { Scenario } from '../scenario/index.ts';
 import { isMaelstromNode, protocolsOf } from '../scenario/machines/spec.ts';
 import { isOpen } from '../scenario/open.ts';
-import { knownBugsIn, promisesIn } from '../scenario/promises.ts';
 import { hasBrokenClient, hasLostDatabase, mayHideViolation } from '../verdict/reason.ts';
 import { checkTotalsOf } from './check-totals.ts';
 import type { Searchable } from './method.ts';
@@ -16,7 +16,7 @@ import { neverJudged, reportedIn, unsentOperations, unusedChecks } from './offer
 import { combinedAvailability, median, metricsOf } from './statistics.ts';
 import type { Medians, Sweep, SweepFacts, SweepReason } from './sweep-result.ts';
 import { isFaultless } from './timings.ts';
-import { unproven, wasStruck } from './unproven.ts';
+import { hadFaults, unproven } from './unproven.ts';
 
 /** So many seeds are enough to expect that everything rare has happened at least once. */
 const rareSeedsMin = 20;
@@ -33,7 +33,7 @@ export const hasOnlyWarnings = (scenario: Scenario, { violations }: Outcome): bo
  * - together they do not show that the system works (`unproven`);
  * - a check was never decided, or has got its facts and never had anything to judge, or no check had a subject;
  * - it asks for random faults, and no fault had an effect;
- * - it has at least 20 seeds, and a coverage point was never true.
+ * - it has at least 20 seeds, and a sometimes assertion was never true.
  *
  * Otherwise it has passed.
  */
@@ -53,7 +53,7 @@ export function judgeSweep(
   | 'metrics'
   | 'unusedChecks'
   | 'unsentOperations'
-  | 'notPromised'
+  | 'notGuaranteed'
   | 'knownBugs'
 > {
   const { scenario } = searched;
@@ -65,7 +65,7 @@ export function judgeSweep(
   const sometimes = countSometimes(outcomes);
   const unused = unusedChecks(searched, outcomes);
   const unsent = unsentOperations(searched, outcomes);
-  const { notPromised } = promisesIn(scenario, searched.catalogue);
+  const { notGuaranteed } = guaranteesIn(scenario, searched.catalogue);
   const knownBugs = knownBugsIn(scenario, searched.catalogue);
   const ended = outcomes.filter(
     (outcome) => outcome.verdict === 'failed' && !hasOnlyWarnings(scenario, outcome),
@@ -86,7 +86,7 @@ export function judgeSweep(
           outcomes,
           endedEarly,
         ),
-        ...(stale === undefined ? [] : [{ type: 'stale-baseline' as const, ...stale }]),
+        ...(stale === undefined ? [] : [{ type: 'stale-acceptance' as const, ...stale }]),
       ];
   const verdict = failed.length > 0 ? 'failed' : inconclusive.length > 0 ? 'inconclusive' : 'passed';
   const isStillMissing = isPart && verdict === 'passed';
@@ -103,7 +103,7 @@ export function judgeSweep(
     metrics: metricsOf(outcomes),
     ...(unused.length > 0 && { unusedChecks: unused }),
     ...(unsent.length > 0 && { unsentOperations: unsent }),
-    ...(notPromised && { notPromised }),
+    ...(notGuaranteed && { notGuaranteed }),
     ...(knownBugs.length > 0 && { knownBugs }),
   };
 }
@@ -262,7 +262,7 @@ function withoutFindings(outcome: Outcome): Outcome {
 /** The checks that were undecided in some runs, and decided in none. */
 const neverDecided = (totals: Sweep['checks']): SweepReason[] =>
   Object.entries(totals).flatMap(([check, { seeds }]) =>
-    seeds.undecided && !(seeds.held ?? seeds.violated ?? seeds.excused)
+    seeds.undecided && !(seeds.held ?? seeds.violated ?? seeds.exempt)
       ? { type: 'never-decided', check }
       : [],
   );
@@ -289,11 +289,11 @@ function idleNemesis(
   outcomes: readonly Outcome[],
 ): SweepReason[] {
   // In Maelstrom's exercises, to need no messages between nodes is the best way to survive partitions.
-  const excused = protocolsOf(machines).some(isMaelstromNode) ? [...without, 'partition'] : without;
+  const exempt = protocolsOf(machines).some(isMaelstromNode) ? [...without, 'partition'] : without;
   const kinds = distinctBy((nemesis?.faults ?? []).map(({ kind }) => kind)).filter(
-    (kind) => !excused.includes(kind),
+    (kind) => !exempt.includes(kind),
   );
-  return kinds.length === 0 || outcomes.some(wasStruck)
+  return kinds.length === 0 || outcomes.some(hadFaults)
     ? []
     : [{ type: 'idle-nemesis', kinds, seeds: outcomes.length }];
 }

@@ -7,7 +7,7 @@ import { Choices, type RandomStream } from '../kernel/choices.ts';
 import type { Outcome } from '../run/outcome.ts';
 import type { Seed, Strategy } from '../run/strategy.ts';
 import type { Catalogue } from '../scenario/catalogue/catalogue.ts';
-import { classOf } from '../scenario/catalogue/obligation.ts';
+import { classOf } from '../scenario/catalogue/check-timing.ts';
 import type { Scenario } from '../scenario/index.ts';
 import { runsProcesses } from '../scenario/machines/spec.ts';
 import { hasRandomFaults } from '../scenario/scenario.ts';
@@ -157,7 +157,7 @@ export function retimed(scenario: Scenario, seed: Seed, catalogue: Catalogue): [
 
   // A check of rates says nothing about faults of other lengths.
   if (classOf(scenario.regression ?? '', catalogue) === 'rate') return [scenario, seed];
-  // With the pinned seed, the same server is likely to lead, so that the faults strike the right one.
+  // With the pinned seed, the same server is likely to lead, so that the faults hit the right one.
   const base = (number % 2 === 0 && pinnedBaseOf(scenario)) || seed.base;
   // The probes show that a fix has not merely stopped the system from serving.
   const probed: Scenario = { probes: 'last', ...scenario };

@@ -77,13 +77,13 @@ function idleRoles({ scenario }: Searchable, outcomes: readonly Outcome[]): Swee
 
 /** One seed with random faults asks for one particular run. */
 function earlyFaults({ scenario }: Searchable, outcomes: readonly Outcome[]): SweepReason[] | undefined {
-  const struck = outcomes.length === 1 && hasRandomFaults(scenario) ? [] : outcomes.filter(wasStruck);
-  const areEarly = struck.length > 0 && struck.every(({ exercised }) => exercised?.hasOnlyEarlyFaults);
+  const injected = outcomes.length === 1 && hasRandomFaults(scenario) ? [] : outcomes.filter(hadFaults);
+  const areEarly = injected.length > 0 && injected.every(({ exercised }) => exercised?.hasOnlyEarlyFaults);
   return areEarly ? [{ type: 'early-faults' }] : undefined;
 }
 
 /** Whether a fault had an effect in a run. */
-export const wasStruck = ({ faults }: Outcome): boolean => Object.values(faults).some((count) => count > 0);
+export const hadFaults = ({ faults }: Outcome): boolean => Object.values(faults).some((count) => count > 0);
 
 /** In fewer runs, a server may have been down whenever a client tried it. */
 const refusedRunsMin = 3;
@@ -117,8 +117,8 @@ function idleScript(searched: Searchable, outcomes: readonly Outcome[]): SweepRe
   const kinds = distinctBy(faults.map(({ fault }) => fault.kind)).filter((kind) => !without.includes(kind));
   // A clock is wrong whether or not anybody reads it, and not to read it is the usual fix.
   if (kinds.length === 0 || kinds.includes('clock') || methodOf(searched).isMinimal) return [];
-  const hasStruck = (outcome: Outcome) => kinds.some((kind) => outcome.faults[kind]);
-  return outcomes.some(isOtherTiming) && !outcomes.some(hasStruck) ? [{ type: 'idle-script', kinds }] : [];
+  const hasInjected = (outcome: Outcome) => kinds.some((kind) => outcome.faults[kind]);
+  return outcomes.some(isOtherTiming) && !outcomes.some(hasInjected) ? [{ type: 'idle-script', kinds }] : [];
 }
 
 /** A regression test without faults tests nothing once an operation that its bug needs can no longer succeed, as when it was renamed. */

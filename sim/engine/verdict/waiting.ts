@@ -3,21 +3,21 @@
  * depend on the simulated world, which it only drives through `Wait`.
  */
 import { invariant } from '../kernel/invariant.ts';
-import type { LedgerEntry } from './ledger.ts';
 import type { CheckLook } from './look.ts';
+import type { ResultEntry } from './results.ts';
 
 /** A check for which a stage may have to wait. */
 export interface DueCheck {
-  readonly patienceUs: number;
+  readonly timeoutUs: number;
   look(): CheckLook;
-  conclude(entry: LedgerEntry): void;
+  conclude(entry: ResultEntry): void;
 }
 
 /** A stage that has begun. */
 export interface Wait<Step> {
   /**
    * The virtual microseconds since the system should have begun to satisfy the checks, for example since the planned end of the recovery
-   * phase. Negative before that moment. Each check's `patienceUs` counts from there.
+   * phase. Negative before that moment. Each check's `timeoutUs` counts from there.
    */
   overdueUs(): number;
   /** Whether the stage itself needs more time, whatever the checks say. */
@@ -34,7 +34,7 @@ const isSatisfied = ({ result, isPending }: CheckLook): boolean =>
 
 /**
  * Lets a stage run until each of its checks has a final result. A check is concluded once: when it is no longer pending, or when its own
- * patience runs out, even if other checks keep the stage going. While `overdueUs` is negative, the stage only ends if all checks are
+ * timeout runs out, even if other checks keep the stage going. While `overdueUs` is negative, the stage only ends if all checks are
  * satisfied.
  */
 export function* untilNothingIsPending<Step>(wait: Wait<Step>, due: readonly DueCheck[]): Generator<Step> {
@@ -43,12 +43,12 @@ export function* untilNothingIsPending<Step>(wait: Wait<Step>, due: readonly Due
     const [overdueUs, isBusy] = [wait.overdueUs(), wait.isBusy()];
     const looks = overdueUs < 0 && isBusy ? undefined : open.map((check) => check.look());
     if (looks !== undefined && (overdueUs >= 0 || looks.every(isSatisfied))) {
-      const isOpen = ({ patienceUs }: DueCheck, at: number) => looks[at]!.isPending && overdueUs < patienceUs;
+      const isOpen = ({ timeoutUs }: DueCheck, at: number) => looks[at]!.isPending && overdueUs < timeoutUs;
       for (const [at, check] of open.entries()) if (!isOpen(check, at)) check.conclude(looks[at]!);
       open = open.filter(isOpen);
     }
     if (open.length === 0 && !isBusy) return;
-    const usMax = Math.min(...open.map(({ patienceUs }) => (overdueUs < 0 ? 0 : patienceUs))) - overdueUs;
+    const usMax = Math.min(...open.map(({ timeoutUs }) => (overdueUs < 0 ? 0 : timeoutUs))) - overdueUs;
     invariant(usMax > 0, 'no check is open after its deadline');
     yield wait.advance(usMax);
   }

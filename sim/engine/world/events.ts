@@ -5,7 +5,7 @@ import type { SourceLocation } from '../source-location.ts';
 import type { LostName } from './disk/directory.ts';
 import type { LossReason, PacketRole, SocketFacts, TcpFailure } from './network/packet.ts';
 import type { PacketIdentity } from './network/packet-identities.ts';
-import type { StatementFootprint, Task } from './programs/accesses.ts';
+import type { StatementReadWriteSet, Task } from './programs/accesses.ts';
 import type { Fault, Storage, TimedFault } from './spec.ts';
 
 export type { SourceLocation };
@@ -48,7 +48,7 @@ export interface NamedValue {
 }
 
 /** An SQL statement or a Redis command, as the server saw it; or a file operation or an outgoing call of a request. */
-export interface StatementFacts extends StatementFootprint {
+export interface StatementFacts extends StatementReadWriteSet {
   /** The machine that has sent the statement. */
   readonly client: HostId;
   /** Numbers the connections of the database from 1. Absent for files and calls, and if the database has not accepted the connection. */

@@ -70,7 +70,7 @@ export interface Subscriber<M> {
   /** Called when a program is certain to send a message, a call or a successful reply. */
   send?(machine: M, request: Packet | undefined): void;
   /** Called when a `sometimes` condition is true, or a `buggify` site fires. */
-  coveragePoint?(name: string, index: number): void;
+  sometimesAssertion?(name: string, index: number): void;
 }
 
 export type TransitStage = 'sent' | 'received' | 'settled' | 'broken';
@@ -193,9 +193,9 @@ export class Observers<M extends ObservedMachine = ObservedMachine> {
     });
   }
 
-  /** Tells the subscribers that a machine has reached a coverage point. */
+  /** Tells the subscribers that a machine has reached a sometimes assertion. */
   reach(name: string, index: number): void {
-    for (const subscriber of this.#subscribers) subscriber.coveragePoint?.(name, index);
+    for (const subscriber of this.#subscribers) subscriber.sometimesAssertion?.(name, index);
   }
 
   /** Shows a machine right before its program ends. Never throws. */

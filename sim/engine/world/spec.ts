@@ -442,7 +442,7 @@ export interface Incident {
 
 /**
  * What faults may do to synced data. `recoverable`: damage only what a careful program can detect, and only on a
- * minority of the servers; see `DamageLedger`.
+ * minority of the servers; see `DamageAccount`.
  */
 export type DamageBudget = 'none' | 'recoverable' | 'any';
 

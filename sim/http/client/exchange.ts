@@ -32,12 +32,12 @@ export interface Retries {
   onRepeat(): void;
 }
 
-const impatienceMsMax = 30;
+const hangUpMsMax = 30;
 const backoffMs = 100;
 
 /** Draws `Retries.hangUpMs`. */
 export const drawHangUpMs = ({ random }: Pick<Host<never>, 'random'>): number | undefined =>
-  random.below(3, 'impatient') === 2 ? 1 + random.below(impatienceMsMax, 'patience') : undefined;
+  random.below(3, 'impatient') === 2 ? 1 + random.below(hangUpMsMax, 'patience') : undefined;
 
 /** What has become of a request. */
 export interface Delivery {
@@ -92,10 +92,10 @@ export async function sendWithRetries(
 async function sendToReplica(
   sender: Sender,
   request: Outgoing,
-  patienceMs: number | undefined,
+  abortAfterMs: number | undefined,
 ): Promise<Received> {
   const { choice, all = [] } = sender.replicas ?? {};
-  if (choice === undefined || all.length < 2) return send(sender, request, patienceMs);
+  if (choice === undefined || all.length < 2) return send(sender, request, abortAfterMs);
   const chosen = choice.next(all);
   const asked = all.filter(({ id }) => id === chosen);
   const by = () => (asked.at(-1)!.machine === undefined ? {} : { by: asked.at(-1)!.machine });
@@ -116,7 +116,7 @@ async function sendToReplica(
       const received = await send(
         { machineFor, ...sender },
         { ...request, url: asked.at(-1)!.url },
-        patienceMs,
+        abortAfterMs,
       );
       const leader = replicaMeantBy(leaderIn(received, request), all);
       if (leader !== undefined && !asked.includes(leader)) {
@@ -145,18 +145,18 @@ function leaderIn(response: Received, { model }: Outgoing): unknown {
 /**
  * Sends a request, and rejects after the time-out. The connection is then usually left open, since that is the only way to learn whether
  * the response was late or never sent.
- * @param patienceMs hangs up after this time instead
+ * @param abortAfterMs hangs up after this time instead
  * @throws Refused if the request has not left this machine; another error if there is no response
  */
-function send(sender: Sender, request: Outgoing, patienceMs?: number): Promise<Received> {
+function send(sender: Sender, request: Outgoing, abortAfterMs?: number): Promise<Received> {
   const { clock, random } = sender.host;
   const controller = new AbortController();
   let isLate = false;
   return new Promise((resolve, reject) => {
-    const timer = clock.after(patienceMs ?? sender.timeoutMs, () => {
+    const timer = clock.after(abortAfterMs ?? sender.timeoutMs, () => {
       isLate = true;
       reject(new TimedOut('no response in time'));
-      if (patienceMs !== undefined || random.below(4, 'hangs up') === 3) controller.abort();
+      if (abortAfterMs !== undefined || random.below(4, 'hangs up') === 3) controller.abort();
     });
     follow(sender, request, controller.signal, () => isLate)
       .then(resolve, reject)

@@ -4,7 +4,7 @@ import { isPluginData } from '../../check/evidence.ts';
 import type { Violation } from '../../check/index.ts';
 import type { CounterexampleStep, StatementRole } from '../../engine/explain/candidates.ts';
 import type { TraceEventOf } from '../../engine/world/events.ts';
-import { intersect } from '../../engine/world/programs/footprints.ts';
+import { intersect } from '../../engine/world/programs/read-write-sets.ts';
 import type { DeploymentMistake } from '../evidence.ts';
 
 const ofWaits = {

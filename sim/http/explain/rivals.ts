@@ -4,7 +4,7 @@ import { distinctBy } from '../../check/collections.ts';
 import type { History } from '../../check/index.ts';
 import type { Candidate } from '../../engine/explain/candidates.ts';
 import type { TraceEventOf } from '../../engine/world/events.ts';
-import { intersect } from '../../engine/world/programs/footprints.ts';
+import { intersect } from '../../engine/world/programs/read-write-sets.ts';
 import type { InvolvedRequest } from '../evidence.ts';
 
 const rivalsMax = 2;

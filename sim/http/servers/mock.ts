@@ -155,8 +155,8 @@ class Mock {
     const wasOpen = !below.isBroken;
     host.run.attempts.listener?.attempted({ host: sender, server: host.id, summary: text }, { disconnect });
     if (wasOpen && below.isBroken) return undefined;
-    const hasChanged = !this.#strikes('error');
-    const isSilent = hasChanged && this.#strikes('timeout');
+    const hasChanged = !this.#injects('error');
+    const isSilent = hasChanged && this.#injects('timeout');
     const reply = isSilent ? undefined : hasChanged ? '250 OK' : '451 Try again later';
     if (hasChanged) this.#records.add({ method: 'SMTP', path, body: mail });
     if (isSilent || !hasChanged) host.run.disturbances.begin(0);
@@ -200,14 +200,14 @@ class Mock {
     const issuer = issuerBehind('encrypted' in socket ? 'https' : 'http', this.#spec.host, url);
     if (issuer !== undefined) {
       const refusal = { capability: `the provider ${issuer}`, instead: `add "issuer: ${issuer}" to ${id}` };
-      run.absences.note({ kind: 'provider', name: issuer, refusal, ...caller });
+      run.missingFeatures.note({ kind: 'provider', name: issuer, refusal, ...caller });
       return [200, { id: 0 }];
     }
     const path = withoutIds(url, (at) => `{id${at}}`);
     const name = `${method} ${this.#spec.host}${path}`;
     const instead = `add it to the routes of ${id}: "${method} ${path}": { json: … }`;
     const refusal = { capability: `the answer to ${name}`, instead };
-    run.absences.note({ kind: 'answer', name, refusal, ...caller });
+    run.missingFeatures.note({ kind: 'answer', name, refusal, ...caller });
     return [200, { id: 0 }];
   }
 
@@ -241,7 +241,7 @@ class Mock {
     if (found === undefined && hasOutsideAddress(this.#spec))
       return void this.#withoutRoute(request).then((reply) => respond(...reply));
     if (found === undefined) return respond(404, this.#noRoute(method, url));
-    if (this.#strikes('error')) {
+    if (this.#injects('error')) {
       disturbances.begin(0);
       return respond(503, { error: 'try again later' });
     }
@@ -254,7 +254,7 @@ class Mock {
     // The race finder learns from this which mock to disturb if a client itself triggers a webhook.
     if (found.route.webhook && operation !== undefined && sender === undefined && accesses.isFollowing)
       accesses.answers.set(operation, { servedBy: host.id, isInstant: false });
-    const isSilent = this.#strikes('timeout');
+    const isSilent = this.#injects('timeout');
     earlierUs = this.#noteAttempt(call, isSilent);
     if (!isSilent) return respond(found.route.status, json);
     host.log(`performs ${method} ${url}, but does not respond`);
@@ -298,7 +298,7 @@ class Mock {
     const copiesMs = run.disturbances.isScripted?.(this.#host.id, 'twice') ? [0, webhooks.lateMsMax] : [];
     for (const delayMs of copiesMs) void this.#deliver(webhook, `${name}, again`, delayMs);
     const lateMs = () => run.disturbances.begin(random.below(webhooks.lateMsMax, 'webhook delay'));
-    const [isLate, isRepeated] = [this.#strikes('late'), this.#strikes('twice')];
+    const [isLate, isRepeated] = [this.#injects('late'), this.#injects('twice')];
     const firstMs = isLate ? lateMs() : 0;
     void this.#deliver(webhook, isLate ? `${name}, late` : name, firstMs);
     if (!isRepeated) return;
@@ -321,7 +321,7 @@ class Mock {
     }
   }
 
-  #strikes(fault: MockFault): boolean {
+  #injects(fault: MockFault): boolean {
     const odds = this.#spec.faults[fault];
     const { random, run } = this.#host;
     if ((fault === 'error' || fault === 'timeout') && run.disturbances.isScripted?.(this.#host.id, fault))

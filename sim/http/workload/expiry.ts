@@ -5,7 +5,7 @@
  *
  * Times are in milliseconds since the start of the run.
  */
-import type { Doubt } from '../../engine/scenario/catalogue/workload.ts';
+import type { RejectionDiagnosis } from '../../engine/scenario/catalogue/workload.ts';
 
 /** What a client presents to the service. */
 export interface Credentials {
@@ -119,11 +119,11 @@ export class Expiry {
     if (!this.#followers.has(f)) this.#followers.set(f, new Set());
     if (refusal === undefined || sentMs < refusal.atMs) return;
     // Without a new session to compare, a 403 is only taken for an expiry as long as nothing works.
-    if (refusal.f === f || (refusal.status === forbidden && failure !== undefined)) this.#excuse(login);
+    if (refusal.f === f || (refusal.status === forbidden && failure !== undefined)) this.#exempt(login);
   }
 
   /** The session works again, so its refusal had another reason. */
-  #excuse(login: Login): void {
+  #exempt(login: Login): void {
     if (login.refusal!.status === forbidden) this.#forbid(login.refusal!.f);
     Object.assign(login, { refusal: undefined, failure: undefined });
   }
@@ -235,7 +235,7 @@ export class Expiry {
     return suspects.sort((left, right) => left.suspect!.ageMs - right.suspect!.ageMs)[0];
   }
 
-  get doubt(): Doubt {
+  get diagnosis(): RejectionDiagnosis {
     const isLost = this.#logins.some((login) => login.isLost);
     const untilUs = 1000 * this.#readyMs;
     const { client, failure } = this.#logins.find((login) => login.failure !== undefined) ?? {};

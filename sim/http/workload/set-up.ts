@@ -3,7 +3,7 @@ import { distinctBy } from '../../check/collections.ts';
 import { isServerFailure } from '../../check/index.ts';
 import type { SetUpFailure } from '../../engine/scenario/catalogue/workload.ts';
 import { deliver, listens, startMs } from '../client/exchange.ts';
-import { patienceFor, sendPatiently } from '../client/patience.ts';
+import { retryPolicies, sendWithRetries } from '../client/retry-policies.ts';
 import { excerptOf, type Outgoing, type Received } from '../messages.ts';
 import { fill } from '../requests/fill.ts';
 import { staysOnClient, stepTitle } from '../requests/local-steps.ts';
@@ -45,8 +45,8 @@ export async function sendUnrecorded(
   label: string,
   isLate = false,
 ): Promise<Received> {
-  const patience = patienceFor[isLate ? 'lateLogin' : user.isCluster ? 'clusterSetUp' : 'setUp'];
-  const { response, error } = await sendPatiently(patience, {
+  const timeoutFactor = retryPolicies[isLate ? 'lateLogin' : user.isCluster ? 'clusterSetUp' : 'setUp'];
+  const { response, error } = await sendWithRetries(timeoutFactor, {
     send: (timeoutMs) => deliver(user.sender(jar, timeoutMs), request),
     sleep: (ms) => user.host.clock.sleep(ms),
     awaitLimit: (ms) => user.waitInSetUp(ms),

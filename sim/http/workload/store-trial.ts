@@ -129,7 +129,7 @@ async function tryRefusals(user: User, request: RequestTemplate, key: string): M
   const unserved = responses.filter(({ answer }) => !['success', 'missing'].includes(answer.kind));
   if (unserved.length === 0) return undefined;
   const refusals = unserved.filter(({ answer }) => answer.kind === 'rejected');
-  const doubt = (about: string, message: string, hint: string): SetUpFailure => ({
+  const setUpFailure = (about: string, message: string, hint: string): SetUpFailure => ({
     path: [...path, about],
     message,
     hint,
@@ -140,7 +140,7 @@ async function tryRefusals(user: User, request: RequestTemplate, key: string): M
     isWarning: true,
   });
   if (refusals.length === 0)
-    return doubt(
+    return setUpFailure(
       refused === undefined ? 'leader' : 'refused',
       `no response to ${name} counts as a refusal`,
       `if the response below means "no effect", describe it, as in refused: { status: ${unserved[0]!.status}, text: … }`,
@@ -150,7 +150,7 @@ async function tryRefusals(user: User, request: RequestTemplate, key: string): M
     refusals.some((each) => replicaMeantBy(find(leader, each)?.[0]?.value, replicas))
   )
     return undefined;
-  return doubt(
+  return setUpFailure(
     'leader',
     `no refusal of ${name} names one of the servers at ${leader}`,
     'write where the response below names the leader, or remove this line',

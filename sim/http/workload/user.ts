@@ -281,7 +281,7 @@ export class User {
       const usual = this.sender(jar);
       const sender = {
         ...usual,
-        timeoutMs: usual.timeoutMs * (invocation.patience ?? 1),
+        timeoutMs: usual.timeoutMs * (invocation.timeoutFactor ?? 1),
         ...(replica === undefined ? replicas && { replicas } : { machineFor }),
       };
       const received = await sendWithRetries(

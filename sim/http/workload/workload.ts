@@ -139,7 +139,7 @@ function configure(
       steps.some(({ name }) => name === 'get') && {
         probe: (operations, key, context) => probe(operations, key, (context.view as View).user, context),
       }),
-    ...(hasLogin && { doubtOf: (context) => expiryOf(context).doubt }),
+    ...(hasLogin && { diagnoseRejections: (context) => expiryOf(context).diagnosis }),
     routeOf: (context, id) => context.shared!(createMemory).notes.get(id)?.route,
     ...(recordsResponses && {
       serial: {

@@ -4,7 +4,7 @@ import { distinctBy } from '../../check/collections.ts';
 import { filesNamed, foldersBelow, textIn } from '../../programs/commands/files.ts';
 import { servesClientsOverHttp } from './cluster.ts';
 import type { ClusterTrial } from './cluster-job.ts';
-import { type ClientType, gapMark } from './scenario-text.ts';
+import { blankMark, type ClientType } from './scenario-text.ts';
 import { isForClients, words } from './words.ts';
 
 /** Where a client reaches a server. */
@@ -44,7 +44,7 @@ export function addressesIn({
     if (first === undefined) return [];
     const address = `${/^(127\.|::1$)/.test(first.address ?? '') ? 'localhost' : host}:${first.port}`;
     const isGuess = others[0]?.use === first.use;
-    const note = `${isGuess ? `${gapMark}: check the port; ` : ''}it also listens on ${others.map(({ port }) => port).join(', ')}`;
+    const note = `${isGuess ? `${blankMark}: check the port; ` : ''}it also listens on ${others.map(({ port }) => port).join(', ')}`;
     return { server: host, address, ...(others.length > 0 && { note }), ...(isGuess && { isGuess }) };
   });
 }
@@ -166,7 +166,7 @@ const addressLines = (addresses: readonly ServerAddress[]): string[] => [
 const gapLines = (type: ClientType): string[] =>
   functions[type].flatMap(([name, parameters, task]) => [
     `export async function ${name}(${parameters}) {`,
-    `  throw new Error('${gapMark}: ${task}');`,
+    `  throw new Error('${blankMark}: ${task}');`,
     '}',
   ]);
 

@@ -16,7 +16,7 @@ import { runGuarded } from '../../sandbox/harness/guarded.ts';
 import type { JobContext } from '../../sandbox/threads/job.ts';
 import { type Loading, loadScenario } from '../../sweep/load/load.ts';
 import { LauncherWatch } from './launcher.ts';
-import { ClusterProbe, type Findings, type ProbePlan } from './probe.ts';
+import { type Findings, OperationFinder, type OperationSearch } from './operation-finder.ts';
 import { type Language, languageOf, sourceFiles } from './programs.ts';
 import { ownSource } from './project-files.ts';
 
@@ -25,7 +25,7 @@ export type MachineEntries = Readonly<Record<string, string | object>>;
 
 export type ClusterJob = { readonly file: string; readonly machines: MachineEntries } & (
   | { readonly kind: 'launcher' }
-  | ({ readonly kind: 'probe' } & Omit<ProbePlan, 'source'>)
+  | ({ readonly kind: 'probe' } & Omit<OperationSearch, 'source'>)
 );
 
 /** The result of running the cluster's nodes, or its launcher, in a simulation. */
@@ -84,7 +84,7 @@ export async function work(
   // A run may be restarted, so `start` recreates the watch and the probe, and only the last attempt's results are kept.
   let [watch, probe] = [
     new LauncherWatch(),
-    new ClusterProbe({ setup: [], examples: [], isCommit: false, source }),
+    new OperationFinder({ setup: [], examples: [], isCommit: false, source }),
   ];
   let world: World | undefined;
   let gaveUpUs: number | undefined;
@@ -95,7 +95,7 @@ export async function work(
       world = run.world;
       [watch, probe] = [
         new LauncherWatch(),
-        new ClusterProbe({ setup: [], examples: [], isCommit: false, ...job, source }),
+        new OperationFinder({ setup: [], examples: [], isCommit: false, ...job, source }),
       ];
       run.world.programs.inspectors.push((job.kind === 'probe' ? probe : watch) satisfies ProgramInspector);
       const stopIfExhausted = () => {

@@ -8,15 +8,15 @@ import {
   serversComment,
 } from './client-program.ts';
 import type { ServerAddress } from './client-text.ts';
-import { type ClientType, gapMark } from './scenario-text.ts';
+import { blankMark, type ClientType } from './scenario-text.ts';
 
 const calls: Readonly<Record<ClientType, string>> = {
   kv: `func put(address, key, value string) error {
-	panic("${gapMark}: write the value")
+	panic("${blankMark}: write the value")
 }
 
 func get(address, key string) (value string, isFound bool, err error) {
-	panic("${gapMark}: read the value")
+	panic("${blankMark}: read the value")
 }`,
   mutex: `// ${lossComment}
 const reportsLoss = false
@@ -24,7 +24,7 @@ const reportsLoss = false
 // acquire returns nil, and no error, if the lock is taken. If the lock must be extended, start a goroutine for that,
 // which release stops, and which calls lost once the lock can no longer be trusted. Leave fencingToken at 0 if there is none.
 func acquire(address, key string, lost func()) (release func() error, fencingToken uint64, err error) {
-	panic("${gapMark}: acquire the lock")
+	panic("${blankMark}: acquire the lock")
 }`,
 };
 

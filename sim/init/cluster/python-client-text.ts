@@ -9,15 +9,15 @@ import {
 } from './client-program.ts';
 import type { ServerAddress } from './client-text.ts';
 import { pythonFor } from './python-programs.ts';
-import { type ClientType, gapMark } from './scenario-text.ts';
+import { blankMark, type ClientType } from './scenario-text.ts';
 
 const calls: Readonly<Record<ClientType, string>> = {
   kv: `def put(address, key, value):
-    raise NotImplementedError("${gapMark}: write the value, which is a string")
+    raise NotImplementedError("${blankMark}: write the value, which is a string")
 
 
 def get(address, key):
-    raise NotImplementedError("${gapMark}: return the value, or None if there is none")`,
+    raise NotImplementedError("${blankMark}: return the value, or None if there is none")`,
   mutex: `# ${lossComment}
 REPORTS_LOSS = False
 
@@ -28,7 +28,7 @@ def acquire(address, key, lost):
     If the lock must be extended, start a thread for that, which the release stops, and which calls lost() once the
     lock can no longer be trusted.
     """
-    raise NotImplementedError("${gapMark}: acquire the lock")`,
+    raise NotImplementedError("${blankMark}: acquire the lock")`,
 };
 
 const dispatch: Readonly<Record<ClientType, string>> = {

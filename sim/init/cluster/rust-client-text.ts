@@ -9,16 +9,16 @@ import {
   serversComment,
 } from './client-program.ts';
 import type { ServerAddress } from './client-text.ts';
-import { type ClientType, gapMark } from './scenario-text.ts';
+import { blankMark, type ClientType } from './scenario-text.ts';
 import { commandsOf, unquoted } from './shell-script.ts';
 
 const calls: Readonly<Record<ClientType, string>> = {
   kv: `fn put(address: &str, key: &str, value: &str) -> Result<(), Error> {
-    panic!("${gapMark}: write the value")
+    panic!("${blankMark}: write the value")
 }
 
 fn get(address: &str, key: &str) -> Result<Option<String>, Error> {
-    panic!("${gapMark}: read the value")
+    panic!("${blankMark}: read the value")
 }`,
   mutex: `// ${lossComment}
 const REPORTS_LOSS: bool = false;
@@ -31,11 +31,11 @@ struct Lock {
 // Returns None if the lock is taken. If the lock must be extended, start a thread for that, which release stops, and
 // which calls lost once the lock can no longer be trusted.
 fn acquire(address: &str, key: &str, lost: impl Fn() + Send + 'static) -> Result<Option<Lock>, Error> {
-    panic!("${gapMark}: acquire the lock")
+    panic!("${blankMark}: acquire the lock")
 }
 
 fn release(address: &str, key: &str, lock: Lock) -> Result<(), Error> {
-    panic!("${gapMark}: release the lock")
+    panic!("${blankMark}: release the lock")
 }`,
 };
 

@@ -8,13 +8,13 @@ import type { NodeCommand } from '../reading/scripts.ts';
 import type { RequestGuess } from './candidates.ts';
 import { entryOf } from './cluster.ts';
 import type { ClusterTrial, MachineEntries } from './cluster-job.ts';
-import type { Operations, Success } from './probe.ts';
+import type { Operations, Success } from './operation-finder.ts';
 import { type ExampleRequest, readmeText } from './readme.ts';
 import { words } from './words.ts';
 
 /** The first line of a generated cluster scenario. A later `skerry init` uses it to tell this from the scenario of a web service. */
 export const clusterHeading = '# A cluster, as skerry init has found it';
-export const gapMark = 'TODO';
+export const blankMark = 'TODO';
 
 /** The workloads for which `skerry init` writes a client. */
 export type ClientType = 'kv' | 'mutex';
@@ -53,20 +53,20 @@ export const machinesLines = (source: string, machines: MachineEntries): string[
   ...indented(Object.entries(machines).flatMap(([name, entry]) => entryLines(name, entry))),
 ];
 
-const machineGapHeading = `${clusterHeading}, except for how its nodes start.`;
-const machineGapTask = `# ${gapMark}: give each node its own settings, and then run skerry init again.`;
+const machineBlankHeading = `${clusterHeading}, except for how its nodes start.`;
+const machineBlankTask = `# ${blankMark}: give each node its own settings, and then run skerry init again.`;
 
 /** Removes the TODO about configuring the nodes from the head of a scenario, once they have started successfully. */
-export const withoutMachineGap = (head: string): string =>
+export const withoutMachineBlank = (head: string): string =>
   head
-    .replace(machineGapHeading, `${clusterHeading}.`)
-    .replace(machineGapTask, '# In the settings of a node,');
+    .replace(machineBlankHeading, `${clusterHeading}.`)
+    .replace(machineBlankTask, '# In the settings of a node,');
 
 /**
  * Writes a `machines:` section of guesses with a TODO, for when we could not find out how the nodes start.
  * @param source the code of the cluster's program
  */
-export function machineGapLines(program: NodeCommand | undefined, source: string): string[] {
+export function machineBlankLines(program: NodeCommand | undefined, source: string): string[] {
   const namesIn = (pattern: RegExp) => distinctBy([...source.matchAll(pattern)].map(([, name]) => name!));
   const variables = namesIn(
     /\b(?:env\.|env\[["']|environ\[["']|(?:Getenv|LookupEnv|getenv|environ\.get|env::var)\(["'])([A-Z]\w+)/g,
@@ -103,8 +103,8 @@ export function machineGapLines(program: NodeCommand | undefined, source: string
   const guessed = variables.flatMap((name) => (guessFor(name) === undefined ? [] : [[name, guessFor(name)]]));
   const others = variables.filter((name) => guessFor(name) === undefined);
   return [
-    machineGapHeading,
-    `${machineGapTask} {machine} is its name, {n} its number, and {n+3000} a sum.`,
+    machineBlankHeading,
+    `${machineBlankTask} {machine} is its name, {n} its number, and {n+3000} a sum.`,
     '# {peers} lists the other nodes and {all} all of them, by name or by a pattern: {peers http://{machine}:{n+3000}}.',
     'machines:',
     '  node:',
@@ -202,12 +202,12 @@ export function commitWorkloadLines(successes: readonly Success[]): string[] {
 }
 
 /** Writes a placeholder `workload:` section with TODOs, for an HTTP cluster in which we found no put and get requests. */
-export function workloadGapLines(trial: Partial<ClusterTrial> = {}): string[] {
+export function workloadBlankLines(trial: Partial<ClusterTrial> = {}): string[] {
   const { origins = [], routes = [], peerRoutes = [], successes = [] } = trial;
   const open = routes.filter((route) => !peerRoutes.includes(route)).slice(0, routesShownMax);
   const put: RequestGuess = {
     method: 'PUT',
-    path: `/${gapMark}/{key}`,
+    path: `/${blankMark}/{key}`,
     json: { value: '{value as string}' },
   };
   return [
@@ -216,11 +216,11 @@ export function workloadGapLines(trial: Partial<ClusterTrial> = {}): string[] {
       'model: kv',
       origins.length > 0
         ? `target: ${inline(origins)}`
-        : `target: [http://localhost:3001, http://localhost:3002] # ${gapMark}: the addresses of the nodes`,
-      `# ${gapMark}: the request that writes {value} to {key}, and the one that reads it, with the field of its response after the arrow.`,
+        : `target: [http://localhost:3001, http://localhost:3002] # ${blankMark}: the addresses of the nodes`,
+      `# ${blankMark}: the request that writes {value} to {key}, and the one that reads it, with the field of its response after the arrow.`,
       ...(open.length > 0 ? [`# The nodes have ${open.join(', ')}.`] : []),
       'requests:',
-      ...indented([...entryLines('put', requestEntry(put)), `get: GET /${gapMark}/{key} -> value`]),
+      ...indented([...entryLines('put', requestEntry(put)), `get: GET /${blankMark}/{key} -> value`]),
       ...successLines(successes, []),
       '# If there are no keys to read, as in a two-phase commit, write model: self, with the requests and the target that clients use.',
       '# Do the same for a quorum store that chooses its own ids: capture the id, and add the request that reads it back.',
@@ -238,7 +238,7 @@ export function libraryLines({ subject, type, isGo, machines }: LibrarySubject, 
   const hasServers = Object.keys(machines).length > 0;
   const entries = Object.entries(machines).flatMap(([name, entry]) => entryLines(name, entry));
   const withoutServers = isGo
-    ? [`# ${gapMark}: the servers that the library talks to.`, `node: { run: ./${gapMark}, count: 3 }`]
+    ? [`# ${blankMark}: the servers that the library talks to.`, `node: { run: ./${blankMark}, count: 3 }`]
     : ['# If the copies share files, add disk: shared.', `node: { run: ${client}, count: 3 }`];
   return [
     `${clusterHeading}: a library of ${subject}.`,
@@ -289,7 +289,7 @@ export const guaranteeLines = (type: ClientType, durability: Durability): string
 
 /** Whether the text of a workload names a client file, or has a request that is not a TODO placeholder. */
 export const hasOperations = (workload: string): boolean =>
-  /\b(requests|run|type):/.test(workload) && workload.split(`/${gapMark}/`).length < 3;
+  /\b(requests|run|type):/.test(workload) && workload.split(`/${blankMark}/`).length < 3;
 
 /** Whether lines are still as `guaranteeLines` has written them. */
 export const isAsWritten = (lines: readonly string[]): boolean =>

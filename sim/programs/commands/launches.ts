@@ -6,7 +6,7 @@ import { parseEnv } from 'node:util';
 import { quote } from 'shell-quote';
 import { hintFor } from '../../check/names/nearest.ts';
 import { isCommand } from '../../engine/scenario/machines/command.ts';
-import type { Absence } from '../../engine/world/programs/absences.ts';
+import type { MissingFeature } from '../../engine/world/programs/missing-features.ts';
 import { relativePath } from '../../platform/paths.ts';
 import { near } from '../../sandbox/modules/module-error.ts';
 import { parseNodeArguments } from '../process/node-arguments.ts';
@@ -87,14 +87,14 @@ const directory = /^(--prefix|-C|--dir|--cwd)$/;
  * The programs that a file or a command runs, one after the other. There is at least one.
  * @param folder the absolute path from which it is run
  * @param env overrides the variables that the command sets
- * @param absences receives what the report must mention
+ * @param missingFeatures receives what the report must mention
  * @throws CommandError
  */
 export function launchesOf(
   run: string,
   folder: string,
   env: ShellVariables = {},
-  absences: Absence[] = [],
+  missingFeatures: MissingFeature[] = [],
 ): ProgramLaunch[] {
   const file = resolve(folder, run);
   if (isGoPath(file)) return [goLaunchAt(run, folder)];
@@ -104,7 +104,7 @@ export function launchesOf(
   if (!isCommand(run) && /\.([cm]?[jt]s|go)$/.test(run) && !isFile(resolve(folder, run.split(' ')[0]!)))
     throw missingFile(run, folder);
   const shell = { folder: realpathSync(folder), env: {}, defaults: {}, depth: 0 };
-  const launches = new Interpreter(env, absences).lines(run, shell);
+  const launches = new Interpreter(env, missingFeatures).lines(run, shell);
   // Drop trailing clean-up such as `rm`, which would otherwise receive the entry's arguments and hide the real exit status.
   while (launches.length > 1 && 'isFileCommand' in launches.at(-1)!) launches.pop();
   if (launches.length === 0) throw new CommandError(`"${run}" does not start a program in JavaScript or Go`);
@@ -113,7 +113,7 @@ export function launchesOf(
 
 class Interpreter {
   readonly #given: ShellVariables;
-  readonly #absences: Absence[];
+  readonly #missingFeatures: MissingFeature[];
   /** Set once a build step has been skipped, because its output may then be out of date. */
   #prefersSources = false;
   /** How long the commands since the last program sleep. */
@@ -121,8 +121,8 @@ class Interpreter {
   /** What `go build` has been asked for, by the path of its output. */
   readonly #built = new Map<string, GoTarget>();
 
-  constructor(given: ShellVariables, absences: Absence[]) {
-    this.#absences = absences;
+  constructor(given: ShellVariables, missingFeatures: MissingFeature[]) {
+    this.#missingFeatures = missingFeatures;
     this.#given = given;
   }
 
@@ -161,7 +161,7 @@ class Interpreter {
   }
 
   #leaveOut(name: string): [] {
-    this.#absences.push({ kind: 'step', name });
+    this.#missingFeatures.push({ kind: 'step', name });
     return [];
   }
 
@@ -364,7 +364,7 @@ class Interpreter {
     const file = this.#prefersSources ? (source ?? built) : (built ?? source);
     if (file === undefined) throw missingFile(path, folder);
     if (source !== undefined && statSync(source).mtimeMs > statSync(file).mtimeMs)
-      this.#absences.push({ kind: 'build', name: relativePath(folder, file) });
+      this.#missingFeatures.push({ kind: 'build', name: relativePath(folder, file) });
     return file;
   }
 

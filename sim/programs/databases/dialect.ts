@@ -2,7 +2,7 @@
 
 import type { DatabaseSpec } from '../../engine/scenario/machines/spec.ts';
 import type { PushFacts, StatementFacts } from '../../engine/world/events.ts';
-import type { Access, AccessOrigin, StatementFootprint } from '../../engine/world/programs/accesses.ts';
+import type { Access, AccessOrigin, StatementReadWriteSet } from '../../engine/world/programs/accesses.ts';
 
 export interface Dialect {
   readonly port: number;
@@ -93,7 +93,7 @@ export const anything = '*';
 export interface Effect {
   readonly origin: AccessOrigin;
   /** Its names do not begin with the machine yet. */
-  readonly footprint: StatementFootprint;
+  readonly readWriteSet: StatementReadWriteSet;
   /** As in `RemoteAccess`. */
   readonly summary: string;
   /** As in `RemoteAccess`. */

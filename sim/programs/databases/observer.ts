@@ -107,16 +107,16 @@ export class ConnectionObserver implements StatementListener {
 
   report(statement: Statement, effect: Effect, offset?: number): void {
     const { host, world } = this.#server;
-    const { origin, footprint, summary, isCommit, error } = effect;
-    const changed = effect.changedKeys ?? (effect.hasChanged ? footprint.writes : []);
+    const { origin, readWriteSet, summary, isCommit, error } = effect;
+    const changed = effect.changedKeys ?? (effect.hasChanged ? readWriteSet.writes : []);
     const named = (name: string) => `${host.id}/${name}`;
     const access: Access = {
       task: world.programs.accesses.taskOf(origin.task, this.client),
       host: this.client,
-      store: footprint.store,
-      syntax: footprint.syntax,
-      reads: footprint.reads.map(named),
-      writes: footprint.writes.map(named),
+      store: readWriteSet.store,
+      syntax: readWriteSet.syntax,
+      reads: readWriteSet.reads.map(named),
+      writes: readWriteSet.writes.map(named),
       atUs: world.nowUs,
       committedUs: undefined,
       isCommit,
@@ -158,9 +158,9 @@ export class ConnectionObserver implements StatementListener {
     return this.#server.notes.takeScriptWrites(command);
   }
 
-  #trace(statement: Statement, { origin, isCommit, hasChanged, footprint }: Effect, access: Access): void {
+  #trace(statement: Statement, { origin, isCommit, hasChanged, readWriteSet }: Effect, access: Access): void {
     const { task, reads, writes, error } = access;
-    const { store, syntax, isLease } = footprint;
+    const { store, syntax, isLease } = readWriteSet;
     const { host, world, lastChange } = this.#server;
     const startUs = this.#startUs;
     const isDone = statement.stage === 'done';

@@ -16,7 +16,7 @@ export function keptAmong(observers: readonly ConnectionObserver[], service: str
     // Statements that differ only in their values are of one kind.
     const statement = lastOfTask && {
       text: shownText(lastOfTask.statement.text),
-      kind: JSON.stringify({ ...lastOfTask.effect.footprint, syntax: undefined }),
+      kind: JSON.stringify({ ...lastOfTask.effect.readWriteSet, syntax: undefined }),
     };
     return [{ host: client, service, request, operation, sinceUs, isInTransaction, statement }];
   });
@@ -44,7 +44,7 @@ export function servedAmong(
         return (
           sent && {
             origin: sent.effect.origin,
-            statement: { syntax: sent.effect.footprint.syntax, ...sent.statement },
+            statement: { syntax: sent.effect.readWriteSet.syntax, ...sent.statement },
           }
         );
       },

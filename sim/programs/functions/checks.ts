@@ -1,15 +1,15 @@
 /** The check of the workload `mutex`. */
 import { groupBy } from '../../check/collections.ts';
 import { isGoingOn, leasesKept, lostLeases, lostToFigure } from '../../check/index.ts';
+import { throughout } from '../../engine/scenario/catalogue/check-timing.ts';
 import type { Check } from '../../engine/scenario/catalogue/content.ts';
-import { throughout } from '../../engine/scenario/catalogue/obligation.ts';
 
 export const keepsLeases: Check = {
   name: 'lease',
   about:
     'A lock only has two holders if a fault has cost one of them its lease. That holder is told in time and leaves its successor alone, and fencing tokens rise.',
   kind: 'history',
-  obligation: throughout,
+  timing: throughout,
   fits: ({ name }) => name === 'mutex',
   judge: ({ locks, history, faultTimeline }) => leasesKept(locks!, history, faultTimeline.endUs!),
   figures({ locks, history, faultTimeline }) {

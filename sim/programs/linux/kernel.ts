@@ -18,7 +18,9 @@ import { LockTable } from './files/locks.ts';
 import type { MadeUpFiles } from './files/made-up.ts';
 import { machineFiles } from './files/system-files.ts';
 import { type InitialFiles, Volume } from './files/volume.ts';
-import { Gaps } from './gaps.ts';
+import { pollsClock, spinSeconds } from './managed/layout.ts';
+import type { Trap } from './managed/managed-process.ts';
+import { Zygote } from './managed/zygote.ts';
 import type { IpStack } from './network/tcp.ts';
 import type { UnixDomain } from './network/unix.ts';
 import { ElfFile } from './processes/elf.ts';
@@ -34,13 +36,11 @@ import {
   SIGSEGV,
   SIGVTALRM,
 } from './processes/signals.ts';
-import { pollsClock, spinSeconds } from './puppet/layout.ts';
-import type { Trap } from './puppet/puppet.ts';
-import { Zygote } from './puppet/zygote.ts';
 import { Futexes } from './scheduling/futexes.ts';
 import { Scheduler } from './scheduling/scheduler.ts';
 import type { CallResult } from './scheduling/wait.ts';
 import { StepFollower } from './tasks/follower.ts';
+import { UnsupportedCalls } from './unsupported-calls.ts';
 
 /** Carries out a system call. It gets the six arguments as signed integers of 64 bits, and fails by throwing a `CallFailure`. */
 export type CallHandler = (
@@ -75,7 +75,7 @@ export class LinuxKernel implements ProcessServices {
   readonly host: ProcessHost;
   readonly zygote = Zygote.ofThread();
   readonly scheduler: Scheduler;
-  readonly gaps: Gaps;
+  readonly unsupportedCalls: UnsupportedCalls;
   /** By id. A process stays here until its parent has waited for it. */
   readonly processes = new Map<number, LinuxProcess>();
   readonly files: FileSystem;
@@ -96,16 +96,16 @@ export class LinuxKernel implements ProcessServices {
 
   constructor(host: ProcessHost, image: MachineImage, callsOf: (kernel: LinuxKernel) => CallTable) {
     const { zygote, processes, nextInode } = this;
-    const [scheduler, gaps] = [new Scheduler(host), new Gaps(host)];
+    const [scheduler, unsupportedCalls] = [new Scheduler(host), new UnsupportedCalls(host)];
     const follower = host.run.accesses.judgesRequests ? new StepFollower(host) : undefined;
     const volume = new Volume(host, image.initialFiles, scheduler, zygote, follower);
     const madeUp = { ...machineFiles(host, scheduler, zygote.processor), ...image.links };
     this.host = host;
     this.scheduler = scheduler;
-    this.gaps = gaps;
+    this.unsupportedCalls = unsupportedCalls;
     this.#follower = follower;
     scheduler.onStep = follower?.switchTo;
-    this.files = new FileSystem({ volume, software: image.software, madeUp, processes, gaps });
+    this.files = new FileSystem({ volume, software: image.software, madeUp, processes, unsupportedCalls });
     this.ip = { host, scheduler, follower, bound: new Map(), nextInode };
     this.unix = { files: this.files, named: new Map(), nextInode };
     // The id 1 is that of init, whose children orphans become.
@@ -136,7 +136,7 @@ export class LinuxKernel implements ProcessServices {
   /** Ends all processes at once, without telling anybody. Their sockets close, and their mapped pages reach the disk as unsynced writes. */
   shutDown(): void {
     unguarded(() => this.files.volume.collectAll());
-    this.gaps.noteTolerated();
+    this.unsupportedCalls.noteTolerated();
     this.onTermination = () => {};
     this.scheduler.shutDown(() => {
       for (const { threads, descriptors } of this.processes.values()) {
@@ -161,7 +161,9 @@ export class LinuxKernel implements ProcessServices {
     if (kind < 0) return this.#handleSignal(thread, trap);
     const handler = this.#handlers[kind];
     const result = this.resultOf(() =>
-      handler ? handler(thread, ...args) : this.gaps.reject(`the system call ${callNames[kind] ?? kind}`),
+      handler
+        ? handler(thread, ...args)
+        : this.unsupportedCalls.reject(`the system call ${callNames[kind] ?? kind}`),
     );
     this.#follower?.callEnded(result);
     if (traceCalls)
@@ -178,7 +180,7 @@ export class LinuxKernel implements ProcessServices {
     } catch (error) {
       if (error instanceof CallFailure || error instanceof Errno || error instanceof SocketError)
         return failureResult(error.code as ErrorName);
-      // A kill has struck in the middle of the call, so nobody gets its result.
+      // A kill has hit in the middle of the call, so nobody gets its result.
       if (!this.host.isRunning) return 0;
       if (!isDiskError(error)) throw error;
       this.diskError = { error, atUs: this.host.run.nowUs };
@@ -204,7 +206,7 @@ export class LinuxKernel implements ProcessServices {
   }
 
   polls({ name }: LinuxThread): void {
-    this.host.run.absences.note({ kind: 'polling', name: `the thread ${name}`, host: this.host.id });
+    this.host.run.missingFeatures.note({ kind: 'polling', name: `the thread ${name}`, host: this.host.id });
   }
 
   waited(ns: number, isCleared: boolean): void {

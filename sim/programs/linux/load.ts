@@ -17,8 +17,8 @@ import type { LinuxLaunch } from './command/launch.ts';
 import { programNameIn } from './command/names.ts';
 import { isInside, Mentions, shellWords } from './command/search.ts';
 import { machineFacts } from './files/system-files.ts';
+import { Zygote } from './managed/zygote.ts';
 import { startLinuxProgram } from './program.ts';
-import { Zygote } from './puppet/zygote.ts';
 
 /** Nothing of the user's environment reaches a program. Python must not write caches that a power failure could tear, or hold back its output. */
 const fixedEnvironment = {

@@ -73,9 +73,9 @@ class RunningCommand {
     this.#main = kernel.createProcess();
     kernel.onTermination = (process) => this.#ended(process);
     this.#supervise();
-    host.run.absences.note({ kind: 'thread-switches', name: program.name, host: host.id });
+    host.run.missingFeatures.note({ kind: 'thread-switches', name: program.name, host: host.id });
     if (!kernel.zygote.processor.isSimulated)
-      host.run.absences.note({ kind: 'processor', name: 'RDRAND', host: host.id });
+      host.run.missingFeatures.note({ kind: 'processor', name: 'RDRAND', host: host.id });
     const env = Object.entries({ HOSTNAME: host.id, ...program.env, ...options.env }).map((pair) =>
       pair.join('='),
     );
@@ -156,7 +156,7 @@ class RunningCommand {
       this.#fail(culprit);
     else if (isLast) this.#finish(this.#main);
     else if (hasFailed && (process.hasListened || hasCrashed(process)))
-      run.absences.note({ kind: 'process', name: nameOf(process), host: id });
+      run.missingFeatures.note({ kind: 'process', name: nameOf(process), host: id });
   }
 
   /** @throws Error the process has run into a limit of skerry */
@@ -168,17 +168,18 @@ class RunningCommand {
     const diskError = diskErrorBehind(culprit, kernel, lastWords);
     // The program of a set-up fails until the servers are ready, whatever it has tried on the way.
     const gap =
-      kernel.gaps.mentionedIn(lastWords) ?? (takesEnd || diskError ? undefined : kernel.gaps.justMet());
+      kernel.unsupportedCalls.mentionedIn(lastWords) ??
+      (takesEnd || diskError ? undefined : kernel.unsupportedCalls.justMet());
     const refusal = gap ?? missingBehind(culprit, kernel, lastWords);
     if (refusal !== undefined) refuse(refusal);
-    host.run.absences.gaveUp(host.id, [this.#lastLines]);
+    host.run.missingFeatures.gaveUp(host.id, [this.#lastLines]);
     // The world knows what to do with a program that gives up because of its disk.
     if (diskError !== undefined && takesEnd === undefined) host.uncaught(diskError);
-    const isExcused =
+    const isExempt =
       mayCrash ||
       host.run.disturbances.disturbedStarts.has(host.id) ||
       (restartMs !== undefined && !hasCrashed(culprit));
-    this.#finish(culprit, isExcused ? undefined : errorOf(culprit));
+    this.#finish(culprit, isExempt ? undefined : errorOf(culprit));
   }
 
   /** @param error why the run fails, if it does */

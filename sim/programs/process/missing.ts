@@ -27,7 +27,7 @@ export function noteMissingCommand({ host, loop }: Asker, name: string): void {
       ...['find', 'install', 'missing', 'run'].map((start) => `${start} ${name}`),
     );
   }
-  host.run.absences.note({ kind: 'command', name, host: host.id, refusal, signs, task });
+  host.run.missingFeatures.note({ kind: 'command', name, host: host.id, refusal, signs, task });
 }
 
 /** A name without a domain was meant for a machine, so it is a mistake in the scenario or the program. */
@@ -40,7 +40,7 @@ export function noteUnknownName({ host, loop }: Pick<Asker, 'host'> & Partial<As
     instead: `point the program at a machine, or add the mock "outside: { host: ${name} }" to the machines, with a "port" if it is not a standard HTTP or mail port`,
   };
   const task = loop?.tasks.current.task;
-  host.run.absences.note({ kind: 'host', name, host: host.id, refusal, signs: [name], task });
+  host.run.missingFeatures.note({ kind: 'host', name, host: host.id, refusal, signs: [name], task });
 }
 
 export function noteRefusedConnection({ host, loop }: Asker, { address, port }: Endpoint): void {
@@ -52,5 +52,5 @@ export function noteRefusedConnection({ host, loop }: Asker, { address, port }: 
   };
   const signs = [`${address}:${port}`, `::1:${port}`];
   const { task } = loop.tasks.current;
-  host.run.absences.note({ kind: 'mail', name: String(port), host: host.id, refusal, signs, task });
+  host.run.missingFeatures.note({ kind: 'mail', name: String(port), host: host.id, refusal, signs, task });
 }

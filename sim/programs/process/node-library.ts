@@ -7,7 +7,7 @@
 import { compileFunction } from 'node:vm';
 import { unguarded } from '../../sandbox/guards/guards.ts';
 import { nodeInternals, type Untyped } from '../../sandbox/modules/node-internals.ts';
-import { closeGaps, knownBindings } from './gaps.ts';
+import { knownBindings, stubMissing } from './missing-bindings.ts';
 
 /** A real module or binding with some of its members replaced. */
 export const derive = (real: object, overrides: object): Untyped =>
@@ -110,7 +110,7 @@ export class NodeLibrary {
       const real = nodeInternals().binding(name);
       const create = this.#layered('bindings', name, () => real);
       if (create === undefined && knownBindings.has(name)) return real;
-      this.#bindings.set(name, closeGaps(name, create?.() ?? {}, real));
+      this.#bindings.set(name, stubMissing(name, create?.() ?? {}, real));
     }
     return this.#bindings.get(name);
   };

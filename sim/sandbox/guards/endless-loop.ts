@@ -32,12 +32,12 @@ export class LoopError extends Error {
   readonly machine: number;
   readonly isInProgram: boolean;
   readonly overrun: Overrun | undefined;
-  constructor(stack: string, { event, machine, isInSlice }: Heartbeat, overrun?: Overrun) {
+  constructor(stack: string, { event, machine, isInQuantum }: Heartbeat, overrun?: Overrun) {
     super('it did not end');
     this.stack = stack;
     this.event = event;
     this.machine = machine;
-    this.isInProgram = isInSlice;
+    this.isInProgram = isInQuantum;
     this.overrun = overrun;
   }
 }

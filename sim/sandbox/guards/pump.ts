@@ -5,15 +5,15 @@
  * outside any microtask; inside a microtask it silently does nothing. It is undocumented, so it is tested first. If the
  * test fails, `hop` replaces it: it relies on documented behaviour only, and is several times slower.
  *
- * Unhandled rejections, and errors thrown in microtasks and next-ticks, belong to the simulated program during a slice.
- * They go to the slice's `onUnhandled`, and neither end the process nor reach other listeners.
+ * Unhandled rejections, and errors thrown in microtasks and next-ticks, belong to the simulated program during a quantum.
+ * They go to the quantum's `onUnhandled`, and neither end the process nor reach other listeners.
  */
 
 import { Heartbeat } from '../../engine/kernel/heartbeat.ts';
 import type { Pump } from '../../engine/kernel/loop.ts';
 import { type Guards, originalOf } from './guards.ts';
 import { mainProcess } from './main-realm.ts';
-import { endSlice, running } from './running.ts';
+import { endQuantum, running } from './running.ts';
 
 export interface PumpOptions {
   readonly guards?: Guards;
@@ -25,7 +25,7 @@ export interface PumpOptions {
 
 type OnUnhandled = (reason: unknown) => void;
 
-// Captured at load, because guards replace them during a slice.
+// Captured at load, because guards replace them during a quantum.
 const setImmediate = originalOf(globalThis.setImmediate);
 const { queueMicrotask } = globalThis;
 const { nextTick } = process;
@@ -38,10 +38,10 @@ const memoryEveryMs = 50;
 /** Creates a pump for one run at a time. Runs with different pumps may interleave in one process. */
 export async function makePump(options: PumpOptions = {}): Promise<Pump> {
   const { guards, heartbeat = new Heartbeat() } = options;
-  probedDrain ??= probeDrain();
-  const drain = options.way === 'hop' ? undefined : await probedDrain;
+  triedDrain ??= tryDrain();
+  const drain = options.way === 'hop' ? undefined : await triedDrain;
   const hop = drain === undefined && (await probeQuietHop()) ? quietHop : tickHop;
-  let slice: Slice | undefined;
+  let quantum: Quantum | undefined;
   const noteMemory = () => {
     if (options.heartbeat === undefined || nowMs() - measuredMs < memoryEveryMs) return;
     heartbeat.arrayBufferBytes = memoryUsage().arrayBuffers;
@@ -53,37 +53,37 @@ export async function makePump(options: PumpOptions = {}): Promise<Pump> {
     macrotask: (task) => void setImmediate(task),
     nowMs,
     enter(onUnhandled) {
-      slice = openSlice(onUnhandled, heartbeat);
-      heartbeat.toggleSlice();
+      quantum = openQuantum(onUnhandled, heartbeat);
+      heartbeat.toggleQuantum();
       guards?.on();
     },
     leave() {
-      if (slice === undefined) return;
+      if (quantum === undefined) return;
       try {
         guards?.off();
-        endSlice();
+        endQuantum();
       } finally {
-        heartbeat.toggleSlice();
+        heartbeat.toggleQuantum();
         noteMemory();
-        closeSlice(slice);
-        slice = undefined;
+        closeQuantum(quantum);
+        quantum = undefined;
       }
     },
     heartbeat,
   };
 }
 
-interface Slice {
+interface Quantum {
   readonly onUnhandled: OnUnhandled;
   readonly heartbeat: Heartbeat | undefined;
 }
 
-/** Open slices, the newest last: at most one, unless asynchronous runs overlap. */
-const slices: Slice[] = [];
+/** Open quanta, the newest last: at most one, unless asynchronous runs overlap. */
+const quanta: Quantum[] = [];
 /** An error thrown by `onUnhandled` itself; the loop must fail with it. */
 let failure: { readonly error: unknown } | undefined;
 let giveBack = () => {};
-let probedDrain: ReturnType<typeof probeDrain> | undefined;
+let triedDrain: ReturnType<typeof tryDrain> | undefined;
 /** When the memory of this thread was measured last. */
 let measuredMs = Number.NEGATIVE_INFINITY;
 
@@ -94,19 +94,19 @@ export function expectSlowEvent(): void {
 }
 
 /** The heartbeat of the events that are running. */
-export const currentHeartbeat = (): Heartbeat | undefined => slices.at(-1)?.heartbeat;
+export const currentHeartbeat = (): Heartbeat | undefined => quanta.at(-1)?.heartbeat;
 
-function openSlice(onUnhandled: OnUnhandled, heartbeat?: Heartbeat): Slice {
-  if (slices.length === 0) giveBack = takeOver();
-  const slice = { onUnhandled, heartbeat };
-  slices.push(slice);
-  return slice;
+function openQuantum(onUnhandled: OnUnhandled, heartbeat?: Heartbeat): Quantum {
+  if (quanta.length === 0) giveBack = takeOver();
+  const quantum = { onUnhandled, heartbeat };
+  quanta.push(quantum);
+  return quantum;
 }
 
-function closeSlice(slice: Slice): void {
-  const index = slices.indexOf(slice);
-  if (index >= 0) slices.splice(index, 1);
-  if (slices.length === 0) giveBack();
+function closeQuantum(quantum: Quantum): void {
+  const index = quanta.indexOf(quantum);
+  if (index >= 0) quanta.splice(index, 1);
+  if (quanta.length === 0) giveBack();
 }
 
 /** Listens to unhandled errors of this process, and returns a function that stops listening. */
@@ -155,7 +155,7 @@ function unhandled(reason: unknown): void {
     return;
   }
   try {
-    slices.at(-1)?.onUnhandled(reason);
+    quanta.at(-1)?.onUnhandled(reason);
   } catch (error) {
     failure ??= { error };
   }
@@ -177,13 +177,13 @@ function runCaught(task: () => void): void {
   try {
     task();
   } catch (error) {
-    if (slices.length === 0) throw error;
+    if (quanta.length === 0) throw error;
     handlers.uncaughtException(error);
   }
 }
 
 /** The synchronous drain, if it works on this runtime. */
-function probeDrain(): Promise<(() => void) | undefined> {
+function tryDrain(): Promise<(() => void) | undefined> {
   const { _tickCallback: tick } = process as { _tickCallback?: () => void };
   if (typeof tick !== 'function') return Promise.resolve(undefined);
   const drain = () => {
@@ -247,12 +247,12 @@ async function quietHop(): Promise<void> {
 /** Whether Node reports unhandled rejections; a flag can switch that off. */
 async function probeQuietHop(): Promise<boolean> {
   await new Promise((resolve) => setImmediate(resolve));
-  const slice = openSlice(() => {});
+  const quantum = openQuantum(() => {});
   try {
     const late = new Promise<false>((resolve) => setImmediate(() => resolve(false)));
     return await Promise.race([quietHop().then(() => true), late]);
   } finally {
-    closeSlice(slice);
+    closeQuantum(quantum);
   }
 }
 

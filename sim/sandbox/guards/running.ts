@@ -32,12 +32,12 @@ export function setRunning(thread: RunningThread | undefined): RunningThread | u
 }
 
 /** Calls `task` once, before Node's own event loop has its next turn. */
-export function afterSlice(task: () => void): void {
+export function afterQuantum(task: () => void): void {
   cleanUps.push(task);
 }
 
 /** Called by the pump. */
-export function endSlice(): void {
+export function endQuantum(): void {
   const tasks = cleanUps;
   cleanUps = [];
   for (const task of tasks) task();

@@ -33,7 +33,7 @@ let watchdog: Promise<void> | undefined;
 /** For each task that is watched, the function that fails it. */
 const failures = new Set<(error: LoopError) => void>();
 /** Fails the run whose slice of events is running. */
-let failSlice: ((error: LoopError) => void) | undefined;
+let failQuantum: ((error: LoopError) => void) | undefined;
 let looks = 0;
 
 /**
@@ -90,27 +90,27 @@ async function startWatchdog(): Promise<void> {
  */
 export function watchedRun<T>(pump: Pump, run: (watchedPump: Pump) => Promise<T>): Promise<T> {
   let hang: LoopError | undefined;
-  const runSlice = (slice: () => void) => {
+  const runQuantum = (slice: () => void) => {
     let hasReturned = false;
-    failSlice = (error) => {
+    failQuantum = (error) => {
       hang = error;
       inMessage(() => {
         if (hasReturned) return;
         // The slice was terminated, so do its clean-up here, and run it again to make it throw the error.
         pump.leave();
-        runSlice(slice);
+        runQuantum(slice);
       });
     };
     slice();
     hasReturned = true;
-    failSlice = undefined;
+    failQuantum = undefined;
   };
   const watching: Partial<Pump> = {
     isEarly(atUs, nowUs) {
       if (hang !== undefined) throw hang;
       return pump.isEarly?.(atUs, nowUs) === true;
     },
-    macrotask: (slice) => pump.macrotask(() => inMessage(() => runSlice(slice))),
+    macrotask: (slice) => pump.macrotask(() => inMessage(() => runQuantum(slice))),
   };
   return watched(async () => {
     const result = await run(Object.assign({}, pump, watching));
@@ -146,7 +146,7 @@ function interrupt(place: string, overrunMs: number | undefined): void {
   heartbeat.query = 0;
   const error = new LoopError(stack, heartbeat, overrun);
   setRunning(undefined);
-  if (failSlice !== undefined) unguarded(() => failSlice!(error));
+  if (failQuantum !== undefined) unguarded(() => failQuantum!(error));
   else for (const fail of failures) setImmediate(fail, error);
   const session = new inspector.Session();
   session.connect();

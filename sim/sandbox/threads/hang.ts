@@ -52,5 +52,5 @@ export const workedMs = (from: ThreadSighting, to: ThreadSighting, threads = 1):
   Math.min((to.processorMs - from.processorMs) / threads, to.realMs - from.realMs);
 
 /** How long a thread may work without a change of its heartbeat. */
-export const limitMsOf = ({ isInSlice, isSlow }: Heartbeat, watchdogMs: number): number =>
-  watchdogMs * (isInSlice && !isSlow ? 1 : outsideFactor);
+export const limitMsOf = ({ isInQuantum, isSlow }: Heartbeat, watchdogMs: number): number =>
+  watchdogMs * (isInQuantum && !isSlow ? 1 : outsideFactor);

@@ -299,8 +299,8 @@ class Run<Job, Result> {
     const busy = () => [...this.#members].filter(({ jobs }) => jobs.length > 0);
     for (const { heartbeat } of this.#batch.onStopped ? busy() : [])
       heartbeat.isAskedToStop = heartbeat.hasPartialResult;
-    const patienceMsFor = ({ heartbeat }: Member) => (heartbeat.isAskedToStop ? stopWaitMs : idleWaitMs);
-    for (let waitedMs = 0; busy().some((member) => waitedMs < patienceMsFor(member)); waitedMs += 10)
+    const timeoutMsFor = ({ heartbeat }: Member) => (heartbeat.isAskedToStop ? stopWaitMs : idleWaitMs);
+    for (let waitedMs = 0; busy().some((member) => waitedMs < timeoutMsFor(member)); waitedMs += 10)
       await sleep(10);
   }
 
@@ -399,7 +399,7 @@ class Run<Job, Result> {
     const busy = [...this.#members].filter(({ jobs }) => jobs.length > 0);
     this.#batch.onActivity?.(busy.map(({ heartbeat }) => heartbeat.activity).find(Boolean) ?? '');
     for (const member of busy) {
-      const { event, isInSlice, arrayBufferBytes, job } = member.heartbeat;
+      const { event, isInQuantum, arrayBufferBytes, job } = member.heartbeat;
       if (!member.jobs.includes(job)) continue;
       const [seen, now] = [member.seen, sight(member.heartbeat)];
       if (arrayBufferBytes > (this.#threads.memoryMb ?? Number.POSITIVE_INFINITY) * 2 ** 20) {
@@ -412,7 +412,7 @@ class Run<Job, Result> {
         member.seen = { event, residentBytes, ...now };
       } else {
         // When V8 has run out of memory, it is too late to ask where.
-        const isGrowing = isInSlice && residentBytes > seen.residentBytes + growthBytes;
+        const isGrowing = isInQuantum && residentBytes > seen.residentBytes + growthBytes;
         if (isGrowing && seen.stack === undefined) member.seen = { ...seen, ...whereIs(member) };
         const spentMs = workedMs(seen, now, busy.length);
         const limitMs = limitMsOf(member.heartbeat, watchdogMs * this.#timeoutPart);
@@ -467,8 +467,8 @@ function whereIs({ worker }: Member, looks = 1): Pick<ErrorData, 'stack'> {
 }
 
 function describeAbort({ heartbeat }: Member, cause: AbortedJob['cause'], error: ErrorData): AbortedJob {
-  const { event, machine, isInSlice } = heartbeat;
-  return { cause, error, event, machine, isInProgram: isInSlice };
+  const { event, machine, isInQuantum } = heartbeat;
+  return { cause, error, event, machine, isInProgram: isInQuantum };
 }
 
 /** The URLs of the bundles of source modules, by the URL of the module. */

@@ -13,7 +13,7 @@ import {
 } from '../../engine/index.ts';
 import { causeOf, classesOf, isTolerated } from '../../engine/run/judging/causes.ts';
 import { incidentOf } from '../../engine/run/settings/incidents.ts';
-import type { Baseline } from './baseline.ts';
+import type { AcceptedFindings } from './accepted-findings.ts';
 import { findingsPlugins, hasSameSymptom } from './plugin.ts';
 import type { FindingSubject } from './subject.ts';
 
@@ -31,7 +31,7 @@ export const isUnexpected = ({ expect }: Scenario, { verdict, violations }: Outc
 export function identify(
   subject: FindingSubject,
   { outcome, shrunk }: Pick<Finding, 'outcome' | 'shrunk'>,
-  baseline?: Baseline,
+  acceptedFindings?: AcceptedFindings,
 ): Pick<ReportedFinding, 'cause' | 'accepted' | 'isOpen'> {
   const [violation] = (shrunk?.outcome ?? outcome).violations;
   if (violation === undefined) return {};
@@ -40,30 +40,34 @@ export function identify(
   const isSmall = shrunk !== undefined || (regression !== undefined && nemesis === undefined);
   const accepted =
     expect.verdict === 'passed' &&
-    baseline?.find(subject, causeOf(violation), isSmall && !shrunk?.isCutShort);
+    acceptedFindings?.find(subject, causeOf(violation), isSmall && !shrunk?.isCutShort);
   if (accepted)
     return { cause: { ...symptom, ...(accepted.faults && { faults: accepted.faults }) }, accepted };
   return {
     cause: isSmall ? causeOf(violation) : symptom,
-    ...(isOpen(subject, symptom, baseline) && { isOpen: true }),
+    ...(isOpen(subject, symptom, acceptedFindings) && { isOpen: true }),
   };
 }
 
 /** A finding that does not fail by itself is for the user to review. Once they have accepted some of its kind, any other one fails. */
-const isOpen = (subject: FindingSubject, cause: Cause, baseline: Baseline | undefined): boolean =>
+const isOpen = (
+  subject: FindingSubject,
+  cause: Cause,
+  acceptedFindings: AcceptedFindings | undefined,
+): boolean =>
   findingsPlugins.some((plugin) => plugin.needsReview(cause)) &&
   subject.scenario.regression === undefined &&
-  !baseline?.hasEntriesLike(subject, cause);
+  !acceptedFindings?.hasEntriesLike(subject, cause);
 
 const mayBeTolerated = (
   subject: FindingSubject,
   violation: Violation,
-  baseline: Baseline | undefined,
+  acceptedFindings: AcceptedFindings | undefined,
 ): boolean =>
   isTolerated(subject.scenario, violation) ||
-  isOpen(subject, causeOf(violation), baseline) ||
+  isOpen(subject, causeOf(violation), acceptedFindings) ||
   (subject.scenario.expect.verdict === 'passed' &&
-    baseline?.find(subject, causeOf(violation), false) !== undefined);
+    acceptedFindings?.find(subject, causeOf(violation), false) !== undefined);
 
 /**
  * The violations of a run that count as separate bugs. One bug often violates several checks (a hang also stops progress), so a later
@@ -91,11 +95,18 @@ export function distinctIn(
 }
 
 /** The bugs of a run that are neither warnings nor accepted, as far as one can tell without shrinking it. */
-export const untoleratedIn = (subject: FindingSubject, outcome: Outcome, baseline?: Baseline) =>
-  distinctIn(subject, outcome).filter((violation) => !mayBeTolerated(subject, violation, baseline));
+export const untoleratedIn = (
+  subject: FindingSubject,
+  outcome: Outcome,
+  acceptedFindings?: AcceptedFindings,
+) =>
+  distinctIn(subject, outcome).filter((violation) => !mayBeTolerated(subject, violation, acceptedFindings));
 
-export const looksTolerated = (subject: FindingSubject, outcome: Outcome, baseline?: Baseline): boolean =>
-  untoleratedIn(subject, outcome, baseline).length === 0;
+export const looksTolerated = (
+  subject: FindingSubject,
+  outcome: Outcome,
+  acceptedFindings?: AcceptedFindings,
+): boolean => untoleratedIn(subject, outcome, acceptedFindings).length === 0;
 
 /** Whether shrinking has shown that a failure needs all the kinds of fault that are left. */
 export function isSettled(

@@ -1,6 +1,6 @@
 /** What a plug-in can say about the findings of its own checks. */
 
-import type { BaselineEntry } from '../../../reports/result.ts';
+import type { AcceptedFinding } from '../../../reports/result.ts';
 import type { Cause, Counterexample, Scenario, Violation } from '../../engine/index.ts';
 
 export interface FindingsPlugin {
@@ -9,9 +9,9 @@ export interface FindingsPlugin {
   /** Whether a finding neither passes nor fails by itself, so that the user has to review it. */
   needsReview(cause: Cause): boolean;
   /** The `details` of another entry of the baseline that accepts a finding, too. */
-  widerDetailsOf(finding: Pick<BaselineEntry, 'kind' | 'details'>): readonly string[] | undefined;
+  widerDetailsOf(finding: Pick<AcceptedFinding, 'kind' | 'details'>): readonly string[] | undefined;
   /** Whether a sweep of this scenario would show an accepted finding. It would not if it is limited to other requests. */
-  wouldShow(entry: BaselineEntry, scenario: Scenario): boolean;
+  wouldShow(entry: AcceptedFinding, scenario: Scenario): boolean;
   /** Whether a violation leaves no wrong data behind. A report prefers an example that does. */
   isHarmless(violation: Violation): boolean;
   /** Whether the verdict on a violation rests on several long runs, which are neither repeated for the report nor recorded. */

@@ -2,7 +2,7 @@
 import { resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { isDeepStrictEqual } from 'node:util';
-import type { BaselineEntry } from '../../../reports/result.ts';
+import type { AcceptedFinding } from '../../../reports/result.ts';
 import type { BugIdentity, Cause } from '../../check/index.ts';
 import { propertiesOf } from '../../check/plain.ts';
 import type { Scenario } from '../../engine/scenario/scenario.ts';
@@ -13,7 +13,7 @@ import { readSource } from '../../sandbox/modules/whole-file.ts';
 import { hashOf } from './failure-file.ts';
 
 export type Traits = Pick<
-  BaselineEntry,
+  AcceptedFinding,
   'finding' | 'kind' | 'routes' | 'data' | 'details' | 'values' | 'requests' | 'source'
 >;
 

@@ -23,7 +23,7 @@ import { causeOf, focusedOn } from '../../engine/run/judging/causes.ts';
 import { incidentOf } from '../../engine/run/settings/incidents.ts';
 import { shellWord } from '../../platform/shell.ts';
 import { near } from '../../sandbox/modules/module-error.ts';
-import type { Baseline } from './baseline.ts';
+import type { AcceptedFindings } from './accepted-findings.ts';
 import {
   distinctIn,
   firstCauseOf,
@@ -37,7 +37,7 @@ import { findingsPlugins, symptomOf } from './plugin.ts';
 import type { FindingSubject } from './subject.ts';
 
 export interface TriageOptions {
-  readonly baseline?: Baseline | undefined;
+  readonly acceptedFindings?: AcceptedFindings | undefined;
   /** Whether to search for further findings as hard as if all those found so far had been accepted. */
   readonly isThorough?: boolean;
   /** Leaves out the failures that the scenario expects. */
@@ -109,7 +109,7 @@ export async function triage(
   }
   const reported = expectsFailure
     ? findings
-    : withRenames(subject, findings.sort(byImportance), options.baseline);
+    : withRenames(subject, findings.sort(byImportance), options.acceptedFindings);
 
   // An aborted run has no violation, but the user needs a way to repeat it.
   const aborted = outcomes.find(({ isAborted, verdict }) => isAborted && verdict === 'inconclusive');
@@ -135,17 +135,17 @@ function groupsOf(outcomes: readonly Outcome[], { subject, skipsExpected }: Tria
 
 /** The bugs behind one symptom, each with the number of runs that count towards it. */
 async function findingsIn(group: Group, context: Triage): Promise<Identified[]> {
-  const { subject, examiner, baseline, isThorough } = context;
+  const { subject, examiner, acceptedFindings, isThorough } = context;
   const first = bestExampleAmong(group.runs);
   const shrinks = group.mayShrink && examiner.isWorthShrinking(first);
   const examine = async (outcome: Outcome, knownCauses?: readonly Cause[]): Promise<Identified> => {
     const finding = await examiner.examine(outcome, shrinks, knownCauses);
-    return { ...finding, ...identify(subject, finding, baseline) };
+    return { ...finding, ...identify(subject, finding, acceptedFindings) };
   };
 
   // A cause without a list of faults, such as a race of two requests, already names its bug. An expected failure needs only one example.
   if (firstCauseOf(group.runs[0]!).faults === undefined || subject.scenario.expect.verdict === 'failed') {
-    const asFound = { outcome: first, ...identify(subject, { outcome: first }, baseline) };
+    const asFound = { outcome: first, ...identify(subject, { outcome: first }, acceptedFindings) };
     return [{ ...(asFound.accepted ? asFound : await examine(first)), seeds: group.runs.length }];
   }
 
@@ -232,11 +232,11 @@ export function withSeedsOf(finding: ReportedFinding, other: Identified): Report
 export function withRenames(
   subject: FindingSubject,
   findings: readonly ReportedFinding[],
-  baseline: Baseline | undefined,
+  acceptedFindings: AcceptedFindings | undefined,
 ): ReportedFinding[] {
   const identified = findings.filter(({ cause }) => cause !== undefined);
   const causes = identified.map(({ cause }) => cause!);
-  const entries = baseline?.renamed(subject, causes) ?? [];
+  const entries = acceptedFindings?.renamed(subject, causes) ?? [];
   return findings.map((finding) => {
     const entry = entries[identified.indexOf(finding)];
     if (entry === undefined) return finding;

@@ -37,7 +37,7 @@ export function perIncarnation({ exports, instance }: Pick<LoadedModule, 'export
       Object.entries(original.clients).map(([kind, library]) => {
         const connect = (host: Host<never>, servers: readonly string[], options: never) =>
           find(exportsFor(host)).clients[kind]!(host, servers, options);
-        return [kind, Object.assign(connect, { promises: library?.promises })];
+        return [kind, Object.assign(connect, { guarantees: library?.guarantees })];
       }),
     ),
   });

@@ -1,5 +1,5 @@
 /** How the playground of a store, a lock, a cache or a transaction begins: one client shows how it works, and leaves the rest to the viewer. */
-import type { PromisedCheck } from '../../../protocols/promises.ts';
+import type { GuaranteedCheck } from '../../../protocols/guarantees.ts';
 import { catalogue } from '../../../scenarios/catalogue.ts';
 import { hostsOf, type Scenario, systemOf } from '../../engine/index.ts';
 
@@ -7,7 +7,7 @@ export interface Opening {
   /** Keys of a scenario file. */
   readonly settings: object;
   /** The check that shows the classic failure of such a system, whether or not the protocol promises it. */
-  readonly limit: PromisedCheck;
+  readonly limit: GuaranteedCheck;
 }
 
 /** Undefined if the clients of the scenario's workload are to make random requests. */
@@ -56,7 +56,7 @@ const scripted = (fromMs: number, operations: readonly object[]) => ({
 });
 
 /**
- * The holder works for a while between checking its lock and each write, so a pause usually strikes in between. It begins once `ttlMax`
+ * The holder works for a while between checking its lock and each write, so a pause usually hits in between. It begins once `ttlMax`
  * is over, because servers without disks grant nothing before that.
  */
 const busyHolder = {

@@ -6,7 +6,7 @@ import type { Role } from '../../../protocols/protocol.ts';
 import { copiesOf } from '../../engine/scenario/machines/placeholders.ts';
 import type { Machines, ProgramSpec } from '../../engine/scenario/machines/spec.ts';
 import type { Path } from '../../engine/scenario/problem.ts';
-import type { Absence } from '../../engine/world/programs/absences.ts';
+import type { MissingFeature } from '../../engine/world/programs/missing-features.ts';
 import type { ProcessHost } from '../../engine/world/programs/process-host.ts';
 import { packageAround } from '../../programs/commands/files.ts';
 import { isGoLaunch, launchesOf, type ProgramLaunch } from '../../programs/commands/launches.ts';
@@ -76,14 +76,15 @@ async function loadVersions(name: string, spec: ProgramSpec, setting: CommandSet
  */
 export async function loadCommand(spec: ProgramSpec, setting: CommandSetting, path: Path) {
   const { sleeps } = setting;
-  const { programs, absences } = await loadSteps(spec, setting).catch((error) =>
+  const { programs, missingFeatures } = await loadSteps(spec, setting).catch((error) =>
     Promise.reject(asEntryError(error, spec.run, path)),
   );
   const settings = JSON.stringify([spec.run, spec.args, spec.env]);
   const start: StartCommand = (host, hooks) => {
     let writeLine: ((line: string) => void) | undefined;
     const startStep = (index: number): void => {
-      for (const absence of absences) host.run.absences.note({ ...absence, host: host.id });
+      for (const missingFeature of missingFeatures)
+        host.run.missingFeatures.note({ ...missingFeature, host: host.id });
       host.sockets.ownPorts(settings);
       if (spec.exposeLocalhost) host.exposeLocalhost = true;
       const [next, nextAfterFailure] = [1, programs[index]!.stepsAfterFailure ?? programs.length].map(
@@ -117,16 +118,16 @@ export async function loadCommand(spec: ProgramSpec, setting: CommandSetting, pa
 interface LoadedSteps {
   readonly programs: readonly (LoadedProgram & Pick<ProgramLaunch, 'stepsAfterFailure' | 'sleepSeconds'>)[];
   /** What the report must mention. */
-  readonly absences: readonly Absence[];
+  readonly missingFeatures: readonly MissingFeature[];
 }
 
 /** A command runs on a simulated Linux, as one step, unless skerry can follow it to programs in JavaScript or Go. */
 async function loadSteps(spec: ProgramSpec, setting: CommandSetting): Promise<LoadedSteps> {
   const { folder, projects, sleeps, isMigration } = setting;
-  const absences: Absence[] = [];
+  const missingFeatures: MissingFeature[] = [];
   let launches: ProgramLaunch[];
   try {
-    launches = launchesOf(spec.run, folder, spec.env, absences);
+    launches = launchesOf(spec.run, folder, spec.env, missingFeatures);
   } catch (error) {
     const launch =
       error instanceof CommandError && !isMigration ? linuxLaunchOf(spec.run, folder) : undefined;
@@ -134,14 +135,15 @@ async function loadSteps(spec: ProgramSpec, setting: CommandSetting): Promise<Lo
     requireLinux(spec.run);
     noteProject(launch.folder);
     const { loadLinuxProgram } = await import('../../programs/linux/load.ts');
-    return { programs: [await loadLinuxProgram(launch, spec)], absences: [] };
+    return { programs: [await loadLinuxProgram(launch, spec)], missingFeatures: [] };
   }
   const programs = [];
   for (const launch of launches) {
-    if (launch.sleepSeconds && !sleeps) absences.push({ kind: 'step', name: `sleep ${launch.sleepSeconds}` });
+    if (launch.sleepSeconds && !sleeps)
+      missingFeatures.push({ kind: 'step', name: `sleep ${launch.sleepSeconds}` });
     programs.push({ ...launch, ...(await loadLaunch(launch, folder, spec, projects)) });
   }
-  return { programs, absences };
+  return { programs, missingFeatures };
 }
 
 /** @throws CommandError a Go program cannot be built */

@@ -4,7 +4,7 @@ import { basename, normalize } from 'node:path';
 import type { Problem } from '../../engine/scenario/problem.ts';
 import { joinPath, relativePath, withSlashes } from '../../platform/paths.ts';
 import { fileProblem, near } from '../../sandbox/modules/module-error.ts';
-import { baselineName } from '../findings/baseline.ts';
+import { acceptedFileName } from '../findings/accepted-findings.ts';
 import { isFailureFile } from '../findings/failure-file.ts';
 import { builtInFolder, isScenarioName, isSearched } from './scenario-names.ts';
 
@@ -25,7 +25,7 @@ export const learntFileOf = (scenario: string): string => scenario.replace(/(\.y
 
 /** These YAML files accompany scenarios. */
 const isCompanion = (path: string): boolean =>
-  basename(path) === baselineName || path.endsWith(learntFileOf(''));
+  basename(path) === acceptedFileName || path.endsWith(learntFileOf(''));
 
 const byName = /\.(ya?ml|[cm]?[jt]s|json)$/;
 const kinds = 'scenarios end in .yaml, .yml or .scenario.ts, failure files in .json';

@@ -10,7 +10,7 @@ import { readScenario } from '../../engine/scenario/notation/parse.ts';
 import type { ProcessHost } from '../../engine/world/programs/process-host.ts';
 import { version } from '../../platform/installation.ts';
 import { cachedFile, digest } from '../../platform/user-cache.ts';
-import { insteadKnownNode } from '../../programs/process/gaps.ts';
+import { insteadKnownNode } from '../../programs/process/missing-bindings.ts';
 import { type LoadedProgram, loadProgram } from '../../programs/process/process.ts';
 import { refuse } from '../../sandbox/guards/unsupported.ts';
 import { runGuarded } from '../../sandbox/harness/guarded.ts';

@@ -31,7 +31,7 @@ import {
 } from '../../engine/index.ts';
 import type { Diagnostics } from '../../engine/run/outcome.ts';
 import { countsOf } from '../../engine/scenario/alternatives.ts';
-import { obligationOf } from '../../engine/scenario/catalogue/obligation.ts';
+import { timingOfCheck } from '../../engine/scenario/catalogue/check-timing.ts';
 import { protocolsOf, runsProcesses, soleProtocol } from '../../engine/scenario/machines/spec.ts';
 import { workloadOf } from '../../engine/scenario/notation/workload-model.ts';
 import { isOpen } from '../../engine/scenario/open.ts';
@@ -193,7 +193,7 @@ export function setupOf({
 
 function timingOf(check: Check): Guarantee['judged'] {
   if (check.kind === 'always') return 'each turn';
-  return obligationOf(check).class === 'safety' ? 'in hindsight' : 'at the end';
+  return timingOfCheck(check).class === 'safety' ? 'in hindsight' : 'at the end';
 }
 
 /** Includes the servers that only some seeds have. */

@@ -31,7 +31,7 @@ const rareRuns = 100;
 
 /**
  * Runs the jobs of several sweeps in turns, one sweep at a time. Every sweep gets the same time, and up to several times as much
- * while it makes discoveries: runs that call functions which no run has called before, and violations, coverage points and
+ * while it makes discoveries: runs that call functions which no run has called before, and violations, sometimes assertions and
  * effects of faults that are new or rare.
  */
 export class Allocation implements JobRunner {

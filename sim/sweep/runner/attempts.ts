@@ -125,7 +125,7 @@ export interface Timings {
   /** The timing with the saved failure, or else the first with another one. */
   readonly failing?: ReplayAttempt;
   /** Why the search is undecided. */
-  readonly doubts: readonly SweepReason[];
+  readonly inconclusiveReasons: readonly SweepReason[];
   /** A timing that did not fail again when it was repeated. */
   readonly unrepeatable?: Nondeterminism;
 }
@@ -136,7 +136,7 @@ export async function otherTimings(
   options: AttemptOptions,
 ): Promise<Timings> {
   const timings = await unlessInterrupted(searchTimings(subject, shortest, options), options);
-  return timings ?? { sighting: 'undecided', cleared: 0, doubts: [{ type: 'interrupted' }] };
+  return timings ?? { sighting: 'undecided', cleared: 0, inconclusiveReasons: [{ type: 'interrupted' }] };
 }
 
 async function searchTimings(
@@ -167,30 +167,35 @@ async function searchTimings(
   const failed = same ?? others[0];
   const failing = failed && (await attempt(subject, loaded, failed.seed, options));
   if (failing?.sighting === 'undecided')
-    return { sighting: 'undecided', cleared, doubts: judgeSweep(searched, [failing.outcome]).reasons };
+    return {
+      sighting: 'undecided',
+      cleared,
+      inconclusiveReasons: judgeSweep(searched, [failing.outcome]).reasons,
+    };
   if (failing !== undefined && failing.sighting !== sightingOf(failed!)) {
     const fingerprints = [failed!.fingerprint, failing.outcome.fingerprint] as const;
     return {
       sighting: 'unrepeatable',
       cleared,
-      doubts: [],
+      inconclusiveReasons: [],
       unrepeatable: { seed: failed!.seed, fingerprints },
     };
   }
   if (failing?.sighting === 'same') {
     const sighting = (await failsWithoutFaults(subject, failing, options)) ? 'faultless' : 'same';
-    return { sighting, cleared, failing: { ...failing, sighting }, doubts: [] };
+    return { sighting, cleared, failing: { ...failing, sighting }, inconclusiveReasons: [] };
   }
 
   const rest = outcomes.filter((outcome) => !isOtherFailure(sightingOf(outcome)));
-  const doubts = [
+  const inconclusiveReasons = [
     ...missingEnvFiles(subject.failure),
     ...(rest.length > 0 ? judgeSweep(searched, rest).reasons : []),
   ];
-  if (failing === undefined) return { sighting: doubts.length > 0 ? 'undecided' : 'none', cleared, doubts };
+  if (failing === undefined)
+    return { sighting: inconclusiveReasons.length > 0 ? 'undecided' : 'none', cleared, inconclusiveReasons };
   const isHidden = others.some(({ isAborted }) => isAborted) || timingsIn(showing('hidden')) > cleared;
-  const sighting = isHidden ? 'hidden' : doubts.length > 0 ? 'undecided' : 'different';
-  return { sighting, cleared, failing, doubts };
+  const sighting = isHidden ? 'hidden' : inconclusiveReasons.length > 0 ? 'undecided' : 'different';
+  return { sighting, cleared, failing, inconclusiveReasons };
 }
 
 /** Another timing as a scenario and a seed of its own, which no longer depend on the run that they were derived from. */

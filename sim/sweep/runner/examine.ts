@@ -15,7 +15,7 @@ import { focusedOn, isTolerated } from '../../engine/run/judging/causes.ts';
 import { methodOf } from '../../engine/search/method.ts';
 import { shrinkBudgetDefault } from '../../engine/search/shrink/budget.ts';
 import { asShrunk } from '../../engine/search/shrink/shrunk.ts';
-import { amended, violationEntries } from '../../engine/verdict/ledger.ts';
+import { amended, violationEntries } from '../../engine/verdict/results.ts';
 import { shellArguments, shellWord } from '../../platform/shell.ts';
 import { writeWithFolder } from '../../sandbox/modules/whole-file.ts';
 import { type Failure, ownFailurePath, saveFailure } from '../findings/failure-file.ts';
@@ -31,7 +31,7 @@ import { withReplies } from './recorded-replies.ts';
 import { shrinkFailure } from './shrink.ts';
 import type { JobRunner } from './worker-pool.ts';
 
-export interface ExamineOptions extends Pick<TriageOptions, 'baseline' | 'isThorough'> {
+export interface ExamineOptions extends Pick<TriageOptions, 'acceptedFindings' | 'isThorough'> {
   readonly pool: JobRunner;
   readonly watchdogMs?: number | undefined;
   readonly signal?: AbortSignal;
@@ -197,16 +197,16 @@ const fixedRuns = 4;
 function isTooSlowToShrink(
   loaded: Loaded,
   outcome: Outcome,
-  { shrink: { what, budget }, baseline, isThorough }: ExamineOptions,
+  { shrink: { what, budget }, acceptedFindings, isThorough }: ExamineOptions,
 ): boolean {
   const limitMs = Math.max(budget.wallMs ?? 0, shrinkBudgetDefault.wallMs);
   if (what !== 'unexpected' || fixedRuns * outcome.wallMs <= limitMs) return false;
   // An entry of a baseline may name the faults that its bug needs. Only shrinking finds those, so it decides what is accepted.
-  return !isThorough && identify(loaded, { outcome }, baseline).accepted?.faults === undefined;
+  return !isThorough && identify(loaded, { outcome }, acceptedFindings).accepted?.faults === undefined;
 }
 
 async function shrunkFailure(loaded: Loaded, recorded: Outcome, { knownCauses }: Goal, options: Examination) {
-  const { pool, signal, shrink, listener, deadline, preview, baseline } = options;
+  const { pool, signal, shrink, listener, deadline, preview, acceptedFindings } = options;
   if (signal?.aborted) return undefined;
   const [{ seed, violations }, { budget }] = [recorded, shrink];
   const leftMs = deadline?.leftMs ?? Number.POSITIVE_INFINITY;
@@ -221,7 +221,7 @@ async function shrunkFailure(loaded: Loaded, recorded: Outcome, { knownCauses }:
   const isNew =
     knownCauses.length === 0 &&
     isUnexpected(loaded.scenario, recorded) &&
-    untoleratedIn(loaded, recorded, baseline)[0] === violations[0];
+    untoleratedIn(loaded, recorded, acceptedFindings)[0] === violations[0];
   const endPreview = isNew ? preview.whileShrinking(recorded) : undefined;
   const line = listener?.shrinking?.(loaded, seed);
   const result = await shrinkFailure(loaded, seed, {

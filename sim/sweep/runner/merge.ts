@@ -25,7 +25,7 @@ import { seedsOf } from '../../engine/search/seeds.ts';
 import { hasSingleFaultPhase } from '../../engine/search/single-fault-phase.ts';
 import { hasTimings } from '../../engine/search/timings.ts';
 import { fileTrouble, UsageError } from '../../platform/usage-error.ts';
-import type { Baseline } from '../findings/baseline.ts';
+import type { AcceptedFindings } from '../findings/accepted-findings.ts';
 import { identify, isSameFinding } from '../findings/identity.ts';
 import { standingOf, withRenames, withSeedsOf } from '../findings/triage.ts';
 import { withPlugins } from '../load/plugins.ts';
@@ -34,7 +34,10 @@ import { readReport } from './report-file.ts';
 import { SpillFile } from './spill-file.ts';
 
 /** @throws UsageError a file is no report, or the reports do not belong together */
-export async function mergeReports(paths: readonly string[], baseline: Baseline): Promise<Result[]> {
+export async function mergeReports(
+  paths: readonly string[],
+  acceptedFindings: AcceptedFindings,
+): Promise<Result[]> {
   const merger = new Merger();
   let catalogue = builtIn;
   for (const path of paths) {
@@ -42,7 +45,7 @@ export async function mergeReports(paths: readonly string[], baseline: Baseline)
     for (const { origin } of report.sweeps) catalogue = await withPlugins(catalogue, origin!.value);
     merger.add(path, report);
   }
-  return merger.results(baseline, catalogue);
+  return merger.results(acceptedFindings, catalogue);
 }
 
 async function reportIn(path: string): Promise<JsonReport> {
@@ -94,11 +97,11 @@ export class Merger {
 
   /**
    * Sorted by name.
-   * @param baseline accepts findings, in addition to those that the reports call accepted
+   * @param acceptedFindings accepts findings, in addition to those that the reports call accepted
    * @param catalogue with the plug-ins that the scenarios need
    */
-  results(baseline?: Baseline, catalogue = builtIn): Result[] {
-    return inOrder(this.#sweeps).map((sweep) => sweep.result(baseline, catalogue));
+  results(acceptedFindings?: AcceptedFindings, catalogue = builtIn): Result[] {
+    return inOrder(this.#sweeps).map((sweep) => sweep.result(acceptedFindings, catalogue));
   }
 }
 
@@ -152,7 +155,7 @@ class MergedSweep {
     }
   }
 
-  result(baseline: Baseline | undefined, catalogue: Catalogue): Result {
+  result(acceptedFindings: AcceptedFindings | undefined, catalogue: Catalogue): Result {
     const sweeps = inOrder(this.#parts);
     const { scenario: name, file, origin: first, methodResults } = sweeps[0]!;
     const { value: scenario, ...origin } = first!;
@@ -185,7 +188,7 @@ class MergedSweep {
     const findings = distinctFindings(
       inOrder(this.#findings).map(({ isOpen: _, ...finding }) => ({
         ...finding,
-        ...identify({ file, scenario }, finding, baseline),
+        ...identify({ file, scenario }, finding, acceptedFindings),
       })),
     ).sort(byImportance);
     const conclusion = conclusionOf({
@@ -193,7 +196,7 @@ class MergedSweep {
       outcomes,
       findings,
       found: methodResults && sweepPlugins[0]?.foundIn(methodResults),
-      baseline: origin.overrides ? undefined : baseline,
+      acceptedFindings: origin.overrides ? undefined : acceptedFindings,
     });
     const facts = {
       ...standingOf(scenario, findings),
@@ -215,7 +218,7 @@ class MergedSweep {
       wallMs: sweeps.reduce((sum, { wallMs }) => sum + wallMs, 0),
       seedsAsked,
       ...(stopped && finishedAmong(outcomes).length < seedsAsked && { stopped }),
-      findings: withRenames({ file, scenario }, findings, baseline),
+      findings: withRenames({ file, scenario }, findings, acceptedFindings),
       nondeterministic: [...this.#nondeterministic.values()].sort((left, right) =>
         byNumber(left.seed, right.seed),
       ),

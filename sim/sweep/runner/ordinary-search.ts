@@ -10,7 +10,7 @@ import { gainsFromEffort } from '../../engine/search/effort.ts';
 import { methodOf } from '../../engine/search/method.ts';
 import { seedsOf } from '../../engine/search/seeds.ts';
 import { mayHideViolation } from '../../engine/verdict/reason.ts';
-import type { Baseline } from '../findings/baseline.ts';
+import type { AcceptedFindings } from '../findings/accepted-findings.ts';
 import { looksTolerated } from '../findings/identity.ts';
 import { findingsPlugins } from '../findings/plugin.ts';
 import { type Loaded, loadScenario } from '../load/load.ts';
@@ -30,16 +30,16 @@ export interface SearchPlan {
   /** In events; see `effortDefault`. */
   readonly effort: number;
   /** The findings that it accepts do not count, unless they look like the saved one. */
-  readonly baseline?: Baseline | undefined;
+  readonly acceptedFindings?: AcceptedFindings | undefined;
 }
 
 export interface OrdinarySearch {
-  /** `undecided` if it has `doubts`. */
+  /** `undecided` if it has `inconclusiveReasons`. */
   readonly sighting: FailureSighting;
   /** How many seeds have passed. */
   readonly passed: number;
   /** Why it may have missed the failure, although no seed has failed. */
-  readonly doubts?: readonly SweepReason[];
+  readonly inconclusiveReasons?: readonly SweepReason[];
   /** The first seed that has failed. */
   readonly failing?: ReplayAttempt;
   /** A seed that behaved differently when it was repeated. */
@@ -55,7 +55,7 @@ export async function searchScenario(
   const loaded = await originOf(subject);
   if (loaded === undefined || loaded.scenario.regression !== undefined) return undefined;
   const search = await unlessInterrupted(searchSeeds(subject, expectingPass(loaded), plan, options), options);
-  return search ?? { sighting: 'undecided', passed: 0, doubts: [{ type: 'interrupted' }] };
+  return search ?? { sighting: 'undecided', passed: 0, inconclusiveReasons: [{ type: 'interrupted' }] };
 }
 
 /** The scenario that a failure file has recorded, or the one that a regression test extends. */
@@ -74,14 +74,14 @@ const expectingPass = (loaded: Loaded): Loaded =>
 async function searchSeeds(
   subject: NamedRun,
   loaded: Loaded,
-  { seeds: count, effort, baseline }: SearchPlan,
+  { seeds: count, effort, acceptedFindings }: SearchPlan,
   options: AttemptOptions,
 ): Promise<OrdinarySearch> {
   const { scenario } = loaded;
   const { pool, watchdogMs, signal } = options;
   const seeds = seedsOf({ kind: 'range', from: 1, to: count }, scenario);
   const isTolerated = (outcome: Outcome) =>
-    sightingIn(subject, loaded, outcome) !== 'same' && looksTolerated(loaded, outcome, baseline);
+    sightingIn(subject, loaded, outcome) !== 'same' && looksTolerated(loaded, outcome, acceptedFindings);
   const { outcomes, nondeterministic } = await sweep(loaded, {
     pool,
     watchdogMs,
@@ -100,11 +100,11 @@ async function searchSeeds(
   if (failed === undefined) {
     const [unrepeatable] = nondeterministic;
     if (unrepeatable !== undefined) {
-      const doubts = [{ type: 'unrepeatable-seed', seed: unrepeatable.seed } as const];
-      return { sighting: 'undecided', passed, doubts, unrepeatable };
+      const inconclusiveReasons = [{ type: 'unrepeatable-seed', seed: unrepeatable.seed } as const];
+      return { sighting: 'undecided', passed, inconclusiveReasons, unrepeatable };
     }
-    const doubts = doubtsAboutSeeds(loaded, outcomes);
-    return { sighting: doubts.length > 0 ? 'undecided' : 'none', passed, doubts };
+    const inconclusiveReasons = whySeedsAreInconclusive(loaded, outcomes);
+    return { sighting: inconclusiveReasons.length > 0 ? 'undecided' : 'none', passed, inconclusiveReasons };
   }
   const failing = await attempt(subject, loaded, failed.seed, options);
   if (failing.outcome.verdict === 'failed') return { sighting: failing.sighting, passed, failing };
@@ -127,7 +127,7 @@ const hidingReasons: readonly SweepReason['type'][] = [
 ];
 
 /** Those reasons for which a sweep with these outcomes is inconclusive that may also hide a failure. */
-function doubtsAboutSeeds(loaded: Loaded, outcomes: readonly Outcome[]): SweepReason[] {
+function whySeedsAreInconclusive(loaded: Loaded, outcomes: readonly Outcome[]): SweepReason[] {
   const { reasons } = judgeSweep(loaded, outcomes, { areTolerated: true });
   const isNoneJudged = outcomes.every(({ verdict }) => verdict === 'inconclusive');
   return reasons.filter((reason) =>

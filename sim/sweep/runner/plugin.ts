@@ -4,7 +4,7 @@ import type { ReportedFinding } from '../../../reports/index.ts';
 import type { Outcome, RunSettings, Scenario, Sweep } from '../../engine/index.ts';
 import type { TrialInspection } from '../../engine/run/drivers/trial.ts';
 import type { SweepFacts } from '../../engine/search/sweep-result.ts';
-import type { Baseline } from '../findings/baseline.ts';
+import type { AcceptedFindings } from '../findings/accepted-findings.ts';
 import type { FindingSubject } from '../findings/subject.ts';
 import type { Loaded } from '../load/load.ts';
 
@@ -41,7 +41,7 @@ export interface FinishedSweep {
   /** What the trial run has found. */
   readonly found: object | undefined;
   /** Absent if overrides may have removed the cause of an accepted finding for this sweep only. */
-  readonly baseline: Baseline | undefined;
+  readonly acceptedFindings: AcceptedFindings | undefined;
 }
 
 export interface Conclusion {

@@ -19,7 +19,7 @@ export interface PreviewListener {
 /** Shrinking takes hundreds of runs, so it is sure to be long if one takes this much time. */
 const slowRunMs = 500;
 /** How long a failure waits for its report before it is previewed. */
-const patienceMs = 8_000;
+const timeoutMs = 8_000;
 
 /** Calls a preview off if it has not been shown yet, and waits until no file is being written. */
 export type CallOff = () => Promise<void>;
@@ -39,7 +39,7 @@ export class FailurePreview {
     const loaded = this.#loaded;
     if (failed.isAborted || methodOf(loaded).scriptFor(failed) !== undefined) return async () => {};
     const job = { seed: failed.seed, settings: { record: 'full' } } as const;
-    return this.#after(patienceMs, async (signal) => {
+    return this.#after(timeoutMs, async (signal) => {
       const { outcome } = (await runUntil(signal, loaded, job, { watchdogMs })) ?? {};
       return outcome?.fingerprint === failed.fingerprint
         ? focusedOn(outcome, failed.violations[0])
@@ -49,7 +49,7 @@ export class FailurePreview {
 
   /** Previews a recorded failure at once if its runs are slow, and otherwise if shrinking turns out to take long. */
   whileShrinking(recorded: Outcome): CallOff {
-    return this.#after(recorded.wallMs >= slowRunMs ? 0 : patienceMs, async () => recorded);
+    return this.#after(recorded.wallMs >= slowRunMs ? 0 : timeoutMs, async () => recorded);
   }
 
   /** @param record gives the run with everything recorded, or undefined if the signal comes first */

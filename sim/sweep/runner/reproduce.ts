@@ -93,7 +93,7 @@ export interface Reproduction {
   /** Whether `outcome` has a different failure from the saved one, or is another seed of its scenario. */
   readonly isOther: boolean;
   /** Why nothing is proved, although `outcome` does not fail. */
-  readonly doubts: readonly SweepReason[];
+  readonly inconclusiveReasons: readonly SweepReason[];
   /** Runs that differ from the recorded ones, or from their repeats, although nothing has changed. */
   readonly nondeterministic: readonly Nondeterminism[];
 }
@@ -148,7 +148,7 @@ export async function reproduce(subject: NamedRun, options: ReproduceOptions): P
     isOther:
       fate !== undefined &&
       (shown === found || isOtherFailure(shown === original ? sightings.original : shown.sighting)),
-    doubts: fate && shown.sighting === 'none' ? doubtsAbout(fate, search) : [],
+    inconclusiveReasons: fate && shown.sighting === 'none' ? whyInconclusive(fate, search) : [],
     nondeterministic: [
       ...differences(subject, original?.outcome, shrunk?.outcome),
       ...[timings, ordinary].flatMap((each) => each?.unrepeatable ?? []),
@@ -188,9 +188,11 @@ async function searchFor(subject: NamedRun, options: ReproduceOptions): Promise<
 }
 
 /** Why a run that does not fail proves nothing. */
-const doubtsAbout = (fate: FailureFate, { timings, ordinary }: Search): readonly SweepReason[] => {
-  if (fate.run === 'search' && fate.sighting === 'undecided') return ordinary!.doubts ?? [];
-  return fate.sighting === 'none' && fate.timings === 0 ? [{ type: 'one-timing' }] : (timings?.doubts ?? []);
+const whyInconclusive = (fate: FailureFate, { timings, ordinary }: Search): readonly SweepReason[] => {
+  if (fate.run === 'search' && fate.sighting === 'undecided') return ordinary!.inconclusiveReasons ?? [];
+  return fate.sighting === 'none' && fate.timings === 0
+    ? [{ type: 'one-timing' }]
+    : (timings?.inconclusiveReasons ?? []);
 };
 
 /** Adds why a fate is undecided, unless the report of the run that is shown says so. */
@@ -198,7 +200,10 @@ function withReason(fate: FailureFate, search: Search, shown: ReplayAttempt): Fa
   if (fate.sighting !== 'undecided') return fate;
   const [reason, isReported] =
     fate.run === 'timing' || fate.run === 'search'
-      ? [search[fate.run === 'timing' ? 'timings' : 'ordinary']!.doubts?.[0], shown.sighting === 'none']
+      ? [
+          search[fate.run === 'timing' ? 'timings' : 'ordinary']!.inconclusiveReasons?.[0],
+          shown.sighting === 'none',
+        ]
       : [search[fate.run]!.outcome.reasons[0], shown === search[fate.run]];
   return reason === undefined || (isReported && reason.type !== 'interrupted') ? fate : { ...fate, reason };
 }

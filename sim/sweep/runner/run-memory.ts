@@ -14,7 +14,7 @@ export class RunMemory {
   /** The seeds of a sweep, and the attempts of shrinking, share the plan of their search method and their fault-free runs. */
   readonly caches = {
     methodCache: new WeakMap(),
-    timescalesCache: new WeakMap(),
+    calibrationCache: new WeakMap(),
     readinessCache: new WeakMap(),
     endingsCache: new WeakMap(),
   } satisfies RunOptions;

@@ -67,7 +67,7 @@ export interface Plan
 /** Is told what happens, and cannot change it. */
 export interface ScenarioListener extends ExamineListener {
   /** Before any seed, something in a scenario has turned out to be probably a mistake. */
-  readonly doubted?: (problem: Problem) => void;
+  readonly warned?: (problem: Problem) => void;
   /** A sweep of one scenario starts, or of several in turns. */
   sweeping?(sweep: SweepStart): SweepListener;
   /** A run has failed unexpectedly, by a violation that is neither accepted nor a warning. It is examined when its sweep is over. */
@@ -108,7 +108,7 @@ export async function* runScenarios(
   const found = new Map<Loaded, object | undefined>();
   for (const { loaded } of targets)
     if (!plan.signal?.aborted)
-      found.set(loaded, await tryWorkload(loaded, plan, endOfSweeps(plan), plan.listener?.doubted));
+      found.set(loaded, await tryWorkload(loaded, plan, endOfSweeps(plan), plan.listener?.warned));
   const budgetMs = deadline === undefined ? plan.budgetMs : Math.max(1, deadline.leftMs);
   const timed = { ...plan, budgetMs };
   const takesTurns = budgetMs !== undefined && targets.length > 1 && !countsLines && changesMax === undefined;
@@ -193,10 +193,12 @@ async function inTurns(targets: readonly Target[], plan: Plan, budgetMs: number)
       const result = await sweepScenario(target, shared, progress);
       const hasFailed =
         !result.sweep.expected &&
-        result.sweep.outcomes.some((outcome) => !looksTolerated(target.loaded, outcome, plan.baseline));
+        result.sweep.outcomes.some(
+          (outcome) => !looksTolerated(target.loaded, outcome, plan.acceptedFindings),
+        );
       if (failure.signal.aborted && !hasFailed) return [];
       // With a baseline, only shrinking can tell whether the failure is new.
-      if (plan.bail && hasFailed && !plan.baseline?.entries.length) failure.abort();
+      if (plan.bail && hasFailed && !plan.acceptedFindings?.entries.length) failure.abort();
       const wallMs = allocation.spentMs(target.loaded);
       // A seed that has only waited for its turn was not running for all that time.
       const { abandoned, ...sweep } = result.sweep;
@@ -215,8 +217,8 @@ async function sweepScenario(
   const { name, file, scenario, hash, programHash, modules } = loaded;
   const { budgetMs, changesMax, signal, listener, deadline } = plan;
   const startMs = performance.now();
-  const isTolerated = (outcome: Outcome) => looksTolerated(loaded, outcome, plan.baseline);
-  const mayAccept = plan.isThorough === true || Boolean(plan.baseline?.entries.length);
+  const isTolerated = (outcome: Outcome) => looksTolerated(loaded, outcome, plan.acceptedFindings);
+  const mayAccept = plan.isThorough === true || Boolean(plan.acceptedFindings?.entries.length);
   const preview = new FailurePreview(loaded, listener);
   let endPreview: CallOff | undefined;
   let parts = 0;
@@ -258,7 +260,9 @@ async function sweepScenario(
         deadline?.reserveFor(loaded);
     },
     onFailure(outcome: Outcome) {
-      const violations = isUnexpected(scenario, outcome) ? untoleratedIn(loaded, outcome, plan.baseline) : [];
+      const violations = isUnexpected(scenario, outcome)
+        ? untoleratedIn(loaded, outcome, plan.acceptedFindings)
+        : [];
       for (const violation of violations) listener?.failed?.(loaded, outcome.seed, violation);
       if (violations.length > 0 && !plan.bail)
         endPreview ??= preview.whileSweeping(focusedOn(outcome, violations[0]), plan);
@@ -335,8 +339,14 @@ async function examined(
   found: object | undefined,
 ): Promise<Result> {
   const findings = await triage(loaded, sweep.outcomes, examinerOf(loaded, plan, preview), plan);
-  const baseline = isOverridden(loaded) ? undefined : plan.baseline;
-  const conclusion = conclusionOf({ subject: loaded, outcomes: sweep.outcomes, findings, found, baseline });
+  const acceptedFindings = isOverridden(loaded) ? undefined : plan.acceptedFindings;
+  const conclusion = conclusionOf({
+    subject: loaded,
+    outcomes: sweep.outcomes,
+    findings,
+    found,
+    acceptedFindings,
+  });
   const facts = {
     isPart: figures.origin?.asked[0]?.shard !== undefined,
     ...standingOf(loaded.scenario, findings),

@@ -74,7 +74,7 @@ export class BodySearch implements Search<StepPlan> {
       hasFailed: outcome.verdict === 'failed' && !hasOnlyWarnings(scenario, outcome),
       isCutShort: body?.isCutShort === true,
       isStuck: outcome.violations[0]?.check === testCheck && body?.isFinished === false,
-      wasStruck: (faults?.plan.faults.length ?? 0) > 0,
+      hadFaults: (faults?.plan.faults.length ?? 0) > 0,
       draws,
       thrown: body?.thrown,
       explain: this.#explain.bind(this, outcome, body?.repeated ?? []),
@@ -171,7 +171,7 @@ export class BodySearch implements Search<StepPlan> {
     return (testCase.plan?.faults.length ?? 0) < (saved.plan?.faults.length ?? 0);
   }
 
-  doubtsAbout(runs: readonly BodyRun[]): string[] {
+  whyInconclusive(runs: readonly BodyRun[]): string[] {
     const crashes = runs.flatMap(({ thrown }) => (thrown?.error instanceof Crashed ? thrown.error : []));
     const hasKill = ({ outcome }: BodyRun) => (outcome.faults.kill ?? 0) > 0;
     const hasNoOtherKill = crashes.length > 0 && runs.every((run) => run.isCutShort || !hasKill(run));
@@ -190,7 +190,7 @@ export class BodySearch implements Search<StepPlan> {
   }
 
   lacksEvidence(runs: readonly BodyRun[]): boolean {
-    return runs.some(({ isCutShort }) => isCutShort) && this.doubtsAbout(runs).length > 0;
+    return runs.some(({ isCutShort }) => isCutShort) && this.whyInconclusive(runs).length > 0;
   }
 
   /** @param repeated the parts of the history to leave out */

@@ -77,5 +77,8 @@ function refusalError(
 }
 
 /** For runs that have not failed, but prove too little. */
-export const doubtError = ({ frames = [] }: TestLocation, doubts: readonly string[]): SimulationError =>
-  new SimulationError(sweepFailureText(name, 'inconclusive', doubts, []), { frames });
+export const inconclusiveError = (
+  { frames = [] }: TestLocation,
+  inconclusiveReasons: readonly string[],
+): SimulationError =>
+  new SimulationError(sweepFailureText(name, 'inconclusive', inconclusiveReasons, []), { frames });

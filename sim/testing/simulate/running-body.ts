@@ -104,7 +104,7 @@ export class RunningBody {
     const { world, end } = this.#run;
     const { runner, faults } = this.#setting;
     const isHindered = (sinceUs: number) =>
-      faults?.struck.some(({ started }) => (started.endedUs ?? Infinity) > sinceUs) === true;
+      faults?.injected.some(({ started }) => (started.endedUs ?? Infinity) > sinceUs) === true;
     this.waiting.watch(isHindered, () => {
       if (!this.isFinished) end({ check: testCheck, message: this.stuckText, about: {}, atUs: world.nowUs });
     });

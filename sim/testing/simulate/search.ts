@@ -13,7 +13,7 @@ export interface TestRun<Plan> {
   /** Whether it has failed because the body never ended. */
   readonly isStuck: boolean;
   /** Whether a random fault has had an effect. */
-  readonly wasStruck: boolean;
+  readonly hadFaults: boolean;
   readonly draws: Draws;
   /** The error that has ended it, if the body or a machine has thrown one. */
   readonly thrown: { readonly error: unknown } | undefined;
@@ -41,7 +41,7 @@ export interface Search<Plan> {
   /** Whether some faults of a saved failure had no effect when it was run again. */
   isDisarmed(saved: TestCase<Plan>, run: TestRun<Plan>): boolean;
   /** Why runs without a failure do not amount to a pass. Empty if they do. */
-  doubtsAbout(runs: readonly TestRun<Plan>[]): string[];
+  whyInconclusive(runs: readonly TestRun<Plan>[]): string[];
   /** Whether further seeds may dispel those doubts. */
   lacksEvidence(runs: readonly TestRun<Plan>[]): boolean;
 }

@@ -6,7 +6,7 @@ import type { TestLocation } from '../commands.ts';
 import type { SavedFailures, TestCase } from '../saved-failures.ts';
 import { seedInFocus } from '../seeds.ts';
 import { warningsOfPass } from '../warnings.ts';
-import { doubtError, failureError } from './failure.ts';
+import { failureError, inconclusiveError } from './failure.ts';
 import { discard, discardedMax, type Property } from './property.ts';
 import type { Runner } from './runner.ts';
 import { caseOf, isHopeless, type Search, type TestRun } from './search.ts';
@@ -31,9 +31,9 @@ const seedsWhileShrinking = 6;
 /** After this many runs of a property that have passed together, a further one is not worth judging them all again. */
 const settledRuns = 200;
 
-const idleDoubts = [
+const idleReasons = [
   'the test asks for faults, but none had an effect in any run',
-  'faults only strike what sim.machines or a scenario has started, and the messages in between; to ask for none, pass faults: []',
+  'faults only hit what sim.machines or a scenario has started, and the messages in between; to ask for none, pass faults: []',
 ];
 
 export class SimulatedTest<Plan> {
@@ -59,8 +59,8 @@ export class SimulatedTest<Plan> {
       if (!this.#lacksFaults(runs) && !search.lacksEvidence(runs)) break;
       runs.push(await this.#try(caseOf(seed), runs[0]));
     }
-    const doubts = this.#doubtsAbout(runs);
-    if (doubts.length > 0) throw doubtError(location, doubts);
+    const inconclusiveReasons = this.#whyInconclusive(runs);
+    if (inconclusiveReasons.length > 0) throw inconclusiveError(location, inconclusiveReasons);
     await this.#compare(runs[0]!);
     for (const text of warningsOfPass(
       loaded,
@@ -106,17 +106,18 @@ export class SimulatedTest<Plan> {
     if (failure !== undefined) discard();
     const isSettled = property.runs.length >= settledRuns && property.discardedInRow === 0;
     if (!isSettled) property.runs.push(...runs);
-    const doubts = isSettled ? [] : this.#doubtsAbout(property.runs);
+    const inconclusiveReasons = isSettled ? [] : this.#whyInconclusive(property.runs);
     const counts = (run: TestRun<Plan>) =>
       !this.#lacksFaults([run]) && !run.isCutShort && run.outcome.verdict !== 'inconclusive';
-    property.discardedInRow = doubts.length === 0 && runs.some(counts) ? 0 : property.discardedInRow + 1;
+    property.discardedInRow =
+      inconclusiveReasons.length === 0 && runs.some(counts) ? 0 : property.discardedInRow + 1;
     if (property.discardedInRow === 0) return;
     if (property.discardedInRow < discardedMax) discard();
     property.isHopeless = true;
-    throw doubtError(
+    throw inconclusiveError(
       location,
-      doubts.length > 0
-        ? doubts
+      inconclusiveReasons.length > 0
+        ? inconclusiveReasons
         : [`${discardedMax} runs in a row had no fault with an effect, or ended at a crash`],
     );
   }
@@ -130,13 +131,13 @@ export class SimulatedTest<Plan> {
   #lacksFaults(runs: readonly TestRun<Plan>[]): boolean {
     return (
       this.#parts.loaded.scenario.nemesis !== undefined &&
-      !runs.some(({ wasStruck, isCutShort }) => wasStruck && !isCutShort)
+      !runs.some(({ hadFaults, isCutShort }) => hadFaults && !isCutShort)
     );
   }
 
-  #doubtsAbout(runs: readonly TestRun<Plan>[]): string[] {
-    const doubts = this.#parts.search.doubtsAbout(runs);
-    return doubts.length === 0 && this.#lacksFaults(runs) ? idleDoubts : doubts;
+  #whyInconclusive(runs: readonly TestRun<Plan>[]): string[] {
+    const inconclusiveReasons = this.#parts.search.whyInconclusive(runs);
+    return inconclusiveReasons.length === 0 && this.#lacksFaults(runs) ? idleReasons : inconclusiveReasons;
   }
 
   /**
@@ -150,7 +151,7 @@ export class SimulatedTest<Plan> {
       const { seed } = passed.testCase;
       const again = await runner.muted(() => search.run(caseOf(seed)));
       if (again.hasFailed)
-        throw doubtError(location, [
+        throw inconclusiveError(location, [
           `seed ${seed} passed at first, but now fails: ${again.outcome.violations[0]!.message}`,
           outsideState,
         ]);

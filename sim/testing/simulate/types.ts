@@ -69,7 +69,7 @@ export interface InjectedFault {
 }
 
 /** How long to wait. */
-interface Patience {
+interface WaitOptions {
   readonly within?: VirtualTime;
 }
 
@@ -85,7 +85,7 @@ export interface Sim {
 
   /**
    * Starts machines, named `n1`, `n2` and so on if `name` is `n`. Each calls `build` now, and again after every crash. It resolves once
-   * all have built their objects and opened their links. No random fault strikes before then.
+   * all have built their objects and opened their links. No random fault hits before then.
    *
    * @throws RangeError if a name is taken, or the test would have more than 50 machines.
    */
@@ -109,13 +109,13 @@ export interface Sim {
    * @param options `what` describes the condition in the error.
    * @throws Error if it is still false after `options.within` (default: 10 virtual seconds).
    */
-  until(condition: () => boolean, options?: Patience & { readonly what?: string }): Promise<void>;
+  until(condition: () => boolean, options?: WaitOptions & { readonly what?: string }): Promise<void>;
   /**
-   * Ends all faults, and repeats an assertion until it neither throws nor returns a falsy value other than `undefined`. No random fault strikes meanwhile.
+   * Ends all faults, and repeats an assertion until it neither throws nor returns a falsy value other than `undefined`. No random fault hits meanwhile.
    *
    * @throws the last error of the assertion after `options.within` (default: 30 virtual seconds).
    */
-  eventually(assertion: () => unknown, options?: Patience): Promise<void>;
+  eventually(assertion: () => unknown, options?: WaitOptions): Promise<void>;
 
   /** Crashes machines. `storage` says what happens to their files, and defaults to `lose-unsynced`. */
   kill(machines: Victims, options: { readonly storage: Storage }): InjectedFault;
@@ -203,7 +203,7 @@ export interface ScenarioSim extends Sim {
    *
    * @throws Error if there is still no leader after `options.within` (default: 10 virtual seconds).
    */
-  leader(options?: Patience): Promise<HostId>;
+  leader(options?: WaitOptions): Promise<HostId>;
   /** Returns the state that a machine exposes, or `undefined` if it is down or exposes nothing. The state changes as the run goes on. */
   exposed<V extends object = Record<string, unknown>>(id: HostId): V | undefined;
   /**

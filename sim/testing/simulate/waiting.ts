@@ -22,7 +22,7 @@ export function microseconds(time: VirtualTime): number {
 }
 
 /** A body is stuck if, for this long and for this many events, it has got nowhere and has had no timer. */
-const patience = { us: 120_000_000, events: 10_000 };
+const waitLimit = { us: 120_000_000, events: 10_000 };
 
 export class BodyWaits {
   /** Whether a condition of `until` is running. */
@@ -110,10 +110,10 @@ export class BodyWaits {
         [...world.loop.queue.payloads].some(isOwnTimer)
       )
         last = progress();
-      else if (world.loop.event - last.event > patience.events) return onStuck();
-      world.at(world.nowUs + Math.max(patience.us, Math.floor(world.nowUs / 4)), look);
+      else if (world.loop.event - last.event > waitLimit.events) return onStuck();
+      world.at(world.nowUs + Math.max(waitLimit.us, Math.floor(world.nowUs / 4)), look);
     };
-    world.at(world.nowUs + patience.us, look);
+    world.at(world.nowUs + waitLimit.us, look);
   }
 
   /** Resolves after a turn in which the condition was true or has thrown, or when the time is over. */

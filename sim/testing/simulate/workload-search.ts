@@ -16,7 +16,7 @@ import { focusedOn } from '../../engine/run/judging/causes.ts';
 import { asShrunk } from '../../engine/search/shrink/shrunk.ts';
 import { simulate } from '../../engine/search/simulate.ts';
 import { hasOnlyWarnings, lacksEvidence } from '../../engine/search/sweep.ts';
-import { wasStruck } from '../../engine/search/unproven.ts';
+import { hadFaults } from '../../engine/search/unproven.ts';
 import { exporterOf, homesOf, lackOfMember, type Offer, offersIn } from '../../programs/objects/exporters.ts';
 import type { ObjectMachine, RunningObject } from '../../programs/objects/running-object.ts';
 import type { Loaded } from '../../sweep/load/load.ts';
@@ -52,7 +52,7 @@ export class WorkloadSearch implements Search<Scenario> {
   readonly #loaded: Loaded;
   readonly #runner: Runner;
   readonly #body: (sim: Sim) => unknown;
-  readonly #caches: RunOptions = { timescalesCache: new WeakMap(), endingsCache: new WeakMap() };
+  readonly #caches: RunOptions = { calibrationCache: new WeakMap(), endingsCache: new WeakMap() };
 
   constructor(loaded: Loaded, runner: Runner, body: (sim: Sim) => unknown) {
     [this.#loaded, this.#runner, this.#body] = [loaded, runner, body];
@@ -108,10 +108,10 @@ export class WorkloadSearch implements Search<Scenario> {
   }
 
   isDisarmed({ plan }: TestCase<Scenario>, { outcome }: WorkloadRun): boolean {
-    return plan !== undefined && plan.faults.length > 0 && !wasStruck(outcome);
+    return plan !== undefined && plan.faults.length > 0 && !hadFaults(outcome);
   }
 
-  doubtsAbout(runs: readonly WorkloadRun[]): string[] {
+  whyInconclusive(runs: readonly WorkloadRun[]): string[] {
     // That no fault had an effect is reported with other advice.
     const { reasons } = judgeSweep(this.#loaded, outcomesOf(runs));
     return reasons.filter(({ type }) => type !== 'idle-nemesis').map(reasonText);
@@ -138,7 +138,7 @@ export class WorkloadSearch implements Search<Scenario> {
       hasFailed,
       isCutShort: false,
       isStuck: false,
-      wasStruck: wasStruck(outcome),
+      hadFaults: hadFaults(outcome),
       draws,
       thrown: body?.thrown,
       explain: this.#explain.bind(this, testCase.plan, outcome, shrunk),

@@ -23,14 +23,14 @@ const shape = (workload: TransactionWorkload, isolation: Isolation): Shape => ({
   readsAll: true,
 });
 
-const promises: readonly [Isolation, IsolationLevel][] = [
+const guarantees: readonly [Isolation, IsolationLevel][] = [
   ['serial', 'strict-serializable'],
   ['snapshot', 'strong-snapshot-isolation'],
   ['committed', 'read-committed'],
 ];
 
 describe.each(['list-append', 'rw-register'] as const)('simulated stores: %s', (workload) => {
-  test.each(promises)('%s is %s', (isolation, level) => {
+  test.each(guarantees)('%s is %s', (isolation, level) => {
     for (let seed = 0; seed < seeds; seed++) {
       const { history, versionOrders } = recorded(seed, shape(workload, isolation));
       for (const options of [{}, { versionOrders }]) {

@@ -1,7 +1,7 @@
 /** Statements for tests, from their SQL. */
 
 import type { TraceEventOf } from '../../../sim/engine/index.ts';
-import { footprintOf } from '../../../sim/programs/databases/postgres/footprint.ts';
+import { readWriteSetOf } from '../../../sim/programs/databases/postgres/read-write-set.ts';
 
 /** Each line begins with the number of its connection and its operation. 0 is background work. */
 export const period = (...lines: string[]): TraceEventOf<'statement'>[] =>
@@ -13,7 +13,7 @@ export const period = (...lines: string[]): TraceEventOf<'statement'>[] =>
       connection,
       text,
       stage: 'done',
-      ...footprintOf(text),
+      ...readWriteSetOf(text),
       task,
     } as unknown as TraceEventOf<'statement'>;
   });

@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { identifiersOf } from '../../../sim/engine/explain/row-names.ts';
 import { statementsAboutRows } from '../../../sim/engine/explain/rows.ts';
 import type { TraceEventOf } from '../../../sim/engine/index.ts';
-import { footprintOf, loadParser } from '../../../sim/programs/databases/postgres/footprint.ts';
+import { loadParser, readWriteSetOf } from '../../../sim/programs/databases/postgres/read-write-set.ts';
 import { valuesIn } from '../../../sim/programs/databases/postgres/values.ts';
 
 await loadParser();
@@ -22,7 +22,7 @@ function shown(rows: unknown[], query: string, lines: string[], seenUs = 1000): 
       values: [...valuesIn(text, parameters?.split(' ')), ...(id ? [{ column: 'id', value: id }] : [])],
       task,
     };
-    return { ...facts, ...footprintOf(text) } as unknown as TraceEventOf<'statement'>;
+    return { ...facts, ...readWriteSetOf(text) } as unknown as TraceEventOf<'statement'>;
   });
   return statementsAboutRows({ rows, queries: [query] }, sent, seenUs).map(({ atUs }) => atUs);
 }

@@ -13,7 +13,7 @@ import {
 import type { TraceEventOf } from '../../../sim/engine/index.ts';
 import { attributed } from '../../../sim/engine/run/observing/attribution.ts';
 import type { CallingLine } from '../../../sim/engine/world/programs/accesses.ts';
-import { loadParser } from '../../../sim/programs/databases/postgres/footprint.ts';
+import { loadParser } from '../../../sim/programs/databases/postgres/read-write-set.ts';
 import { framesOfCallingPackage } from '../../../sim/programs/process/tasks/packages.ts';
 import { projectOf } from '../../programs/process/projects.ts';
 import { many, period } from './periods.ts';

@@ -122,7 +122,7 @@ test.each([
   expect(recorder.faultBehind(ofWorker()[0]!)).toMatch(/clock.*db/);
 });
 
-test('the reply of a database that has crashed is late if it still arrives, and no excuse if it never does', () => {
+test('the reply of a database that has crashed is late if it still arrives, and no exemption if it never does', () => {
   const { request, slowReply, change, ofWorker } = recording();
   const delays = () => ofWorker().filter(({ kind }) => kind === 'delay');
   request(0);

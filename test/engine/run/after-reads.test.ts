@@ -44,7 +44,7 @@ const ownChecks: Check[] = [
   {
     ...nothingPending,
     name: 'read-first',
-    obligation: { class: 'liveness', due: ['reads'], patienceMs: 100_000 },
+    timing: { class: 'liveness', due: ['reads'], timeoutMs: 100_000 },
   },
 ];
 

@@ -77,7 +77,7 @@ describe('the amendments between two plans', () => {
     expect(typesOf([action], [], atUs)).toBeUndefined();
   });
 
-  test('a fault can be left out or changed until it strikes', () => {
+  test('a fault can be left out or changed until it hits', () => {
     expect(typesOf([], [{ type: 'skip', label: 'fault 2', atUs }], atUs)).toEqual(['withdraw fault']);
     expect(typesOf([], [{ type: 'skip', label: 'fault 1', atUs }], atUs)).toBeUndefined();
     expect(typesOf([], [{ type: 'repair', label: 'fault 2', atUs: 2_100_000 }], atUs)).toEqual([

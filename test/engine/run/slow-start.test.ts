@@ -67,7 +67,7 @@ const fixedPace = 'duration: 2s\nrecovery: 1s\nnemesis: { faults: [pause], every
 const putsOf = ({ record }: Outcome) => record!.history.filter(({ f }) => f === 'put');
 const firstFaultUs = ({ record }: Outcome) => record!.faults[0]!.atUs;
 
-test('most seeds have their whole safety phase after the first write, and some strike during the start', async () => {
+test('most seeds have their whole safety phase after the first write, and some hit during the start', async () => {
   const outcomes = await storeWith(fixedPace).runs('random', 16);
   const waiting = outcomes.filter((outcome) => firstFaultUs(outcome) > firstGrantUs(putsOf(outcome)));
   expect(waiting.length).toBeGreaterThan(8);
@@ -82,7 +82,7 @@ test('most seeds have their whole safety phase after the first write, and some s
 const open = storeWith();
 
 test.each(strategies.filter((strategy) => strategy.appliesTo(open.scenario)).map(({ name }) => name))(
-  'the strategy %s strikes after the first write, and its plan has the same history',
+  'the strategy %s hits after the first write, and its plan has the same history',
   async (name) => {
     const { scenario, catalogue, runs } = open;
     const outcome = (await runs(name, 1))[0]!;
@@ -101,16 +101,16 @@ test('a short run also waits for an election, which takes a fraction of a second
 
 test('a short run counts its events from the first write, apart from those for the start', async () => {
   const { scenario, catalogue } = open;
-  const timescalesCache = new WeakMap();
+  const calibrationCache = new WeakMap();
   const outcome = await simulate(scenario, '1', catalogue, await makePump(), {
     record: 'full',
-    timescalesCache,
+    calibrationCache,
   });
   const { trace, phases, settings } = outcome.record!;
   const eventAt = (us: number) => trace.find(({ atUs }) => atUs >= us)!.event;
   expect(eventAt(phases.durationUs) - eventAt(firstGrantUs(putsOf(outcome)))).toBeGreaterThanOrEqual(
     settings.find(({ path }) => path === 'duration')!.changes.shortRunEvents! -
-      timescalesCache.get(scenario).startEvents,
+      calibrationCache.get(scenario).startEvents,
   );
 });
 

@@ -49,7 +49,7 @@ test('the command and the variables are filled in, too', () => {
   });
 });
 
-const doubtsAbout = (text: string) =>
+const whyInconclusive = (text: string) =>
   misspeltPlaceholders({ node: programSchema.parse({ run: './a.js', count: 3, env: { A: text } }) });
 
 test.each([
@@ -58,7 +58,7 @@ test.each([
   ['{all http://{machines}}', '{machine}'],
   ['{3} {n*2}', '{n}'],
 ])('%s is taken for a misspelt %s', (text, meant) => {
-  expect(doubtsAbout(text)).toMatchObject([
+  expect(whyInconclusive(text)).toMatchObject([
     { path: ['machines', 'node', 'env', 'A'], hint: expect.stringContaining(meant) },
   ]);
 });
@@ -66,6 +66,6 @@ test.each([
 test.each(['{peers {n + 3000};...} {machine}', '{"peer": 1} {n: 1} {name} {level}', '\\{peer}'])(
   '%s is no mistake',
   (text) => {
-    expect(doubtsAbout(text)).toEqual([]);
+    expect(whyInconclusive(text)).toEqual([]);
   },
 );

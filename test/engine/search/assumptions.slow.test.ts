@@ -67,14 +67,14 @@ async function breaking(
 ): Promise<string[]> {
   const [value, holds] = laws[name];
   const { scenario, catalogue } = await load({ protocol: 'raft', assumes: { [name]: value }, ...more });
-  const timescalesCache = new WeakMap();
+  const calibrationCache = new WeakMap();
   const broken = new Set<string>();
   for (const seed of seeds) {
     const watch = (run: Run) => {
       const look = () => void (holds(run) || broken.add(seed.text));
       run.world.observers.subscribe({ event: (event) => event === 'fault' && look(), operation: look });
     };
-    await runScenario(scenario, seed, catalogue, pump, { timescalesCache, watch });
+    await runScenario(scenario, seed, catalogue, pump, { calibrationCache, watch });
   }
   return [...broken];
 }

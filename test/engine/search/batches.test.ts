@@ -136,7 +136,7 @@ describe('an effort', () => {
     expect(batches(plan, () => idle)).toEqual([plan.seeds]);
   });
 
-  test('is spent although a coverage point has not been reached', () => {
+  test('is spent although a sometimes assertion has not been reached', () => {
     const unreached = () => outcome(0, { events: 700, sometimes: { 'room-full': false } });
     expect(batches({ ...plan, seeds: first }, unreached).flat()).toHaveLength(300);
   });

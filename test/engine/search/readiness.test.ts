@@ -78,13 +78,13 @@ describe('a regression test that passes', () => {
       operations: { invoked: 2 },
       exercised: { kinds: Object.fromEntries(succeeded.map((f) => [f, { ended: 1, succeeded: 1 }])) },
     }) as unknown as Outcome;
-  const struck = run('1+timing', ['get', 'put'], { kill: 1 });
+  const injected = run('1+timing', ['get', 'put'], { kill: 1 });
   const calm = run(faultlessSeeds[0]!, ['get', 'put']);
-  const doubts = (outcomes: Outcome[], tested = scenario) =>
+  const inconclusiveReasons = (outcomes: Outcome[], tested = scenario) =>
     unproven({ scenario: tested, catalogue }, outcomes);
 
   test('also runs without its faults, and without probes that could stand in for its operations', () => {
-    expect(timingSeeds({ scenario, catalogue }, [struck])).toEqual(expect.arrayContaining(faultlessSeeds));
+    expect(timingSeeds({ scenario, catalogue }, [injected])).toEqual(expect.arrayContaining(faultlessSeeds));
     for (const seed of faultlessSeeds)
       expect(played(seed, 500)[0]).toMatchObject({ faults: [], probes: 'none' });
   });
@@ -101,35 +101,39 @@ describe('a regression test that passes', () => {
 
   test('waits for over a minute after a restart, but only if an operation is no longer served', () => {
     expect(longestGapMsAfter([refused])).toBeGreaterThan(60_000);
-    expect(longestGapMsAfter([struck])).toBeLessThan(30_000);
+    expect(longestGapMsAfter([injected])).toBeLessThan(30_000);
   });
 
   test('waits for as long as the probes of another timing had to', () => {
-    expect(longestGapMsAfter([refused, { ...struck, virtualUs: 500_000_000 }])).toBeGreaterThan(500_000);
+    expect(longestGapMsAfter([refused, { ...injected, virtualUs: 500_000_000 }])).toBeGreaterThan(500_000);
   });
 
   test('does not take its long waits for a reason to wait longer still', () => {
     const seeds = timingSeeds({ scenario, catalogue }, [refused]);
-    const patient = { ...struck, seed: seeds.at(-1)!, virtualUs: 500_000_000 };
+    const patient = { ...injected, seed: seeds.at(-1)!, virtualUs: 500_000_000 };
     expect(timingSeeds({ scenario, catalogue }, [refused, patient])).toEqual(seeds);
   });
 
   test('may have an operation that only fails under its faults', () => {
-    expect(doubts([run('1+timing', ['get'], { kill: 1 }), calm])).toEqual([]);
+    expect(inconclusiveReasons([run('1+timing', ['get'], { kill: 1 }), calm])).toEqual([]);
   });
 
   test('proves nothing if an operation never succeeds without them', () => {
-    expect(doubts([struck, run(calm.seed, ['get'])])).toEqual([{ type: 'no-longer-succeeds', f: 'put' }]);
+    expect(inconclusiveReasons([injected, run(calm.seed, ['get'])])).toEqual([
+      { type: 'no-longer-succeeds', f: 'put' },
+    ]);
   });
 
   test('proves nothing if none of its faults takes effect', () => {
-    expect(doubts([run('1+timing', ['get', 'put']), calm])).toEqual([
+    expect(inconclusiveReasons([run('1+timing', ['get', 'put']), calm])).toEqual([
       { type: 'idle-script', kinds: ['kill'] },
     ]);
   });
 
   test('may have stopped reading a wrong clock', () => {
     const faults = [{ at: '2s', clock: { targets: ['n1'], offset: '1s' } }];
-    expect(doubts([run('1+timing', ['get', 'put']), calm], regressionTest({ faults }))).toEqual([]);
+    expect(inconclusiveReasons([run('1+timing', ['get', 'put']), calm], regressionTest({ faults }))).toEqual(
+      [],
+    );
   });
 });

@@ -22,7 +22,7 @@ test('a search stalls long before its budget is spent, unless it keeps gaining',
   const stalled = runsUntil({ events: 10_000 }, (spending) => spending.isStalled(1));
   expect(stalled).toBe(200);
   const gaining = runsUntil({ events: 10_000 }, (spending) => {
-    if (spending.runs % 100 === 0) spending.renewPatience();
+    if (spending.runs % 100 === 0) spending.noteProgress();
     return spending.isStalled(1) || spending.isSpent(1);
   });
   expect(gaining).toBe(1000);

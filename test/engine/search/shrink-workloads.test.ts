@@ -60,7 +60,7 @@ const visits = defineWorkload({
 });
 
 /** Fails if the server has answered this operation with 7. */
-const failingAt = (f: string, more: Partial<Pick<Check, 'obligation'>> & { kind?: 'eventually' } = {}) => ({
+const failingAt = (f: string, more: Partial<Pick<Check, 'timing'>> & { kind?: 'eventually' } = {}) => ({
   ...more,
   isViolated: (history: History) => history.some((operation) => operation.f === f && operation.output === 7),
 });
@@ -147,16 +147,13 @@ test('a plan makes a slow client wait for each sleep of no length', async () => 
 });
 
 test('a check of a rate keeps the faults that its scenario lists', async () => {
-  const check = failingAt('open', { obligation: { class: 'rate', due: ['recovery'] } });
+  const check = failingAt('open', { timing: { class: 'rate', due: ['recovery'] } });
   const { scenario } = await shrunkBy(visits, check, '{ at: 10ms, for: 20ms, pause: [n1] }');
   expect(scenario.faults).toMatchObject([{ forUs: 20_000 }]);
 });
 
 test('a check that needs the load keeps the workload, and the report says so', async () => {
-  const shrunk = await shrunkBy(
-    visits,
-    failingAt('open', { obligation: { class: 'rate', due: ['recovery'] } }),
-  );
+  const shrunk = await shrunkBy(visits, failingAt('open', { timing: { class: 'rate', due: ['recovery'] } }));
   expect([operationsOf(shrunk), shrunk.keptOperations]).toEqual([undefined, 'needs-load']);
   expect(shrinkingCaveats(shrunk)).toHaveLength(1);
 });

@@ -61,10 +61,10 @@ describe('steps', () => {
       'steps',
       6,
     );
-    const struck = faultsOf(outcomes).map(
+    const injected = faultsOf(outcomes).map(
       ({ fault }) => `${fault.kind} ${'targets' in fault && fault.targets}`,
     );
-    expect(new Set(struck)).toEqual(new Set(['kill n2', 'pause n2']));
+    expect(new Set(injected)).toEqual(new Set(['kill n2', 'pause n2']));
   });
 
   test('respect what the system assumes', async () => {
@@ -173,7 +173,7 @@ describe('branches', () => {
     'of %s are repeated by their plans',
     async (name) => {
       const { scenario, catalogue } = await loaded(`${deep}/${name}.yaml`);
-      const options = { record: 'full', observe: 'near-misses', timescalesCache: new WeakMap() } as const;
+      const options = { record: 'full', observe: 'near-misses', calibrationCache: new WeakMap() } as const;
       const branches = new Branches();
       for (const seed of ['1+steps', '2+steps', '3+majorities', '4'])
         branches.add(await runGuarded(scenario, seed, catalogue, options));

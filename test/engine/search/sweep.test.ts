@@ -237,7 +237,7 @@ describe('a sweep is inconclusive', () => {
     expect(judged({ ...changed, without: kinds }, idle).verdict).toBe('passed');
   });
 
-  test('if a coverage point was true in none of at least 20 seeds', () => {
+  test('if a sometimes assertion was true in none of at least 20 seeds', () => {
     const never = { sometimes: { 'leader-replaced': false } };
     expect(judged(scenario, held(19, never))).toMatchObject({ verdict: 'passed' });
     expect(judged(scenario, held(20, never))).toMatchObject({
@@ -334,16 +334,16 @@ test('a busy run may lack a fact that other runs report, unless that keeps a vio
 describe('a pass needs evidence', () => {
   const reasonsOf = (outcomes: Outcome[], change: Partial<Scenario> = {}, facts = {}) =>
     judged({ ...scenario, ...change }, outcomes, facts).reasons.map(({ type }) => type);
-  const struck = (more: object) => ({ faults: { kill: 1 }, exercised: { kinds: {}, ...more } });
+  const injected = (more: object) => ({ faults: { kill: 1 }, exercised: { kinds: {}, ...more } });
 
   test('a fault must have met a system that was working', () => {
-    const early = held(3, struck({ hasOnlyEarlyFaults: true }));
+    const early = held(3, injected({ hasOnlyEarlyFaults: true }));
     expect(reasonsOf([...early, outcome(4, { faults: {} })])).toEqual(['early-faults']);
-    expect(reasonsOf([...early, outcome(4, struck({}))])).toEqual([]);
+    expect(reasonsOf([...early, outcome(4, injected({}))])).toEqual([]);
   });
 
   test('each role must have taken part, unless the scenario lists those that must', () => {
-    const idle = held(3, struck({ idleRoles: ['cache'] }));
+    const idle = held(3, injected({ idleRoles: ['cache'] }));
     const nodes = { cache: 1, store: 1 };
     expect(reasonsOf(idle, { nodes })).toEqual(['idle-roles']);
     expect(reasonsOf([...idle, outcome(4)], { nodes })).toEqual([]);

@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import { fixture, phaseOf } from './single-faults/phase.ts';
 
-test('a fault for any one server never strikes the balancer in front of them, and nothing blames a nemesis', async () => {
+test('a fault for any one server never hits the balancer in front of them, and nothing blames a nemesis', async () => {
   const { run } = await phaseOf(
     {
       machines: {

@@ -16,7 +16,7 @@ async function faultsWith(...lines: string[]) {
 }
 
 describe('a fault without a time', () => {
-  test('strikes once, at another moment in each seed, and lasts as long as it says', async () => {
+  test('hits once, at another moment in each seed, and lasts as long as it says', async () => {
     const runs = await faultsWith('faults: [{ for: 300ms, pause: [n2] }]');
     for (const faults of runs)
       expect(faults).toMatchObject([{ forUs: 300_000, fault: { kind: 'pause', targets: ['n2'] } }]);
@@ -25,7 +25,7 @@ describe('a fault without a time', () => {
     expect(Math.max(...timesUs)).toBeLessThan(1_700_000);
   });
 
-  test('strikes once beside other untimed faults, timed ones and a nemesis', async () => {
+  test('hits once beside other untimed faults, timed ones and a nemesis', async () => {
     const runs = await faultsWith(
       'faults: [{ pause: [n2] }, { at: 1s, for: 10ms, pause: [n1] }, { for: 1ms, kill: [n2] }]',
       'nemesis: { faults: [clock], every: 200ms }',

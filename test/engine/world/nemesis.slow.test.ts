@@ -31,7 +31,7 @@ interface Struck {
   readonly story: readonly string[];
 }
 
-async function strike(
+async function inject(
   seed: string,
   overrides: Partial<NemesisSpec> = {},
   size = 5,
@@ -80,7 +80,7 @@ const seeds = Array.from({ length: 40 }, (_, index) => String(index));
 
 describe('a nemesis', () => {
   test('starts the same faults for the same seed', async () => {
-    const [first, again, other] = [await strike('1'), await strike('1'), await strike('2')];
+    const [first, again, other] = [await inject('1'), await inject('1'), await inject('2')];
     expect(again.story).toEqual(first.story);
     expect(again.world.fingerprint.hex()).toBe(first.world.fingerprint.hex());
     expect(other.story).not.toEqual(first.story);
@@ -88,7 +88,7 @@ describe('a nemesis', () => {
   });
 
   test('starts all kinds of faults, and all take effect', async () => {
-    const { faults } = await strike('3', { every: { dist: 'constant', valueUs: 40 * ms } });
+    const { faults } = await inject('3', { every: { dist: 'constant', valueUs: 40 * ms } });
     expect(Object.keys(faults.counts()).sort()).toEqual([...kinds].sort());
   });
 
@@ -99,7 +99,7 @@ describe('a nemesis', () => {
       { kind: 'kill' as const, weight: 0 },
     ];
     const every = { dist: 'constant', valueUs: 5 * ms } as const;
-    const { faults: drawn } = await strike('4', { faults, every, targets: ['one'] });
+    const { faults: drawn } = await inject('4', { faults, every, targets: ['one'] });
     const count = (kind: FaultKind) =>
       drawn.started.filter((active) => active.line.fault.kind === kind).length;
     expect(count('kill')).toBe(0);
@@ -115,7 +115,7 @@ describe('a nemesis', () => {
       const ways = new Set<string>();
       const own2 = { every: { dist: 'constant', valueUs: 40 * ms }, targets: ['one', 'all'] } as const;
       const faults = [{ kind: 'clock' as const, weight: 1, ...overrides }];
-      const { faults: drawn, world } = await strike(seed, { ...own2, faults }, 3, (now) => {
+      const { faults: drawn, world } = await inject(seed, { ...own2, faults }, 3, (now) => {
         const { clock } = now.machine('n1');
         offsetUsMax = Math.max(offsetUsMax, Math.abs(clock.offsetUs));
         gainedUsMost = Math.max(gainedUsMost, Math.abs(clock.elapsedUs(now.nowUs) - now.nowUs));
@@ -168,7 +168,7 @@ describe('a nemesis', () => {
 
   test('starts and ends all faults in the safety phase', async () => {
     for (const seed of seeds.slice(0, 10)) {
-      const { faults, world } = await strike(seed);
+      const { faults, world } = await inject(seed);
       for (const { line, endedUs } of faults.started) {
         const startedUs = line.atUs;
         expect(startedUs).toBeLessThan(safetyUs);
@@ -187,7 +187,7 @@ describe('a nemesis', () => {
     async (size) => {
       let most = 0;
       for (const seed of seeds) {
-        const { downMost } = await strike(seed, { down: 'minority', faults: downing }, size);
+        const { downMost } = await inject(seed, { down: 'minority', faults: downing }, size);
         expect(downMost, `seed ${seed}`).toBeLessThanOrEqual(Math.floor((size - 1) / 2));
         most = Math.max(most, downMost);
       }
@@ -196,7 +196,7 @@ describe('a nemesis', () => {
   );
 
   test('can take down a majority otherwise', async () => {
-    expect((await strike('1', { faults: downing })).downMost).toBeGreaterThan(2);
+    expect((await inject('1', { faults: downing })).downMost).toBeGreaterThan(2);
   });
 });
 

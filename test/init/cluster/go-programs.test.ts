@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import { parse } from 'yaml';
 import { clusterStarts } from '../../../sim/init/cluster/nodes.ts';
-import { machineGapLines } from '../../../sim/init/cluster/scenario-text.ts';
+import { machineBlankLines } from '../../../sim/init/cluster/scenario-text.ts';
 import { inProject } from '../projects.ts';
 
 const main = 'package main\nfunc main() {}\n';
@@ -61,7 +61,7 @@ test.each([
     const source = ['PORT', 'PEER_PORT', 'NODE_ID', 'PEERS', 'PEER_IDS']
       .map((name) => `os.Getenv("${name}")`)
       .join();
-    const lines = await inProject({ 'README.md': readme }, () => machineGapLines(undefined, source));
+    const lines = await inProject({ 'README.md': readme }, () => machineBlankLines(undefined, source));
     expect(parse(lines.join('\n')).machines.node.env).toEqual({
       PORT: '{n+3000}',
       PEER_PORT: '{n+3100}',

@@ -5,7 +5,7 @@ import { machinesOf } from '../../../sim/init/cluster/cluster.ts';
 import { clusterStarts } from '../../../sim/init/cluster/nodes.ts';
 import { isLinuxCommand, ProjectPrograms } from '../../../sim/init/cluster/programs.ts';
 import { rustClient } from '../../../sim/init/cluster/rust-client-text.ts';
-import { machineGapLines } from '../../../sim/init/cluster/scenario-text.ts';
+import { machineBlankLines } from '../../../sim/init/cluster/scenario-text.ts';
 import { inProject } from '../projects.ts';
 
 type Files = Readonly<Record<string, string>>;
@@ -91,7 +91,7 @@ describe('Rust', () => {
     };
     expect(await inFolder(files, () => new ProjectPrograms().servers)).toEqual(['cargo run --bin kvd']);
     const source = '#[arg(long)]\n    data_dir: String,\n env::var("NODE_ID")';
-    const lines = await inFolder(files, () => machineGapLines(undefined, source));
+    const lines = await inFolder(files, () => machineBlankLines(undefined, source));
     expect(lines.join('\n')).toMatch(/--data-dir\n.*NODE_ID: '\{machine\}'/);
   });
 });

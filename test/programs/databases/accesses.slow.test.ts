@@ -2,7 +2,7 @@
 import { describe, expect, test } from 'vitest';
 import type { Access } from '../../../sim/engine/world/programs/accesses.ts';
 import type { World } from '../../../sim/engine/world/world.ts';
-import { footprintOf, loadParser } from '../../../sim/programs/databases/postgres/footprint.ts';
+import { loadParser, readWriteSetOf } from '../../../sim/programs/databases/postgres/read-write-set.ts';
 import { followed } from '../process/followed.ts';
 import { hasServers, withoutServers } from './servers.ts';
 
@@ -17,7 +17,7 @@ test.each([
   ['selec', '*', '*'],
 ])('%s reads "%s" and writes "%s"', async (sql, ...expected) => {
   await loadParser();
-  const { reads, writes } = footprintOf(sql);
+  const { reads, writes } = readWriteSetOf(sql);
   expect([reads.join(' '), writes.join(' ')]).toEqual(expected);
 });
 

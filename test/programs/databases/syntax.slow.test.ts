@@ -1,13 +1,13 @@
 /** What Postgres and SQLite report about the syntax of a statement. */
 
 import { expect, test } from 'vitest';
-import { footprintOf, loadParser } from '../../../sim/programs/databases/postgres/footprint.ts';
-import { syntaxOf } from '../../../sim/programs/process/sqlite/footprint.ts';
+import { loadParser, readWriteSetOf } from '../../../sim/programs/databases/postgres/read-write-set.ts';
+import { syntaxOf } from '../../../sim/programs/process/sqlite/read-write-set.ts';
 import { splitSql } from '../../../sim/programs/process/sqlite/sql.ts';
 
 await loadParser();
 
-const inPostgres = (sql: string) => footprintOf(sql).syntax!;
+const inPostgres = (sql: string) => readWriteSetOf(sql).syntax!;
 const inSqlite = (sql: string) => syntaxOf(splitSql(sql)[0]!);
 
 test.each([

@@ -112,7 +112,7 @@ describe('the set-up of a cluster', () => {
   ])('by %s ends before clients and faults begin, and a plan repeats it', async (_, workload) => {
     const given = { machines, workload, nemesis: { faults: ['partition', 'pause'] } };
     const { scenario, catalogue } = (await loadInput(given as ScenarioValue, {})).loaded;
-    const options = { record: 'full', timescalesCache: new WeakMap() } as const;
+    const options = { record: 'full', calibrationCache: new WeakMap() } as const;
     for (const seed of ['3', '5+steps']) {
       const outcome = await runGuarded(scenario, seed, catalogue, options);
       const { history, faults } = outcome.record!;

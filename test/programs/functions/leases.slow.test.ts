@@ -5,7 +5,7 @@ import type { Result } from '../../../reports/result.ts';
 import { stepText } from '../../../reports/words/counterexample.ts';
 import { leaseHint, leaseLines } from '../../../reports/words/leases.ts';
 import type { Finding, ScenarioValue } from '../../../sim/main.ts';
-import { footprintOf, loadCommands } from '../../../sim/programs/databases/redis/footprint.ts';
+import { loadCommands, readWriteSetOf } from '../../../sim/programs/databases/redis/read-write-set.ts';
 import { check } from '../../results.ts';
 
 const fixture = (name: string) => fileURLToPath(new URL(`fixtures/${name}.js`, import.meta.url));
@@ -107,7 +107,7 @@ test('a fault behind a gateway excuses a lost lease, and is named', async () => 
   });
 });
 
-test('the check mutual-exclusion accepts no excuse', async () => {
+test('the check mutual-exclusion accepts no exemption', async () => {
   const { verdict } = await sweep('none', { ...scripted(paused), checks: ['mutual-exclusion'] });
   expect(verdict).toBe('failed');
 });
@@ -159,7 +159,7 @@ test('a failed assertion about a key that looks like a lock points to the worklo
     const statements = ['w1', 'w2'].map((client) => ({
       type: 'statement',
       client,
-      ...footprintOf({ name: 'set', args: text.split(' ').slice(1) }),
+      ...readWriteSetOf({ name: 'set', args: text.split(' ').slice(1) }),
     }));
     const steps = [...statements, ...others].map((event) => ({ type: 'event', event }));
     return leaseHint({ counterexample: { check: 'assertions', steps } } as unknown as Finding);

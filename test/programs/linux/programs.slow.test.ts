@@ -278,15 +278,15 @@ describe.skipIf(!canRunExecutables)(`executables (${withoutExecutables})`, () =>
       const started = start(command.split(' '), {}, 'forker');
       const { child, ended } = started;
       if (command.startsWith('play')) await beginLiveRun((await serving(started)).address);
-      let puppets: number[] = [];
+      let managedProcesses: number[] = [];
       const countPuppets = () => {
-        puppets = descendantsOf(child.pid!).filter(isPuppet);
-        return puppets.length;
+        managedProcesses = descendantsOf(child.pid!).filter(isPuppet);
+        return managedProcesses.length;
       };
       await expect.poll(countPuppets, { timeout: 120_000 }).toBeGreaterThan(4);
       child.kill(signal);
       await ended;
-      await expect.poll(() => puppets.filter(isPuppet)).toEqual([]);
+      await expect.poll(() => managedProcesses.filter(isPuppet)).toEqual([]);
     });
   });
 

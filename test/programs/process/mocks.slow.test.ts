@@ -1,7 +1,7 @@
 /** What a machine lacks does no harm until a program fails because of it, and a scenario can supply it. */
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { absenceLines } from '../../../reports/words/absences.ts';
+import { missingFeatureLines } from '../../../reports/words/missing-features.ts';
 import { checkBody } from '../../results.ts';
 import { projectOf } from './projects.ts';
 
@@ -43,8 +43,8 @@ test("the advice for a project's own addon names it by its path", async () => {
 test('an addon may be set up by its package, and is refused when the program uses it', async () => {
   const main = `import { resize } from 'images';`;
   const imported = await run({ ...images, 'main.mjs': main });
-  expect(imported).toMatchObject({ verdict: 'passed', absences: [{ kind: 'addon', name: 'images' }] });
-  expect(absenceLines([imported])).toEqual([expect.stringContaining('images')]);
+  expect(imported).toMatchObject({ verdict: 'passed', missingFeatures: [{ kind: 'addon', name: 'images' }] });
+  expect(missingFeatureLines([imported])).toEqual([expect.stringContaining('images')]);
   const used = await run({ ...images, 'main.mjs': `${main} try { resize(); } catch {}` });
   expect(used.unsupported?.instead).toContain('modules: { "images"');
 });
@@ -85,11 +85,11 @@ test('files replace packages, built-in modules and other files, also inside pack
     'real.cjs': '',
     'mock.cjs': 'module.exports = 1;',
   };
-  const { printed, absences } = await run(files, (folder) => {
+  const { printed, missingFeatures } = await run(files, (folder) => {
     const names = ['images', 'absent', 'inspector', join(folder, 'real.cjs')];
     return { modules: Object.fromEntries(names.map((name) => [name, join(folder, 'mock.cjs')])) };
   });
-  expect([printed, absences]).toEqual([['2 1 1'], undefined]);
+  expect([printed, missingFeatures]).toEqual([['2 1 1'], undefined]);
 });
 
 test('a command gets the output of the longest mock that it begins with', async () => {
@@ -100,7 +100,7 @@ test('a command gets the output of the longest mock that it begins with', async 
   expect(await run(withCommands(code), () => ({ commands }))).toMatchObject({
     verdict: 'passed',
     printed: ['"abc\\n"', 'abc', '3 no'],
-    absences: [{ kind: 'command', name: 'hg' }],
+    missingFeatures: [{ kind: 'command', name: 'hg' }],
   });
 });
 

@@ -141,7 +141,7 @@ function suite(library: string): void {
     expect(printed[0]![0]).toMatch(/^2,2026-01-01 00:00:00,2026-01-01,/);
     expect(printed[1]).not.toEqual(printed[0]);
     expect(await printedBy(program)).toEqual(printed[0]);
-    expect(outcome.absences).toEqual([{ kind: 'power-loss', name: '/app.db' }]);
+    expect(outcome.missingFeatures).toEqual([{ kind: 'power-loss', name: '/app.db' }]);
     expect(files()).toEqual(before);
   });
 

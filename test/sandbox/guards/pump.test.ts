@@ -197,16 +197,16 @@ test('an error in a callback of a saved nextTick does no damage to the process',
   expect(unhandled[50]).toEqual([]);
 });
 
-test('the progress counter counts events, and is odd during a slice', async () => {
+test('the progress counter counts events, and is odd during a quantum', async () => {
   const heartbeat = new Heartbeat();
   const during: number[] = [];
   await play(
     await makePump({ heartbeat }),
     () => {},
-    () => during.push(heartbeat.event, Number(heartbeat.isInSlice)),
+    () => during.push(heartbeat.event, Number(heartbeat.isInQuantum)),
   );
   expect(during).toEqual([1, 1]);
-  expect(heartbeat.isInSlice).toBe(false);
+  expect(heartbeat.isInQuantum).toBe(false);
 });
 
 type Wire = { ping(ask: { round: number }): { round: number } };

@@ -9,7 +9,7 @@ import { plainStyle } from '../../../reports/style.ts';
 import { findingLines } from '../../../reports/terminal/findings.ts';
 import type { FaultClass, Finding, Outcome, Shrunk } from '../../../sim/engine/index.ts';
 import { incidentPath } from '../../../sim/engine/run/settings/incidents.ts';
-import { Baseline } from '../../../sim/sweep/findings/baseline.ts';
+import { AcceptedFindings } from '../../../sim/sweep/findings/accepted-findings.ts';
 import { type Failure, readFailure } from '../../../sim/sweep/findings/failure-file.ts';
 import { firstCauseOf, untoleratedIn } from '../../../sim/sweep/findings/identity.ts';
 import { type Examiner, triage } from '../../../sim/sweep/findings/triage.ts';
@@ -61,13 +61,13 @@ beforeAll(async () => {
 });
 
 const accepting = (faults: FaultClass[] | undefined, program = 'zoo/no-sync') =>
-  new Baseline('/skerry-baseline.yaml', [
+  new AcceptedFindings('/skerry-accepted.yaml', [
     { finding: 'linearizable', ...(faults && { faults }), reason: 'old', program, scenario: '' },
   ]);
 
 /** The findings, and the seeds that were shrunk to get them. */
 async function examine(
-  baseline?: Baseline,
+  acceptedFindings?: AcceptedFindings,
   failures = outcomes,
   what: 'unexpected' | 'nothing' = 'unexpected',
   runs = 20,
@@ -77,7 +77,7 @@ async function examine(
   const options = {
     pool: callingThread,
     shrink: { what, budget: { runs } },
-    baseline,
+    acceptedFindings,
     listener: { shrinking },
   };
   const findings = await triage(loaded, failures, examinerOf(loaded, options), options);
@@ -287,7 +287,7 @@ describe('with a deadline', () => {
 });
 
 describe('with an accepted finding', () => {
-  const baseline = accepting(['crash', 'power loss']);
+  const acceptedFindings = accepting(['crash', 'power loss']);
 
   test('eight more runs are shrunk, and the rest is counted as unexamined', async () => {
     const shrunk: string[] = [];
@@ -299,7 +299,7 @@ describe('with an accepted finding', () => {
         return { outcome, shrunk: { outcome, isCutShort: false } as Shrunk };
       },
     };
-    const findings = await triage(loaded, outcomes, examiner, { baseline });
+    const findings = await triage(loaded, outcomes, examiner, { acceptedFindings });
     expect(shrunk).toHaveLength(9);
     expect(findings).toMatchObject([{ accepted: { reason: 'old' }, seeds: 12, unexamined: 3 }]);
   });
@@ -315,10 +315,9 @@ describe('with an accepted finding', () => {
       ...violation,
       cause: { ...violation.cause!, faults: [] },
     }));
-    expect((await examine(baseline, outcomes.with(-1, { ...last, violations }))).shrunk.slice(0, 2)).toEqual([
-      '1',
-      '12',
-    ]);
+    expect(
+      (await examine(acceptedFindings, outcomes.with(-1, { ...last, violations }))).shrunk.slice(0, 2),
+    ).toEqual(['1', '12']);
   });
 
   test('a failure that needs other faults, or is of another program, is new', async () => {
@@ -396,8 +395,12 @@ test.each<[string, Partial<ExamineOptions>, boolean]>([
     { shrink: { ...unexpected, budget: { runs: 5, wallMs: 600_000 } } },
     true,
   ],
-  ['is shrunk if that decides whether it is accepted', { baseline: accepting(['crash']) }, true],
-  ['is not shrunk if it is accepted whatever its faults are', { baseline: accepting(undefined) }, false],
+  ['is shrunk if that decides whether it is accepted', { acceptedFindings: accepting(['crash']) }, true],
+  [
+    'is not shrunk if it is accepted whatever its faults are',
+    { acceptedFindings: accepting(undefined) },
+    false,
+  ],
   ['is shrunk if it is about to be accepted', { isThorough: true }, true],
 ])('a run that takes a minute to record %s', async (_, options, isShrunk) => {
   const recorded = { ...(await runFully(loaded, '1', { pool: callingThread })), wallMs: 60_000 };

@@ -148,34 +148,37 @@ describe('before a failure is called fixed, its scenario is searched', () => {
     ],
     ['a seed is aborted', inSeed7({ ...unjudged, isAborted: true }), 'aborted-seeds'],
   ])('the fate is open if %s', async (_, outcomeOf, type) => {
-    const { text, doubts } = await searched(outcomeOf);
-    expect([text, doubts]).toMatchObject([
+    const { text, inconclusiveReasons } = await searched(outcomeOf);
+    expect([text, inconclusiveReasons]).toMatchObject([
       expect.stringMatching(/^cannot tell .* search of its/),
       [{ type }],
     ]);
   });
 
   test('the fate is open if a seed differs from its repetition', async () => {
-    const { fate, doubts, nondeterministic } = await searched(
+    const { fate, inconclusiveReasons, nondeterministic } = await searched(
       inAllSeeds({ ...passing, fingerprint: varying }),
     );
-    expect([fate!.sighting, doubts[0]!.type, nondeterministic.length]).toEqual([
+    expect([fate!.sighting, inconclusiveReasons[0]!.type, nondeterministic.length]).toEqual([
       'undecided',
       'unrepeatable-seed',
       1,
     ]);
   });
 
-  test('a coverage point that the search has not reached leaves a true fix fixed', async () => {
+  test('a sometimes assertion that the search has not reached leaves a true fix fixed', async () => {
     const { text } = await searched(inAllSeeds({ ...passing, sometimes: { rare: false } }));
     expect(text).toMatch(/^fixed: /);
   });
 
   test('an interrupt of the search leaves the fate open', async () => {
-    const { text, doubts } = await searched(
+    const { text, inconclusiveReasons } = await searched(
       (seed, { interrupt }) => void (inSeed7(saved)(seed) && interrupt()),
     );
-    expect([text, doubts]).toEqual([expect.stringMatching(/^cannot tell/), [{ type: 'interrupted' }]]);
+    expect([text, inconclusiveReasons]).toEqual([
+      expect.stringMatching(/^cannot tell/),
+      [{ type: 'interrupted' }],
+    ]);
   });
 });
 
@@ -217,8 +220,12 @@ test('a run that passes proves nothing if it has no other timings', async () => 
   const { shrunk: _, ...unshrunk } = failure;
   const { script: __, ...workload } = loaded.scenario.workload;
   const random = { ...loaded, scenario: { ...loaded.scenario, workload } };
-  const { doubts, fate } = await replayed(() => undefined, { ...subject, loaded: random, failure: unshrunk });
-  expect([doubts, isGone(fate!)]).toEqual([[{ type: 'one-timing' }], false]);
+  const { inconclusiveReasons, fate } = await replayed(() => undefined, {
+    ...subject,
+    loaded: random,
+    failure: unshrunk,
+  });
+  expect([inconclusiveReasons, isGone(fate!)]).toEqual([[{ type: 'one-timing' }], false]);
 });
 
 test.each([

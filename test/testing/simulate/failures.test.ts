@@ -71,7 +71,7 @@ describe('a failure', () => {
     expect(lab.saved[0]!.plan.faults.length).toBeLessThanOrEqual(2);
   });
 
-  test('shows the data on a link, and the fault that has struck them', async () => {
+  test('shows the data on a link, and the fault that has hit them', async () => {
     const { message } = await failure({ faults: ['packet'] }, async (sim) => {
       const heard: unknown[] = [];
       const [node] = await sim.machines('n', 2, (m) => {

@@ -1,12 +1,12 @@
 /** Adds mocks for the outside hosts and mail servers that a service calls during its trial. */
 
-import { type Absence, asString, propertiesOf, type World } from '../../../plugin-api/engine.ts';
+import { asString, type MissingFeature, propertiesOf, type World } from '../../../plugin-api/engine.ts';
 import { mailConnectionEvent, placesOf } from '../../../plugin-api/node.ts';
 
 /** What the runs of a trial have shown. */
 export interface OutsideCalls {
-  readonly absences: Absence[];
-  /** The names of the `absences` (things that the simulation lacks, such as outside hosts) that came up while handling a request. */
+  readonly missingFeatures: MissingFeature[];
+  /** The names of the `missingFeatures` (things that the simulation lacks, such as outside hosts) that came up while handling a request. */
   readonly inRequests: string[];
   /** The machines that have been called. */
   readonly active: string[];
@@ -14,7 +14,7 @@ export interface OutsideCalls {
 
 export interface DraftMock {
   readonly name: string;
-  readonly absence: Pick<Absence, 'kind' | 'name'>;
+  readonly missingFeature: Pick<MissingFeature, 'kind' | 'name'>;
   readonly routes: readonly string[];
   /** Set if the host has turned out to be an OpenID Connect provider. */
   readonly issuer?: string | undefined;
@@ -28,15 +28,15 @@ export function watchOutsideCalls(world: World, calls: OutsideCalls): void {
     },
   });
   world.programs.cleanUps.push(() => {
-    calls.absences.push(...world.programs.absences.list());
-    calls.inRequests.push(...world.programs.absences.inRequests);
+    calls.missingFeatures.push(...world.programs.missingFeatures.list());
+    calls.inRequests.push(...world.programs.missingFeatures.inRequests);
   });
 }
 
 /** The most times that a trial is repeated with more mocks. Once a mock answers one call, the service may go on to call another host. */
 const retriesMax = 6;
 
-export const needsMock = ({ kind, name }: Absence, knownHosts: readonly string[]): boolean =>
+export const needsMock = ({ kind, name }: MissingFeature, knownHosts: readonly string[]): boolean =>
   ['host', 'mail', 'provider'].includes(kind) && !knownHosts.includes(name);
 
 /**
@@ -50,7 +50,7 @@ export async function tryWithMocks<Trial extends { readonly outside?: OutsideCal
   earlier: readonly DraftMock[],
   attempt: (mocks: readonly DraftMock[], knownHosts: readonly string[] | undefined) => Promise<Trial>,
 ): Promise<Trial & { readonly mocks: readonly DraftMock[] }> {
-  const [known, active] = [earlier.map(({ absence }) => absence.name), [] as string[]];
+  const [known, active] = [earlier.map(({ missingFeature }) => missingFeature.name), [] as string[]];
   let mocks = [...earlier];
   for (let retries = 0; ; retries += 1) {
     const trial = await attempt(mocks, retries < retriesMax ? known : undefined);
@@ -60,17 +60,17 @@ export async function tryWithMocks<Trial extends { readonly outside?: OutsideCal
     mocks = mocks.map((mock) => withRoutes(mock, outside));
     const knownBefore = known.length;
     let next = [...mocks];
-    for (const absence of outside.absences) {
-      if (!needsMock(absence, known)) continue;
-      known.push(absence.name);
-      const { hosts } = placesOf(absence.kind === 'provider' ? absence.name : undefined);
+    for (const missingFeature of outside.missingFeatures) {
+      if (!needsMock(missingFeature, known)) continue;
+      known.push(missingFeature.name);
+      const { hosts } = placesOf(missingFeature.kind === 'provider' ? missingFeature.name : undefined);
       next = next.map((mock) =>
-        hosts.includes(mock.absence.name) ? { ...mock, issuer: absence.name } : mock,
+        hosts.includes(mock.missingFeature.name) ? { ...mock, issuer: missingFeature.name } : mock,
       );
-      if (absence.kind !== 'provider')
+      if (missingFeature.kind !== 'provider')
         next.push({
-          name: nameFor(absence, [...taken, ...next.map(({ name }) => name)]),
-          absence,
+          name: nameFor(missingFeature, [...taken, ...next.map(({ name }) => name)]),
+          missingFeature,
           routes: [],
         });
     }
@@ -88,13 +88,13 @@ export async function tryWithMocks<Trial extends { readonly outside?: OutsideCal
 function withRoutes(mock: DraftMock, { inRequests }: OutsideCalls): DraftMock {
   const seen = inRequests.flatMap((call) => {
     const [, method, host, path] = /^(GET|POST|PUT|PATCH|DELETE) ([^/]+)(.*)/.exec(call) ?? [];
-    return host === mock.absence.name ? `${method} ${path}` : [];
+    return host === mock.missingFeature.name ? `${method} ${path}` : [];
   });
   return { ...mock, routes: [...new Set([...mock.routes, ...seen])] };
 }
 
 /** Derives an unused machine name for a mock from its host: `stripe` for api.stripe.com. */
-function nameFor({ kind, name: host }: Absence, taken: readonly string[]): string {
+function nameFor({ kind, name: host }: MissingFeature, taken: readonly string[]): string {
   const labels =
     kind === 'mail' || /^smtp\b/.test(host)
       ? ['mail']
@@ -107,10 +107,10 @@ function nameFor({ kind, name: host }: Absence, taken: readonly string[]): strin
 /** The section `machines` of the learnt file. Empty without mocks. */
 export const mocksText = (mocks: readonly DraftMock[]): string =>
   mocks
-    .flatMap(({ name, absence, routes, issuer }, at) => [
+    .flatMap(({ name, missingFeature, routes, issuer }, at) => [
       ...(at === 0 ? ['machines:'] : []),
       `  ${name}:`,
-      `    ${absence.kind === 'mail' ? 'smtp' : 'host'}: ${absence.name}`,
+      `    ${missingFeature.kind === 'mail' ? 'smtp' : 'host'}: ${missingFeature.name}`,
       ...(issuer === undefined ? [] : [`    issuer: ${issuer}`]),
       '    faults: {} # without this line, some calls fail',
       ...(routes.length > 0
@@ -127,11 +127,11 @@ export const mocksIn = (machines: unknown): DraftMock[] =>
     const { host, smtp, issuer, routes } = propertiesOf(entry);
     return {
       name,
-      absence: { kind: host ? 'host' : 'mail', name: String(host ?? smtp) },
+      missingFeature: { kind: host ? 'host' : 'mail', name: String(host ?? smtp) },
       routes: Object.keys(propertiesOf(routes)),
       issuer: asString(issuer),
     };
   });
 
-export const mockText = ({ name, absence, issuer }: DraftMock): string =>
-  `${name}: a mock of ${absence.kind === 'mail' ? 'the mail server at localhost:' : ''}${issuer ?? absence.name}`;
+export const mockText = ({ name, missingFeature, issuer }: DraftMock): string =>
+  `${name}: a mock of ${missingFeature.kind === 'mail' ? 'the mail server at localhost:' : ''}${issuer ?? missingFeature.name}`;

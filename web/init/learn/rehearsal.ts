@@ -59,7 +59,7 @@ const fallbacks: readonly ((request: LearntRequest) => LearntRequest['step'])[] 
 
 const hasWorked = (call: Call): boolean =>
   hasSucceeded(call) &&
-  (call.isRead || isWorking(call.operation.answer!, changedBy(call.footprint).length > 0));
+  (call.isRead || isWorking(call.operation.answer!, changedBy(call.readWriteSet).length > 0));
 
 const answerTextOf = (call: Call | undefined): string =>
   call
@@ -140,7 +140,7 @@ export class Rehearsal {
       {
         requests,
         profiles: this.#progress.working,
-        refusalOf: (name) => refusalIn(lab.lastFootprintOf(name)),
+        refusalOf: (name) => refusalIn(lab.lastReadWriteSetOf(name)),
       },
       new Moves(requests, system.scenario.workload.clients),
     );
@@ -200,7 +200,7 @@ export class Rehearsal {
     const { walk, call } = best;
     this.#progress.working.set(listed.name, {
       hasEffect: !listed.isRead,
-      situations: [{ walk, changed: changedBy(call.footprint) }],
+      situations: [{ walk, changed: changedBy(call.readWriteSet) }],
     });
     const [plainWalk] = walks.values();
     this.#approve(listed, call, walk.length > plainWalk!.length ? walk.at(-2)!.f : undefined);
@@ -221,7 +221,7 @@ export class Rehearsal {
     if (seen === undefined || call === undefined || hasWorked(call)) return call;
     const isLimited = [...seen.earlier, call].some(({ operation }) => isThrottled(operation));
     const isRemembered = (other: Call) =>
-      !hasWorked(other) && !other.isUnsent && other.footprint.length === 0;
+      !hasWorked(other) && !other.isUnsent && other.readWriteSet.length === 0;
     this.#progress.isThrottled ||= isLimited;
     if (isFresh || !(isLimited || seen.earlier.some(isRemembered) || (isFirst && isRemembered(call))))
       return call;

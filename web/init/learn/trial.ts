@@ -36,7 +36,7 @@ import {
   isUnauthorized,
   obstacleIn,
   type Reaction,
-  type ServiceProbe,
+  type ServiceInspector,
 } from './requests/reaction.ts';
 import { ReadWatcher } from './requests/reads.ts';
 import { TrialSession } from './requests/session.ts';
@@ -118,7 +118,7 @@ export class ServiceTrial {
   readonly #loaded: Loaded;
   readonly #plan: TrialPlan;
   readonly #host: TrialHost;
-  readonly #outside: OutsideCalls = { absences: [], inRequests: [], active: [] };
+  readonly #outside: OutsideCalls = { missingFeatures: [], inRequests: [], active: [] };
   readonly #symptoms: Symptoms = { unreached: [] };
   readonly #called = new Set<string>();
   /** What the latest run has shown. */
@@ -209,7 +209,7 @@ export class ServiceTrial {
     // to be rehearsed.
     const tolerateLacks = ({ world }: Run) => {
       world.at(0, () => {
-        world.programs.absences.onFailure = undefined;
+        world.programs.missingFeatures.onFailure = undefined;
       });
     };
     const rehearsal = new Rehearsal(knowledge, {
@@ -315,7 +315,7 @@ export class ServiceTrial {
     return machine;
   }
 
-  async #probeOf(directed: DirectedWorld, machine: Machine, watcher: ReadWatcher): Promise<ServiceProbe> {
+  async #probeOf(directed: DirectedWorld, machine: Machine, watcher: ReadWatcher): Promise<ServiceInspector> {
     const [found, { machines }, { world }] = [this.#found, this.#loaded.scenario, directed.run];
     const { target = '' } = this.#plan;
     const [{ env }, ports] = [machines[machine.entry] as ProgramSpec, portsOf(machine)];
@@ -425,7 +425,10 @@ export class ServiceTrial {
     const { deadlineMs, knownHosts, knowledge } = this.#plan;
     if (knowledge.routes.length > 0 && unguarded(() => Date.now()) > deadlineMs)
       throw new Interrupted('time');
-    if (knownHosts && world.programs.absences.list().some((absence) => needsMock(absence, knownHosts)))
+    if (
+      knownHosts &&
+      world.programs.missingFeatures.list().some((missingFeature) => needsMock(missingFeature, knownHosts))
+    )
       throw new Interrupted('mock');
   }
 }

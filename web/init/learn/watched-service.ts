@@ -166,16 +166,16 @@ export class WatchedService {
 
   async #sendOnce(request: Outgoing, jar: CookieJar, timeoutMs?: number): Promise<Reaction> {
     const [world, machine, watcher] = [this.#world, this.#machine, this.#watcher];
-    const { absences } = machine.world.programs;
+    const { missingFeatures } = machine.world.programs;
     const streams = [machine.output.stderr, machine.output.stdout, watcher.uncaught];
     const [lengths, { boots }] = [streams.map(({ length }) => length), machine];
     // The space lets the watcher tell this body from other empty objects that the program parses.
     const outgoing = request.body === '{}' ? { ...request, body: '{ }' } : request;
     this.#count++;
     const operation = this.#operation;
-    const { onFailure } = absences;
+    const { onFailure } = missingFeatures;
     let lacks: Reaction['lacks'];
-    absences.onFailure = ({ refusal, name }) => {
+    missingFeatures.onFailure = ({ refusal, name }) => {
       lacks = refusal ?? { capability: name, instead: 'add a mock for it' };
     };
     const others = this.#world.run.world.serverMachines.filter((other) => other !== machine && other.up);
@@ -184,8 +184,8 @@ export class WatchedService {
     const { response, error } = await this.#asClient(send, jar, timeoutMs);
     const { reads } = watcher;
     await world.activity.settle();
-    for (const thrown of watcher.uncaught.slice(lengths.at(-1))) absences.crashed(machine.id, thrown);
-    absences.onFailure = onFailure;
+    for (const thrown of watcher.uncaught.slice(lengths.at(-1))) missingFeatures.crashed(machine.id, thrown);
+    missingFeatures.onFailure = onFailure;
     const printed = streams.flatMap((lines, at) => lines.slice(lengths[at])).map(stripVTControlCharacters);
     const hasEnded = !machine.up || machine.boots !== boots;
     const crash = watcher.crash ?? (hasEnded ? 'the process ends' : undefined);
@@ -196,7 +196,7 @@ export class WatchedService {
       crash !== undefined && !lacks && (response === undefined || this.#isSecond('crash', request));
     const bug =
       (await this.#leakOf(operation, request)) ?? (isToBlame ? `crashes the service: ${crash}` : undefined);
-    const log = world.clients.interruptions.footprintOf(operation);
+    const log = world.clients.interruptions.readWriteSetOf(operation);
     world.clients.interruptions.clear();
     const isMock = (name: string) => this.#mocks.includes(name.split('/')[0]!);
     const local = (names: readonly string[]) =>

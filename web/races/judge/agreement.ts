@@ -113,7 +113,7 @@ function countExclusiveWords(calls: readonly Call[], field: FieldPath, declarati
 /** The words that the writes of an experiment have sent or stored. */
 function writtenWords(seen: Observed): Set<string> {
   const writes = callsOf(seen).filter(({ isRead }) => !isRead);
-  const keys = writtenBy(writes.flatMap(({ footprint }) => footprint));
+  const keys = writtenBy(writes.flatMap(({ readWriteSet }) => readWriteSet));
   const stored = seen.changes
     .filter(({ store, place }) => store !== 'redis' || keys.includes(place))
     .map(({ before, after }) => changedPart(parsed(before, false), parsed(after, false)));

@@ -1,12 +1,11 @@
 /**
- * Distinguishes a service's bookkeeping, such as caches and rate limits, from its real data. The rules in `excuses.ts` use these predicates
+ * Distinguishes a service's bookkeeping, such as caches and rate limits, from its real data. The rules in `exemptions.ts` use these predicates
  * to tolerate differences between a run and a serial run of the same requests.
  */
 
 import {
   type Change,
   changedBy,
-  type Footprint,
   inheritedBy,
   intersect,
   isCrash,
@@ -14,6 +13,7 @@ import {
   isSql,
   kindOfData,
   propertiesOf,
+  type ReadWriteSet,
   readBy,
   temporaryFilesIn,
   writtenBy,
@@ -42,14 +42,14 @@ import { isTime } from './times.ts';
 /** Whether a read has filled an entry of a cache that expires, and no longer looks at that entry when it is repeated. */
 export function isDeadEntry({ store, place, after }: Change, seen: Observed): boolean {
   if (store !== 'redis' || propertiesOf(after).expires !== true) return false;
-  const writers = callsOf(seen).filter(({ footprint }) => writtenBy(footprint).includes(place));
+  const writers = callsOf(seen).filter(({ readWriteSet }) => writtenBy(readWriteSet).includes(place));
   const [filler] = writers;
   if (filler === undefined || !writers.every(({ isRead }) => isRead)) return false;
   const { title, client } = filler.operation;
   const ofClient = seen.probes.filter(({ operation }) => operation.client === client);
   return (
     (ofClient.length > 0 ? ofClient : seen.probes).some(({ operation }) => operation.title === title) &&
-    !intersect([place], readBy(seen.probes.flatMap(({ footprint }) => footprint)))
+    !intersect([place], readBy(seen.probes.flatMap(({ readWriteSet }) => readWriteSet)))
   );
 }
 
@@ -204,7 +204,7 @@ function mayRecordAttempt(
 }
 
 /** The accesses of each serial run that makes a surplus file, and then renames or removes it. Empty for any other difference. */
-function usesOfTemporaryFile(difference: DataDifference, { orders }: ComparisonEvidence): Footprint[] {
+function usesOfTemporaryFile(difference: DataDifference, { orders }: ComparisonEvidence): ReadWriteSet[] {
   const name = generalFile(changeOf(difference).place);
   const runs = isSurplus(difference) ? orders.flatMap(({ samples }) => samples.map(requestAccessesIn)) : [];
   return runs.filter((accesses) => temporaryFilesIn(accesses).map(generalFile).includes(name));
@@ -218,7 +218,7 @@ export function isEmptyLeftover(difference: DataDifference, evidence: Comparison
     propertiesOf(after).text === '' &&
     isSurplus(difference) &&
     usesOfTemporaryFile(difference, evidence).length === 0 &&
-    !changedBy(evidence.seen.probes.flatMap(({ footprint }) => footprint)).includes(place)
+    !changedBy(evidence.seen.probes.flatMap(({ readWriteSet }) => readWriteSet)).includes(place)
   );
 }
 
@@ -269,7 +269,7 @@ function isMainEffect({ place }: Change, evidence: ComparisonEvidence): boolean 
   const { orders, routine, seen } = evidence;
   const complete = orders.find(({ order }) => order.length === seen.calls.length)?.samples[0];
   if (complete === undefined) return false;
-  const ofProbes = writtenBy(complete.probes.flatMap(({ footprint }) => footprint));
+  const ofProbes = writtenBy(complete.probes.flatMap(({ readWriteSet }) => readWriteSet));
   const effects = complete.changes.filter(
     (change) => !routine.includes(change) && !ofProbes.includes(change.place),
   );

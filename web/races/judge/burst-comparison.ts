@@ -95,8 +95,8 @@ export class DistinctBurstComparison extends BurstComparison {
 /** Puts first the orders in which the requests made their first accesses, their second ones, and so on. One of these usually explains a burst. */
 function likeliestFirst(orders: readonly Order[], seen: Observed): Order[] {
   const calls = callsOf(seen);
-  const likely = calls[0]!.footprint.map((_, step) => {
-    const usOf = (index: number) => calls[index]!.footprint[step]?.atUs ?? seen.periodUs[1];
+  const likely = calls[0]!.readWriteSet.map((_, step) => {
+    const usOf = (index: number) => calls[index]!.readWriteSet[step]?.atUs ?? seen.periodUs[1];
     return [...calls.keys()].sort((left, right) => usOf(left) - usOf(right)).join();
   });
   return distinctBy([...orders.filter((order) => likely.includes(order.join())), ...orders]);

@@ -1,6 +1,6 @@
 /**
  * Recognises a Redis list that keeps only the entries of the latest requests. It drops entries in order of arrival, which need not be the
- * order in which the requests take effect, so it may differ from a serial run without any bug. The rule `capped` in `excuses.ts` takes its
+ * order in which the requests take effect, so it may differ from a serial run without any bug. The rule `capped` in `exemptions.ts` takes its
  * condition and its confirming run from here.
  */
 
@@ -30,8 +30,8 @@ export function isCappedList(difference: DataDifference, evidence: ComparisonEvi
   const { length } = entriesIn(after);
   if (store !== 'redis' || length === 0 || length !== entriesIn(difference.serial?.after).length)
     return false;
-  const writers = [...callsOf(seen), ...seen.probes].filter(({ footprint }) =>
-    writtenBy(footprint).includes(place),
+  const writers = [...callsOf(seen), ...seen.probes].filter(({ readWriteSet }) =>
+    writtenBy(readWriteSet).includes(place),
   );
   return length < entriesIn(before).length + writers.length && isOnlyWritten(difference, evidence);
 }

@@ -7,8 +7,8 @@ import { callsOf, hasFault, hasSucceeded, isTurnedAway, outlineOf, statusOf } fr
 import { finishesLater, type TestedSystem } from '../system.ts';
 import type { ControlRuns } from './control-runs.ts';
 import type { OtherRequests } from './difference.ts';
-import type { Excuse } from './excuses.ts';
-import { allExcuses } from './excuses.ts';
+import type { Exemption } from './exemptions.ts';
+import { allExemptions } from './exemptions.ts';
 import { closestOf, type Fit, fitOf } from './judge.ts';
 import { mayRaceAfterResponses, racesAfterResponses } from './late-writes.ts';
 import type { FitWeigher } from './libraries.ts';
@@ -25,8 +25,8 @@ export interface ComparisonMeans {
   readonly others: OtherRequests;
   readonly controls: ControlRuns;
   readonly weigh: FitWeigher;
-  /** The rules that may accept a difference as harmless. Default: `allExcuses`. */
-  readonly excuses?: readonly Excuse[];
+  /** The rules that may accept a difference as harmless. Default: `allExemptions`. */
+  readonly exemptions?: readonly Exemption[];
 }
 
 /** How many times a serial order is repeated, to see which values vary anyway, before a differing value counts as wrong. */
@@ -183,7 +183,7 @@ export class Comparison {
   protected fitTo(seen: Observed, runs: SerialRuns): Fit {
     const orders = [...this.#sampled.values()].map((other) => other.runs);
     const noise = orders.flatMap((other) => other.noise);
-    const { others, controls, excuses = allExcuses } = this.#means;
+    const { others, controls, exemptions = allExemptions } = this.#means;
     const compared = { experiment: this.#experiment, seen, serial: runs };
     return fitOf(
       seen,
@@ -195,10 +195,10 @@ export class Comparison {
         orders,
         noise,
         byChance: this.#byChance,
-        claimed: this.system.excusesOf(this.#experiment),
+        claimed: this.system.exemptionsOf(this.#experiment),
       },
       (difference, evidence) =>
-        excuses.find(
+        exemptions.find(
           (row) => row.covers(difference, evidence) && !controls.hasRefuted(row, difference, compared),
         ),
     );
@@ -271,7 +271,8 @@ function noticesPendingWork(
 
 /** How many requests were turned away by a limiter that keeps its count in a store. */
 const turnedAwayByStoreIn = (seen: Observed): number =>
-  [...callsOf(seen), ...seen.probes].filter((call) => isTurnedAway(call) && call.footprint.length > 0).length;
+  [...callsOf(seen), ...seen.probes].filter((call) => isTurnedAway(call) && call.readWriteSet.length > 0)
+    .length;
 
 /** Whether no amount of noise could explain a difference: a request has succeeded in one run and not in the other. */
 export const isRefuted = ({ deviations }: Fit): boolean =>

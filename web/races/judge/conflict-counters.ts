@@ -29,12 +29,12 @@ const isLost = ({ writes, committedUs, error }: Access): boolean =>
  * request asks for it, queries nothing more and is refused.
  */
 function conflictsOf(call: Call): Access[] {
-  const last = call.footprint.findLast(
+  const last = call.readWriteSet.findLast(
     ({ reads, writes, syntax }) => writes.length === 0 && (reads.length > 0 || syntax?.takesLock),
   );
   const isDenied = (access: Access) =>
     access === last && access.syntax?.takesLock && access.reads.length === 0 && !hasSucceeded(call);
-  return call.footprint.filter(call.footprint.some(isLost) ? isLost : isDenied);
+  return call.readWriteSet.filter(call.readWriteSet.some(isLost) ? isLost : isDenied);
 }
 
 /**
@@ -77,17 +77,17 @@ export function conflictCountersIn(
   const conflicts = losers.reduce((sum, call) => sum + lostBy(call), 0);
   // What a request has written up to its conflict is its real work, and so is what it writes again when it retries.
   const counters = losers.flatMap((call) => {
-    const { footprint } = call;
-    const conflict = footprint.indexOf(conflictsOf(call)[0]!);
-    const work = writtenBy(footprint.slice(0, conflict + 1));
-    const later = changedBy(footprint.slice(conflict + 1));
+    const { readWriteSet } = call;
+    const conflict = readWriteSet.indexOf(conflictsOf(call)[0]!);
+    const work = writtenBy(readWriteSet.slice(0, conflict + 1));
+    const later = changedBy(readWriteSet.slice(conflict + 1));
     const isRefused = !hasSucceeded(call) || !serial.order.includes(seen.calls.indexOf(call));
     // A request that neither gives up nor tries again has ignored its conflict, and goes on with the work of the winner.
     const ofWinner = isRefused || intersect(later, work) ? [] : usualChanges;
     return later.filter((place) => !work.includes(place) && !ofWinner.includes(place));
   });
   // A count may also be a column of the contested row, if serial runs leave that column alone.
-  const contested = writtenBy(losers.flatMap(({ footprint }) => footprint.filter(isLost)));
+  const contested = writtenBy(losers.flatMap(({ readWriteSet }) => readWriteSet.filter(isLost)));
   const inRow = deviations.filter(
     (wrong): wrong is DataDifference & Deviation =>
       wrong.part === 'data' && contested.includes(changeOf(wrong).place) && isInSpareColumn(wrong),
@@ -113,7 +113,7 @@ export function conflictCountersIn(
     const isCount =
       wrong.part === 'answers'
         ? losers.includes(call) && wrong.mismatches.every(isIncrease)
-        : intersect(readBy(call.footprint), counted);
+        : intersect(readBy(call.readWriteSet), counted);
     return isCount ? wrong.mismatches.map(({ field }) => [call.operation.f, ...field].join('.')) : [];
   });
   return entries.every(({ length }) => length > 0) ? distinctBy(entries.flat()) : undefined;

@@ -4,7 +4,7 @@ import type { Lab } from '../lab/lab.ts';
 import { unlessAbandoned } from '../lab/lab.ts';
 import type { ComparedRuns } from './controls.ts';
 import type { SerialDifference } from './difference.ts';
-import type { Excuse } from './excuses.ts';
+import type { Exemption } from './exemptions.ts';
 import type { Fit } from './judge.ts';
 
 /** Plays each control run once, and remembers what it has shown. */
@@ -17,7 +17,7 @@ export class ControlRuns {
   }
 
   hasRefuted(
-    { name, control }: Excuse,
+    { name, control }: Exemption,
     difference: SerialDifference,
     compared: Omit<ComparedRuns, 'played' | 'requests'>,
   ): boolean {
@@ -27,12 +27,12 @@ export class ControlRuns {
     );
   }
 
-  /** Whether control runs confirm every excuse that a comparison relied on. A control run that violates another check confirms nothing. */
-  async bearOut({ excused }: Pick<Fit, 'excused'>, compared: ComparedRuns): Promise<boolean> {
+  /** Whether control runs confirm every exemption that a comparison relied on. A control run that violates another check confirms nothing. */
+  async bearOut({ exempt }: Pick<Fit, 'exempt'>, compared: ComparedRuns): Promise<boolean> {
     for (const {
       by: { name, control },
       difference,
-    } of excused) {
+    } of exempt) {
       if (control === undefined) continue;
       const key = `${name} ${control.subjectOf(difference, compared)}`;
       if (!this.#results.has(key))

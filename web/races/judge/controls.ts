@@ -1,5 +1,5 @@
 /**
- * Control runs test an excuse, that is, a harmless explanation for why a concurrent run differs from a serial one. Each needs a fresh start
+ * Control runs test an exemption, that is, a harmless explanation for why a concurrent run differs from a serial one. Each needs a fresh start
  * or a long wait, so they only run on demand.
  */
 

@@ -84,7 +84,7 @@ const isUnanswered = ({ operation }: Call): boolean =>
 export function hasFailureWithFullEffect(seen: Observed): boolean {
   const [done, failed] = [true, false].map((isSuccess) =>
     callsOf(seen).flatMap((call) =>
-      hasSucceeded(call) === isSuccess ? changedBy(call.footprint).sort().join() : [],
+      hasSucceeded(call) === isSuccess ? changedBy(call.readWriteSet).sort().join() : [],
     ),
   );
   return failed!.some((places) => places !== '' && done!.includes(places));

@@ -12,11 +12,11 @@ import {
   causeOfKind,
   changedBy,
   deadlockCode,
-  type Footprint,
   groupBy,
   guessRoute,
   intersect,
   kindOfData,
+  type ReadWriteSet,
   type Route,
   readBy,
   routeText,
@@ -79,19 +79,26 @@ function withoutValuesOf({ operation: { client, key, value } }: Call, name: stri
 
 export const marked = (
   { operation: { id } }: Call,
-  accesses: Footprint,
+  accesses: ReadWriteSet,
   role: Conflict['role'],
 ): Conflict[] => accesses.map(({ atUs, reads, writes }) => ({ operation: id, atUs, reads, writes, role }));
 
-const writesOf = ({ footprint }: Call): Footprint => footprint.filter(({ writes }) => writes.length > 0);
+const writesOf = ({ readWriteSet }: Call): ReadWriteSet =>
+  readWriteSet.filter(({ writes }) => writes.length > 0);
 
 export function diagnose(seen: Observed, { broken, places, entries }: Symptoms): Diagnosis {
   const calls = callsOf(seen);
-  const struck = calls.find(({ wasRepeated }) => wasRepeated) ?? calls.find(({ fault }) => fault);
-  const tasks = tasksIn(seen).filter(({ footprint }) => changedBy(footprint).length > 0);
-  if (struck !== undefined)
-    return (!struck.wasRepeated && blameRepetition(struck, tasks, places, entries)) || disturbanceOf(struck);
-  if (broken && calls.some(({ footprint }) => footprint.some(({ error }) => error?.code === deadlockCode)))
+  const disturbed = calls.find(({ wasRepeated }) => wasRepeated) ?? calls.find(({ fault }) => fault);
+  const tasks = tasksIn(seen).filter(({ readWriteSet }) => changedBy(readWriteSet).length > 0);
+  if (disturbed !== undefined)
+    return (
+      (!disturbed.wasRepeated && blameRepetition(disturbed, tasks, places, entries)) ||
+      disturbanceOf(disturbed)
+    );
+  if (
+    broken &&
+    calls.some(({ readWriteSet }) => readWriteSet.some(({ error }) => error?.code === deadlockCode))
+  )
     return deadlockOf(calls);
   const race = raceOf(calls, broken, entries, seen.changes);
   const isClear = broken !== undefined || race.conflicts.some(({ role }) => role !== 'write');
@@ -106,12 +113,12 @@ function tasksIn(seen: Observed): Call[] {
   const operation = { ...callsOf(seen)[0]!.operation, id: undefined };
   return [...byTask].flatMap(([key, all]) => {
     if (typeof key !== 'string')
-      return { operation, isRead: false, footprint: all, route: { name: guessRoute(all[0]!.task) } };
+      return { operation, isRead: false, readWriteSet: all, route: { name: guessRoute(all[0]!.task) } };
     const starts = all.flatMap(({ reads, writes }, at) =>
       at === 0 || (reads.length > 0 && writes.length === 0) ? at : [],
     );
     return starts.map(
-      (start, at): Call => ({ operation, isRead: false, footprint: all.slice(start, starts[at + 1]) }),
+      (start, at): Call => ({ operation, isRead: false, readWriteSet: all.slice(start, starts[at + 1]) }),
     );
   });
 }
@@ -120,7 +127,7 @@ function disturbanceOf(call: Call): Diagnosis {
   const callsAgain = call.fault?.by === 'delay' || call.fault?.by === 'disconnect';
   const calls = writesOf(call).flatMap(({ store, writes }) => (store === 'call' ? writes : []));
   const isRetry =
-    call.footprint.some(({ repeatsUs }) => repeatsUs !== undefined) ||
+    call.readWriteSet.some(({ repeatsUs }) => repeatsUs !== undefined) ||
     (callsAgain && new Set(calls).size < calls.length);
   const isWebhook = call.fault?.by === 'late' || call.fault?.by === 'twice';
   const kind = call.wasRepeated || isRetry || isWebhook ? 'unsafe retry' : 'partial write';
@@ -142,7 +149,7 @@ function blameRepetition(
   places: readonly string[],
   entries: Entries,
 ): Diagnosis | undefined {
-  const blame = (name: string, identity: BugIdentity, accesses: Footprint): Diagnosis => ({
+  const blame = (name: string, identity: BugIdentity, accesses: ReadWriteSet): Diagnosis => ({
     cause: { name, identity, severity: 'data', kind: 'unsafe retry' },
     conflicts: marked(tasks[0]!, accesses, 'committed'),
     culprits: [],
@@ -188,11 +195,11 @@ function blameTasks(
 /** Blames a request and the job that it has met together, since either of them may lack the lock. */
 export function blameMeeting(
   request: Call,
-  job: Footprint,
+  job: ReadWriteSet,
   entries: Entries,
   changes: readonly Change[] = [],
 ): Diagnosis {
-  const task: Call = { operation: { ...request.operation, id: undefined }, isRead: false, footprint: job };
+  const task: Call = { operation: { ...request.operation, id: undefined }, isRead: false, readWriteSet: job };
   const found = staleReadOf(request, task, false) ?? staleReadOf(task, request, false);
   const data = dataIn(found?.names ?? [], entries);
   const name = `race condition between ${routeTextOf(request)} and a worker${data.length > 0 ? ` on ${qualifiedNames(found!.names, entries, changes)}` : ''}`;
@@ -249,7 +256,7 @@ function raceOf(
   const writers = group.filter(({ isRead }) => !isRead);
   const culprits = writers.length > 1 ? writers : group;
   const conflicts = culprits.flatMap((call) => {
-    const others = culprits.flatMap((other) => (other === call ? [] : other.footprint));
+    const others = culprits.flatMap((other) => (other === call ? [] : other.readWriteSet));
     const touched = [...readBy(others), ...changedBy(others)];
     const contested = writesOf(call).filter(({ writes }) => intersect(writes, touched));
     const effective = contested.filter(({ committedUs }) => committedUs !== undefined);
@@ -283,22 +290,22 @@ interface Interference {
  * Keeps only the writes that look like the first write to their table. Later writes of another kind, such as an insert after an update,
  * mostly concern other rows.
  */
-const likeTheFirst = (accesses: Footprint): Footprint =>
+const likeTheFirst = (accesses: ReadWriteSet): ReadWriteSet =>
   accesses.filter(
     ({ reads, writes }) =>
       accesses.find((first) => intersect(first.writes, writes))!.reads.length === reads.length,
   );
 
 const byLastAccess = (left: Interference, right: Interference): number =>
-  left.call.footprint.at(-1)!.atUs - right.call.footprint.at(-1)!.atUs;
+  left.call.readWriteSet.at(-1)!.atUs - right.call.readWriteSet.at(-1)!.atUs;
 
 /**
  * Shifts the blame to the rival if it bypassed a lock: the operation with the stale read locked the data, but the rival read it without
  * locking. Undefined otherwise.
  */
 function bypassedLockOf({ call, rival }: Interference): Interference | undefined {
-  const [locked, rivalLocked] = [call, rival].map(({ footprint }) =>
-    readBy(footprint.filter(({ syntax }) => syntax?.takesLock)),
+  const [locked, rivalLocked] = [call, rival].map(({ readWriteSet }) =>
+    readBy(readWriteSet.filter(({ syntax }) => syntax?.takesLock)),
   );
   const bypass = staleReadOf(rival, call, false, Number.POSITIVE_INFINITY);
   return bypass && intersect(bypass.names, locked!) && !intersect(locked!, rivalLocked!) ? bypass : undefined;
@@ -309,16 +316,16 @@ function bypassedLockOf({ call, rival }: Interference): Interference | undefined
  * @param graceUs how long after that write a change still counts
  */
 function staleReadOf(call: Call, rival: Call, hasBrokenDown: boolean, graceUs = 0): Interference | undefined {
-  const { footprint } = call;
+  const { readWriteSet } = call;
   const attempts = writesOf(call).filter(({ committedUs, error }) => (committedUs ?? error) !== undefined);
   // What the operation did on the basis of its reads. If no write committed or failed, even one that changed nothing may have decided its
   // answer.
-  const acts = attempts.length > 0 ? attempts : hasBrokenDown ? footprint.slice(-1) : writesOf(call);
+  const acts = attempts.length > 0 ? attempts : hasBrokenDown ? readWriteSet.slice(-1) : writesOf(call);
   const endUsOf = ({ atUs, committedUs = atUs }: Access) => committedUs;
   const endUs = Math.max(...[...acts, ...writesOf(call)].map(endUsOf));
   const outdates = ({ writes, committedUs = -1 }: Access, read: Access) =>
     read.atUs <= committedUs && committedUs <= endUs + graceUs && intersect(writes, read.reads);
-  const plainReads = footprint.filter(({ writes }) => writes.length === 0);
+  const plainReads = readWriteSet.filter(({ writes }) => writes.length === 0);
   const stale = plainReads.filter(
     (read) =>
       acts.some((act) => act !== read && act.atUs >= read.atUs) &&
@@ -356,10 +363,10 @@ function earlyWriteOf(call: Call, group: readonly Call[]): Interference | undefi
     const clearing = refill && writes.findLast((write) => intersect(write.writes, refill.writes));
     const pending = writes.filter(
       ({ writes: names, committedUs = -1 }) =>
-        clearing !== undefined && committedUs > clearing.atUs && intersect(names, readBy(rival.footprint)),
+        clearing !== undefined && committedUs > clearing.atUs && intersect(names, readBy(rival.readWriteSet)),
     );
     if (pending.length === 0) continue;
-    const stale = rival.footprint.filter(({ reads }) => intersect(reads, changedBy(pending)));
+    const stale = rival.readWriteSet.filter(({ reads }) => intersect(reads, changedBy(pending)));
     const conflicts = [
       ...marked(call, [clearing!], 'early write'),
       ...marked(rival, stale, 'stale read'),

@@ -3,7 +3,7 @@
 import { type Change, intersect, kindOfData, queriedIn } from '../../../plugin-api/engine.ts';
 import type { Call, Observed } from '../observation.ts';
 import { callsOf } from '../observation.ts';
-import type { ExcuseName, Omission } from '../results.ts';
+import type { ExemptionName, Omission } from '../results.ts';
 import type { Routine } from '../survey/routine.ts';
 import { type FieldPath, fieldsIn, isFields, type Mismatch, mismatches } from './noise.ts';
 import { type ComparedResult, type Declarations, parsed } from './result.ts';
@@ -43,8 +43,8 @@ export interface OtherRequests {
 export interface JudgeContext extends Declarations, OtherRequests {
   /** Whether the service can tell its clients apart. */
   readonly hasUsers: boolean;
-  /** The excuses in `excuses.ts` that this kind of experiment opts in to. An excuse is a rule for tolerating a difference. */
-  readonly claimed: readonly ExcuseName[];
+  /** The exemptions in `exemptions.ts` that this kind of experiment opts in to. An exemption is a rule for tolerating a difference. */
+  readonly claimed: readonly ExemptionName[];
   /** The serial orders of these requests that have been run so far. */
   readonly orders: readonly SerialRuns[];
   /** The tables to which these requests only sometimes add rows, depending on the random numbers that they draw. */
@@ -96,7 +96,7 @@ export const isSurplus = ({ observed, serial }: DataDifference): boolean =>
 /** The places that any request has been seen to query. */
 export function queriedBy({ seen, serial, read }: ComparisonEvidence): string[] {
   const calls = [seen, serial.samples[0]!].flatMap((run) => [...run.earlier, ...callsOf(run), ...run.probes]);
-  return [...read, ...calls.flatMap(({ footprint }) => queriedIn(footprint))];
+  return [...read, ...calls.flatMap(({ readWriteSet }) => queriedIn(readWriteSet))];
 }
 
 /** Whether any request has been seen to query data of this kind. */

@@ -15,14 +15,14 @@ import { statusOf } from '../observation.ts';
 import type { Omission } from '../results.ts';
 import type { ComparisonEvidence, JudgeContext, SerialDifference } from './difference.ts';
 import { callsAt, changeOf, isCounter, isQueried, isSurplus } from './difference.ts';
-import type { Excuse } from './excuses.ts';
+import type { Exemption } from './exemptions.ts';
 import { forksIn, repeatedIds } from './ids.ts';
 import { type FieldPath, leavesOf, type Mismatch, mismatches, unmatched } from './noise.ts';
 import { type ComparedResult, changedPart, groupedChanges, ignoreEntriesFor, resultLike } from './result.ts';
 import type { SerialRuns } from './serial-runs.ts';
 import { wrongTimes } from './times.ts';
 
-/** A difference from the serial run that must be reported: either no rule in `excuses.ts` allows it, or the rule leaves a warning. */
+/** A difference from the serial run that must be reported: either no rule in `exemptions.ts` allows it, or the rule leaves a warning. */
 export type Deviation = SerialDifference & {
   readonly severity: Severity;
   /** Set if the data belongs to a library, such as a queue. */
@@ -36,31 +36,31 @@ export interface Fit {
   /** The worst first. Empty if the order explains everything. */
   readonly deviations: readonly Deviation[];
   readonly omissions: readonly Omission[];
-  readonly excused: readonly { readonly difference: SerialDifference; readonly by: Excuse }[];
+  readonly exempt: readonly { readonly difference: SerialDifference; readonly by: Exemption }[];
 }
 
-/** Returns the first rule in `excuses.ts` that allows a difference, skipping rules that a control run has disproved. */
-type ExcuseFinder = (difference: SerialDifference, evidence: ComparisonEvidence) => Excuse | undefined;
+/** Returns the first rule in `exemptions.ts` that allows a difference, skipping rules that a control run has disproved. */
+type ExemptionFinder = (difference: SerialDifference, evidence: ComparisonEvidence) => Exemption | undefined;
 
 /** How well one serial order explains an observation. */
 export function fitOf(
   seen: Observed,
   serial: SerialRuns,
   context: JudgeContext,
-  excuseFor: ExcuseFinder,
+  exemptionFor: ExemptionFinder,
 ): Fit {
   const result = resultLike(serial.samples[0]!, seen, context);
   const evidence: ComparisonEvidence = { ...context, seen, serial, result };
   const omissions = [...serial.noise];
   const deviations: Deviation[] = [];
-  const excused: Fit['excused'][number][] = [];
+  const exempt: Fit['exempt'][number][] = [];
   const weigh = (difference: SerialDifference, given = evidence) => {
-    const excuse = excuseFor(difference, given);
-    if (excuse === undefined)
+    const exemption = exemptionFor(difference, given);
+    if (exemption === undefined)
       return void deviations.push({ ...difference, severity: severityOf(difference, given) });
-    excused.push({ difference, by: excuse });
-    omissions.push(...pathsOf(difference, seen).map((path) => ({ reason: excuse.name, path })));
-    if (excuse.leavesWarning) deviations.push({ ...difference, severity: 'warning' });
+    exempt.push({ difference, by: exemption });
+    omissions.push(...pathsOf(difference, seen).map((path) => ({ reason: exemption.name, path })));
+    if (exemption.leavesWarning) deviations.push({ ...difference, severity: 'warning' });
   };
   for (const difference of [...answerDifferences(evidence), ...dataDifferences(evidence)]) weigh(difference);
 
@@ -76,7 +76,7 @@ export function fitOf(
   if (certain().every(({ severity }) => severity !== 'data'))
     for (const wrong of wrongTimes(seen, result, serial))
       weigh(differenceAt(wrong, evidence), { ...evidence, noise: [] });
-  return { serial, deviations: deviations.sort(bySeverity), omissions, excused };
+  return { serial, deviations: deviations.sort(bySeverity), omissions, exempt };
 }
 
 function answerDifferences({ seen, serial, result }: ComparisonEvidence): SerialDifference[] {

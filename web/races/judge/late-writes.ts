@@ -1,6 +1,12 @@
 /** A request may query some data, answer, and only then write it back. Such requests also race when they are sent one at a time. */
 
-import { type Access, distinctBy, type Footprint, intersect, publishes } from '../../../plugin-api/engine.ts';
+import {
+  type Access,
+  distinctBy,
+  intersect,
+  publishes,
+  type ReadWriteSet,
+} from '../../../plugin-api/engine.ts';
 import { quietUs } from '../lab/bench.ts';
 import type { Call, Observed } from '../observation.ts';
 import { callsOf } from '../observation.ts';
@@ -16,18 +22,18 @@ interface LateWrite {
 }
 
 /** The accesses before a write, up to the first lock that is taken during its transaction. */
-function unlockedBefore(write: Access, earlier: Footprint): Footprint {
+function unlockedBefore(write: Access, earlier: ReadWriteSet): ReadWriteSet {
   if (publishes(write)) return earlier;
   const begin = earlier.findLastIndex(({ syntax }) => syntax?.command === 'begin');
   const lock = earlier.findIndex((access, at) => at > begin && excludesOthers(access));
   return lock < 0 ? earlier : earlier.slice(0, lock);
 }
 
-function lateWritesOf({ footprint, operation: { returnUs } }: Call): LateWrite[] {
+function lateWritesOf({ readWriteSet, operation: { returnUs } }: Call): LateWrite[] {
   if (typeof returnUs !== 'number') return [];
-  const late = footprint.filter(({ committedUs = 0 }) => committedUs > returnUs + quietUs);
+  const late = readWriteSet.filter(({ committedUs = 0 }) => committedUs > returnUs + quietUs);
   return late.flatMap((write) => {
-    const earlier = footprint.slice(0, footprint.indexOf(write));
+    const earlier = readWriteSet.slice(0, readWriteSet.indexOf(write));
     return write.writes.flatMap((place) => {
       const isQuery = ({ reads, writes }: Access) => writes.length === 0 && intersect([place], reads);
       const unlocked = unlockedBefore(write, earlier).findLast(isQuery);
@@ -46,7 +52,7 @@ export const mayRaceAfterResponses = (seen: Observed): boolean =>
 /** Whether two requests make late writes to the same data, and both queried it before either had changed it. */
 export function racesAfterResponses(seen: Observed): boolean {
   const calls = callsOf(seen);
-  const accesses = calls.flatMap(({ footprint }) => footprint);
+  const accesses = calls.flatMap(({ readWriteSet }) => readWriteSet);
   const unaware = calls
     .flatMap((call) => distinctBy(lateWritesOf(call), ({ place }) => place))
     .filter(

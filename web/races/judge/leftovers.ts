@@ -1,6 +1,6 @@
 /** Finds the data that a request leaves behind when it fails on its own, without a fault or a concurrent request. */
 
-import { type Change, changedBy, epochUs, type Footprint, intersect } from '../../../plugin-api/engine.ts';
+import { type Change, changedBy, epochUs, intersect, type ReadWriteSet } from '../../../plugin-api/engine.ts';
 import type { Observed } from '../observation.ts';
 import { statusOf } from '../observation.ts';
 import { expiresSoon } from './bookkeeping.ts';
@@ -18,7 +18,7 @@ export function leftoversOfError(
   ignore: readonly string[],
 ): Change[] {
   if (call === undefined || statusOf(call) !== '500' || call.operation.answer?.kind !== 'error') return [];
-  const committed = changedBy(call.footprint);
+  const committed = changedBy(call.readWriteSet);
   const isOnlyTouched = (change: Change) => {
     const [before, after] = sidesOf(change, ignore);
     const hasMovedOn = ({ field, value }: ReturnType<typeof leavesOf>[number]) =>
@@ -52,10 +52,12 @@ const followsClock = (oldMs: number, newMs: number, nowUs: number): boolean =>
  * @param said the program's error message. A `ReferenceError` is never blamed on a mock
  */
 export function suspectMockIn(
-  footprint: Footprint,
+  readWriteSet: ReadWriteSet,
   said: string,
   isMock: (place: string) => boolean,
 ): string | undefined {
-  const last = footprint.findLast(({ store, committedUs }) => store === 'call' || committedUs !== undefined);
+  const last = readWriteSet.findLast(
+    ({ store, committedUs }) => store === 'call' || committedUs !== undefined,
+  );
   return said.includes('ReferenceError') ? undefined : last && [...last.reads, ...last.writes].find(isMock);
 }

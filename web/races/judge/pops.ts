@@ -1,6 +1,6 @@
 /**
  * Tells an idempotent deletion from a *pop*, which takes the next item each time, as `DELETE /queues/1/head` does. The two behave alike
- * while there is only one item. The rule `second-success` in `excuses.ts` takes its confirming run from here.
+ * while there is only one item. The rule `second-success` in `exemptions.ts` takes its confirming run from here.
  */
 
 import { changedBy, intersect, kindOfData, same } from '../../../plugin-api/engine.ts';
@@ -62,7 +62,7 @@ function refillsOf(
 ): ClientMove[] {
   const producers = seen.earlier
     .filter(({ idempotence }) => idempotence !== 'removes')
-    .filter(({ footprint }) => intersect(changedBy(footprint).map(kindOfData), places))
+    .filter(({ readWriteSet }) => intersect(changedBy(readWriteSet).map(kindOfData), places))
     .map(({ operation }) => operation.f);
   const moves = new Moves(requests, 1);
   const refills: ClientMove[] = [];

@@ -131,7 +131,7 @@ export class FreshReferences implements SerialReferences {
       return fit.deviations.length === 0 || fails(other) ? other : fit;
     };
     // Learning what reads change takes another fresh start, so it is only done if that may matter.
-    if (seen.probes.every(({ footprint }) => writtenBy(footprint).length === 0)) {
+    if (seen.probes.every(({ readWriteSet }) => writtenBy(readWriteSet).length === 0)) {
       const fit = await fitWith(new Routine());
       if (!isHiddenFromProbes(fit, seen)) return { seen, fit };
     }
@@ -208,7 +208,7 @@ export function lacksRepetition(fit: Fit, seen: Observed, played: readonly Obser
  * itself, for example a session.
  */
 function isHiddenFromProbes({ deviations }: Fit, { probes }: Observed): boolean {
-  const read = readBy(probes.flatMap(({ footprint }) => footprint));
+  const read = readBy(probes.flatMap(({ readWriteSet }) => readWriteSet));
   return (
     deviations.length > 0 &&
     deviations.every((wrong) => wrong.part === 'data' && read.includes(changeOf(wrong).place))

@@ -27,7 +27,7 @@ export function isHarmless(
   if (other === undefined || call.setsCookie) return false;
   const { idempotence, operation } = call;
   // If the request called another program and we cannot see what that changed, we cannot call it harmless.
-  const called = changedBy(call.footprint.filter(({ store }) => store === 'call'));
+  const called = changedBy(call.readWriteSet.filter(({ store }) => store === 'call'));
   if (called.some((machine) => !seen.changes.some(({ place }) => place === machine))) return false;
   if (hasSucceeded(other))
     return (

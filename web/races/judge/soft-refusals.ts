@@ -46,7 +46,7 @@ function mayBeRefusal(call: Call, usual: readonly Call[]): boolean {
   const most = Math.max(...usual.map((other) => changedKindsOf(other).length));
   const effective = usual.filter((other) => changedKindsOf(other).length === most);
   // A request that changed as many kinds of data as a success was not refused. This test is skipped if the data is only kept in memory.
-  const isInMemory = usual.every(({ footprint }) => footprint.length === 0);
+  const isInMemory = usual.every(({ readWriteSet }) => readWriteSet.length === 0);
   if (usual.length === 0 || (!isInMemory && changedKindsOf(call).length >= most)) return false;
   if (usual.every((other) => statusOf(other) !== statusOf(call))) return true;
   // `idle` are the serial calls that had less effect, such as a duplicate that is told the original's result. If there are any, a null in

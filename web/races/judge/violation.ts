@@ -67,7 +67,7 @@ export function violationOf(
   const sample = serial.samples[0]!;
   const places = [
     ...data.map((wrong) => changeOf(wrong).place),
-    ...(probe ? readBy(seen.probes[probe.index]!.footprint) : []),
+    ...(probe ? readBy(seen.probes[probe.index]!.readWriteSet) : []),
   ];
   const diagnosis = given ?? diagnose(seen, { broken, places, entries });
   const { conflicts } = diagnosis;
@@ -388,14 +388,14 @@ function answerText(
 export function occasionOf(calls: readonly Call[], areWorkersToBlame = false): string {
   const left = calls.find(({ operation, wasRepeated }) => hangsUp(operation) && !wasRepeated);
   if (left?.operation.type === 'info') return `a client hung up during ${shortTitleOf(left)}`;
-  const struck = calls.find(({ fault }) => fault);
+  const disturbed = calls.find(({ fault }) => fault);
   const repeated = calls.filter(({ wasRepeated }) => wasRepeated);
   if (repeated.length > 0) return `${namesOf(repeated)} had to be sent again`;
-  if (struck === undefined)
+  if (disturbed === undefined)
     return areWorkersToBlame || calls.length === 1
       ? 'two background tasks ran at the same time'
       : `${namesOf(calls)} ran at the same time`;
-  const { by, on } = struck.fault!;
+  const { by, on } = disturbed.fault!;
   const when =
     on === 'response'
       ? 'right after'
@@ -413,7 +413,7 @@ export function occasionOf(calls: readonly Call[], areWorkersToBlame = false): s
     late: 'a late webhook for',
     twice: 'a repeated webhook for',
   };
-  return `${faults[by]} ${shortTitleOf(struck)}`;
+  return `${faults[by]} ${shortTitleOf(disturbed)}`;
 }
 
 /** `GET /stock`, `get "a"`. */
@@ -464,10 +464,10 @@ export function sidesOf(call: Call, other: Call | undefined, mismatch: Mismatch 
 }
 
 /** The failed access behind a server error: ` (SQLSTATE 40P01: deadlock detected)`. */
-function errorText({ operation, footprint }: Call): string {
+function errorText({ operation, readWriteSet }: Call): string {
   // Later errors tend to follow from the first, as in a transaction that it has aborted.
   const { error } =
-    footprint.find((access) => access.error?.isSql) ?? footprint.find((access) => access.error) ?? {};
+    readWriteSet.find((access) => access.error?.isSql) ?? readWriteSet.find((access) => access.error) ?? {};
   if (operation.answer?.kind !== 'error' || error === undefined) return '';
   return ` (${error.isSql ? `SQLSTATE ${error.code}: ` : ''}${error.message})`;
 }

@@ -88,7 +88,7 @@ export const burst: ExperimentKind<Experiment, ObservedBurst> = {
   roundSize: [2, sizeMax],
   readsEverything: true,
   sendsCopies: true,
-  excuses: ['overload'],
+  exemptions: ['overload'],
   propose,
   play,
   itemsLike: (experiment) => [burstItemLike(experiment, experiment.round.length), headStartsItem(experiment)],
@@ -156,7 +156,7 @@ function busyUsOf(seen: Observed, changes: readonly Change[]): number {
   const places = changes.map(({ place, store }) => generalPlace(place, store));
   const calls = callsOf(seen);
   const answeredUs = Math.max(seen.periodUs[0], ...calls.map(({ operation }) => operation.returnUs ?? 0));
-  return [...calls.flatMap(({ footprint }) => footprint), ...seen.background]
+  return [...calls.flatMap(({ readWriteSet }) => readWriteSet), ...seen.background]
     .filter((access) => changedIn(access).some((place) => places.includes(place)))
     .reduce((longestUs, { atUs }) => Math.max(longestUs, Math.ceil(atUs - answeredUs)), 0);
 }
@@ -219,8 +219,8 @@ function writesThatMayInitialise(writes: readonly Meeting[], { profiles, lab }: 
     .filter(({ situations }) => !situations[0]!.call.isInstant)
     .sort((left, right) => left.state.length - right.state.length)
     .flatMap((meeting) => {
-      const { footprint, operation } = meeting.situations[0]!.call;
-      const links = footprint.map(
+      const { readWriteSet, operation } = meeting.situations[0]!.call;
+      const links = readWriteSet.map(
         ({ host, remote, store }) =>
           `${lab.entries.get(host)} ${remote ? lab.entries.get(remote.server) : store}`,
       );
@@ -352,7 +352,7 @@ async function lookForEndlessRefusal(search: Search, experiment: Experiment, tim
 async function wearOutLimiter(search: Search, seen: Observed, limitsRate: boolean): Promise<Ending> {
   const { lab, allowed, move, subject, tried } = search;
   // A limiter keeps its count in a store if a refusal accesses one. A rate limit in memory has no slots to lose.
-  const isStored = callsOf(seen).some((call) => isTurnedAway(call) && call.footprint.length > 0);
+  const isStored = callsOf(seen).some((call) => isTurnedAway(call) && call.readWriteSet.length > 0);
   if (tried.suspects.length > 0 || (limitsRate && !isStored)) return 'done';
   const slots = Math.max(1, callsOf(seen).filter((call) => !isTurnedAway(call)).length);
   const oncePerSlot = (sent: ClientMove, size: number) =>

@@ -1,6 +1,6 @@
 /** A *collision* lets requests overlap in a chosen way. What they answer and leave must be that of some serial order. */
 
-import { changedBy, distinctBy, type Footprint } from '../../../plugin-api/engine.ts';
+import { changedBy, distinctBy, type ReadWriteSet } from '../../../plugin-api/engine.ts';
 import type { Experiment, Round } from '../experiment.ts';
 import { isFaulty } from '../experiment.ts';
 import type { Order } from '../judge/serial-runs.ts';
@@ -129,7 +129,7 @@ export class CollisionSearch extends ScheduleSearch<CollisionSubject> {
     const usual = this.usualCourseIn(order);
     const rivals = all
       .flatMap((each) => callsOf(each).filter((_, index) => all.length === 1 || index !== order[0]))
-      .flatMap(({ footprint }) => footprint);
+      .flatMap(({ readWriteSet }) => readWriteSet);
     // Triggers and cascades write to tables that no statement names.
     const named = changedBy(all.flatMap(requestAccessesIn));
     const writes = all
@@ -164,7 +164,7 @@ export class CollisionSearch extends ScheduleSearch<CollisionSubject> {
    * The schedules with more than one switch between two requests. They assume that each request makes the accesses that it makes when it
    * runs first.
    */
-  #withMoreSwitches(order: Order, round: Round, implied: Footprint): Round[] {
+  #withMoreSwitches(order: Order, round: Round, implied: ReadWriteSet): Round[] {
     const all = [...this.serial].flatMap(([[lead], { calls }]) => ({ lead, call: calls[lead!]! }));
     const calls = order.map((index) => (all.find(({ lead }) => lead === index) ?? all[0]!).call);
     const most = this.context.system.targeted
@@ -173,12 +173,12 @@ export class CollisionSearch extends ScheduleSearch<CollisionSubject> {
     const locked = lockCheckSchedules(round, calls);
     if (!most) return locked;
     const rivals = [...[...this.serial.values()].flatMap(requestAccessesIn), ...implied];
-    const points = calls.map(({ footprint, operation }) =>
+    const points = calls.map(({ readWriteSet, operation }) =>
       numbersOf(
-        (this.usesMemory ? footprint : switchPoints(footprint, rivals)).filter(
+        (this.usesMemory ? readWriteSet : switchPoints(readWriteSet, rivals)).filter(
           ({ atUs }) => atUs <= operation.returnUs!,
         ),
-        footprint,
+        readWriteSet,
       ),
     );
     const rounds: Round[] = [];

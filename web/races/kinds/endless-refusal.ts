@@ -59,7 +59,7 @@ export const endlessRefusal: ExperimentKind<EndlessRefusal, Observed & { readonl
     const sample = { ...served.serial, probes: [served.retried.call] };
     const serial = serialRunsOf([...seen.calls.keys()], [sample], { consistency: 'relaxed', ignore: [] });
     const deviations = [{ part: 'probes', index: 0, severity: 'error', mismatches: [] } as const];
-    const fit = { serial, deviations, omissions: [], excused: [] };
+    const fit = { serial, deviations, omissions: [], exempt: [] };
     return judgementOf(experiment, {
       ...violationOf({ ...seen, probes: [refused] }, fit, lab.entries),
       message: messageOf(seen, experiment.times, seen.retried, served.retried),

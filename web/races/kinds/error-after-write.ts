@@ -79,7 +79,7 @@ function exceptionIn({ printed, calls: [call] }: ObservedWithOutput): string | u
   const texts = [...printed, call!.errorBody ?? ''];
   const thrown = /\b\w*(Error|Exception): (?:(?!\\n|<br>)\P{Cc}){1,200}/u.exec(texts.join('\n'))?.[0];
   const told = /"(?:message|error)": ?"((?:[^"\\]|\\.){1,200})/.exec(call!.errorBody ?? '')?.[1];
-  return thrown ?? call!.footprint.find(({ error }) => error?.isSql)?.error?.message ?? told;
+  return thrown ?? call!.readWriteSet.find(({ error }) => error?.isSql)?.error?.message ?? told;
 }
 
 /** Whether a new row or key holds the status or the message of the error, as an entry in a log does. */
@@ -111,8 +111,12 @@ function onlyCountsWrites(change: Change, seen: Observed): boolean {
 function violationIn(seen: ObservedWithOutput, { ignore, scenario }: TestedSystem): Violation | undefined {
   const [call, left, exception] = [seen.calls[0]!, leftoversOfError(seen, ignore), exceptionIn(seen)];
   if (left.length === 0) return undefined;
-  const { operation, footprint } = call;
-  const mock = suspectMockIn(footprint, exception ?? '', (host) => scenario.machines[host]?.kind === 'mock');
+  const { operation, readWriteSet } = call;
+  const mock = suspectMockIn(
+    readWriteSet,
+    exception ?? '',
+    (host) => scenario.machines[host]?.kind === 'mock',
+  );
   const entries = quotedList(
     distinctBy(left.flatMap((change) => ignoreEntriesFor(change, changedColumnsOf(change)))),
   );
@@ -127,7 +131,7 @@ function violationIn(seen: ObservedWithOutput, { ignore, scenario }: TestedSyste
     ...(left.length > shownMax ? [`${left.length - shownMax} more`] : []),
   ];
   const places = left.map(({ place }) => place);
-  const committed = footprint.filter(
+  const committed = readWriteSet.filter(
     ({ committedUs, writes }) => committedUs !== undefined && intersect(writes, places),
   );
   const kind = 'error after a write';

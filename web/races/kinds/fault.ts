@@ -1,4 +1,4 @@
-/** A *fault* strikes a request after one of its writes or calls. The request must then be finished or undone. */
+/** A *fault* hits a request after one of its writes or calls. The request must then be finished or undone. */
 
 import type { ClientMove, Experiment, Round } from '../experiment.ts';
 import type { Order } from '../judge/serial-runs.ts';
@@ -27,7 +27,7 @@ import { judgeSerially, roundMax } from './serial.ts';
 export const fault: ExperimentKind = {
   name: 'fault',
   about:
-    'A crash, a lost connection or a failing mock strikes a request, or its client hangs up. It must be finished or undone.',
+    'A crash, a lost connection or a failing mock hits a request, or its client hangs up. It must be finished or undone.',
   roundSize: [1, roundMax],
   readsEverything: true,
   propose,
@@ -73,7 +73,7 @@ function propose(survey: SurveyResult): Proposal[] {
       const item = withLeftoverFiles(plain, meeting, survey, isFollowed ? breaksStep : undefined);
       const variants = names.has(subject.name) || isFollowed ? [] : survey.moves.withOtherValues(round[0]!);
       names.add(subject.name);
-      const callsOut = usual.call.footprint.some(
+      const callsOut = usual.call.readWriteSet.some(
         ({ store, writes }) => store === 'call' && writes.length > 0,
       );
       return {

@@ -1,7 +1,7 @@
 /** All kinds of experiments. To add one, write its file and list it here. */
 
 import type { Experiment } from '../experiment.ts';
-import type { ExcuseName } from '../results.ts';
+import type { ExemptionName } from '../results.ts';
 import { assertion } from './assertion.ts';
 import { burst } from './burst.ts';
 import { collision } from './collision.ts';
@@ -37,4 +37,5 @@ export const kinds: readonly ExperimentKind[] = [
 export const kindOf = ({ kind }: Pick<Experiment, 'kind'>): ExperimentKind =>
   kinds.find(({ name }) => name === kind)!;
 
-export const excusesOf = (experiment: Experiment): readonly ExcuseName[] => kindOf(experiment).excuses ?? [];
+export const exemptionsOf = (experiment: Experiment): readonly ExemptionName[] =>
+  kindOf(experiment).exemptions ?? [];

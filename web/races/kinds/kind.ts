@@ -13,7 +13,7 @@ import type { Moves } from '../moves.ts';
 import type { Notes } from '../notes.ts';
 import type { Observed } from '../observation.ts';
 import { behaviourOf } from '../observation.ts';
-import type { CoverageShare, ExcuseName, Omission } from '../results.ts';
+import type { CoverageShare, ExemptionName, Omission } from '../results.ts';
 import type { Meeting } from '../survey/pairs.ts';
 import { titleOfRound } from '../survey/pairs.ts';
 import type { Profiler } from '../survey/profiles.ts';
@@ -35,8 +35,8 @@ export interface ExperimentKind<E extends Experiment = Experiment, Seen extends 
   readonly exceedsScripts?: true;
   /** Set if all moves of its round are copies of one request. */
   readonly sendsCopies?: true;
-  /** The opt-in rules from `judge/excuses.ts` that apply to this kind. Each rule allows some harmless difference from a serial run. */
-  readonly excuses?: readonly ExcuseName[];
+  /** The opt-in rules from `judge/exemptions.ts` that apply to this kind. Each rule allows some harmless difference from a serial run. */
+  readonly exemptions?: readonly ExemptionName[];
   /** Why an experiment that a user has written cannot be run, if it cannot. */
   problemWith?(experiment: E, system: TestedSystem): string | undefined;
   /** Returns the items that this kind adds to the agenda. Guesses are allowed here, because they only choose what is tried. */

@@ -70,13 +70,13 @@ export const leftoverFile: ExperimentKind = {
 /** Compares a run with the serial orders. The leftover itself is no suspect, since the experiment without probes has warned of it. */
 async function harmIn(experiment: Experiment, played: Observed, context: JudgingContext) {
   const describe: typeof violationOf = (seen, fit, entries) => {
-    const [[struck], [next]] = [callsOf(seen), seen.probes];
-    const name = `leftover file in ${routeTextOf(struck!)}`;
-    const cause = causeOfKind('leftover file', 'data', name, { routes: [routeOf(struck!)] });
+    const [[disturbed], [next]] = [callsOf(seen), seen.probes];
+    const name = `leftover file in ${routeTextOf(disturbed!)}`;
+    const cause = causeOfKind('leftover file', 'data', name, { routes: [routeOf(disturbed!)] });
     const diagnosis = { ...diagnose(seen, { broken: undefined, places: [], entries }), cause };
     if (next === undefined || next.isRead) return violationOf(seen, fit, entries, { diagnosis });
     if (statusOf(next) === statusOf(fit.serial.samples[0]!.probes[0]!)) {
-      const occasion = `${occasionOf([struck!])}, and then ${shortTitleOf(next)} (${statusOf(next)})`;
+      const occasion = `${occasionOf([disturbed!])}, and then ${shortTitleOf(next)} (${statusOf(next)})`;
       return violationOf(seen, fit, entries, { diagnosis, occasion });
     }
     // If the write has got another status, that explains all other differences.
@@ -117,10 +117,10 @@ type Skips = (move: ClientMove) => boolean;
 function followUpsOf(meeting: Meeting, { omissions }: TriedItem, { profiler, moves }: Surveyed): Meeting[] {
   const { state, round, situations } = meeting;
   const [walk, { hasUsers }] = [[...state, ...round], profiler.system.support];
-  const wasExcused = omissions.some(({ reason }) => reason === 'empty-file' || reason === 'unread');
-  const files = (wasExcused ? writtenFilesIn : temporaryFilesIn)(situations[0]!.call.footprint);
+  const wasExempt = omissions.some(({ reason }) => reason === 'empty-file' || reason === 'unread');
+  const files = (wasExempt ? writtenFilesIn : temporaryFilesIn)(situations[0]!.call.readWriteSet);
   const followers = distinctBy(
-    situationsIn(profiler).filter(({ call }) => mayMeet(call.footprint, files, generalFile)),
+    situationsIn(profiler).filter(({ call }) => mayMeet(call.readWriteSet, files, generalFile)),
     ({ call }) => call.operation.f,
   );
   const probes = moves.probes(state, round, hasUsers);
@@ -162,7 +162,7 @@ class LeftoverSearch extends ScheduleSearch<ScheduledSubject & { readonly skips:
 
   protected schedules(order: Order, [move]: Round): Round[][] {
     return disturbances(move!, this.usualCourseIn(order), this.context.allowed)
-      .filter((struck) => !this.item.skips?.(struck))
-      .map((struck) => [[struck]]);
+      .filter((disturbed) => !this.item.skips?.(disturbed))
+      .map((disturbed) => [[disturbed]]);
   }
 }

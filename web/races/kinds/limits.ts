@@ -50,7 +50,7 @@ export function turnsIn(walk: MoveSequence, calls: readonly Call[], known: numbe
 function courseIn(call: Call): string {
   const endUs = (call.operation.returnUs ?? Number.POSITIVE_INFINITY) + quietUs;
   return courseOf({
-    call: { ...call, footprint: call.footprint.filter(({ atUs }) => atUs <= endUs) },
+    call: { ...call, readWriteSet: call.readWriteSet.filter(({ atUs }) => atUs <= endUs) },
     appended: [],
   });
 }
@@ -128,7 +128,7 @@ export function proposeLimits({ profiler, moves }: SurveyResult): Proposal[] {
     return {
       item: limitItem(limit),
       rank: ranks.limit,
-      work: walk.length * (situation.call.footprint.length + workOf.request),
+      work: walk.length * (situation.call.readWriteSet.length + workOf.request),
     };
   });
 }
@@ -185,7 +185,7 @@ async function repeat(walk: MoveSequence, item: LimitSubject, lab: Lab, beginnin
   const hasExpired = isRejected && retried !== undefined && hasSucceeded(retried.call);
   const windowUs = !isRejected && retried && !isTurnedAway(retried.call) ? retried.waitedUs : undefined;
   // Tell the lab if rolling back the stores is not enough: workers may still be busy with the jobs, or the limit is counted in memory.
-  const isInMemory = (call: Call) => call.footprint.length === 0;
+  const isInMemory = (call: Call) => call.readWriteSet.length === 0;
   if (settleUs > 0 || turns.some((turn) => isInMemory(calls[turn]!))) lab.noteLastingEffects();
 
   const limits = turns.filter(

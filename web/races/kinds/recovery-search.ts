@@ -20,12 +20,12 @@ import {
 } from '../recovery/choices.ts';
 import type { WorkEnding } from '../recovery/findings.ts';
 import { causeOf, endStateOf } from '../recovery/findings.ts';
+import type { ReferenceRuns } from '../recovery/reference-runs.ts';
 import type { WorkStep } from '../recovery/steps.ts';
 import { isActivity, isInBackground, nameKeyOf } from '../recovery/steps.ts';
-import type { Study } from '../recovery/study.ts';
 import type { FollowedWork, RecoveryExperiment } from '../recovery/work.ts';
 import { lullUs } from '../recovery/work.ts';
-import type { Omission, RecoveryGap } from '../results.ts';
+import type { Omission, RecoveryOmission } from '../results.ts';
 import type { SearchContext, TriedItem } from './kind.ts';
 
 /**
@@ -51,10 +51,10 @@ interface Row {
   readonly experiment: RecoveryExperiment;
 }
 
-/** A run whose faults have all struck, and what they have caused. */
+/** A run whose faults have all hit, and what they have caused. */
 interface Course {
   readonly faults: readonly StepFault[];
-  /** The second faults to try, which strike the extra steps that this run took. */
+  /** The second faults to try, which hit the extra steps that this run took. */
   readonly next: readonly StepFault[];
   /** A key that is equal for runs that took the same extra steps and ended in the same state. */
   readonly path: string;
@@ -72,7 +72,7 @@ export interface RecoveryTask {
 
 export class RecoverySearch {
   readonly #task: RecoveryTask;
-  readonly #study: Study;
+  readonly #reference: ReferenceRuns;
   readonly #permissions: FaultScope;
   /** These two are set by `run`. */
   #context!: SearchContext;
@@ -82,7 +82,7 @@ export class RecoverySearch {
   readonly #courses: Course[] = [];
   readonly #rows = new Map<string, Row>();
   /** The states that had to be reached again from a fresh start, once for each attempt. */
-  readonly #doubted: WorkEnding[] = [];
+  readonly #warned: WorkEnding[] = [];
   /** The experiments that may have left something behind in the present world. */
   #earlier: RecoveryExperiment[] = [];
   readonly #runs = { once: 0, twice: 0, paired: 0 };
@@ -90,12 +90,12 @@ export class RecoverySearch {
   /** The faults after which the same work could no longer be done. */
   readonly #damaging: (readonly StepFault[])[] = [];
 
-  constructor(task: RecoveryTask, study: Study, { allowed, system }: SearchContext) {
-    [this.#task, this.#study] = [task, study];
+  constructor(task: RecoveryTask, reference: ReferenceRuns, { allowed, system }: SearchContext) {
+    [this.#task, this.#reference] = [task, reference];
     this.#permissions = {
       allowed,
       machines: system.scenario.machines,
-      labelOf: (step) => study.lens.labelOf(step),
+      labelOf: (step) => reference.lens.labelOf(step),
     };
     this.#plans = this.#singleFaults().map((fault) => [fault]);
   }
@@ -105,8 +105,8 @@ export class RecoverySearch {
     [this.#context, this.#tried] = [context, tried];
     // Other experiments have used the present world since the opening.
     if (this.#rows.size > 0) context.lab.noteLastingEffects();
-    const { plain, usual } = this.#study;
-    if (!this.#study.hasWork(usual)) return this.#omit('unbroken');
+    const { plain, usual } = this.#reference;
+    if (!this.#reference.hasWork(usual)) return this.#omit('unbroken');
     this.#note(plain, usual);
     try {
       // Without an end, there is no state to compare others with.
@@ -124,9 +124,9 @@ export class RecoverySearch {
   }
 
   #singleFaults(): StepFault[] {
-    const { usual } = this.#study;
+    const { usual } = this.#reference;
     const polls = usual.steps.filter(
-      (step) => !this.#study.isWork(step) && !step.changes && step.atUs < usual.calmUs + lullUs / 2,
+      (step) => !this.#reference.isWork(step) && !step.changes && step.atUs < usual.calmUs + lullUs / 2,
     );
     const faults = [
       ...faultsFor(this.#stepsOf(usual), usual.steps, this.#permissions),
@@ -137,7 +137,7 @@ export class RecoverySearch {
   }
 
   async #breakWork(): Promise<void> {
-    const { plain, usual } = this.#study;
+    const { plain, usual } = this.#reference;
     const changes = groupBy(
       this.#stepsOf(usual).filter((step) => step.changes),
       nameKeyOf,
@@ -169,7 +169,7 @@ export class RecoverySearch {
     if (chosen.length < plans.length)
       this.#omit('second-faults', ` (${plans.length - chosen.length} of ${plans.length} not tried)`);
     for (const [at, faults] of chosen.entries())
-      await this.#try({ ...this.#study.plain, faults }, 'twice', chosen.length - at);
+      await this.#try({ ...this.#reference.plain, faults }, 'twice', chosen.length - at);
   }
 
   /**
@@ -181,10 +181,10 @@ export class RecoverySearch {
     const recovered = courses.filter(({ hasRecovered }) => hasRecovered);
     if (
       recovered.length + this.#damaging.length === 0 &&
-      !this.#stepsOf(this.#study.usual).some(isInBackground)
+      !this.#stepsOf(this.#reference.usual).some(isInBackground)
     )
       return;
-    const usual = await unlessAbandoned(this.#study.pairUp(both, this.#context.lab));
+    const usual = await unlessAbandoned(this.#reference.pairUp(both, this.#context.lab));
     if (usual === undefined) return this.#omit('unpaired');
     this.#context.lab.noteLastingEffects();
     const jobs = this.#stepsOf(usual).filter((step) => step.changes && isInBackground(step));
@@ -204,18 +204,19 @@ export class RecoverySearch {
 
   /** The steps of the work, without the connections that pools renew after it. */
   #stepsOf(work: FollowedWork): WorkStep[] {
-    const endUs = work.calmUs + this.#study.activeUsOf(work) + reconnectUs;
-    return this.#study.workIn(work).filter(({ atUs }) => atUs <= endUs);
+    const endUs = work.calmUs + this.#reference.activeUsOf(work) + reconnectUs;
+    return this.#reference.workIn(work).filter(({ atUs }) => atUs <= endUs);
   }
 
   #courseOf(faults: readonly StepFault[], work: FollowedWork): Course {
-    const later = work.steps.slice(work.strikes.at(-1)!.steps);
+    const later = work.steps.slice(work.injections.at(-1)!.steps);
     const steps = this.#stepsOf(work);
-    const added = addedSteps(steps, this.#stepsOf(this.#study.usual), later);
+    const added = addedSteps(steps, this.#stepsOf(this.#reference.usual), later);
     const signatures = distinctBy(added.map(({ signature }) => signature)).sort();
     // A quorum that is too small only shows once a write has missed a second replica.
     const { by, when, step } = faults.at(-1)!;
-    const missesReplica = this.#study.plain.probes.length > 0 && when === 'before' && by !== 'caller-crash';
+    const missesReplica =
+      this.#reference.plain.probes.length > 0 && when === 'before' && by !== 'caller-crash';
     const again = faultsFor(missesReplica ? later : [], later, this.#permissions).filter(
       (fault) => fault.by === by && fault.when === when && fault.step === step && step !== 'connect',
     );
@@ -225,7 +226,7 @@ export class RecoverySearch {
       // An idle fault is itself part of the key, since the steps do not show which of several connections it broke.
       path: JSON.stringify([
         signatures,
-        keyOf(this.#study.endingOf(work)!),
+        keyOf(this.#reference.endingOf(work)!),
         (faults[0]!.when === 'idle' || again.length > 0) && faults[0],
       ]),
       hasRecovered: added.some(isActivity),
@@ -247,25 +248,25 @@ export class RecoverySearch {
     system.announce(`following ${this.#task.name} if ${stepFaultsText(faults)}`);
     const wasFresh = lab.isFresh;
     if (wasFresh) this.#earlier = [];
-    let work = await unlessAbandoned(this.#study.follow(experiment, lab));
-    // If no fault struck, retry in a fresh world. The steps were chosen in one, and may only occur while pools and caches are empty.
-    if (work?.strikes.length === 0 && !wasFresh)
-      work = await unlessAbandoned(this.#study.follow(experiment, lab, true));
+    let work = await unlessAbandoned(this.#reference.follow(experiment, lab));
+    // If no fault hit, retry in a fresh world. The steps were chosen in one, and may only occur while pools and caches are empty.
+    if (work?.injections.length === 0 && !wasFresh)
+      work = await unlessAbandoned(this.#reference.follow(experiment, lab, true));
     this.#tried.experiments += 1;
     if (work === undefined) {
       this.#omit('abandoned');
       return undefined;
     }
-    const struck = faults.slice(0, work.strikes.length);
+    const injected = faults.slice(0, work.injections.length);
     const { by, callee } = faults.at(-1)!;
     // A broken connection to a database may stop a worker for good, whereas a program that has crashed begins anew.
     const mayDamage = round === 'once' || (by !== 'caller-crash' && this.#isDatabase(callee));
     if (work.recurring.length > 0) lab.noteLastingEffects();
     else if (mayDamage && !lab.isFresh) await this.#checkHealthAfter(work);
-    const played = { ...experiment, faults: struck };
+    const played = { ...experiment, faults: injected };
     await this.#noteIfReproducible(played, work, wasFresh);
     this.#earlier.push(played);
-    const hasMissed = struck.length < faults.length;
+    const hasMissed = injected.length < faults.length;
     if (hasMissed) this.#omit('missed');
     else this.#runs[round] += 1;
     this.#remaining = { stage: round, faults: remaining - 1 };
@@ -275,11 +276,11 @@ export class RecoverySearch {
 
   async #checkHealthAfter(work: FollowedWork): Promise<void> {
     const { lab } = this.#context;
-    const health = await unlessAbandoned(this.#study.healthOf(lab));
+    const health = await unlessAbandoned(this.#reference.healthOf(lab));
     if (health !== 'good') lab.noteLastingEffects();
     // If the work itself is lost, a second piece would show nothing new.
-    if (health === 'damaged' && work.calls.length === 1 && this.#study.endingOf(work)!.verdict !== 'lost')
-      this.#damaging.push(work.strikes.map(({ fault }) => fault));
+    if (health === 'damaged' && work.calls.length === 1 && this.#reference.endingOf(work)!.verdict !== 'lost')
+      this.#damaging.push(work.injections.map(({ fault }) => fault));
   }
 
   /**
@@ -310,28 +311,28 @@ export class RecoverySearch {
     wasFresh: boolean,
   ): Promise<void> {
     const { lab } = this.#context;
-    const ending = this.#study.endingOf(work);
+    const ending = this.#reference.endingOf(work);
     if (wasFresh || ending === undefined || passes(ending.verdict) || !this.#isNews(ending))
       return this.#note(experiment, work);
-    this.#doubted.push(ending);
-    if (this.#doubted.filter((other) => keyOf(other) === keyOf(ending)).length > reproductionsMax) return;
+    this.#warned.push(ending);
+    if (this.#warned.filter((other) => keyOf(other) === keyOf(ending)).length > reproductionsMax) return;
     const [first, ...others] = experiment.round as [ClientMove];
     const reproduces = async (attempt: RecoveryExperiment, following: Promise<FollowedWork>) => {
       const fresh = await unlessAbandoned(following);
       lab.noteLastingEffects();
       if (fresh !== undefined)
-        this.#note({ ...attempt, faults: attempt.faults.slice(0, fresh.strikes.length) }, fresh);
+        this.#note({ ...attempt, faults: attempt.faults.slice(0, fresh.injections.length) }, fresh);
       return !this.#isNews(ending);
     };
     for (const delayUs of phasesUs) {
       const shifted = { ...experiment, round: [{ ...first, ...(delayUs > 0 && { delayUs }) }, ...others] };
-      if (await reproduces(shifted, this.#study.follow(shifted, lab, true))) return;
+      if (await reproduces(shifted, this.#reference.follow(shifted, lab, true))) return;
     }
     if (ending.verdict !== 'endless') return;
     this.#context.system.announce(`looking for the fault after which ${this.#task.name} never comes to rest`);
     // An earlier run in this world may have left a timer that started the endless work. Repeat the latest runs with a longer wait.
     for (const earlier of this.#earlier.slice(-culpritsMax).reverse())
-      if (await reproduces(earlier, this.#study.followPatiently(earlier, lab))) return;
+      if (await reproduces(earlier, this.#reference.followPatiently(earlier, lab))) return;
   }
 
   /** Whether the table lacks a state, or has it with a milder verdict. */
@@ -341,15 +342,15 @@ export class RecoverySearch {
   }
 
   #note(experiment: RecoveryExperiment, work: FollowedWork): void {
-    const ending = this.#study.endingOf(work);
+    const ending = this.#reference.endingOf(work);
     if (ending === undefined || !this.#isNews(ending)) return;
-    const loops = this.#study
+    const loops = this.#reference
       .workIn(work)
       .filter(({ signature }) => signature === work.recurring[0]?.signature);
     const activeUs =
       loops.length > 0
         ? Math.max(0, (loops[3] ?? loops.at(-1)!).atUs - work.calmUs)
-        : this.#study.activeUsOf(work);
+        : this.#reference.activeUsOf(work);
     const row = { ending, experiment: { ...experiment, shownUs: Math.ceil(activeUs) + afterwordUs } };
     this.#rows.set(keyOf(ending), row);
     this.#suspect(row);
@@ -362,7 +363,7 @@ export class RecoverySearch {
   #suspect(row: Row): void {
     const cause = this.#findingOf(row);
     if (cause === undefined) return;
-    const routine = this.#study.lens.omissions.flatMap(({ reason, path }) =>
+    const routine = this.#reference.lens.omissions.flatMap(({ reason, path }) =>
       reason === 'routine' ? path : [],
     );
     const experiment: RecoveryExperiment = {
@@ -373,7 +374,7 @@ export class RecoverySearch {
   }
 
   #conclude(): void {
-    const [tried, { lens, usual, plain, restUs }] = [this.#tried, this.#study];
+    const [tried, { lens, usual, plain, restUs }] = [this.#tried, this.#reference];
     const states = [...this.#rows.values()]
       .toSorted((left, right) => rankOf(left) - rankOf(right))
       .map((row): EndState => {
@@ -398,14 +399,14 @@ export class RecoverySearch {
     });
     // The whole search counts the runs of its opening.
     if (!this.#context.isOpening) tried.coverage.push({ faults: once + twice + paired });
-    const unconfirmed = this.#doubted.filter((ending) => this.#isNews(ending));
+    const unconfirmed = this.#warned.filter((ending) => this.#isNews(ending));
     tried.omissions.push(
       ...lens.omissions,
       ...unconfirmed.map((ending): Omission => ({ reason: 'unconfirmed', path: [causeOf(ending)!.name] })),
     );
   }
 
-  #omit(reason: RecoveryGap | 'abandoned', detail = ''): void {
+  #omit(reason: RecoveryOmission | 'abandoned', detail = ''): void {
     this.#tried.omissions.push({ reason, path: [this.#task.name + detail] });
   }
 }

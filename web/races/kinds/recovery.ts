@@ -25,8 +25,8 @@ import { duplicateOf, Moves, quorumLabel, withValues } from '../moves.ts';
 import type { WorkEnding } from '../recovery/findings.ts';
 import { causeOf, violationOf } from '../recovery/findings.ts';
 import { mayUseQuorums } from '../recovery/quorums.ts';
+import { studyOf } from '../recovery/reference-runs.ts';
 import { awaitTime } from '../recovery/rest.ts';
-import { studyOf } from '../recovery/study.ts';
 import { timelineOf } from '../recovery/timeline.ts';
 import { variantNameOf } from '../recovery/variants.ts';
 import type { FollowedWork, RecoveryExperiment } from '../recovery/work.ts';
@@ -56,7 +56,7 @@ const stepFault = map({
   caller: text(100).describe('The program that takes the step.'),
   callee: text(100).describe('The machine that carries it out.'),
   step: text(200).describe('The statement or call without its values, `connect`, `respond` or `start`.'),
-  nth: whole(1, 100_000).describe('Which of those steps it strikes, counted since the fault before.'),
+  nth: whole(1, 100_000).describe('Which of those steps it hits, counted since the fault before.'),
   isRead: z
     .boolean()
     .optional()
@@ -74,7 +74,7 @@ const usualRuns = 100;
 export const recovery: ExperimentKind<RecoveryExperiment, FollowedWork> = {
   name: 'recovery',
   about:
-    'Faults strike the steps of one request or two, and of the work that follows. The state in which that comes to rest is judged.',
+    'Faults hit the steps of one request or two, and of the work that follows. The state in which that comes to rest is judged.',
   fields: {
     faults: z.array(stepFault).describe('the faults, each of which waits for the one before it.'),
     second: nameOf('moment', secondMoments).optional().describe('when the second request is sent.'),
@@ -97,8 +97,8 @@ export const recovery: ExperimentKind<RecoveryExperiment, FollowedWork> = {
   play(experiment, bench) {
     const { round, shownUs = lullUs } = experiment;
     // Allow twice the quiet period after which work counts as finished, since a recovery may only begin near the end of that period.
-    const patienceUs = 2 * restUsOf(bench.system, round[0]);
-    return followWork(experiment, bench, { wait: (work) => awaitTime(work, shownUs, patienceUs) });
+    const timeoutUs = 2 * restUsOf(bench.system, round[0]);
+    return followWork(experiment, bench, { wait: (work) => awaitTime(work, shownUs, timeoutUs) });
   },
   serialOf: (experiment) => experiment,
   itemsLike,
@@ -152,7 +152,7 @@ export function recoveryOf(
   // Keep only reads that show the request's effect without using a store. The stores are inspected directly, so other reads add nothing.
   const reads = probes.filter(
     ({ f }) =>
-      profiler.profiles.get(f)?.situations[0]?.call.footprint.every(({ store }) => store === 'call') &&
+      profiler.profiles.get(f)?.situations[0]?.call.readWriteSet.every(({ store }) => store === 'call') &&
       profiler.profiles.get(round[0]!.f)!.shownBy.includes(f),
   );
   const experiment: RecoveryExperiment = {
@@ -208,23 +208,23 @@ function recoveryItem(
     const tried = new TriedItem();
     context.onAttempt?.(tried);
     system.announce(`following ${name} until it is at rest`);
-    const study = await unlessAbandoned(studyOf(experiment, system, lab, others));
-    if (study === undefined) return tried.abandoned(name, lab);
+    const reference = await unlessAbandoned(studyOf(experiment, system, lab, others));
+    if (reference === undefined) return tried.abandoned(name, lab);
     const moves = new Moves(system.support.requests, system.scenario.workload.clients);
     const second = moves.requestOf(move)
       ? moves.placed([...experiment.state.flat(), move], move)
       : duplicateOf(move);
     const task = {
       name,
-      both: { ...study.plain, round: [move, second] },
+      both: { ...reference.plain, round: [move, second] },
       isWanted: (ending: WorkEnding) => isWanted(ending, context),
     };
     const paused = context.notes.of(PausedSearches);
-    const states = paused.get(experiment) ?? new RecoverySearch(task, study, context);
+    const states = paused.get(experiment) ?? new RecoverySearch(task, reference, context);
     paused.delete(experiment);
     await states.run(context, tried);
     if (context.isOpening && !tried.isCutShort) paused.set(experiment, states);
-    const further = context.isOpening ? [] : await study.variantsAmong([...variants.keys()], lab);
+    const further = context.isOpening ? [] : await reference.variantsAmong([...variants.keys()], lab);
     // Hours of simulated time have passed, which cannot be undone, so this world must not be reused.
     lab.noteLastingEffects();
     tried.next.push(...further.map((other) => variants.get(other)!));
@@ -294,16 +294,16 @@ async function judge(
   const { round, faults, found } = experiment;
   if (round.length === 0 || (system.scenario.regression ?? serialEquivalenceCheck) !== serialEquivalenceCheck)
     return nothingWrong;
-  const study = await studyOf(experiment, system, lab, { read: [], routine: new Routine() });
-  if (round.length > 1 && (await study.pairUp(experiment, lab)) === undefined) throw new Abandoned();
-  const isAtRest = study.isFinal(shown) && hasDetailsOf(found, study.endingOf(shown));
+  const reference = await studyOf(experiment, system, lab, { read: [], routine: new Routine() });
+  if (round.length > 1 && (await reference.pairUp(experiment, lab)) === undefined) throw new Abandoned();
+  const isAtRest = reference.isFinal(shown) && hasDetailsOf(found, reference.endingOf(shown));
   const follow = () =>
     found?.verdict === 'endless'
-      ? study.followPatiently(experiment, lab)
-      : study.follow(experiment, lab, true);
+      ? reference.followPatiently(experiment, lab)
+      : reference.follow(experiment, lab, true);
   const work = isAtRest ? shown : await follow();
-  const ending = asFound(study.endingOf(work), found);
-  const { omissions } = study.lens;
+  const ending = asFound(reference.endingOf(work), found);
+  const { omissions } = reference.lens;
   if (ending === undefined || passes(ending.verdict)) return { suspects: [], omissions };
   // A fix may lead to a state that only the owner can judge, or give up on endless work. A sweep of the whole scenario judges those.
   if (
@@ -317,9 +317,12 @@ async function judge(
     };
   const violation = violationOf(
     ending,
-    faults.slice(0, work.strikes.length),
-    { operations: shown.calls.map(({ operation }) => operation), steps: timelineOf(ending, shown, study) },
-    study.restUs,
+    faults.slice(0, work.injections.length),
+    {
+      operations: shown.calls.map(({ operation }) => operation),
+      steps: timelineOf(ending, shown, reference),
+    },
+    reference.restUs,
   );
   return { ...judgementOf(experiment, violation), omissions };
 }

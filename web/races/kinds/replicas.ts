@@ -278,7 +278,7 @@ function staleViolation({ calls: [fresh, stale], mismatch }: Disagreement, seen:
   const field = mismatch?.field.findLast((name) => name !== '*');
   // A read that accessed no store may return data about its own process, so suggest ignoring the field.
   const exception =
-    filler?.footprint.length === 0 && field
+    filler?.readWriteSet.length === 0 && field
       ? `. If each replica has its own, write ignore: [${f}.${field}]`
       : '';
   const allowance =
@@ -289,9 +289,9 @@ function staleViolation({ calls: [fresh, stale], mismatch }: Disagreement, seen:
     round.length > 1
       ? `${namesOf(round)} ran at the same time`
       : [shortTitleOf(round[0]!), round[0]!.servedBy].filter(Boolean).join(' on ');
-  const loaded = (filler?.footprint ?? []).filter(
+  const loaded = (filler?.readWriteSet ?? []).filter(
     ({ reads, writes: written }) =>
-      written.length === 0 && writes.some(({ footprint }) => intersect(reads, changedBy(footprint))),
+      written.length === 0 && writes.some(({ readWriteSet }) => intersect(reads, changedBy(readWriteSet))),
   );
   const culprits = [...new Set([...(filler ? [filler] : []), ...round, stale])];
   const shown = new Set([
@@ -313,7 +313,7 @@ function staleViolation({ calls: [fresh, stale], mismatch }: Disagreement, seen:
         ...writes.flatMap((write) =>
           marked(
             write,
-            write.footprint.filter((access) => intersect(changedBy([access]), readBy(loaded))),
+            write.readWriteSet.filter((access) => intersect(changedBy([access]), readBy(loaded))),
             'change',
           ),
         ),

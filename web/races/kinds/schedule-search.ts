@@ -116,10 +116,10 @@ export abstract class ScheduleSearch<S extends ScheduledSubject = ScheduledSubje
 
   /** What an experiment adds to the coverage. */
   protected tallyOf({ round }: Experiment, seen: Observed | undefined): Partial<CoverageShare>[] {
-    const struck = (seen ? callsOf(seen) : []).flatMap(({ operation, fault }) =>
-      fault ? { struck: { [operation.f]: [fault] } } : [],
+    const injected = (seen ? callsOf(seen) : []).flatMap(({ operation, fault }) =>
+      fault ? { injected: { [operation.f]: [fault] } } : [],
     );
-    if (round.some(isFaulty)) return [{ faults: 1 }, ...struck];
+    if (round.some(isFaulty)) return [{ faults: 1 }, ...injected];
     return [
       { collisions: 1, collided: round.length > 1 ? [this.item.subject.round.map(({ f }) => f).sort()] : [] },
     ];
@@ -151,7 +151,7 @@ export abstract class ScheduleSearch<S extends ScheduledSubject = ScheduledSubje
       callsAt(index).some(
         (call) =>
           behaviourOf(call) === known[index]!.behaviour ||
-          (hasSucceeded(call) && changedBy(call.footprint).length > 0),
+          (hasSucceeded(call) && changedBy(call.readWriteSet).length > 0),
       );
     const idle = known.length === 0 ? [] : leads.filter((index) => !works(index));
     const isPointless = (index: number) =>
@@ -280,8 +280,8 @@ export const itemSearchedBy = <S extends ScheduledSubject>(
 
 /** Who has made each access, in the order of time: one of the requests, or work in the background. */
 const interleavingOf = (seen: Observed): string =>
-  [...callsOf(seen).map(({ footprint }) => footprint), seen.background]
-    .flatMap((footprint, index) => footprint.map(({ atUs }) => ({ atUs, index })))
+  [...callsOf(seen).map(({ readWriteSet }) => readWriteSet), seen.background]
+    .flatMap((readWriteSet, index) => readWriteSet.map(({ atUs }) => ({ atUs, index })))
     .sort((left, right) => left.atUs - right.atUs)
     .map(({ index }) => index)
     .join('');

@@ -10,7 +10,6 @@ import {
   callFaults,
   changedBy,
   distinctBy,
-  type Footprint,
   type Interruption,
   intersect,
   isCrashPoint,
@@ -18,6 +17,7 @@ import {
   isSql,
   kindOfData,
   publishes,
+  type ReadWriteSet,
   readBy,
   type Scenario,
   writtenBy,
@@ -37,26 +37,26 @@ const headStarts = 5;
 const [workerWritesMax, callsMax] = [8, 3];
 
 /** Names an access by its table and its number there. */
-function pointOf(access: Access, counted: Footprint): Pick<Interruption, 'after' | 'on'> {
+function pointOf(access: Access, counted: ReadWriteSet): Pick<Interruption, 'after' | 'on'> {
   const on = isSql(access) ? [...access.writes, ...access.reads][0] : undefined;
   return { after: counted.filter((other) => isOn(other, on)).indexOf(access) + 1, ...(on && { on }) };
 }
 
 /** The same move, held back after one of its accesses while others go ahead. */
-export const heldAfter = (move: ClientMove, access: Access, footprint: Footprint): ClientMove => ({
+export const heldAfter = (move: ClientMove, access: Access, readWriteSet: ReadWriteSet): ClientMove => ({
   ...move,
-  interrupt: { by: 'others', ...pointOf(access, footprint) },
+  interrupt: { by: 'others', ...pointOf(access, readWriteSet) },
 });
 
 /** The accesses after which a switch to a rival can change the result. A switch anywhere else gives nothing new. */
-export function switchPoints(footprint: Footprint, rivals: Footprint): Footprint {
+export function switchPoints(readWriteSet: ReadWriteSet, rivals: ReadWriteSet): ReadWriteSet {
   const [read, written] = [readBy(rivals).map(kindOfData), writtenBy(rivals).map(kindOfData)];
   const conflicts = ({ reads, writes }: Access) =>
     intersect(writes.map(kindOfData), read) || intersect([...reads, ...writes].map(kindOfData), written);
   // Foreign keys and triggers let any later write depend on what was read.
   const isFollowed = (at: number) =>
-    footprint.slice(at + 1).some((later) => conflicts(later) || later.writes.length > 0 || later.isCommit);
-  return footprint.filter(
+    readWriteSet.slice(at + 1).some((later) => conflicts(later) || later.writes.length > 0 || later.isCommit);
+  return readWriteSet.filter(
     (access, at) => (conflicts(access) || access.isCommit || access.syntax?.takesLock) && isFollowed(at),
   );
 }
@@ -80,16 +80,16 @@ export interface HoldOptions {
 export function overtakings(
   [first, ...others]: Round,
   lead: Call,
-  rivals: Footprint,
+  rivals: ReadWriteSet,
   { usesMemory, share }: HoldOptions,
 ): Round[][] {
-  const { footprint, operation } = lead;
-  const answered = footprint.filter(({ atUs }) => atUs <= operation.returnUs!);
-  const all = usesMemory ? answered : switchPoints(footprint, rivals);
-  const likely = footprint.flatMap(
+  const { readWriteSet, operation } = lead;
+  const answered = readWriteSet.filter(({ atUs }) => atUs <= operation.returnUs!);
+  const all = usesMemory ? answered : switchPoints(readWriteSet, rivals);
+  const likely = readWriteSet.flatMap(
     ({ writes }, at) =>
       (writes.length > 0 &&
-        footprint.slice(0, at).findLast((read) => read.writes.length === 0 && all.includes(read))) ||
+        readWriteSet.slice(0, at).findLast((read) => read.writes.length === 0 && all.includes(read))) ||
       [],
   );
   const points = all.filter(
@@ -99,7 +99,7 @@ export function overtakings(
   let mayHoldLock = false;
   for (const access of answered) {
     if (!isSql(access) || publishes(access) || access.syntax?.command === 'end') groups.push([]);
-    if (points.includes(access)) groups.at(-1)!.push([heldAfter(first!, access, footprint), ...others]);
+    if (points.includes(access)) groups.at(-1)!.push([heldAfter(first!, access, readWriteSet), ...others]);
     // A held result of Redis delays all who share its connection, so a rival that waits for it says nothing about later points.
     if (access.store === 'redis') groups.push([]);
     // Nor does a rival that waits while no lock is held. It may only share the promise of this result, as for settings that are loaded once.
@@ -110,7 +110,7 @@ export function overtakings(
   const moments = [operation.callUs!, ...answered.map(({ atUs }) => atUs), operation.returnUs!];
   const isSilent =
     !lead.isInstant &&
-    (footprint.length === 0 ||
+    (readWriteSet.length === 0 ||
       (usesMemory && moments.some((atUs, at) => atUs - (moments[at - 1] ?? atUs) > unholdableUs)));
   const delaysUs = Array.from(
     { length: isSilent && share !== 'likely' ? headStarts : 0 },
@@ -143,22 +143,24 @@ export function overtakings(
 const lockedReadsMax = 3;
 
 /** The read with which a request looks at a lock that it then takes, and gives back after some work. */
-export function lockCheckIn(footprint: Footprint): Access | undefined {
+export function lockCheckIn(readWriteSet: ReadWriteSet): Access | undefined {
   const isLock = (place: string, from: number) => {
-    const writes = footprint.flatMap((access, at) => (at > from && access.writes.includes(place) ? at : []));
+    const writes = readWriteSet.flatMap((access, at) =>
+      at > from && access.writes.includes(place) ? at : [],
+    );
     return writes.length > 1 && writes.at(-1)! - writes[0]! > 1;
   };
-  return footprint.find(
+  return readWriteSet.find(
     ({ reads, writes, syntax }, at) =>
       writes.length === 0 && !syntax?.takesLock && reads.some((place) => isLock(place, at)),
   );
 }
 
 /** The first few reads that a request makes after its lock check (see `lockCheckIn`), and that a rival can make stale. */
-export function lockedReadsIn(footprint: Footprint, rivals: Footprint): Footprint {
-  const check = lockCheckIn(footprint);
-  const later = check ? footprint.slice(footprint.indexOf(check) + 1) : [];
-  return switchPoints(footprint, rivals)
+export function lockedReadsIn(readWriteSet: ReadWriteSet, rivals: ReadWriteSet): ReadWriteSet {
+  const check = lockCheckIn(readWriteSet);
+  const later = check ? readWriteSet.slice(readWriteSet.indexOf(check) + 1) : [];
+  return switchPoints(readWriteSet, rivals)
     .filter((access) => access.writes.length === 0 && later.includes(access))
     .slice(0, lockedReadsMax);
 }
@@ -169,12 +171,12 @@ export function lockedReadsIn(footprint: Footprint, rivals: Footprint): Footprin
  * @param calls what each of the two does when it comes first
  */
 export function lockCheckSchedules([first, second]: Round, calls: readonly Call[]): Round[] {
-  const [mine, theirs] = calls.map(({ footprint }) => footprint) as [Footprint, Footprint];
+  const [mine, theirs] = calls.map(({ readWriteSet }) => readWriteSet) as [ReadWriteSet, ReadWriteSet];
   const [check, rivalCheck] = [lockCheckIn(mine), lockCheckIn(theirs)];
   if (check === undefined || rivalCheck === undefined) return [];
   // Requests mostly share one connection to Redis, where a held result delays all later ones. They then go on in step from that point.
-  const commandsUpTo = (last: Access, footprint: Footprint) =>
-    footprint.slice(0, footprint.indexOf(last) + 1).filter(({ store }) => store === 'redis');
+  const commandsUpTo = (last: Access, readWriteSet: ReadWriteSet) =>
+    readWriteSet.slice(0, readWriteSet.indexOf(last) + 1).filter(({ store }) => store === 'redis');
   const inStep =
     check.store === 'redis'
       ? commandsUpTo(check, mine).at(-commandsUpTo(rivalCheck, theirs).length)
@@ -191,13 +193,14 @@ export function lockCheckSchedules([first, second]: Round, calls: readonly Call[
  */
 export function withThirdRequest(round: Round, [lead, rival]: readonly Call[]): Round | undefined {
   if (round.length !== 2 || round[0]!.interrupt?.after === undefined) return undefined;
-  const lost = writtenBy(rival!.footprint.filter(({ committedUs }) => committedUs === undefined));
+  const lost = writtenBy(rival!.readWriteSet.filter(({ committedUs }) => committedUs === undefined));
   const isHeldAt = (atUs: number, place: string) =>
-    changedBy(lead!.footprint.filter((access) => access.atUs < atUs)).includes(place) &&
-    writtenBy(lead!.footprint.filter((access) => access.atUs > atUs)).includes(place);
+    changedBy(lead!.readWriteSet.filter((access) => access.atUs < atUs)).includes(place) &&
+    writtenBy(lead!.readWriteSet.filter((access) => access.atUs > atUs)).includes(place);
   const releases = (access: Access) =>
     changedBy([access]).some((place) => lost.includes(place) && isHeldAt(access.atUs, place));
-  if (!rival!.footprint.some(releases) || rival!.footprint.length >= lead!.footprint.length) return undefined;
+  if (!rival!.readWriteSet.some(releases) || rival!.readWriteSet.length >= lead!.readWriteSet.length)
+    return undefined;
   const delayUs = Math.ceil(rival!.operation.returnUs! - lead!.operation.callUs!) + roundUs;
   return [...round, { ...duplicateOf(unscheduled(round[1]!), 't'), delayUs }];
 }
@@ -214,20 +217,23 @@ export function afterJobs([lead, ...rivals]: Round, { calls, background }: Obser
 
 /** Whether a rival has got stuck while the lead was held, for much longer than it ever pauses by itself. */
 export function hasWaited(rival: Call, usually: readonly Call[]): boolean {
-  const longestUs = ({ footprint, operation }: Call) =>
-    Math.max(0, ...footprint.map(({ atUs }, at) => atUs - (footprint[at - 1]?.atUs ?? operation.callUs!)));
+  const longestUs = ({ readWriteSet, operation }: Call) =>
+    Math.max(
+      0,
+      ...readWriteSet.map(({ atUs }, at) => atUs - (readWriteSet[at - 1]?.atUs ?? operation.callUs!)),
+    );
   return longestUs(rival) > roundUs + Math.max(...usually.map(longestUs));
 }
 
 /** The schedules without a head start: the requests take turns access by access, or run freely, so that single statements overlap. */
-export const simultaneous = (round: Round, footprint: Footprint): Round[] => [
-  ...(footprint.length > round.length
+export const simultaneous = (round: Round, readWriteSet: ReadWriteSet): Round[] => [
+  ...(readWriteSet.length > round.length
     ? [round.map((move): ClientMove => ({ ...move, interrupt: { by: 'others' } }))]
     : []),
   round,
 ];
 
-/** The faults that may strike the program, database or mock on a machine. */
+/** The faults that may hit the program, database or mock on a machine. */
 export type AllowedFaults = (host: string) => readonly Interruption['by'][];
 
 /** @param lab knows the entry of each machine once it has started a world */
@@ -279,7 +285,7 @@ function faultsOn(
 /** What a request does when nothing disturbs it. */
 export interface UsualCourse {
   readonly call: Call;
-  readonly background: Footprint;
+  readonly background: ReadWriteSet;
   readonly isRetried: boolean;
   readonly usesMemory: boolean;
 }
@@ -290,9 +296,9 @@ export function disturbances(
   { call, background, isRetried, usesMemory }: UsualCourse,
   allowed: AllowedFaults,
 ): ClientMove[] {
-  const writes = call.footprint.filter(isCrashPoint);
+  const writes = call.readWriteSet.filter(isCrashPoint);
   const usesFiles = writes.some(({ store }) => store === 'file');
-  const strikes = ({ host, store }: Access, point: Pick<Interruption, 'after' | 'on'>) => {
+  const faultsAt = ({ host, store }: Access, point: Pick<Interruption, 'after' | 'on'>) => {
     const fitting = [
       'kill',
       usesFiles && 'power-loss',
@@ -303,15 +309,15 @@ export function disturbances(
       .filter((by) => fitting.includes(by))
       .map((by): Interruption => ({ by, ...point }));
   };
-  // Within a transaction, a crash leaves the same state wherever it strikes, so only try the points where writes become visible. A lost
+  // Within a transaction, a crash leaves the same state wherever it hits, so only try the points where writes become visible. A lost
   // connection is tried after every write, since the program keeps running.
   const ofRequest = writes.flatMap((access) =>
-    strikes(access, pointOf(access, writes)).filter(({ by }) => by === 'disconnect' || publishes(access)),
+    faultsAt(access, pointOf(access, writes)).filter(({ by }) => by === 'disconnect' || publishes(access)),
   );
   const ofWorkers = background
     .filter(publishes)
     .slice(0, workerWritesMax)
-    .flatMap((access, at) => strikes(access, { on: 'background', after: at + 1 }));
+    .flatMap((access, at) => faultsAt(access, { on: 'background', after: at + 1 }));
 
   const afterResponse = (['kill', 'power-loss'] as const)
     .filter((by) =>
@@ -319,7 +325,7 @@ export function disturbances(
     )
     .filter((by) => call.servedBy !== undefined && allowed(call.servedBy).includes(by))
     .map((by): Interruption => ({ by, on: 'response' }));
-  const called = [...call.footprint, ...background].flatMap(({ store, reads }) =>
+  const called = [...call.readWriteSet, ...background].flatMap(({ store, reads }) =>
     store === 'call' ? reads : [],
   );
   const hasWebhook = background.some(({ task }) => task.name !== 'background') || usesMemory;
@@ -333,18 +339,18 @@ export function disturbances(
       .map((by): Interruption => ({ by, on, after }));
   });
   // A request that is sent straight to a mock has no accesses, and only its webhook concerns the service.
-  const mock = call.footprint.length === 0 ? call.servedBy : undefined;
+  const mock = call.readWriteSet.length === 0 ? call.servedBy : undefined;
   const ofWebhook = (['late', 'twice'] as const)
     .filter((by) => mock !== undefined && allowed(mock).includes(by))
     .map((by): Interruption => ({ by, on: mock, after: 1 }));
   const takesJobs = intersect(
     readBy(background.filter(({ writes }) => writes.length === 0)),
-    changedBy(call.footprint),
+    changedBy(call.readWriteSet),
   );
   const ofRivals = takesJobs
     ? [1, 2].map((after): Interruption => ({ by: 'others', on: 'background', after }))
     : [];
-  const patiencesMs = isRetried
+  const hangUpsMs = isRetried
     ? [1, 2, 3, 4].map((part) => Math.max(1, Math.floor((durationUsOf(call) * part) / 4000) - 1))
     : [];
   return distinctBy([
@@ -354,14 +360,14 @@ export function disturbances(
         interrupt,
       }),
     ),
-    ...patiencesMs.map((hangUpMs) => withValues(move, { hangUpMs })),
+    ...hangUpsMs.map((hangUpMs) => withValues(move, { hangUpMs })),
   ]);
 }
 
 /** The schedules in which a second request follows while a message of the first is late, or is about to be repeated. */
 export function lateMessages([first, second]: Round, usual: UsualCourse, allowed: AllowedFaults): Round[] {
-  const { footprint, operation } = usual.call;
-  const sendsLater = footprint.some(
+  const { readWriteSet, operation } = usual.call;
+  const sendsLater = readWriteSet.some(
     ({ store, atUs }) => store === 'call' && atUs >= operation.returnUs! - 1000,
   );
   return disturbances(first!, usual, allowed)
@@ -404,5 +410,5 @@ function* choices(items: readonly number[], count: number): Generator<number[]> 
     for (const rest of choices(items.slice(at + 1), count - 1)) yield [item, ...rest];
 }
 
-export const numbersOf = (points: Footprint, footprint: Footprint): number[] =>
-  points.map((access) => footprint.indexOf(access) + 1);
+export const numbersOf = (points: ReadWriteSet, readWriteSet: ReadWriteSet): number[] =>
+  points.map((access) => readWriteSet.indexOf(access) + 1);

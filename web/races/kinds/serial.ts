@@ -6,7 +6,7 @@ import type { Experiment } from '../experiment.ts';
 import { sequenceOf } from '../experiment.ts';
 import { Comparison } from '../judge/comparison.ts';
 import { changeOf } from '../judge/difference.ts';
-import { allExcuses } from '../judge/excuses.ts';
+import { allExemptions } from '../judge/exemptions.ts';
 import type { Fit } from '../judge/judge.ts';
 import type { Fitted } from '../judge/references.ts';
 import { isIgnored } from '../judge/result.ts';
@@ -75,7 +75,7 @@ async function unfinishedIn(
 }
 
 const isHandedOn = (reason: Omission['reason']): boolean =>
-  allExcuses.some(({ name, needsSurvey }) => name === reason && needsSurvey);
+  allExemptions.some(({ name, needsSurvey }) => name === reason && needsSurvey);
 
 function routineIn({ omissions, deviations }: Fit): string[] {
   const wrong = deviations.flatMap((each) => (each.part === 'data' ? changeOf(each).place : []));

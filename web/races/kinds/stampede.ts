@@ -108,7 +108,7 @@ function propose({ profiler, moves }: SurveyResult): Proposal[] {
   // A cache may be filled when the program starts, or by a write.
   const hasSource =
     Object.values(system.scenario.machines).length > 1 ||
-    all.some(({ situations }) => situations[0]!.call.footprint.some(isSql));
+    all.some(({ situations }) => situations[0]!.call.readWriteSet.some(isSql));
   const cached = all.filter(
     ({ situations: [first], repeated, mayUseMemory }) =>
       repeated && ((hasSource && mayUseMemory) || loadsBeyond(first!.call, repeated).length > 0),
@@ -151,7 +151,7 @@ function stampedeItem(state: readonly Round[], reads: readonly CachedRead[]): Ag
 /** Follows one read through its bursts. */
 interface Watched extends Required<CachedRead> {
   readonly cold: readonly Call[];
-  /** The bursts after the cold one, one for each lifetime tried so far. Background loads may still be added to their footprints. */
+  /** The bursts after the cold one, one for each lifetime tried so far. Background loads may still be added to their read and write sets. */
   readonly later: Call[][];
 }
 
@@ -297,13 +297,13 @@ export function stampedeViolation(
   const shared = hasSucceeded(hit) ? usual.flatMap((call) => loadsBeyond(call, hit)).map(kindOfLoad) : [];
   const groups = repeatedLoads(calls, hit).filter(([load]) => {
     const kind = kindOfLoad(load!);
-    const onHost = calls.filter(({ footprint }) => footprint.some(({ host }) => host === load!.host));
+    const onHost = calls.filter(({ readWriteSet }) => readWriteSet.some(({ host }) => host === load!.host));
     return shared.includes(kind) && countOf(kind, onHost) > countOf(kind, usual);
   });
   if (groups.length === 0) return undefined;
 
   const [loads] = groups as [Access[]];
-  const loaders = calls.filter(({ footprint }) => loads.some((load) => footprint.includes(load)));
+  const loaders = calls.filter(({ readWriteSet }) => loads.some((load) => readWriteSet.includes(load)));
   const [{ host, store, reads }] = loads as [Access];
   const source = distinctBy(reads.map(kindOfData)).join(' and ');
   const filler = seen.earlier.findLast(({ operation }) => operation.title === calls[0]!.operation.title);
@@ -322,7 +322,7 @@ export function stampedeViolation(
       culprits.flatMap((call, at) =>
         marked(
           call,
-          loads.filter((load) => call.footprint.includes(load)),
+          loads.filter((load) => call.readWriteSet.includes(load)),
           at === 0 ? 'load' : 'repeated load',
         ),
       ),

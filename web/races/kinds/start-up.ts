@@ -159,16 +159,16 @@ const startUpPointsMax = 6;
 
 /** The schedules in which two replicas start together. The first is paused after the reads that its writes most likely depend on. */
 function startUpSchedules(round: Round, lead: Call): Round[] {
-  const footprint = upToLastChange(lead.footprint);
-  const resumptions = footprint.filter(
-    ({ atUs }, at) => at === 0 || atUs - footprint[at - 1]!.atUs > roundUs,
+  const readWriteSet = upToLastChange(lead.readWriteSet);
+  const resumptions = readWriteSet.filter(
+    ({ atUs }, at) => at === 0 || atUs - readWriteSet[at - 1]!.atUs > roundUs,
   );
   const heldWith = (share: HoldOptions['share']) =>
-    overtakings(round, { ...lead, footprint }, footprint, { usesMemory: false, share })
+    overtakings(round, { ...lead, readWriteSet }, readWriteSet, { usesMemory: false, share })
       .flat()
       .flatMap(([first, second]): Round[] => {
         const { after, on } = first!.interrupt ?? {};
-        const point = after && footprint.filter((access) => isOn(access, on))[after - 1];
+        const point = after && readWriteSet.filter((access) => isOn(access, on))[after - 1];
         if (!point) return [];
         // Starting up may take longer than we can hold the first replica. So delay the second one such that it finishes the preceding idle
         // stretch of its start-up just after the first reaches the hold point.
@@ -180,7 +180,7 @@ function startUpSchedules(round: Round, lead: Call): Round[] {
   const likely = spread(heldWith('likely'), startUpPointsMax - 1);
   return [
     ...likely,
-    ...simultaneous(round, lead.footprint),
+    ...simultaneous(round, lead.readWriteSet),
     ...spread(heldWith('rest'), startUpPointsMax - likely.length),
   ];
 }

@@ -7,9 +7,9 @@ import { z } from 'zod';
 import {
   changedBy,
   distinctBy,
-  type Footprint,
   intersect,
   kindOfData,
+  type ReadWriteSet,
   readBy,
   text,
   type Violation,
@@ -74,7 +74,7 @@ export const worker: ExperimentKind<WorkerExperiment> = {
   roundSize: [2, 2],
   readsEverything: true,
   exceedsScripts: true,
-  excuses: ['mid-job'],
+  exemptions: ['mid-job'],
   propose,
   play,
   itemsLike: (experiment) => [workerItem(subjectLike(experiment), experiment.places)],
@@ -130,10 +130,10 @@ async function play(experiment: WorkerExperiment, bench: Bench, inTurn?: InTurn)
 }
 
 /** The accesses of the job that a request has queued. Empty if no worker has taken one. */
-function jobOf({ call, background }: Pick<Situation, 'call' | 'background'>): Footprint {
-  const queuedUs = call.footprint.find(({ committedUs }) => committedUs !== undefined)?.committedUs ?? 0;
+function jobOf({ call, background }: Pick<Situation, 'call' | 'background'>): ReadWriteSet {
+  const queuedUs = call.readWriteSet.find(({ committedUs }) => committedUs !== undefined)?.committedUs ?? 0;
   const later = background.filter((access) => isOfWorker(access) && access.atUs >= queuedUs);
-  const first = later.findIndex((access) => touches(access, changedBy(call.footprint).map(kindOfData)));
+  const first = later.findIndex((access) => touches(access, changedBy(call.readWriteSet).map(kindOfData)));
   return first < 0 ? [] : upToLastChange(later.slice(first));
 }
 
@@ -159,8 +159,8 @@ function propose({ profiler, moves }: SurveyResult): Proposal[] {
       const used =
         usual &&
         dataOf(
-          usual.call.footprint.length > 0
-            ? { ...usual, background: [], changed: changedBy(usual.call.footprint) }
+          usual.call.readWriteSet.length > 0
+            ? { ...usual, background: [], changed: changedBy(usual.call.readWriteSet) }
             : usual,
         );
       // A request that only adds rows, as one that queues another job does, cannot get in a worker's way.
@@ -189,7 +189,7 @@ function propose({ profiler, moves }: SurveyResult): Proposal[] {
         const alone = profiler.experimentOfLast(queuing.walk);
         return { item: untriedItem(subject.name, alone), rank: ranks.worker, work: 0 };
       }
-      const work = (5 + job.length) * (job.length + queuing.call.footprint.length + workOf.freshStart);
+      const work = (5 + job.length) * (job.length + queuing.call.readWriteSet.length + workOf.freshStart);
       return { item: workerItem(subject, distinctBy([...read, ...written])), rank: ranks.worker, work };
     });
   });
@@ -242,7 +242,7 @@ const wasKeptAway = ({ calls, background }: Observed, places: readonly string[])
   );
 
 /** The steps that workers have taken after the response to the request that queues the job. */
-const stepsAfter = ({ operation }: Call, { background }: Observed, places: readonly string[]): Footprint =>
+const stepsAfter = ({ operation }: Call, { background }: Observed, places: readonly string[]): ReadWriteSet =>
   stepsIn(
     background.filter(({ atUs }) => atUs > operation.returnUs!),
     places,
@@ -263,7 +263,7 @@ function schedulesFor(
   const job = upToLastChange(stepsAfter(alone.calls[0]!, alone, base.places));
   if (job.length === 0) return undefined;
   // Also pause after each call to another service. Such a call conflicts with no data, but it cannot be undone.
-  const points = switchPoints(job, request.footprint);
+  const points = switchPoints(job, request.readWriteSet);
   const steps = job
     .slice(0, -1)
     .flatMap((access, at) => (points.includes(access) || access.store === 'call' ? at + 1 : []));
@@ -273,17 +273,17 @@ function schedulesFor(
   const check = lockCheckIn(job);
   const withTwoSwitches =
     check &&
-    lockedReadsIn(request.footprint, job).map((read) => ({
+    lockedReadsIn(request.readWriteSet, job).map((read) => ({
       ...base,
       steps: job.indexOf(check) + 1,
-      round: [first, heldAfter(second, read, request.footprint)],
+      round: [first, heldAfter(second, read, request.readWriteSet)],
     }));
   const held = [
     ...(withTwoSwitches ?? []),
     ...steps.map((count) => ({ ...base, steps: count })),
-    ...switchPoints(request.footprint, job).map((access) => ({
+    ...switchPoints(request.readWriteSet, job).map((access) => ({
       ...base,
-      round: [first, { ...heldAfter(second, access, request.footprint), ...(delayUs > 0 && { delayUs }) }],
+      round: [first, { ...heldAfter(second, access, request.readWriteSet), ...(delayUs > 0 && { delayUs }) }],
     })),
   ];
   const overlapping = headStartsUsOf(request, job, returnUs!).map((us) =>
@@ -296,8 +296,8 @@ function schedulesFor(
  * Postgres lets other connections run in the middle of a statement, where a request cannot be held. So the job's first write to the
  * request's tables is aimed at several moments of the request. A head start is negative if the worker must be released first.
  */
-function headStartsUsOf({ footprint, operation }: Call, job: Footprint, releasedUs: number): number[] {
-  const statements = footprint.filter(({ store }) => store === 'postgres');
+function headStartsUsOf({ readWriteSet, operation }: Call, job: ReadWriteSet, releasedUs: number): number[] {
+  const statements = readWriteSet.filter(({ store }) => store === 'postgres');
   const write = job.find(({ writes }) => intersect(writes, writtenBy(statements)));
   if (write === undefined) return [];
   const spanUs =

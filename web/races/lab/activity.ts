@@ -1,7 +1,7 @@
 /** Decides when the work that follows a request is over, for the race finder and for `skerry init`. */
 
 import { publishes, type Run } from '../../../plugin-api/engine.ts';
-import { busyUsMax, patienceUs, quietUs } from './bench.ts';
+import { busyUsMax, quietUs, timeoutUs } from './bench.ts';
 
 export class ActivityWatcher {
   readonly #world: Run['world'];
@@ -24,7 +24,7 @@ export class ActivityWatcher {
     await this.#sleep(Math.max(us, quietUs));
     const fromUs = world.nowUs;
     const isBusy = () =>
-      (expectsAnswer() && world.nowUs < fromUs + patienceUs) ||
+      (expectsAnswer() && world.nowUs < fromUs + timeoutUs) ||
       (world.nowUs < this.#lastUs + quietUs && world.nowUs < fromUs + busyUsMax);
     while (isBusy()) await this.#sleep(quietUs);
   }

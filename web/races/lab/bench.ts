@@ -102,7 +102,7 @@ export interface BenchOptions extends Pick<Staging, 'holdBoot'> {
 /** Work that follows a response is over when nothing has happened for this long. */
 export const quietUs = 50_000;
 /** The longest wait for a request, a store, or work that keeps going. */
-export const patienceUs = 30_000_000;
+export const timeoutUs = 30_000_000;
 export const busyUsMax = 1_000_000;
 /** The delay that each repetition of a serial run adds to a request, and to each of its accesses to a store. */
 export const slownessUs = { request: 37_000, access: 700 };
@@ -165,8 +165,8 @@ export abstract class Bench {
   abstract sleep(us: number): Promise<void>;
   /** Waits for at least `us`, and then until all requests are answered and the programs are quiet. */
   abstract settle(us: number): Promise<void>;
-  /** Sends one request, and waits for its answer. `patience` multiplies its timeout. */
-  abstract send(move: ClientMove, patience?: number): Promise<Call>;
+  /** Sends one request, and waits for its answer. `timeoutFactor` multiplies its timeout. */
+  abstract send(move: ClientMove, timeoutFactor?: number): Promise<Call>;
   /** Gives all clients the credentials of the saved state. */
   abstract restoreCredentials(): void;
   /** What has changed in the stores since they were saved. */
@@ -175,7 +175,7 @@ export abstract class Bench {
 
   /** Whether a program owes an answer to a client that is still there. */
   protected abstract readonly hasOpenRequests: boolean;
-  /** Whether any fault has struck this world. */
+  /** Whether any fault has hit this world. */
   protected abstract readonly wasDisturbed: boolean;
   /** Saves the stores and the credentials. */
   protected abstract save(): Promise<void>;
@@ -274,10 +274,10 @@ export abstract class Bench {
   sendTogether(round: Round): Promise<Call[]> {
     const restore = this.keepCredentials();
     // Scale the timeout for a burst, since its last request may have to wait for all the others.
-    const patience = round.length > 2 ? round.length : 1;
+    const timeoutFactor = round.length > 2 ? round.length : 1;
     const send = (move: ClientMove, at: number) => {
       if (at > 0) restore();
-      const running = this.send(move, patience);
+      const running = this.send(move, timeoutFactor);
       this.interruptions.expectsAnother = at + 1 < round.length;
       return running;
     };
@@ -369,7 +369,7 @@ export abstract class Bench {
           call.operation.type === 'ok' ||
           call.isUnsent ||
           !this.wasDisturbed ||
-          world.nowUs > dueUs + 2 * patienceUs
+          world.nowUs > dueUs + 2 * timeoutUs
         )
           break;
       }
@@ -388,7 +388,7 @@ export abstract class Bench {
     let call!: Call;
     for (const us of waitsUs) {
       // A key in Redis gets the time to expire, however many events that takes.
-      const leastUs = call?.footprint.some(({ store }) => store === 'redis') ? healingUsMax : longWaitUs;
+      const leastUs = call?.readWriteSet.some(({ store }) => store === 'redis') ? healingUsMax : longWaitUs;
       if (waitedUs >= leastUs && eventsPerUs * us > idleEventsMax) break;
       const from = loop.event;
       await this.sleep(us);

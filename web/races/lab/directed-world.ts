@@ -24,7 +24,7 @@ import {
   undecidedEntry,
 } from '../../../plugin-api/engine.ts';
 import { ActivityWatcher } from './activity.ts';
-import { type BenchedSystem, type LaunchWorld, patienceUs, quietUs, WorldEnded } from './bench.ts';
+import { type BenchedSystem, type LaunchWorld, quietUs, timeoutUs, WorldEnded } from './bench.ts';
 
 export const launcherOf =
   (catalogue: Catalogue, pump: Pump, options: RunControls & RunHooks): LaunchWorld =>
@@ -76,7 +76,7 @@ export class DirectedWorld {
         const clients = new Clients(usesWorkload ? run : { ...run, workload });
         this.clients = clients;
         run.phases.isBusy = () =>
-          clients.setUpFailure === undefined || run.world.nowUs < clients.waitedUs + 4 * patienceUs;
+          clients.setUpFailure === undefined || run.world.nowUs < clients.waitedUs + 4 * timeoutUs;
         return {
           boot: clients.afterSetUp(begin),
           context: clients.context,
@@ -185,11 +185,11 @@ export class DirectedWorld {
         return use();
       } catch (error) {
         if (propertiesOf(error).code === undefined) throw error;
-        if (waitedUs >= patienceUs) {
+        if (waitedUs >= timeoutUs) {
           const text = `the changes in a store cannot be read: ${(error as Error).message}`;
           this.#abort = () => {};
-          const doubt = undecidedEntry('serial-equivalence', text);
-          throw new WorldEnded(amended(await this.close(), [doubt], this.run.scenario));
+          const caution = undecidedEntry('serial-equivalence', text);
+          throw new WorldEnded(amended(await this.close(), [caution], this.run.scenario));
         }
       }
       await this.sleep(quietUs);

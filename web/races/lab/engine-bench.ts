@@ -5,7 +5,6 @@ import {
   type Clients,
   commandOf,
   entriesOf,
-  type Footprint,
   type Gate,
   type Host,
   type HostId,
@@ -15,6 +14,7 @@ import {
   type Outcome,
   type Perform,
   propertiesOf,
+  type ReadWriteSet,
   type Run,
   runsProcesses,
   type Scenario,
@@ -26,7 +26,7 @@ import { type ClientMove, hangsUp } from '../experiment.ts';
 import { isIgnored } from '../judge/result.ts';
 import type { Call } from '../observation.ts';
 import type { BenchedSystem, BenchOptions } from './bench.ts';
-import { Bench, patienceUs, programsIn, quietUs, slownessUs } from './bench.ts';
+import { Bench, programsIn, quietUs, slownessUs, timeoutUs } from './bench.ts';
 import { DirectedWorld } from './directed-world.ts';
 import { noteUnseenSteps } from './unseen-steps.ts';
 
@@ -43,7 +43,7 @@ const sequenceShift = 1_000;
 export function mayYetListen(
   { id, entry, up, listened }: Pick<Machine, 'id' | 'entry' | 'up' | 'listened'>,
   machines: Scenario['machines'],
-  log: Footprint,
+  log: ReadWriteSet,
 ): boolean {
   const hostsIn = (value: unknown) => String(value).split(/[^\w.-]+/);
   const isNamed = entriesOf(machines, 'program').some(
@@ -158,7 +158,7 @@ export class EngineBench extends Bench {
     return this.#world.activity.settle(us, () => this.hasOpenRequests);
   }
 
-  send(move: ClientMove, patience = 1): Promise<Call> {
+  send(move: ClientMove, timeoutFactor = 1): Promise<Call> {
     const { client, f, interrupt } = move;
     const { context, interruptions } = this.#clients;
     const { workload, world, recorder } = this.run;
@@ -176,11 +176,12 @@ export class EngineBench extends Bench {
         if (this.slowness > 0) this.#slowDown(id, world.nowUs + quietUs / 5);
         return interruptions.during(id, interrupt, send);
       };
-      const performed = perform({ ...commandOf(move), isUndisturbed: !hangsUp(move), patience }, gate).then(
-        () => this.#performers.set(client, perform),
-      );
+      const performed = perform(
+        { ...commandOf(move), isUndisturbed: !hangsUp(move), timeoutFactor },
+        gate,
+      ).then(() => this.#performers.set(client, perform));
       // Requests have their own timeouts, which the operations of a protocol may lack.
-      await (id === undefined ? Promise.race([performed, this.sleep(patienceUs)]) : performed);
+      await (id === undefined ? Promise.race([performed, this.sleep(timeoutUs)]) : performed);
       const operation = recorder
         .since(from)
         .find((other) => other.client === client && other.f === f && other.id === id);
@@ -188,14 +189,14 @@ export class EngineBench extends Bench {
       if (operation === undefined)
         return {
           operation: { process: 0, client, f, type: 'fail', call: -1, return: -1 },
-          footprint: [],
+          readWriteSet: [],
           isRead,
           isUnsent: true,
         };
       const answer = world.programs.accesses.answers.get(id!);
       return {
         operation,
-        footprint: interruptions.footprintOf(id),
+        readWriteSet: interruptions.readWriteSetOf(id),
         isRead,
         ignores: (place) => isIgnored(place, this.system.ignore),
         ...answer,
@@ -245,9 +246,9 @@ export class EngineBench extends Bench {
       host: Host<never>,
     ) => unknown;
     for (const { id } of world.clientMachines) void this.#clients.on(id, program);
-    const untilUs = world.nowUs + 2 * patienceUs;
+    const untilUs = world.nowUs + 2 * timeoutUs;
     while (recorder.history().length < count && world.nowUs < untilUs) {
-      await Promise.race([waiting.shift()?.(), this.sleep(patienceUs)]);
+      await Promise.race([waiting.shift()?.(), this.sleep(timeoutUs)]);
       await this.settle(0);
     }
     return recorder.history();

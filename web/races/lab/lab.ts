@@ -68,7 +68,7 @@ export class Lab {
   readonly #retentionsUs: Map<string, number>;
   /** By the name of a request: the entry of the program that has answered it. */
   readonly #servers = new Map<string, string | undefined>();
-  readonly #footprints = new Map<string, Call['footprint']>();
+  readonly #readWriteSets = new Map<string, Call['readWriteSet']>();
   readonly #system: TestedSystem;
   readonly #seed: string;
   #bench: Bench | undefined;
@@ -136,8 +136,8 @@ export class Lab {
   }
 
   /** What a request has done when it was last part of a round. Empty if it never was. */
-  lastFootprintOf(f: string): Call['footprint'] {
-    return this.#footprints.get(f) ?? [];
+  lastReadWriteSetOf(f: string): Call['readWriteSet'] {
+    return this.#readWriteSets.get(f) ?? [];
   }
 
   /** All machines of the program that has answered a request. Empty if none has. */
@@ -210,7 +210,8 @@ export class Lab {
       const seen = await bench.guarded(() => play(bench));
       for (const { operation, servedBy } of [...callsOf(seen), ...seen.probes])
         if (servedBy !== undefined) this.#servers.set(operation.f, this.entries.get(servedBy));
-      for (const { operation, footprint } of callsOf(seen)) this.#footprints.set(operation.f, footprint);
+      for (const { operation, readWriteSet } of callsOf(seen))
+        this.#readWriteSets.set(operation.f, readWriteSet);
       this.unusedIgnores = this.unusedIgnores.filter((entry) => !isIgnoreUsed(entry, seen));
       this.#system.onObserved?.(seen);
       const concern = bench.keptConnections > kept ? { check: 'connections-returned' } : bench.concern;

@@ -24,7 +24,7 @@ interface WorkingSystem {
 }
 
 /** Unless a request declares a longer time, work counts as endless after two minutes, and after four of its silences. */
-const patience = { us: 120_000_000, silences: 4 };
+const waitLimit = { us: 120_000_000, silences: 4 };
 
 /**
  * Waits until nothing that is compared has changed for `silenceUs`.
@@ -39,7 +39,7 @@ export async function awaitQueuedWork(
   const { world } = bench.run;
   const { ignore, support } = bench.system;
   const declaredUs = support.requests.map(({ backgroundUs = 0 }) => backgroundUs);
-  const untilUs = world.nowUs + Math.max(patience.us, patience.silences * silenceUs, ...declaredUs);
+  const untilUs = world.nowUs + Math.max(waitLimit.us, waitLimit.silences * silenceUs, ...declaredUs);
   const counts = (place: string) => !ambient.map(kindOfData).includes(kindOfData(place));
   const isWork = (access: Access) =>
     (access.remote?.changed ?? changedBy([access])).some(counts) && !isAccessIgnored(access, ignore, []);

@@ -14,8 +14,8 @@ const roundSizeMax = 2;
 export function quotaWaitUsOf(seen: Observed): number {
   const calls =
     seen.calls.length > roundSizeMax ? seen.earlier : [...seen.earlier, ...callsOf(seen), ...seen.probes];
-  const waitsUs = calls.map(({ retryAfterMs = 0, footprint }) =>
-    footprint.length === 0 ? 1000 * retryAfterMs : 0,
+  const waitsUs = calls.map(({ retryAfterMs = 0, readWriteSet }) =>
+    readWriteSet.length === 0 ? 1000 * retryAfterMs : 0,
   );
   const us = Math.max(0, ...waitsUs);
   return us > rateWindowUs ? 0 : us;

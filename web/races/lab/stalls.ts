@@ -60,7 +60,7 @@ export function watchStalls(run: Run): (calls: readonly Call[]) => Stall | undef
 /** Whether each request has had a connection to the database for itself. */
 export function hasSpareConnections({ world, scenario }: Run, calls: readonly Call[]): boolean {
   const hosts = calls.flatMap(
-    ({ footprint }) => footprint.find(({ store }) => store === 'postgres')?.host ?? [],
+    ({ readWriteSet }) => readWriteSet.find(({ store }) => store === 'postgres')?.host ?? [],
   );
   const connections = world.machines
     .filter(({ entry }) => propertiesOf(scenario.machines[entry]).service === 'postgres')
@@ -84,9 +84,9 @@ export function silenceUntilFailureUs(calls: readonly Call[], silentAtUs: number
     .filter((call) => endUsOf(call) > silentAtUs || hasSucceeded(call))
     .sort((left, right) => endUsOf(left) - endUsOf(right));
   if (first === undefined || !isUnserved(first)) return 0;
-  const moments = calls.flatMap(({ operation, footprint }) => [
+  const moments = calls.flatMap(({ operation, readWriteSet }) => [
     operation.callUs!,
-    ...footprint.map(({ atUs }) => atUs),
+    ...readWriteSet.map(({ atUs }) => atUs),
   ]);
   const sinceUs = Math.max(...moments.filter((atUs) => atUs <= silentAtUs));
   return Math.min(endUsOf(first), ...moments.filter((atUs) => atUs > silentAtUs)) - sinceUs;

@@ -62,7 +62,12 @@ export class StartUps {
       ...{ call: machine.index - world.machines.length - 1, return: 0 },
       ...(isReady ? { type: 'ok' } : { type: 'info', answer: { kind: 'error', label: 'no start' } }),
     };
-    return { operation, route: { name: route }, footprint: interruptions.footprintOf(id), isRead: false };
+    return {
+      operation,
+      route: { name: route },
+      readWriteSet: interruptions.readWriteSetOf(id),
+      isRead: false,
+    };
   }
 
   /** Starts the other replicas, one after another, and then the clients. */
@@ -88,13 +93,13 @@ export class StartUps {
     while (world.nowUs < fromUs + stuckUs) {
       await this.#bench.sleep(pollUs);
       if (machine.listened.length > 0) listenedUs ??= world.nowUs;
-      const footprint = this.#bench.interruptions.footprintOf(id);
+      const readWriteSet = this.#bench.interruptions.readWriteSetOf(id);
       const listeners = this.#waiting.filter(({ listened }) => listened.length > 0);
       const isWorker = listeners.length > 0 && listeners.every(({ entry }) => entry !== machine.entry);
       // Keep waiting if a server is not listening yet: it may be quiet only because it is waiting for a lock, or sleeping between retries.
       if (listenedUs === undefined && !(isWorker && world.nowUs >= fromUs + workingUs)) continue;
       const writtenUs =
-        footprint.findLast(({ writes, isCommit }) => writes.length > 0 || isCommit)?.atUs ?? 0;
+        readWriteSet.findLast(({ writes, isCommit }) => writes.length > 0 || isCommit)?.atUs ?? 0;
       const dueUs = (listenedUs ?? fromUs) + workingUs;
       if (world.nowUs >= Math.min(Math.max(writtenUs + silenceUs, dueUs), dueUs + workingUs)) return true;
     }

@@ -3,9 +3,9 @@
 import type { Run } from '../../../plugin-api/engine.ts';
 
 export function noteUnseenSteps({ world, scenario }: Run): void {
-  const { absences, accesses, unseenSteps } = world.programs;
+  const { missingFeatures, accesses, unseenSteps } = world.programs;
   const { streams, datagrams, mappedFiles, inWebAssembly } = unseenSteps;
-  const note = (host: string, name: string) => absences.note({ kind: 'unseen-steps', name, host });
+  const note = (host: string, name: string) => missingFeatures.note({ kind: 'unseen-steps', name, host });
   const entryOf = (host: string) => world.machine(host).entry;
   const kindOf = (host: string) => scenario.machines[entryOf(host)]?.kind;
   const noteMessages = (host: string, peer: string) => {

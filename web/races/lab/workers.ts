@@ -2,10 +2,10 @@
 
 import {
   type Access,
-  type Footprint,
   intersect,
   kindOfData,
   type Machine,
+  type ReadWriteSet,
   type World,
 } from '../../../plugin-api/engine.ts';
 
@@ -23,7 +23,7 @@ export const touches = ({ reads, writes }: Access, places: readonly string[]): b
   intersect([...reads, ...writes].map(kindOfData), places);
 
 /** Returns a job's steps: the workers' commits and accesses to `places`, starting at the first such access. */
-export function stepsIn(accesses: Footprint, places: readonly string[]): Footprint {
+export function stepsIn(accesses: ReadWriteSet, places: readonly string[]): ReadWriteSet {
   const steps = accesses.filter(
     (access) => isOfWorker(access) && (touches(access, places) || access.isCommit),
   );
@@ -32,7 +32,7 @@ export function stepsIn(accesses: Footprint, places: readonly string[]): Footpri
 }
 
 /** Drops the accesses after the last committed change, which are mostly a worker polling. */
-export const upToLastChange = (accesses: Footprint): Footprint =>
+export const upToLastChange = (accesses: ReadWriteSet): ReadWriteSet =>
   accesses.slice(
     0,
     accesses.findLastIndex(({ committedUs, isCommit }) => committedUs !== undefined || isCommit) + 1,

@@ -20,7 +20,7 @@ import type { FollowedWork } from './work.ts';
 export const alikeMax = 8;
 
 export interface FaultScope {
-  /** The faults that may strike a machine. */
+  /** The faults that may hit a machine. */
   allowed(host: string): readonly Interruption['by'][];
   readonly machines: Machines;
   /** The `label` of the faults at a step. Undefined unless the step belongs to a library. */

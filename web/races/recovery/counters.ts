@@ -64,7 +64,7 @@ export function withUsualCounters(
   return { state: { ...state, effects }, counters: distinctBy(counters).sort() };
 }
 
-/** Whether the responses of two runs differ in more than times and random ids. A request that a fault has struck shows nothing. */
+/** Whether the responses of two runs differ in more than times and random ids. A request that a fault has hit shows nothing. */
 export function showDifference(
   calls: readonly Call[],
   usual: readonly Call[],

@@ -2,13 +2,13 @@
  * Recognises a quorum store by what its requests do: a write makes the same change on several machines, reads ask several of them, and
  * the store can do without one. Running the same program is not enough, since shards do that too, and so do the participants of a commit.
  */
-import { type Change, type Footprint, kindOfData, readBy, writtenBy } from '../../../plugin-api/engine.ts';
+import { type Change, kindOfData, type ReadWriteSet, readBy, writtenBy } from '../../../plugin-api/engine.ts';
 
 /** With fewer replicas, a majority is all of them. */
 const replicasMin = 3;
 
 interface Operation {
-  readonly footprint: Footprint;
+  readonly readWriteSet: ReadWriteSet;
 }
 
 /** What a write has done to a row, a key or a file. */
@@ -55,8 +55,8 @@ const isOn = (machine: string) => (copy: Copy) => machineOf(copy.place) === mach
 const dataOf = (place: string): string => kindOfData(place).slice(machineOf(place).length);
 
 /** How many of some machines an operation has called, or has used the data of. */
-function countUsed(machines: readonly string[], { footprint }: Operation): number {
-  const used = [...readBy(footprint), ...writtenBy(footprint)].map(machineOf);
+function countUsed(machines: readonly string[], { readWriteSet }: Operation): number {
+  const used = [...readBy(readWriteSet), ...writtenBy(readWriteSet)].map(machineOf);
   return machines.filter((machine) => used.includes(machine)).length;
 }
 
@@ -66,7 +66,7 @@ export const mayUseQuorums = (
   reads: readonly Operation[],
   sets: readonly string[][],
 ): boolean =>
-  writtenBy(write.footprint).length > 0 &&
+  writtenBy(write.readWriteSet).length > 0 &&
   sets.some(
     (set) =>
       set.length >= replicasMin &&
@@ -97,7 +97,7 @@ export async function measureRedundancy(
     if (reading?.isShown || (await runWithout([machine], 'write'))?.isAcknowledged) dispensable.push(machine);
   }
   // Reads may also ask replicas that only get a copy when others fail.
-  const read = reads.flatMap(({ footprint }) => [...readBy(footprint)]);
+  const read = reads.flatMap(({ readWriteSet }) => [...readBy(readWriteSet)]);
   const asked = read
     .filter((place) => copies.some((copy) => dataOf(copy.place) === dataOf(place)))
     .map(machineOf);

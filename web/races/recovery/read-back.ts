@@ -11,22 +11,27 @@ import { mayDisagree, measureRedundancy, type Redundancy } from './quorums.ts';
 import { effectsKeyOf } from './verdicts.ts';
 import { lullUs, type RecoveryExperiment, type WorkSoFar } from './work.ts';
 
-type Baseline = Readonly<{ plain: RecoveryExperiment; usual: WorkSoFar; lens: Lens; redundancy: Redundancy }>;
+type AcceptedFindings = Readonly<{
+  plain: RecoveryExperiment;
+  usual: WorkSoFar;
+  lens: Lens;
+  redundancy: Redundancy;
+}>;
 
 /** Those reads of some work that show it in a run without a fault. */
-const readsIn = ({ readBack = [] }: WorkSoFar, { usual, lens }: Baseline) =>
+const readsIn = ({ readBack = [] }: WorkSoFar, { usual, lens }: AcceptedFindings) =>
   readBack.filter((read) => lens.readBackIn(usual).some(({ place }) => place === routeTextOf(read)));
 
-const showsAll = (work: WorkSoFar, { usual, lens }: Baseline): boolean =>
+const showsAll = (work: WorkSoFar, { usual, lens }: AcceptedFindings): boolean =>
   effectsKeyOf(lens.readBackIn(work)) === effectsKeyOf(lens.readBackIn(usual));
 
 const copiesIn = ({ effects }: WorkState) =>
   effects.map(({ place, fields }) => ({ place, after: fields.map(({ value }) => value) }));
 
 /** Performs the control runs of a quorum store. Their violations are dropped, since the scenario may not allow crashes. */
-export const redundancyOf = (study: Baseline, lab: Lab): Promise<Redundancy> =>
-  measureRedundancy(study.usual.changes, readsIn(study.usual, study), async (targets, from) => {
-    const { round, probes } = study.plain;
+export const redundancyOf = (reference: AcceptedFindings, lab: Lab): Promise<Redundancy> =>
+  measureRedundancy(reference.usual.changes, readsIn(reference.usual, reference), async (targets, from) => {
+    const { round, probes } = reference.plain;
     let readBack: Call[] = [];
     const play = (bench: Bench) =>
       bench.record({ probes: [] }, undefined, async () => {
@@ -40,13 +45,17 @@ export const redundancyOf = (study: Baseline, lab: Lab): Promise<Redundancy> =>
         return [write];
       });
     const known = lab.concerns.length;
-    const seen = await unlessAbandoned(lab.observeWith(play, study.plain, undefined, 'cold'));
+    const seen = await unlessAbandoned(lab.observeWith(play, reference.plain, undefined, 'cold'));
     lab.concerns.splice(known);
     lab.noteLastingEffects();
-    const work = { ...study.usual, readBack };
-    const isUnreadable = readsIn(work, study).every((read) => read.servedBy && isUnserved(read));
+    const work = { ...reference.usual, readBack };
+    const isUnreadable = readsIn(work, reference).every((read) => read.servedBy && isUnserved(read));
     return (
-      seen && { isAcknowledged: hasSucceeded(seen.calls[0]!), isShown: showsAll(work, study), isUnreadable }
+      seen && {
+        isAcknowledged: hasSucceeded(seen.calls[0]!),
+        isShown: showsAll(work, reference),
+        isUnreadable,
+      }
     );
   });
 
@@ -54,9 +63,13 @@ export const redundancyOf = (study: Baseline, lab: Lab): Promise<Redundancy> =>
  * Overrules an ending that was judged by the stores alone, or returns undefined. An acknowledged write that no read shows is lost. A write
  * that only differs in which replicas have it is complete if the reads show all of it, or if it has failed and they show none of it.
  */
-export function readBack(ending: WorkEnding, work: WorkSoFar, study: Baseline): WorkEnding | undefined {
-  const [{ state, usual, verdict }, { lens, redundancy }] = [ending, study];
-  const [expected, shown] = [lens.readBackIn(study.usual), lens.readBackIn(work)];
+export function readBack(
+  ending: WorkEnding,
+  work: WorkSoFar,
+  reference: AcceptedFindings,
+): WorkEnding | undefined {
+  const [{ state, usual, verdict }, { lens, redundancy }] = [ending, reference];
+  const [expected, shown] = [lens.readBackIn(reference.usual), lens.readBackIn(work)];
   if (expected.length === 0) return undefined;
   if (shown.length === 0 && state.told[0] === success) {
     if (verdict === 'lost' || verdict === 'repeated') return ending;
@@ -64,14 +77,14 @@ export function readBack(ending: WorkEnding, work: WorkSoFar, study: Baseline): 
     return { ...ending, usual: { ...usual, effects }, verdict: 'lost', telling: expected };
   }
   const isAcknowledged = state.told.some((answer) => answer !== noSuccess);
-  const reads = readsIn(study.usual, study);
+  const reads = readsIn(reference.usual, reference);
   const write = { usual: [copiesIn(usual)], actual: copiesIn(state), reads, isAcknowledged, redundancy };
   const extra = without(state.effects, usual.effects, effectKeyOf);
   const differing = [...without(usual.effects, state.effects, effectKeyOf), ...extra];
   const onlyLags =
     differing.length > 0 &&
     differing.every((effect) => mayDisagree(effect.place, write, extra.includes(effect))) &&
-    (shown.length === 0 ? !isAcknowledged : showsAll(work, study));
+    (shown.length === 0 ? !isAcknowledged : showsAll(work, reference));
   if (!onlyLags) return undefined;
   for (const { place } of differing) lens.omit('lagging', place);
   return { ...ending, verdict: 'complete', telling: [] };

@@ -78,17 +78,17 @@ function recurringIn(
 
 /**
  * Waits for the faults of an experiment, and then for a fixed time. That needs no knowledge of the idle system.
- * @param patienceUs the longest wait for a fault to strike, and for the invariants to hold
+ * @param timeoutUs the longest wait for a fault to hit, and for the invariants to hold
  */
 export async function awaitTime(
   { bench, saboteur, look }: RunningWork,
   forUs: number,
-  patienceUs: number,
+  timeoutUs: number,
 ): Promise<WorkSoFar> {
   const { world } = bench.run;
   const sentUs = world.nowUs;
-  const isPatient = () => world.nowUs < Math.max(sentUs, saboteur.endUs) + patienceUs;
-  while (!saboteur.hasStruckAll && isPatient()) await bench.sleep(1_000_000);
+  const isPatient = () => world.nowUs < Math.max(sentUs, saboteur.endUs) + timeoutUs;
+  while (!saboteur.hasInjectedAll && isPatient()) await bench.sleep(1_000_000);
   await sleepUntil(() => Math.max(sentUs, saboteur.endUs) + forUs, bench);
   while (isPatient() && bench.concern?.check === 'invariants') await bench.sleep(lullUs);
   return look();

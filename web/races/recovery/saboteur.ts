@@ -34,16 +34,16 @@ const startSlackUs = 1_000_000;
 
 type Ends = Pick<WorkStep, 'host' | 'server'>;
 
-export interface Strike {
+export interface FaultInjection {
   readonly fault: StepFault;
   readonly atUs: number;
-  /** The number of steps taken before the fault. If it struck right after a step, that step is included. */
+  /** The number of steps taken before the fault. If it hit right after a step, that step is included. */
   readonly steps: number;
 }
 
 export class Saboteur {
   readonly steps: WorkStep[] = [];
-  readonly strikes: Strike[] = [];
+  readonly injections: FaultInjection[] = [];
   /** When the faults so far are over. */
   endUs = 0;
   /** When the programs that have crashed so far have started again. */
@@ -51,8 +51,8 @@ export class Saboteur {
   /** The operations whose steps are no part of the work. */
   isBystander: (access: Access) => boolean = () => false;
   onStep: (step: WorkStep) => void = () => {};
-  /** Is called just after the first fault has struck. */
-  onStrike: () => void = () => {};
+  /** Is called just after the first fault has hit. */
+  onInjection: () => void = () => {};
   readonly stop: () => void;
   readonly #bench: Bench;
   readonly #world: Run['world'];
@@ -89,8 +89,8 @@ export class Saboteur {
     };
   }
 
-  get hasStruckAll(): boolean {
-    return this.strikes.length === this.#faults.length;
+  get hasInjectedAll(): boolean {
+    return this.injections.length === this.#faults.length;
   }
 
   /** The connections that programs have open to other machines, as steps. */
@@ -102,25 +102,25 @@ export class Saboteur {
   }
 
   /** Injects the first fault if that is meant for the idle system. */
-  strikeIdle(): void {
+  injectWhenIdle(): void {
     const [fault] = this.#faults;
     if (fault?.when !== 'idle') return;
     if (fault.by === 'reset') {
       const connection = this.connections.filter((each) => nameKeyOf(each) === nameKeyOf(fault))[
         fault.nth - 1
       ];
-      if (connection !== undefined) this.#strike(connection, connection.socket.resultAt());
+      if (connection !== undefined) this.#inject(connection, connection.socket.resultAt());
       return;
     }
     const host = programsIn(this.#bench.run).find(({ entry }) => entry === fault.caller)?.id;
-    if (host !== undefined) this.#strike({ host, server: host }, {});
+    if (host !== undefined) this.#inject({ host, server: host }, {});
   }
 
   /** To be called when a client has got its response from a machine. */
   responded(host: string): void {
     const step = this.#plainStep('response', { host, server: host }, 'respond');
     this.#note(step);
-    if (this.#isDue(step, 'after')) this.#strike(step, { hold: () => () => {} });
+    if (this.#isDue(step, 'after')) this.#inject(step, { hold: () => () => {} });
   }
 
   #accessed(access: Access, result: PendingResult): void {
@@ -129,12 +129,12 @@ export class Saboteur {
     const summary = remote?.summary ?? (isCommit ? 'COMMIT' : `write ${writes[0]!.replace(/^[^/]*\//, '')}`);
     const step = stepOf(access, this.#nameOf({ host, server: remote?.server ?? host }, summary));
     this.#note(step);
-    if (step.changes === !this.#next?.isRead && this.#isDue(step, 'after')) this.#strike(step, result);
+    if (step.changes === !this.#next?.isRead && this.#isDue(step, 'after')) this.#inject(step, result);
   }
 
   #attempted(attempt: OutgoingAttempt, request: PendingResult): void {
     if (this.#next?.when === 'before' && this.#isDue(this.#nameOf(attempt, attempt.summary), 'before'))
-      this.#strike(attempt, request);
+      this.#inject(attempt, request);
   }
 
   #connecting(connection: OpenedConnection): void {
@@ -146,8 +146,8 @@ export class Saboteur {
       return;
     }
     this.#note(step);
-    if (this.#isDue(step, 'before')) this.#strike(step, { disconnect: greeting.refuse });
-    else if (this.#isDue(step, 'after')) this.#strike(step, greeting);
+    if (this.#isDue(step, 'before')) this.#inject(step, { disconnect: greeting.refuse });
+    else if (this.#isDue(step, 'after')) this.#inject(step, greeting);
   }
 
   #stepOfConnection({ host, socket }: OpenedConnection): WorkStep | undefined {
@@ -180,7 +180,7 @@ export class Saboteur {
   }
 
   get #next(): StepFault | undefined {
-    return this.#faults[this.strikes.length];
+    return this.#faults[this.injections.length];
   }
 
   /** Counts a step, and returns whether the next fault is meant for it. */
@@ -192,11 +192,11 @@ export class Saboteur {
   }
 
   /** @param message the request or its reply, whichever is on its way */
-  #strike({ host, server }: Ends, message: PendingResult): void {
+  #inject({ host, server }: Ends, message: PendingResult): void {
     const [world, fault] = [this.#world, this.#next!];
     const endUs = world.nowUs + lengthsUs[fault.by];
-    if (this.strikes.push({ fault, atUs: world.nowUs, steps: this.steps.length }) === 1)
-      world.at(world.nowUs, this.onStrike);
+    if (this.injections.push({ fault, atUs: world.nowUs, steps: this.steps.length }) === 1)
+      world.at(world.nowUs, this.onInjection);
     [this.#count, this.endUs] = [0, Math.max(this.endUs, endUs)];
     world.programs.traceDisturbance(host, stepFaultEvent, { ...fault });
     if (fault.by === 'error' || fault.by === 'timeout') this.#ofMock = fault;
@@ -214,7 +214,7 @@ export class Saboteur {
       if (fault.by === 'callee-crash') world.at(world.nowUs, () => this.#takeDown(server));
     }
     // Only a second or later fault can hit a program that is still restarting after a crash.
-    if (this.strikes.length > 1) world.at(world.nowUs, () => this.#forgiveStarts(this.endUs));
+    if (this.injections.length > 1) world.at(world.nowUs, () => this.#forgiveStarts(this.endUs));
   }
 
   #crashCaller(host: string, { when }: StepFault, message: PendingResult): void {
@@ -262,7 +262,7 @@ export class Saboteur {
     this.endUs = Math.max(this.endUs, this.restartedUs);
   }
 
-  /** A program may well give up if a fault strikes while it starts. It is then started again, as a supervisor would do. */
+  /** A program may well give up if a fault hits while it starts. It is then started again, as a supervisor would do. */
   #forgiveStarts(endUs: number): void {
     const world = this.#world;
     const { disturbedStarts } = world.programs.disturbances;

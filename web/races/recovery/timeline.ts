@@ -40,13 +40,13 @@ const changesAny = (step: WorkStep, places: readonly string[]): boolean =>
 
 export function timelineOf(
   ending: Ending,
-  { calls, steps, strikes }: Pick<WorkSoFar, 'calls' | 'steps' | 'strikes'>,
+  { calls, steps, injections }: Pick<WorkSoFar, 'calls' | 'steps' | 'injections'>,
   { usual, lens, isWork }: UsualWork,
 ): ShownStep[] {
   const { verdict, telling, recurring } = ending;
   const ofApplication = (some: readonly WorkStep[]) =>
     some.filter((step) => step.access && isWork(step) && !lens.isBookkeeping(step));
-  const [first] = strikes;
+  const [first] = injections;
   const application = {
     before: ofApplication(steps.slice(0, first?.steps ?? 0)),
     after: ofApplication(steps.slice(first?.steps ?? 0)),
@@ -60,7 +60,7 @@ export function timelineOf(
       ? (lateWriteIn(application, places, ending) ?? skippedRetryIn(application, rereads))
       : undefined;
 
-  const isStruck = (step: WorkStep) => strikes.some(({ atUs }) => atUs === step.atUs);
+  const isHit = (step: WorkStep) => injections.some(({ atUs }) => atUs === step.atUs);
   const isAfterFault = (step: WorkStep) => step.atUs > (first?.atUs ?? 0);
   const isTelling = (step: WorkStep) => {
     if (loss !== undefined) return step === loss.step || loss.related.includes(step);
@@ -77,9 +77,9 @@ export function timelineOf(
     const isSurplus = at >= (usualByName.get(nameKeyOf(step))?.length ?? 1);
     if (verdict === 'repeated' && isSurplus && isAfterFault(step) && changesAny(step, places))
       return 'repeated';
-    return isStruck(step) ? 'struck' : undefined;
+    return isHit(step) ? 'hit' : undefined;
   };
-  const shown = steps.filter((step) => step.access && (isStruck(step) || isTelling(step)));
+  const shown = steps.filter((step) => step.access && (isHit(step) || isTelling(step)));
   const marked = [...groupBy(shown, nameKeyOf).values()].flatMap((alike) =>
     alike.map((step, at) => ({ step, role: roleOf(step, at) })),
   );
@@ -88,7 +88,7 @@ export function timelineOf(
     ({ step, role }) => `${step.signature} ${role === 'repeated' || step === loss?.step}`,
   );
   return [...groups.values()]
-    .flatMap((alike) => alike.filter(({ step }, at) => at < alikeMax || isStruck(step)))
+    .flatMap((alike) => alike.filter(({ step }, at) => at < alikeMax || isHit(step)))
     .map(({ step: { atUs, host }, role }) => ({ atUs, host, ...(role && { role }) }));
 }
 

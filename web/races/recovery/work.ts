@@ -5,7 +5,7 @@ import type { EndVerdict, StepFault } from '../../end-states.ts';
 import type { ClientMove, Experiment } from '../experiment.ts';
 import type { Bench, BenchedSystem, InTurn } from '../lab/bench.ts';
 import type { Call, Observed } from '../observation.ts';
-import type { Strike } from './saboteur.ts';
+import type { FaultInjection } from './saboteur.ts';
 import { Saboteur } from './saboteur.ts';
 import type { WorkStep } from './steps.ts';
 
@@ -14,7 +14,7 @@ export const secondMoments = ['at-once', 'during-the-fault', 'afterwards'] as co
 /** An experiment that injects faults into the work caused by the requests in `round`. Each request starts one piece of work. */
 export interface RecoveryExperiment extends Experiment {
   readonly kind: 'recovery';
-  /** The faults to inject, in order. Each can only strike after the previous one has. */
+  /** The faults to inject, in order. Each can only hit after the previous one has. */
   readonly faults: readonly StepFault[];
   /** When the second move is sent. Default: at once, which is as soon as the first has been answered. */
   readonly second?: (typeof secondMoments)[number] | undefined;
@@ -34,7 +34,7 @@ export interface WorkSoFar extends Pick<Observed, 'changes' | 'probes'> {
   /** The reads of a quorum store. Unlike `probes`, they are no part of the end state; see `read-back.ts`. */
   readonly readBack?: readonly Call[];
   readonly steps: readonly WorkStep[];
-  readonly strikes: readonly Strike[];
+  readonly injections: readonly FaultInjection[];
   /** The steps that keep coming back, if the work does not come to rest. */
   readonly recurring: readonly WorkStep[];
 }
@@ -76,7 +76,7 @@ export const lullUs = 35_000_000;
  * The factor by which the client's timeout is extended. Even a very late response matters, since it may report a success for work that is
  * never done.
  */
-const patience = 60;
+const timeoutFactor = 60;
 
 export async function followWork(
   experiment: RecoveryExperiment,
@@ -94,7 +94,7 @@ export async function followWork(
       programs.accesses.notesCallers = false;
     });
   const saboteur = new Saboteur(bench, experiment.faults);
-  const { connections, steps, strikes } = saboteur;
+  const { connections, steps, injections } = saboteur;
   saboteur.onStep = (step) => onStep?.(step, bench);
   let [progress, sentUs] = [undefined as WorkSoFar | undefined, 0];
   const seen = await bench.record({ probes: [] }, inTurn, async () => {
@@ -107,7 +107,7 @@ export async function followWork(
       const changes = await bench.changes();
       const probes = await sendReads(experiment.reads ?? [], bench);
       const readBack = await sendReads(experiment.probes, bench);
-      return { calls, changes, steps, strikes, probes, readBack, recurring: [] };
+      return { calls, changes, steps, injections, probes, readBack, recurring: [] };
     };
     programs.isWaitingLong = true;
     progress = await wait({ bench, saboteur, look });
@@ -125,21 +125,21 @@ async function sendPieces(
   bench: Bench,
   saboteur: Saboteur,
 ): Promise<Call[]> {
-  const struck = new Promise<void>((resolve) => {
-    saboteur.onStrike = resolve;
+  const injected = new Promise<void>((resolve) => {
+    saboteur.onInjection = resolve;
   });
   const calls: Call[] = [];
-  saboteur.strikeIdle();
+  saboteur.injectWhenIdle();
   for (const move of round) {
     if (calls.length > 0 && (second ?? 'at-once') !== 'at-once')
-      await Promise.race([struck, bench.sleep(2 * lullUs)]);
+      await Promise.race([injected, bench.sleep(2 * lullUs)]);
     const isLate = calls.length > 0 && second === 'afterwards';
-    if (isLate && saboteur.strikes.length > 0)
+    if (isLate && saboteur.injections.length > 0)
       await sleepUntil(() => saboteur.endUs + restUsOf(bench.system, move), bench);
     await bench.sleep(1);
     await sleepUntil(() => saboteur.restartedUs, bench);
     bench.restoreCredentials();
-    const call = isLate ? await sendLate(move, bench) : await bench.send(move, patience);
+    const call = isLate ? await sendLate(move, bench) : await bench.send(move, timeoutFactor);
     if (call.servedBy !== undefined) saboteur.responded(call.servedBy);
     calls.push(call);
   }

@@ -5,10 +5,10 @@
 
 import {
   changedBy,
-  type Footprint,
   intersect,
   isSql,
   kindOfData,
+  type ReadWriteSet,
   readBy,
   writtenBy,
 } from '../../../plugin-api/engine.ts';
@@ -26,7 +26,7 @@ interface Write extends Readonly<Record<'changed' | 'appended' | 'routine', read
 interface Reads {
   /** What they have returned before the write. */
   readonly answers: unknown;
-  readonly footprint: Footprint;
+  readonly readWriteSet: ReadWriteSet;
   /** Whether the write has changed the answer of any. */
   readonly areChanged: boolean;
 }
@@ -56,14 +56,16 @@ export function idleFieldsOf(
         ({ field, serial, observed }) => isTime(serial) && isTime(observed) && moving.includes(`${field}`),
       );
     });
-  const tables = writtenBy(call.footprint.filter(isSql));
+  const tables = writtenBy(call.readWriteSet.filter(isSql));
   const isAppended = (place: string) =>
     appended.includes(place) && samples.some((seen) => changesIn(seen, place).length > 0);
-  const updated = changedBy(call.footprint).filter((place) => !isAppended(place) && !routine.includes(place));
+  const updated = changedBy(call.readWriteSet).filter(
+    (place) => !isAppended(place) && !routine.includes(place),
+  );
   const isLog = (place: string) =>
-    appended.includes(place) && tables.includes(place) && !intersect([place], readBy(reads.footprint));
+    appended.includes(place) && tables.includes(place) && !intersect([place], readBy(reads.readWriteSet));
   const isCache = (place: string) =>
-    !tables.includes(place) && writtenBy(reads.footprint).map(kindOfData).includes(kindOfData(place));
+    !tables.includes(place) && writtenBy(reads.readWriteSet).map(kindOfData).includes(kindOfData(place));
   const onlyTouches =
     changed.every((place) => isLog(place) || isCache(place) || isOnlyTouched(place)) &&
     !updated.every(isCache);

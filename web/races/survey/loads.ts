@@ -17,11 +17,11 @@ import { patternOf } from './routine.ts';
 const isCatalogue = (place: string): boolean => /\/(pg|sqlite)_/.test(place);
 
 /** The successful queries and outgoing calls of a request. Lookups of data that it also writes are left out: that is the cache itself. */
-export function loadsOf({ footprint }: Pick<Call, 'footprint'>): Access[] {
-  const written = writtenBy(footprint.filter(({ store }) => store !== 'call'));
+export function loadsOf({ readWriteSet }: Pick<Call, 'readWriteSet'>): Access[] {
+  const written = writtenBy(readWriteSet.filter(({ store }) => store !== 'call'));
   const isQuery = ({ reads, writes }: Access) =>
     writes.length === 0 && !reads.every(isCatalogue) && !intersect(reads, written);
-  return footprint.filter(
+  return readWriteSet.filter(
     (access) => access.error === undefined && (access.store === 'call' || (isSql(access) && isQuery(access))),
   );
 }
@@ -42,11 +42,11 @@ export function commonLoads(calls: readonly Call[]): string[] {
 
 /** Whether a read takes its answer from memory when it is repeated: it makes no access, or fewer without looking at what it has stored. */
 export function isRemembered(first: Call, repeated: Call): boolean {
-  const [before, after] = [first, repeated].map(({ footprint }) =>
-    footprint.filter(({ reads, writes }) => ![...reads, ...writes].every(isCatalogue)),
+  const [before, after] = [first, repeated].map(({ readWriteSet }) =>
+    readWriteSet.filter(({ reads, writes }) => ![...reads, ...writes].every(isCatalogue)),
   ) as [Access[], Access[]];
   // The two may have run in different worlds, where the same thing has different ids.
-  const [written, rewritten] = [before, after].map((footprint) => writtenBy(footprint).map(patternOf));
+  const [written, rewritten] = [before, after].map((readWriteSet) => writtenBy(readWriteSet).map(patternOf));
   const filled = written!.filter((pattern) => !rewritten!.includes(pattern));
   return after.length < Math.max(1, before.length) && !intersect(readBy(after).map(patternOf), filled);
 }

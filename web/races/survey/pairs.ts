@@ -56,12 +56,12 @@ export function meetingsOf(
   const chosen = [...profiles].filter(([f]) => moves.requestOf({ f }).isChosen);
   const signatureOf = (move: ClientMove) => moves.signatureOf(move);
   const read = readBy(
-    chosen.flatMap(([, { situations }]) => situations.flatMap(({ call }) => call.footprint)),
+    chosen.flatMap(([, { situations }]) => situations.flatMap(({ call }) => call.readWriteSet)),
   );
   const onlyLogs = ({ changed, appended, call }: Situation) =>
     changed.length > 0 &&
     changed.length === appended.length &&
-    call.footprint.every(isSql) &&
+    call.readWriteSet.every(isSql) &&
     !intersect(changed, read);
   const known = distinctBy(
     chosen.flatMap(([f, { situations, hasEffect, shownBy }]) =>
@@ -72,7 +72,8 @@ export function meetingsOf(
         data: dataOf(situation),
         isSimplest: situation === situations[0],
         isWrite: !situation.call.isRead || (hasEffect && !onlyLogs(situation)),
-        usesMemory: lab.retentionUsOf(situation.walk.slice(-1)) > 0 || situation.call.footprint.length === 0,
+        usesMemory:
+          lab.retentionUsOf(situation.walk.slice(-1)) > 0 || situation.call.readWriteSet.length === 0,
       })),
     ),
     ({ situation }) => situation.walk.map((move) => [signatureOf(move), move.value]),
@@ -86,10 +87,10 @@ export function meetingsOf(
     const usesMemory = lab.retentionUsOf(round) > 0;
     const isTelling = ({ f }: ClientMove) => {
       if (cachedReads.has(f) && lab.retentionUsOf([{ f }]) > lab.retentionUsOf(round)) return false;
-      const { footprint = [] } = profiles.get(f)?.situations[0]?.call ?? {};
+      const { readWriteSet = [] } = profiles.get(f)?.situations[0]?.call ?? {};
       const isShown = round.some((move) => profiles.get(move.f)!.shownBy.includes(f));
-      const isCached = footprint.some((access) => !isSql(access) && access.writes.length > 0);
-      const isOpaque = footprint.every(({ store }) => store === 'call');
+      const isCached = readWriteSet.some((access) => !isSql(access) && access.writes.length > 0);
+      const isOpaque = readWriteSet.every(({ store }) => store === 'call');
       return isOpaque ? usesMemory || isShown || profiles.has(f) : isShown && (usesMemory || isCached);
     };
     return moves.probes(state, round, hasUsers).filter(isTelling).slice(0, probesMax);
@@ -111,10 +112,10 @@ export function meetingsOf(
       const isTwin = signatureOf(first.situation.walk.at(-1)!) === signatureOf(second.situation.walk.at(-1)!);
       const shareMemory = first.usesMemory && second.usesMemory;
       const isSeen = affects(first.data, second.data) || first.shownBy.includes(second.f);
-      const { footprint, isInstant } = second.situation.call;
+      const { readWriteSet, isInstant } = second.situation.call;
       // Merely seeing a half-finished write is allowed, unless consistency is strict. So look for reads that could fail on it, or cache it.
       const { changed, appended } = first.situation;
-      const queries = footprint.filter(({ reads }) => intersect(reads, changed)).length;
+      const queries = readWriteSet.filter(({ reads }) => intersect(reads, changed)).length;
       const mayBeHurt =
         system.consistency === 'strict' ||
         cachedReads.has(second.f) ||
@@ -122,7 +123,7 @@ export function meetingsOf(
         intersect(second.situation.routine, changed) ||
         (first.usesMemory && (!isInstant || changed.length > 0)) ||
         queries > 1 ||
-        (queries > 0 && footprint.length > 1 && appended.length < changed.length);
+        (queries > 0 && readWriteSet.length > 1 && appended.length < changed.length);
       // If only one of the two changes what the other uses, and only adds rows, they can hardly get in each other's way.
       const onlyAdds = (writer: typeof first, other: typeof first) =>
         !affects(other.data, writer.data) &&
@@ -149,7 +150,9 @@ export function meetingsOf(
       // prepare.
       const isRepetition = first.situation.walk.at(-2)?.f === first.f;
       const lateness = (earlySteps.has(first.f) ? 2 : 0) + (first.isSimplest || isRepetition ? 0 : 3);
-      const urgency = [first, second].some(({ situation }) => hasStake(situation.call.footprint)) ? 0.5 : 0;
+      const urgency = [first, second].some(({ situation }) => hasStake(situation.call.readWriteSet))
+        ? 0.5
+        : 0;
       const walks = walksOf(first.situation.walk, second.situation.walk, moves, {
         isTwin,
         hasUsers,
@@ -303,4 +306,4 @@ export const titleOfRound = (round: MoveSequence): string =>
     .join(' × ');
 
 export const accessCountOf = ({ situations }: Meeting): number =>
-  situations.flatMap(({ call }) => call.footprint).length;
+  situations.flatMap(({ call }) => call.readWriteSet).length;

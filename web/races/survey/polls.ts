@@ -1,6 +1,6 @@
 /** How quickly workers take up what a request has left for them. */
 
-import { changedBy, type Footprint, intersect } from '../../../plugin-api/engine.ts';
+import { changedBy, intersect, type ReadWriteSet } from '../../../plugin-api/engine.ts';
 import type { Call, Observed } from '../observation.ts';
 
 /** The longest interval between two polls of the given tables or keys while the system is idle. Infinite if they are never polled. */
@@ -17,7 +17,7 @@ export function pollPeriodUsOf(places: readonly string[], idle: Observed | undef
 /** How long after a response the background has first made a change that counts. Infinite if it has made none. */
 export function reactionUsOf(
   { operation }: Call,
-  background: Footprint,
+  background: ReadWriteSet,
   counts: (place: string) => boolean,
 ): number {
   const first = background.find((access) => changedBy([access]).some(counts));

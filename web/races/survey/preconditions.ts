@@ -1,6 +1,6 @@
 /** Suggests the states, values and clients with which a request may succeed, for the survey and for `skerry init`. */
 
-import { distinctBy, type Footprint, type ListedRequest, writtenBy } from '../../../plugin-api/engine.ts';
+import { distinctBy, type ListedRequest, type ReadWriteSet, writtenBy } from '../../../plugin-api/engine.ts';
 import { labelOf, type MoveSequence, type Moves, sourceOf, valuesOf } from '../moves.ts';
 import type { Situation } from './profiles.ts';
 import { bearingOn, type RefusedRequest, remediesAmong } from './remedies.ts';
@@ -23,9 +23,9 @@ interface KnownRequests {
   refusalOf(name: string): RefusedRequest;
 }
 
-export const refusalIn = (footprint: Footprint): RefusedRequest => ({
-  read: footprint.flatMap(({ reads }) => reads),
-  written: writtenBy(footprint),
+export const refusalIn = (readWriteSet: ReadWriteSet): RefusedRequest => ({
+  read: readWriteSet.flatMap(({ reads }) => reads),
+  written: writtenBy(readWriteSet),
 });
 
 /**

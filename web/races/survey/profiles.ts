@@ -4,7 +4,6 @@ import {
   changedBy,
   distinctBy,
   entriesOf,
-  type Footprint,
   groupBy,
   guessRoute,
   intersect,
@@ -12,6 +11,7 @@ import {
   isWorking,
   kindOfData,
   publishes,
+  type ReadWriteSet,
   readBy,
   writtenBy,
 } from '../../../plugin-api/engine.ts';
@@ -44,7 +44,7 @@ export interface Situation {
   readonly walk: MoveSequence;
   readonly call: Call;
   /** The accesses of workers and webhooks, if the request goes on after its response. */
-  readonly background: Footprint;
+  readonly background: ReadWriteSet;
   /** The places that have changed, also through triggers and cascades. */
   readonly changed: readonly string[];
   /** The changed places in which rows were only added. */
@@ -84,7 +84,7 @@ export interface RequestProfile {
    */
   readonly countsInMemory: boolean;
   /** Set if it was sent only once, so that nothing is known about what it leaves in memory. */
-  readonly isSketch?: true;
+  readonly isTentative?: true;
   /** Whether a few repetitions have brought it to a limit. */
   isLimited?: boolean;
   /** Set if the request still succeeded on its last repetition. Holds that situation, and a function that appends another repetition. */
@@ -111,7 +111,7 @@ export class Profiler {
   readonly failing = new Set<string>();
   /** The first attempt of each request and behaviour that has ended with an error after a write. */
   readonly #errors = new Map<string, { readonly walk: MoveSequence; readonly seen: Observed }>();
-  /** The requests that `sketch` saw rejected even after a fresh start, so an expired session is not the cause. */
+  /** The requests that `tryOnce` saw rejected even after a fresh start, so an expired session is not the cause. */
   readonly #rejected = new Set<string>();
   /** What has led to the first situation of each profile. */
   readonly #observations = new WeakMap<RequestProfile, Observed>();
@@ -149,13 +149,13 @@ export class Profiler {
   /** Whether a request goes on after its response, has another program change something, or changes data that a worker watches. */
   startsWork(situation: Situation, isReplicated = false): boolean {
     const { background, changed } = situation;
-    const { footprint, operation } = situation.call;
+    const { readWriteSet, operation } = situation.call;
     const { machines } = this.system.scenario;
-    const callsProgram = writtenBy(footprint.filter(({ store }) => store === 'call')).some(
+    const callsProgram = writtenBy(readWriteSet.filter(({ store }) => store === 'call')).some(
       (host) => machines[this.lab.entries.get(host)!]?.kind === 'program',
     );
-    const isWatched = intersect(changed, this.#polled) && footprint.filter(publishes).length > 1;
-    const beginsLater = (footprint.find(publishes)?.atUs ?? 0) > operation.returnUs! + quietUs;
+    const isWatched = intersect(changed, this.#polled) && readWriteSet.filter(publishes).length > 1;
+    const beginsLater = (readWriteSet.find(publishes)?.atUs ?? 0) > operation.returnUs! + quietUs;
     const goesOn =
       beginsLater ||
       this.#slow.has(situation) ||
@@ -176,7 +176,7 @@ export class Profiler {
       pollPeriodUsOf(changed, this.#idle) > recoveryUs &&
       reactionUsOf(call, background, (place) => !this.ambient.includes(place)) > quietUs;
     const candidates = [...this.profiles.values()]
-      .filter(({ isSketch }) => !isSketch)
+      .filter(({ isTentative }) => !isTentative)
       .flatMap(({ situations, isLate }) =>
         distinctBy(situations, courseOf).filter(
           (situation) =>
@@ -219,7 +219,7 @@ export class Profiler {
     const writes = [...this.profiles.values()]
       .map(({ situations }) => situations[0]!)
       .filter(({ call }) => !call.isRead && hasSucceeded(call));
-    const read = readBy(writes.flatMap(({ call }) => call.footprint));
+    const read = readBy(writes.flatMap(({ call }) => call.readWriteSet));
     const isLog = (place: string) =>
       writes.filter(({ appended }) => appended.includes(place)).length > Math.max(1, writes.length / 2);
     return distinctBy(changes.map(({ place }) => place)).filter(
@@ -323,7 +323,7 @@ export class Profiler {
   }
 
   /** Like `profile`, from a single attempt. That is enough to tell which other requests a request may conflict with. */
-  async sketch(walk: MoveSequence): Promise<RequestProfile | undefined> {
+  async tryOnce(walk: MoveSequence): Promise<RequestProfile | undefined> {
     const { lab, system } = this;
     const move = walk.at(-1)!;
     const settleUs = system.support.isRead(move) ? 0 : system.scenario.recoveryUs;
@@ -336,7 +336,7 @@ export class Profiler {
     const profile: RequestProfile = {
       situations: [situation],
       hasEffect: !situation.call.isRead,
-      isSketch: true,
+      isTentative: true,
       isLate,
       ...{ seemsCached: false, shownBy: [], countsInMemory: false },
     };
@@ -381,10 +381,10 @@ export class Profiler {
   }
 
   #goesOnLater(move: ClientMove, seen: Observed): boolean {
-    const { footprint, operation } = seen.calls[0]!;
+    const { readWriteSet, operation } = seen.calls[0]!;
     return (
       finishesLater(this.system, move) ||
-      footprint.some(({ committedUs = 0 }) => committedUs > operation.returnUs! + quietUs) ||
+      readWriteSet.some(({ committedUs = 0 }) => committedUs > operation.returnUs! + quietUs) ||
       changedBy(seen.background).some(
         (place) =>
           (!this.ambient.includes(place) || this.writtenByWebhooks(seen).includes(place)) &&
@@ -407,7 +407,7 @@ export class Profiler {
     return (
       this.system.support.requests.some(({ isChosen }) => isChosen) &&
       profile?.seemsCached === true &&
-      profile.situations[0]!.call.footprint.length > 0
+      profile.situations[0]!.call.readWriteSet.length > 0
     );
   }
 
@@ -493,7 +493,7 @@ export class Profiler {
     const shownBy = [...namesOf(mismatches(generalized(usual, before), results[3]!.probes)), ...alsoShownBy];
     const reads = {
       answers: before,
-      footprint: this.reads.flatMap(({ calls }) => calls[0]!.footprint),
+      readWriteSet: this.reads.flatMap(({ calls }) => calls[0]!.readWriteSet),
       areChanged: shownBy.length > 0,
     };
     const mayBeIdle = !call.isRead && (situation.changed.length > 0 || shownBy.length === 0);
@@ -502,10 +502,10 @@ export class Profiler {
       situations: [situation],
       hasEffect: situation.changed.length + shownBy.length > 0 && idleFields === undefined,
       ...(idleFields && { idleFields }),
-      seemsCached: again.calls[0]!.footprint.length < Math.max(1, call.footprint.length),
+      seemsCached: again.calls[0]!.readWriteSet.length < Math.max(1, call.readWriteSet.length),
       isLate,
       shownBy,
-      readAfterwards: readBy(probed.probes.flatMap(({ footprint }) => footprint)),
+      readAfterwards: readBy(probed.probes.flatMap(({ readWriteSet }) => readWriteSet)),
       countsInMemory: (bystanders.length > 0 || !call.isRead) && hasSteadyStep(results),
     };
     this.#observations.set(profile, first);
@@ -519,11 +519,11 @@ export class Profiler {
 
   /** Sends each read twice in a row to one machine. Those that need the same state share an experiment. */
   async repeatReads(): Promise<void> {
-    const reads = [...this.profiles.values()].filter(({ situations: [first], isSketch }) => {
+    const reads = [...this.profiles.values()].filter(({ situations: [first], isTentative }) => {
       const { isRead, servedBy } = first!.call;
-      return isRead && servedBy !== undefined && !isSketch;
+      return isRead && servedBy !== undefined && !isTentative;
     });
-    const loading = reads.filter(({ situations }) => situations[0]!.call.footprint.length > 0);
+    const loading = reads.filter(({ situations }) => situations[0]!.call.readWriteSet.length > 0);
     for (const read of reads.filter((other) => !loading.includes(other)))
       read.repeated = read.situations[0]!.call;
     for (const group of groupBy(loading, ({ situations }) =>
@@ -578,13 +578,13 @@ export class Profiler {
     if (key && !this.#errors.has(key)) this.#errors.set(key, { walk, seen });
     if (hasFailedLate ? !this.failing.has(f) : !hasSucceeded(call!) || call!.captured?.includes(undefined))
       return undefined;
-    const written = [...writtenBy(call!.footprint), ...this.writtenByWebhooks(seen)];
+    const written = [...writtenBy(call!.readWriteSet), ...this.writtenByWebhooks(seen)];
     const routine = this.#routine.placesIn(seen);
     const telling = changes.filter(
       ({ place }) => !routine.includes(place) && (!this.ambient.includes(place) || written.includes(place)),
     );
     // Take the changed Redis keys from the accesses too, since a key that has already expired is missing from `changes`.
-    const keys = changedBy(call!.footprint.filter(({ store }) => store === 'redis')).filter(
+    const keys = changedBy(call!.readWriteSet.filter(({ store }) => store === 'redis')).filter(
       (key) => !routine.includes(key),
     );
     const changed = [...new Set([...telling.map(({ place }) => place), ...keys])];
@@ -603,12 +603,13 @@ export const stateOf = ({ walk }: Situation): MoveSequence => walk.slice(0, -1);
 
 /** The kinds of data that a request uses. A table that it only appends to, as to a log, is not among those that it depends on. */
 export function dataOf({ call, background, changed, appended, routine }: Situation) {
-  const footprint = [...call.footprint, ...background];
-  const written = [...writtenBy(footprint), ...changed].filter((place) => !routine.includes(place));
+  const readWriteSet = [...call.readWriteSet, ...background];
+  const written = [...writtenBy(readWriteSet), ...changed].filter((place) => !routine.includes(place));
   const isLog = (place: string) =>
-    appended.includes(place) && footprint.every((access) => isSql(access) || !access.writes.includes(place));
+    appended.includes(place) &&
+    readWriteSet.every((access) => isSql(access) || !access.writes.includes(place));
   const ids = scalarsIn([call.sent, call.captured]).filter(({ length }) => length > 3);
-  const keys = footprint
+  const keys = readWriteSet
     .filter((access) => !isSql(access))
     .flatMap(({ reads, writes }) => [...reads, ...writes]);
   // Mask ids wherever they occur in a key, so that keys match across situations that use different resources.
@@ -620,12 +621,14 @@ export function dataOf({ call, background, changed, appended, routine }: Situati
   // Match routine keys by pattern rather than by kind. If all keys share a prefix they are all of one kind, and a rate-limit key would make
   // every request depend on every other.
   const routineKeys = routine.filter((place) => keys.includes(place));
-  const unlocked = call.footprint.filter(({ writes, syntax }) => writes.length === 0 && !syntax?.takesLock);
+  const unlocked = call.readWriteSet.filter(
+    ({ writes, syntax }) => writes.length === 0 && !syntax?.takesLock,
+  );
   return {
     writes: [...kinds(written), ...written.filter((place) => keys.includes(place)).map(patternOf)],
     dependsOn: [
       ...kinds([
-        ...readBy(footprint).filter((place) => !routineKeys.includes(place)),
+        ...readBy(readWriteSet).filter((place) => !routineKeys.includes(place)),
         ...written.filter((place) => !isLog(place)),
       ]),
       ...routineKeys.map(patternOf),

@@ -1,6 +1,12 @@
 /** Guesses from its statements how likely a request is to have a race that matters. That only decides what is tried first. */
 
-import { type Access, type Footprint, intersect, kindOfData, writtenBy } from '../../../plugin-api/engine.ts';
+import {
+  type Access,
+  intersect,
+  kindOfData,
+  type ReadWriteSet,
+  writtenBy,
+} from '../../../plugin-api/engine.ts';
 
 /** The usual names of columns that hold a balance, a count or a state. */
 const stakes =
@@ -10,21 +16,21 @@ export const excludesOthers = ({ syntax, isLease = false }: Access): boolean =>
   isLease || (syntax?.takesLock === true && !syntax.sharesLock);
 
 /** Whether a request reads some data before it takes any exclusive lock, and writes that data later. */
-export function readsThenWrites(footprint: Footprint): boolean {
-  const lockedAt = footprint.findIndex(excludesOthers);
-  return footprint
+export function readsThenWrites(readWriteSet: ReadWriteSet): boolean {
+  const lockedAt = readWriteSet.findIndex(excludesOthers);
+  return readWriteSet
     .slice(0, lockedAt < 0 ? undefined : lockedAt)
     .some(
       ({ reads, writes }, at) =>
         writes.length === 0 &&
-        intersect(reads.map(kindOfData), writtenBy(footprint.slice(at + 1)).map(kindOfData)),
+        intersect(reads.map(kindOfData), writtenBy(readWriteSet.slice(at + 1)).map(kindOfData)),
     );
 }
 
 /** Whether a request updates a balance, a count or a state. */
-export const hasStake = (footprint: Footprint): boolean =>
-  footprint.some(({ syntax }) => Object.keys(syntax?.assigned ?? {}).some((name) => stakes.test(name)));
+export const hasStake = (readWriteSet: ReadWriteSet): boolean =>
+  readWriteSet.some(({ syntax }) => Object.keys(syntax?.assigned ?? {}).some((name) => stakes.test(name)));
 
 /** Scores how likely a request is to have a race that matters: 2 for an unlocked read before a write, plus 1 for `hasStake`. */
-export const promiseOf = (footprint: Footprint): number =>
-  2 * Number(readsThenWrites(footprint)) + Number(hasStake(footprint));
+export const promiseOf = (readWriteSet: ReadWriteSet): number =>
+  2 * Number(readsThenWrites(readWriteSet)) + Number(hasStake(readWriteSet));

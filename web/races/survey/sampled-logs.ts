@@ -19,8 +19,8 @@ export class SampledLogs {
   note({ earlier, calls, probes, background }: Observed): void {
     const all = [...calls.flatMap((call) => call ?? []), ...probes];
     // A worker that reads the table makes it a queue.
-    for (const footprint of [background, ...[...earlier, ...all].map((call) => call.footprint)])
-      for (const access of footprint)
+    for (const readWriteSet of [background, ...[...earlier, ...all].map((call) => call.readWriteSet)])
+      for (const access of readWriteSet)
         if (!isAddition(access))
           for (const place of [...access.reads, ...access.writes]) this.#used.add(place);
     for (const table of all.flatMap(additionsOf)) this.#added.add(table);
@@ -31,7 +31,7 @@ export class SampledLogs {
   }
 
   #countInsertions(call: Call, table: string): void {
-    const count = call.footprint.filter(({ writes }) => writes.includes(table)).length;
+    const count = call.readWriteSet.filter(({ writes }) => writes.includes(table)).length;
     const byWrite = getOrCreate(this.#insertions, table, () => new Map<string, Set<number>>());
     getOrCreate(byWrite, behaviourBeside([table], call), () => new Set()).add(count);
   }
@@ -78,15 +78,17 @@ export function sampledBetween(first: Observed, second: Observed): string[] {
 
 /** The name of a call's request, and what the call has done apart from writing to some tables. */
 function behaviourBeside(tables: readonly string[], call: Call): string {
-  const footprint = call.footprint.filter(({ writes }) => !writes.some((place) => tables.includes(place)));
-  return `${call.operation.f} ${behaviourOf({ ...call, footprint, ignores: () => false })}`;
+  const readWriteSet = call.readWriteSet.filter(
+    ({ writes }) => !writes.some((place) => tables.includes(place)),
+  );
+  return `${call.operation.f} ${behaviourOf({ ...call, readWriteSet, ignores: () => false })}`;
 }
 
 /** The tables that some of these lists have, and others lack. */
 const sporadicIn = (lists: readonly string[][]): string[] =>
   [...new Set(lists.flat())].filter((table) => lists.some((tables) => !tables.includes(table)));
 
-const additionsOf = ({ footprint }: Call): string[] => changedBy(footprint.filter(isAddition));
+const additionsOf = ({ readWriteSet }: Call): string[] => changedBy(readWriteSet.filter(isAddition));
 
 const isAddition = (access: Access): boolean =>
   isSql(access) && access.syntax?.command === 'insert' && access.reads.length === 0;

@@ -16,7 +16,7 @@ export async function slowDownRequests(profiler: Profiler, logs: SampledLogs): P
   // Pick the read with the most accesses, since the shortest ones, such as a health check, may bypass the log.
   const reads = situations.filter((situation) => situation.call.isRead && lastQueryOf(situation) > 0);
   const read = maxBy(reads, lastQueryOf);
-  if (read === undefined || !situations.some(({ call }) => call.footprint.some(isSql))) return;
+  if (read === undefined || !situations.some(({ call }) => call.readWriteSet.some(isSql))) return;
   const hold = (situation: Situation, point: { readonly after: number; readonly on?: string }) => {
     const held: ClientMove = { ...situation.walk.at(-1)!, interrupt: { by: 'others', ...point } };
     return unlessAbandoned(profiler.lab.observe(profiler.experimentOf(stateOf(situation), [held])));
@@ -24,7 +24,7 @@ export async function slowDownRequests(profiler: Profiler, logs: SampledLogs): P
   await hold(read, { after: lastQueryOf(read) });
   for (const table of logs.tables) {
     const writers = situations.filter(
-      ({ call }) => !call.isRead && call.footprint.some(({ writes }) => writes.includes(table)),
+      ({ call }) => !call.isRead && call.readWriteSet.some(({ writes }) => writes.includes(table)),
     );
     for (const writer of distinctBy(writers, ({ call }) => call.operation.f))
       await hold(writer, { after: 1, on: table });
@@ -33,4 +33,4 @@ export async function slowDownRequests(profiler: Profiler, logs: SampledLogs): P
 
 /** The number of the last access that only reads, from 1. Zero if there is none. */
 const lastQueryOf = ({ call }: Situation): number =>
-  call.footprint.findLastIndex(({ writes }) => writes.length === 0) + 1;
+  call.readWriteSet.findLastIndex(({ writes }) => writes.length === 0) + 1;

@@ -27,7 +27,7 @@ export const situationsIn = ({ profiles }: Profiler): Situation[] =>
 /** The tables, keys and files that change while the system is idle, and that no request or webhook writes to. */
 export function ambientIn(profiler: Profiler): string[] {
   const written = situationsIn(profiler).flatMap((each) => [
-    ...writtenBy(each.call.footprint),
+    ...writtenBy(each.call.readWriteSet),
     ...profiler.writtenByWebhooks(each),
   ]);
   // Match such keys by their prefix where possible, since a heartbeat's key may contain the random name of its process.
@@ -40,10 +40,10 @@ export function ambientIn(profiler: Profiler): string[] {
 }
 
 export function othersIn(profiler: Profiler): OtherRequests {
-  const footprints = situationsIn(profiler).map(({ call }) => call.footprint);
+  const readWriteSets = situationsIn(profiler).map(({ call }) => call.readWriteSet);
   return {
-    read: distinctBy(footprints.flatMap(queriedIn)),
-    inherited: distinctBy(footprints.flatMap((footprint) => [...inheritedBy(footprint).keys()])),
+    read: distinctBy(readWriteSets.flatMap(queriedIn)),
+    inherited: distinctBy(readWriteSets.flatMap((readWriteSet) => [...inheritedBy(readWriteSet).keys()])),
     shown: [...profiler.profiles.values()].flatMap(({ readAfterwards = [] }) => readAfterwards),
     routine: Routine.forLeftovers(profiler.reads),
   };

@@ -50,7 +50,7 @@ export class RequestSurvey {
     this.#profiler = profiler;
     this.#moves = moves;
     this.#requests = profiler.system.support.requests;
-    const refusalOf = (name: string) => refusalIn(profiler.lab.lastFootprintOf(name));
+    const refusalOf = (name: string) => refusalIn(profiler.lab.lastReadWriteSetOf(name));
     this.#preconditions = new PreconditionSearch(
       { requests: this.#requests, profiles: profiler.profiles, refusalOf },
       moves,
@@ -98,7 +98,7 @@ export class RequestSurvey {
     const walk = profiler.failedWrites.find((failed) => failed.walk.at(-1)!.f === name)?.walk;
     if (walk === undefined) return;
     profiler.failing.add(name);
-    const profile = await (this.#isRough ? profiler.sketch(walk) : profiler.profile(walk, []));
+    const profile = await (this.#isRough ? profiler.tryOnce(walk) : profiler.profile(walk, []));
     if (profile !== undefined) profiler.profiles.set(name, profile);
   }
 
@@ -133,7 +133,7 @@ export class RequestSurvey {
     await this.deepen();
     const situations = selected.flatMap(({ name }) => profiles.get(name)?.situations ?? []);
     const usesMemory = situations.some(
-      ({ walk, call }) => lab.retentionUsOf(walk.slice(-1)) > 0 || call.footprint.length === 0,
+      ({ walk, call }) => lab.retentionUsOf(walk.slice(-1)) > 0 || call.readWriteSet.length === 0,
     );
     const used = situations.map(dataOf);
     const shownBy = selected.flatMap(({ name }) => profiles.get(name)?.shownBy ?? []);
@@ -155,12 +155,12 @@ export class RequestSurvey {
     const { profiles } = this.#profiler;
     const readsFirst = requests.toSorted((left, right) => Number(right.isRead) - Number(left.isRead));
     for (const { f } of readsFirst.flatMap(({ name }) => this.#preconditions.walkOf(name) ?? [])) {
-      const sketch = profiles.get(f)!;
-      if (!sketch.isSketch) continue;
+      const tryOnce = profiles.get(f)!;
+      if (!tryOnce.isTentative) continue;
       const request = this.#moves.requestOf({ f });
       this.#tried.clear();
       await this.#introduce(request, attemptsMax.refused);
-      if (Object.keys(request.captures).length > 0) profiles.get(f)!.hasEffect ||= sketch.hasEffect;
+      if (Object.keys(request.captures).length > 0) profiles.get(f)!.hasEffect ||= tryOnce.hasEffect;
     }
     this.#profiler.learnRoutine();
   }
@@ -175,15 +175,15 @@ export class RequestSurvey {
       if (left-- === 0) break;
       this.#tried.add(JSON.stringify(walk));
       if (this.#isRough) {
-        const sketch = await this.#profiler.sketch(walk);
-        if (sketch === undefined) continue;
-        return this.#keep(request, sketch);
+        const tryOnce = await this.#profiler.tryOnce(walk);
+        if (tryOnce === undefined) continue;
+        return this.#keep(request, tryOnce);
       }
       // Without a database, nothing but the answers of other reads can show that a read has changed something.
       const mayWrite = !request.isRead || entriesOf(system.scenario.machines, 'service').length === 0;
       const probes = mayWrite ? this.#moves.probes(walk.slice(0, -1), walk.slice(-1), true) : [];
       const reads = probes.filter(({ f }) => f !== request.name);
-      const isStored = (idle?.situations[0]?.call.footprint.length ?? 0) > 0;
+      const isStored = (idle?.situations[0]?.call.readWriteSet.length ?? 0) > 0;
       if (isStored && !(await this.#profiler.attempt(walk)).situation?.changed.length) continue;
       const profile = await this.#profiler.profile(walk, reads);
       if (profile === undefined) continue;
@@ -219,7 +219,7 @@ export class RequestSurvey {
     const writes = [...profiles].filter(([f, { hasEffect }]) => hasEffect || !system.support.isRead({ f }));
     const used = new Map(writes.map(([, { situations }]) => [situations[0]!, dataOf(situations[0]!)]));
     for (const [name, profile] of writes) {
-      if ((only === undefined ? profile.isSketch : name !== only) || this.#deepened.has(name)) continue;
+      if ((only === undefined ? profile.isTentative : name !== only) || this.#deepened.has(name)) continue;
       this.#deepened.add(name);
       system.announce(`looking for other states for ${name}`);
       const [first] = profile.situations as [Situation];
@@ -348,7 +348,7 @@ export class RequestSurvey {
     // Different resources may share a limit, if the request reads the table that it adds to, or changes more than the resource itself.
     const { changed, appended, call } = first;
     const sharesLimit =
-      intersect(appended, readBy(call.footprint)) ||
+      intersect(appended, readBy(call.readWriteSet)) ||
       changed.length - appended.length > 1 ||
       changed.length === 0;
     const producer = first.walk.findLast(
@@ -364,9 +364,9 @@ export class RequestSurvey {
 /**
  * Whether repeating a request may hit a limit, such as a stock or quota: it queries the data that it changes, or keeps data outside SQL.
  */
-function mayRunOut({ call: { footprint }, changed }: Situation): boolean {
-  const queries = footprint.filter(
+function mayRunOut({ call: { readWriteSet }, changed }: Situation): boolean {
+  const queries = readWriteSet.filter(
     (access) => access.syntax?.command !== 'update' && access.syntax?.command !== 'delete',
   );
-  return changed.length === 0 || !footprint.every(isSql) || intersect(readBy(queries), changed);
+  return changed.length === 0 || !readWriteSet.every(isSql) || intersect(readBy(queries), changed);
 }

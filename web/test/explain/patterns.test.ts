@@ -4,7 +4,7 @@ import { expect, test } from 'vitest';
 import { listingsOf, requestTable } from '../../../reports/requests/table.ts';
 import { duplicateFix } from '../../../reports/words/patterns.ts';
 import type { Counterexample, CounterexampleStep, Violation } from '../../../sim/engine/index.ts';
-import { footprintOf, loadParser } from '../../../sim/programs/databases/postgres/footprint.ts';
+import { loadParser, readWriteSetOf } from '../../../sim/programs/databases/postgres/read-write-set.ts';
 import { patternOf } from '../../explain/patterns.ts';
 import { remedies } from '../../reports/remedies.ts';
 import '../../install.ts';
@@ -33,7 +33,7 @@ const race = (write: string, id: string, facts: object = {}) =>
       ...{ type: 'statement', stage: 'done', host: 'db', client: 'api', connection: 1 },
       ...{ text, parameters: [parameter], task: { name: 'POST /stock', operation } },
       where: { file: 'routes/:id/api.ts', line: 10 + at },
-      ...footprintOf(text!),
+      ...readWriteSetOf(text!),
       ...facts,
     };
     return { type: 'event', atUs: at, role, event } as unknown as CounterexampleStep;

@@ -1,7 +1,7 @@
 /** Which statements explain a race. */
 
 import { expect, test } from 'vitest';
-import { loadParser } from '../../../sim/programs/databases/postgres/footprint.ts';
+import { loadParser } from '../../../sim/programs/databases/postgres/read-write-set.ts';
 import { many, period } from '../../../test/engine/explain/periods.ts';
 import { statementsOf, statementsOfRace } from '../../explain/race-statements.ts';
 import '../../install.ts';

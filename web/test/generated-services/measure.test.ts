@@ -189,9 +189,9 @@ describe('rates', () => {
     expect(tooHigh(several(18, 'found', true), several(1, 'inconclusive', false))).toEqual(['inconclusive']);
   });
 
-  test('the summary counts the correct services that have passed thanks to each excuse', () => {
-    const needing = (excuse: string, group: Measurement[]) =>
-      group.map((each) => ({ ...each, excuses: [excuse] }));
+  test('the summary counts the correct services that have passed thanks to each exemption', () => {
+    const needing = (exemption: string, group: Measurement[]) =>
+      group.map((each) => ({ ...each, exemptions: [exemption] }));
     const [needed, idle] = summaryOf([
       ...needing('healed', several(2, 'passed', false)),
       ...needing('dead', several(1, 'false pass', true)),

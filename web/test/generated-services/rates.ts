@@ -1,5 +1,5 @@
 /** How often skerry was wrong, and how often it may be. */
-import { excuseTable } from '../../races/judge/excuses.ts';
+import { exemptionTable } from '../../races/judge/exemptions.ts';
 import { isRight, type Outcome } from './outcome.ts';
 import type { Measurement } from './sweep.ts';
 
@@ -53,19 +53,19 @@ export function summaryOf(measurements: readonly Measurement[]): string[] {
     ...rates,
     ...exceptions,
     `  processor time of correct services: ${cost(correct)} s for all ${correct.length}, ${cost(passed)} s for the ${passed.length} that passed`,
-    ...excuseLines(passed),
+    ...exemptionLines(passed),
   ];
 }
 
-/** A row of the table of excuses that no generated service needs must have two unrelated services that do, or be deleted. */
-function excuseLines(passed: readonly Measurement[]): string[] {
-  const uses = excuseTable.map(({ name }) => ({
+/** A row of the table of exemptions that no generated service needs must have two unrelated services that do, or be deleted. */
+function exemptionLines(passed: readonly Measurement[]): string[] {
+  const uses = exemptionTable.map(({ name }) => ({
     name,
-    count: passed.filter(({ excuses }) => excuses?.includes(name)).length,
+    count: passed.filter(({ exemptions }) => exemptions?.includes(name)).length,
   }));
   const [needed, idle] = [uses.filter(({ count }) => count > 0), uses.filter(({ count }) => count === 0)];
   return [
-    `  services that listed each excuse: ${needed.map(({ name, count }) => `${name} ${count}`).join(', ') || 'none'}`,
+    `  services that listed each exemption: ${needed.map(({ name, count }) => `${name} ${count}`).join(', ') || 'none'}`,
     `  excuses that none listed: ${idle.map(({ name }) => name).join(', ') || 'none'}`,
   ];
 }

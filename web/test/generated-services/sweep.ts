@@ -28,8 +28,8 @@ export interface Measurement {
   readonly outcome: Outcome;
   readonly cpuSeconds: number;
   readonly headline?: string;
-  /** The excuses that the sweep has listed. */
-  readonly excuses?: readonly string[];
+  /** The exemptions that the sweep has listed. */
+  readonly exemptions?: readonly string[];
   /** Where the service and the output of skerry are kept, unless the verdict was right. */
   readonly folder?: string;
 }
@@ -93,7 +93,9 @@ export async function sweep(
     cpuSeconds: secondsIn(times),
     headline:
       headlines[outcome] ?? (violation && `${violation.cause?.severity ?? 'error'}: ${violation.message}`),
-    excuses: [...new Set(results.flatMap(({ notCompared = [] }) => notCompared.map(({ reason }) => reason)))],
+    exemptions: [
+      ...new Set(results.flatMap(({ notCompared = [] }) => notCompared.map(({ reason }) => reason))),
+    ],
     folder: isRight(outcome) ? undefined : folder,
   };
 }

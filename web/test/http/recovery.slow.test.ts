@@ -56,7 +56,7 @@ nemesis: { faults: [pause] }`,
 
     const [, file] = /if that is right: skerry keep (\S+) --accept/.exec(open.out)!;
     await skerry('keep', file!, '--accept', 'it costs nothing');
-    expect(readFileSync(join(folder, 'skerry-baseline.yaml'), 'utf8')).toContain(
+    expect(readFileSync(join(folder, 'skerry-accepted.yaml'), 'utf8')).toContain(
       '- payments/# has amount 0\n',
     );
     expect(await run('saga.yaml')).toMatchObject({ code: 0, out: expect.stringContaining('✓ accepted') });
@@ -71,7 +71,7 @@ nemesis: { faults: [pause] }`,
     );
     expect(broken.out).toContain('but the usual effect remains in payments/#');
     expect(broken.code).toBe(1);
-    rmSync(join(folder, 'skerry-baseline.yaml'));
+    rmSync(join(folder, 'skerry-accepted.yaml'));
   });
 });
 

@@ -6,7 +6,7 @@ import type { Outcome, Scenario } from '../../../sim/engine/index.ts';
 import { createCatalogue } from '../../../sim/engine/scenario/catalogue/catalogue.ts';
 import type { Interruption } from '../../../sim/engine/scenario/interruption.ts';
 import { batchesOf, type SeedPlan } from '../../../sim/engine/search/batches.ts';
-import { writtenBy } from '../../../sim/engine/world/programs/footprints.ts';
+import { writtenBy } from '../../../sim/engine/world/programs/read-write-sets.ts';
 import { planRequests } from '../../../sim/http/requests/plan.ts';
 import { serialSupportOf } from '../../../sim/http/workload/serial-support.ts';
 import { plugins } from '../../install.ts';
@@ -16,7 +16,7 @@ import { type MoveSequence, Moves, valuesOf, withValues } from '../../races/move
 import { roundsOf, scriptOf } from '../../races/script.ts';
 import { meetingsOf, walksOf } from '../../races/survey/pairs.ts';
 import type { Profiler } from '../../races/survey/profiles.ts';
-import { access, call, footprintOf } from './observations.ts';
+import { access, call, readWriteSetOf } from './observations.ts';
 
 const workload = { clients: 3, keys: 2 } as Scenario['workload'];
 const supportOf = (settings: Parameters<typeof planRequests>[0]) =>
@@ -24,17 +24,17 @@ const supportOf = (settings: Parameters<typeof planRequests>[0]) =>
 
 describe('requests meet', () => {
   /** All writes to `db/log` are appends. */
-  function pairsOf(footprints: Record<string, string[]>): string[] {
+  function pairsOf(readWriteSets: Record<string, string[]>): string[] {
     const support = supportOf({
-      requests: Object.fromEntries(Object.keys(footprints).map((name) => [name, `POST /${name}`])),
+      requests: Object.fromEntries(Object.keys(readWriteSets).map((name) => [name, `POST /${name}`])),
     });
     const moves = new Moves(support.requests, 3);
-    const profiles = Object.entries(footprints).map(([f, texts]) => {
-      const footprint = footprintOf(...texts);
-      const changed = writtenBy(footprint);
+    const profiles = Object.entries(readWriteSets).map(([f, texts]) => {
+      const readWriteSet = readWriteSetOf(...texts);
+      const changed = writtenBy(readWriteSet);
       const situation = {
         walk: [moves.next([], f)],
-        call: call(200, 0, { footprint }),
+        call: call(200, 0, { readWriteSet }),
         background: [],
         routine: [],
         changed,
@@ -103,12 +103,12 @@ describe('requests meet', () => {
 describe('schedules', () => {
   const round: Round = ['c1', 'c2'].map((client) => ({ client, f: 'buy' }));
   const lead = call(200, 0, {
-    footprint: footprintOf('r db/user', 'r db/stock', 't db/stock', 'c', 'w bank'),
+    readWriteSet: readWriteSetOf('r db/user', 'r db/stock', 't db/stock', 'c', 'w bank'),
   });
   const textOf = ({ by, on = '', after }: Interruption) => `${by} ${on}#${after}`;
 
   test('hold a request only where its rival matters, and name the place by its table', () => {
-    const groups = overtakings(round, lead, footprintOf('w db/stock'), { usesMemory: false }).filter(
+    const groups = overtakings(round, lead, readWriteSetOf('w db/stock'), { usesMemory: false }).filter(
       ({ length }) => length > 0,
     );
     expect(groups.map((group) => group.map(([first]) => textOf(first!.interrupt!)))).toEqual([
@@ -118,26 +118,28 @@ describe('schedules', () => {
   });
 
   test('after a command to Redis are tried even if a rival has waited for that command', () => {
-    const filling = call(200, 0, { footprint: footprintOf('w cache/lock', 'r db/price', 'w cache/price') });
-    const groups = overtakings(round, filling, footprintOf('w cache/lock', 'w db/price'), {
+    const filling = call(200, 0, {
+      readWriteSet: readWriteSetOf('w cache/lock', 'r db/price', 'w cache/price'),
+    });
+    const groups = overtakings(round, filling, readWriteSetOf('w cache/lock', 'w db/price'), {
       usesMemory: false,
     });
     expect(groups.map(({ length }) => length).filter(Boolean)).toEqual([1, 1]);
   });
 
   test('after a transaction are tried even if a rival has waited for an earlier query', () => {
-    const footprint = [
+    const readWriteSet = [
       access('r db/session', 1, { syntax: { command: 'begin' } }),
       access('c', 2, { syntax: { command: 'end' } }),
-      ...footprintOf('r db/settings', 'r db/price'),
+      ...readWriteSetOf('r db/settings', 'r db/price'),
     ];
-    const groups = overtakings(round, call(200, 0, { footprint }), [], { usesMemory: true });
+    const groups = overtakings(round, call(200, 0, { readWriteSet }), [], { usesMemory: true });
     expect(groups.map(({ length }) => length).filter(Boolean)).toEqual([1, 1, 1, 1]);
   });
 
   test('of a long request begin with the last read before a write, and leave nothing out', () => {
     const pointsOf = (share: 'likely' | 'rest') =>
-      overtakings(round, lead, footprintOf('w db/user', 'w db/stock'), { usesMemory: false, share })
+      overtakings(round, lead, readWriteSetOf('w db/user', 'w db/stock'), { usesMemory: false, share })
         .flat()
         .map(([first]) => textOf(first!.interrupt!));
     expect(pointsOf('likely')).toEqual(['others db/stock#1', 'others #4']);
@@ -157,7 +159,7 @@ describe('schedules', () => {
 
   test('delay and repeat the webhook of a request that is sent straight to a mock', () => {
     const usual = {
-      call: { ...lead, footprint: [], servedBy: 'bank' },
+      call: { ...lead, readWriteSet: [], servedBy: 'bank' },
       background: [],
       isRetried: false,
       usesMemory: false,
@@ -257,7 +259,7 @@ test.each([
     const moves = new Moves(support.requests, 3);
     const situationOf = (duty: string, changed: string[]) => ({
       walk: [withValues(moves.next([], 'report')!, { duty })],
-      call: call(200, 0, { footprint: footprintOf('r db/duty', 'w db/duty') }),
+      call: call(200, 0, { readWriteSet: readWriteSetOf('r db/duty', 'w db/duty') }),
       ...{ background: [], routine: [], appended: [], changed },
     });
     const profile = {

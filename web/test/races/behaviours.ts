@@ -2,14 +2,14 @@
 
 import type { Change } from '../../../sim/engine/world/programs/changes.ts';
 import type { Call } from '../../races/observation.ts';
-import { call, footprintOf, row, type SerialBehaviour, seen } from './observations.ts';
+import { call, readWriteSetOf, row, type SerialBehaviour, seen } from './observations.ts';
 
 export const times = <T>(count: number, make: (at: number) => T): T[] =>
   Array.from({ length: count }, (_, at) => make(at));
 
 export const ok = call(200);
 export const read = (output: unknown, status = 200) =>
-  call(status, output, { isRead: true, footprint: footprintOf('r db/log') });
+  call(status, output, { isRead: true, readWriteSet: readWriteSetOf('r db/log') });
 
 export const counted = (n: number) => (n === 0 ? [] : [row('usage', { n: 0 }, { n })]);
 export const added = (table: string, ...ids: number[]) => ids.map((id) => row(table, undefined, { id }));

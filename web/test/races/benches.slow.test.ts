@@ -123,7 +123,7 @@ const gistOfCall = (call: Call) => ({
   output: call.operation.output,
   fault: call.fault?.by,
   isInstant: call.isInstant,
-  accesses: call.footprint
+  accesses: call.readWriteSet
     .filter(({ reads }) => !reads.includes('cache/job'))
     .map(({ writes, reads, committedUs }) => (committedUs === undefined ? `r ${reads}` : `w ${writes}`)),
 });
@@ -142,7 +142,7 @@ const gistOf = (seen: Observed) => ({
 /** Who has made each access, in the order of time. */
 const turnsOf = (seen: Observed): string =>
   callsOf(seen)
-    .flatMap(({ footprint }, index) => footprint.map(({ atUs }) => ({ atUs, index })))
+    .flatMap(({ readWriteSet }, index) => readWriteSet.map(({ atUs }) => ({ atUs, index })))
     .sort((left, right) => left.atUs - right.atUs)
     .map(({ index }) => index)
     .join('');

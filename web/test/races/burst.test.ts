@@ -6,7 +6,7 @@ import { reusesValues, shareLimit, turnsIn } from '../../races/kinds/limits.ts';
 import { isEndless } from '../../races/kinds/refusals.ts';
 import { isDeadlock, silenceUntilFailureUs } from '../../races/lab/stalls.ts';
 import type { Call, Observed } from '../../races/observation.ts';
-import { access, call, footprintOf, judged, row, seen, verdictOf } from './observations.ts';
+import { access, call, judged, readWriteSetOf, row, seen, verdictOf } from './observations.ts';
 
 const times = <T>(count: number, make: (at: number) => T): T[] =>
   Array.from({ length: count }, (_, at) => make(at));
@@ -87,7 +87,7 @@ test('a refusal may have the effect that it has one at a time, next to overload 
 test('a row that nobody reads counts only if the failed request has done all of its work', async () => {
   const rows = (count: number) => times(count, (id) => row('job', undefined, { id }));
   const writing = (status: number, ...accesses: string[]) =>
-    call(status, undefined, { footprint: footprintOf(...accesses) });
+    call(status, undefined, { readWriteSet: readWriteSetOf(...accesses) });
   const judge = (...accesses: string[]) =>
     judged(
       seen([writing(200, ...accesses), writing(200, ...accesses), writing(503, 'w db/job')], rows(3)),
@@ -158,13 +158,13 @@ describe('a limit', () => {
   });
 
   test('is not where a rest has let a late write be seen', () => {
-    const rested = call(202, undefined, { footprint: [access('w db/stamps', 200_000)] });
+    const rested = call(202, undefined, { readWriteSet: [access('w db/stamps', 200_000)] });
     expect(turnsIn(walk(...'aaaa'), [...calls(202, 202), rested, call(202)], 2)).toEqual([]);
   });
 
   test('is not where another replica first loads its settings', () => {
     const at = (servedBy: string, ...accesses: string[]) =>
-      call(200, undefined, { servedBy, footprint: accesses.map((text) => access(text)) });
+      call(200, undefined, { servedBy, readWriteSet: accesses.map((text) => access(text)) });
     const turnsWith = (third: ReturnType<typeof at>) =>
       turnsIn(walk(...'aaa'), [at('api1'), at('api1'), third], 2);
     const thirds = [at('api2', 'r db/settings'), at('api1', 'r db/settings'), at('api2', 'w db/bonus')];

@@ -206,7 +206,7 @@ test.each(['race condition', 'end state'])(
 
 test('a race names the schema of its table, which a baseline does not need', async () => {
   const selling = (atUs: number) =>
-    call(200, 0, { footprint: [access('r db/item', atUs), access('w db/item', atUs + 5)] });
+    call(200, 0, { readWriteSet: [access('r db/item', atUs), access('w db/item', atUs + 5)] });
   const leaving = (units: number) =>
     seen([selling(1), selling(2)], [{ ...row('item', { units: 9 }, { units }), schema: 'stock' }]);
   expect(violationOf(leaving(8), await judged(leaving(8), () => leaving(7)), new Map())).toMatchObject({

@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import type { Change } from '../../../sim/engine/world/programs/changes.ts';
 import { idleFieldsOf } from '../../races/survey/idle-writes.ts';
-import { call, footprintOf, row, seen } from './observations.ts';
+import { call, readWriteSetOf, row, seen } from './observations.ts';
 
 const before = { id: 1, theme: 'dark', at: '2025-01-01 00:00:00', hash: 'old', deletedAt: null };
 const timeIn = (run: number) => `2026-01-01 00:00:0${run}`;
@@ -37,17 +37,17 @@ test.each<[string, object, (run: number) => Change[], string[] | undefined]>([
 ])('%s', (_, body, changesIn, fields) => {
   const changes = changesIn(1);
   const changed = changes.map(({ place }) => place);
-  const footprint = footprintOf('w db/settings', ...changed.map((place) => `w ${place}`));
+  const readWriteSet = readWriteSetOf('w db/settings', ...changed.map((place) => `w ${place}`));
   const appended = changes.flatMap((change) => (change.before === undefined ? change.place : []));
   const situation = {
-    call: call(204, undefined, { body, footprint }),
+    call: call(204, undefined, { body, readWriteSet }),
     changed,
     appended,
     routine: [],
   };
   const reads = {
     answers: [before],
-    footprint: footprintOf('r db/settings', 'r db/orders', 'w cache/settings'),
+    readWriteSet: readWriteSetOf('r db/settings', 'r db/orders', 'w cache/settings'),
     areChanged: false,
   };
   expect(idleFieldsOf(situation, [seen([], changes), seen([], changesIn(2))], reads)).toEqual(fields);
@@ -59,26 +59,31 @@ test.each([
   ['a PUT that a read shows', 'replaces', [entry], true, undefined],
   ['a POST that adds a key', undefined, [entry], false, undefined],
 ] as const)('%s', (_, idempotence, changes, areChanged, fields) => {
-  const footprint = footprintOf('w cache/settings');
+  const readWriteSet = readWriteSetOf('w cache/settings');
   const places = ['cache/settings'];
   const situation = {
-    call: call(204, undefined, { body: { theme: 'dark' }, footprint, idempotence }),
+    call: call(204, undefined, { body: { theme: 'dark' }, readWriteSet, idempotence }),
     changed: places,
     appended: places,
     routine: [],
   };
   const samples = [seen([], [...changes]), seen([], [...changes])];
-  expect(idleFieldsOf(situation, samples, { answers: [before], footprint: [], areChanged })).toEqual(fields);
+  expect(idleFieldsOf(situation, samples, { answers: [before], readWriteSet: [], areChanged })).toEqual(
+    fields,
+  );
 });
 
 test('a search stores nothing, even if it renews its session and a read shows its terms', () => {
-  const search = call(200, undefined, { body: { theme: 'dark' }, footprint: footprintOf('w db/session') });
+  const search = call(200, undefined, {
+    body: { theme: 'dark' },
+    readWriteSet: readWriteSetOf('w db/session'),
+  });
   const situation = {
     call: search,
     changed: [],
     appended: [],
     routine: ['db/session'],
   };
-  const reads = { answers: [before], footprint: [], areChanged: false };
+  const reads = { answers: [before], readWriteSet: [], areChanged: false };
   expect(idleFieldsOf(situation, [seen([]), seen([])], reads)).toBeUndefined();
 });

@@ -1,4 +1,4 @@
-/** Which collisions the serial orders explain, and how severe the others are. `excuses.slow.test.ts` has the differences that are let pass. */
+/** Which collisions the serial orders explain, and how severe the others are. `exemptions.slow.test.ts` has the differences that are let pass. */
 
 import { describe, expect, test } from 'vitest';
 import type { Change } from '../../../sim/engine/world/programs/changes.ts';

@@ -5,7 +5,7 @@ import type { Access } from '../../../sim/engine/world/programs/accesses.ts';
 import { mayRaceAfterResponses, racesAfterResponses } from '../../races/judge/late-writes.ts';
 import { access, call, seen } from './observations.ts';
 
-const making = (...footprint: Access[]) => call(202, undefined, { footprint });
+const making = (...readWriteSet: Access[]) => call(202, undefined, { readWriteSet });
 const [query, lateWrite] = [access('r db/poll', 1000), access('w db/poll', 900_000)];
 
 const begin = access('r db/', 400_000, { reads: [], syntax: { command: 'begin' } });
@@ -18,8 +18,8 @@ test.each([
   ['a locking query in its transaction', [begin, locking, inTransaction], false],
   ['a locking query before its transaction', [locking, begin, inTransaction], true],
   ['a locking query without a transaction', [locking, lateWrite], true],
-])('whether a late write may race after %s', (_, footprint, mayRace) => {
-  expect(mayRaceAfterResponses(seen([making(...footprint)]))).toBe(mayRace);
+])('whether a late write may race after %s', (_, readWriteSet, mayRace) => {
+  expect(mayRaceAfterResponses(seen([making(...readWriteSet)]))).toBe(mayRace);
 });
 
 test('two late writes race, unless the first request has left a mark that the second has seen', () => {

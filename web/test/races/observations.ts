@@ -10,7 +10,7 @@ import { Comparison, type ComparisonMeans, type SerialSampler } from '../../race
 import { ControlRuns } from '../../races/judge/control-runs.ts';
 import type { Fit } from '../../races/judge/judge.ts';
 import type { Declarations } from '../../races/judge/result.ts';
-import { excusesOf } from '../../races/kinds/index.ts';
+import { exemptionsOf } from '../../races/kinds/index.ts';
 import type { InTurn } from '../../races/lab/bench.ts';
 import type { Lab } from '../../races/lab/lab.ts';
 import type { Call, Observed } from '../../races/observation.ts';
@@ -34,7 +34,7 @@ export function access(text: string, atUs = 0, more: Partial<Access> = {}): Acce
   };
 }
 
-export const footprintOf = (...texts: string[]): Access[] =>
+export const readWriteSetOf = (...texts: string[]): Access[] =>
   texts.map((text, at) => access(text, 1000 * (at + 1)));
 
 /** A request that overlaps all others. */
@@ -49,7 +49,7 @@ export function call(status: number, output?: unknown, more: Partial<Call> = {})
   return {
     operation: { ...operation, type: status < 500 ? 'ok' : 'info' },
     route,
-    footprint: [],
+    readWriteSet: [],
     isRead: false,
     ...more,
   };
@@ -83,7 +83,7 @@ export type SerialBehaviour = (count: number, repetition: number, inTurn?: InTur
 /** What else the judge gets. */
 export interface Circumstances
   extends Partial<Declarations>,
-    Pick<ComparisonMeans, 'excuses'>,
+    Pick<ComparisonMeans, 'exemptions'>,
     Partial<Pick<ComparisonMeans, 'weigh'>> {
   /** Default: a burst for more than two requests, and otherwise a collision. */
   readonly kind?: string;
@@ -96,7 +96,7 @@ export function judged(
   behave: SerialBehaviour,
   {
     kind,
-    excuses,
+    exemptions,
     weigh = async (fits) => fits,
     control = () => seen([call(200)]),
     ...declared
@@ -108,7 +108,7 @@ export function judged(
     consistency: 'relaxed',
     ignore: [],
     support: { requests: [], hasUsers: true },
-    excusesOf,
+    exemptionsOf,
     ...declared,
   } as unknown as TestedSystem;
   const movesFor = (calls: Observed['calls']) => calls.map(() => ({ client: 'c1', f: 'request' }));
@@ -125,7 +125,7 @@ export function judged(
   const Method = round.length > 2 ? BurstComparison : Comparison;
   const others = { read: [], routine: Routine.forLeftovers(reads) };
   const lab = { observe: async (run: Experiment) => control(run), noteLastingEffects() {} } as unknown as Lab;
-  const means = { sample, others, weigh, controls: new ControlRuns(lab), ...(excuses && { excuses }) };
+  const means = { sample, others, weigh, controls: new ControlRuns(lab), ...(exemptions && { exemptions }) };
   return new Method(system, experiment, means).judge(observation);
 }
 

@@ -14,7 +14,7 @@ type Step = Omit<PremiseStep, 'request'> & {
 };
 
 /** Why the test is inconclusive if its requests got one thing when it was kept, and get another now. */
-function doubtOf(then: Step[] | undefined, now: Step[], facts: Partial<OneAtATime> = {}) {
+function diagnoseRejections(then: Step[] | undefined, now: Step[], facts: Partial<OneAtATime> = {}) {
   const numbered = (steps: Step[]) => steps.map((step, at) => ({ request: at + 1, ...step }));
   const steps = numbered(now).map((step) => ({ f: 'book', gets: '', changes: [], addsAgain: [], ...step }));
   const scenario = {
@@ -34,43 +34,49 @@ const idles = { succeeds: true, changes: [] };
 const refused = { succeeds: false, gets: '409' };
 
 test('a request that was refused must still be, with whichever status', () => {
-  expect(doubtOf([writes, refused], [writes, { ...refused, gets: '422' }])).toBeUndefined();
-  expect(doubtOf([writes, refused], [writes, writes])).toBe('succeeds');
+  expect(diagnoseRejections([writes, refused], [writes, { ...refused, gets: '422' }])).toBeUndefined();
+  expect(diagnoseRejections([writes, refused], [writes, writes])).toBe('succeeds');
 });
 
 test('a request that is refused even if it comes first no longer competes', () => {
   const locked = { ...refused, gets: '402', isAlwaysRefused: true };
-  expect(doubtOf([writes, refused], [writes, locked])).toBe('is always refused');
-  expect(doubtOf(undefined, [writes, locked])).toBe('is always refused');
+  expect(diagnoseRejections([writes, refused], [writes, locked])).toBe('is always refused');
+  expect(diagnoseRejections(undefined, [writes, locked])).toBe('is always refused');
 });
 
 test('a premise that could not be checked confirms nothing', () => {
-  expect(doubtOf([writes, refused], [], { hasFailed: true })).toBe('web/fails-in-turn');
+  expect(diagnoseRejections([writes, refused], [], { hasFailed: true })).toBe('web/fails-in-turn');
 });
 
 test('both requests of a lost update must still work and change something, wherever that is', () => {
-  expect(doubtOf([writes, writes], [writes, { ...works, changes: ['db/renamed'] }])).toBeUndefined();
-  expect(doubtOf([writes, writes], [writes, refused])).toBe('is refused');
-  expect(doubtOf([writes, writes], [idles, idles])).toBe('changes nothing');
-  expect(doubtOf([writes, writes], [idles, idles], { worksInBackground: true })).toBeUndefined();
+  expect(
+    diagnoseRejections([writes, writes], [writes, { ...works, changes: ['db/renamed'] }]),
+  ).toBeUndefined();
+  expect(diagnoseRejections([writes, writes], [writes, refused])).toBe('is refused');
+  expect(diagnoseRejections([writes, writes], [idles, idles])).toBe('changes nothing');
+  expect(diagnoseRejections([writes, writes], [idles, idles], { worksInBackground: true })).toBeUndefined();
 });
 
 test('a duplicate that did nothing may become an upsert or be logged, but must not add a row', () => {
-  expect(doubtOf([writes, idles], [writes, { ...writes, addsAgain: ['db/log'] }])).toBeUndefined();
-  expect(doubtOf([writes, idles], [writes, { ...writes, addsAgain: ['db/booking'] }])).toBe('adds data');
+  expect(diagnoseRejections([writes, idles], [writes, { ...writes, addsAgain: ['db/log'] }])).toBeUndefined();
+  expect(diagnoseRejections([writes, idles], [writes, { ...writes, addsAgain: ['db/booking'] }])).toBe(
+    'adds data',
+  );
 });
 
 test('a refusal with a successful status must still be another answer', () => {
-  expect(doubtOf([works, { ...works, differs: true }], [works, works])).toBe('answers alike');
+  expect(diagnoseRejections([works, { ...works, differs: true }], [works, works])).toBe('answers alike');
 });
 
 test('without a premise, only a refusal shows that the requests still compete', () => {
-  expect(doubtOf(undefined, [writes, refused])).toBeUndefined();
-  expect(doubtOf(undefined, [writes, writes])).toBe('web/no-premise');
+  expect(diagnoseRejections(undefined, [writes, refused])).toBeUndefined();
+  expect(diagnoseRejections(undefined, [writes, writes])).toBe('web/no-premise');
 });
 
 test('transactions that an engine has kept apart confirm nothing', () => {
-  expect(doubtOf([writes, refused], [writes, refused], { areKeptApart: true })).toBe('web/kept-apart');
+  expect(diagnoseRejections([writes, refused], [writes, refused], { areKeptApart: true })).toBe(
+    'web/kept-apart',
+  );
 });
 
 test.each([
@@ -78,7 +84,7 @@ test.each([
   ['embedded', 'update', false],
   [undefined, 'begin', false],
 ] as const)('with engine: %s, requests that send %s are kept apart: %s', (engine, command, expected) => {
-  const call = { footprint: [{ store: 'postgres', syntax: { command } }] } as unknown as Call;
+  const call = { readWriteSet: [{ store: 'postgres', syntax: { command } }] } as unknown as Call;
   const db = {
     kind: 'service',
     service: 'postgres',

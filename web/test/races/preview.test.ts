@@ -67,7 +67,7 @@ describe('the promise of a request', () => {
     ['a new owner', [look, setting('account_id')], 2],
     ['a new balance', [look, setting('balanceCents')], 3],
     ['a new state without a read', [setting('status')], 1],
-  ])('with %s', (_, footprint, promise) => expect(promiseOf(footprint)).toBe(promise));
+  ])('with %s', (_, readWriteSet, promise) => expect(promiseOf(readWriteSet)).toBe(promise));
 });
 
 describe('the preview', () => {

@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import type { Change } from '../../../sim/engine/world/programs/changes.ts';
 import { Routine } from '../../races/survey/routine.ts';
 import { sampledBetween } from '../../races/survey/sampled-logs.ts';
-import { access, call, footprintOf, row, seen } from './observations.ts';
+import { access, call, readWriteSetOf, row, seen } from './observations.ts';
 
 const key = (name: string, before: unknown, after: unknown): Change => ({
   store: 'redis',
@@ -47,14 +47,15 @@ test.each<[string, Change[], Change, boolean]>([
 });
 
 test('renewing a key is routine if reads do it', () => {
-  const renewing = (id: number) => seen([call(200, 0, { footprint: footprintOf(`w cache/session:${id}`) })]);
+  const renewing = (id: number) =>
+    seen([call(200, 0, { readWriteSet: readWriteSetOf(`w cache/session:${id}`) })]);
   expect(new Routine([renewing(1), renewing(1)]).placesIn(renewing(2))).toEqual(['cache/session:2']);
 });
 
 test('a change that two reads make is their own work if a third only looks at it, and no write makes it', () => {
   const vote = changing(user({ coins: 1 }));
   const { place } = vote.changes[0]!;
-  const score = seen([call(200, 0, { footprint: footprintOf(`r ${place}`) })]);
+  const score = seen([call(200, 0, { readWriteSet: readWriteSetOf(`r ${place}`) })]);
   const routineGiven = (...given: Parameters<typeof Routine.given>) => Routine.given(...given).placesIn(vote);
   expect(routineGiven([vote, vote, score], [changing()])).toEqual([]);
   expect(routineGiven([vote, vote, score], [vote])).toEqual([place]);
@@ -77,10 +78,10 @@ test('a key for each route may hold statistics, unless a request queries it', ()
 
 test('a read whose upsert has added a row also shows what it would set in an existing one', () => {
   const upsert = {
-    ...footprintOf('w db/user')[0]!,
+    ...readWriteSetOf('w db/user')[0]!,
     syntax: { command: 'insert', assigned: { seen: 0 } },
   } as const;
-  const first = seen([call(200, 0, { footprint: [upsert] })], [row('user', undefined, { seen: 0 })]);
+  const first = seen([call(200, 0, { readWriteSet: [upsert] })], [row('user', undefined, { seen: 0 })]);
   expect([{ seen: 1 }, { coins: 1 }].map((set) => Routine.forLeftovers([first]).includes(user(set)))).toEqual(
     [true, false],
   );
@@ -91,24 +92,24 @@ test.each([
   ['another copy happens to add one in both runs', 409, true, ['db/events']],
   ['each success adds one', 200, true, []],
 ])('whether the row of a refusal in one of two runs is a sample if %s', (_, status, adds, tables) => {
-  const footprint = [access('w db/events', 0, { syntax: { command: 'insert' } })];
-  const other = call(status, 0, adds ? { footprint } : {});
-  expect(sampledBetween(seen([other, call(409)]), seen([other, call(409, 0, { footprint })]))).toEqual(
+  const readWriteSet = [access('w db/events', 0, { syntax: { command: 'insert' } })];
+  const other = call(status, 0, adds ? { readWriteSet } : {});
+  expect(sampledBetween(seen([other, call(409)]), seen([other, call(409, 0, { readWriteSet })]))).toEqual(
     tables,
   );
 });
 
 test('a table holds more than a sample if each payment adds to it, although a duplicate with the same status may not', () => {
   const event = access('w db/events', 0, { syntax: { command: 'insert' } });
-  const payment = call(200, 0, { footprint: [access('w db/wallet'), event] });
-  const logged = call(200, 0, { footprint: [event] });
+  const payment = call(200, 0, { readWriteSet: [access('w db/wallet'), event] });
+  const logged = call(200, 0, { readWriteSet: [event] });
   expect(sampledBetween(seen([payment, call(200)]), seen([payment, logged]))).toEqual([]);
 });
 
 test('a sample may fill two tables, or be counted elsewhere', () => {
   const insertInto = (table: string) => access(`w db/${table}`, 0, { syntax: { command: 'insert' } });
-  const traced = call(200, 0, { footprint: [insertInto('traces'), insertInto('spans')] });
-  const counted = call(200, 0, { footprint: [insertInto('traces'), access('w db/totals')] });
+  const traced = call(200, 0, { readWriteSet: [insertInto('traces'), insertInto('spans')] });
+  const counted = call(200, 0, { readWriteSet: [insertInto('traces'), access('w db/totals')] });
   expect(sampledBetween(seen([traced, call(200)]), seen([traced, traced]))).toEqual([
     'db/traces',
     'db/spans',

@@ -15,7 +15,7 @@ import { untestedIn } from '../../races/unproven.ts';
 import type { Reply, Service, Steps } from './memory/steps.ts';
 import { claim, crash, increment, read, sleep, write } from './memory/steps.ts';
 import { type Setting, sweepOf, systemOf } from './memory/sweep.ts';
-import { call, footprintOf, seen } from './observations.ts';
+import { call, readWriteSetOf, seen } from './observations.ts';
 import '../../install.ts';
 
 const setting = { hasServers: true, requests: { add: 'POST /' } };
@@ -205,7 +205,7 @@ test.each([
 ])('whether an undo still works if, in a repetition, %s', async (_, statuses, accesses, works) => {
   const { system, others, controls } = contextFor(serviceOf(counting));
   const sample = async ({ repetition }: { repetition: number }) =>
-    seen([call(200), call(statuses[repetition]!, undefined, { footprint: footprintOf(...accesses) })]);
+    seen([call(200), call(statuses[repetition]!, undefined, { readWriteSet: readWriteSetOf(...accesses) })]);
   const comparison = new Comparison(system, sequenceOf([round]), {
     sample,
     others,

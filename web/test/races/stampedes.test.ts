@@ -10,11 +10,11 @@ import { access, call, seen } from './observations.ts';
 const readsOf = (...all: string[][]) =>
   seen(
     all.map((texts, at) => {
-      const footprint = texts.map((text) => {
+      const readWriteSet = texts.map((text) => {
         const [what, host = 'api1'] = text.split('@');
         return access(what!, 0, { host, task: { name: 'GET /', operation: `c1.${at}` } });
       });
-      return call(200, undefined, { route: { name: 'GET /' }, isRead: true, footprint });
+      return call(200, undefined, { route: { name: 'GET /' }, isRead: true, readWriteSet });
     }),
   );
 

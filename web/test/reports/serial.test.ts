@@ -19,7 +19,7 @@ const booking = (client: number): Call => {
   return {
     isRead: false,
     route: { name: title },
-    footprint: statements.flatMap(([connection, , , line], seq) => {
+    readWriteSet: statements.flatMap(([connection, , , line], seq) => {
       return connection === client
         ? access(`${line === 13 ? 'w' : 'r'} db/booking`, 2_000 + 1_000 * seq, { reads: ['db/booking'] })
         : [];

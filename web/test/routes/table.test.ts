@@ -132,7 +132,7 @@ describe('a pass', () => {
   const raceCoverage = {
     writes: { a: true },
     collided: [['a', 'a']],
-    struck: { a: [{ by: 'kill', on: 'db/item', after: 1 }] },
+    injected: { a: [{ by: 'kill', on: 'db/item', after: 1 }] },
   };
   const outcomes = [{ methodResults: { raceCoverage }, exercised: { kinds: { a: { succeeded: 1 } } } }];
   const passed = {

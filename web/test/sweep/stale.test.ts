@@ -1,14 +1,14 @@
 /** When a sweep has shown that the bug of a baseline entry is gone, decided on made-up outcomes. */
 import { resolve } from 'node:path';
 import { expect, test } from 'vitest';
-import type { BaselineEntry, ReportedFinding } from '../../../reports/result.ts';
+import type { AcceptedFinding, ReportedFinding } from '../../../reports/result.ts';
 import type { Outcome, Scenario } from '../../../sim/engine/index.ts';
-import { Baseline } from '../../../sim/sweep/findings/baseline.ts';
+import { AcceptedFindings } from '../../../sim/sweep/findings/accepted-findings.ts';
 import { staleEntries } from '../../sweep/stale.ts';
 import '../../install.ts';
 
 const requests = { book: 'POST /seats/{key}', pay: 'POST /payments' };
-const race: BaselineEntry = {
+const race: AcceptedFinding = {
   finding: 'a race',
   kind: 'race condition',
   routes: ['POST /seats/{seat}'],
@@ -31,7 +31,7 @@ function staleIn({
     expect: { verdict: 'passed' },
     workload: { type: 'http', settings: { target: 'http://api', requests }, ...workload },
   } as unknown as Scenario;
-  const tried = { parts: 2, collided: [['book', 'book']], struck: {}, ...coverage };
+  const tried = { parts: 2, collided: [['book', 'book']], injected: {}, ...coverage };
   const outcomes = parts.map((part) => ({
     methodResults: { raceCoverage: { part, ...tried }, notCompared },
   }));
@@ -39,7 +39,7 @@ function staleIn({
     { name: 'shop', file: resolve('skerry.yaml'), scenario },
     outcomes as unknown as Outcome[],
     findings as ReportedFinding[],
-    new Baseline(resolve('skerry-baseline.yaml'), [entry]),
+    new AcceptedFindings(resolve('skerry-accepted.yaml'), [entry]),
   )?.findings;
 }
 
@@ -47,7 +47,9 @@ const partialWrite = { ...race, kind: 'partial write' };
 
 test('an entry is stale if the whole agenda has looked for its bug in vain', () => {
   expect(staleIn({})).toEqual(['a race']);
-  expect(staleIn({ entry: partialWrite, coverage: { struck: { book: [{ by: 'kill' }] } } })).toHaveLength(1);
+  expect(staleIn({ entry: partialWrite, coverage: { injected: { book: [{ by: 'kill' }] } } })).toHaveLength(
+    1,
+  );
 });
 
 test.each([

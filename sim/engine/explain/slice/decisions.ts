@@ -16,7 +16,7 @@ import { isBlank, textOf } from '../values.ts';
 import type { Distances } from './distances.ts';
 import { type Part, stepPart } from './part.ts';
 import type { ReadableRun } from './reading.ts';
-import { favouredServers } from './standstill.ts';
+import { favouredServers } from './stuck.ts';
 import { isOnTopic, type Topic } from './topic.ts';
 import type { Turn } from './turns.ts';
 import { commonness, weights } from './weights.ts';

@@ -9,14 +9,14 @@ import { noteParts, startAtNotes } from './decisions.ts';
 import { Distances, isEcho } from './distances.ts';
 import { startAtErrorAnswers } from './error-answers.ts';
 import { faultParts, neededFaults, startAtFaults } from './faults.ts';
+import { gaveUpParts } from './gave-up.ts';
 import { arrearsParts, startAtInformants, startAtLastWrite, startAtReplication } from './last-writes.ts';
 import { callsOf, futileAttempts, operationPart, startAtOperation, type TracedCall } from './operations.ts';
 import { endOf, type Part, stepPart } from './part.ts';
-import { quitterParts } from './quitters.ts';
 import type { ReadableRun } from './reading.ts';
 import { withoutRepetitions } from './repetitions.ts';
-import { finalStateParts, firstStuckRequests } from './standstill.ts';
 import { type Stoppage, stopParts, stopsIn } from './stops.ts';
+import { finalStateParts, firstStuckRequests } from './stuck.ts';
 import { isOnTopic } from './topic.ts';
 import { startAtTurningPoints } from './turning-points.ts';
 import type { TracedMessage, Turn } from './turns.ts';
@@ -79,7 +79,7 @@ export function partsOf(reading: ReadableRun): Part[] {
       distances,
     ),
     ...stopParts(stops, reading),
-    ...quitterParts(stops, reading),
+    ...gaveUpParts(stops, reading),
   ];
   const single = new Map(
     rest.flatMap((part) =>

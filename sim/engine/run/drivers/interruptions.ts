@@ -5,7 +5,7 @@
 import { callFaults, type Interruption } from '../../scenario/interruption.ts';
 import type { Faults } from '../../world/faults/faults.ts';
 import type { Access, PendingResult } from '../../world/programs/accesses.ts';
-import { changedBy, intersect, publishes } from '../../world/programs/footprints.ts';
+import { changedBy, intersect, publishes } from '../../world/programs/read-write-sets.ts';
 import type { World } from '../../world/world.ts';
 
 /**
@@ -51,13 +51,13 @@ export class Interruptions {
   expectsAnother = false;
   readonly #world: World;
   readonly #faults: Faults;
-  readonly #footprints = new Map<string, Access[]>();
+  readonly #readWriteSets = new Map<string, Access[]>();
   readonly #running = new Map<string, Running>();
   /** The functions that let the held results go. */
   readonly #held = new Set<() => void>();
-  /** The interruptions that have yet to strike, by the id of their operation. They may do so after its response. */
+  /** The interruptions that have yet to hit, by the id of their operation. They may do so after its response. */
   readonly #pending = new Map<string, { readonly interruption: Interruption; count: number }>();
-  readonly #struck = new Map<string, Interruption>();
+  readonly #injected = new Map<string, Interruption>();
   #progressUs = 0;
   /** The names of the tables and other data that background tasks, such as polling workers, have read. */
   readonly #polled = new Set<string>();
@@ -70,7 +70,7 @@ export class Interruptions {
   constructor(world: World, faults: Faults) {
     this.#world = world;
     this.#faults = faults;
-    world.programs.disturbances.isScripted = this.#strikesCall.bind(this);
+    world.programs.disturbances.isScripted = this.#injectsIntoCall.bind(this);
     world.programs.accesses.subscribe((access, result) => {
       const { operation } = access.task;
       if (operation === undefined) this.#accessedInBackground(access, result);
@@ -80,7 +80,7 @@ export class Interruptions {
 
   /** Forgets all operations, so that their ids can be used again. */
   clear(): void {
-    for (const map of [this.#footprints, this.#pending, this.#struck]) map.clear();
+    for (const map of [this.#readWriteSets, this.#pending, this.#injected]) map.clear();
   }
 
   /** Kills a machine, which restarts a moment later. */
@@ -91,21 +91,21 @@ export class Interruptions {
     );
   }
 
-  /** The fault that has struck an operation. */
+  /** The fault that has hit an operation. */
   faultOf(id: string | undefined): Interruption | undefined {
-    return this.#struck.get(id ?? '');
+    return this.#injected.get(id ?? '');
   }
 
   /** The accesses of an operation so far. */
-  footprintOf(id: string | undefined): readonly Access[] {
-    return this.#footprints.get(id ?? '') ?? [];
+  readWriteSetOf(id: string | undefined): readonly Access[] {
+    return this.#readWriteSets.get(id ?? '') ?? [];
   }
 
   /** Performs an operation. Those without an interruption must come through here, too, because held ones wait for them. */
   async during<T>(id: string, interruption: Interruption | undefined, perform: () => Promise<T>): Promise<T> {
     const isHold = interruption?.by === 'others' && interruption.on !== 'background';
     const running: Running = { interruption: isHold ? interruption : undefined, heldUs: 0, reach() {} };
-    this.#footprints.set(id, []);
+    this.#readWriteSets.set(id, []);
     if (interruption !== undefined && !isHold) this.#pending.set(id, { interruption, count: 0 });
     if (isHold && interruption.after !== undefined) {
       const awaited = new Promise<void>((resolve) => {
@@ -125,7 +125,7 @@ export class Interruptions {
       running.reach();
       const { servedBy } = this.#world.programs.accesses.answers.get(id) ?? {};
       if (interruption?.on === 'response' && servedBy !== undefined)
-        this.#strike(id, servedBy, { hold: () => () => {} });
+        this.#inject(id, servedBy, { hold: () => () => {} });
       this.#unseen = this.#held.size > 0 ? this.#pendingForBackground() : [];
       const awaitsJobs = [...this.#running.values()].some((other) => other.interruption?.awaitsJobs);
       if (this.#unseen.length === 0 && !this.expectsAnother && !awaitsJobs) this.#releaseAll();
@@ -134,7 +134,7 @@ export class Interruptions {
 
   #pendingForBackground(): string[] {
     return [...this.#running.keys()]
-      .flatMap((id) => this.footprintOf(id))
+      .flatMap((id) => this.readWriteSetOf(id))
       .flatMap(({ writes, committedUs }) => (committedUs === undefined ? writes : []))
       .filter((name) => this.#polled.has(name));
   }
@@ -147,11 +147,11 @@ export class Interruptions {
   #accessedInBackground(access: Access, result: PendingResult): void {
     const { reads, writes, host } = access;
     for (const [id, { interruption }] of this.#pending) {
-      const findsJob = () => writes.length === 0 && intersect(reads, changedBy(this.footprintOf(id)));
+      const findsJob = () => writes.length === 0 && intersect(reads, changedBy(this.readWriteSetOf(id)));
       const counts =
         interruption.on === 'background' && (interruption.by === 'others' ? findsJob() : publishes(access));
       if (!counts || !this.#isDue(id)) continue;
-      this.#strike(id, host, result);
+      this.#inject(id, host, result);
       return;
     }
     if (!this.#world.programs.setUp.isUnderWay) for (const name of reads) this.#polled.add(name);
@@ -162,9 +162,9 @@ export class Interruptions {
   }
 
   #accessed(id: string, access: Access, result: PendingResult): void {
-    const footprint = this.#footprints.get(id) ?? [];
-    this.#footprints.set(id, footprint);
-    footprint.push(access);
+    const readWriteSet = this.#readWriteSets.get(id) ?? [];
+    this.#readWriteSets.set(id, readWriteSet);
+    readWriteSet.push(access);
     this.#progressUs = this.#world.nowUs;
     const { by, on: place } = this.#pending.get(id)?.interruption ?? {};
     if (
@@ -174,11 +174,11 @@ export class Interruptions {
       isOn(access, place) &&
       this.#isDue(id)
     )
-      this.#strike(id, access.host, result);
+      this.#inject(id, access.host, result);
     const running = this.#running.get(id);
     if (running?.interruption === undefined) return;
     const { after, again = [], on } = running.interruption;
-    const counted = footprint.filter((other) => isOn(other, on));
+    const counted = readWriteSet.filter((other) => isOn(other, on));
     if (![after ?? 0, ...again].some((number) => counted.at(number - 1) === access)) return;
     if (after !== undefined || this.#running.size > 1) {
       this.#releaseAll();
@@ -188,7 +188,7 @@ export class Interruptions {
 
   #hold(running: Running, result: PendingResult): void {
     const world = this.#world;
-    const patienceUs = quietUs[running.interruption?.after === undefined ? 'inTurns' : 'overtaken'];
+    const timeoutUs = quietUs[running.interruption?.after === undefined ? 'inTurns' : 'overtaken'];
     world.at(world.nowUs, running.reach);
     const letGo = running.heldUs < heldUsMax ? result.hold?.() : undefined;
     if (letGo === undefined) return;
@@ -202,7 +202,7 @@ export class Interruptions {
     const releaseWhenDue = () => {
       if (!this.#held.has(release)) return;
       const lastUs = fromUs + heldUsMax - running.heldUs;
-      const dueUs = this.#unseen.length > 0 ? lastUs : Math.min(this.#progressUs + patienceUs, lastUs);
+      const dueUs = this.#unseen.length > 0 ? lastUs : Math.min(this.#progressUs + timeoutUs, lastUs);
       if (world.nowUs < dueUs) world.at(dueUs, releaseWhenDue);
       else release();
     };
@@ -221,23 +221,23 @@ export class Interruptions {
     return pending.count === (pending.interruption.after ?? 1);
   }
 
-  #strikesCall(mock: string, fault: string): boolean {
+  #injectsIntoCall(mock: string, fault: string): boolean {
     const [id, pending] =
       [...this.#pending].find(
         ([, { interruption }]) => interruption.by === fault && interruption.on === mock,
       ) ?? [];
     if (id === undefined || !this.#isDue(id)) return false;
-    this.#struck.set(id, pending!.interruption);
+    this.#injected.set(id, pending!.interruption);
     return true;
   }
 
-  #strike(id: string, host: string, result: PendingResult): void {
+  #inject(id: string, host: string, result: PendingResult): void {
     const world = this.#world;
     const { interruption } = this.#pending.get(id)!;
     const { by } = interruption;
     this.#pending.delete(id);
     if (by === 'disconnect' && result.disconnect === undefined) return;
-    if (by !== 'others') this.#struck.set(id, interruption);
+    if (by !== 'others') this.#injected.set(id, interruption);
     if (by === 'disconnect' || by === 'delay') world.programs.disturbances.begin(0, by);
     if (by === 'disconnect') {
       result.disconnect!();

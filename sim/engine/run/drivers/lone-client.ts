@@ -15,14 +15,14 @@ import type { StartedClient } from './generators.ts';
 
 /** The pause before something is tried again. It doubles each time, up to a limit. */
 const [retryUsMin, retryUsMax] = [25_000, 4_000_000];
-/** The pause between retries is capped so that the client makes about this many attempts before its patience runs out. */
+/** The pause between retries is capped so that the client makes about this many attempts before its timeout runs out. */
 const attemptsPerBound = 32;
 
 /**
- * The patience in a regression test that has probes but no check `progress`. It is generous, because the limit of the original scenario is
+ * The timeout in a regression test that has probes but no check `progress`. It is generous, because the limit of the original scenario is
  * no longer known, and may have allowed for long leases.
  */
-const regressionPatienceUs = 600_000_000;
+const regressionTimeoutUs = 600_000_000;
 
 interface Waiting {
   /** When the client last got somewhere, and the position in the history at that time. */
@@ -37,7 +37,7 @@ interface Waiting {
 export class LoneClient {
   readonly run: DriverContext;
   /** How long the client keeps trying without any progress before it gives up. Normally this is the time limit of the check `progress`. */
-  readonly patienceUs: number;
+  readonly timeoutUs: number;
   /** Until when the final faults may keep it from being served. */
   hinderedUntilUs = 0;
   /** The machine that has last sent it a message. */
@@ -52,8 +52,8 @@ export class LoneClient {
     this.run = clients.run;
     this.#clients = clients;
     const { checks, regression, probes } = clients.run.scenario;
-    this.patienceUs =
-      progressBoundUs(checks) ?? (regression && probes ? regressionPatienceUs : unknownTimeoutUs);
+    this.timeoutUs =
+      progressBoundUs(checks) ?? (regression && probes ? regressionTimeoutUs : unknownTimeoutUs);
   }
 
   /** Has all clients stop, and release what they hold. */
@@ -101,7 +101,7 @@ export class LoneClient {
       // A few lost packets and long timeouts can use up the time by chance, so do not give up while the client is still trying and has only
       // had a few failures.
       const isStillTrying =
-        world.nowUs - (failures.at(-1)?.callUs ?? -Infinity) <= this.patienceUs + this.#pauseUsMax;
+        world.nowUs - (failures.at(-1)?.callUs ?? -Infinity) <= this.timeoutUs + this.#pauseUsMax;
       if (isStillTrying && failures.length <= flakyFailuresMax)
         return void world.at(world.nowUs + this.#pauseUsMax, watchDeadline);
       this.giveUp(symptom, sinceUs, symptom.type === 'no-effect' ? symptom.operations : failures);
@@ -125,7 +125,7 @@ export class LoneClient {
   }
 
   /**
-   * Restarts the deadline. The client's patience counts from now, or from when the effects of the faults end if that is later. The deadline
+   * Restarts the deadline. The client's timeout counts from now, or from when the effects of the faults end if that is later. The deadline
    * is one pause after that, to leave room for a last attempt.
    */
   waitAnew(): void {
@@ -133,12 +133,12 @@ export class LoneClient {
     const fromUs = Math.max(world.nowUs, this.hinderedUntilUs, recovery.settledUs);
     const symptom = { type: 'unserved' } as const;
     this.#waiting = { sinceUs: world.nowUs, position: recorder.length, deadlineUs: 0, symptom, addedUs: 0 };
-    this.#waiting.deadlineUs = fromUs + this.patienceUs + this.#pauseUsMax;
+    this.#waiting.deadlineUs = fromUs + this.timeoutUs + this.#pauseUsMax;
   }
 
   /**
    * Records the symptom to report if the deadline passes. It applies until the next call of `waitAnew`.
-   * @param addedUs how much longer than `patienceUs` the client should wait
+   * @param addedUs how much longer than `timeoutUs` the client should wait
    */
   waitFor(symptom: StallSymptom, addedUs = 0): void {
     const waiting = this.#waiting;
@@ -204,7 +204,7 @@ export class LoneClient {
   }
 
   get #pauseUsMax(): number {
-    const usualUs = Math.min(retryUsMax, Math.ceil(this.patienceUs / attemptsPerBound) + 1);
+    const usualUs = Math.min(retryUsMax, Math.ceil(this.timeoutUs / attemptsPerBound) + 1);
     return usualUs + Math.floor((this.#waiting?.addedUs ?? 0) / attemptsPerBound);
   }
 

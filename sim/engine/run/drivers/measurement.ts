@@ -57,7 +57,7 @@ export async function measureService(probes: Probes, client: LoneClient): Promis
   let [settlingUs, isPauseLongest] = [0, false];
   let hasRelapsed = calmPeriodsOf(client.run).some(([fromUs, untilUs]) => hasOutage(client, fromUs, untilUs));
   for (let restarts = 0; ; restarts += 1) {
-    const lengthUs = Math.max(isSpread ? spreadUs : 0, hasRelapsed ? client.patienceUs : 0);
+    const lengthUs = Math.max(isSpread ? spreadUs : 0, hasRelapsed ? client.timeoutUs : 0);
     const { failures, excess } = await takeSample(probes, client, { size, lengthUs, settlingUs });
     for (const { call } of failures) failedCalls.add(call);
     if (excess === undefined) {
@@ -67,7 +67,7 @@ export async function measureService(probes: Probes, client: LoneClient): Promis
     const performed = recorder.since(position);
     const last = failures.at(-1);
     // A correct store may let a write be overruled by one that has not reached all copies yet, or whose clock was ahead. Longer pauses rule that out.
-    const settlingUsMax = Math.max(client.patienceUs, client.run.staleUs()) + (probes.overrulingUs ?? 0);
+    const settlingUsMax = Math.max(client.timeoutUs, client.run.staleUs()) + (probes.overrulingUs ?? 0);
     const mayBeOverruled = excess.isWriteLost && !isPauseLongest;
     if (mayBeOverruled) {
       settlingUs = Math.min(settlingUsMax, Math.max(throttledUsMin, 4 * settlingUs));
@@ -76,7 +76,7 @@ export async function measureService(probes: Probes, client: LoneClient): Promis
       probes.gapUs = Math.max(throttledUsMin, 2 * probes.gapUs);
     else if (deadlineUs === undefined) {
       await probes.calmDown();
-      deadlineUs = world.nowUs + client.patienceUs;
+      deadlineUs = world.nowUs + client.timeoutUs;
     } else if ((last?.callUs ?? world.nowUs) > deadlineUs) {
       const symptom = { type: 'partly-served', performed: performed.length, text: excess.lack } as const;
       const unserved = performed.filter(({ type, call }) => type !== 'ok' || failedCalls.has(call));
@@ -103,11 +103,11 @@ function calmPeriodsOf({ faults, recovery, ending }: DriverContext): [fromUs: nu
 }
 
 /** Whether the system has stopped serving in this time, for long enough that work which is spread would notice it. */
-function hasOutage({ run, patienceUs }: LoneClient, fromUs: number, untilUs: number): boolean {
+function hasOutage({ run, timeoutUs }: LoneClient, fromUs: number, untilUs: number): boolean {
   const ended = run.recorder
     .history()
     .filter(({ callUs = 0, returnUs }) => callUs >= fromUs && (returnUs ?? Infinity) <= untilUs);
-  const terms = { fromUs, nowUs: untilUs, withinUs: patienceUs, isLossy: true };
+  const terms = { fromUs, nowUs: untilUs, withinUs: timeoutUs, isLossy: true };
   const isFailure = (operation: Operation) => operation.type !== 'ok' && !isThrottled(operation);
   return streaksIn(ended, (operation, scope) => scope === 'all' && isFailure(operation), terms).some(
     (streak) => !streak.isFirst && streak.lengthUs >= spreadGapUs && isTelling(streak, terms),

@@ -133,15 +133,15 @@ export class Probes {
    */
   async tryOnce(key: string, pace: Pace): Promise<ProbeAttempt> {
     const series = this.#begin(key, pace);
-    const doubted: ProbeAttempt[] = [];
+    const warned: ProbeAttempt[] = [];
     for (const left = new Set<string>(); ; this.#client.waitAnew()) {
       const attempt = await this.#attempt(series);
-      const erratic = doubted.find(({ refusal }) => this.#served.has(`${refusal!.step} ${refusal!.server}`));
+      const erratic = warned.find(({ refusal }) => this.#served.has(`${refusal!.step} ${refusal!.server}`));
       if (erratic !== undefined) return erratic;
       const { hasSucceeded, refusal } = attempt;
       if (hasSucceeded || refusal === undefined || left.has(refusal.server)) return attempt;
-      if (refusal.hadServed && !doubted.some((each) => each.refusal!.server === refusal.server)) {
-        doubted.push(attempt);
+      if (refusal.hadServed && !warned.some((each) => each.refusal!.server === refusal.server)) {
+        warned.push(attempt);
         series.again = refusal;
       } else left.add(refusal.server);
     }
@@ -167,7 +167,7 @@ export class Probes {
     const reply = await client.attempt(command);
     if (reply === undefined && client.run.recorder.length > position) {
       const nextUs = Math.max(pauseUsMin, 2 * pauseUs);
-      this.#pausesUs.set(command.f, nextUs > Math.min(pauseUsMax, client.patienceUs / 8) ? 0 : nextUs);
+      this.#pausesUs.set(command.f, nextUs > Math.min(pauseUsMax, client.timeoutUs / 8) ? 0 : nextUs);
     }
     return reply;
   }
@@ -176,7 +176,7 @@ export class Probes {
   async #awaitEffect(look: () => Promise<boolean | undefined>): Promise<boolean | undefined> {
     const client = this.#client;
     const { world, staleUs } = client.run;
-    const untilUs = world.nowUs + client.patienceUs + staleUs();
+    const untilUs = world.nowUs + client.timeoutUs + staleUs();
     for (let looks = 1; ; looks += 1) {
       const isLast = world.nowUs >= untilUs;
       const hasShown = await look();

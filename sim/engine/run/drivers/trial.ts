@@ -43,7 +43,7 @@ export const trialDriver = (scenario: Scenario, inspection?: TrialInspection): D
     const { workload, world } = run;
     const { durationUs, regression } = scenario;
     world.programs.accesses.isFollowing = inspection?.readsAccesses === true;
-    world.programs.absences.trustsTasks = false;
+    world.programs.missingFeatures.trustsTasks = false;
     if (inspection !== undefined) world.programs.inspectors.push(inspection.inspector);
     const clients = new Clients(run);
     const tryOut = async () => {

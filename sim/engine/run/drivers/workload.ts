@@ -77,7 +77,7 @@ export function driveClients(clients: Clients, program: AnyProgram): ActiveDrive
     report: () => ({
       setUpFailure: clients.setUpFailure,
       steerableTo: clients.isSteerable ? clients.context.replicas : undefined,
-      doubt: clients.run.workload.doubtOf?.(clients.context),
+      diagnosis: clients.run.workload.diagnoseRejections?.(clients.context),
     }),
   };
 }

@@ -1,7 +1,7 @@
 /** Gives each violation of a run its cause, so that a sweep can tell its bugs apart without repeating any run. */
 import { type Cause, type FaultClass, faultClasses, type Violation } from '../../../check/index.ts';
 import { isWarning } from '../../../check/verdict.ts';
-import { declaredSeverityOf } from '../../scenario/catalogue/obligation.ts';
+import { declaredSeverityOf } from '../../scenario/catalogue/check-timing.ts';
 import type { Scenario } from '../../scenario/index.ts';
 import { progressCheck } from '../../scenario/progress-bound.ts';
 import type { Fault } from '../../world/spec.ts';

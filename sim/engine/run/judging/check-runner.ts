@@ -9,15 +9,15 @@ import {
 } from '../../../check/index.ts';
 import { isWarning } from '../../../check/verdict.ts';
 import { type Catalogue, entryOf } from '../../scenario/catalogue/catalogue.ts';
+import { type CheckTiming, type Stage, timingOfCheck } from '../../scenario/catalogue/check-timing.ts';
 import type { Check, FinishedRun } from '../../scenario/catalogue/content.ts';
 import { type Lack, lackOf } from '../../scenario/catalogue/facts.ts';
-import { type Obligation, obligationOf, type Stage } from '../../scenario/catalogue/obligation.ts';
 import type { Scenario } from '../../scenario/index.ts';
 import { type CheckSpec, isScripted } from '../../scenario/scenario.ts';
 import { standbyChecksOf } from '../../scenario/standby-checks.ts';
-import { noSubject, undecided } from '../../verdict/ledger.ts';
 import { asViolationOf, type CheckLook, lookOf } from '../../verdict/look.ts';
 import { mayHideViolation } from '../../verdict/reason.ts';
+import { noSubject, undecided } from '../../verdict/results.ts';
 import { actingAs } from '../../world/machines/actor.ts';
 import type { FactReaders } from '../../world/machines/context.ts';
 import type { Machine } from '../../world/machines/machine.ts';
@@ -34,7 +34,7 @@ import {
 /** A check during one run. */
 export interface AppliedCheck<Kind extends Monitor = Monitor> extends CheckSpec {
   readonly check: Check;
-  readonly obligation: Obligation;
+  readonly timing: CheckTiming;
   readonly monitor: Kind;
   /** Undefined if the check observes exposed state. */
   readonly source: FactSource | undefined;
@@ -96,7 +96,7 @@ export class CheckRunner implements FactReaders {
     const check = entryOf('check', this.#catalogue.checks, name);
     const source = check.facts && this.facts.sourceOf(check.facts.reader);
     const add = <Kind extends Monitor>(monitor: Kind) => {
-      const applied = { name, options, check, obligation: obligationOf(check, options), monitor, source };
+      const applied = { name, options, check, timing: timingOfCheck(check, options), monitor, source };
       this.applied.push(applied);
       return applied;
     };
@@ -190,9 +190,7 @@ export class CheckRunner implements FactReaders {
 
   /** Stops watching the invariants that are due at none of the stages which are left. */
   keepDueAt(stages: readonly Stage[]): void {
-    this.#always = this.#always.filter(({ obligation }) =>
-      stages.some((stage) => obligation.due.includes(stage)),
-    );
+    this.#always = this.#always.filter(({ timing }) => stages.some((stage) => timing.due.includes(stage)));
   }
 
   /** The result that a check would have if the run ended now. */
@@ -209,7 +207,7 @@ export class CheckRunner implements FactReaders {
         : check.kind !== 'sometimes' || isCertain;
       return isWanted ? undecided(reason) : noSubject;
     }
-    const isTimed = applied.obligation.class === 'liveness' && run.stages?.at(-1)?.name === 'quiet';
+    const isTimed = applied.timing.class === 'liveness' && run.stages?.at(-1)?.name === 'quiet';
     if (check.kind === 'finally' ? applied.source : check.kind === 'always' && isTimed) this.#observeAll();
     const look = lookOf(name, monitor.judge(run), monitor);
     // An optional check applies by default, without the scenario asking for it. So if it has seen too little to decide, it is skipped
@@ -245,10 +243,10 @@ export class CheckRunner implements FactReaders {
     return facts && lackOf(facts, this.facts.reported);
   }
 
-  /** Whether each coverage point was true, by name. */
+  /** Whether each sometimes assertion was true, by name. */
   sometimes(): Record<string, boolean> {
     const points = Object.fromEntries(this.#sometimes.map(({ name, monitor }) => [name, monitor.judged > 0]));
-    // A regression test need not reach the coverage points of its invariants.
+    // A regression test need not reach the sometimes assertions of its invariants.
     if (this.#scenario.regression !== undefined) return points;
     for (const { name, monitor } of this.applied) {
       if (!(monitor instanceof InvariantMonitor || monitor instanceof FinalStateMonitor)) continue;

@@ -2,15 +2,15 @@
 
 import type { Violation } from '../../../check/index.ts';
 import type { Catalogue } from '../../scenario/catalogue/catalogue.ts';
+import { onceSettled } from '../../scenario/catalogue/check-timing.ts';
 import type { Data, DataInvariant } from '../../scenario/catalogue/content.ts';
-import { onceSettled } from '../../scenario/catalogue/obligation.ts';
 import { entryNamedBy } from '../../scenario/hosts.ts';
 import type { Scenario } from '../../scenario/index.ts';
 import { postgresPrimaries } from '../../scenario/invariants.ts';
 import { machineKindOf } from '../../scenario/machines/section.ts';
 import type { InvariantSpec } from '../../scenario/scenario.ts';
-import { undecided, violated } from '../../verdict/ledger.ts';
 import type { CheckLook } from '../../verdict/look.ts';
+import { undecided, violated } from '../../verdict/results.ts';
 import { isPromise } from '../../world/machines/host.ts';
 import type { Machine } from '../../world/machines/machine.ts';
 import type { World } from '../../world/world.ts';
@@ -54,7 +54,7 @@ interface Watched {
 export class DataInvariants {
   readonly name = check;
   /** Invariants that must hold after the recovery get up to a minute to do so, so that work which is under way can finish. */
-  readonly obligation = { ...onceSettled('reads', { settle: 60_000 }), mayBeVolatile: true };
+  readonly timing = { ...onceSettled('reads', { settle: 60_000 }), mayBeVolatile: true };
   readonly #scenario: Scenario;
   readonly #catalogue: Catalogue;
   readonly #world: World;

@@ -1,9 +1,9 @@
 /** Passes the facts that machines report to the readers of the checks that need them. */
 import type { Observation } from '../../../check/index.ts';
-import type { Danger, FactReader } from '../../scenario/catalogue/facts.ts';
+import type { FactReader, NearMissRule } from '../../scenario/catalogue/facts.ts';
 import type { ReportedFact, Reports } from '../../world/machines/reports.ts';
 
-type DangerListener = (name: string, host: string) => void;
+type NearMissListener = (name: string, host: string) => void;
 
 /** Runs one fact reader, which turns the facts that machines report into a state for checks, and keeps its result for the last turn. */
 export class FactSource {
@@ -17,8 +17,8 @@ export class FactSource {
   readonly #ids: ReadonlySet<string>;
   readonly #read: ReturnType<FactReader['start']>;
   readonly #skipsRepeats: boolean;
-  readonly #dangers: readonly Danger[];
-  #watchers: ReturnType<Danger['start']>[] | undefined;
+  readonly #nearMisses: readonly NearMissRule[];
+  #watchers: ReturnType<NearMissRule['start']>[] | undefined;
   /** Reused for all turns. */
   #reused: { -readonly [Field in keyof Observation]: Observation[Field] } | undefined;
 
@@ -26,7 +26,7 @@ export class FactSource {
     this.#ids = new Set(reader.kinds.map(({ id }) => id));
     this.#read = reader.start();
     this.#skipsRepeats = reader.skipsRepeats === true;
-    this.#dangers = reader.dangers ?? [];
+    this.#nearMisses = reader.nearMisses ?? [];
   }
 
   /** @param hasNews whether any of the reports is not a repeat */
@@ -50,12 +50,12 @@ export class FactSource {
   }
 
   /** Tells the listener of each dangerous state that the last turn has led to. */
-  findDangers(listener: DangerListener): void {
+  findNearMisses(listener: NearMissListener): void {
     const { observation } = this;
     if (observation === undefined) return;
-    this.#watchers ??= this.#dangers.map((danger) => danger.start());
+    this.#watchers ??= this.#nearMisses.map((nearMiss) => nearMiss.start());
     for (let at = 0; at < this.#watchers.length; at++)
-      if (this.#watchers[at]!.enters(observation)) listener(this.#dangers[at]!.name, observation.host);
+      if (this.#watchers[at]!.enters(observation)) listener(this.#nearMisses[at]!.name, observation.host);
   }
 }
 
@@ -63,7 +63,7 @@ export class FactWatch {
   /** The ids of the kinds of facts that have been reported. */
   readonly reported = new Set<string>();
   /** Is called when the facts show a state from which one more fault could break a guarantee. If unset, such states are not looked for. */
-  onDanger: DangerListener | undefined;
+  onNearMiss: NearMissListener | undefined;
   readonly #sources = new Map<FactReader, FactSource>();
 
   /** Whether any check reads facts. */
@@ -93,7 +93,7 @@ export class FactWatch {
     }
     for (const source of this.#sources.values()) {
       source.take(reports, hasNews, exposed);
-      if (this.onDanger !== undefined) source.findDangers(this.onDanger);
+      if (this.onNearMiss !== undefined) source.findNearMisses(this.onNearMiss);
     }
   }
 }

@@ -2,7 +2,7 @@
 import { type CaptureCaller, CodeLines } from '../../world/machines/code-lines.ts';
 import { globalsOf } from '../../world/machines/host.ts';
 import type { MachineGlobals } from '../../world/machines/incarnation.ts';
-import type { Encounter } from '../../world/programs/absences.ts';
+import type { Encounter } from '../../world/programs/missing-features.ts';
 import type { World } from '../../world/world.ts';
 import type { GuardReports, NondeterminismSource, Unsupported } from '../outcome.ts';
 
@@ -43,7 +43,7 @@ export function watchGuards(world: World, hooks: GuardHooks): GuardReports {
     reports.unsupported ??= { ...refusal!, host, atUs: world.nowUs };
     world.loop.stop();
   };
-  world.programs.absences.onFailure = blame;
+  world.programs.missingFeatures.onFailure = blame;
   hooks.watchConsole?.((text) => world.observers.print(world.dispatcher.current, text));
   hooks.watchGlobals?.(() => {
     if (!world.actor?.mayUseGlobals) return undefined;

@@ -11,8 +11,8 @@ import {
   type Watcher,
 } from '../../../check/index.ts';
 import { isWarning, pending } from '../../../check/verdict.ts';
+import { timingOfCheck } from '../../scenario/catalogue/check-timing.ts';
 import type { Check, FinishedRun } from '../../scenario/catalogue/content.ts';
-import { obligationOf } from '../../scenario/catalogue/obligation.ts';
 import type { FactSource } from './fact-watch.ts';
 
 export interface Monitor {
@@ -81,7 +81,7 @@ export class CoverageMonitor implements Monitor {
     this.#watcher = check.start(options);
   }
 
-  /** Returns whether the coverage point has just become true. */
+  /** Returns whether the sometimes assertion has just become true. */
   observe(observation: Observation): boolean {
     if (this.judged > 0 || !this.#watcher.observe(observation)) return false;
     this.judged = 1;
@@ -101,7 +101,7 @@ export class InvariantMonitor implements Monitor {
   readonly watcher: Watcher;
   readonly #check: CheckOf<'always'>;
   readonly #mayBeIdle: boolean;
-  readonly #patienceUs: number;
+  readonly #timeoutUs: number;
   /** Set while it is unknown whether the invariant reads anything that the machines expose. */
   #spy: StateSpy | undefined;
 
@@ -110,7 +110,7 @@ export class InvariantMonitor implements Monitor {
     this.watcher = check.start(options);
     this.#check = check;
     this.#mayBeIdle = mayBeIdle;
-    this.#patienceUs = 1000 * (obligationOf(check, options).patienceMs ?? 0);
+    this.#timeoutUs = 1000 * (timingOfCheck(check, options).timeoutMs ?? 0);
     if (check.reads === undefined && check.facts === undefined) this.#spy = new StateSpy();
   }
 
@@ -141,7 +141,7 @@ export class InvariantMonitor implements Monitor {
     // after that long without causing a violation, it is on a machine whose time does not count, such as a paused one.
     const isRunning =
       stage?.name === 'quiet' &&
-      faultTimeline.endUs! < stage.fromUs + this.#patienceUs &&
+      faultTimeline.endUs! < stage.fromUs + this.#timeoutUs &&
       (this.watcher.pendingSinceUs?.() ?? Infinity) <= stage.fromUs;
     return isRunning ? pending('the run ended before its time limit had expired') : passed;
   }

@@ -41,14 +41,14 @@ export function healthOf(
   const [stdout, stderr] = [endOf(output.stdout, limit), endOf(output.stderr, limit)];
   const crash = endOf(crashOf(id, violations)?.message.split('\n') ?? [], limits.unstarted);
   const text = [...stdout, ...stderr, ...crash].join(' ');
-  const hiddenAddons = [...world.programs.absences.hiddenAddons].filter((path) => text.includes(path));
+  const hiddenAddons = [...world.programs.missingFeatures.hiddenAddons].filter((path) => text.includes(path));
   const words = new Set(text.match(/\b[A-Z][A-Z\d_]+\b/g));
   const unset = [...unsetVariables].flatMap(([name, isRelevant]) => {
     // A single word such as DEBUG occurs in logs for other reasons.
     const isMentioned = words.has(name) && name !== 'DEBUG' && (isRelevant || name.includes('_'));
     return isRelevant || isMentioned ? [{ name, isMentioned }] : [];
   });
-  const missed = world.programs.absences.missedOn(id);
+  const missed = world.programs.missingFeatures.missedOn(id);
   return {
     host: id,
     entry,

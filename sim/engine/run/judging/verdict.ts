@@ -8,18 +8,18 @@ import { isCluster } from '../../scenario/cluster.ts';
 import { soleProtocol } from '../../scenario/machines/spec.ts';
 import { progressCheck } from '../../scenario/progress-bound.ts';
 import { hasRandomFaults } from '../../scenario/scenario.ts';
-import { type CheckResult, verdictOf } from '../../verdict/ledger.ts';
 import type { RunReason } from '../../verdict/reason.ts';
+import { type CheckResult, verdictOf } from '../../verdict/results.ts';
 import type { Run } from '../build.ts';
 import { testCheck } from '../driver.ts';
 import type { GuardReports, Judgement } from '../outcome.ts';
 import { brokenClientIn, unreadyClientIn } from './client-programs.ts';
-import type { Referee } from './referee.ts';
+import type { RunChecker } from './run-checker.ts';
 import { lacksVariable } from './start-up.ts';
 
 export function judge(
   run: Run,
-  referee: Referee,
+  checker: RunChecker,
   stop: Stop,
   { unsupported, nondeterminismSource }: GuardReports,
 ): Judgement {
@@ -40,12 +40,12 @@ export function judge(
   if (cut !== undefined && !('type' in cut)) violations.push(cut);
   // If a stage after the recovery phase has run into a limit, still judge the safety checks, so that a violation in the history is not
   // lost.
-  if (stop.reason === 'limit' && run.ending.begun.length > 1) referee.leave();
-  const entries = referee.close(cut === undefined && !haveEndedRun);
+  if (stop.reason === 'limit' && run.ending.begun.length > 1) checker.leave();
+  const entries = checker.close(cut === undefined && !haveEndedRun);
   const checks = Object.fromEntries([...entries].map(([name, { result }]) => [name, result]));
-  const doubts = cut !== undefined && 'type' in cut ? [cut] : unanswered(run, checks[progressCheck]);
+  const runReasons = cut !== undefined && 'type' in cut ? [cut] : unanswered(run, checks[progressCheck]);
   const unready = cut === undefined && !run.driver.controlsRun && unreadyClientIn(run);
-  const verdict = verdictOf(entries, unready ? [unready, ...doubts] : doubts, run.scenario);
+  const verdict = verdictOf(entries, unready ? [unready, ...runReasons] : runReasons, run.scenario);
   const isWhole = cut === undefined && !haveEndedRun && !run.ending.hasSkippedStages;
   if (verdict.verdict === 'failed' && !isWhole && !verdict.violations.every(isWarning))
     return { checks, ...verdict, hasEndedEarly: true };
@@ -97,7 +97,7 @@ function whyCutShort({ world, storms, driving }: Run, stop: Stop): RunReason | V
 function unanswered({ ending: { stall } }: Run, progress: CheckResult | undefined): RunReason[] {
   if (stall === undefined) return [];
   const isOfProbes = stall.stage === 'probes';
-  if (progress?.is === 'excused' && (isOfProbes || progress.by === 'crashed holder')) return [];
+  if (progress?.is === 'exempt' && (isOfProbes || progress.by === 'crashed holder')) return [];
   return [{ type: isOfProbes ? 'unanswered-probes' : 'unanswered-reads', text: stallText(stall) }];
 }
 
@@ -117,7 +117,7 @@ const isRecording = ({ scenario: { nemesis, seeds, faults }, seed }: Run): boole
 function whyEmpty({ scenario, workload, seed, driver, recorder, script }: Run): RunReason | undefined {
   if (scenario.regression !== undefined) {
     // A regression test needs at least one answered operation. For a service, an error response will do, since it may well be the right
-    // answer. Faults without an effect are accepted, because the fix may have removed what they struck.
+    // answer. Faults without an effect are accepted, because the fix may have removed what they hit.
     const history = driver.controlsRun ? [] : recorder.history();
     const isAnswered = (operation: Operation) =>
       isCluster(scenario) ? operation.type === 'ok' : !['none', 'disconnected'].includes(answerOf(operation));

@@ -13,7 +13,7 @@ import { eventKind } from '../../world/machines/context.ts';
 import type { Packet } from '../../world/network/packet.ts';
 import type { Run } from '../build.ts';
 import { withCause } from '../judging/causes.ts';
-import { Referee } from '../judging/referee.ts';
+import { RunChecker } from '../judging/run-checker.ts';
 import { describeRun, measure } from '../observing/measure.ts';
 import type { RunHooks } from '../options.ts';
 import type { Outcome } from '../outcome.ts';
@@ -98,7 +98,7 @@ export class LiveRun {
   outcome(): Outcome {
     if (this.#outcome !== undefined) return this.#outcome;
     const run = this.#run!;
-    const entries = [...new Referee(run).entriesSoFar()];
+    const entries = [...new RunChecker(run).entriesSoFar()];
     const { violations: sudden } = run.checks;
     const others = entries.filter(([name]) => !sudden.some(({ check }) => check === name));
     const violations = [...sudden, ...others.flatMap(([, entry]) => entry.violations)];
@@ -144,7 +144,7 @@ export class LiveRun {
   #withEvidentViolations(outcome: Outcome): Outcome {
     const run = this.#run;
     if (outcome.verdict !== 'failed' || !run?.checks.haveEndedRun) return outcome;
-    const unjudged = [...new Referee(run).entriesSoFar()].filter(
+    const unjudged = [...new RunChecker(run).entriesSoFar()].filter(
       ([name, { result }]) => result.is === 'violated' && outcome.checks[name]?.is !== 'violated',
     );
     const evident = unjudged.flatMap(([, entry]) => entry.violations);
@@ -198,7 +198,7 @@ function apply(amendment: Amendment, { script, faults, driving }: Run): void {
   else if (amendment.type === 'add operation') driving.add!(amendment.operation);
   else if (amendment.type === 'withdraw fault') script.withdraw(amendment.label);
   else {
-    // A fault that has found no machine to strike has never started.
+    // A fault that has found no machine to hit has never started.
     const started = faults.started.find(({ line }) => line.label === amendment.label);
     if (started !== undefined) faults.endAt(started, amendment.atUs);
   }

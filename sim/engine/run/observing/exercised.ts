@@ -51,10 +51,10 @@ export function exercisedIn(run: Run): Exercised {
  */
 function hasOnlyEarlyFaults({ faults, phases }: Run, history: History): boolean {
   const firstUs = firstGrantUs(history);
-  const struck = createFaultTimeline(faults.started, phases.safetyEndUs).faults.filter(
+  const injected = createFaultTimeline(faults.started, phases.safetyEndUs).faults.filter(
     ({ started, fromUs }) => fromUs <= phases.safetyEndUs && started.tookEffect(),
   );
-  return history.length > 0 && struck.length > 0 && struck.every(({ toUs }) => toUs < firstUs);
+  return history.length > 0 && injected.length > 0 && injected.every(({ toUs }) => toUs < firstUs);
 }
 
 function idleRolesIn({ world, system }: Run, history: History): string[] {

@@ -21,7 +21,7 @@ export function describeRun(
   measurements: Measurements,
 ): Omit<Outcome, keyof Judgement | 'seed' | 'wallMs'> {
   const { world, recording } = run;
-  const absences = world.programs.absences.list();
+  const missingFeatures = world.programs.missingFeatures.list();
   const { unexpectedReplies = 0, steerableTo } = run.driving.report();
   const { readBack, probes } = run.ending;
   const reportedFacts = [...run.checks.facts.reported];
@@ -36,7 +36,7 @@ export function describeRun(
     ...measurements,
     ...unhealthyIn(run),
     ...messagesWithoutHandler(run),
-    ...(absences.length > 0 && { absences }),
+    ...(missingFeatures.length > 0 && { missingFeatures }),
     ...forwardedPortsIn(world),
     ...(world.observers.hasPrinted && { hasPrinted: true }),
     ...(world.usesGlobals && { usesGlobals: true }),
@@ -71,7 +71,7 @@ export function measure(run: Run, operation: string | undefined): Measurements {
   const { sent, delivered, duplicated } = world.network.counters;
   const { callsInFlight } = run.recorder;
   const { skewUs, driftPpm = 0 } = run.scenario.clocks;
-  const damage = world.disks.ledger.totals();
+  const damage = world.disks.damageAccount.totals();
   const halts = world.machines.reduce((sum, machine) => sum + machine.halts, 0);
   return {
     faults: faults.counts(),
@@ -81,7 +81,7 @@ export function measure(run: Run, operation: string | undefined): Measurements {
     ...(Object.keys(run.attacks.effective).length > 0 && { attacks: run.attacks }),
     ...(run.singleFaults.total > 0 && { singleFaults: run.singleFaults }),
     ...(callsInFlight > 1 && { callsInFlight }),
-    ...(run.timescales?.isReliable === false && { isPaceGuessed: true }),
+    ...(run.calibration?.isReliable === false && { isPaceGuessed: true }),
     ...whyUndirected(run),
     ...(run.script.hasMissedLeader && { hasMissedLeader: true }),
     ...(skewUs > 0 && { skewUs }),

@@ -10,9 +10,9 @@ export interface NearMiss {
   /** Such as `commit-at-risk`, or what a program has logged. */
   readonly name: string;
   /**
-   * - `contract`: the facts show one of its dangers.
+   * - `contract`: the facts show one of its near misses.
    * - `history`: clients have seen something that is dangerous in any system.
-   * - `hint`: a logged event or a coverage point, which only means something if it is rare.
+   * - `hint`: a logged event or a sometimes assertion, which only means something if it is rare.
    */
   readonly source: 'contract' | 'history' | 'hint';
   /** The machine whose turn has led to it. */
@@ -38,11 +38,11 @@ export class NearMisses {
     const note = (source: NearMiss['source'], name: string, machine: Machine | undefined) => {
       if (machine !== undefined) for (const hear of this.#listeners) hear({ name, source, machine });
     };
-    this.#facts.onDanger = (name, host) => note('contract', name, world.machine(host));
+    this.#facts.onNearMiss = (name, host) => note('contract', name, world.machine(host));
     const unknownWrites = new UnknownWrites();
     world.observers.subscribe({
       log: (name, index) => note('hint', name, world.machines[index]),
-      coveragePoint: (name, index) => note('hint', name, world.machines[index]),
+      sometimesAssertion: (name, index) => note('hint', name, world.machines[index]),
       operation(client, stage, _, value) {
         if (stage === 'invoke') unknownWrites.begins(client, value);
         else if (stage === 'info') unknownWrites.givesUp(client);

@@ -1,6 +1,6 @@
 /** Which stages follow the safety phase of a run, and how far it has got in them. */
 
-import type { Stage } from '../../scenario/catalogue/obligation.ts';
+import type { Stage } from '../../scenario/catalogue/check-timing.ts';
 import type { FinalStall } from '../../scenario/catalogue/stall.ts';
 import type { ProbeTiming, ReadBackKind } from '../../scenario/scenario.ts';
 
@@ -27,7 +27,7 @@ export class RunEnding {
     return this.begun.at(-1)?.name;
   }
 
-  /** The final faults that have struck so far. */
+  /** The final faults that have hit so far. */
   get lastFaults(): ReadBackKind {
     return this.begun.some(({ name }) => name === 'final-faults') ? this.readBack : 'none';
   }

@@ -85,7 +85,7 @@ export function chooseProbes({
     return 'none';
   // Only probe before the final faults if the probes' writes destroy no evidence. They would if a clock is still wrong, since checks wait
   // for its correction, or if a safety check does not see the probes.
-  const isBlind = ({ obligation: { class: checkClass, due } }: AppliedCheck) =>
+  const isBlind = ({ timing: { class: checkClass, due } }: AppliedCheck) =>
     checkClass === 'safety' && !due.includes('probes');
   const mayBeEarly =
     ending.hasFinalFaults &&

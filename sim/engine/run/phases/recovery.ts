@@ -7,7 +7,7 @@ import type { Faults } from '../../world/faults/faults.ts';
 import type { Machine } from '../../world/machines/machine.ts';
 import type { Core } from '../../world/spec.ts';
 import type { World } from '../../world/world.ts';
-import { lastPartFactor } from '../settings/patience.ts';
+import { lastPartFactor } from '../settings/time-to-recover.ts';
 
 /** After `successesMin` successes in a row, clients slow down. Their mean pause then grows, up to `slowThinkUsMax`. */
 const [successesMin, slowThinkUsMax] = [12, 1_000_000];

@@ -3,13 +3,13 @@
 import type { History } from '../../../check/index.ts';
 import type { Pump, Stop } from '../../kernel/loop.ts';
 import { loadMsMax } from '../../scenario/called-functions.ts';
-import type { Stage } from '../../scenario/catalogue/obligation.ts';
+import type { Stage } from '../../scenario/catalogue/check-timing.ts';
 import { runsProcesses } from '../../scenario/machines/spec.ts';
 import { untilNothingIsPending, type Wait } from '../../verdict/waiting.ts';
 import type { Run } from '../build.ts';
 import type { LastClient, Step } from '../driver.ts';
 import { unreadyClientIn } from '../judging/client-programs.ts';
-import type { Referee } from '../judging/referee.ts';
+import type { RunChecker } from '../judging/run-checker.ts';
 import {
   chooseProbes,
   chooseReadBack,
@@ -26,12 +26,12 @@ import {
  */
 export async function runStages(
   run: Run,
-  referee: Referee,
+  checker: RunChecker,
   pump: Pump,
   safetyEnd: Stop,
   onRecovered: () => void,
 ): Promise<Stop> {
-  const steps = stepsOf(run, referee, onRecovered);
+  const steps = stepsOf(run, checker, onRecovered);
   let stop = safetyEnd;
   while (stop.reason === 'paused' && !run.checks.haveEndedRun) {
     const step = steps.next();
@@ -41,7 +41,7 @@ export async function runStages(
   return stop;
 }
 
-function* stepsOf(run: Run, referee: Referee, onRecovered: () => void): Generator<Step> {
+function* stepsOf(run: Run, checker: RunChecker, onRecovered: () => void): Generator<Step> {
   const { ending, world, checks, driver, driving } = run;
   if (driving.lastClient !== undefined && world.clientMachines.length > 0) {
     ending.readBack = chooseReadBack(run);
@@ -50,32 +50,32 @@ function* stepsOf(run: Run, referee: Referee, onRecovered: () => void): Generato
   const stages = (): Stage[] => (driver.controlsRun ? ['quiet'] : ending.stages);
   for (let at = 0; at < stages().length; at += 1) {
     const name = stages()[at]!;
-    if (name === 'right-clocks' && !referee.awaitsRightClocks) continue;
+    if (name === 'right-clocks' && !checker.awaitsRightClocks) continue;
     // After a stall, the run cannot pass, and the last client is still stuck. So skip the remaining stages, except for correcting the
     // clocks.
     if (name !== 'right-clocks' && ending.stall !== undefined) {
       ending.hasSkippedStages = true;
       continue;
     }
-    referee.leave(name);
+    checker.leave(name);
     // A run that has failed skips the remaining stages, except for `quiet`: what the servers are stuck on after the clients have stopped
     // often explains why the clients were not served.
-    if (referee.hasFailed && name !== 'quiet') {
+    if (checker.hasFailed && name !== 'quiet') {
       ending.hasSkippedStages = true;
       return;
     }
     ending.begun.push({ name, fromUs: world.nowUs });
     checks.keepDueAt(stages().slice(at));
-    yield* courses[name](run, referee);
+    yield* courses[name](run, checker);
     if (name === 'recovery') onRecovered();
-    if (name === 'quiet' && referee.doubtsProgress && needsProbesAfterAll(run)) ending.probes = 'last';
+    if (name === 'quiet' && checker.isProgressUndecided && needsProbesAfterAll(run)) ending.probes = 'last';
   }
 }
 
-const courses: Readonly<Record<Stage, (run: Run, referee: Referee) => Generator<Step>>> = {
-  *recovery(run, referee) {
+const courses: Readonly<Record<Stage, (run: Run, checker: RunChecker) => Generator<Step>>> = {
+  *recovery(run, checker) {
     const { world, checks, recovery, phases } = run;
-    const wait = whileClientsWork(run, referee.due().length > 0);
+    const wait = whileClientsWork(run, checker.due().length > 0);
     yield () => {
       // Show every server to the checks once more. A process that has left its last request unanswered may never handle another event.
       if (runsProcesses(run.scenario.machines))
@@ -83,41 +83,41 @@ const courses: Readonly<Record<Stage, (run: Run, referee: Referee) => Generator<
       recovery.begin(phases.recoveryEndUs - world.nowUs);
       wait.advance(Number.POSITIVE_INFINITY)();
     };
-    yield* untilNothingIsPending(wait, referee.due());
+    yield* untilNothingIsPending(wait, checker.due());
     phases.endRecovery();
   },
 
-  quiet: (run, referee) => untilNothingIsPending(whileClientsRest(run), referee.due()),
+  quiet: (run, checker) => untilNothingIsPending(whileClientsRest(run), checker.due()),
 
-  reads: (run, referee) => whileClientReads(run, referee, (client) => client.read()),
+  reads: (run, checker) => whileClientReads(run, checker, (client) => client.read()),
 
-  'final-faults': (run, referee) =>
-    whileClientReads(run, referee, (client) =>
+  'final-faults': (run, checker) =>
+    whileClientReads(run, checker, (client) =>
       (run.ending.readBack === 'failovers' ? readWithFailovers : readAfterRestart)(run, client),
     ),
 
-  *'right-clocks'(run, referee) {
+  *'right-clocks'(run, checker) {
     const { faults, recovery, ending } = run;
     const { lasting } = faults;
     yield change(run, () => {
       recovery.wallClocks = 'corrected';
       for (const fault of lasting) faults.end(fault);
     });
-    yield* courses[referee.needsReads ? 'reads' : 'quiet'](run, referee);
+    yield* courses[checker.needsReads ? 'reads' : 'quiet'](run, checker);
     // Make the clocks wrong again for the probes, which must run under the same conditions as if this stage had not taken place.
-    if (ending.probes === 'none' || referee.hasFailed) return;
+    if (ending.probes === 'none' || checker.hasFailed) return;
     yield change(run, () => {
       recovery.wallClocks = 'wrong';
       for (const { line } of lasting) faults.start(line.fault, { label: stepBackLabel });
     });
   },
 
-  *probes(run, referee) {
+  *probes(run, checker) {
     const client = run.driving.lastClient!;
-    if (referee.needsReads)
-      return yield* whileClientReads(run, referee, () => client.probe().then(() => client.read()));
+    if (checker.needsReads)
+      return yield* whileClientReads(run, checker, () => client.probe().then(() => client.read()));
     yield () => client.perform(() => client.probe());
-    yield* courses.quiet(run, referee);
+    yield* courses.quiet(run, checker);
   },
 };
 
@@ -152,7 +152,7 @@ function whileClientsWork(run: Run, hasChecks: boolean): Wait<Step> {
       Math.max(
         endUs,
         endUs > fromUs ? recovery.settledUs + endUs - fromUs : 0,
-        driving.report().doubt?.untilUs ?? 0,
+        driving.report().diagnosis?.untilUs ?? 0,
       ),
     isBusy: () =>
       hasChecks && world.nowUs < endUs && !(mayEndEarly && isServedSince(fromUs, recorder.history())),
@@ -212,7 +212,7 @@ const repairUs = 1_000_000;
 /** Has the last client do a task that ends with reads, and then repeats those while a check is pending. */
 function* whileClientReads(
   run: Run,
-  referee: Referee,
+  checker: RunChecker,
   first: (client: LastClient) => Promise<void>,
 ): Generator<Step> {
   const { checks, ending } = run;
@@ -220,8 +220,7 @@ function* whileClientReads(
   const watchesRepairs =
     ending.stage === 'reads' &&
     checks.applied.some(
-      (each) =>
-        each.check.kind === 'finally' && each.obligation.due.includes('reads') && !checks.lackOf(each),
+      (each) => each.check.kind === 'finally' && each.timing.due.includes('reads') && !checks.lackOf(each),
     );
   const round = (task: () => Promise<void>) => () =>
     client.perform(() => task().then(() => (watchesRepairs ? client.rest(repairUs) : undefined)));
@@ -242,5 +241,5 @@ function* whileClientReads(
     isBusy: () => false,
     overdueUs: () => (ending.stall ? resting.overdueUs() : overdueUs),
   };
-  yield* untilNothingIsPending(wait, referee.due());
+  yield* untilNothingIsPending(wait, checker.due());
 }

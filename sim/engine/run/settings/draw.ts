@@ -16,25 +16,25 @@ import { type Catalogue, isBuiltIn } from '../../scenario/catalogue/catalogue.ts
 import type { Workload } from '../../scenario/catalogue/workload.ts';
 import { merged } from '../../scenario/changes.ts';
 import { isClusterOfPrograms, mayDoWithMajority } from '../../scenario/cluster.ts';
+import { isPossible, keepsGuarantees } from '../../scenario/guarantees.ts';
 import { type System, systemOf } from '../../scenario/machines/system.ts';
 import { writeOption } from '../../scenario/notation/options.ts';
 import { formatDuration, formatOdds, rounded } from '../../scenario/notation/units.ts';
 import { workloadOf } from '../../scenario/notation/workload-model.ts';
 import { writeDistribution, writeReorder } from '../../scenario/notation/write-values.ts';
 import { isOpen } from '../../scenario/open.ts';
-import { isPossible, keepsPromises } from '../../scenario/promises.ts';
 import type { Changes, Scenario, TemporarySetting } from '../../scenario/scenario.ts';
 import { medianUs } from '../../world/distribution.ts';
 import { allowsFault } from '../../world/faults/permissions.ts';
 import type { Distribution } from '../../world/spec.ts';
+import { type Calibration, hiddenTimeouts, knownTimeouts, weightedTimeouts } from './calibration.ts';
 import { type ChosenSetting, createSetting, withSettings } from './chosen.ts';
 import { commonTimeoutsUs, mayBeSlow, rateOf, stopAfter, timeoutUsMax } from './slow.ts';
-import { hiddenTimeouts, knownTimeouts, type Timescales, weightedTimeouts } from './timescales.ts';
 
 interface DrawOptions {
   readonly catalogue: Catalogue;
-  /** Without timescales, all open times keep their defaults. */
-  readonly timescales: Timescales | undefined;
+  /** Without calibration, all open times keep their defaults. */
+  readonly calibration: Calibration | undefined;
   /** The odds of a contended run. */
   readonly contention: Odds;
 }
@@ -49,7 +49,7 @@ interface Pace {
   /** The system's timeout to which the frequency and the length of faults are scaled. */
   readonly timeoutUs: number;
   /** The time into which a few round trips and syncs must fit, or nothing would ever succeed. */
-  readonly patienceUs: number;
+  readonly callTimeoutUs: number;
   /** How long a typical message takes, and a typical operation. */
   readonly latencyUs: number;
   readonly operationUs: number;
@@ -124,19 +124,19 @@ class Draws {
   }
 
   #drawOpenSettings(): void {
-    const { timescales } = this.#options;
+    const { calibration } = this.#options;
     this.#drawSystem();
     const clients = this.#drawWorkload();
     this.#drawCore();
     const seeds = longSeeds[isClusterOfPrograms(this.#scenario) ? 'programs' : 'protocols'];
-    const isShort = timescales !== undefined && this.#below('length', seeds) > 0;
-    if (timescales !== undefined && !isShort) this.#drawVolume(timescales);
-    const pace = isShort ? this.#drawPace(timescales) : this.#usualPace();
+    const isShort = calibration !== undefined && this.#below('length', seeds) > 0;
+    if (calibration !== undefined && !isShort) this.#drawVolume(calibration);
+    const pace = isShort ? this.#drawPace(calibration) : this.#usualPace();
     if (isShort) {
       this.#drawRate(pace, this.#drawDensity(pace), clients);
-      this.#drawLength(pace, timescales);
+      this.#drawLength(pace, calibration);
       this.#drawPreserving();
-      this.#drawPatience(pace);
+      this.#drawClientTimeout(pace);
     }
     this.#drawDisks(pace);
     this.#drawLinks(pace);
@@ -211,8 +211,8 @@ class Draws {
    * Scales the clients' timeout to the pace of the run. A client that kept waiting for an unreachable server would miss most of a short
    * run.
    */
-  #drawPatience({ timeoutUs, operationUs, isSlow }: Pace): void {
-    const isFailover = timeoutUs === this.#options.timescales?.study?.failoverUs;
+  #drawClientTimeout({ timeoutUs, operationUs, isSlow }: Pace): void {
+    const isFailover = timeoutUs === this.#options.calibration?.study?.failoverUs;
     if (!isClusterOfPrograms(this.#scenario) || (isSlow && !isFailover)) return;
     const us = rounded(Math.max(timeoutUs, 4 * operationUs) * this.#pick('workload.timeout', [4, 2, 2]));
     const changes = { workload: { options: { timeout: us / 1000 } } };
@@ -270,7 +270,7 @@ class Draws {
     const { nemesis, core } = this.#scenario;
     if (nemesis === undefined) return;
     // Programs declare no promises. But if they elect a leader, they are presumably meant to keep working while a minority is down.
-    const isElected = this.#options.timescales?.study?.leader === 'elected';
+    const isElected = this.#options.calibration?.study?.leader === 'elected';
     if (core === 'all' && !(isElected && mayDoWithMajority(this.#scenario))) return;
     const mayKill =
       allowsFault(nemesis, 'kill') &&
@@ -284,7 +284,7 @@ class Draws {
    * Sometimes makes this a run with thousands of operations. A user's protocol may have hard-coded limits, such as ranges of a thousand
    * ids, that shorter runs never reach.
    */
-  #drawVolume({ operationEvents }: Timescales): void {
+  #drawVolume({ operationEvents }: Calibration): void {
     const isCheap = operationEvents * volume.operationsMin <= volume.shortRunEvents;
     const isFree = this.#endsByEvents && this.#isOpen('workload.rate') && !this.#workload.isTimed;
     if (!isCheap || !isFree || isBuiltIn(this.#scenario, this.#options.catalogue)) return;
@@ -299,27 +299,33 @@ class Draws {
 
   #usualPace(): Pace {
     const latencyUs = medianUs(this.#scenario.network.latency);
-    return { timeoutUs: 200_000, patienceUs: 100_000, latencyUs, operationUs: 10 * latencyUs, isSlow: false };
+    return {
+      timeoutUs: 200_000,
+      callTimeoutUs: 100_000,
+      latencyUs,
+      operationUs: 10 * latencyUs,
+      isSlow: false,
+    };
   }
 
-  #drawPace(timescales: Timescales): Pace {
+  #drawPace(calibration: Calibration): Pace {
     const usualUs = Math.max(1, medianUs(this.#scenario.network.latency));
-    const shortUs = this.#pick('timeout', weightedTimeouts(timescales, this.#scenario));
-    const slowUs = this.#drawSlowTimeout(timescales, shortUs);
+    const shortUs = this.#pick('timeout', weightedTimeouts(calibration, this.#scenario));
+    const slowUs = this.#drawSlowTimeout(calibration, shortUs);
     const timeoutUs = slowUs ?? shortUs;
-    const patienceUs = Math.min(shortUs, timescales.callTimeoutsUs[0] ?? shortUs);
-    const latencyUs = this.#isOpen('network.latency') ? this.#drawLatency(shortUs, patienceUs) : usualUs;
+    const callTimeoutUs = Math.min(shortUs, calibration.callTimeoutsUs[0] ?? shortUs);
+    const latencyUs = this.#isOpen('network.latency') ? this.#drawLatency(shortUs, callTimeoutUs) : usualUs;
     // Estimate how long an operation takes with the new latency, assuming that half of its measured time was spent on the network.
     const operationUs = Math.max(
       operationUsMin,
       latencyUs,
-      (timescales.operationUs * (1 + latencyUs / usualUs)) / 2,
+      (calibration.operationUs * (1 + latencyUs / usualUs)) / 2,
     );
-    return { timeoutUs, patienceUs, latencyUs, operationUs, isSlow: slowUs !== undefined };
+    return { timeoutUs, callTimeoutUs, latencyUs, operationUs, isSlow: slowUs !== undefined };
   }
 
   /** Undefined unless the run is slow. */
-  #drawSlowTimeout(timescales: Timescales, shortUs: number): number | undefined {
+  #drawSlowTimeout(calibration: Calibration, shortUs: number): number | undefined {
     const scenario = this.#scenario;
     if (
       !mayBeSlow(scenario) ||
@@ -327,11 +333,11 @@ class Draws {
       isBuiltIn(scenario, this.#options.catalogue)
     )
       return undefined;
-    const hidden = hiddenTimeouts(timescales, scenario);
-    const failoverUs = hidden.find((us) => us === timescales.study?.failoverUs);
+    const hidden = hiddenTimeouts(calibration, scenario);
+    const failoverUs = hidden.find((us) => us === calibration.study?.failoverUs);
     if (failoverUs !== undefined && this.#below('failover', 2) === 1) return failoverUs;
-    const usMax = Math.min(timeoutUsMax, timersPerTimeoutMax * (timescales.timersUs[0] ?? Infinity));
-    const [known, common] = [knownTimeouts(timescales), commonTimeoutsUs].map((all) =>
+    const usMax = Math.min(timeoutUsMax, timersPerTimeoutMax * (calibration.timersUs[0] ?? Infinity));
+    const [known, common] = [knownTimeouts(calibration), commonTimeoutsUs].map((all) =>
       all.filter((us) => us > 4 * shortUs && (us <= usMax || hidden.includes(us))),
     );
     const lists = [known!, common!].filter(({ length }) => length > 0);
@@ -340,8 +346,8 @@ class Draws {
   }
 
   /** Returns the typical latency. */
-  #drawLatency(timeoutUs: number, patienceUs: number): number {
-    const meanUs = rounded(patienceUs / this.#pick('network.latency', [100, 30, 30, 16, 16, 8]));
+  #drawLatency(timeoutUs: number, callTimeoutUs: number): number {
+    const meanUs = rounded(callTimeoutUs / this.#pick('network.latency', [100, 30, 30, 16, 16, 8]));
     const latency = this.#pick<Distribution>('network.latency', [
       { dist: 'uniform', minUs: Math.round(meanUs / 2), maxUs: Math.round((3 * meanUs) / 2) },
       { dist: 'exponential', meanUs },
@@ -386,7 +392,7 @@ class Draws {
   }
 
   /** Counting events instead of time gives all runs a similar cost, whether they are busy or wait for timeouts. */
-  #drawLength({ timeoutUs, isSlow }: Pace, { startEvents, operationEvents }: Timescales): void {
+  #drawLength({ timeoutUs, isSlow }: Pace, { startEvents, operationEvents }: Calibration): void {
     // Starting its programs costs a third of a short run, so fewer and longer ones get more done.
     const factor = isClusterOfPrograms(this.#scenario) ? 2 : 1;
     const shortRunEvents = rounded(
@@ -403,12 +409,12 @@ class Draws {
    * Draws how long a sync takes, relative to the network latency. A restart only seems instant to other machines if the disk is much faster
    * than the network. Answering before the data is synced only matters if the disk is slower.
    */
-  #drawDisks({ patienceUs, latencyUs }: Pace): void {
+  #drawDisks({ callTimeoutUs, latencyUs }: Pace): void {
     const factor = this.#pick('disk.sync', [0, 0, 0, 0.05, 0.05, 0.05, 1, 4]);
     if (factor === 0) return;
     const sync = {
       dist: 'exponential',
-      meanUs: rounded(Math.min(factor * latencyUs, patienceUs / 8)),
+      meanUs: rounded(Math.min(factor * latencyUs, callTimeoutUs / 8)),
     } as const;
     this.#setTemporarily('disk.sync', writeDistribution(sync), { disk: { sync } });
   }
@@ -476,7 +482,7 @@ class Draws {
 
   #isSound(changes: Changes): boolean {
     if (changes.nodes === undefined && changes.options === undefined) return true;
-    return keepsPromises(this.#scenario, this.#with(changes), this.#options.catalogue);
+    return keepsGuarantees(this.#scenario, this.#with(changes), this.#options.catalogue);
   }
 
   /** The scenario with the settings so far, and these changes. */

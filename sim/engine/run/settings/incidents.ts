@@ -157,15 +157,15 @@ export function drawIncident(
   return [createSetting(incidentPath, `${kind.name} of ${target}`, changes)];
 }
 
-/** The servers that the nemesis may strike, and the databases among them. */
+/** The servers that the nemesis may hit, and the databases among them. */
 function targetsOf(scenario: Scenario, catalogue: Catalogue) {
   const { nemesis, machines } = scenario;
-  const mayStrike = (id: string) =>
+  const mayTarget = (id: string) =>
     nemesis!.targets.some((targets) =>
       typeof targets === 'string' ? anyServer.includes(targets) : targets.includes(id),
     );
   const all = hostsOf(systemOf(scenario, catalogue), scenario)
-    .servers.filter(({ id, role }) => role.isExemptFromFaults !== true && mayStrike(id))
+    .servers.filter(({ id, role }) => role.isExemptFromFaults !== true && mayTarget(id))
     .map(({ id }) => id);
   return { all, databases: all.filter((id) => machines[id]?.kind === 'service') };
 }

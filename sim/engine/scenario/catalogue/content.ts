@@ -2,23 +2,23 @@
 
 import type { Option, OptionTable, OptionValues } from '../../../../protocols/options.ts';
 import type {
-  CoveragePoint,
   FaultTimeline,
   FinalInvariant,
   History,
   Invariant,
   LockLog,
   Model,
+  SometimesAssertion,
   Verdict,
 } from '../../../check/index.ts';
 import type { Shutdown } from '../../world/machines/shutdown.ts';
 import type { KeptConnection } from '../../world/programs/accesses.ts';
 import type { ReadBackKind } from '../scenario.ts';
 import type { ClusterStudy } from '../study.ts';
+import type { CheckTiming, Stage } from './check-timing.ts';
 import type { FactUse } from './facts.ts';
-import type { Obligation, Stage } from './obligation.ts';
 import type { FinalStall } from './stall.ts';
-import type { ConfiguredWorkload, Doubt, Workload } from './workload.ts';
+import type { ConfiguredWorkload, RejectionDiagnosis, Workload } from './workload.ts';
 
 interface CheckInfo {
   readonly name: string;
@@ -28,7 +28,7 @@ interface CheckInfo {
    * Whether it is about safety or liveness, the stages at which it is due, and how long they wait for it. By default, the kinds `always` and
    * `history` are about safety, and `history` does not see the probes. `finally` and `eventually` must hold at the end of the recovery phase.
    */
-  readonly obligation?: Obligation | ((options: OptionValues) => Obligation);
+  readonly timing?: CheckTiming | ((options: OptionValues) => CheckTiming);
   readonly options?: OptionTable;
   /** The type of any option that `options` does not list. */
   readonly anyOption?: Option;
@@ -63,19 +63,19 @@ interface CheckInfo {
 }
 
 /** An invariant about exposed state that may take options. */
-type Watched<Kind extends Invariant | CoveragePoint | FinalInvariant> = CheckInfo &
+type Watched<Kind extends Invariant | SometimesAssertion | FinalInvariant> = CheckInfo &
   Omit<Kind, 'name' | 'about' | 'start'> & { start(options: OptionValues): ReturnType<Kind['start']> };
 
 /**
  * A guarantee that scenarios can list under `checks`. To add custom checks, export them from your module as `checks`.
  *
- * - Use `defineInvariant` or `defineCoveragePoint` to check exposed state after every turn of a machine.
+ * - Use `defineInvariant` or `defineSometimes` to check exposed state after every turn of a machine.
  * - Use `atTheEnd` to check exposed state at the end of the recovery phase.
  * - Use the kind `history` or `eventually` to check a finished run. See `failed` for an example.
  */
 export type Check =
   | Watched<Invariant>
-  | Watched<CoveragePoint>
+  | Watched<SometimesAssertion>
   | Watched<FinalInvariant>
   | (CheckInfo & {
       readonly kind: 'eventually' | 'history';
@@ -149,7 +149,7 @@ export interface FinishedRun {
   /** Whether the operations came from a script or test body, which may be too short to provide any evidence. */
   readonly isScripted?: boolean;
   /** What the clients know about whether the system is to blame for rejecting their operations, or a login has merely expired. */
-  readonly doubt?: Doubt | undefined;
+  readonly diagnosis?: RejectionDiagnosis | undefined;
   /** Whether an operation of a script has got another reply than it expects. */
   readonly hasDiverged?: boolean;
   /** Whether the system is a service, rather than a cluster. */

@@ -12,7 +12,7 @@ export interface FactReader<State = unknown> {
    */
   readonly skipsRepeats?: boolean;
   /** The dangerous states that these facts can reveal, at which the search aims further faults. */
-  readonly dangers?: readonly Danger<State>[];
+  readonly nearMisses?: readonly NearMissRule<State>[];
   /**
    * Returns a function for one run. From the first fact on, that is called after every turn of every machine that is up, with the
    * machine's exposed state.
@@ -22,9 +22,9 @@ export interface FactReader<State = unknown> {
 
 /**
  * A state from which one more fault could break the guarantee of a contract. It follows from the invariant that makes the guarantee hold,
- * and describes no particular bug. The search returns to such moments, and strikes there.
+ * and describes no particular bug. The search returns to such moments, and hits there.
  */
-export interface Danger<State = unknown> {
+export interface NearMissRule<State = unknown> {
   /** Lower-case words with hyphens. */
   readonly name: string;
   /** One sentence that describes the state. */

@@ -36,7 +36,7 @@ export interface Invocation extends ClientCommand {
    */
   readonly isUndisturbed?: boolean;
   /** How many times its usual timeout the client waits. Default: 1. */
-  readonly patience?: number;
+  readonly timeoutFactor?: number;
 }
 
 /**

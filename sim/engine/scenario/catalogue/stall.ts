@@ -3,7 +3,7 @@ import type { Operation } from '../../../check/index.ts';
 import { counted, showUs } from '../../../check/plain.ts';
 import { namedWithKey, wayOf } from '../../../check/wording.ts';
 import type { ReadBackKind } from '../scenario.ts';
-import type { Stage } from './obligation.ts';
+import type { Stage } from './check-timing.ts';
 
 export type StallSymptom =
   /** An operation has kept failing, or has never ended. */

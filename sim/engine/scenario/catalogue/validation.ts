@@ -4,8 +4,8 @@ import type { Protocol, Role } from '../../../../protocols/protocol.ts';
 import { hintFor, listed, nearest } from '../../../check/names/nearest.ts';
 import { validatePrefixes } from '../hosts.ts';
 import { readOptions, writeOption } from '../notation/options.ts';
+import { checkClasses, stages, timingOfCheck } from './check-timing.ts';
 import type { Check } from './content.ts';
-import { checkClasses, obligationOf, stages } from './obligation.ts';
 
 type Properties = Readonly<Record<string, unknown>>;
 type Shape = Readonly<Record<string, 'string' | 'number' | 'function' | 'object'>>;
@@ -103,7 +103,7 @@ function validateCheck(check: unknown): string | undefined {
   if (error !== undefined) return error;
   const { name, kind, options = {} } = check as { name: string; kind: string; options?: Properties };
   const called = `check "${name}"`;
-  const mistake = validateOptions(called, options) ?? validateObligation(called, check as Check);
+  const mistake = validateOptions(called, options) ?? validateCheckTiming(called, check as Check);
   if (mistake !== undefined) return mistake;
   switch (kind) {
     case 'always':
@@ -118,20 +118,20 @@ function validateCheck(check: unknown): string | undefined {
   }
 }
 
-function validateObligation(called: string, check: Check): string | undefined {
-  if (check.obligation === undefined) return undefined;
-  const { class: checkClass, due, patienceMs = 0, severity = 'data' } = { ...obligationOf(check) };
+function validateCheckTiming(called: string, check: Check): string | undefined {
+  if (check.timing === undefined) return undefined;
+  const { class: checkClass, due, timeoutMs = 0, severity = 'data' } = { ...timingOfCheck(check) };
   if (!checkClasses.includes(checkClass))
     return `${called} has an unknown class, "${checkClass}"; ${hintFor(String(checkClass), checkClasses)}`;
   if (severity !== 'data' && severity !== 'error')
     return `the severity of ${called} must be "data" or "error", not "${severity}"`;
   if (!Array.isArray(due) || due.every((stage) => stage === 'right-clocks'))
-    return `${called} is never due; write obligation: { class: 'liveness', due: ['reads'], patienceMs: 100_000 }, or the like`;
+    return `${called} is never due; write timing: { class: 'liveness', due: ['reads'], timeoutMs: 100_000 }, or the like`;
   const unknown = due.find((stage) => !stages.includes(stage));
   if (unknown !== undefined)
     return `${called} is due at an unknown stage, "${unknown}"; ${hintFor(String(unknown), stages)}`;
-  if (Number.isFinite(patienceMs) && patienceMs >= 0) return undefined;
-  return `the patienceMs of ${called} must be a finite number of milliseconds, not ${patienceMs}`;
+  if (Number.isFinite(timeoutMs) && timeoutMs >= 0) return undefined;
+  return `the timeoutMs of ${called} must be a finite number of milliseconds, not ${timeoutMs}`;
 }
 
 function validateOptions(called: string, options: Properties): string | undefined {

@@ -11,10 +11,10 @@ import type { Check } from './content.ts';
 export function withOptions<Table extends OptionTable>(
   options: Table,
   create: (values: OptionsOf<Table>) => Invariant | FinalInvariant,
-  obligation?: Check['obligation'],
+  timing?: Check['timing'],
 ): Check {
   const defaults = defaultsOf(options);
   const start = (values: OptionValues) => create({ ...defaults, ...values }).start();
   // The cast is safe as long as `create` returns the same kind of invariant for all values.
-  return { ...create(defaults), options, start, ...(obligation && { obligation }) } as Check;
+  return { ...create(defaults), options, start, ...(timing && { timing }) } as Check;
 }

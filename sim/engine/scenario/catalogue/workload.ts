@@ -318,12 +318,12 @@ export interface ConfiguredWorkload<Client = unknown> extends Workload<Client> {
     host: Host<never>,
     write: Operation,
   ): Promise<SetUpFailure | undefined>;
-  /** Returns what the clients know so far about why their operations were rejected; see `Doubt`. */
-  doubtOf?(context: WorkloadContext<Client>): Doubt;
+  /** Returns what the clients know so far about why their operations were rejected; see `RejectionDiagnosis`. */
+  diagnoseRejections?(context: WorkloadContext<Client>): RejectionDiagnosis;
 }
 
 /** Whether the rejections that clients have met are the fault of the system. They are not if a login has merely expired. */
-export interface Doubt {
+export interface RejectionDiagnosis {
   /** Why that is unknown. Absent if nothing is in doubt. */
   readonly reason?: string;
   /** What the clients have found out, if the system is to blame. */

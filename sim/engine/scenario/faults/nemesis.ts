@@ -124,7 +124,7 @@ export const nemesis = map({
     .min(1)
     .prefault(['one', 'minority', 'leader'])
     .describe(
-      'The targets to choose from for each fault. If you leave them out, some seeds also strike clients, or several servers at once.',
+      'The targets to choose from for each fault. If you leave them out, some seeds also hit clients, or several servers at once.',
     ),
   budget: map({
     down: nameOf('budget', ['minority', 'none'])

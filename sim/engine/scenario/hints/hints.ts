@@ -5,8 +5,8 @@ import { distinctBy } from '../../../check/collections.ts';
 import { distances, listed, nameDistance } from '../../../check/names/nearest.ts';
 import { isMap, isObject, propertiesOf } from '../../../check/plain.ts';
 import type { Catalogue } from '../catalogue/catalogue.ts';
+import { byDefault, ownWorkloadOf } from '../guarantees.ts';
 import { formatPath, type Issue, type Path } from '../problem.ts';
-import { byDefault, ownWorkloadOf } from '../promises.ts';
 import { generalExamples, optionExamples, programExamples } from './examples.ts';
 import {
   type ExamplePlace,

@@ -11,7 +11,7 @@ import { entriesOf, type MachineSpec, type Machines, systemName, unnamed } from 
  * All machines of a scenario, combined into one protocol. Each role is named after its entry in `machines`. With the short form
  * `protocol: NAME`, the system is that protocol, with its own role names and options.
  */
-export type System = Omit<Protocol, 'guarantee' | 'promises' | 'assumes' | 'validate' | 'knownBug'>;
+export type System = Omit<Protocol, 'guarantee' | 'guarantees' | 'assumes' | 'validate' | 'knownBug'>;
 
 /** @throws TypeError if the catalogue lacks a protocol, or an entry was not loaded; neither can happen to a parsed scenario */
 export function systemOf({ machines }: { readonly machines: Machines }, catalogue: Catalogue): System {

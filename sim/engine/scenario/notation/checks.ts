@@ -4,12 +4,12 @@ import type { Part } from '../../../../protocols/building-blocks/system.ts';
 import type { OptionValues } from '../../../../protocols/options.ts';
 import { didYouMean, listed } from '../../../check/names/nearest.ts';
 import { type Catalogue, isBuiltIn, lookUp } from '../catalogue/catalogue.ts';
+import { timingOfCheck } from '../catalogue/check-timing.ts';
 import type { Check } from '../catalogue/content.ts';
-import { obligationOf } from '../catalogue/obligation.ts';
 import type { Workload } from '../catalogue/workload.ts';
+import { guaranteedProgressOf, guaranteesOf } from '../guarantees.ts';
 import type { Issue, Path, ProblemDetails } from '../problem.ts';
 import { patientProgressMs, progressCheck } from '../progress-bound.ts';
-import { promisedProgressOf, promisesOf } from '../promises.ts';
 import type { CheckSpec } from '../scenario.ts';
 import { isComparedSerially } from '../self-model.ts';
 import { inDeclaration } from './declarations.ts';
@@ -32,17 +32,17 @@ interface ResolvedChecks {
 /**
  * @param written the file as data, which shows whether it lists its checks
  * @param workload undefined if that section is invalid, like its `workloadOptions`
- * @param promiser the protocol whose promises apply to the workload
+ * @param guarantor the protocol whose promises apply to the workload
  */
 export function resolveChecks(
   sections: Sections,
   written: DataMap,
   workload: Workload | undefined,
   workloadOptions: OptionValues | undefined,
-  promiser: Part | undefined,
+  guarantor: Part | undefined,
   catalogue: Catalogue,
 ): ResolvedChecks {
-  return new CheckResolver(sections, workloadOptions, catalogue).resolve(written, workload, promiser);
+  return new CheckResolver(sections, workloadOptions, catalogue).resolve(written, workload, guarantor);
 }
 
 class CheckResolver {
@@ -57,9 +57,9 @@ class CheckResolver {
     this.#catalogue = catalogue;
   }
 
-  resolve(written: DataMap, workload: Workload | undefined, promiser: Part | undefined): ResolvedChecks {
-    const promised = workload && promiser && this.#promisedChecks(workload, promiser);
-    const checks = promised ?? this.#checks(workload, promiser && promisedProgressOf(promiser));
+  resolve(written: DataMap, workload: Workload | undefined, guarantor: Part | undefined): ResolvedChecks {
+    const promised = workload && guarantor && this.#guaranteedChecks(workload, guarantor);
+    const checks = promised ?? this.#checks(workload, guarantor && guaranteedProgressOf(guarantor));
     this.#checkModel(checks, workload);
     const standbyChecks = promised ? [] : this.#standbyChecks(workload);
     this.#checkExpectation(checks, standbyChecks, 'checks' in written);
@@ -67,7 +67,7 @@ class CheckResolver {
     return { checks, standbyChecks, issues: this.#issues };
   }
 
-  #checks(workload: Workload | undefined, promisedProgress: OptionValues = {}): CheckSpec[] | undefined {
+  #checks(workload: Workload | undefined, guaranteedProgress: OptionValues = {}): CheckSpec[] | undefined {
     const written = this.#sections.checks;
     if (written === undefined) return workload && this.#defaultChecks(workload.checks, workload);
     for (const [index, { name }] of written.entries()) {
@@ -79,7 +79,7 @@ class CheckResolver {
     }
     return written.flatMap((check, index) => {
       const isBareProgress = check.name === progressCheck && Object.keys(check.options).length === 0;
-      const completed = isBareProgress ? { ...check, options: promisedProgress } : check;
+      const completed = isBareProgress ? { ...check, options: guaranteedProgress } : check;
       return this.#check(completed, index, workload?.checkOptions, workload);
     });
   }
@@ -88,15 +88,15 @@ class CheckResolver {
    * The checks that the protocol promises to pass. Undefined if it names none, or if the scenario lists its own checks or has
    * `model: self`.
    */
-  #promisedChecks(workload: Workload, promiser: Part): CheckSpec[] | undefined {
-    const { checks } = promisesOf(promiser);
+  #guaranteedChecks(workload: Workload, guarantor: Part): CheckSpec[] | undefined {
+    const { checks } = guaranteesOf(guarantor);
     if (checks === undefined || this.#sections.checks !== undefined || isComparedSerially(workload))
       return undefined;
     const before = this.#issues.length;
     // If a user's protocol runs under a nemesis, its promised checks require their facts, so that a promise cannot silently go untested.
     // Built-in protocols are known to report their facts whenever a run gives them occasion to.
     const needsFacts =
-      !this.#catalogue.builtInProtocols.has(promiser.protocol) && this.#sections.nemesis !== undefined;
+      !this.#catalogue.builtInProtocols.has(guarantor.protocol) && this.#sections.nemesis !== undefined;
     const specs = checkList.parse(checks).flatMap((check) => this.#check(check, 0, workload.checkOptions));
     for (const { name, options } of specs) {
       const check = this.#catalogue.checks.get(name)!;
@@ -104,7 +104,7 @@ class CheckResolver {
       this.#checkBound(check, options, []);
     }
     this.#issues.push(
-      ...this.#issues.splice(before).map((issue) => inDeclaration(promiser, 'promises', issue)),
+      ...this.#issues.splice(before).map((issue) => inDeclaration(guarantor, 'guarantees', issue)),
     );
     return needsFacts ? specs : specs.map((spec) => this.#ifReported(spec));
   }
@@ -220,7 +220,7 @@ class CheckResolver {
     if (workload !== undefined) this.#checkBound(found, options, path);
     const isValid = fits && issues.length === 0;
     if (!isValid) return [{ name: check.name, options }];
-    const { scaledOption = '' } = obligationOf(found, options);
+    const { scaledOption = '' } = timingOfCheck(found, options);
     const keepsDefault = scaledOption in given && options[scaledOption] === table[scaledOption]?.default;
     return [
       {
@@ -291,7 +291,7 @@ class CheckResolver {
     options: OptionValues,
   ): { option: string; phase: string; phaseUs: number } | undefined {
     const { duration, recovery, regression } = this.#sections;
-    const { boundOption: option } = obligationOf(check, options);
+    const { boundOption: option } = timingOfCheck(check, options);
     // Regression tests are exempt, because shrinking may have removed their recovery phase.
     if (option === undefined || regression !== undefined) return undefined;
     if (duration === undefined || recovery === undefined) return undefined;
@@ -302,8 +302,8 @@ class CheckResolver {
 
   #checkBound(check: Check, options: OptionValues, path: Path): void {
     const excess = this.#excess(check, options);
-    // A check with `patienceMs` extends the run until its time limit expires, so short phases are no problem for it.
-    if (excess === undefined || obligationOf(check, options).patienceMs !== undefined) return;
+    // A check with `timeoutMs` extends the run until its time limit expires, so short phases are no problem for it.
+    if (excess === undefined || timingOfCheck(check, options).timeoutMs !== undefined) return;
     const { option, phase, phaseUs } = excess;
     const max = formatDuration(phaseUs);
     const half = formatDuration(Math.ceil(phaseUs / 2000) * 1000);

@@ -2,28 +2,28 @@
 
 import { z } from 'zod';
 import type { Part } from '../../../../protocols/building-blocks/system.ts';
-import type { Promises } from '../../../../protocols/promises.ts';
+import type { Guarantees } from '../../../../protocols/guarantees.ts';
 import { isMap } from '../../../check/plain.ts';
 import { assumes } from '../assumptions.ts';
 import type { Catalogue } from '../catalogue/catalogue.ts';
 import { faultList } from '../faults/nemesis.ts';
+import { assumptionsOf, configuredParts, conflictIn, guaranteesOf, ownWorkloadOf } from '../guarantees.ts';
 import { countsFor } from '../hosts.ts';
 import { type Machines, shortForm, soleProtocol, unnamed } from '../machines/spec.ts';
 import type { Issue, Path } from '../problem.ts';
-import { assumptionsOf, configuredParts, conflictIn, ownWorkloadOf, promisesOf } from '../promises.ts';
 import { check, unknownName } from './issues.ts';
 import { readOptions } from './options.ts';
 import { checkList, type Sections } from './schema.ts';
 import type { DataMap } from './source.ts';
 import { map, optionValue } from './values.ts';
 
-const promises = map({
+const guarantees = map({
   workload: z.record(z.string(), optionValue).optional(),
   operations: z.array(z.string()).optional(),
   checks: checkList.min(1).optional(),
   faults: faultList.optional(),
-  notPromised: z.record(z.string(), z.string()).optional(),
-} satisfies Record<keyof Promises, z.ZodType>);
+  notGuaranteed: z.record(z.string(), z.string()).optional(),
+} satisfies Record<keyof Guarantees, z.ZodType>);
 
 /** The entries of `machines`, or the one that the short form stands for. */
 export const machinesIn = ({ protocol, machines }: Sections): Machines | undefined =>
@@ -74,19 +74,19 @@ export const inDeclaration = (
 });
 
 function mistakesOf(part: Part, catalogue: Catalogue): Issue[] {
-  const { issues } = check(promises, promisesOf(part), ['promises']);
+  const { issues } = check(guarantees, guaranteesOf(part), ['guarantees']);
   return [
     ...check(assumes.optional(), assumptionsOf(part), ['assumes']).issues.map((issue) =>
       inDeclaration(part, 'assumes', issue),
     ),
     ...(issues.length > 0 ? issues : workloadMistakesOf(part, catalogue)).map((issue) =>
-      inDeclaration(part, 'promises', issue),
+      inDeclaration(part, 'guarantees', issue),
     ),
   ];
 }
 
 function workloadMistakesOf(part: Part, catalogue: Catalogue): Pick<Issue, 'message' | 'hint'>[] {
-  const { workload: { type, ...options } = {}, operations } = promisesOf(part);
+  const { workload: { type, ...options } = {}, operations } = guaranteesOf(part);
   const workload = ownWorkloadOf(part, catalogue);
   if (workload === undefined) {
     if (type === undefined) return [];

@@ -8,10 +8,10 @@ import { isBuiltIn } from '../catalogue/catalogue.ts';
 import { notationsOf } from '../catalogue/plugin.ts';
 import { callsFunctions, hasMajority, isCluster } from '../cluster.ts';
 import { faultList, nemesis as nemesisSection } from '../faults/nemesis.ts';
+import { assumptionsOf, guaranteesOf } from '../guarantees.ts';
 import { serverCount } from '../hosts.ts';
 import { isMaelstromNode, soleProtocol } from '../machines/spec.ts';
 import { sparesDefault } from '../open.ts';
-import { assumptionsOf, promisesOf } from '../promises.ts';
 import { nothingRequired } from '../regression.ts';
 import type { SystemDescription } from '../replicas/replicas.ts';
 import type { Scenario } from '../scenario.ts';
@@ -49,13 +49,13 @@ export function withDefaults(
   if (protocol === undefined) return withAssumptions(forAnySystem(sections, written, catalogue), written);
   // With several roles, all servers recover by default, because a majority of all servers might not include any machine of some role.
   const roles = Object.keys(catalogue.protocols.get(protocol)?.roles ?? {});
-  return withAssumptions(withPromisedFaults(sections, written, parts[0]), written, roles.length > 1);
+  return withAssumptions(withToleratedFaults(sections, written, parts[0]), written, roles.length > 1);
 }
 
 /** Gives the nemesis the kinds of faults that a protocol claims to survive, unless the file lists its own. */
-function withPromisedFaults(sections: Sections, written: DataMap, part: Part | undefined): Sections {
+function withToleratedFaults(sections: Sections, written: DataMap, part: Part | undefined): Sections {
   const { nemesis } = sections;
-  const faults = part && promisesOf(part).faults;
+  const faults = part && guaranteesOf(part).faults;
   if (!nemesis || !faults || (isMap(written.nemesis) && 'faults' in written.nemesis)) return sections;
   const kinds = faultList.parse(faults);
   const needsSpares = kinds.some(({ kind }) => kind === 'members') && !('spares' in written);

@@ -3,11 +3,11 @@
 import { distinctBy } from '../../../check/collections.ts';
 import { isMap } from '../../../check/plain.ts';
 import type { Catalogue } from '../catalogue/catalogue.ts';
+import { keepsGuarantees } from '../guarantees.ts';
 import { examplesFor, withCures } from '../hints/hints.ts';
 import { shortForm } from '../machines/spec.ts';
 import { variedSettings, withIncidents } from '../open.ts';
 import { type Issue, type Problem, type ProblemDetails, parsePath } from '../problem.ts';
-import { keepsPromises } from '../promises.ts';
 import type { Scenario } from '../scenario.ts';
 import { check, unknownKey } from './issues.ts';
 import { resolve } from './resolve.ts';
@@ -129,7 +129,7 @@ function checkAll(
       return { scenario: undefined, issues: [{ path, code: 'invalid-path', message }] };
     const result = checkAll(other, catalogue);
     const isFair =
-      'checks' in root || !result.scenario || keepsPromises(resolved.scenario!, result.scenario, catalogue);
+      'checks' in root || !result.scenario || keepsGuarantees(resolved.scenario!, result.scenario, catalogue);
     return isFair ? result : { scenario: undefined, issues: [{ path, ...changedPromise }] };
   });
   if (variations.issues.length > 0) return { scenario: undefined, issues: variations.issues };

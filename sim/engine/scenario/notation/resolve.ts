@@ -12,13 +12,13 @@ import { faultInjectors } from '../../world/faults/injectors.ts';
 import { type Catalogue, lookUp, workloadKeysOf } from '../catalogue/catalogue.ts';
 import { pluginKeys, scriptFromPlugin, valuesFor } from '../catalogue/plugin.ts';
 import type { Workload } from '../catalogue/workload.ts';
+import { guaranteesOf, guarantorFor, ownWorkloadOf, workloadDefaults } from '../guarantees.ts';
 import { countsFor, hostsOf, serverCount } from '../hosts.ts';
 import { invariantIssues } from '../invariants.ts';
 import { type MachineSpec, runsProcesses, unnamed } from '../machines/spec.ts';
 import { type System, systemOf } from '../machines/system.ts';
 import { isModulePath } from '../module-path.ts';
 import type { Issue, Path, ProblemDetails } from '../problem.ts';
-import { ownWorkloadOf, promiserFor, promisesOf, workloadDefaults } from '../promises.ts';
 import { replicaIssues } from '../replicas/notation.ts';
 import { type CheckSpec, idle, type Scenario, type WorkloadSpec } from '../scenario.ts';
 import { isComparedSerially } from '../self-model.ts';
@@ -69,7 +69,7 @@ interface ResolvedWorkload {
   readonly spec: WorkloadSpec;
   readonly info: Workload;
   /** The protocol whose promises apply to it. */
-  readonly promiser: Part | undefined;
+  readonly guarantor: Part | undefined;
 }
 
 class Resolver {
@@ -97,7 +97,7 @@ class Resolver {
       written,
       workload?.info,
       workload?.spec.options,
-      workload?.promiser,
+      workload?.guarantor,
       this.#catalogue,
     );
     this.issues.push(...issues);
@@ -290,14 +290,14 @@ class Resolver {
     const others = Object.fromEntries(Object.entries(rest).filter(([key]) => !(key in selfModelKeys)));
     const found = this.#workloadInfo(type, system);
     if (found === undefined) return undefined;
-    const promiser = promiserFor(found, this.#parts, this.#catalogue);
+    const guarantor = guarantorFor(found, this.#parts, this.#catalogue);
     const defaults = {
       ...promisedTo(found, system),
-      ...(promiser && workloadDefaults(found, promisesOf(promiser))),
+      ...(guarantor && workloadDefaults(found, guaranteesOf(guarantor))),
     };
     const specific = this.#optionsAndSettings(found, { ...defaults, ...others });
     if (specific === undefined) return undefined;
-    if (promiser !== undefined) this.#checkOperations(found, specific.options, promiser);
+    if (guarantor !== undefined) this.#checkOperations(found, specific.options, guarantor);
     // With `model: self`, random runs only add to what the search method tries, so they are kept small.
     const isSmall = isComparedSerially(written);
     const isClientless = found.operations?.length === 0 && system && Object.keys(system.clients).length === 0;
@@ -314,12 +314,12 @@ class Resolver {
     const issues =
       system && workloadIssues(spec, this.#catalogue, Object.keys(system.roles), this.#sections.machines);
     this.issues.push(...(issues ?? []));
-    return { spec, info: issues?.length === 0 ? workloadOf(spec, this.#catalogue) : found, promiser };
+    return { spec, info: issues?.length === 0 ? workloadOf(spec, this.#catalogue) : found, guarantor };
   }
 
   /** Rejects weights and scripts that ask for an operation which the protocol does not support. */
   #checkOperations({ weights = {} }: Workload, options: OptionValues, part: Part): void {
-    const { operations } = promisesOf(part);
+    const { operations } = guaranteesOf(part);
     const { script = [] } = this.#sections.workload!;
     for (const [f, option] of Object.entries(weights)) {
       if (operations === undefined || operations.includes(f)) continue;
@@ -545,6 +545,6 @@ class Resolver {
 
 /** The defaults that the system's client library declares for options of the workload, such as its `isolation` level. */
 function promisedTo({ needs, options }: Workload, system: System | undefined): Record<string, string> {
-  const promises = (system && needs.of(system)?.promises) ?? {};
-  return Object.fromEntries(Object.entries(promises).filter(([name]) => name in options));
+  const guarantees = (system && needs.of(system)?.guarantees) ?? {};
+  return Object.fromEntries(Object.entries(guarantees).filter(([name]) => name in options));
 }

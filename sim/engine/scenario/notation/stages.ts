@@ -3,7 +3,7 @@
  * scenario would seem to test a guarantee that it does not.
  */
 import type { Catalogue } from '../catalogue/catalogue.ts';
-import { type Obligation, obligationOf, type Stage } from '../catalogue/obligation.ts';
+import { type CheckTiming, type Stage, timingOfCheck } from '../catalogue/check-timing.ts';
 import { restartsAll } from '../catalogue/stall.ts';
 import type { Workload } from '../catalogue/workload.ts';
 import type { Issue } from '../problem.ts';
@@ -27,7 +27,7 @@ export function stageIssues(
   const isJudged = (stage: Stage) =>
     regression !== undefined ||
     (invariants !== undefined && stage !== 'probes') ||
-    obligationsOf(checks, catalogue).some(({ due }) => due.includes(stage));
+    checkTimingsOf(checks, catalogue).some(({ due }) => due.includes(stage));
 
   if (readBack !== undefined && machines !== undefined && !readsBack(sections)) {
     const other = isComparedSerially(workload) ? 'model: self' : 'machines that are not a cluster';
@@ -54,7 +54,7 @@ export function stageIssues(
         (stage !== 'final-faults' ||
           (workload.readBack !== undefined && readBack !== 'none' && readBack !== 'reads'));
   for (const { name, options } of checks) {
-    const { due } = obligationOf(catalogue.checks.get(name)!, options);
+    const { due } = timingOfCheck(catalogue.checks.get(name)!, options);
     if (!due.some(isPossible))
       reject('checks', `${name} is due at ${due.join(' and ')}, which no run of this scenario has`);
   }
@@ -67,20 +67,20 @@ export function stageIssues(
  * system that may keep its data in memory.
  */
 export function withAskedReadBack(plan: Scenario, catalogue: Catalogue): Scenario {
-  const obligations = obligationsOf(plan.checks, catalogue);
+  const checkTimings = checkTimingsOf(plan.checks, catalogue);
   const isVolatile =
-    plan.regression === 'invariants' || obligations.some(({ mayBeVolatile }) => mayBeVolatile);
-  if (plan.regression !== undefined || obligations.some(({ due }) => due.includes('final-faults')))
+    plan.regression === 'invariants' || checkTimings.some(({ mayBeVolatile }) => mayBeVolatile);
+  if (plan.regression !== undefined || checkTimings.some(({ due }) => due.includes('final-faults')))
     return isVolatile && restartsAll(plan.readBack) ? { ...plan, readBack: 'reads' } : plan;
   const { readBack, ...rest } = plan;
-  return readBack && obligations.some(({ due }) => due.includes('reads'))
+  return readBack && checkTimings.some(({ due }) => due.includes('reads'))
     ? { ...rest, readBack: 'reads' }
     : rest;
 }
 
-/** Coverage points judge nothing. */
-const obligationsOf = (checks: readonly CheckSpec[], catalogue: Catalogue): Obligation[] =>
+/** Sometimes assertions judge nothing. */
+const checkTimingsOf = (checks: readonly CheckSpec[], catalogue: Catalogue): CheckTiming[] =>
   checks.flatMap(({ name, options }) => {
     const check = catalogue.checks.get(name)!;
-    return check.kind === 'sometimes' ? [] : obligationOf(check, options);
+    return check.kind === 'sometimes' ? [] : timingOfCheck(check, options);
   });

@@ -2,22 +2,22 @@
 
 import { stringify } from 'yaml';
 import type { z } from 'zod';
+import type { Guarantees } from '../../../../protocols/guarantees.ts';
 import type { OptionValues } from '../../../../protocols/options.ts';
-import type { Promises } from '../../../../protocols/promises.ts';
 import type { ClockSpec, LinkSpec, NetworkSpec } from '../../world/spec.ts';
 import { writeAssumptions } from '../assumptions.ts';
 import type { Catalogue } from '../catalogue/catalogue.ts';
+import { timingOfCheck } from '../catalogue/check-timing.ts';
 import type { Check } from '../catalogue/content.ts';
-import { obligationOf } from '../catalogue/obligation.ts';
 import { pluginKeys, scriptFromPlugin, valuesFor } from '../catalogue/plugin.ts';
 import { writeNemesis } from '../faults/nemesis.ts';
 import { writeTimedFault } from '../faults/timed-fault.ts';
+import { configuredParts, guaranteedProgressOf, guaranteesIn, workloadDefaults } from '../guarantees.ts';
 import { writeMachines } from '../machines/section.ts';
 import { systemName, unnamed } from '../machines/spec.ts';
 import { systemOf } from '../machines/system.ts';
 import { drawableSettings, isOpen } from '../open.ts';
 import { patientProgressMs, progressCheck } from '../progress-bound.ts';
-import { configuredParts, promisedProgressOf, promisesIn, workloadDefaults } from '../promises.ts';
 import { writeSavedRun } from '../saved-run.ts';
 import {
   type CheckSpec,
@@ -117,7 +117,7 @@ function writeSections(scenario: Scenario, catalogue: Catalogue): WrittenScenari
       }),
       renames: scenario.disk.renames ?? 'atomic',
     },
-    workload: writeWorkload(workload, promisesIn(scenario, catalogue), catalogue),
+    workload: writeWorkload(workload, guaranteesIn(scenario, catalogue), catalogue),
     faults: scenario.faults.map(writeTimedFault),
     ...(nemesis !== undefined && { nemesis: writeNemesis(nemesis) }),
     ...(scenario.without && { without: [...scenario.without] }),
@@ -165,14 +165,14 @@ export const formatScenario = (
 
 function writeWorkload(
   { type, clients, rate, keys, script, options, settings, ...others }: WorkloadSpec,
-  promises: Promises,
+  guarantees: Guarantees,
   catalogue: Catalogue,
 ): Written<'workload'> {
   const workload = catalogue.workloads.get(type);
   const table = workload?.options ?? {};
   const writtenOptions = writeOptions(options, table);
   // Always write the options for which the protocol declares a default. If left out, they would get that default, not the workload's own.
-  for (const name of Object.keys(workload ? workloadDefaults(workload, promises) : {}))
+  for (const name of Object.keys(workload ? workloadDefaults(workload, guarantees) : {}))
     writtenOptions[name] = writeOption(table[name], options[name]!);
   // The cast is needed because the type treats the values of all unknown keys as options.
   return {
@@ -259,7 +259,7 @@ function writeCheck(
 ): Written<'checks'>[number] {
   const table = check?.options ?? {};
   const written = writeOptions(options, table);
-  const kept = keepsDefault ? [obligationOf(check!, options).scaledOption!] : [];
+  const kept = keepsDefault ? [timingOfCheck(check!, options).scaledOption!] : [];
   for (const key of [...Object.keys(implied), ...kept])
     written[key] = writeOption(table[key], options[key] ?? table[key]!.default);
   return Object.keys(written).length === 0 ? name : { [name]: written };
@@ -275,7 +275,7 @@ function writeProgress(
   catalogue: Catalogue,
 ): Written<'checks'>[number] | undefined {
   if (name !== progressCheck) return undefined;
-  const isPromised = configuredParts(scenario, catalogue).some(promisedProgressOf);
+  const isPromised = configuredParts(scenario, catalogue).some(guaranteedProgressOf);
   if (!isPromised && !hasPatientBound(scenario, catalogue)) return undefined;
   const table = catalogue.checks.get(name)!.options!;
   const { within: _, ...others } = writeOptions(options, table);

@@ -22,10 +22,10 @@ export const shrinkBudgetDefault: ShrinkBudget = { runs: 10_000, events: 10_000_
  * The most work that may be done without making the failure smaller, whatever the budget is. A few long runs are not
  * enough to give up.
  */
-const patience = { runs: 2000, events: 2_000_000 };
+const stallLimit = { runs: 2000, events: 2_000_000 };
 const stalledRunsMin = 30;
 
-/** With runs of several seconds, the patience above would outlast the time limit. So this many such runs without a gain end the search. */
+/** With runs of several seconds, the timeout above would outlast the time limit. So this many such runs without a gain end the search. */
 const slowRuns = { count: 8, meanMs: 2_500 };
 
 /**
@@ -83,15 +83,15 @@ export class Spending {
   }
 
   /** Called when the failure has become smaller, and when the search turns to another method. */
-  renewPatience(): void {
+  noteProgress(): void {
     this.#atGain = { runs: this.runs, events: this.#events, wallMs: this.wallMs };
   }
 
-  /** Whether the search has used this part of its patience since the failure last became smaller. */
+  /** Whether the search has used this part of its timeout since the failure last became smaller. */
   isStalled(part: number): boolean {
     const runs = this.runsSinceGain;
     const events = this.eventsSinceGain;
-    return runs >= patience.runs * part || (runs >= stalledRunsMin && events >= patience.events * part);
+    return runs >= stallLimit.runs * part || (runs >= stalledRunsMin && events >= stallLimit.events * part);
   }
 
   /** Gives up if the runs since the last gain have been many and slow. Nothing more may be spent afterwards. */

@@ -68,7 +68,7 @@ export class Leeway {
     });
   }
 
-  /** The sets of servers that run the same program, and that faults may strike alike. */
+  /** The sets of servers that run the same program, and that faults may hit alike. */
   alikeServers(scenario: Scenario): HostId[][] {
     const { servers } = hostsOf(systemOf(scenario, this.#catalogue), scenario);
     const members = servers.filter(({ role, isSpare }) => !isSpare && !role.isExemptFromFaults);
@@ -79,14 +79,14 @@ export class Leeway {
     const isInCore = (id: HostId) => typeof core === 'string' || core.includes(id);
     return sets.flatMap((ids) => [
       ...groupBy(
-        ids.filter((id) => this.#mayStrike(id)),
+        ids.filter((id) => this.#mayTarget(id)),
         isInCore,
       ).values(),
     ]);
   }
 
   /** Whether two clients may trade their faults. */
-  areStruckAlike(first: HostId, other: HostId): boolean {
+  areTargetedAlike(first: HostId, other: HostId): boolean {
     const isUnnamed = this.#given.nemesis?.targets.every((targets) => typeof targets === 'string');
     return isUnnamed || this.#isTarget(first) === this.#isTarget(other);
   }
@@ -102,7 +102,7 @@ export class Leeway {
     return calls.some((call) => call.client === client && (areKeysShared || call.key === key));
   }
 
-  #mayStrike(server: HostId): boolean {
+  #mayTarget(server: HostId): boolean {
     return (
       this.#given.nemesis?.targets.some((targets) => anyServer.includes(targets)) || this.#isTarget(server)
     );

@@ -96,7 +96,7 @@ const outlines: Pass = {
   async run(shrinker) {
     const { best, violation, context, leeway, spending } = shrinker;
     const plans = outlinesOf(best, violation, context.violatedUs, leeway);
-    spending.renewPatience();
+    spending.noteProgress();
     for (let seed = 1; seed <= outlineSeeds; seed += 1)
       for (const plan of plans)
         if (spending.eventsSinceGain > outlineEventsMax || (await shrinker.tryWith(plan, [String(seed)])))

@@ -173,7 +173,7 @@ const swappedServers: Rewrite = (plan, { random, leeway }) => {
 /** Two clients trade their operations and their faults. */
 const swappedClients: Rewrite = (plan, { random, leeway }) => {
   const [first, other] = random.shuffled(clientIds(plan.workload.clients));
-  if (other === undefined || plan.workload.script === undefined || !leeway.areStruckAlike(first!, other))
+  if (other === undefined || plan.workload.script === undefined || !leeway.areTargetedAlike(first!, other))
     return undefined;
   const rename = swapping(first!, other);
   const traded = scriptOf(plan).filter(({ client }) => rename(client) !== client);

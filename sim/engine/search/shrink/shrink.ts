@@ -8,7 +8,7 @@ import { focusedOn } from '../../run/judging/causes.ts';
 import type { Outcome } from '../../run/outcome.ts';
 import { faultPlanOf, firstDifference, planOf, withScript } from '../../run/plan.ts';
 import type { ChosenSetting } from '../../run/settings/chosen.ts';
-import { classOf } from '../../scenario/catalogue/obligation.ts';
+import { classOf } from '../../scenario/catalogue/check-timing.ts';
 import { isClient } from '../../scenario/hosts.ts';
 import type { Scenario, ScriptedOperation } from '../../scenario/index.ts';
 import { withAskedReadBack } from '../../scenario/notation/stages.ts';
@@ -166,7 +166,7 @@ async function shrinkPlan(
   const areRunsSlow = traits.isCostly || traits.isClusterOfPrograms;
   const exhaust = async (passes: readonly Pass[], otherSeeds: number) => {
     shrinker.otherSeeds = otherSeeds;
-    spending.renewPatience();
+    spending.noteProgress();
     while (!shrinker.isOver && (await reduce(passes)));
   };
   for (const otherSeeds of areRunsSlow ? [2] : [2, 6]) await exhaust(round, otherSeeds);

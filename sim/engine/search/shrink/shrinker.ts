@@ -6,7 +6,7 @@ import { hashText } from '../../kernel/choices.ts';
 import { focusedOn } from '../../run/judging/causes.ts';
 import type { Outcome } from '../../run/outcome.ts';
 import type { Catalogue } from '../../scenario/catalogue/catalogue.ts';
-import { classOf } from '../../scenario/catalogue/obligation.ts';
+import { classOf } from '../../scenario/catalogue/check-timing.ts';
 import { hasShortRuns, isClusterOfPrograms } from '../../scenario/cluster.ts';
 import type { Scenario } from '../../scenario/index.ts';
 import { systemOf } from '../../scenario/machines/system.ts';
@@ -85,7 +85,7 @@ export interface Pass {
   run(shrinker: Shrinker): Promise<unknown>;
 }
 
-/** The part of its patience after which the search tries no more other seeds. */
+/** The part of its timeout after which the search tries no more other seeds. */
 const otherSeedsPart = 0.4;
 
 export class Shrinker {
@@ -248,9 +248,9 @@ export class Shrinker {
    * for it, and even a correct system may then stall.
    */
   isTelling(outcome: Outcome | undefined): boolean {
-    const isExcused =
+    const isExempt =
       this.traits.isLiveness && outcome?.unexpectedReplies !== undefined && outcome.verdict !== 'passed';
-    return outcome !== undefined && !isExcused;
+    return outcome !== undefined && !isExempt;
   }
 
   /** Whether a run has the violation of the original: the same check, and the same kind of evidence. */
@@ -305,7 +305,7 @@ export class Shrinker {
   }
 
   #note(seed: string, { violations: [violation], virtualUs, operations }: Outcome): void {
-    this.spending.renewPatience();
+    this.spending.noteProgress();
     this.#best = { ...this.#best, overlappingCalls: operations.overlapping };
     this.seed = seed;
     this.violation = violation!;

@@ -13,7 +13,7 @@ import { anyOf, type RewriteContext, rewrites } from './rewrites.ts';
 import type { Pass, Shrinker } from './shrinker.ts';
 
 /** How many runs without a gain end the walk. The more faults are left, the likelier it is that some of them are detours. */
-const patienceFor = (plan: Scenario): number =>
+const fruitlessRunsMax = (plan: Scenario): number =>
   70 * plan.faults.length * plan.faults.length + 40 * scriptOf(plan).length;
 /** It also ends after this much work without a gain, which is few runs if they are long. */
 const stalledEventsMax = 1_000_000;
@@ -48,10 +48,10 @@ export const walk: Pass = {
     const isOver = () =>
       shrinker.isOver ||
       spending.eventsSinceGain >= stalledEventsMax ||
-      spending.runsSinceGain >= patienceFor(shrinker.best);
+      spending.runsSinceGain >= fruitlessRunsMax(shrinker.best);
     const weight = weightOf(shrinker.best, shrinker.overlappingCalls);
     let at: Position = { plan: shrinker.best, seed: shrinker.seed, weight };
-    spending.renewPatience();
+    spending.noteProgress();
     while (!isOver()) {
       const plan = nextPlan(at.plan, shrinker, { random, leeway });
       if (plan === undefined) return;

@@ -1,5 +1,5 @@
 /**
- * Aims faults at the steps of a test that makes its own calls. Such a test is over in milliseconds, long before a nemesis would strike.
+ * Aims faults at the steps of a test that makes its own calls. Such a test is over in milliseconds, long before a nemesis would hit.
  *
  * A fault is tied to its step rather than to a time. So it still hits when shrinking has removed another fault, and after most edits of the code.
  */
@@ -43,7 +43,7 @@ const partitionUsMin = 20_000;
 
 export class StepFaults {
   /** The faults that have started so far. */
-  readonly struck: {
+  readonly injected: {
     readonly planned: PlannedStepFault;
     readonly started: StartedFault;
     readonly call: number;
@@ -77,7 +77,7 @@ export class StepFaults {
 
   /** The faults that have had an effect. */
   get plan(): StepPlan {
-    const effective = this.struck.filter(({ started }) => started.tookEffect());
+    const effective = this.injected.filter(({ started }) => started.tookEffect());
     return { paceUs: this.#paceUs, faults: effective.map(({ planned }) => planned) };
   }
 
@@ -108,7 +108,7 @@ export class StepFaults {
   countCall(): void {
     const { faults, world } = this.#run;
     this.#calls += 1;
-    for (const { planned, started, call } of this.struck) {
+    for (const { planned, started, call } of this.injected) {
       if (call + (planned.forCalls ?? -Infinity) !== this.#calls) continue;
       const earliestUs = started.line.atUs + (planned.fault.kind === 'partition' ? partitionUsMin : 0);
       if (earliestUs <= world.nowUs) faults.endNow(started);
@@ -139,8 +139,8 @@ export class StepFaults {
         if (planned.nth === nth && planned.at === at) this.#start(planned, step);
       return;
     }
-    const chosen = this.struck.length < faultsMax ? this.#chooser.choose(step, kind) : undefined;
-    if (chosen !== undefined && this.struck.filter(({ started }) => isInForce(started)).length < inForceMax)
+    const chosen = this.injected.length < faultsMax ? this.#chooser.choose(step, kind) : undefined;
+    if (chosen !== undefined && this.injected.filter(({ started }) => isInForce(started)).length < inForceMax)
       this.#start({ at, nth, ...chosen }, step);
   }
 
@@ -151,7 +151,7 @@ export class StepFaults {
       const forUs = Math.min(planned.forUs, this.#nemesis.untilUs - world.nowUs);
       const options = { label: `${at} ${nth}`, forUs, damage: 'none' } as const;
       const started = this.#holds > 0 || forUs <= 0 ? undefined : this.#nemesis.inject(fault, options);
-      if (started !== undefined) this.struck.push({ planned, started, call: this.#calls });
+      if (started !== undefined) this.injected.push({ planned, started, call: this.#calls });
     };
     // A fault of the network must catch the message. Only a kill can come between two effects of one turn.
     const isAtOnce = ['packet', 'partition', 'disk'].includes(fault.kind) || type === 'operation';

@@ -29,7 +29,7 @@ export interface StepFaultKind {
   readonly weight: number;
   /** How long it lasts, unless that is drawn. */
   readonly forUs?: number;
-  /** @param victim one of the machines of the step, in case the fault strikes a single one */
+  /** @param victim one of the machines of the step, in case the fault hits a single one */
   draw(step: TestStep, victim: Machine, nemesis: Nemesis): Fault;
 }
 

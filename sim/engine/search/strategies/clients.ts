@@ -1,5 +1,5 @@
 /**
- * Strikes clients while they are busy, and lets them have several calls in flight. A client library is part of its protocol: it may
+ * Hits clients while they are busy, and lets them have several calls in flight. A client library is part of its protocol: it may
  * write to a quorum, run the steps of a saga, or number its requests.
  */
 import type { RunContext, Strategy } from '../../run/strategy.ts';
@@ -28,18 +28,18 @@ export const clients: Strategy = {
   install(run) {
     const { nemesis } = run;
     if (nemesis === undefined) return;
-    strikeBusyClients(run, nemesis);
+    targetBusyClients(run, nemesis);
     startServerFaults(run, nemesis);
   },
 };
 
-function strikeBusyClients({ world, faults }: RunContext, nemesis: Nemesis): void {
+function targetBusyClients({ world, faults }: RunContext, nemesis: Nemesis): void {
   const random = world.choices.stream('clients');
   const kinds = someOf<StoppingKind>(['kill', 'kill', 'pause', 'partition'], random);
   // In half of the runs, a crashed client is back at once, while its old messages are still under way.
   const restartsAtOnce = random.below(2) === 0;
   const odds = [1, random.pick([6, 16, 40])] as const;
-  const strike = (client: Machine, effects: number) => {
+  const inject = (client: Machine, effects: number) => {
     if (!client.up || faults.down.has(client)) return;
     const planned = planStop(client, random.pick(kinds), nemesis, world);
     if (planned === undefined) return;
@@ -52,10 +52,10 @@ function strikeBusyClients({ world, faults }: RunContext, nemesis: Nemesis): voi
   world.observers.subscribe({
     // A kill may come between the first messages of an operation, so that only some servers hear of it.
     operation(client, stage) {
-      if (random.chance(odds)) strike(world.machines[client]!, stage === 'invoke' ? random.below(3) : 0);
+      if (random.chance(odds)) inject(world.machines[client]!, stage === 'invoke' ? random.below(3) : 0);
     },
     send(machine) {
-      if (world.clientMachines.includes(machine) && random.chance(odds)) strike(machine, 0);
+      if (world.clientMachines.includes(machine) && random.chance(odds)) inject(machine, 0);
     },
   });
 }

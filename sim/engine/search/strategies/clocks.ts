@@ -42,7 +42,7 @@ export const clocks: Strategy = {
     if (nemesis === undefined) return;
     if (hasStandingErrors(settings)) return startServerFaults(run, nemesis);
     const groups = [world.serverMachines, world.clientMachines]
-      .map((machines) => machines.filter((machine) => nemesis.permissions.mayStrike(machine)))
+      .map((machines) => machines.filter((machine) => nemesis.permissions.mayTarget(machine)))
       .filter(({ length }) => length > 0);
     startFavouring(nemesis, world, 'clock', (planned, random) => {
       const { fault, kind, lastsUs } = planned;

@@ -29,7 +29,7 @@ export const crashes: Strategy = {
   },
   install({ nemesis, world }) {
     if (nemesis === undefined) return;
-    if (!nemesis.permissions.mayStrikeAll) return nemesis.start();
+    if (!nemesis.permissions.mayTargetAll) return nemesis.start();
     const { serverMachines } = world;
     startFavouring(nemesis, world, 'kill', (planned, random) => {
       const { fault, lastsUs } = planned;

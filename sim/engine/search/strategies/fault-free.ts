@@ -78,7 +78,7 @@ function offerCrashes({ world, scenario, nemesis, seed }: RunContext): void {
   world.observers.subscribe({
     effect(machine) {
       if (world.nowUs >= scenario.durationUs || !world.serverMachines.includes(machine)) return;
-      if (permissions?.mayStrike(machine) === false) return;
+      if (permissions?.mayTarget(machine) === false) return;
       const highest = machine.files.hasUnsynced ? withUnsynced : usual;
       const storage = crashes[world.choices.below(highest + 1, `${machine.id} crashes`)];
       const down = world.serverMachines.filter(({ up, boots }) => !up && boots > 0).length;

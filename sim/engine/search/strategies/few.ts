@@ -1,6 +1,6 @@
 /**
  * Gives the objects of a test a few faults at single messages, while clients keep using one key. Their bugs are mostly simple, and one
- * fault too many makes an operation time out, which excuses whatever follows it.
+ * fault too many makes an operation time out, which exemptions whatever follows it.
  */
 import { createSetting } from '../../run/settings/chosen.ts';
 import type { Strategy } from '../../run/strategy.ts';
@@ -14,8 +14,7 @@ const pace = { clients: 3, rate: 8, durationUs: 20_000_000, shortRunEvents: 20_0
 
 export const few: Strategy = {
   name: 'few',
-  about:
-    'A few faults strike single messages between the objects of a test, while clients keep using one key.',
+  about: 'A few faults hit single messages between the objects of a test, while clients keep using one key.',
   appliesTo: ({ nemesis, machines = {} }) => nemesis !== undefined && holdsObjects(machines),
   contention: [1, 1],
   undrawn: ['network', 'workload.writes'],

@@ -1,6 +1,6 @@
 /**
  * Stops the holder of a lock until another client has been granted it, however long the lease is, and lets it go on at the worst moments:
- * while its successor has the lock, or when the lock is free again. Nothing else goes wrong, so no other holder has an excuse.
+ * while its successor has the lock, or when the lock is free again. Nothing else goes wrong, so no other holder has an exemption.
  *
  * A holder that was stopped may notice its loss by its own clock, and never ask its store. So the lock is also taken from holders that keep running.
  */
@@ -37,10 +37,10 @@ export const leases: Strategy = {
     workload?.type === 'mutex' &&
     callsFunctions({ machines, workload }) &&
     nemesis !== undefined &&
-    // Clients that run the lock themselves are struck unless the scenario's targets leave them out.
+    // Clients that run the lock themselves are hit unless the scenario's targets leave them out.
     (workload.settings?.run === undefined ||
       isOpen({ varied }, 'nemesis.targets') ||
-      // No setting is open once a seed has drawn them, but by then `includingClients` has let the nemesis strike clients.
+      // No setting is open once a seed has drawn them, but by then `includingClients` has let the nemesis hit clients.
       nemesis.clients !== undefined ||
       nemesis.targets.some((targets) => targets === 'one-client' || typeof targets !== 'string')) &&
     (allowsFault(nemesis, 'pause') || allowsFault(nemesis, 'partition', 'isolate')),
@@ -135,8 +135,8 @@ class HolderStops {
     const random = this.#random;
     const { key } = hold;
     const machine = world.machine(hold.machine);
-    const mayStrike = (target: Machine) => this.#nemesis.permissions.mayStrike(target);
-    if (!mayStrike(machine) || (!isLong(hold, this.#locks.terms) && random.below(8) > 0)) return;
+    const mayTarget = (target: Machine) => this.#nemesis.permissions.mayTarget(target);
+    if (!mayTarget(machine) || (!isLong(hold, this.#locks.terms) && random.below(8) > 0)) return;
     this.#isBusy = true;
     this.#revocations ??= this.#revocationsFor(hold);
     for (const { name } of this.#revocations) this.#run.attacks.effective[name] ??= 0;
@@ -157,7 +157,7 @@ class HolderStops {
     }
     // Between two steps of a function: after the first one of `release`, or after the first that any client takes once the lock is free.
     this.#onEffect = (acting) => {
-      if (hold.untilUs === undefined || acting.database !== undefined || !mayStrike(acting)) return;
+      if (hold.untilUs === undefined || acting.database !== undefined || !mayTarget(acting)) return;
       const isDue = moment === 'release' ? acting === machine : hold.release?.toUs !== undefined;
       if (!isDue && machine.up) return;
       this.#onEffect = undefined;
@@ -173,7 +173,7 @@ class HolderStops {
     const areStores =
       !world.servers.includes(machine) && !world.serverMachines.some(({ database }) => database);
     const stores = world.serverMachines.filter(
-      (each) => (areStores || each.database) && permissions.mayStrike(each),
+      (each) => (areStores || each.database) && permissions.mayTarget(each),
     );
     const targets =
       stores.length === 0 ? [] : [(faults.leader.among(stores) ?? this.#random.pick(stores)).id];

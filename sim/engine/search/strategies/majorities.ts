@@ -60,7 +60,7 @@ const endingMixes: readonly (readonly Ending[])[] = [
 ];
 
 /** A split that waits for something ends after so many of the longest timeouts at the latest. */
-const patience = 5;
+const timeoutFactor = 5;
 
 /** Cuts off one minority of the replicas after another. Servers of other roles stay with the majority, which could not work without them. */
 class Splits {
@@ -151,7 +151,7 @@ class Splits {
   #distort(name: 'pause' | 'clock', server: HostId, lastsUs: number): void {
     const nemesis = this.#nemesis;
     const kind = nemesis.spec.faults.find(({ kind }) => kind === name);
-    if (kind === undefined || !nemesis.permissions.mayStrike(this.#run.world.machine(server))) return;
+    if (kind === undefined || !nemesis.permissions.mayTarget(this.#run.world.machine(server))) return;
     const draft = { label: `majority ${this.#count} ${name}`, kind };
     const fault = Object.assign(nemesis.drawFault(draft), { targets: [server] });
     nemesis.begin({ fault, lastsUs, ...draft });
@@ -189,7 +189,7 @@ class Splits {
       end,
     };
     const forUs =
-      ending === 'time' ? this.#timeouts.near(lastsUs, random) : Math.max(lastsUs, patience * longestUs);
+      ending === 'time' ? this.#timeouts.near(lastsUs, random) : Math.max(lastsUs, timeoutFactor * longestUs);
     const { untilUs, lastsUsMax } = this.#nemesis;
     if (this.#distortsTime) this.#distort('clock', this.#minority.at(-1)!, forUs);
     const endUs = Math.min(fromUs + forUs, world.nowUs + lastsUsMax);

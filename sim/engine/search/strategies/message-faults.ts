@@ -123,7 +123,7 @@ export class MessageFaults {
     // A call takes the first reply, and ignores all others. TCP ignores every copy.
     if (
       ((isReply(packet) || packet.carrier instanceof Segment) && fate === 'copied') ||
-      ![sender, receiver].some((host) => nemesis.permissions.mayStrike(host))
+      ![sender, receiver].some((host) => nemesis.permissions.mayTarget(host))
     )
       return;
     world.at(world.nowUs + 1, () => {
@@ -238,7 +238,7 @@ export class MessageFaults {
     const { world } = this.#run;
     const nemesis = this.#nemesis;
     const { permissions } = nemesis;
-    const isAllowed = permissions.allows('partition', 'isolate') && permissions.mayStrike(machine);
+    const isAllowed = permissions.allows('partition', 'isolate') && permissions.mayTarget(machine);
     if (!this.#style.isolates || !isAllowed || !world.serverMachines.includes(machine)) return;
     const lastsUs = this.#longestUs * random.pick([1, 2, 3]);
     const fault = { kind: 'partition', shape: 'isolate', targets: [machine.id] } as const;

@@ -5,9 +5,9 @@
  * A timeout that is only compared with a clock cannot be measured. So half of the seeds try lengths that are common in production.
  */
 import type { Choices, RandomStream } from '../../kernel/choices.ts';
+import { type Calibration, knownTimeouts } from '../../run/settings/calibration.ts';
 import { createSetting } from '../../run/settings/chosen.ts';
 import { commonTimeoutsUs, mayBeSlow, rateOf, stopAfter, timeoutUsMax } from '../../run/settings/slow.ts';
-import { knownTimeouts, type Timescales } from '../../run/settings/timescales.ts';
 import type { Strategy } from '../../run/strategy.ts';
 import { formatDuration, rounded } from '../../scenario/notation/units.ts';
 import { writeDistribution } from '../../scenario/notation/write-values.ts';
@@ -42,9 +42,9 @@ export const outages: Strategy = {
     // The strategy `leases` does the same for that workload.
     subject.workload?.type !== 'mutex',
   contention: [1, 2],
-  settings({ given, scenario, choices, timescales }) {
-    if (timescales === undefined || !outages.appliesTo(given)) return [];
-    const timeoutUs = drawTimeoutUs(given, timescales, choices);
+  settings({ given, scenario, choices, calibration }) {
+    if (calibration === undefined || !outages.appliesTo(given)) return [];
+    const timeoutUs = drawTimeoutUs(given, calibration, choices);
     const maxUs = rounded(factorMax * timeoutUs);
     const durationUs = outagesPerRun * maxUs;
     const lasts = {
@@ -57,7 +57,7 @@ export const outages: Strategy = {
       scenario.workload.rate,
       rateOf(choices.stream('draw outage rate').pick(operationsPerTimeout) / timeoutUs),
     );
-    const shortRunEvents = timescales.startEvents + choices.stream('draw outage events').pick(eventsChoices);
+    const shortRunEvents = calibration.startEvents + choices.stream('draw outage events').pick(eventsChoices);
     return [
       createSetting('duration', `up to ${formatDuration(durationUs)}`, { durationUs, shortRunEvents }),
       createSetting('nemesis.lasts', writeDistribution(lasts), { nemesis: { lasts } }),
@@ -79,11 +79,15 @@ export const outages: Strategy = {
   },
 };
 
-function drawTimeoutUs({ nemesis }: Scenario, timescales: Timescales, choices: Choices): number {
+function drawTimeoutUs({ nemesis }: Scenario, calibration: Calibration, choices: Choices): number {
   const random = choices.stream('draw outage');
-  const known = knownTimeouts(timescales).filter((us) => us <= timeoutUsMax);
+  const known = knownTimeouts(calibration).filter((us) => us <= timeoutUsMax);
   const longestUs = known.at(-1) ?? 0;
-  const measured = [...known.filter((us) => 16 * us > longestUs), ...known.slice(-1), ...timescales.leasesUs];
+  const measured = [
+    ...known.filter((us) => 16 * us > longestUs),
+    ...known.slice(-1),
+    ...calibration.leasesUs,
+  ];
   const common = commonTimeoutsUs.filter((us) => us > longestUs);
   const lists = [measured, common].filter(({ length }) => length > 0);
   return Math.min(random.pick(random.pick(lists)), nemesis!.outageUsMax ?? Number.POSITIVE_INFINITY);
@@ -117,28 +121,28 @@ class Outages {
     });
     if (this.#kinds.length === 0) return;
     this.#nemesis.warmUp.afterwards(() => {
-      this.#strikeAfter(0);
+      this.#injectAfter(0);
       if (this.#random.below(2) === 0) this.#keepInterrupting();
     });
   }
 
-  #strikeAfter(us: number): void {
+  #injectAfter(us: number): void {
     const [world, random] = [this.#world, this.#random];
     const atUs = world.nowUs + us + Math.ceil((this.#timeoutUs * (10 + random.below(50))) / 100);
     if (atUs >= this.#nemesis.untilUs) return;
-    const strike = (machine: Machine | undefined, kind: StoppingKind) => {
+    const inject = (machine: Machine | undefined, kind: StoppingKind) => {
       const lastsUs = Math.round(this.#timeoutUs * random.pick([1.1, 1.1, 1.3, 1.6, factorMax]));
-      if (!this.#stop(machine, kind, lastsUs)) return this.#strikeAfter(0);
+      if (!this.#stop(machine, kind, lastsUs)) return this.#injectAfter(0);
       world.at(world.nowUs + Math.max(0, lastsUs - beforeReturnUs), () => this.#beforeReturn(machine));
-      this.#strikeAfter(lastsUs);
+      this.#injectAfter(lastsUs);
     };
     world.at(atUs, () => {
       const kind = random.pick(this.#kinds);
-      if (!this.#hasLeases || random.below(2) === 0) this.#awaitMessage((machine) => strike(machine, kind));
+      if (!this.#hasLeases || random.below(2) === 0) this.#awaitMessage((machine) => inject(machine, kind));
       // Only a holder that is paused goes on as if nothing had happened.
       else
         this.#awaitHolder((machine) =>
-          strike(machine, this.#kinds.includes('pause') && random.below(2) === 0 ? 'pause' : kind),
+          inject(machine, this.#kinds.includes('pause') && random.below(2) === 0 ? 'pause' : kind),
         );
     });
   }
@@ -155,18 +159,20 @@ class Outages {
   }
 
   /** Waits until a client has got a lock, and works under it. */
-  #awaitHolder(strike: (holder: Machine | undefined) => void): void {
+  #awaitHolder(inject: (holder: Machine | undefined) => void): void {
     const world = this.#world;
     const unsubscribe = world.observers.subscribe({
       lease: (client) => {
         unsubscribe();
-        world.at(world.nowUs + 1 + this.#random.below(holderWorkUs), () => strike(this.#strikable([client])));
+        world.at(world.nowUs + 1 + this.#random.below(holderWorkUs), () =>
+          inject(this.#firstTarget([client])),
+        );
       },
     });
   }
 
-  /** Waits for one of the first messages of an operation, to strike its sender or receiver. At a random time, slow clients would be idle. */
-  #awaitMessage(strike: (machine: Machine | undefined) => void): void {
+  /** Waits for one of the first messages of an operation, to hit its sender or receiver. At a random time, slow clients would be idle. */
+  #awaitMessage(inject: (machine: Machine | undefined) => void): void {
     const world = this.#world;
     let [hasBegun, isOver] = [false, false];
     let messagesLeft = this.#random.below(this.#random.pick([2, 6, 12]));
@@ -174,7 +180,7 @@ class Outages {
       if (isOver) return;
       isOver = true;
       unsubscribe();
-      world.at(world.nowUs + 1, () => strike(this.#strikable(this.#random.shuffled(machines))));
+      world.at(world.nowUs + 1, () => inject(this.#firstTarget(this.#random.shuffled(machines))));
     };
     const unsubscribe = world.observers.subscribe({
       operation(_, stage) {
@@ -188,9 +194,9 @@ class Outages {
     world.at(world.nowUs + Math.ceil(this.#timeoutUs), () => finish([]));
   }
 
-  #strikable(indices: readonly number[]): Machine | undefined {
+  #firstTarget(indices: readonly number[]): Machine | undefined {
     const machines = indices.map((index) => this.#world.machines[index]!);
-    return machines.find((machine) => this.#nemesis.permissions.mayStrike(machine));
+    return machines.find((machine) => this.#nemesis.permissions.mayTarget(machine));
   }
 
   /**

@@ -40,7 +40,7 @@ export function starveMessages(run: RunContext, nemesis: Nemesis): void {
       const started = nemesis.inject(
         {
           kind: 'packet',
-          targets: permissions.mayStrikeAll ? random.pick([some, 'majority', 'all'] as const) : some,
+          targets: permissions.mayTargetAll ? random.pick([some, 'majority', 'all'] as const) : some,
           message: random.pick([...kinds]).name,
           loss: [isLost ? 1 : 0, 1],
           duplicate: [0, 1],

@@ -36,7 +36,7 @@ export const stepBack: Strategy = {
     const step = () => {
       if (hasStepped || world.nowUs >= phases.safetyEndUs) return;
       const targets = world.machines
-        .filter((machine) => machine.database === undefined && nemesis.permissions.mayStrike(machine))
+        .filter((machine) => machine.database === undefined && nemesis.permissions.mayTarget(machine))
         .map(({ id }) => id);
       const fault = { kind: 'clock', targets, offsetUs, outlastsRecovery: true } as const;
       hasStepped = nemesis.inject(fault, { label: 'step back' }) !== undefined;

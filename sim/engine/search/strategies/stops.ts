@@ -19,7 +19,7 @@ export function planStop(
   world: World,
 ): PlannedFault | undefined {
   const { permissions } = nemesis;
-  const isAllowed = kind === 'kill' ? permissions.mayKill(machine) : permissions.mayStrike(machine);
+  const isAllowed = kind === 'kill' ? permissions.mayKill(machine) : permissions.mayTarget(machine);
   const draft = isAllowed ? nemesis.draftOf(kind) : undefined;
   if (draft === undefined) return undefined;
   const planned = nemesis.plan(draft);

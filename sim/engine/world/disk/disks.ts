@@ -3,7 +3,7 @@ import type { HostId } from '../../../../protocols/host.ts';
 import type { Choices } from '../../kernel/choices.ts';
 import { createSampler } from '../distribution.ts';
 import type { DiskSpec } from '../spec.ts';
-import { DamageLedger } from './damage-ledger.ts';
+import { DamageAccount } from './damage-account.ts';
 import type { DiskTraits } from './disk.ts';
 
 export const createLatencies = ({ read, write, sync }: DiskSpec) => ({
@@ -16,7 +16,7 @@ export class Disks {
   /** How long each kind of file operation takes. */
   latencies: ReturnType<typeof createLatencies>;
   readonly traits: DiskTraits;
-  readonly ledger: DamageLedger;
+  readonly damageAccount: DamageAccount;
   /** How often programs have forced data to disk. */
   syncs = 0;
 
@@ -24,6 +24,6 @@ export class Disks {
     const { capacityBytes = Number.POSITIVE_INFINITY, renames } = spec;
     this.latencies = createLatencies(spec);
     this.traits = { capacityBytes, atomicRenames: renames !== 'torn' };
-    this.ledger = new DamageLedger(servers, choices);
+    this.damageAccount = new DamageAccount(servers, choices);
   }
 }

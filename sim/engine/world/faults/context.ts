@@ -27,9 +27,9 @@ export interface FaultOptions {
   readonly forUs?: number;
   /** The most servers that may be down, paused or cut off at once. Default: all. */
   readonly downMax?: number;
-  /** Whether kills strike in the middle of a turn. Default: false. */
+  /** Whether kills hit in the middle of a turn. Default: false. */
   readonly midTurn?: boolean;
-  /** Kills strike at once, in the middle of this machine's turn. */
+  /** Kills hit at once, in the middle of this machine's turn. */
   readonly interrupts?: TurnPoint;
   /** What the fault may do to synced data. Default: `any`. */
   readonly damage?: DamageBudget;

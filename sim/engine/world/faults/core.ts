@@ -18,7 +18,7 @@ function chooseServers(world: World, servers: readonly Machine[], core: Core): r
   if (core !== 'majority') return core.map((id) => world.machine(id));
   const order = world.choices.stream('recovery core').shuffled(servers);
   // Damaged servers may be unable to boot, so they are the last choice.
-  const { damaged } = world.disks.ledger;
+  const { damaged } = world.disks.damageAccount;
   const undamagedFirst = [
     ...order.filter(({ id }) => !damaged.has(id)),
     ...order.filter(({ id }) => damaged.has(id)),

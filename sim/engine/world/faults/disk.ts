@@ -92,8 +92,8 @@ function targetsOf(fault: DiskFault, context: FaultContext): Machine[] {
   }
   // A lost sync leaves no trace, so no program could detect it.
   if (damage === 'none' || shape === 'lie') return [];
-  const { ledger } = context.world.disks;
-  const allowed = context.servers.filter(({ id }) => ledger.allows(id, damage));
+  const { damageAccount } = context.world.disks;
+  const allowed = context.servers.filter(({ id }) => damageAccount.allows(id, damage));
   return context.withinBudget(
     context.choose(fault.targets, allowed).filter((machine) => allowed.includes(machine)),
   );
@@ -136,7 +136,14 @@ function createHooks(
       return corruptReads(fault, machine, random, context, count);
     case 'misdirect': {
       const isPermanent = context.damage === 'any';
-      return misdirectWrites(machine, random, fault.odds, isPermanent, context.world.disks.ledger, count);
+      return misdirectWrites(
+        machine,
+        random,
+        fault.odds,
+        isPermanent,
+        context.world.disks.damageAccount,
+        count,
+      );
     }
   }
 }
@@ -160,7 +167,7 @@ function corruptReads(
       count(true);
       if (rot === 'transient') return;
       file.corrupt(offset + at, bytes.slice(at, at + 1), isPermanent);
-      world.disks.ledger.rotted(machine.id, 1);
+      world.disks.damageAccount.rotted(machine.id, 1);
     },
   };
 }

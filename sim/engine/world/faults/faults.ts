@@ -63,10 +63,11 @@ export class Faults implements SharedFaultState {
    */
   get down(): ReadonlySet<Machine> {
     const { machines } = this.#world;
-    const { ledger } = this.#world.disks;
+    const { damageAccount } = this.#world.disks;
     const down = new Set<Machine>();
     for (const started of this.#inForce.keys()) for (const machine of started.down) down.add(machine);
-    for (const machine of machines) if (machine.isHalted || ledger.damaged.has(machine.id)) down.add(machine);
+    for (const machine of machines)
+      if (machine.isHalted || damageAccount.damaged.has(machine.id)) down.add(machine);
     return down;
   }
 

@@ -12,7 +12,7 @@ const windowPerServer = 12;
 
 /** A leader talks to all replicas, and the others mostly talk to it. So it is the one that has lately sent and received the most. */
 export class LeaderGuess {
-  /** The labels of the faults that were aimed at the leader when none was known, and so struck a random server. */
+  /** The labels of the faults that were aimed at the leader when none was known, and so hit a random server. */
   readonly missedBy = new Set<string>();
   readonly #world: World;
   readonly #leadership: LeaderKind;

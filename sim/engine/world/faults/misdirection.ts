@@ -1,7 +1,7 @@
 /** Misdirected writes on one machine. */
 import type { Ratio } from '../../../../protocols/host.ts';
 import type { RandomStream } from '../../kernel/choices.ts';
-import type { DamageLedger } from '../disk/damage-ledger.ts';
+import type { DamageAccount } from '../disk/damage-account.ts';
 import type { DiskFaultHooks } from '../disk/disk-faults.ts';
 import type { StoredFile } from '../disk/stored-file.ts';
 import type { Machine } from '../machines/machine.ts';
@@ -17,7 +17,7 @@ interface StrayWrite {
 
 /**
  * If damage may be permanent, a write goes to the wrong place at once. Otherwise it must be possible to detect it (see
- * `DamageLedger`). So the write succeeds at first, and moves to the wrong place when a later sync has made its loss
+ * `DamageAccount`). So the write succeeds at first, and moves to the wrong place when a later sync has made its loss
  * detectable. The wrong place is one where corruption can be detected, too.
  */
 export function misdirectWrites(
@@ -25,7 +25,7 @@ export function misdirectWrites(
   random: RandomStream,
   odds: Ratio,
   isPermanent: boolean,
-  ledger: DamageLedger,
+  damageAccount: DamageAccount,
   count: (happens: boolean) => void,
 ): DiskFaultHooks {
   let strays: StrayWrite[] = [];
@@ -63,7 +63,7 @@ export function misdirectWrites(
   function writeElsewhere(name: string, offset: number, bytes: Uint8Array): void {
     const { files, id } = machine;
     count(true);
-    ledger.misdirected(id, bytes.length);
+    damageAccount.misdirected(id, bytes.length);
     const source = files.file(name);
     const names = [name, ...files.list('').filter((other) => other !== name)];
     const victim = files.file(random.pick(names))!;

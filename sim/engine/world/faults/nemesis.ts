@@ -72,23 +72,23 @@ export class Nemesis {
     return new Nemesis(this.#world, this.#faults, this.spec, 0, this.#shared);
   }
 
-  /** Calls `strike` at random times after the warm-up. By default, each fault begins at once. An incident may take their place. */
-  start(strike = (draft: FaultDraft): unknown => this.begin(this.plan(draft))): void {
+  /** Calls `onDue` at random times after the warm-up. By default, each fault begins at once. An incident may take their place. */
+  start(onDue = (draft: FaultDraft): unknown => this.begin(this.plan(draft))): void {
     this.isStarted = true;
     const { incident } = this.spec;
     this.warmUp.afterwards(() => {
       if (incident !== undefined) this.#startIncident(incident, this.#world.nowUs + incident.atUs);
-      if (incident === undefined || incident.hasRandomFaults) this.#strikeLater(strike);
+      if (incident === undefined || incident.hasRandomFaults) this.#injectLater(onDue);
     });
   }
 
-  #strikeLater(strike: (draft: FaultDraft) => void): void {
+  #injectLater(onDue: (draft: FaultDraft) => void): void {
     const atUs = this.#world.nowUs + this.drawGapUs('nemesis every');
     if (atUs >= this.untilUs) return;
     this.#world.at(atUs, () => {
       if (atUs >= this.untilUs) return;
-      strike(this.draft());
-      this.#strikeLater(strike);
+      onDue(this.draft());
+      this.#injectLater(onDue);
     });
   }
 

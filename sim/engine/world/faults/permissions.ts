@@ -44,7 +44,7 @@ export class Permissions {
   }
 
   /** Whether a fault may be aimed at this machine, whatever its state is. */
-  mayStrike(machine: Machine): boolean {
+  mayTarget(machine: Machine): boolean {
     const { serverMachines, clientMachines } = this.#world;
     if (this.#spec.clients !== undefined && clientMachines.includes(machine)) return true;
     return this.#spec.targets.some((targets) => {
@@ -56,14 +56,14 @@ export class Permissions {
     });
   }
 
-  /** Like `mayStrike`, for a kill. */
+  /** Like `mayTarget`, for a kill. */
   mayKill(machine: Machine): boolean {
     const isSpared = this.#spec.clients === 'stay up' && this.#world.clientMachines.includes(machine);
-    return this.allows('kill') && this.mayStrike(machine) && !isSpared;
+    return this.allows('kill') && this.mayTarget(machine) && !isSpared;
   }
 
   /** Whether one fault may affect all servers. */
-  get mayStrikeAll(): boolean {
+  get mayTargetAll(): boolean {
     return this.#spec.targets.some((targets) => groups.includes(targets));
   }
 
@@ -74,7 +74,7 @@ export class Permissions {
   get restartOfAll(): 'lose-all' | 'keep' | undefined {
     const { keepsMajority, damage } = this.#spec;
     if (keepsMajority || damage === 'any' || !this.allows('kill')) return undefined;
-    if (!this.#world.serverMachines.every((machine) => this.mayStrike(machine))) return undefined;
+    if (!this.#world.serverMachines.every((machine) => this.mayTarget(machine))) return undefined;
     return this.allowsStorage('lose-all') ? 'lose-all' : 'keep';
   }
 

@@ -97,7 +97,7 @@ export class FaultScript {
     for (const line of this.#lines) if (line.spec.label === label) this.#lines.delete(line);
   }
 
-  /** Whether a fault that was meant for the leader has struck a random server instead. */
+  /** Whether a fault that was meant for the leader has hit a random server instead. */
   get hasMissedLeader(): boolean {
     const { missedBy } = this.#faults.leader;
     return [...this.#lines].some(({ started }) =>

@@ -400,7 +400,7 @@ export class Machine implements MachineContext {
     const draw = (limit: number, label: string) => choices.below(limit, `${this.id} ${label}`);
     this.files.writeBack.beforePowerLoss(this.world.loop.nowUs);
     return this.files.losePower(draw, storage, (loss, file) => {
-      disks.ledger.lost(this.id, loss);
+      disks.damageAccount.lost(this.id, loss);
       if (loss.unsyncedChanges > 0) writesLost.push({ file, count: loss.unsyncedChanges });
     });
   }

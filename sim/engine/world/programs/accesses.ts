@@ -179,7 +179,7 @@ export interface SqlSyntax {
 }
 
 /** What a statement asks for. The log of accesses and the trace both have this. */
-export interface StatementFootprint {
+export interface StatementReadWriteSet {
   readonly store: DataStore;
   /** Absent unless it is SQL that could be parsed. */
   readonly syntax?: SqlSyntax | undefined;
@@ -192,7 +192,7 @@ export interface StatementFootprint {
 }
 
 /** An SQL statement, a Redis command, a file operation or an outgoing call that has been carried out. */
-export interface Access extends StatementFootprint {
+export interface Access extends StatementReadWriteSet {
   readonly task: Task;
   /** The machine of the program. */
   readonly host: HostId;

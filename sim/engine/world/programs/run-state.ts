@@ -3,7 +3,6 @@
 import type { HostId } from '../../../../protocols/host.ts';
 import type { HostEventFields, StatementFacts } from '../events.ts';
 import type { Observers } from '../observers.ts';
-import { Absences } from './absences.ts';
 import { Accesses } from './accesses.ts';
 import { Attempts } from './attempts.ts';
 import { Coins } from './coins.ts';
@@ -11,6 +10,7 @@ import type { DatabaseServer } from './database-server.ts';
 import { Disturbances } from './disturbances.ts';
 import { ExportedFunctions } from './exported.ts';
 import type { ProgramInspector } from './inspector.ts';
+import { MissingFeatures } from './missing-features.ts';
 import { ProcessIds } from './process-ids.ts';
 import { SetUp } from './set-up.ts';
 import { SqliteDatabases } from './sqlite-databases.ts';
@@ -48,7 +48,7 @@ export class SharedRunState {
   isWaitingLong = false;
   readonly processIds = new ProcessIds();
   readonly coins = new Coins();
-  readonly absences = new Absences();
+  readonly missingFeatures = new MissingFeatures();
   readonly exported = new ExportedFunctions();
   readonly sqlite = new SqliteDatabases();
   /** The Postgres databases that are no replicas, by name. */

@@ -1,7 +1,7 @@
 /** TCP connections that carry whole messages in both directions, as a WebSocket does. Faults and traces see each message by its kind. */
 import type { Packet } from '../network/packet.ts';
+import { KeepAlive } from './keep-alive.ts';
 import { MessageConnection } from './messages.ts';
-import { KeepAlive } from './probes.ts';
 import type { SegmentPath } from './segment-path.ts';
 import type { SocketOwner } from './stack.ts';
 import type { ConnectAnswer } from './tcp.ts';

@@ -13,7 +13,7 @@ import {
   type StreamSocket,
 } from './api.ts';
 import { ByteQueue, describeData, hashOf, joined } from './bytes.ts';
-import { KeepAlive, WindowProbes } from './probes.ts';
+import { KeepAlive, WindowProbes } from './keep-alive.ts';
 import { packetOf, type SegmentPath } from './segment-path.ts';
 import type { SocketOwner } from './stack.ts';
 import { type ConnectAnswer, Tcp } from './tcp.ts';

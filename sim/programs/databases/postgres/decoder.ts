@@ -11,7 +11,7 @@ import {
   shownText,
   shownValue,
 } from '../dialect.ts';
-import { footprintOf } from './footprint.ts';
+import { readWriteSetOf } from './read-write-set.ts';
 import { ReplicationStream } from './replication.ts';
 import { Transaction } from './transaction.ts';
 import { valuesIn } from './values.ts';
@@ -146,7 +146,7 @@ export class PostgresDecoder implements Decoder {
       sent,
       effect: {
         origin,
-        footprint: footprintOf(sent.sql),
+        readWriteSet: readWriteSetOf(sent.sql),
         summary: sent.sql,
         parameters: sent.shown.parameters,
       },
@@ -168,7 +168,7 @@ export class PostgresDecoder implements Decoder {
     else if (first !== undefined && 'CsI'.includes(type)) {
       const tag = type === 'C' ? fields.text() : '';
       this.#isListening ||= tag === 'LISTEN';
-      const step = footprintOf(first.sent.sql).steps[this.#results.length];
+      const step = readWriteSetOf(first.sent.sql).steps[this.#results.length];
       if (type !== 'I') this.#transaction.completed(first.effect, tag, step);
       if (this.#listener.notesMisses && ['SELECT 0', 'UPDATE 0'].includes(tag))
         first.effect.missedKey = keyOf(first.sent);

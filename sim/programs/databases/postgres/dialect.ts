@@ -1,7 +1,7 @@
 import type { Dialect } from '../dialect.ts';
 import { PostgresClient } from './client.ts';
 import { PostgresDecoder } from './decoder.ts';
-import { loadParser } from './footprint.ts';
+import { loadParser } from './read-write-set.ts';
 import { splitSql } from './script.ts';
 
 const port = 5432;

@@ -1,6 +1,6 @@
 /** Follows which changes of a connection are committed, from the tags and the status that the server sends. */
 import type { Effect } from '../dialect.ts';
-import type { SqlStep } from './footprint.ts';
+import type { SqlStep } from './read-write-set.ts';
 
 export class Transaction {
   /** The changes that others cannot see yet, and the names of the savepoints between them. */

@@ -1,7 +1,7 @@
 /** The values with which SQL picks or inserts rows, according to the parser of Postgres. Only recorded runs and `skerry init` ask for them. */
 import type { A_Const, A_Expr, InsertStmt, Node, NotifyStmt } from 'libpg-query';
 import type { NamedValue } from '../../../engine/world/events.ts';
-import { treeOf } from './footprint.ts';
+import { treeOf } from './read-write-set.ts';
 
 /** Rows of a bulk insert beyond this many values are not found by their short keys. */
 const valuesMax = 200;

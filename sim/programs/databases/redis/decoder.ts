@@ -11,7 +11,7 @@ import {
   shownText,
   shownValue,
 } from '../dialect.ts';
-import { footprintOf, hasChanged, type RedisCommand } from './footprint.ts';
+import { hasChanged, type RedisCommand, readWriteSetOf } from './read-write-set.ts';
 import { Parser, type Value } from './wire.ts';
 
 const elementsShown = 8;
@@ -69,11 +69,11 @@ export class RedisDecoder implements Decoder {
       this.#hasSubscribed ||= subscription.test(name);
       const text = commandText(name, isShown ? words.slice(1) : []);
       const isOffer = offer.test(`${name} ${args[0]}`);
-      const footprint = footprintOf({ name, args });
+      const readWriteSet = readWriteSetOf({ name, args });
       const effect = {
         origin: this.#listener.originOf(name),
-        footprint,
-        summary: summaryOf(name, footprint),
+        readWriteSet,
+        summary: summaryOf(name, readWriteSet),
         parameters: args,
       };
       this.#pending.push({ name, args, isOffer, text, words, effect });
@@ -99,7 +99,7 @@ export class RedisDecoder implements Decoder {
     const listener = this.#listener;
     const carriedOut = this.#carriedOut(command, reply);
     const changes = carriedOut.filter(
-      ([done, result]) => done.effect.footprint.writes.length > 0 && hasChanged(done, result),
+      ([done, result]) => done.effect.readWriteSet.writes.length > 0 && hasChanged(done, result),
     );
     const isError = reply instanceof QueryError;
     const isRoutine = routine.test(name);
@@ -111,7 +111,7 @@ export class RedisDecoder implements Decoder {
     const ofScripts = listener.scriptWritesOf(command.words);
     effect.changedKeys = [
       ...changes.flatMap(([done]) =>
-        ofScripts && mayRunScripts.test(done.name) ? [] : done.effect.footprint.writes,
+        ofScripts && mayRunScripts.test(done.name) ? [] : done.effect.readWriteSet.writes,
       ),
       ...(ofScripts ?? []).flatMap(keysWrittenBy),
     ];
@@ -138,7 +138,7 @@ export class RedisDecoder implements Decoder {
       text: commandText(String(write[0]), write.slice(1)),
       keys: keysWrittenBy(write),
     }));
-    const isWrite = effect.footprint.writes.length > 0 && carriedOut.length > 0;
+    const isWrite = effect.readWriteSet.writes.length > 0 && carriedOut.length > 0;
     return {
       ...(isWrite && (!mayHaveChanged || ofScripts?.length === 0) && { isIneffective: true }),
       ...(/^eval(_ro)?$/.test(name) && { sendsScript: true }),
@@ -170,10 +170,10 @@ export class RedisDecoder implements Decoder {
 }
 
 const keysWrittenBy = ([name, ...args]: readonly Buffer[]): readonly string[] =>
-  footprintOf({ name: String(name).toLowerCase(), args: args.map(String) }).writes;
+  readWriteSetOf({ name: String(name).toLowerCase(), args: args.map(String) }).writes;
 
 /** A client sends the text of a script at first and its hash later, so the number of keys has to tell scripts apart. */
-function summaryOf(name: string, { reads, writes }: Effect['footprint']): string {
+function summaryOf(name: string, { reads, writes }: Effect['readWriteSet']): string {
   const keys = writes.length > 0 ? writes : reads;
   const more = keys.length > 1 ? ` (+${keys.length - 1})` : '';
   return `${name.replace('evalsha', 'eval').toUpperCase()} ${keys[0] ?? ''}${more}`.trim();

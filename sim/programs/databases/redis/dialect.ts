@@ -1,7 +1,7 @@
 import type { Dialect } from '../dialect.ts';
 import { RedisClient } from './client.ts';
 import { RedisDecoder } from './decoder.ts';
-import { loadCommands } from './footprint.ts';
+import { loadCommands } from './read-write-set.ts';
 
 const port = 6379;
 

@@ -67,10 +67,10 @@ export function startGoProcess(
     globals: () => ({}),
     spawn: () => refuse({ capability: 'threads', instead: program.advice }),
   });
-  host.run.absences.note({ kind: 'pre-emption', name: program.name, host: host.id });
+  host.run.missingFeatures.note({ kind: 'pre-emption', name: program.name, host: host.id });
   host.run.unseenSteps.inWebAssembly.add(host.id);
   for (const name of program.binary.withoutAssembly)
-    host.run.absences.note({ kind: 'assembly', name, host: host.id });
+    host.run.missingFeatures.note({ kind: 'assembly', name, host: host.id });
   runtime.start(() => void new GoProcess(program, host, runtime, options).run(options.argv));
   return runtime.writeLine;
 }
@@ -287,7 +287,7 @@ class GoProcess {
 
   #notePolling(stack: string): void {
     const { id, run } = this.#host;
-    run.absences.note({ kind: 'polling', name: loopIn(stack, this.#program.binary), host: id });
+    run.missingFeatures.note({ kind: 'polling', name: loopIn(stack, this.#program.binary), host: id });
   }
 
   #noteMissing(name: string, stack: string): void {
@@ -295,6 +295,6 @@ class GoProcess {
     const where = whereIn(framesIn(stack, this.#program.binary).map(({ file, line }) => ({ file, line })));
     const refusal = { capability: name, instead: this.#program.advice, ...(where && { where }) };
     this.#missing = { refusal, atMs: this.#runtime.loop.clock.peek() };
-    run.absences.note({ kind: 'system-call', name, host: id, refusal, signs: missingSigns });
+    run.missingFeatures.note({ kind: 'system-call', name, host: id, refusal, signs: missingSigns });
   }
 }

@@ -20,7 +20,7 @@ interface AioContext {
 }
 
 export function aioCalls(kernel: LinuxKernel): CallTable {
-  const { gaps, files, scheduler } = kernel;
+  const { unsupportedCalls, files, scheduler } = kernel;
   /** By the process and the address of each context. */
   const contexts = new Map<string, AioContext>();
   const contextOf = ({ process }: LinuxThread, id: number) =>
@@ -35,8 +35,12 @@ export function aioCalls(kernel: LinuxKernel): CallTable {
       longAt(request, 40),
     ];
     if (![PREAD, PWRITE, FSYNC, FDSYNC, PREADV, PWRITEV].includes(kind))
-      gaps.reject(`the operation ${kind} of io_submit`, 'EINVAL');
-    gaps.checkFlags('io_submit', request.readInt32LE(12), RWF_HIPRI | RWF_DSYNC | RWF_SYNC | RWF_NOWAIT);
+      unsupportedCalls.reject(`the operation ${kind} of io_submit`, 'EINVAL');
+    unsupportedCalls.checkFlags(
+      'io_submit',
+      request.readInt32LE(12),
+      RWF_HIPRI | RWF_DSYNC | RWF_SYNC | RWF_NOWAIT,
+    );
     const buffers =
       kind >= PREADV ? UserBuffers.listed(thread, at, length) : UserBuffers.single(thread, at, length);
     const isRead = kind === PREAD || kind === PREADV;

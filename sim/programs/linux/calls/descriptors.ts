@@ -39,7 +39,7 @@ const rangeLockKinds: readonly FileLock['kind'][] = ['shared', 'exclusive', 'non
 const wholeLockKinds: Readonly<Record<number, FileLock['kind']>> = { 1: 'shared', 2: 'exclusive', 8: 'none' };
 
 export function descriptorCalls(kernel: LinuxKernel): CallTable {
-  const { gaps, locks } = kernel;
+  const { unsupportedCalls, locks } = kernel;
   /** The open files that have owned a lock. */
   const owners = new WeakSet<OpenFile>();
 
@@ -49,7 +49,7 @@ export function descriptorCalls(kernel: LinuxKernel): CallTable {
     to: number,
     flags: number,
   ): number {
-    gaps.checkFlags('dup3', flags, O_CLOEXEC);
+    unsupportedCalls.checkFlags('dup3', flags, O_CLOEXEC);
     const file = descriptors.get(fd);
     if (to < 0 || to >= descriptors.limit) fail('EBADF');
     if (descriptors.files.has(to)) descriptors.close(to);
@@ -57,7 +57,7 @@ export function descriptorCalls(kernel: LinuxKernel): CallTable {
   }
 
   function createPipe(thread: LinuxThread, at: number, flags: number): number {
-    gaps.checkFlags('pipe2', flags, descriptorFlags);
+    unsupportedCalls.checkFlags('pipe2', flags, descriptorFlags);
     if (at === 0) fail('EFAULT');
     thread.process.descriptors.requireRoom(2);
     const pipe = new PipeBuffer(kernel.nextInode());
@@ -77,7 +77,7 @@ export function descriptorCalls(kernel: LinuxKernel): CallTable {
 
   /** @param file if it is the owner, the lock ends when it is closed */
   function lock(table: LockTable, wanted: FileLock, file: OpenFile, waits: boolean): CallResult {
-    if (kernel.files.volume.isShared) gaps.ignore('locks between the machines of a shared disk');
+    if (kernel.files.volume.isShared) unsupportedCalls.ignore('locks between the machines of a shared disk');
     if (wanted.owner === file && !owners.has(file)) {
       owners.add(file);
       for (const each of [locks.whole, locks.ranges]) file.closing.listeners.add(() => each.release(file));
@@ -122,7 +122,7 @@ export function descriptorCalls(kernel: LinuxKernel): CallTable {
       return 0;
     },
     close_range(thread, first, last, flags) {
-      gaps.checkFlags('close_range', flags, CLOSE_RANGE_UNSHARE | CLOSE_RANGE_CLOEXEC);
+      unsupportedCalls.checkFlags('close_range', flags, CLOSE_RANGE_UNSHARE | CLOSE_RANGE_CLOEXEC);
       if (first >>> 0 > last >>> 0) fail('EINVAL');
       const { descriptors } = thread.process;
       for (const fd of [...descriptors.files.keys()].filter(
@@ -141,7 +141,7 @@ export function descriptorCalls(kernel: LinuxKernel): CallTable {
     pipe2: createPipe,
     eventfd: (thread, count) => thread.process.descriptors.add(new EventCounter(count >>> 0, false)),
     eventfd2(thread, count, flags) {
-      gaps.checkFlags('eventfd2', flags, descriptorFlags | EFD_SEMAPHORE);
+      unsupportedCalls.checkFlags('eventfd2', flags, descriptorFlags | EFD_SEMAPHORE);
       return thread.process.descriptors.add(
         new EventCounter(count >>> 0, (flags & EFD_SEMAPHORE) !== 0),
         flags,
@@ -179,7 +179,7 @@ export function descriptorCalls(kernel: LinuxKernel): CallTable {
           return (file.flags & ~creationFlags) | (file instanceof SeekableFile ? O_LARGEFILE : 0);
         case F_SETFL: {
           const changeable = O_APPEND | O_NONBLOCK | O_DIRECT | O_NOATIME;
-          if (argument & O_ASYNC) gaps.ignore('O_ASYNC');
+          if (argument & O_ASYNC) unsupportedCalls.ignore('O_ASYNC');
           file.flags = (file.flags & ~changeable) | (argument & changeable);
           return 0;
         }
@@ -202,7 +202,7 @@ export function descriptorCalls(kernel: LinuxKernel): CallTable {
           return pipe.capacityBytes;
         }
         default:
-          return gaps.reject(`the command ${command | 0} of fcntl`, 'EINVAL');
+          return unsupportedCalls.reject(`the command ${command | 0} of fcntl`, 'EINVAL');
       }
     },
 
@@ -221,7 +221,7 @@ export function descriptorCalls(kernel: LinuxKernel): CallTable {
       const isAboutInterfaces = file instanceof LinuxSocket && request >> 8 === 0x89;
       if (isAboutInterfaces && describeInterfaces(thread.memory, kernel.host.sockets.address, request, at))
         return 0;
-      return gaps.reject(`the request 0x${request.toString(16)} of ioctl`, 'ENOTTY');
+      return unsupportedCalls.reject(`the request 0x${request.toString(16)} of ioctl`, 'ENOTTY');
     },
   };
 }

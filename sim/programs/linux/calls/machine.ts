@@ -5,9 +5,9 @@ import { userId } from '../abi/flags.ts';
 import { cString, ints, longAt, longs, struct, timespec } from '../abi/structs.ts';
 import { machineFacts } from '../files/system-files.ts';
 import type { CallTable, LinuxKernel } from '../kernel.ts';
+import { stackBytes } from '../managed/layout.ts';
 import type { LinuxThread } from '../processes/process.ts';
 import { signalMax } from '../processes/signals.ts';
-import { stackBytes } from '../puppet/layout.ts';
 import { tickNs } from '../scheduling/clock.ts';
 import { each, give } from './arguments.ts';
 
@@ -22,7 +22,7 @@ const randomBytesMax = 1 << 20;
 /** GRND_NONBLOCK, GRND_RANDOM and GRND_INSECURE, none of which matters once a machine has booted. */
 const randomFlags = 7;
 
-export function machineCalls({ host, scheduler, gaps, processes }: LinuxKernel): CallTable {
+export function machineCalls({ host, scheduler, unsupportedCalls, processes }: LinuxKernel): CallTable {
   const { release, memoryBytes } = machineFacts;
 
   function limit(thread: LinuxThread, resource: number, at: number, oldAt: number, pid = 0): number {
@@ -40,7 +40,7 @@ export function machineCalls({ host, scheduler, gaps, processes }: LinuxKernel):
       if (wanted.readBigUInt64LE(8) > old.readBigUInt64LE(8)) fail('EPERM');
       if (resource === RLIMIT_NOFILE) descriptors.limit = longAt(wanted, 0);
       else if (resource !== RLIMIT_CORE && longAt(wanted, 0) !== -1 && !wanted.equals(old))
-        gaps.ignore(`the limit ${resource} of setrlimit`);
+        unsupportedCalls.ignore(`the limit ${resource} of setrlimit`);
       limits.set(resource, wanted);
     }
     return give(thread, oldAt, old);
@@ -83,7 +83,7 @@ export function machineCalls({ host, scheduler, gaps, processes }: LinuxKernel):
         ),
       ),
     getrandom(thread, at, length, flags) {
-      gaps.checkFlags('getrandom', flags, randomFlags);
+      unsupportedCalls.checkFlags('getrandom', flags, randomFlags);
       const bytes = scheduler.randomBytes(length < 0 ? randomBytesMax : Math.min(length, randomBytesMax));
       thread.memory.write(at, bytes);
       return bytes.length;
@@ -130,7 +130,7 @@ export function machineCalls({ host, scheduler, gaps, processes }: LinuxKernel):
         ? give(thread, at, longs(thread.registers().get('fs')))
         : option >= 0x3001
           ? fail('EINVAL')
-          : gaps.reject(`the option 0x${option.toString(16)} of arch_prctl`, 'EINVAL');
+          : unsupportedCalls.reject(`the option 0x${option.toString(16)} of arch_prctl`, 'EINVAL');
     },
     prctl(thread, wideOption, argument) {
       const option = wideOption | 0;
@@ -141,8 +141,9 @@ export function machineCalls({ host, scheduler, gaps, processes }: LinuxKernel):
       if (option === PR_SET_NAME) thread.name = thread.memory.text(argument).slice(0, 15);
       else if (option === PR_SET_PDEATHSIG)
         thread.process.parentDeathSignal = argument < 0 || argument > signalMax ? fail('EINVAL') : argument;
-      else if (option === PR_SET_CHILD_SUBREAPER) gaps.ignore('PR_SET_CHILD_SUBREAPER');
-      else if (!idleOptions.includes(option)) gaps.reject(`the option ${option} of prctl`, 'EINVAL');
+      else if (option === PR_SET_CHILD_SUBREAPER) unsupportedCalls.ignore('PR_SET_CHILD_SUBREAPER');
+      else if (!idleOptions.includes(option))
+        unsupportedCalls.reject(`the option ${option} of prctl`, 'EINVAL');
       return 0;
     },
   };

@@ -90,7 +90,7 @@ export function pathAt(thread: LinuxThread, folderFd: number, at: number): strin
 }
 
 export function pathCalls(kernel: LinuxKernel): CallTable {
-  const { files, gaps, host } = kernel;
+  const { files, unsupportedCalls, host } = kernel;
   const { tree, watchers } = files.volume;
   const isDescriptor = (thread: LinuxThread, fd: number, at: number, flags: number) =>
     (fd | 0) !== AT_FDCWD && (at === 0 || ((flags & AT_EMPTY_PATH) !== 0 && thread.memory.text(at) === ''));
@@ -117,7 +117,7 @@ export function pathCalls(kernel: LinuxKernel): CallTable {
   function openUnnamed(thread: LinuxThread, folder: string, flags: number, mode: number): DiskFile {
     if ((flags & O_ACCMODE) === 0) fail('EINVAL');
     if (!isOfType(files.existing(thread, folder), S_IFDIR)) fail('ENOTDIR');
-    if ((flags & O_EXCL) === 0) gaps.reject('O_TMPFILE without O_EXCL', 'ENOTSUP');
+    if ((flags & O_EXCL) === 0) unsupportedCalls.reject('O_TMPFILE without O_EXCL', 'ENOTSUP');
     return DiskFile.unnamed(files.volume, kernel.nextInode(), mode & 0o7777 & ~thread.process.umask, flags);
   }
 
@@ -230,7 +230,7 @@ export function pathCalls(kernel: LinuxKernel): CallTable {
       return 0;
     },
     linkat(thread, fromFd, fromAt, toFd, toAt, flags) {
-      gaps.checkFlags('linkat', flags, AT_SYMLINK_FOLLOW);
+      unsupportedCalls.checkFlags('linkat', flags, AT_SYMLINK_FOLLOW);
       const [from, to] = [
         nodeAt(thread, fromFd, fromAt, flags & AT_SYMLINK_FOLLOW ? 0 : AT_SYMLINK_NOFOLLOW),
         filePlaceAt(thread, toFd, toAt),
@@ -242,7 +242,7 @@ export function pathCalls(kernel: LinuxKernel): CallTable {
       return 0;
     },
     unlinkat(thread, fd, at, flags) {
-      gaps.checkFlags('unlinkat', flags, AT_REMOVEDIR);
+      unsupportedCalls.checkFlags('unlinkat', flags, AT_REMOVEDIR);
       const isFolder = (flags & AT_REMOVEDIR) !== 0;
       if (isFolder && posix.basename(thread.memory.text(at)) === '.') fail('EINVAL');
       const node = placeAt(thread, fd, at).node ?? fail('ENOENT');
@@ -253,7 +253,7 @@ export function pathCalls(kernel: LinuxKernel): CallTable {
       return 0;
     },
     renameat2(thread, fromFd, fromAt, toFd, toAt, flags) {
-      gaps.checkFlags('renameat2', flags, RENAME_NOREPLACE);
+      unsupportedCalls.checkFlags('renameat2', flags, RENAME_NOREPLACE);
       const [from, to] = [placeAt(thread, fromFd, fromAt), placeAt(thread, toFd, toAt)];
       if ([fromAt, toAt].some((at) => ['.', '..'].includes(posix.basename(thread.memory.text(at)))))
         fail('EBUSY');
@@ -306,7 +306,9 @@ export function pathCalls(kernel: LinuxKernel): CallTable {
     // No file has extended attributes.
     ...each('getxattr lgetxattr fgetxattr removexattr lremovexattr fremovexattr', () => fail('ENODATA')),
     ...each('listxattr llistxattr flistxattr', () => 0),
-    ...each('setxattr lsetxattr fsetxattr', () => gaps.reject('extended attributes of files', 'ENOTSUP')),
+    ...each('setxattr lsetxattr fsetxattr', () =>
+      unsupportedCalls.reject('extended attributes of files', 'ENOTSUP'),
+    ),
 
     chdir: (thread, at) => changeFolder(thread, thread.memory.text(at)),
     fchdir: (thread, fd) =>

@@ -18,7 +18,7 @@ const selectedEvents = [POLLIN | POLLHUP | POLLERR, POLLOUT | POLLERR, 0];
 
 const nsOf = (ms: number): number => ((ms | 0) < 0 ? Number.POSITIVE_INFINITY : 1e6 * (ms | 0));
 
-export function pollingCalls({ scheduler: { clock }, gaps }: LinuxKernel): CallTable {
+export function pollingCalls({ scheduler: { clock }, unsupportedCalls }: LinuxKernel): CallTable {
   const deadlineOf = (ns: number) => (ns === 0 ? 0 : clock.nowNs + ns);
   const epollOf = (thread: LinuxThread, fd: number): Epoll => {
     const file = thread.file(fd);
@@ -138,7 +138,7 @@ export function pollingCalls({ scheduler: { clock }, gaps }: LinuxKernel): CallT
     epoll_create: (thread, size) =>
       (size | 0) > 0 ? thread.process.descriptors.add(new Epoll()) : fail('EINVAL'),
     epoll_create1(thread, flags) {
-      gaps.checkFlags('epoll_create1', flags, O_CLOEXEC);
+      unsupportedCalls.checkFlags('epoll_create1', flags, O_CLOEXEC);
       return thread.process.descriptors.add(new Epoll(), flags);
     },
     epoll_ctl(thread, epollFd, operation, fd, at) {

@@ -54,20 +54,20 @@ interface CloneRequest {
 }
 
 export function processCalls(kernel: LinuxKernel): CallTable {
-  const { processes, futexes, gaps, scheduler } = kernel;
+  const { processes, futexes, unsupportedCalls, scheduler } = kernel;
 
   function clone(
     parent: LinuxThread,
     { flags, stack, parentIdAt = 0, childIdAt = 0, threadPointer }: CloneRequest,
   ): CallResult {
     const isThread = (flags & CLONE_THREAD) !== 0;
-    gaps.checkFlags(
+    unsupportedCalls.checkFlags(
       'clone',
       flags,
       commonCloneFlags | (isThread ? threadFlags : CLONE_VFORK | exitSignalBits),
     );
     if (!isThread && processes.size >= processesMax)
-      gaps.reject(`more than ${processesMax} processes`, 'EAGAIN');
+      unsupportedCalls.reject(`more than ${processesMax} processes`, 'EAGAIN');
     const registers = parent
       .registers()
       .set({ rax: 0, rsp: stack || undefined, fs: flags & CLONE_SETTLS ? threadPointer : undefined });
@@ -102,7 +102,11 @@ export function processCalls(kernel: LinuxKernel): CallTable {
     options: number,
     report: (child: LinuxProcess) => number,
   ): CallWait {
-    gaps.checkFlags('wait', options, WNOHANG | WSTOPPED | WEXITED | WCONTINUED | WNOWAIT | childKindFlags);
+    unsupportedCalls.checkFlags(
+      'wait',
+      options,
+      WNOHANG | WSTOPPED | WEXITED | WCONTINUED | WNOWAIT | childKindFlags,
+    );
     if ((options & (WSTOPPED | WEXITED | WCONTINUED)) === 0) fail('EINVAL');
     const isMeant = (child: LinuxProcess) =>
       child.parent === process &&
@@ -150,14 +154,14 @@ export function processCalls(kernel: LinuxKernel): CallTable {
         { length: 8 },
         (_, index) => longAt(bytes, 8 * index),
       );
-      if (flags >= 2 * CLONE_CLEAR_SIGHAND) gaps.reject('clone3 into a cgroup', 'EINVAL');
+      if (flags >= 2 * CLONE_CLEAR_SIGHAND) unsupportedCalls.reject('clone3 into a cgroup', 'EINVAL');
       return clone(thread, { flags, stack: base + size, parentIdAt, childIdAt, threadPointer });
     },
     fork: (thread) => clone(thread, { flags: 0 }),
     vfork: (thread) => clone(thread, { flags: CLONE_VM | CLONE_VFORK }),
     execve: (thread, at, argvAt, envAt) => replaceProgram(thread, thread.memory.text(at), argvAt, envAt),
     execveat(thread, fd, at, argvAt, envAt, flags) {
-      gaps.checkFlags('execveat', flags, AT_EMPTY_PATH);
+      unsupportedCalls.checkFlags('execveat', flags, AT_EMPTY_PATH);
       const path = pathAt(thread, fd, at) || (flags & AT_EMPTY_PATH ? `/dev/fd/${fd | 0}` : '');
       return replaceProgram(thread, path, argvAt, envAt);
     },
@@ -232,7 +236,8 @@ export function processCalls(kernel: LinuxKernel): CallTable {
           futexes.wake(keyOf(at), value >>> 0) + futexes.requeue(keyOf(at), keyOf(otherAt), timeAt >>> 0)
         );
       }
-      if (kind !== FUTEX_WAIT && kind !== FUTEX_WAIT_BITSET) gaps.reject(`the operation ${kind} of futex`);
+      if (kind !== FUTEX_WAIT && kind !== FUTEX_WAIT_BITSET)
+        unsupportedCalls.reject(`the operation ${kind} of futex`);
       const deadline = deadlineAt(
         thread,
         scheduler.clock,

@@ -76,7 +76,7 @@ class SignalFile extends OpenFile {
   }
 }
 
-export function signalCalls({ processes, gaps, scheduler: { clock } }: LinuxKernel): CallTable {
+export function signalCalls({ processes, unsupportedCalls, scheduler: { clock } }: LinuxKernel): CallTable {
   /** The signal 0 only tests whether there is a receiver. */
   function send(receivers: readonly (LinuxProcess | LinuxThread)[], info: SignalInfo): number {
     if (info.signal < 0 || info.signal > signalMax) fail('EINVAL');
@@ -102,7 +102,7 @@ export function signalCalls({ processes, gaps, scheduler: { clock } }: LinuxKern
   });
 
   function openSignalFile(thread: LinuxThread, fd: number, setAt: number, flags: number): number {
-    gaps.checkFlags('signalfd4', flags, descriptorFlags);
+    unsupportedCalls.checkFlags('signalfd4', flags, descriptorFlags);
     const file = (fd | 0) === -1 ? new SignalFile(thread.process) : thread.file(fd);
     if (!(file instanceof SignalFile)) fail('EINVAL');
     file.set = blockable(signalSetAt(thread, setAt) ?? fail('EFAULT'));
@@ -149,7 +149,7 @@ export function signalCalls({ processes, gaps, scheduler: { clock } }: LinuxKern
     sigaltstack(thread, at, oldAt) {
       const [old, stack] = [thread.signalStack, at === 0 ? undefined : thread.memory.read(at, 24)];
       if (stack !== undefined && isOn(old, thread.registers().get('rsp'))) fail('EPERM');
-      gaps.checkFlags('sigaltstack', stack?.readInt32LE(8) ?? 0, SS_ONSTACK | SS_DISABLE);
+      unsupportedCalls.checkFlags('sigaltstack', stack?.readInt32LE(8) ?? 0, SS_ONSTACK | SS_DISABLE);
       if (stack !== undefined && stack.readInt32LE(8) & SS_DISABLE) thread.signalStack = { base: 0, size: 0 };
       else if (stack !== undefined)
         thread.signalStack =

@@ -65,11 +65,11 @@ function giveAddress(thread: LinuxThread, at: number, lengthAt: number, address:
 }
 
 export function socketCalls(kernel: LinuxKernel): CallTable {
-  const { gaps } = kernel;
+  const { unsupportedCalls } = kernel;
 
   function create({ process }: LinuxThread, family: number, flags: number, protocol: number): LinuxSocket {
     const type = flags & 15;
-    gaps.checkFlags('socket', flags, type | descriptorFlags);
+    unsupportedCalls.checkFlags('socket', flags, type | descriptorFlags);
     const kind = { family, type, inode: kernel.nextInode() };
     const isIp = family === AF_INET || family === AF_INET6;
     if (isIp && type === SOCK_STREAM && [0, IPPROTO_TCP].includes(protocol))
@@ -79,11 +79,11 @@ export function socketCalls(kernel: LinuxKernel): CallTable {
     if (family === AF_UNIX && [SOCK_STREAM, SOCK_DGRAM, SOCK_SEQPACKET].includes(type))
       return new UnixSocket(kernel.unix, kind, process.pid);
     if (family === AF_NETLINK && protocol === NETLINK_ROUTE)
-      return new NetlinkSocket(kind, kernel.host.sockets.address, gaps);
+      return new NetlinkSocket(kind, kernel.host.sockets.address, unsupportedCalls);
     // Any user is refused raw sockets, and many kernels lack multipath TCP, which Go tries first.
     if (isIp && type === SOCK_RAW) fail('EPERM');
     if (isIp && protocol === IPPROTO_MPTCP) fail('EPROTONOSUPPORT');
-    return gaps.reject(
+    return unsupportedCalls.reject(
       `sockets of the family ${family}, the type ${type} and the protocol ${protocol}`,
       isIp ? 'EPROTONOSUPPORT' : 'EAFNOSUPPORT',
     );
@@ -91,7 +91,7 @@ export function socketCalls(kernel: LinuxKernel): CallTable {
 
   function accept(thread: LinuxThread, fd: number, at: number, lengthAt: number, flags: number): CallWait {
     const listener = socketOf(thread, fd);
-    gaps.checkFlags('accept4', flags, descriptorFlags);
+    unsupportedCalls.checkFlags('accept4', flags, descriptorFlags);
     return waitFor(thread, listener, 'read', () => {
       thread.process.descriptors.requireRoom();
       const socket = listener.accept();
@@ -108,8 +108,13 @@ export function socketCalls(kernel: LinuxKernel): CallTable {
   ): CallWait {
     const socket = socketOf(thread, fd);
     const { bytes, address, files } = parcel;
-    gaps.checkFlags('send', flags, MSG_DONTWAIT | MSG_NOSIGNAL | MSG_MORE | MSG_EOR | MSG_CONFIRM);
-    if (flags & MSG_MORE && socket instanceof LinuxUdpSocket) gaps.ignore('MSG_MORE for datagrams');
+    unsupportedCalls.checkFlags(
+      'send',
+      flags,
+      MSG_DONTWAIT | MSG_NOSIGNAL | MSG_MORE | MSG_EOR | MSG_CONFIRM,
+    );
+    if (flags & MSG_MORE && socket instanceof LinuxUdpSocket)
+      unsupportedCalls.ignore('MSG_MORE for datagrams');
     return writeAll(thread, {
       file: socket,
       bytes,
@@ -129,7 +134,7 @@ export function socketCalls(kernel: LinuxKernel): CallTable {
     describe: (parcel: SocketParcel, isCut: boolean) => void,
   ): CallWait {
     const socket = socketOf(thread, fd);
-    gaps.checkFlags(
+    unsupportedCalls.checkFlags(
       'recv',
       flags,
       MSG_PEEK |
@@ -177,7 +182,7 @@ export function socketCalls(kernel: LinuxKernel): CallTable {
       const end = at + longAt(control, at);
       if (end < at + controlHeaderBytes || end > control.length) fail('EINVAL');
       if (level !== SOL_SOCKET || type !== SCM_RIGHTS)
-        gaps.ignore(`the control message ${type} of the level ${level}`);
+        unsupportedCalls.ignore(`the control message ${type} of the level ${level}`);
       else
         for (let from = at + controlHeaderBytes; from + 4 <= end; from += 4)
           files.push(thread.file(control.readInt32LE(from)));
@@ -272,7 +277,7 @@ export function socketCalls(kernel: LinuxKernel): CallTable {
     if (level === IPPROTO_IPV6 && socket.family !== AF_INET6) fail('ENOPROTOOPT');
     return (
       optionNamed(level | 0, number | 0) ??
-      gaps.reject(`the socket option ${number | 0} of the level ${level | 0}`, 'ENOPROTOOPT')
+      unsupportedCalls.reject(`the socket option ${number | 0} of the level ${level | 0}`, 'ENOPROTOOPT')
     );
   }
 
@@ -315,7 +320,8 @@ export function socketCalls(kernel: LinuxKernel): CallTable {
       const socket = socketOf(thread, fd);
       const name = optionOf(socket, level | 0, number);
       const value = addressAt(thread, at, length);
-      if ('isIgnored' in socketOptions[name] && value.some((byte) => byte !== 0)) gaps.ignore(name);
+      if ('isIgnored' in socketOptions[name] && value.some((byte) => byte !== 0))
+        unsupportedCalls.ignore(name);
       socket.setOption(name, value);
       return 0;
     },
@@ -340,7 +346,7 @@ export function socketCalls(kernel: LinuxKernel): CallTable {
         sendMessage(thread, fd, messageAt, flags | extra),
       ),
     recvmmsg(thread, fd, at, count, flags, timeAt) {
-      if (timeAt !== 0) gaps.ignore('the timeout of recvmmsg');
+      if (timeAt !== 0) unsupportedCalls.ignore('the timeout of recvmmsg');
       return batch(
         thread,
         at,

@@ -1,4 +1,4 @@
-/** The system calls that size, sync and map files, and those for memory that the puppet does not answer by itself. */
+/** The system calls that size, sync and map files, and those for memory that the managed process does not answer by itself. */
 
 import { Inode } from '../../process/files/inodes.ts';
 import { fail } from '../abi/errors.ts';
@@ -32,7 +32,7 @@ const sizable = (file: OpenFile): DiskFile =>
   file instanceof DiskFile && file.isWritable ? file : fail('EINVAL');
 
 export function storageCalls(kernel: LinuxKernel): CallTable {
-  const { files, gaps } = kernel;
+  const { files, unsupportedCalls } = kernel;
   const { volume } = files;
   return {
     ...each('fsync fdatasync', (thread, fd) => {
@@ -63,14 +63,14 @@ export function storageCalls(kernel: LinuxKernel): CallTable {
       if (offset < 0 || length <= 0) fail('EINVAL');
       const file = thread.file(fd).isWritable ? sizable(thread.file(fd)) : fail('EBADF');
       if (mode & ~(FALLOC_FL_KEEP_SIZE | FALLOC_FL_PUNCH_HOLE | FALLOC_FL_ZERO_RANGE))
-        gaps.reject(`the mode ${mode} of fallocate`, 'ENOTSUP');
+        unsupportedCalls.reject(`the mode ${mode} of fallocate`, 'ENOTSUP');
       if (mode & FALLOC_FL_PUNCH_HOLE && (mode & FALLOC_FL_KEEP_SIZE) === 0) fail('ENOTSUP');
       if (mode & (FALLOC_FL_PUNCH_HOLE | FALLOC_FL_ZERO_RANGE)) file.clear(offset, offset + length);
       if ((mode & FALLOC_FL_KEEP_SIZE) === 0 && offset + length > file.size) file.truncate(offset + length);
       return 0;
     },
     memfd_create(thread, _, flags) {
-      gaps.checkFlags('memfd_create', flags, MFD_CLOEXEC | sealingFlags);
+      unsupportedCalls.checkFlags('memfd_create', flags, MFD_CLOEXEC | sealingFlags);
       return thread.process.descriptors.add(
         DiskFile.unnamed(volume, kernel.nextInode(), 0o777, O_RDWR),
         flags & MFD_CLOEXEC ? O_CLOEXEC : 0,
@@ -89,7 +89,7 @@ export function storageCalls(kernel: LinuxKernel): CallTable {
       // This flag is for persistent memory, and an ordinary disk refuses it.
       if (flags & MAP_SYNC && isShared && flags & MAP_PRIVATE) fail('ENOTSUP');
       if (isShared && file instanceof DiskFile && volume.isShared)
-        gaps.ignore('mapped files between the machines of a shared disk');
+        unsupportedCalls.ignore('mapped files between the machines of a shared disk');
       return thread.space.map({ ...request, flags: flags & ~MAP_SYNC }, file.mappable(isShared));
     },
     mremap: ({ space }, at, size, newSize, flags, to) => space.remap(at, size, newSize, flags, to),

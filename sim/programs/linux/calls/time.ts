@@ -48,7 +48,7 @@ export function deadlineAt(
   return { untilNs: durationAt(thread, at) + (of === 'duration' ? clock.nowNs : 0) };
 }
 
-export function timeCalls({ scheduler: { clock }, gaps }: LinuxKernel): CallTable {
+export function timeCalls({ scheduler: { clock }, unsupportedCalls }: LinuxKernel): CallTable {
   const originOf = (id: number, flags: number) =>
     (flags & TIMER_ABSTIME) === 0 ? 'duration' : kindOf(id) === 'wall' ? 'wall' : 'monotonic';
   /** The timers of `timer_create` that go by the wall clock. */
@@ -98,7 +98,7 @@ export function timeCalls({ scheduler: { clock }, gaps }: LinuxKernel): CallTabl
   }
 
   function alarmOf({ process }: LinuxThread, which = ITIMER_REAL): IntervalTimer {
-    if (which !== ITIMER_REAL) gaps.reject('timers for processor time', 'EINVAL');
+    if (which !== ITIMER_REAL) unsupportedCalls.reject('timers for processor time', 'EINVAL');
     const timer =
       process.timers.get('real') ??
       new IntervalTimer(clock, () => process.signal({ signal: SIGALRM, code: SI_KERNEL }));
@@ -162,7 +162,7 @@ export function timeCalls({ scheduler: { clock }, gaps }: LinuxKernel): CallTabl
     timer_create(thread, clockId, eventAt, idAt) {
       const { process } = thread;
       if (!['wall', 'monotonic'].includes(kindOf(clockId)))
-        gaps.reject('timers for processor time', 'EINVAL');
+        unsupportedCalls.reject('timers for processor time', 'EINVAL');
       let id = 0;
       while (process.timers.has(id)) id += 1;
       const event = eventAt === 0 ? struct(20, longs(id), ints(SIGALRM)) : thread.memory.read(eventAt, 20);
@@ -203,13 +203,13 @@ export function timeCalls({ scheduler: { clock }, gaps }: LinuxKernel): CallTabl
     },
 
     timerfd_create(thread, id, flags) {
-      gaps.checkFlags('timerfd_create', flags, descriptorFlags);
+      unsupportedCalls.checkFlags('timerfd_create', flags, descriptorFlags);
       if (!['wall', 'monotonic'].includes(kindOf(id))) fail('EINVAL');
       return thread.process.descriptors.add(new TimerFile(clock, kindOf(id) === 'wall'), flags);
     },
     timerfd_settime(thread, fd, flags, at, oldAt) {
       const file = timerFileOf(thread, fd);
-      if (flags & ~TIMER_ABSTIME) gaps.ignore('TFD_TIMER_CANCEL_ON_SET');
+      if (flags & ~TIMER_ABSTIME) unsupportedCalls.ignore('TFD_TIMER_CANCEL_ON_SET');
       file.expirations = 0;
       return set(
         thread,

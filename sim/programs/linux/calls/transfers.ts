@@ -139,9 +139,9 @@ function cursorOf({ memory }: LinuxThread, file: SeekableFile, at: number) {
   return { offset, advance };
 }
 
-export function transferCalls({ gaps }: LinuxKernel): CallTable {
+export function transferCalls({ unsupportedCalls }: LinuxKernel): CallTable {
   const offsetOf = (offset: number, flags: number) => {
-    gaps.checkFlags('preadv2 or pwritev2', flags, RWF_HIPRI | RWF_DSYNC | RWF_SYNC | RWF_NOWAIT);
+    unsupportedCalls.checkFlags('preadv2 or pwritev2', flags, RWF_HIPRI | RWF_DSYNC | RWF_SYNC | RWF_NOWAIT);
     if (flags & RWF_NOWAIT) fail('ENOTSUP');
     return offset === -1 ? undefined : offset;
   };
@@ -201,7 +201,7 @@ export function transferCalls({ gaps }: LinuxKernel): CallTable {
     },
 
     copy_file_range(thread, fromFd, fromAt, toFd, toAt, length, flags) {
-      gaps.checkFlags('copy_file_range', flags, 0);
+      unsupportedCalls.checkFlags('copy_file_range', flags, 0);
       const [from, to] = [openFor(thread, fromFd, 'read'), openFor(thread, toFd, 'write')];
       if (!(from instanceof SeekableFile && to instanceof SeekableFile)) fail('EINVAL');
       if (to.flags & O_APPEND) fail('EBADF');
@@ -218,6 +218,6 @@ export function transferCalls({ gaps }: LinuxKernel): CallTable {
     },
 
     // Programs take this error to mean that they must copy the bytes themselves.
-    splice: () => gaps.reject('the system call splice', 'EINVAL'),
+    splice: () => unsupportedCalls.reject('the system call splice', 'EINVAL'),
   };
 }

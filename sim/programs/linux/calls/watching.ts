@@ -15,11 +15,11 @@ function inotifyOf(thread: LinuxThread, fd: number): Inotify {
   return file instanceof Inotify ? file : fail('EINVAL');
 }
 
-export function watchingCalls({ files, gaps }: LinuxKernel): CallTable {
+export function watchingCalls({ files, unsupportedCalls }: LinuxKernel): CallTable {
   const { watchers, isShared } = files.volume;
 
   function create({ process }: LinuxThread, flags: number): number {
-    gaps.checkFlags('inotify_init1', flags, descriptorFlags);
+    unsupportedCalls.checkFlags('inotify_init1', flags, descriptorFlags);
     const inotify = new Inotify();
     inotify.flags = O_RDONLY;
     watchers.all.add(inotify);
@@ -34,8 +34,8 @@ export function watchingCalls({ files, gaps }: LinuxKernel): CallTable {
       const inotify = (mask | 0) === 0 ? fail('EINVAL') : inotifyOf(thread, fd);
       const node = files.existing(thread, thread.memory.text(at), (mask & IN_DONT_FOLLOW) === 0);
       if (mask & IN_ONLYDIR && !isOfType(node, S_IFDIR)) fail('ENOTDIR');
-      if (mask & readingEvents) gaps.ignore('the events of inotify for opening and reading');
-      if (isShared) gaps.ignore('inotify between the machines of a shared disk');
+      if (mask & readingEvents) unsupportedCalls.ignore('the events of inotify for opening and reading');
+      if (isShared) unsupportedCalls.ignore('inotify between the machines of a shared disk');
       return inotify.watch(node instanceof DiskNode ? node.inode : node.path, mask);
     },
     inotify_rm_watch(thread, fd, id) {

@@ -21,8 +21,8 @@ import {
   S_IFREG,
 } from '../abi/flags.ts';
 import type { OpenFile } from '../descriptors/open-file.ts';
-import type { Gaps } from '../gaps.ts';
 import type { LinuxProcess, LinuxThread } from '../processes/process.ts';
+import type { UnsupportedCalls } from '../unsupported-calls.ts';
 import { DiskNode } from './disk-file.ts';
 import type { InstalledSoftware } from './installed.ts';
 import { type MadeUpFiles, MadeUpNode, madeUpNamesIn } from './made-up.ts';
@@ -45,7 +45,7 @@ interface FileSources {
   readonly software: InstalledSoftware;
   readonly madeUp: MadeUpFiles;
   readonly processes: ReadonlyMap<number, LinuxProcess>;
-  readonly gaps: Gaps;
+  readonly unsupportedCalls: UnsupportedCalls;
 }
 
 /** Who looks a path up. */
@@ -113,11 +113,11 @@ export class FileSystem {
 
   /** The same place, which a program is about to change. It must be on the simulated disk. */
   changing<Place extends Pick<FilePlace, 'path'>>(place: Place, call: string): Place {
-    const { software, madeUp, gaps } = this.#sources;
+    const { software, madeUp, unsupportedCalls } = this.#sources;
     const { path } = place;
     if (isKernelPath(path) || path in madeUp) fail('EACCES');
     if (software.realPathOf(path) !== undefined)
-      gaps.reject(
+      unsupportedCalls.reject(
         `writing to ${posix.dirname(path)}`,
         'EROFS',
         'installed software is read-only, so let the program write to another folder, such as /data',

@@ -6,7 +6,7 @@
 import { closeSync, ftruncateSync, readSync, writeSync } from 'node:fs';
 import type { ContentChange, FileContent } from '../../../engine/world/disk/file-content.ts';
 import { pageBytes, pageEnd, pageStart } from '../abi/structs.ts';
-import type { MemoryFile, Zygote } from '../puppet/zygote.ts';
+import type { MemoryFile, Zygote } from '../managed/zygote.ts';
 
 /** Up to this size, comparing is cheaper than asking where the holes are. */
 const chunkBytes = 1 << 20;

@@ -2,10 +2,10 @@
 import type { ProcessHost } from '../../../engine/world/programs/process-host.ts';
 import { PROT_EXEC, PROT_WRITE, userId } from '../abi/flags.ts';
 import { noBytes, pageEnd } from '../abi/structs.ts';
+import { stackBytes, stackTop } from '../managed/layout.ts';
+import { type Processor, processorName } from '../managed/processor.ts';
 import { nameServer } from '../network/name-server.ts';
 import type { LinuxProcess, LinuxThread } from '../processes/process.ts';
-import { stackBytes, stackTop } from '../puppet/layout.ts';
-import { type Processor, processorName } from '../puppet/processor.ts';
 import type { Scheduler } from '../scheduling/scheduler.ts';
 import type { MadeUpEntry, MadeUpFiles } from './made-up.ts';
 

@@ -12,7 +12,7 @@ import { type ExistingPath, FileTree } from '../../process/files/tree.ts';
 import type { ProjectContent } from '../../process/project.ts';
 import { userId } from '../abi/flags.ts';
 import { IN_MODIFY } from '../descriptors/inotify.ts';
-import type { Zygote } from '../puppet/zygote.ts';
+import type { Zygote } from '../managed/zygote.ts';
 import type { KernelTimer } from '../scheduling/clock.ts';
 import type { Scheduler } from '../scheduling/scheduler.ts';
 import { type CallWait, WaitQueue } from '../scheduling/wait.ts';

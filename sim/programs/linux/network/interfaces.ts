@@ -3,8 +3,8 @@ import { fail } from '../abi/errors.ts';
 import { POLLIN, POLLOUT } from '../abi/flags.ts';
 import { asBuffer, cString, ints, longAt, shorts, struct } from '../abi/structs.ts';
 import type { SocketParcel } from '../descriptors/inbox.ts';
-import type { Gaps } from '../gaps.ts';
-import type { Puppet } from '../puppet/puppet.ts';
+import type { ManagedProcess } from '../managed/managed-process.ts';
+import type { UnsupportedCalls } from '../unsupported-calls.ts';
 import { AF_INET, AF_INET6, AF_NETLINK, AF_UNSPEC, encodeEndpoint, ipBytes } from './addresses.ts';
 import { LinuxSocket, type SocketKind } from './socket.ts';
 
@@ -55,13 +55,13 @@ const attribute = (type: number, value: Buffer) =>
 
 export class NetlinkSocket extends LinuxSocket {
   readonly #address: string;
-  readonly #gaps: Gaps;
+  readonly #unsupportedCalls: UnsupportedCalls;
 
   /** @param address that of the machine */
-  constructor(kind: SocketKind, address: string, gaps: Gaps) {
+  constructor(kind: SocketKind, address: string, unsupportedCalls: UnsupportedCalls) {
     super(kind);
     this.#address = address;
-    this.#gaps = gaps;
+    this.#unsupportedCalls = unsupportedCalls;
   }
 
   /** The interfaces never change, so subscribing to their changes needs nothing. */
@@ -144,7 +144,7 @@ export class NetlinkSocket extends LinuxSocket {
           attribute(IFA_ADDRESS, ipBytes('::1', AF_INET6)),
         ],
       ]);
-    if (type !== RTM_GETROUTE) this.#gaps.reject(`the netlink request ${type}`, 'ENOTSUP');
+    if (type !== RTM_GETROUTE) this.#unsupportedCalls.reject(`the netlink request ${type}`, 'ENOTSUP');
     return wanted([
       [
         Buffer.from([AF_INET, 0, 0, 0, RT_TABLE_MAIN, 3, 0, 1]),
@@ -160,7 +160,7 @@ const [SIOCGIFNAME, SIOCGIFCONF, requestBytes] = [0x8910, 0x8912, 40];
 
 /** Handles a request of `ioctl` about interfaces. Returns false if it is none that we know. */
 export function describeInterfaces(
-  memory: Puppet,
+  memory: ManagedProcess,
   machineAddress: string,
   request: number,
   at: number,

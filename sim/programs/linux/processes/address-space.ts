@@ -11,9 +11,9 @@ import {
   PROT_WRITE,
 } from '../abi/flags.ts';
 import { pageEnd } from '../abi/structs.ts';
-import { heapAt, slotsMax } from '../puppet/layout.ts';
-import type { Puppet } from '../puppet/puppet.ts';
-import type { Zygote } from '../puppet/zygote.ts';
+import { heapAt, slotsMax } from '../managed/layout.ts';
+import type { ManagedProcess } from '../managed/managed-process.ts';
+import type { Zygote } from '../managed/zygote.ts';
 import type { FutexKey } from '../scheduling/futexes.ts';
 
 const heapBytesMax = 2 ** 36;
@@ -47,7 +47,7 @@ export interface MemoryRegion extends MapRequest {
 }
 
 export class AddressSpace {
-  readonly puppet: Puppet;
+  readonly managed: ManagedProcess;
   /** A later one hides an earlier one. */
   regions: readonly MemoryRegion[] = [];
   #heapEnd = heapAt;
@@ -55,14 +55,14 @@ export class AddressSpace {
   /** Those in which threads keep their registers. */
   readonly #slots = new Set<number>();
 
-  constructor(zygote: Zygote, puppet = zygote.spawn()) {
+  constructor(zygote: Zygote, managed = zygote.spawn()) {
     this.#zygote = zygote;
-    this.puppet = puppet;
+    this.managed = managed;
   }
 
   /** A copy without threads. */
   fork(): AddressSpace {
-    const copy = new AddressSpace(this.#zygote, this.#zygote.copy(this.puppet));
+    const copy = new AddressSpace(this.#zygote, this.#zygote.copy(this.managed));
     copy.regions = this.regions;
     copy.#heapEnd = this.#heapEnd;
     return copy;
@@ -79,17 +79,17 @@ export class AddressSpace {
   /** The real process ends with the last thread. */
   freeSlot(slot: number): void {
     this.#slots.delete(slot);
-    if (this.#slots.size === 0) this.#zygote.kill(this.puppet);
+    if (this.#slots.size === 0) this.#zygote.kill(this.managed);
   }
 
   /** Returns the raw result of `mmap`. */
   map(request: MapRequest, file?: MappableFile): number {
     const { at, size, protection, flags, offset } = request;
-    const mapFrom = (fd: number) => this.puppet.call('mmap', at, size, protection, flags, fd, offset);
+    const mapFrom = (fd: number) => this.managed.call('mmap', at, size, protection, flags, fd, offset);
     const start =
       file === undefined
         ? mapFrom(-1)
-        : this.puppet.withFile(file.realPath, file.isWritable ? O_RDWR : O_RDONLY, mapFrom);
+        : this.managed.withFile(file.realPath, file.isWritable ? O_RDWR : O_RDONLY, mapFrom);
     if (start > 0 && (file !== undefined || flags & MAP_SHARED))
       this.regions = [...this.regions, { ...request, at: start, file, owner: file?.inode ?? {} }];
     return start;
@@ -97,7 +97,7 @@ export class AddressSpace {
 
   /** Returns the raw result of `mremap`. */
   remap(at: number, size: number, newSize: number, flags: number, to: number): number {
-    const [region, start] = [this.regionAt(at), this.puppet.call('mremap', at, size, newSize, flags, to)];
+    const [region, start] = [this.regionAt(at), this.managed.call('mremap', at, size, newSize, flags, to)];
     if (start > 0 && region !== undefined)
       this.regions = [
         ...this.regions,
@@ -132,7 +132,7 @@ export class AddressSpace {
     if (wanted < heapAt || wanted > heapAt + heapBytesMax) return this.#heapEnd;
     const [from, to] = [pageEnd(this.#heapEnd), pageEnd(wanted)];
     if (to > from && this.mapZeros(from, to - from) < 0) return this.#heapEnd;
-    if (to < from) this.puppet.call('munmap', to, from - to);
+    if (to < from) this.managed.call('munmap', to, from - to);
     this.#heapEnd = wanted;
     return wanted;
   }

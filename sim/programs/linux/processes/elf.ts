@@ -2,7 +2,7 @@
 import { fail } from '../abi/errors.ts';
 import { MAP_FIXED, MAP_PRIVATE, PROT_EXEC, PROT_READ, PROT_WRITE, userId } from '../abi/flags.ts';
 import { cString, longAt, longs, pageBytes, pageEnd, pageStart } from '../abi/structs.ts';
-import { stackBytes, stackTop } from '../puppet/layout.ts';
+import { stackBytes, stackTop } from '../managed/layout.ts';
 import type { AddressSpace, MappableFile } from './address-space.ts';
 
 const [ET_DYN, EM_X86_64, PT_LOAD, PT_INTERP, SHT_SYMTAB, SHT_DYNSYM, STT_FUNC] = [3, 62, 1, 3, 2, 11, 2];
@@ -91,7 +91,7 @@ export class ElfFile {
         },
         this.#file,
       );
-      if (size > storedBytes) space.puppet.write(storedEnd, Buffer.alloc(pageEnd(storedEnd) - storedEnd));
+      if (size > storedBytes) space.managed.write(storedEnd, Buffer.alloc(pageEnd(storedEnd) - storedEnd));
     }
     const segmentsAt = base + loads[0]!.at - loads[0]!.offset + longAt(this.#header, 32);
     return { base, entry: base + longAt(this.#header, 24), segmentsAt, segmentCount: this.#segments.length };
@@ -187,7 +187,7 @@ export function loadImage(space: AddressSpace, image: ProgramImage): { rip: numb
     0,
   );
   const rsp = dataAt - words.length - ((dataAt - words.length) % 16);
-  space.puppet.write(dataAt, data);
-  space.puppet.write(rsp, words);
+  space.managed.write(dataAt, data);
+  space.managed.write(rsp, words);
   return { rip: (linker ?? program).entry, rsp };
 }

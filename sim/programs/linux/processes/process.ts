@@ -3,8 +3,8 @@
 import { failureResult, unlessItFails } from '../abi/errors.ts';
 import type { OpenFile } from '../descriptors/open-file.ts';
 import { DescriptorTable } from '../descriptors/table.ts';
-import type { Puppet, Trap } from '../puppet/puppet.ts';
-import { SavedRegisters } from '../puppet/registers.ts';
+import type { ManagedProcess, Trap } from '../managed/managed-process.ts';
+import { SavedRegisters } from '../managed/registers.ts';
 import type { KernelTimer } from '../scheduling/clock.ts';
 import type { Futexes } from '../scheduling/futexes.ts';
 import type { IntervalTimer } from '../scheduling/interval-timer.ts';
@@ -165,7 +165,7 @@ export class LinuxThread implements Runnable {
   readonly process: LinuxProcess;
   readonly id: number;
   readonly space: AddressSpace;
-  readonly memory: Puppet;
+  readonly memory: ManagedProcess;
   readonly slot: number;
   /** At most 15 characters, as in /proc/self/comm. */
   name = '';
@@ -200,7 +200,7 @@ export class LinuxThread implements Runnable {
     this.process = process;
     this.id = id;
     this.space = space;
-    this.memory = space.puppet;
+    this.memory = space.managed;
     process.threads.add(this);
     this.wake();
   }

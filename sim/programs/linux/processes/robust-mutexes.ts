@@ -19,7 +19,7 @@ export function releaseRobustMutexes(
   }: { readonly id: number; readonly space: AddressSpace; readonly robustListAt: number },
   futexes: Futexes,
 ): void {
-  const memory = space.puppet;
+  const memory = space.managed;
   if (robustListAt === 0) return;
   unlessItFails(() => {
     let entry = memory.long(robustListAt);

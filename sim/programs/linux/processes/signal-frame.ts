@@ -1,7 +1,7 @@
 /** What Linux puts on the stack of a thread before it calls a signal handler: `struct rt_sigframe`, and the vector registers above it. */
 import { longAt, longs, struct } from '../abi/structs.ts';
-import type { Puppet } from '../puppet/puppet.ts';
-import type { SavedRegisters } from '../puppet/registers.ts';
+import type { ManagedProcess } from '../managed/managed-process.ts';
+import type { SavedRegisters } from '../managed/registers.ts';
 import {
   encodeSignalInfo,
   encodeSignalSet,
@@ -46,7 +46,7 @@ interface Delivery {
  * @throws CallFailure EFAULT: the stack has no room
  */
 export function pushSignalFrame(
-  memory: Puppet,
+  memory: ManagedProcess,
   registers: SavedRegisters,
   { info, action, stack, mask }: Delivery,
 ): void {
@@ -77,7 +77,7 @@ export function pushSignalFrame(
 }
 
 /** Restores the registers when a handler has returned, which may have changed the saved ones. Returns the saved mask. */
-export function popSignalFrame(memory: Puppet, registers: SavedRegisters): bigint {
+export function popSignalFrame(memory: ManagedProcess, registers: SavedRegisters): bigint {
   const saved = memory.read(registers.get('rsp'), context.bytes);
   const vectorsAt = longAt(saved, context.vectorsPointer);
   saved.copy(registers.general, 0, context.general);

@@ -7,7 +7,7 @@ import type { ProcessHost } from '../../../engine/world/programs/process-host.ts
 import { unguarded } from '../../../sandbox/guards/guards.ts';
 import { expectSlowEvent } from '../../../sandbox/guards/pump.ts';
 import { refuse } from '../../../sandbox/guards/unsupported.ts';
-import { PuppetLost } from '../puppet/puppet.ts';
+import { ManagedProcessLost } from '../managed/managed-process.ts';
 import { KernelClock, tickNs } from './clock.ts';
 
 const stepsPerTick = 1000;
@@ -96,7 +96,7 @@ export class Scheduler {
         this.#next().step();
       if (!this.#isOver) this.#setAlarm();
     } catch (error) {
-      if (!(error instanceof PuppetLost)) throw error;
+      if (!(error instanceof ManagedProcessLost)) throw error;
       refuse({
         capability: `a program whose real process ${error.message}`,
         instead: 'this computer may be short of memory or processes, so try --jobs 1',

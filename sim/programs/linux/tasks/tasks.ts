@@ -2,7 +2,7 @@
  * Guesses on whose behalf a thread runs, since a kernel sees no async context. A thread works for the unanswered request that it has last
  * dealt with. If it has none, it has probably been handed one by a thread that has just run, as in a pool or among goroutines.
  *
- * A wrong guess puts a step into the background, or into another request that is open. It is still a step, at which faults can strike.
+ * A wrong guess puts a step into the background, or into another request that is open. It is still a step, at which faults can hit.
  */
 
 import type { AccessOrigin } from '../../../engine/world/programs/accesses.ts';

@@ -44,7 +44,7 @@ const noContent = { current: { length: 0 } } as StoredFile;
 export const deviceAt = (path: string): Inode =>
   new Inode(1, noContent, (standardStreams.includes(path) ? S_IFIFO : S_IFCHR) | 0o666);
 
-/** The table of open files of one process. All methods throw `Errno`, or `DiskError` if a fault strikes. */
+/** The table of open files of one process. All methods throw `Errno`, or `DiskError` if a fault hits. */
 export class Descriptors {
   readonly #tree: FileTree;
   readonly #disk: ImmediateDisk;

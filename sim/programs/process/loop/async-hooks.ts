@@ -1,8 +1,8 @@
 /**
  * The module `async_hooks` of a thread. Before Node 24, `AsyncLocalStorage` is built on hooks, which are called for every promise of
- * the real process and make it several times slower. So the hooks of a thread are only enabled during slices in which it runs.
+ * the real process and make it several times slower. So the hooks of a thread are only enabled during quanta in which it runs.
  */
-import { afterSlice, running } from '../../../sandbox/guards/running.ts';
+import { afterQuantum, running } from '../../../sandbox/guards/running.ts';
 import { nodeInternals, type Untyped } from '../../../sandbox/modules/node-internals.ts';
 import { derive, type NodeLibrary } from '../node-library.ts';
 import { type EventLoop, Scope } from './event-loop.ts';
@@ -23,7 +23,7 @@ export function addAsyncHooks(library: NodeLibrary, loop: EventLoop): void {
     if (isActive || enabled.size === 0) return;
     isActive = true;
     for (const real of enabled.values()) real.enable();
-    afterSlice(suspend);
+    afterQuantum(suspend);
   };
   const resourceOf = (key: symbol, args: readonly unknown[]): unknown =>
     key === before_symbol || key === after_symbol ? internal.executionAsyncResource() : args[3];

@@ -8,7 +8,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { basename, dirname, join } from 'node:path';
 import { propertiesOf } from '../../../check/plain.ts';
-import type { Encounter } from '../../../engine/world/programs/absences.ts';
+import type { Encounter } from '../../../engine/world/programs/missing-features.ts';
 import { unguarded } from '../../../sandbox/guards/guards.ts';
 import { framesOf, isOwnFrame, stackHere } from '../../../sandbox/guards/nondeterminism.ts';
 import { restartRun } from '../../../sandbox/guards/restart.ts';
@@ -167,7 +167,7 @@ export class Addons {
       this.#note(name, { signs: [name, basename(file)] });
     }
     const path = this.#project.pathOf(file);
-    this.#system.host.run.absences.hiddenAddons.add(path);
+    this.#system.host.run.missingFeatures.hiddenAddons.add(path);
     const error = new Error(`Cannot find module '${path}'`);
     throw Object.assign(error, { code: 'MODULE_NOT_FOUND' });
   }
@@ -224,7 +224,7 @@ export class Addons {
 
   #note(name: string, errors: Pick<Encounter, 'signs' | 'explains'>): void {
     const { id, run } = this.#system.host;
-    run.absences.note({ kind: 'addon', name, host: id, refusal: refusalOf(name), ...errors });
+    run.missingFeatures.note({ kind: 'addon', name, host: id, refusal: refusalOf(name), ...errors });
   }
 
   /** What replaces the package `bindings`, which would look for an addon by the real paths in a stack trace. */

@@ -1,14 +1,14 @@
 /**
  * Keeps what a process changes in Node's classes, such as `EventEmitter.prototype`, from all others.
  *
- * Comparing all shared objects whenever another process gets its turn would take too long. So they are compared once per slice of
+ * Comparing all shared objects whenever another process gets its turn would take too long. So they are compared once per quantum of
  * events. An object that has changed is *contested* from then on, and the run starts again. Changes to contested objects are
  * taken out when their process ends a turn, and put back when it begins the next.
  */
 
 import { isPrimitive } from '../../../check/plain.ts';
 import { restartRun } from '../../../sandbox/guards/restart.ts';
-import { afterSlice } from '../../../sandbox/guards/running.ts';
+import { afterQuantum } from '../../../sandbox/guards/running.ts';
 import { isIntrinsic } from './intrinsics.ts';
 
 /** The properties that differ; undefined for a deleted one. */
@@ -24,7 +24,7 @@ interface Watched {
 const objects = new WeakSet<object>();
 const uncontested = new Set<Watched>();
 const contested = new Set<Watched>();
-let isInSlice = false;
+let isInQuantum = false;
 /** Whether a process has started since shared objects were last accepted as they were. */
 let hasNewProcess = false;
 
@@ -71,7 +71,7 @@ export class OwnChanges {
   }
 
   enter(): void {
-    if (!isInSlice) beginSlice();
+    if (!isInQuantum) beginQuantum();
     for (const redo of this.#redo) redo();
   }
 
@@ -84,12 +84,12 @@ export class OwnChanges {
   }
 }
 
-function beginSlice(): void {
-  isInSlice = true;
+function beginQuantum(): void {
+  isInQuantum = true;
   // Between runs, a test runner may have changed something.
   if (hasNewProcess) for (const watched of [...uncontested, ...contested]) watched.accept();
-  afterSlice(() => {
-    isInSlice = false;
+  afterQuantum(() => {
+    isInQuantum = false;
     hasNewProcess = false;
     const changed = [...uncontested].filter((watched) => watched.undo() !== undefined);
     for (const watched of changed) {

@@ -4,8 +4,8 @@
  */
 import type { SqliteDatabases } from '../../../engine/world/programs/sqlite-databases.ts';
 import type { Change, Store } from '../../../engine/world/programs/store.ts';
-import { changesSchema } from './footprint.ts';
 import type { NativeConnection } from './native.ts';
+import { changesSchema } from './read-write-set.ts';
 import { noteFunction, quoted, SavedTable } from './saved-table.ts';
 import type { SqlStatement } from './sql.ts';
 

@@ -181,7 +181,7 @@ function findDatabase(
   const content = read(path);
   const isFree = !fs.existsSync(path) && fs.existsSync(posix.dirname(path));
   if (content === undefined && !(mayCreate && isFree)) return undefined;
-  host.run.absences.note({ kind: 'power-loss', name: path, host: host.id });
+  host.run.missingFeatures.note({ kind: 'power-loss', name: path, host: host.id });
 
   const all = host.run.sqlite.all as PrivateDatabase[];
   const known = all.find(({ note }) => content?.equals(Buffer.from(note)));

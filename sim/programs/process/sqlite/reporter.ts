@@ -2,12 +2,12 @@
 
 import { isPrimitive } from '../../../check/plain.ts';
 import type { NamedValue } from '../../../engine/world/events.ts';
-import type { Access, StatementFootprint } from '../../../engine/world/programs/accesses.ts';
+import type { Access, StatementReadWriteSet } from '../../../engine/world/programs/accesses.ts';
 import type { Untyped } from '../../../sandbox/modules/node-internals.ts';
 import type { SocketProcess } from '../net/system.ts';
 import type { PrivateDatabase } from './database.ts';
-import { changesSchema, syntaxOf, tablesUsedBy } from './footprint.ts';
 import type { NativeConnection } from './native.ts';
+import { changesSchema, syntaxOf, tablesUsedBy } from './read-write-set.ts';
 import type { SqlStatement } from './sql.ts';
 
 export interface Execution {
@@ -23,7 +23,7 @@ export class SqliteReporter {
   readonly #system: SocketProcess;
   readonly #database: PrivateDatabase;
   readonly #native: NativeConnection;
-  readonly #footprints = new Map<string, StatementFootprint>();
+  readonly #readWriteSets = new Map<string, StatementReadWriteSet>();
   readonly #number: number;
   #totalChanges = 0n;
   /** The changes of the open transaction, and the names of its savepoints. */
@@ -43,13 +43,13 @@ export class SqliteReporter {
     const { statement, parameters } = execution;
     const origin = loop.tasks.here();
     const task = run.accesses.taskOf(origin.task, host.id);
-    const footprint = this.#footprintOf(execution);
-    const { writes } = footprint;
+    const readWriteSet = this.#readWriteSetOf(execution);
+    const { writes } = readWriteSet;
     const changes = writes.length === 0 ? 0n : this.#newChanges();
     const error = failure && { code: String(failure.code), message: failure.message };
     const committed = this.#settle(statement, error !== undefined);
     const isCommit = committed.length > 0 || undefined;
-    const access: Access = { task, host: host.id, atUs: run.nowUs, isCommit, error, ...footprint };
+    const access: Access = { task, host: host.id, atUs: run.nowUs, isCommit, error, ...readWriteSet };
     if (
       error === undefined &&
       (changesSchema(statement) ? this.#database.hasNewSchema(this.#native) : changes > 0)
@@ -68,7 +68,7 @@ export class SqliteReporter {
         result: error ? `ERROR: ${error.message}` : (rowsText(execution, result) ?? tag),
         ...(error && { isError: true, errorCode: error.code }),
         values: valuesOf(execution, result),
-        ...{ task, callers: origin.callers?.(), ...footprint },
+        ...{ task, callers: origin.callers?.(), ...readWriteSet },
       });
     }
     run.accesses.add(access, {});
@@ -106,19 +106,19 @@ export class SqliteReporter {
     }
   }
 
-  #footprintOf({ statement, parameters }: Execution): StatementFootprint {
-    if (changesSchema(statement)) this.#footprints.clear();
-    if (!this.#footprints.has(statement.text)) {
+  #readWriteSetOf({ statement, parameters }: Execution): StatementReadWriteSet {
+    if (changesSchema(statement)) this.#readWriteSets.clear();
+    if (!this.#readWriteSets.has(statement.text)) {
       const { reads, writes } = this.unnoticed(() => tablesUsedBy(this.#native, statement, parameters));
       const named = (table: string) => `${this.#system.host.diskName}/${table}`;
-      this.#footprints.set(statement.text, {
+      this.#readWriteSets.set(statement.text, {
         store: 'sqlite',
         syntax: syntaxOf(statement),
         reads: reads.map(named),
         writes: writes.map(named),
       });
     }
-    return this.#footprints.get(statement.text)!;
+    return this.#readWriteSets.get(statement.text)!;
   }
 
   /** How many rows the connection has changed since the last call. */

@@ -155,7 +155,7 @@ export class Supervision implements Ending {
     const sinceUs = Math.max(...Object.values(printedUs)) - lastWordsUs;
     const streams = (['stdout', 'stderr'] as const).filter((stream) => printedUs[stream]! >= sinceUs);
     if (status !== 0 && !this.#isStopping)
-      run.absences.gaveUp(
+      run.missingFeatures.gaveUp(
         id,
         streams.map((stream) => output[stream]),
       );
@@ -171,7 +171,7 @@ export class Supervision implements Ending {
   crashed(status: number, error: unknown): void {
     const mayCrash = this.#mayCrash;
     this.#isCrash = true;
-    this.#host.run.absences.crashed(this.#host.id, error);
+    this.#host.run.missingFeatures.crashed(this.#host.id, error);
     if (this.#handOver({ status, error })) return;
     if (mayCrash) {
       const text = error instanceof Error ? `${error.name}: ${error.message}` : String(error);
@@ -231,7 +231,11 @@ export class Supervision implements Ending {
     for (const task of this.#cleanUps) task();
     if (parent !== undefined || (next !== undefined && !this.#isStopping)) {
       if (status !== 0 && signal === undefined)
-        this.#host.run.absences.note({ kind: 'process', name: argv[0] ?? 'node', host: this.#host.id });
+        this.#host.run.missingFeatures.note({
+          kind: 'process',
+          name: argv[0] ?? 'node',
+          host: this.#host.id,
+        });
       this.#leaveMachine();
       if (parent !== undefined) parent.exited(status, signal);
       else this.#host.clock.after(0, next!);

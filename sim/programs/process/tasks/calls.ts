@@ -78,7 +78,7 @@ export function followRequest(
       socket: socketBelow(request.socket),
       ...(host.run.isTraced && { callers: () => lastLinesOf(task) }),
     });
-  const ended = host.run.absences.watchRequest(host.id, task, guessRoute(task));
+  const ended = host.run.missingFeatures.watchRequest(host.id, task, guessRoute(task));
   response.once('close', () => ended('failed'));
   response.once('prefinish', () => {
     ended(response.statusCode >= 500 ? 'failed' : response.statusCode >= 400 ? 'rejected' : 'succeeded');

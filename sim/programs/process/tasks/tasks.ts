@@ -7,7 +7,7 @@ import type { AccessOrigin } from '../../../engine/world/programs/accesses.ts';
 import type { SharedRunState } from '../../../engine/world/programs/run-state.ts';
 import { EventProgress } from '../../../sandbox/guards/progress.ts';
 import { currentHeartbeat } from '../../../sandbox/guards/pump.ts';
-import { afterSlice } from '../../../sandbox/guards/running.ts';
+import { afterQuantum } from '../../../sandbox/guards/running.ts';
 import { callersHere, causesHook, origins } from './causes.ts';
 
 export class Tasks {
@@ -17,7 +17,7 @@ export class Tasks {
   readonly #run: SharedRunState;
   readonly #progress = new EventProgress();
   #queries = 0;
-  /** Before Node 24, the async context slows down every promise. So it is kept only once it is needed, and only during slices. */
+  /** Before Node 24, the async context slows down every promise. So it is kept only once it is needed, and only during quanta. */
   #state: 'unused' | 'active' | 'suspended' = 'unused';
 
   constructor(run: SharedRunState) {
@@ -120,7 +120,7 @@ export class Tasks {
     // Using the storage enables it.
     origins.run(this.background, () => {});
     if (this.#notesCallers && this.#run.stacks.coversPromises) causesHook.enable();
-    afterSlice(() => {
+    afterQuantum(() => {
       this.#state = 'suspended';
       origins.disable();
       causesHook.disable();

@@ -168,9 +168,9 @@ const untilExit = (
 });
 
 /** Many seed scripts log an error and exit with 0. If a command was missing only because of the simulation, the data is incomplete. */
-function swallowedIn({ absences = [] }: Outcome, machine: Machine | undefined): string | undefined {
+function swallowedIn({ missingFeatures = [] }: Outcome, machine: Machine | undefined): string | undefined {
   const logged = machine?.output.stderr.join('\n') ?? '';
-  const command = absences.find(
+  const command = missingFeatures.find(
     ({ kind, name }) =>
       kind === 'command' &&
       [`Command failed: ${name}`, `${name} ENOENT`].some((sign) => logged.includes(sign)),

@@ -65,7 +65,7 @@ test('many seeds change nothing, and as many change everything', () => {
   ];
   const alternatives = [{ value: 1, changes: {} }];
   const scenario = { ...varied, varied: paths.map((path) => ({ path, alternatives, isRequested: true })) };
-  const options = { catalogue, timescales: undefined, contention: [1, 3] } as const;
+  const options = { catalogue, calibration: undefined, contention: [1, 3] } as const;
   const counts = seedsTo(300).map((seed) => drawSettings(scenario, new Choices(seed), options).length);
   // With independent choices, each of these would happen in one of 64 seeds.
   for (const extreme of [0, 6])

@@ -68,10 +68,10 @@ function setUp(lines: string, design: Design = {}) {
 
 async function runsOf(lines: string, design: Design = {}, count = 40, record: 'lean' | 'full' = 'lean') {
   const { scenario, catalogue } = setUp(lines, design);
-  const [pump, timescalesCache] = [await makePump(), new WeakMap()];
+  const [pump, calibrationCache] = [await makePump(), new WeakMap()];
   const outcomes: Outcome[] = [];
   for (const seed of seedsBetween(1, count, scenario))
-    outcomes.push(await simulate(scenario, seed, catalogue, pump, { timescalesCache, record }));
+    outcomes.push(await simulate(scenario, seed, catalogue, pump, { calibrationCache, record }));
   const valuesOf = (path: string) =>
     [...new Set(outcomes.flatMap(({ drawn }) => drawn?.[path] ?? []))].sort();
   return { scenario, catalogue, pump, outcomes, valuesOf };
@@ -93,7 +93,7 @@ describe('random faults', () => {
     expect({ nemesis, varied }).toEqual({ nemesis: undefined, varied: undefined });
   });
 
-  test('strike a single server, although no majority can stay up', async () => {
+  test('hit a single server, although no majority can stay up', async () => {
     const { outcomes } = await runsOf('readBack: none', { role: { count: 1 } }, 12);
     expect(outcomes.some(({ faults }) => faults.kill)).toBe(true);
   });

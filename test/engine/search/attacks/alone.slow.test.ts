@@ -19,7 +19,7 @@ async function violatedBy(attack: Attack, system: object): Promise<string | unde
   const { scenario, catalogue } = (await loadInput(given as ScenarioValue, {})).loaded;
   for (const other of attacksOn(scenario.workload))
     if (other !== attack) vi.spyOn(other, 'suits').mockReturnValue(false);
-  const options = { timescalesCache: new WeakMap() };
+  const options = { calibrationCache: new WeakMap() };
   for (const seed of '123') {
     const [violation] = (await runGuarded(scenario, `${seed}+attacks`, catalogue, options)).violations;
     if (violation !== undefined) return violation.check;

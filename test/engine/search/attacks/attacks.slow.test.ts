@@ -18,7 +18,7 @@ async function cluster(program: string, env: object, more: object) {
   const machines = { n: { run: fixture(program), count: 3, env: { PEERS: '{peers}', ...env } } };
   const given = { machines, workload: { type: 'kv' }, checks: [], ...more };
   const { scenario, catalogue } = (await loadInput(given as ScenarioValue, {})).loaded;
-  const options = { record: 'full', timescalesCache: new WeakMap() } as const;
+  const options = { record: 'full', calibrationCache: new WeakMap() } as const;
   return {
     scenario,
     catalogue,
@@ -203,7 +203,7 @@ describe('a minority stays down', () => {
       nemesis: {},
       ...more,
     });
-    const options = { untilUs: 1, timescalesCache: new WeakMap() };
+    const options = { untilUs: 1, calibrationCache: new WeakMap() };
     const cores = [];
     for (const seed of '1234') cores.push((await runGuarded(scenario, seed, catalogue, options)).drawn?.core);
     expect(cores.includes('majority')).toBe(expected);

@@ -12,7 +12,7 @@ async function load(name: string, ...set: string[]) {
   const loading = await loadScenario(`test/bench/protocols/${file}.yaml`, { set });
   if (!loading.ok) throw new Error(loading.problems[0]!.message);
   const { scenario, catalogue } = loading.loaded;
-  const options = { record: 'full', timescalesCache: new WeakMap() } as const;
+  const options = { record: 'full', calibrationCache: new WeakMap() } as const;
   return { scenario, run: (seed: string, other = scenario) => runGuarded(other, seed, catalogue, options) };
 }
 

@@ -216,7 +216,7 @@ describe('by default', () => {
 
   test('a few runs have enough operations to reach a limit of a thousand', async () => {
     const { scenario, catalogue, runs } = subject(own.overlappingRanges, only('pause'));
-    const timescales = {
+    const calibration = {
       timersUs: [],
       callTimeoutsUs: [500_000],
       leasesUs: [],
@@ -227,14 +227,14 @@ describe('by default', () => {
       isReliable: true,
     };
     const isBusy = (seed: number) =>
-      settingsOf(scenario, parseSeed(`${seed}+events`), catalogue, { timescales }).some(
+      settingsOf(scenario, parseSeed(`${seed}+events`), catalogue, { calibration }).some(
         ({ changes }) => changes.shortRunEvents === 30_000,
       );
     const busy = Array.from({ length: 1000 }, (_, at) => at + 1).filter(isBusy);
     expect(busy.length).toBeLessThan(15);
     const store = subject({ ...raft }, '');
     const ofStore = settingsOf(store.scenario, parseSeed(`${busy[0]}+events`), store.catalogue, {
-      timescales,
+      calibration,
     });
     expect(ofStore.filter(({ value }) => value === '0').map(({ path }) => path)).toEqual(
       expect.arrayContaining(['workload.cas', 'workload.deletes']),
@@ -250,7 +250,7 @@ describe('by default', () => {
       (_, seed) =>
         drawSettings(scenario, new Choices(`${seed}`), {
           catalogue,
-          timescales: undefined,
+          calibration: undefined,
           contention: [1, 1],
         }).find(({ path }) => path.startsWith('nodes.'))?.value,
     );
@@ -321,7 +321,7 @@ describe('assumes', () => {
     expect(kinds).not.toContain('kill');
   });
 
-  test('faults that only suit servers never strike clients', async () => {
+  test('faults that only suit servers never hit clients', async () => {
     const outcomes = await subject(raft, only('restart, disk')).runs('clients', 3);
     expect(outcomes.flatMap(({ clientFaults = [] }) => clientFaults)).toEqual([]);
   });

@@ -27,9 +27,9 @@ export function subject(protocol: Protocol, lines: string) {
   const parsing = parsed(protocol, lines);
   if (!parsing.ok) throw new Error(JSON.stringify(parsing.problems));
   const { scenario, catalogue } = parsing;
-  const timescalesCache = new WeakMap();
+  const calibrationCache = new WeakMap();
   const trial: Trial = (other, seed, record, replay) =>
-    simulate(other, seed, catalogue, pump, { record, timescalesCache, ...(replay && { replay }) });
+    simulate(other, seed, catalogue, pump, { record, calibrationCache, ...(replay && { replay }) });
 
   /** The recorded runs of the first seeds of a strategy, up to one that fails. */
   async function runs(strategy: string, count: number, first = 1): Promise<Outcome[]> {

@@ -76,7 +76,7 @@ test('only the faults that the scenario allows are tried', async () => {
   expect(new Set(outcomes.flatMap(({ faults }) => Object.keys(faults)))).toEqual(new Set(['pause']));
 });
 
-test('clients are only struck if they run code of the system', async () => {
+test('clients are only hit if they run code of the system', async () => {
   onlyFaults('freeze');
   expect(await triedOn(gateways('never'))).toContain('freeze at rest: the client is idle');
   expect(await triedOn(store())).not.toContain('freeze at rest: the client is idle');

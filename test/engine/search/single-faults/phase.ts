@@ -30,7 +30,7 @@ export function onlyFaults(...names: string[]): void {
 
 export async function phaseOf(given: object, record?: 'full') {
   const { loaded } = await loadInput(given as ScenarioValue, {});
-  const options = { timescalesCache: new WeakMap(), ...(record && { record }) };
+  const options = { calibrationCache: new WeakMap(), ...(record && { record }) };
   const run = (seed: string, scenario: Scenario = loaded.scenario) =>
     runGuarded(scenario, seed, loaded.catalogue, options);
   /** The outcome of each part, up to the first that does not pass. */

@@ -221,8 +221,8 @@ describe('corrupt', () => {
     expect(found[0]).not.toBe('firstsecond');
     expect(found[1]).toBe(rot === 'transient' ? 'firstsecond' : found[0]);
     expect(fault!.tookEffect()).toBe(true);
-    expect(world.disks.ledger.totals().bytesRotted).toBe(rot === 'stored' ? 1 : 0);
-    expect([...world.disks.ledger.damaged]).toEqual(rot === 'stored' ? ['n1'] : []);
+    expect(world.disks.damageAccount.totals().bytesRotted).toBe(rot === 'stored' ? 1 : 0);
+    expect([...world.disks.damageAccount.damaged]).toEqual(rot === 'stored' ? ['n1'] : []);
   });
 
   test('recoverable damage is detectable, and limited to a minority of the servers', async () => {
@@ -253,13 +253,15 @@ describe('corrupt', () => {
       expect([...started!.hosts].sort()).toEqual(hit.map(([id]) => id).sort());
       expect((started!.line.fault as FaultOf<'disk'>).targets).toEqual(started!.hosts);
       for (const [id, texts] of hit) {
-        expect(world.disks.ledger.damaged.has(id)).toBe(true);
+        expect(world.disks.damageAccount.damaged.has(id)).toBe(true);
         for (const text of texts) expect(text.slice(-6)).toBe('second');
       }
       const core = chooseCore(world, 'majority').map(({ id }) => id);
-      for (const id of world.disks.ledger.damaged) expect(core).not.toContain(id);
+      for (const id of world.disks.damageAccount.damaged) expect(core).not.toContain(id);
       expect(core).toHaveLength(4);
-      expect([...faults.down].map(({ id }) => id).sort()).toEqual([...world.disks.ledger.damaged].sort());
+      expect([...faults.down].map(({ id }) => id).sort()).toEqual(
+        [...world.disks.damageAccount.damaged].sort(),
+      );
     }
   });
 
@@ -268,7 +270,7 @@ describe('corrupt', () => {
       damage: 'none',
     });
     expect(fault).toBeUndefined();
-    expect(Object.values(world.disks.ledger.totals())).toEqual([0, 0, 0, 0]);
+    expect(Object.values(world.disks.damageAccount.totals())).toEqual([0, 0, 0, 0]);
   });
 });
 
@@ -293,7 +295,7 @@ describe('misdirect', () => {
     expect(found[0]).toContain('word');
     expect(found[0]).not.toBe('word'.repeat(20));
     expect(fault!.tookEffect()).toBe(true);
-    expect(world.disks.ledger.totals().bytesMisdirected).toBe(80);
+    expect(world.disks.damageAccount.totals().bytesMisdirected).toBe(80);
   });
 
   test('recoverable damage is detectable', async () => {
@@ -316,7 +318,7 @@ describe('misdirect', () => {
         expect(text.slice(-4)).toBe('dddd');
         if (text === records.join('')) continue;
         damaged += 1;
-        expect([...world.disks.ledger.damaged]).toEqual([id]);
+        expect([...world.disks.damageAccount.damaged]).toEqual([id]);
       }
     }
     expect(damaged).toBeGreaterThan(10);
@@ -339,8 +341,8 @@ describe('lie', () => {
       });
       world.machine('n1').kill('lose-all');
       expect(fault!.tookEffect()).toBe(true);
-      expect(world.disks.ledger.totals()).toMatchObject({ syncedBytesLost: 4, bytesRotted: 0 });
-      expect([...world.disks.ledger.damaged]).toEqual(['n1']);
+      expect(world.disks.damageAccount.totals()).toMatchObject({ syncedBytesLost: 4, bytesRotted: 0 });
+      expect([...world.disks.damageAccount.damaged]).toEqual(['n1']);
     },
   );
 
@@ -367,7 +369,7 @@ describe('wiping a disk', () => {
     return {
       files: world.machine('n1').files.list(''),
       touched: active!.tookEffect(),
-      totals: world.disks.ledger.totals(),
+      totals: world.disks.damageAccount.totals(),
     };
   };
 

@@ -49,7 +49,7 @@ export interface Reaction extends Delivery, WatchedReads {
 }
 
 /** A running service, as the learner sees it. */
-export interface ServiceProbe {
+export interface ServiceInspector {
   /** Such as `http://app:3000`. */
   readonly target: string;
   readonly env: Readonly<Record<string, string>>;

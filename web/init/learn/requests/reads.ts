@@ -27,7 +27,7 @@ export interface WatchedReads {
 }
 
 /** Properties that libraries read on any object to find out its type. They are not fields of the request. */
-const typeProbe =
+const typeTest =
   /^(then|catch|length|size|pipe|inspect|prototype|nodeType|buffer|byteLength|getSQL|to(JSON|Postgres|SQL|Object|Json|Date)|is(Joi|Raw\w*|Sequelize\w*|Luxon\w*|Immutable|Axios\w*)|(?!_(csrf|token|id)$)[_$@].*|\d+|.*[^\w-].*|)$/;
 const optionsMax = 300;
 
@@ -192,7 +192,7 @@ export class ReadWatcher implements ProgramInspector {
     // A field that the program has set itself need not be sent.
     const assigned = new Set<string | symbol>();
     const note = (key: string | symbol) => {
-      if (typeof key !== 'string' || typeProbe.test(key) || assigned.has(key) || key in Object.prototype)
+      if (typeof key !== 'string' || typeTest.test(key) || assigned.has(key) || key in Object.prototype)
         return;
       if (!Array.isArray(value)) this.#note([...path, key], !Object.hasOwn(value, key), [lookups, missed]);
     };

@@ -9,24 +9,24 @@ import {
   fill,
   Identity,
   mayExpireWithin,
-  type Patience,
-  patienceFor,
   planRequests,
   type Received,
   type RequestPlan,
+  type RetryPolicy,
   renewSessions,
-  sendPatiently,
+  retryPolicies,
+  sendWithRetries,
   variablesIn,
 } from '../../../../plugin-api/engine.ts';
 import type { HeaderTemplates, LearntRequest, ServiceKnowledge, SignIn, ValueSource } from '../knowledge.ts';
-import { hasPassed, hasWorked, isUnauthorized, type Reaction, type ServiceProbe } from './reaction.ts';
+import { hasPassed, hasWorked, isUnauthorized, type Reaction, type ServiceInspector } from './reaction.ts';
 import { literal } from './values.ts';
 
 /** Each attempt gets a new `{key}`, so that it conflicts with no earlier one. None is the name of a client, such as `c1`. */
 const keyOf = (count: number): string => String.fromCharCode(100 + (count % 23)) + Math.floor(count / 23);
 
 export class TrialSession {
-  readonly probe: ServiceProbe;
+  readonly probe: ServiceInspector;
   readonly knowledge: ServiceKnowledge;
   /** Is called before a route is tried, so that it can be left out if it ends the run. */
   readonly onRoute: (title: string) => void;
@@ -51,7 +51,7 @@ export class TrialSession {
   #count = 0;
   #keys = 0;
 
-  constructor(probe: ServiceProbe, knowledge: ServiceKnowledge, onRoute: (title: string) => void) {
+  constructor(probe: ServiceInspector, knowledge: ServiceKnowledge, onRoute: (title: string) => void) {
     this.onRoute = onRoute;
     this.probe = probe;
     this.knowledge = knowledge;
@@ -122,16 +122,20 @@ export class TrialSession {
   }
 
   /** @param keepsKey whether it continues the flow of the request before it */
-  async send(step: FullStep, keepsKey = false, patience?: Patience): Promise<Reaction> {
+  async send(step: FullStep, keepsKey = false, retryPolicy?: RetryPolicy): Promise<Reaction> {
     await this.#produce(step);
     await this.#catchUp(step);
-    const seen = await this.#fillAndSend(step, keepsKey, patience);
+    const seen = await this.#fillAndSend(step, keepsKey, retryPolicy);
     return isUnauthorized(seen) && (await this.#renewIfExpired(step))
-      ? this.#fillAndSend(step, true, patience)
+      ? this.#fillAndSend(step, true, retryPolicy)
       : seen;
   }
 
-  #fillAndSend(step: FullStep, keepsKey: boolean, patience: Patience = patienceFor.trial): Promise<Reaction> {
+  #fillAndSend(
+    step: FullStep,
+    keepsKey: boolean,
+    retryPolicy: RetryPolicy = retryPolicies.trial,
+  ): Promise<Reaction> {
     const { values, probe, knowledge } = this;
     Object.assign(values, knowledge.signIn?.variables);
     for (const [name, [first]] of knowledge.pools) values[name] = first;
@@ -142,7 +146,7 @@ export class TrialSession {
     values.uuid = `00000000-0000-4000-8000-${String(this.#count).padStart(12, '0')}`;
     values.value = this.#count;
     const [template] = this.#planOf(values, [], [step]).login;
-    return sendPatiently(patience, {
+    return sendWithRetries(retryPolicy, {
       send: (timeoutMs) => probe.send(fill(template!, values, probe.target), this.client.jar, timeoutMs),
       sleep: probe.sleep,
       awaitLimit: async (ms) => {
@@ -179,11 +183,11 @@ export class TrialSession {
   }
 
   /** Sends a request that has worked before. If it fails now, its variables keep their old values, as they do in a scenario. */
-  async perform(request: LearntRequest, patience?: Patience): Promise<Reaction> {
+  async perform(request: LearntRequest, retryPolicy?: RetryPolicy): Promise<Reaction> {
     this.#fresh.add(request.id);
     const before = this.knowledge.requests.get(request.after ?? '');
     if (before !== undefined) await this.perform(before);
-    const seen = await this.send(request.step, before !== undefined, patience);
+    const seen = await this.send(request.step, before !== undefined, retryPolicy);
     if (seen.response?.answer.kind === 'success') this.capture(request, seen.response);
     return seen;
   }
@@ -198,9 +202,9 @@ export class TrialSession {
   }
 
   /** Returns the first step that fails, with what has happened to it. */
-  async #performAll(requests: readonly LearntRequest[], patience?: Patience) {
+  async #performAll(requests: readonly LearntRequest[], retryPolicy?: RetryPolicy) {
     for (const request of requests) {
-      const seen = await this.perform(request, patience);
+      const seen = await this.perform(request, retryPolicy);
       if (!hasPassed(seen)) return { request, seen };
     }
     return undefined;
@@ -208,7 +212,7 @@ export class TrialSession {
 
   /** Sends `setup` as a scenario does. */
   setUp() {
-    return this.#performAll(this.signIn.setup, patienceFor.setUp);
+    return this.#performAll(this.signIn.setup, retryPolicies.setUp);
   }
 
   /** Becomes a new client, and sends `login` as a scenario does. */
@@ -218,7 +222,7 @@ export class TrialSession {
     for (const name of login.flatMap(({ step }) => Object.keys(step.capture ?? {}))) delete this.values[name];
     this.values.client = keyOf(this.#keys++);
     this.startAfresh();
-    return this.#performAll(login, patienceFor.setUp);
+    return this.#performAll(login, retryPolicies.setUp);
   }
 
   /** @param headers the headers of another user, to check that user's session instead of the client's */
@@ -251,7 +255,7 @@ export class TrialSession {
       { plan, senders: { setup: client, login: client }, tokens, known: values },
       async (request, jar) => {
         const send = (timeoutMs?: number) => probe.send(request, jar, timeoutMs);
-        return (await sendPatiently(patienceFor.trialLogin, { send, sleep: probe.sleep })).response;
+        return (await sendWithRetries(retryPolicies.trialLogin, { send, sleep: probe.sleep })).response;
       },
     );
     for (const user of users) this.#signedInMs.set(user, startMs);

@@ -115,7 +115,7 @@ export class ScenarioFiles {
     const ofOwner = mocksIn(this.written.machines);
     return mocksIn(this.earlier.machines).filter(
       ({ name, absence }) =>
-        !ofOwner.some((other) => other.name !== name && other.absence.name === absence.name),
+        !ofOwner.some((other) => other.name !== name && other.missingFeature.name === absence.name),
     );
   }
 

@@ -2,7 +2,7 @@
 import { readdirSync } from 'node:fs';
 import { parseEnv } from 'node:util';
 import { foldersBelow, type Guess, guesses, isFile, textIn } from '../../../../plugin-api/node.ts';
-import type { ServiceProbe } from '../requests/reaction.ts';
+import type { ServiceInspector } from '../requests/reaction.ts';
 import { userTables } from './user-rows.ts';
 
 export interface SeededAccount {
@@ -40,7 +40,7 @@ const guessesMax = { accounts: 2, passwords: 8 };
 
 /** The combinations of account and password that are worth trying, with administrators first. */
 export function seededAccounts(
-  { columns, env, banner }: ServiceProbe,
+  { columns, env, banner }: ServiceInspector,
   { mentioned, secrets }: ProjectPasswords,
 ): SeededAccount[] {
   const isPublic = (text: string) =>

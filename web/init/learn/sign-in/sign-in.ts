@@ -4,8 +4,8 @@ import {
   CookieJar,
   escapeTemplate,
   type FullStep,
-  patienceFor,
   type Received,
+  retryPolicies,
 } from '../../../../plugin-api/engine.ts';
 import { type Guess, guesses, isWrite, type ServiceRoute, titleOf } from '../../../../plugin-api/node.ts';
 import type { LearntRequest, SignIn } from '../knowledge.ts';
@@ -109,7 +109,7 @@ export class SignInSearch {
     for (const stage of ['setup', 'login'] as const) {
       if (stage === 'setup' || signIn.login.length > 0) session.client.jar = new CookieJar();
       for (const request of signIn[stage]) {
-        const seen = await session.perform(request, patienceFor.setUp);
+        const seen = await session.perform(request, retryPolicies.setUp);
         if (seen.response?.answer.kind !== 'success') this.#noteRefusal(request.route, seen);
         // The user's steps stay as they are, so only what they capture is available.
         else

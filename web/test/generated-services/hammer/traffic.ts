@@ -22,7 +22,7 @@ export interface Crowd {
 }
 
 /** Longer than the lease of a dead process, which a request may have to wait for. */
-const patienceMs = 15_000;
+const timeoutMs = 15_000;
 
 const anyOf = <T>(values: readonly T[]): T => values[randomInt(values.length)]!;
 
@@ -82,7 +82,7 @@ export class Traffic {
   }
 
   async #fetch(url: string, init: RequestInit): Promise<Omit<Answer, 'request'>> {
-    const signal = AbortSignal.timeout(patienceMs);
+    const signal = AbortSignal.timeout(timeoutMs);
     try {
       const response = await fetch(url, { ...init, signal });
       const whole = (await response.json()) as Row;

@@ -7,7 +7,7 @@ import type { Untyped } from '../../../../sim/sandbox/modules/node-internals.ts'
 import { deliveryOf } from '../../../../test/http/deliveries.ts';
 import { noKnowledge, type ServiceKnowledge } from '../../../init/learn/knowledge.ts';
 import { type GivenRequests, Learner } from '../../../init/learn/learner.ts';
-import type { Reaction, ServiceProbe } from '../../../init/learn/requests/reaction.ts';
+import type { Reaction, ServiceInspector } from '../../../init/learn/requests/reaction.ts';
 import { TrialSession } from '../../../init/learn/requests/session.ts';
 import { writtenSignIn } from '../../../init/learn/scenario/written.ts';
 import { SessionGate } from '../../../init/learn/sign-in/gate.ts';
@@ -82,8 +82,8 @@ function respond(handlers: FakeHandlers, request: Outgoing): Reaction {
 }
 
 /** A client of the service that has learnt nothing but its routes. */
-export function sessionWith(handlers: FakeHandlers, facts: Partial<ServiceProbe> = {}): TrialSession {
-  const probe: ServiceProbe = {
+export function sessionWith(handlers: FakeHandlers, facts: Partial<ServiceInspector> = {}): TrialSession {
+  const probe: ServiceInspector = {
     ...{ target: 'http://app:3000', env: {}, columns: [], mailboxes: [], providers: [], banner: '' },
     startMs: Date.UTC(2026, 0, 1),
     spreadIds: async () => {},
@@ -104,7 +104,7 @@ export function sessionWith(handlers: FakeHandlers, facts: Partial<ServiceProbe>
 /** Signs in, and works out the requests. */
 export async function learnt(
   handlers: FakeHandlers,
-  facts: Partial<ServiceProbe> = {},
+  facts: Partial<ServiceInspector> = {},
   earlier: GivenRequests['earlier'] = [],
 ): Promise<ServiceKnowledge> {
   const session = sessionWith(handlers, facts);

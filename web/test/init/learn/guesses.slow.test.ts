@@ -27,7 +27,7 @@ import { noKnowledge, unobserved } from '../../../init/learn/knowledge.ts';
 import { complaintsIn } from '../../../init/learn/requests/complaints.ts';
 import { RequestFields } from '../../../init/learn/requests/fields.ts';
 import { subjectOf } from '../../../init/learn/requests/names.ts';
-import { hasWorked, obstacleIn, type ServiceProbe } from '../../../init/learn/requests/reaction.ts';
+import { hasWorked, obstacleIn, type ServiceInspector } from '../../../init/learn/requests/reaction.ts';
 import { RequestSearch } from '../../../init/learn/requests/search.ts';
 import { addSources, missedSource, sourcesFor } from '../../../init/learn/requests/sources.ts';
 import { type Column, tableCount } from '../../../init/learn/requests/tables.ts';
@@ -145,7 +145,7 @@ const echoed = (name: string) => linked(name, { [name]: 'x7' });
 const shows = routeNamed('POST /shows');
 const fieldsOf = () => new RequestFields(shows, sessionWith({}));
 /** The request that the search finds for a handler. */
-async function found(handler: FakeHandler, body?: ServiceRoute['body'], facts?: Partial<ServiceProbe>) {
+async function found(handler: FakeHandler, body?: ServiceRoute['body'], facts?: Partial<ServiceInspector>) {
   const session = sessionWith({ 'POST /shows': handler }, facts);
   const { works, step } = await new RequestSearch({ ...shows, ...(body && { body }) }, session).run();
   return works ? step : undefined;
@@ -174,12 +174,12 @@ function accounts({ signUp = '/signup', logIn = '/signin', name = 'email', schem
   } satisfies FakeHandlers;
   return { handlers, passwords };
 }
-async function entrance(handlers: FakeHandlers, facts?: Partial<ServiceProbe>) {
+async function entrance(handlers: FakeHandlers, facts?: Partial<ServiceInspector>) {
   const { setup, login } = (await learnt(handlers, facts)).signIn!;
   return (login.length > 0 ? login : setup).map(({ route }) => route.path).join(' ');
 }
 const entranceWith = (option: string) => (value: string) => entrance(accounts({ [option]: value }).handlers);
-const accountIn = async (handlers: FakeHandlers, facts?: Partial<ServiceProbe>) =>
+const accountIn = async (handlers: FakeHandlers, facts?: Partial<ServiceInspector>) =>
   (await learnt(handlers, facts)).signIn!.account;
 const seeded = (env: Record<string, string>) =>
   seededAccounts(sessionWith({}, { env }).probe, { mentioned: [], secrets: [] })[0];

@@ -7,7 +7,7 @@ import { parse } from 'yaml';
 import { skerryIn, workplace } from '../../../../test/cli/skerry.ts';
 import { hasPackages, inPackages, withoutPackages } from '../../../../test/packages/installed.ts';
 import { hasServers } from '../../../../test/programs/databases/servers.ts';
-import type { ServiceProbe } from '../../../init/learn/requests/reaction.ts';
+import type { ServiceInspector } from '../../../init/learn/requests/reaction.ts';
 import { seededAccounts } from '../../../init/learn/sign-in/seeded-accounts.ts';
 
 const { folder, write, start } = workplace('built');
@@ -481,7 +481,7 @@ test('a password from .env is not used, even if the service prints it', () => {
     columns: [],
     env: { ADMIN_EMAIL: 'ann@example.com' },
     banner: 'password: hunter22',
-  } as unknown as ServiceProbe;
+  } as unknown as ServiceInspector;
   const tried = (secrets: string[]) =>
     seededAccounts(probe, { mentioned: [], secrets }).map(({ password }) => password);
   expect(tried([])).toContain('hunter22');

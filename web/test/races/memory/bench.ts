@@ -1,5 +1,5 @@
 /**
- * A bench whose system is a service in memory, so that a whole search takes milliseconds. The real code sends, holds and strikes its
+ * A bench whose system is a service in memory, so that a whole search takes milliseconds. The real code sends, holds and hits its
  * requests. `../benches.slow.test.ts` checks that it behaves as the engine's bench does.
  *
  * It has no transactions, pools, hangs, invariants, power losses or webhooks. Rules about those need the engine.
@@ -104,9 +104,9 @@ export class MemoryBench extends Bench {
     return this.#world.sleep(us);
   }
 
-  send(move: ClientMove, patience = 1): Promise<Call> {
+  send(move: ClientMove, timeoutFactor = 1): Promise<Call> {
     this.#clients.slownessUs = this.slowness * slownessUs.request;
-    return this.#clients.send(move, patience);
+    return this.#clients.send(move, timeoutFactor);
   }
 
   restoreCredentials(): void {

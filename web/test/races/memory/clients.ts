@@ -59,7 +59,7 @@ export class MemoryClients {
 
   async send(
     move: ClientMove,
-    patience = 1,
+    timeoutFactor = 1,
     template = stepsOf(this.#plan).find(({ name }) => name === move.f)!,
   ): Promise<Call> {
     const { client, f, value, interrupt } = move;
@@ -72,7 +72,7 @@ export class MemoryClients {
     const values = this.#valuesFor(move, template);
     if (Object.values(values).includes(undefined)) {
       const operation = { process: 0, client, f, type: 'fail', call: -1, return: -1 } as const;
-      return { operation, footprint: [], isRead, isUnsent: true };
+      return { operation, readWriteSet: [], isRead, isUnsent: true };
     }
     const outgoing = fill(template, values, this.#plan.target);
     const [url, text] = [outgoing.url.slice(this.#plan.target.length), bodyText(outgoing)];
@@ -84,7 +84,7 @@ export class MemoryClients {
     const last = await this.#interruptions.during(label, interrupt, async () => {
       for (;;) {
         const isImpatient = attempts++ === 0 && hangUpMs !== undefined;
-        const limitUs = isImpatient ? 1000 * hangUpMs : patience * timeoutUs;
+        const limitUs = isImpatient ? 1000 * hangUpMs : timeoutFactor * timeoutUs;
         const exchanged = await this.#exchange({ client, f, values, label, title, replica }, limitUs);
         if (attempts > retries || !isUnknown(exchanged, answerTo(exchanged))) return exchanged;
         if (!isImpatient) await this.#world.sleep(backoffUs * attempts);
@@ -102,7 +102,7 @@ export class MemoryClients {
     };
     return {
       operation,
-      footprint: this.#interruptions.footprintOf(label),
+      readWriteSet: this.#interruptions.readWriteSetOf(label),
       isRead,
       ignores: (place) => isIgnored(place, this.#system.ignore),
       ...(servedBy !== undefined && { servedBy, isInstant }),

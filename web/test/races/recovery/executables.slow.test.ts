@@ -25,7 +25,7 @@ function shopWith(request: string, commandOf = (executable: string) => executabl
 const titlesIn = ({ findings }: Report) => findings.map(({ title }) => title);
 const unseenIn = ({ outcomes }: Report) =>
   outcomes
-    .flatMap(({ absences = [] }) => absences)
+    .flatMap(({ missingFeatures = [] }) => missingFeatures)
     .flatMap(({ kind, name }) => (kind === 'unseen-steps' ? name : []));
 const orderWith = (step: object) => ({
   kind: 'recovery',

@@ -6,7 +6,7 @@ const on = (machines: string, after: object = { text: 'hello' }) =>
   [...machines].map((machine) => ({ place: `${machine}/note`, after }));
 
 const asking = (machines: string) =>
-  ({ footprint: [{ store: 'file', reads: on(machines).map(({ place }) => place), writes: [] }] }) as never;
+  ({ readWriteSet: [{ store: 'file', reads: on(machines).map(({ place }) => place), writes: [] }] }) as never;
 
 const write: DisturbedWrite = {
   usual: [on('abc')],

@@ -69,7 +69,7 @@ function workOf(changes: Change[], answer: object | undefined): WorkSoFar {
     ...(answer && { answer: { kind: 'success', label: '200' } }),
   };
   const steps = [1, 2, 3].flatMap(() => changes.map((change) => stepOn(change)));
-  return { calls: [{ operation } as Call], changes, probes: [], strikes: [], recurring: [], steps };
+  return { calls: [{ operation } as Call], changes, probes: [], injections: [], recurring: [], steps };
 }
 
 interface Case {

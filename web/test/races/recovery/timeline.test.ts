@@ -52,7 +52,7 @@ const sessionIn = (status: string) => ({
   effects: effectsOfChange({ store: 'redis', place: 'cache/session', after: { value: { status } } }, []),
 });
 
-/** The pattern and the timeline of a run whose fault strikes the last step of `before`, and that leaves a wrong status. */
+/** The pattern and the timeline of a run whose fault hits the last step of `before`, and that leaves a wrong status. */
 function explained(
   verdict: EndVerdict,
   usual: string,
@@ -70,7 +70,11 @@ function explained(
       state: stateIn('new'),
       recurring: [],
     },
-    { calls: [call(202)], steps: all, strikes: [{ atUs, steps: atUs + 1, fault: { caller } as StepFault }] },
+    {
+      calls: [call(202)],
+      steps: all,
+      injections: [{ atUs, steps: atUs + 1, fault: { caller } as StepFault }],
+    },
     {
       usual: { steps: stepsOf(usual) },
       isWork: () => true,
@@ -90,24 +94,24 @@ const lostAfter = (after: string) =>
 
 test('a retry that stops at its check is shown with that read, and without the steps of its queue', () => {
   expect(lostAfter('worker w queue, worker r charge, worker w queue')).toBe(
-    'skipped retry: r charge, w charge (struck), r charge (skips)',
+    'skipped retry: r charge, w charge (hit), r charge (skips)',
   );
 });
 
 test('a retry that goes on after its check is not blamed', () => {
   expect(lostAfter('worker r charge, worker w mail')).toBe(
-    'lost work: w queue, w charge (struck), r charge, w mail',
+    'lost work: w queue, w charge (hit), r charge, w mail',
   );
 });
 
 test('a job that never runs again is shown with what its queue did around the fault', () => {
-  expect(lostAfter('api w queue')).toBe('lost work: w queue, w charge (struck), w queue');
+  expect(lostAfter('api w queue')).toBe('lost work: w queue, w charge (hit), w queue');
 });
 
 test('the last write is only blamed if no step is missing', () => {
   const usual = 'api w queue, api w order, worker w charge, worker w order paid';
   expect(explained('lost', usual, 'api w queue', 'worker w charge, worker w order paid, api w order')).toBe(
-    'late write: w queue (struck), w order, w order (overwrites)',
+    'late write: w queue (hit), w order, w order (overwrites)',
   );
   expect(explained('lost', usual, 'api w queue', 'worker w order paid, api w order')).toMatch(/^lost work/);
 });
@@ -142,6 +146,6 @@ test.each([
 test('the usual rounds of a loop are not marked as repeated', () => {
   const loop = 'worker w order, worker w order';
   expect(explained('repeated', `api w queue, ${loop}`, 'api w queue', `${loop}, ${loop}`)).toBe(
-    'repeated effect: w queue (struck), w order, w order, w order (repeated), w order (repeated)',
+    'repeated effect: w queue (hit), w order, w order, w order (repeated), w order (repeated)',
   );
 });

@@ -1,7 +1,7 @@
 /** What attacks are written with. Every wait is for an effect, and has a deadline that follows from the study of the system. */
 import type { RandomStream } from '../../../kernel/choices.ts';
 import type { ReadOrWrite } from '../../../run/drivers/pacing.ts';
-import type { Timescales } from '../../../run/settings/timescales.ts';
+import type { Calibration } from '../../../run/settings/calibration.ts';
 import type { RunContext } from '../../../run/strategy.ts';
 import { replicasAmong } from '../../../scenario/hosts.ts';
 import type { ClusterStudy } from '../../../scenario/study.ts';
@@ -29,11 +29,11 @@ export interface Attack {
 }
 
 /** The time scale of the attacks on a system: a failover, or a guess if there is none. A few operations always fit into it. */
-export const unitUsOf = ({ study, operationUs, writeUs = 0 }: Timescales): number =>
+export const unitUsOf = ({ study, operationUs, writeUs = 0 }: Calibration): number =>
   Math.max(study?.failoverUs ?? Math.max(500_000, 4 * writeUs), 4 * operationUs);
 
 /** How many units of time the system gets to serve a client. */
-const patience = 5;
+const timeoutFactor = 5;
 /** No wait for an answer takes more events than this, in case a fault makes the servers spin. */
 const waitEventsMax = 6000;
 /** A system gets this long to start. */
@@ -44,7 +44,7 @@ export class Attacker {
   readonly random: RandomStream;
   readonly clients: DirectedClients;
   readonly faults: AttackFaults;
-  readonly timescales: Timescales;
+  readonly calibration: Calibration;
   readonly study: ClusterStudy;
   /** See `unitUsOf`. */
   readonly unitUs: number;
@@ -53,15 +53,15 @@ export class Attacker {
   /** Whether servers have sent each other something that the network may deliver twice. */
   hasDatagrams = false;
 
-  constructor(run: RunContext, nemesis: Nemesis, timescales: Timescales) {
+  constructor(run: RunContext, nemesis: Nemesis, calibration: Calibration) {
     const { world } = run;
     this.run = run;
     this.random = world.choices.stream('attacks');
     this.clients = new DirectedClients(run, this.random);
     this.faults = new AttackFaults(run, nemesis);
-    this.timescales = timescales;
-    this.study = timescales.study ?? {};
-    this.unitUs = unitUsOf(timescales);
+    this.calibration = calibration;
+    this.study = calibration.study ?? {};
+    this.unitUs = unitUsOf(calibration);
     this.replicas = replicasAmong(world).map((id) => world.machine(id));
     watchPeers(world, ({ packet }) => {
       this.hasDatagrams ||= !isStreamed(packet);
@@ -109,14 +109,14 @@ export class Attacker {
     const isTimeUp = this.deadline(startUsMax + startUs, 8 * waitEventsMax);
     const hasBegun = () => !run.faults.areHeld && clients.free + run.pacing.busy.length > 0;
     yield { us: startUsMax, until: () => hasBegun() || isTimeUp() };
-    yield { us: patience * this.unitUs + startUs, until: () => clients.free > 0 };
+    yield { us: timeoutFactor * this.unitUs + startUs, until: () => clients.free > 0 };
     if (clients.free === 0) return false;
     if (!(yield* clients.askUntilServed('write', replicas, Math.max(startUs, this.unitUs) / 4, isTimeUp)))
       return false;
     const servers = Array.from({ length: clients.free }, (_, at) => replicas[at % replicas.length]!);
     yield* clients.askEach('read', servers, this.unitUs);
     // Servers that replicate in the background may not have shown yet who talks to whom.
-    for (let left = patience; left > 0 && !this.haveServersTalked; left -= 1) yield { us: this.unitUs };
+    for (let left = timeoutFactor; left > 0 && !this.haveServersTalked; left -= 1) yield { us: this.unitUs };
     return true;
   }
 
@@ -126,7 +126,7 @@ export class Attacker {
       access,
       servers,
       this.unitUs / 5,
-      this.deadline(patience * this.unitUs),
+      this.deadline(timeoutFactor * this.unitUs),
     );
   }
 
@@ -151,18 +151,24 @@ export class Attacker {
   }
 
   /** Waits until the others serve a client while a fault hinders the leader. Returns whether they had to replace it for that. */
-  *awaitFailover(leader: Machine, strike: AttemptedFault, access: ReadOrWrite = 'write'): Coroutine<boolean> {
+  *awaitFailover(
+    leader: Machine,
+    injected: AttemptedFault,
+    access: ReadOrWrite = 'write',
+  ): Coroutine<boolean> {
     const { world, attacks } = this.run;
-    if (strike === undefined || !(yield* this.serve(access, this.besides(leader)))) return false;
+    if (injected === undefined || !(yield* this.serve(access, this.besides(leader)))) return false;
     // If they are much quicker than a failover, the guess at the leader was wrong, or they do not need one for this.
-    const isReplaced = isInForce(strike) && world.nowUs - strike.line.atUs > this.unitUs / 4;
+    const isReplaced = isInForce(injected) && world.nowUs - injected.line.atUs > this.unitUs / 4;
     if (isReplaced) attacks.failovers += 1;
     return isReplaced;
   }
 
   /** Waits for a failover with reads, which repair nothing. If followers answer those by themselves, it takes a write. */
-  *awaitFirstAnswer(leader: Machine, strike: AttemptedFault): Coroutine<boolean> {
-    return (yield* this.awaitFailover(leader, strike, 'read')) || (yield* this.awaitFailover(leader, strike));
+  *awaitFirstAnswer(leader: Machine, injected: AttemptedFault): Coroutine<boolean> {
+    return (
+      (yield* this.awaitFailover(leader, injected, 'read')) || (yield* this.awaitFailover(leader, injected))
+    );
   }
 
   /** Makes the followers answer for their copies, before the leader can repair them. Returns whether they have. */
@@ -172,11 +178,11 @@ export class Attacker {
 
   /** Kills a server, and boots it at once. Returns false if the scenario does not allow that. */
   *restart(server: Machine, storage: Storage): Coroutine<boolean> {
-    const strike = this.faults.kill(server, storage);
+    const injected = this.faults.kill(server, storage);
     yield { us: 1 };
-    this.faults.end(strike);
+    this.faults.end(injected);
     yield { us: 1 };
-    return strike !== undefined;
+    return injected !== undefined;
   }
 
   /**

@@ -12,8 +12,8 @@ import { isStreamed, type PeerMessage } from './peers.ts';
 export type AttemptedFault = StartedFault | undefined;
 
 /** Whether a fault has started, and has not ended yet. `assumes` may end it at any time. */
-export const isInForce = (strike: AttemptedFault): boolean =>
-  strike !== undefined && strike.endedUs === undefined;
+export const isInForce = (injected: AttemptedFault): boolean =>
+  injected !== undefined && injected.endedUs === undefined;
 
 export class AttackFaults {
   readonly #run: RunContext;
@@ -43,14 +43,14 @@ export class AttackFaults {
 
   /** Drops what the machines of one group and those of the other send to each other. */
   separate(some: readonly Machine[], others: readonly Machine[]): AttemptedFault {
-    const target = some.find((machine) => this.#mayStrike(machine));
+    const target = some.find((machine) => this.#mayTarget(machine));
     const groups = [some, others].map((group) => group.map(({ id }) => id));
     return target && this.#start(target, { kind: 'partition', shape: 'groups', groups });
   }
 
   /** Drops what one machine sends to another. */
   block(from: Machine, to: Machine): AttemptedFault {
-    if (!this.#mayStrike(to)) return undefined;
+    if (!this.#mayTarget(to)) return undefined;
     return this.#start(from, { kind: 'partition', shape: 'one-way', from: [from.id], to: [to.id] });
   }
 
@@ -123,7 +123,7 @@ export class AttackFaults {
    */
   loseForGood(servers: readonly Machine[], kind: 'kill' | 'pause'): AttemptedFault {
     const { permissions } = this.#nemesis;
-    if (!permissions.allows(kind) || !servers.every((server) => this.#mayStrike(server))) return undefined;
+    if (!permissions.allows(kind) || !servers.every((server) => this.#mayTarget(server))) return undefined;
     const targets = servers.map(({ id }) => id);
     const fault =
       kind === 'kill' ? { kind, targets, storage: permissions.storage('lose-all') } : { kind, targets };
@@ -149,16 +149,16 @@ export class AttackFaults {
     return Math.max(0, ...this.#stalls.map(({ fault, untilUs }) => (fault.tookEffect() ? untilUs : 0)));
   }
 
-  end(strike: AttemptedFault): void {
-    if (strike !== undefined) this.#run.faults.endNow(strike);
+  end(injected: AttemptedFault): void {
+    if (injected !== undefined) this.#run.faults.endNow(injected);
   }
 
   endAll(): void {
     for (const started of this.#started) this.end(started);
   }
 
-  #mayStrike(server: Machine): boolean {
-    return this.#nemesis.permissions.mayStrike(server) || this.#isLeaderTarget(server);
+  #mayTarget(server: Machine): boolean {
+    return this.#nemesis.permissions.mayTarget(server) || this.#isLeaderTarget(server);
   }
 
   #isLeaderTarget(server: Machine): boolean {
@@ -176,7 +176,7 @@ export class AttackFaults {
   ): AttemptedFault {
     const { permissions } = this.#nemesis;
     const variant = fault.kind === 'partition' ? fault.shape.replace('groups', 'halves') : undefined;
-    if (!permissions.allows(fault.kind, variant) || !this.#mayStrike(server)) return undefined;
+    if (!permissions.allows(fault.kind, variant) || !this.#mayTarget(server)) return undefined;
     const started = this.#nemesis.begin({ ...this.#nemesis.draftOf(fault.kind)!, fault, lastsUs }, point);
     if (started !== undefined) this.#started.push(started);
     return started;

@@ -36,16 +36,16 @@ export const attacks: Strategy = {
   skipsWarmUp: true,
   undrawn: [...steps.undrawn!, 'workload.timeout', 'workload.writes'],
   settings(drawn) {
-    const { given, choices, timescales } = drawn;
-    if (timescales?.study === undefined || !attacks.appliesTo(given)) return [];
-    const { study, startEvents, operationEvents } = timescales;
+    const { given, choices, calibration } = drawn;
+    if (calibration?.study === undefined || !attacks.appliesTo(given)) return [];
+    const { study, startEvents, operationEvents } = calibration;
     const random = choices.stream('draw attacks');
     const silenceUs = Math.max(0, ...(study.timeoutsUs ?? []));
-    const durationUs = (study.startUs ?? 0) + unitsMax * unitUsOf(timescales) + passesMax * silenceUs;
+    const durationUs = (study.startUs ?? 0) + unitsMax * unitUsOf(calibration) + passesMax * silenceUs;
     const shortRunEvents = rounded(
       startEvents + Math.max(length.eventsMin, length.operations * operationEvents),
     );
-    const timeoutUs = rounded(unitUsOf(timescales) * random.pick([1.5, 2]));
+    const timeoutUs = rounded(unitUsOf(calibration) * random.pick([1.5, 2]));
     // Every round ends with a read, so most runs can overwrite their key. That leaves far less to read back.
     const usual = steps.settings!(drawn).filter(
       ({ path }) => path !== 'workload.writes' || random.below(3) === 0,
@@ -63,14 +63,14 @@ export const attacks: Strategy = {
     ]);
   },
   install(run) {
-    const { nemesis, phases, pacing, timescales, world } = run;
+    const { nemesis, phases, pacing, calibration, world } = run;
     if (nemesis === undefined) return;
-    if (!attacks.appliesTo(run.given) || timescales?.study === undefined) return nemesis.start();
+    if (!attacks.appliesTo(run.given) || calibration?.study === undefined) return nemesis.start();
     nemesis.isStarted = true;
     phases.atLastMoment(() => pacing.free());
     // The safety phase only ends between two rounds.
     phases.safetyEndUsMin = Number.POSITIVE_INFINITY;
-    follow(attack(new Attacker(run, nemesis, timescales), nemesis), world, nemesis);
+    follow(attack(new Attacker(run, nemesis, calibration), nemesis), world, nemesis);
   },
 };
 

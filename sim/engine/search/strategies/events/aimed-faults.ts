@@ -37,7 +37,7 @@ export class AimedFaults {
   }
 
   /** Starts one more fault now, on this machine if it is one for a random machine. */
-  strike(machine: Machine): void {
+  inject(machine: Machine): void {
     const planned = this.#plan(this.#nemesis.draft());
     this.#nemesis.begin({ ...planned, fault: this.#aimedAt(planned.fault, machine) });
   }
@@ -48,14 +48,14 @@ export class AimedFaults {
     const { serverMachines } = this.#run.world;
     const { permissions } = this.#nemesis;
     return serverMachines.filter((machine) =>
-      typeof targets === 'string' ? permissions.mayStrike(machine) : targets.includes(machine.id),
+      typeof targets === 'string' ? permissions.mayTarget(machine) : targets.includes(machine.id),
     );
   }
 
-  /** Aims a fault for one random machine at this one, if the nemesis may strike it. */
+  /** Aims a fault for one random machine at this one, if the nemesis may hit it. */
   #aimedAt(fault: Fault, machine: Machine): Fault {
     const isFree =
-      'targets' in fault && fault.targets === 'one' && this.#nemesis.permissions.mayStrike(machine);
+      'targets' in fault && fault.targets === 'one' && this.#nemesis.permissions.mayTarget(machine);
     return isFree ? Object.assign({}, fault, { targets: [machine.id] }) : fault;
   }
 
@@ -65,7 +65,7 @@ export class AimedFaults {
     // Heartbeats hide what a late copy of a rare message would do.
     const isRare = fault.kind === 'packet' && this.#run.world.choices.below(2, `${label} how`) === 1;
     if (!isRare) return planned;
-    const targets = this.#nemesis.permissions.mayStrikeAll ? 'all' : fault.targets;
+    const targets = this.#nemesis.permissions.mayTargetAll ? 'all' : fault.targets;
     return { ...planned, fault: { ...fault, targets, rare: true } };
   }
 

@@ -14,7 +14,7 @@ import { killOf } from './kill-moments.ts';
 
 export const events: Strategy = {
   name: 'events',
-  about: 'Faults strike right after events, especially rare ones.',
+  about: 'Faults hit right after events, especially rare ones.',
   appliesTo: ({ nemesis }) => nemesis !== undefined,
   install(run) {
     const { world, nemesis, phases } = run;
@@ -23,7 +23,7 @@ export const events: Strategy = {
     aimed.start();
     aimed.kinds.atEachFirst(({ machine }) => {
       if (!world.choices.chance(oddsOfFirsts, 'fault after a first event')) return;
-      world.at(world.nowUs + 1, () => aimed.strike(machine));
+      world.at(world.nowUs + 1, () => aimed.inject(machine));
     });
     // A stall that the next fault would end is only judged if there is no next fault.
     phases.finishShortRun = () => {
@@ -61,7 +61,7 @@ const oddsBeforeSync = [1, 16] as const;
 function crashWithUnsyncedData(world: World, events: EventKinds, crash: Crash): void {
   const random = world.choices.stream('crash with unsynced data');
   const counts = { overwrite: 0, 'before sync': 0, inherited: 0 };
-  const strike = (
+  const inject = (
     reason: keyof typeof counts,
     machine: Machine,
     storage: Storage,
@@ -83,10 +83,10 @@ function crashWithUnsyncedData(world: World, events: EventKinds, crash: Crash): 
     if (kind instanceof MessageKind) {
       if (!booted.has(machine.index) || !machine.files.hasUnsynced || random.below(2) === 0) return;
       booted.delete(machine.index);
-      world.at(world.nowUs + 1, () => strike('inherited', machine, 'lose-all'));
+      world.at(world.nowUs + 1, () => inject('inherited', machine, 'lose-all'));
     } else if (kind === 'write') booted.delete(machine.index);
     if (kind !== 'sync' && kind !== 'syncNames') return;
-    if (machine.files.isOverwriting) strike('overwrite', machine, 'torn', point);
-    else if (random.chance(oddsBeforeSync)) strike('before sync', machine, 'keep', point);
+    if (machine.files.isOverwriting) inject('overwrite', machine, 'torn', point);
+    else if (random.chance(oddsBeforeSync)) inject('before sync', machine, 'keep', point);
   });
 }

@@ -36,8 +36,8 @@ export function awaitMoment(kill: FaultOf<'kill'>, context: KillContext): boolea
   }
   if (kill.storage === 'keep' || !permissions.allowsStorage('lose-all')) return false;
   const lossOf = (machines: readonly Machine[]) => killOf(kill, machines, 'lose-all');
-  const mayStrikeAll = permissions.mayStrikeAll || typeof kill.targets !== 'string';
-  const targets = mayStrikeAll ? among.map(({ id }) => id) : kill.targets;
+  const mayTargetAll = permissions.mayTargetAll || typeof kill.targets !== 'string';
+  const targets = mayTargetAll ? among.map(({ id }) => id) : kill.targets;
   const delay = { dist: 'exponential', meanUs: 30_000 } as const;
   if (permissions.allows('disk')) context.provoke({ kind: 'disk', targets, shape: 'slow', delay, factor: 1 });
   if (choice < 4) return events.atSendBeforeSync(random, among, ({ machine }) => begin(lossOf([machine])));
@@ -47,7 +47,7 @@ export function awaitMoment(kill: FaultOf<'kill'>, context: KillContext): boolea
     context.provoke({ kind: 'packet', targets, loss: [0, 1], duplicate: [1, 1], delay: none });
   }
   // What one server has not stored, others may have. If all lose their power, nothing hides the mistake.
-  const isOutage = mayStrikeAll && permissions.downMax === undefined && random.below(2) === 1;
+  const isOutage = mayTargetAll && permissions.downMax === undefined && random.below(2) === 1;
   const afterUs = isOutage ? random.below(outageUsMax) : 0;
   events.afterEarlyAnswer(among, (machine) => begin(lossOf(isOutage ? among : [machine]), afterUs));
   return true;

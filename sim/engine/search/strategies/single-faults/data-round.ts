@@ -4,12 +4,12 @@
  */
 import type { ClientActivity } from '../../../run/settings/census.ts';
 import type { Coroutine } from '../attacks/waits.ts';
-import { endOfFault, type Performance, type RoundKind, type RoundMove, type StruckFault } from './round.ts';
+import { endOfFault, type Performance, type RoundFault, type RoundKind, type RoundMove } from './round.ts';
 import type { Reader, RoundSession } from './session.ts';
 import { clientRoles } from './steps.ts';
 import type { FaultLength } from './table.ts';
 
-/** How many events a wait may take once it has outlasted all known timeouts. Few rounds strike an idle machine, so those get more. */
+/** How many events a wait may take once it has outlasted all known timeouts. Few rounds hit an idle machine, so those get more. */
 const extraEventsMax = { unserved: 1000, atStep: 300, whileIdle: 5000, untilHeard: 300 };
 /** A system gets this long, and this many events, to get over the previous round. */
 const recoveryMax = { us: 80_000_000, events: 6000 };
@@ -62,8 +62,8 @@ const moves: readonly RoundMove[] = [
   {
     name: 'reads as soon as the others answer',
     after: ['instant', ...lasting],
-    *play(session, strike) {
-      if (yield* session.persist('read', patienceAfter(session, strike), avoidedAfter(strike)))
+    *play(session, injected) {
+      if (yield* session.persist('read', timeoutAfter(session, injected), avoidedAfter(injected)))
         yield* session.readEverywhere();
     },
   },
@@ -82,7 +82,8 @@ const moves: readonly RoundMove[] = [
   {
     name: 'write that the victim misses',
     after: ['instant', 'one write', ...lasting],
-    play: (session, strike) => session.persist('write', patienceAfter(session, strike), avoidedAfter(strike)),
+    play: (session, injected) =>
+      session.persist('write', timeoutAfter(session, injected), avoidedAfter(injected)),
   },
   {
     name: 'reads after that write',
@@ -117,12 +118,12 @@ const moves: readonly RoundMove[] = [
 ];
 
 /** After an instant fault, the victim is as good as any other machine. */
-const avoidedAfter = ({ pair, victim }: StruckFault) => (pair.fault.lasts === 'instant' ? undefined : victim);
+const avoidedAfter = ({ pair, victim }: RoundFault) => (pair.fault.lasts === 'instant' ? undefined : victim);
 
 /** Returns a test of whether to give up on an answer. */
-function patienceAfter(
+function timeoutAfter(
   { attacker, longUs, longestUs }: RoundSession,
-  { pair, atUs }: StruckFault,
+  { pair, atUs }: RoundFault,
 ): () => boolean {
   if (pair.fault.lasts === 'one write') return attacker.deadline(1);
   const { world } = attacker.run;
@@ -132,7 +133,7 @@ function patienceAfter(
   return () => hasTried() && world.nowUs >= atUs + longUs && isTooCostly();
 }
 
-function* outlast(session: RoundSession, { pair, atUs }: StruckFault): Coroutine {
+function* outlast(session: RoundSession, { pair, atUs }: RoundFault): Coroutine {
   const { attacker, longUs, longestUs, withinUs } = session;
   yield* session.waitUntil(Math.max(atUs + longUs, attacker.run.world.nowUs + withinUs));
   yield* session.waitUntil(
@@ -150,7 +151,7 @@ function* beginReadsAtVictim(session: RoundSession): Coroutine {
 }
 
 /** The others may take a machine back as soon as they hear from it, and before it has caught up. */
-function* readWhenHeard(session: RoundSession, { victim }: StruckFault): Coroutine {
+function* readWhenHeard(session: RoundSession, { victim }: RoundFault): Coroutine {
   const { attacker, longestUs, operationUs } = session;
   const { world } = attacker.run;
   if (victim === undefined) return;

@@ -3,7 +3,7 @@ import type { LockHold } from '../../../../check/index.ts';
 import type { Machine } from '../../../world/machines/machine.ts';
 import type { DirectedCall } from '../attacks/clients.ts';
 import type { Coroutine } from '../attacks/waits.ts';
-import { endOfFault, type RoundKind, type RoundMove, type StruckFault } from './round.ts';
+import { endOfFault, type RoundFault, type RoundKind, type RoundMove } from './round.ts';
 import type { RoundSession } from './session.ts';
 import { clientRoles } from './steps.ts';
 
@@ -42,7 +42,7 @@ function* takeLock(session: RoundSession): Coroutine<Machine | undefined> {
 }
 
 /** Keeps rivals asking for the lock until `isOver` holds. */
-function* compete(session: RoundSession, { victim, atUs }: StruckFault, isOver: () => boolean): Coroutine {
+function* compete(session: RoundSession, { victim, atUs }: RoundFault, isOver: () => boolean): Coroutine {
   const { attacker, readers, holdUs, longUs } = session;
   const { clients, random, run } = attacker;
   let calls: DirectedCall[] = [];
@@ -59,15 +59,15 @@ const moves: readonly RoundMove[] = [
   {
     name: 'requests during the fault',
     after: ['instant', 'one write', 'long', 'for good'],
-    play(session, strike) {
+    play(session, injected) {
       const { attacker, holdUs, longUs, longestUs } = session;
       const { length } = holdsOf(session);
-      const isLong = strike.pair.fault.lasts !== 'one write';
+      const isLong = injected.pair.fault.lasts !== 'one write';
       const hasLasted = attacker.deadline(isLong ? longUs : holdUs / 4, Infinity);
       const isTooCostly = attacker.deadline(longestUs, extraEventsMax);
       return compete(
         session,
-        strike,
+        injected,
         () => hasLasted() && (!isLong || holdsOf(session).length > length || isTooCostly()),
       );
     },
@@ -77,9 +77,9 @@ const moves: readonly RoundMove[] = [
     // A former holder may now renew or release the lock of its successor.
     name: 'requests after the fault',
     after: ['one write', 'long'],
-    play(session, strike) {
+    play(session, injected) {
       const { attacker, holdUs } = session;
-      return compete(session, { ...strike, atUs: attacker.run.world.nowUs }, attacker.deadline(holdUs));
+      return compete(session, { ...injected, atUs: attacker.run.world.nowUs }, attacker.deadline(holdUs));
     },
   },
 ];

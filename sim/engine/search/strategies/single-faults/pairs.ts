@@ -10,7 +10,7 @@ import { crashes } from '../crashes.ts';
 import { isClientRole } from './steps.ts';
 import { longWait, lossForGood, type SingleFault, singleFaultTable } from './table.ts';
 
-/** A fault, and the step at which it strikes. */
+/** A fault, and the step at which it hits. */
 export interface Pair {
   readonly fault: SingleFault;
   readonly step: DistinctStep;
@@ -21,17 +21,17 @@ export const pairsPerPart = 10;
 
 export const nameOf = ({ fault, step }: Pair): string => `${fault.name} at ${step.activity}: ${step.name}`;
 
-/** The role that a fault strikes, or the two ends of its link. */
-function victimsOf({ fault: { strikes }, step: { actor, receiver = '' } }: Pair): string[] {
-  return { actor: [actor], receiver: [receiver], link: [actor, receiver], all: [] }[strikes];
+/** The role that a fault hits, or the two ends of its link. */
+function victimsOf({ fault: { target }, step: { actor, receiver = '' } }: Pair): string[] {
+  return { actor: [actor], receiver: [receiver], link: [actor, receiver], all: [] }[target];
 }
 
 function isAllowed(pair: Pair, given: Scenario): boolean {
-  const { needs, strikes } = pair.fault;
+  const { needs, target } = pair.fault;
   if (needs === undefined) return true;
   const isAdded = needs[0] === 'disk' && withSlowDisks(given).length > 0;
   if (!isAdded && !allowsFault(given.nemesis!, ...needs)) return false;
-  if (strikes === 'all') return serverCount(given) > 1 && crashes.appliesTo(given);
+  if (target === 'all') return serverCount(given) > 1 && crashes.appliesTo(given);
   // A client that runs no code of the system only stands for a user.
   if (!victimsOf(pair).some(isClientRole)) return true;
   return runsClientCode(given) && !(needs[0] === 'kill' && given.assumes?.clientsStayUp);
@@ -42,7 +42,7 @@ function pairsOf({ steps }: Census, given: Scenario): Pair[] {
   const firstIdle = steps.find(({ type }) => type === 'idle');
   // If a fault has no victim of its own, it makes no difference which machine is idle.
   const isRedundant = ({ fault, step }: Pair) =>
-    fault.strikes === 'all' && step.type === 'idle' && step !== firstIdle;
+    fault.target === 'all' && step.type === 'idle' && step !== firstIdle;
   return steps
     .flatMap((step) => singleFaultTable.map((fault) => ({ fault, step })))
     .filter((pair) => pair.fault !== lossForGood && pair.fault.suits(pair.step))

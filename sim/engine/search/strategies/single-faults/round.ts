@@ -1,4 +1,4 @@
-/** Plays one round: prepares a key, strikes at a step, and has clients find out what the fault has done. */
+/** Plays one round: prepares a key, hits at a step, and has clients find out what the fault has done. */
 import type { ClientActivity } from '../../../run/settings/census.ts';
 import type { TurnPoint } from '../../../world/faults/context.ts';
 import type { Machine } from '../../../world/machines/machine.ts';
@@ -18,22 +18,22 @@ import {
 import { type FaultLength, longWait } from './table.ts';
 
 /** A fault that has met its step. */
-export interface StruckFault {
+export interface RoundFault {
   readonly pair: Pair;
-  /** The machine that may now be behind the others. Undefined if the fault has struck all servers, or none. */
+  /** The machine that may now be behind the others. Undefined if the fault has hit all servers, or none. */
   readonly victim: Machine | undefined;
   readonly fault: AttemptedFault;
   readonly atUs: number;
-  /** The operation during which it has struck, if any. */
+  /** The operation during which it has hit, if any. */
   readonly interrupted?: DirectedCall | undefined;
 }
 
-/** One thing that happens after a strike, such as a read at every server. */
+/** One thing that happens after a hit, such as a read at every server. */
 export interface RoundMove {
   readonly name: string;
   /** The faults after which it is played. */
   readonly after: readonly FaultLength[];
-  play(session: RoundSession, strike: StruckFault): Coroutine<unknown>;
+  play(session: RoundSession, injected: RoundFault): Coroutine<unknown>;
 }
 
 export const endOfFault: RoundMove = {
@@ -113,62 +113,63 @@ export function* playRound(session: RoundSession, round: RoundKind, pair: Pair):
   for (let attempt = 0; attempt < (pair.step.activity === 'rest' ? 1 : attemptsMax); attempt += 1) {
     const clients = yield* round.prepare(session, pair.step.activity);
     if (clients === undefined) return 'skipped';
-    const strike =
+    const injected =
       pair.step.type === 'idle'
-        ? strikeIdle(session, pair, clients)
-        : yield* strikeAtStep(session, round, pair, first + attempt);
-    if (strike === undefined) continue;
-    if (strike.fault === undefined && pair.fault !== longWait) return 'missed';
-    if (pair.fault.lasts === 'instant') yield* endAtOnce(session, strike);
+        ? injectWhenIdle(session, pair, clients)
+        : yield* injectAtStep(session, round, pair, first + attempt);
+    if (injected === undefined) continue;
+    if (injected.fault === undefined && pair.fault !== longWait) return 'missed';
+    if (pair.fault.lasts === 'instant') yield* endAtOnce(session, injected);
     for (const { after, play } of round.moves)
-      if (after.includes(pair.fault.lasts)) yield* play(session, strike);
-    return strike.fault?.tookEffect() === false ? 'missed' : 'tried';
+      if (after.includes(pair.fault.lasts)) yield* play(session, injected);
+    return injected.fault?.tookEffect() === false ? 'missed' : 'tried';
   }
   return 'missed';
 }
 
-function* endAtOnce({ attacker, operationUs }: RoundSession, { fault }: StruckFault): Coroutine {
+function* endAtOnce({ attacker, operationUs }: RoundSession, { fault }: RoundFault): Coroutine {
   yield { us: 2 * operationUs, until: () => fault!.tookEffect() };
   attacker.faults.end(fault);
   yield { us: 1 };
 }
 
-function strikeIdle(
+function injectWhenIdle(
   session: RoundSession,
   pair: Pair,
   clients: ReadonlyMap<string, Machine>,
-): StruckFault | undefined {
+): RoundFault | undefined {
   const actor = clients.get(pair.step.actor) ?? idleServers(session.attacker).get(pair.step.actor);
   return actor && start(session, pair, { actor });
 }
 
 /** Performs the activity of a pair, and starts its fault right after its step. Undefined if that does not occur. */
-function* strikeAtStep(
+function* injectAtStep(
   session: RoundSession,
   round: RoundKind,
   pair: Pair,
   attempt: number,
-): Coroutine<StruckFault | undefined> {
+): Coroutine<RoundFault | undefined> {
   const { fault, step } = pair;
   // A plan can only repeat a crash in the middle of a turn if that is the turn of a victim.
-  const strikesActor = fault.strikes === 'actor' || (fault.strikes === 'all' && !isClientRole(step.actor));
-  const isCrash = fault.needs?.[0] === 'kill' && strikesActor;
+  const targetsActor = fault.target === 'actor' || (fault.target === 'all' && !isClientRole(step.actor));
+  const isCrash = fault.needs?.[0] === 'kill' && targetsActor;
   let occurrence: Occurrence | undefined;
-  let strike: StruckFault | undefined;
+  let injected: RoundFault | undefined;
   const listener: StepListener = {
     step(each) {
       if (each.step.name === step.name) occurrence ??= each;
     },
     beforeEffect(point) {
-      if (isCrash && point.machine === occurrence?.actor) strike ??= start(session, pair, occurrence, point);
+      if (isCrash && point.machine === occurrence?.actor)
+        injected ??= start(session, pair, occurrence, point);
     },
   };
   // A crash during a sync is the same as one before it, so this one waits for what the program does next.
   const awaitsEffect = isCrash && step.type === 'sync';
-  const isDue = () => (awaitsEffect ? strike : occurrence) !== undefined;
+  const isDue = () => (awaitsEffect ? injected : occurrence) !== undefined;
   const performance = yield* perform(session, round, step.activity, attempt, listener, isDue);
-  strike ??= occurrence && start(session, pair, occurrence);
-  return strike && { ...strike, interrupted: performance.call?.() };
+  injected ??= occurrence && start(session, pair, occurrence);
+  return injected && { ...injected, interrupted: performance.call?.() };
 }
 
 function start(
@@ -176,12 +177,12 @@ function start(
   pair: Pair,
   occurrence: Pick<Occurrence, 'actor' | 'message'>,
   point?: TurnPoint,
-): StruckFault {
+): RoundFault {
   const { actor, message } = occurrence;
   const { world } = attacker.run;
   // Of the two ends of a link, the one that misses a message is behind. But a client that gets no answer has a spare to stand in for it.
   const isAnswer = message !== undefined && world.clientMachines.includes(message.to);
   const victims = { actor, receiver: message?.to, link: isAnswer ? actor : message?.to, all: undefined };
   const fault = pair.fault.start({ attacker, point, longUs, ...occurrence });
-  return { pair, victim: victims[pair.fault.strikes], fault, atUs: world.nowUs };
+  return { pair, victim: victims[pair.fault.target], fault, atUs: world.nowUs };
 }

@@ -1,6 +1,6 @@
 /** What the census and the rounds of one run work with: clients that keep to their servers, keys, and the lengths of waits. */
 import type { ReadOrWrite } from '../../../run/drivers/pacing.ts';
-import { knownTimeouts, type Timescales } from '../../../run/settings/timescales.ts';
+import { type Calibration, knownTimeouts } from '../../../run/settings/calibration.ts';
 import type { SearchSubject } from '../../../run/strategy.ts';
 import { runsClientCode } from '../../../scenario/cluster.ts';
 import { progressCheck } from '../../../scenario/progress-bound.ts';
@@ -31,22 +31,22 @@ export const isOfLocks = ({ workload }: SearchSubject): boolean => workload?.typ
 const usOf = (ms: unknown): number => 1000 * (Number(ms) || 0);
 
 /** See the fields of `RoundSession`. */
-export function waitsOf({ workload, checks }: Scenario, timescales: Timescales) {
+export function waitsOf({ workload, checks }: Scenario, calibration: Calibration) {
   const bounds = checks
     .filter(({ name }) => name !== progressCheck)
     .map(({ options }) => usOf(options.within));
-  const { leasesUs, study: { timeoutsUs = [] } = {} } = timescales;
+  const { leasesUs, study: { timeoutsUs = [] } = {} } = calibration;
   const holdUs = usOf(workload.options.hold);
   const withinUs = margin * Math.max(0, ...bounds);
   const awaitedUs = [
-    2 * unitUsOf(timescales),
+    2 * unitUsOf(calibration),
     holdUs,
     usOf(workload.options.lease),
     ...leasesUs,
     ...timeoutsUs,
   ];
   const longUs = Math.max(withinUs, margin * Math.max(...awaitedUs));
-  const timersUs = knownTimeouts(timescales).filter((us) => us <= timerUsMax);
+  const timersUs = knownTimeouts(calibration).filter((us) => us <= timerUsMax);
   return {
     holdUs,
     withinUs,
@@ -60,7 +60,7 @@ export class RoundSession {
   readonly readers: readonly Reader[];
   /**
    * Readers that sit out most of a round. A client library that has failed to reach a server turns to another, so only these still trust
-   * the one that a fault has struck. There are none if clients run no code of the system.
+   * the one that a fault has hit. There are none if clients run no code of the system.
    */
   readonly bystanders: readonly Reader[];
   /** How long a typical operation takes, and the longest time for which a client holds a lock. */
@@ -76,10 +76,10 @@ export class RoundSession {
 
   /** @param entryPoints the servers to which clients can be sent, if that is known */
   constructor(attacker: Attacker, entryPoints: readonly Machine[]) {
-    const { run, timescales, replicas } = attacker;
-    const { holdUs, withinUs, longUs, longestUs } = waitsOf(run.scenario, timescales);
+    const { run, calibration, replicas } = attacker;
+    const { holdUs, withinUs, longUs, longestUs } = waitsOf(run.scenario, calibration);
     this.attacker = attacker;
-    this.operationUs = Math.max(1000, timescales.operationUs);
+    this.operationUs = Math.max(1000, calibration.operationUs);
     [this.holdUs, this.withinUs, this.longUs, this.longestUs] = [holdUs, withinUs, longUs, longestUs];
 
     const servers = entryPoints.length > 0 ? entryPoints : replicas;

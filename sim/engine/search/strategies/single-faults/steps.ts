@@ -63,7 +63,7 @@ function serverRoles({ run, study, replicas }: Attacker): (server: Machine) => s
 /** Unless a leader is known, replicas may only look alike, so each of them has steps of its own while the system is at rest. */
 const nameAtRest = (machine: Machine, role: string): string => (role === machine.group ? machine.id : role);
 
-/** The servers that a fault may strike while they are idle, by the names that such steps give them. */
+/** The servers that a fault may hit while they are idle, by the names that such steps give them. */
 export function idleServers(attacker: Attacker): Map<string, Machine> {
   const roleOf = serverRoles(attacker);
   const { replicas, run } = attacker;

@@ -54,11 +54,11 @@ export const singleFaults: Strategy = {
   hasSingleFault: true,
   // It waits for the first write by itself.
   skipsWarmUp: true,
-  async takeCensus(scenario, timescales, runAside) {
+  async takeCensus(scenario, calibration, runAside) {
     let census: Census = { steps: [], entryPoints: [], drawsKeys: false, dispensable: 0 };
-    if (!appliesTo(scenario) || timescales.start === undefined) return census;
+    if (!appliesTo(scenario) || calibration.start === undefined) return census;
     const laboratory = merged(
-      laboratoryFor({ ...scenario, study: timescales.study }, 2 * unitUsOf(timescales)),
+      laboratoryFor({ ...scenario, study: calibration.study }, 2 * unitUsOf(calibration)),
       {
         workload: { ...(isOpen(scenario, 'workload.keys') && { keys: keysMax }) },
       },
@@ -68,15 +68,15 @@ export const singleFaults: Strategy = {
     };
     await runAside(
       laboratory,
-      seedFor((attacker) => takeCensus(attacker, roundFor(scenario), scenario, note), timescales),
+      seedFor((attacker) => takeCensus(attacker, roundFor(scenario), scenario, note), calibration),
     );
     return census;
   },
-  settings({ given, scenario, choices, timescales }) {
-    if (!timescales?.census?.steps.length) return [];
-    const timeoutUs = rounded(2 * unitUsOf(timescales));
-    const [clients, keys] = [clientsFor(given), timescales.census.drawsKeys ? keysMax : 2];
-    const { longUs, longestUs } = waitsOf(scenario, timescales);
+  settings({ given, scenario, choices, calibration }) {
+    if (!calibration?.census?.steps.length) return [];
+    const timeoutUs = rounded(2 * unitUsOf(calibration));
+    const [clients, keys] = [clientsFor(given), calibration.census.drawsKeys ? keysMax : 2];
+    const { longUs, longestUs } = waitsOf(scenario, calibration);
     // The rounds end their faults before this bound. The time that the system gets to recover follows from it.
     const lasts = {
       dist: 'exponential',
@@ -94,17 +94,17 @@ export const singleFaults: Strategy = {
       createSetting('workload.clients', clients, { workload: { clients } }),
       createSetting('workload.keys', keys, { workload: { keys } }),
       ...(isOfLocks(given) ? [] : [timeout]),
-      ...crashes.settings!({ given, scenario, choices, timescales }),
+      ...crashes.settings!({ given, scenario, choices, calibration }),
       ...includingClients(scenario),
       ...withSlowDisks(given),
     ];
   },
   install(run) {
-    const { nemesis, phases, pacing, timescales, world, given, seed } = run;
+    const { nemesis, phases, pacing, calibration, world, given, seed } = run;
     if (nemesis === undefined) return;
-    if (!timescales?.census?.steps.length) return nemesis.start();
-    const { census } = timescales;
-    const attacker = new Attacker(run, nemesis, timescales);
+    if (!calibration?.census?.steps.length) return nemesis.start();
+    const { census } = calibration;
+    const attacker = new Attacker(run, nemesis, calibration);
     const replicas = [...Object.values(replicaRoles), ...attacker.replicas.map(({ id }) => id)];
     const parts = partsOf(census, given, (role) => replicas.includes(role));
     const all = parts.flat();

@@ -30,8 +30,8 @@ export interface SingleFault {
   readonly lasts: FaultLength;
   /** The kind of fault that the scenario must allow, and its variant. Absent if nothing fails. */
   readonly needs?: readonly [kind: FaultKind, variant?: string];
-  /** Whom it strikes: the machine that takes the step, the receiver of a message, the link between the two, or all servers. */
-  readonly strikes: 'actor' | 'receiver' | 'link' | 'all';
+  /** Whom it hits: the machine that takes the step, the receiver of a message, the link between the two, or all servers. */
+  readonly target: 'actor' | 'receiver' | 'link' | 'all';
   /** How many rounds it gets, if chance decides how much harm it does. Default: 1. */
   readonly rounds?: number;
   suits(step: DistinctStep): boolean;
@@ -52,7 +52,7 @@ const isFirstOfTurn = (step: DistinctStep): boolean => isOrdinary(step) && !step
 export const longWait: SingleFault = {
   name: 'long wait',
   lasts: 'long',
-  strikes: 'all',
+  target: 'all',
   suits: isIdle,
   start: () => undefined,
 };
@@ -60,11 +60,11 @@ export const longWait: SingleFault = {
 export const lossForGood: SingleFault = {
   name: 'loss for good',
   lasts: 'for good',
-  strikes: 'actor',
+  target: 'actor',
   suits: isIdle,
   start({ attacker, actor }) {
     const { faults, run } = attacker;
-    const minority = lostWith(attacker, actor, attacker.timescales.census!.dispensable);
+    const minority = lostWith(attacker, actor, attacker.calibration.census!.dispensable);
     // A client that calls the functions of a frozen process would be frozen with it.
     const mayFreeze = runsClientCode(run.scenario) || !callsFunctions(run.scenario);
     return (
@@ -79,7 +79,7 @@ export const singleFaultTable: readonly SingleFault[] = [
     name: 'freeze',
     lasts: 'long',
     needs: ['pause'],
-    strikes: 'actor',
+    target: 'actor',
     suits: (step) => isFirstOfTurn(step) && step.type !== 'change',
     start: ({ attacker, actor }) => attacker.faults.pause(actor),
   },
@@ -87,7 +87,7 @@ export const singleFaultTable: readonly SingleFault[] = [
     name: 'isolation',
     lasts: 'long',
     needs: ['partition'],
-    strikes: 'actor',
+    target: 'actor',
     suits: (step) => isFirstOfTurn(step) && !isOfFiles(step),
     // If servers never talk to each other, only the loss of its clients means anything to one of them.
     start: ({ attacker, actor }) =>
@@ -97,7 +97,7 @@ export const singleFaultTable: readonly SingleFault[] = [
     name: 'reboot',
     lasts: 'instant',
     needs: ['kill'],
-    strikes: 'actor',
+    target: 'actor',
     suits: isOrdinary,
     start: ({ attacker, actor, point }) => attacker.faults.killAll([actor], 'lose-all', point),
   },
@@ -105,7 +105,7 @@ export const singleFaultTable: readonly SingleFault[] = [
     name: 'long power failure',
     lasts: 'long',
     needs: ['kill'],
-    strikes: 'actor',
+    target: 'actor',
     suits: (step) => isOrdinary(step) && step.type !== 'change',
     start: ({ attacker, actor, point }) => attacker.faults.killAll([actor], 'lose-all', point),
   },
@@ -113,7 +113,7 @@ export const singleFaultTable: readonly SingleFault[] = [
     name: 'crash of the process',
     lasts: 'instant',
     needs: ['kill'],
-    strikes: 'actor',
+    target: 'actor',
     suits: (step) => isIdle(step) || isOfFiles(step),
     start: ({ attacker, actor, point }) => attacker.faults.killAll([actor], 'keep', point),
   },
@@ -121,7 +121,7 @@ export const singleFaultTable: readonly SingleFault[] = [
     name: 'reboot of all servers',
     lasts: 'instant',
     needs: ['kill'],
-    strikes: 'all',
+    target: 'all',
     suits: (step) => isIdle(step) || step.activity === 'write',
     start: ({ attacker, point }) =>
       attacker.faults.killAll(attacker.run.world.serverMachines, 'lose-all', point),
@@ -130,7 +130,7 @@ export const singleFaultTable: readonly SingleFault[] = [
     name: 'torn write',
     lasts: 'instant',
     needs: ['kill'],
-    strikes: 'actor',
+    target: 'actor',
     // Each of the two sectors survives in half of the cases.
     rounds: 6,
     suits: ({ type }) => type === 'crossing',
@@ -140,7 +140,7 @@ export const singleFaultTable: readonly SingleFault[] = [
     name: 'stalled disk',
     lasts: 'long',
     needs: ['disk', 'slow'],
-    strikes: 'actor',
+    target: 'actor',
     suits: ({ type }) => type === 'sync',
     start: ({ attacker, actor, longUs }) => attacker.faults.slowDisk(actor, longUs, longUs / 8),
   },
@@ -148,7 +148,7 @@ export const singleFaultTable: readonly SingleFault[] = [
     name: 'cut link',
     lasts: 'long',
     needs: ['partition', 'halves'],
-    strikes: 'link',
+    target: 'link',
     suits: isMessage,
     start: ({ attacker, message }) => attacker.faults.separate([message!.from], [message!.to]),
   },
@@ -156,7 +156,7 @@ export const singleFaultTable: readonly SingleFault[] = [
     name: 'client and server split off',
     lasts: 'long',
     needs: ['partition', 'halves'],
-    strikes: 'link',
+    target: 'link',
     suits: (step) => isMessage(step) && isClientRole(step.actor),
     start({ attacker: { faults, run }, message }) {
       const pair = [message!.to, message!.from];
@@ -171,7 +171,7 @@ export const singleFaultTable: readonly SingleFault[] = [
     name: 'receiver freezes',
     lasts: 'long',
     needs: ['pause'],
-    strikes: 'receiver',
+    target: 'receiver',
     suits: isMessage,
     start: ({ attacker, message }) => attacker.faults.pause(message!.to),
   },
@@ -179,7 +179,7 @@ export const singleFaultTable: readonly SingleFault[] = [
     name: 'receiver reboots',
     lasts: 'instant',
     needs: ['kill'],
-    strikes: 'receiver',
+    target: 'receiver',
     suits: isMessage,
     start: ({ attacker, message }) => attacker.faults.kill(message!.to, 'lose-all'),
   },
@@ -187,7 +187,7 @@ export const singleFaultTable: readonly SingleFault[] = [
     name: 'lost message',
     lasts: 'instant',
     needs: ['packet', 'loss'],
-    strikes: 'link',
+    target: 'link',
     suits: ({ type }) => type === 'datagram',
     start: ({ attacker, message }) => attacker.faults.lose(message!),
   },
@@ -195,7 +195,7 @@ export const singleFaultTable: readonly SingleFault[] = [
     name: 'reset connection',
     lasts: 'instant',
     needs: ['packet', 'reset'],
-    strikes: 'link',
+    target: 'link',
     // The message still arrives, and the reset meets what its receiver sends next. A client that has its answer sends nothing.
     suits: ({ type, receiver }) => type === 'segment' && !isClientRole(receiver),
     start: ({ attacker, message }) => attacker.faults.reset(message!.to),
@@ -204,7 +204,7 @@ export const singleFaultTable: readonly SingleFault[] = [
     name: 'message overtaken by a write',
     lasts: 'one write',
     needs: ['partition', 'one-way'],
-    strikes: 'link',
+    target: 'link',
     suits: (step) => isMessage(step) && step.activity !== 'rest',
     start: ({ attacker, message }) => attacker.faults.hold(message!),
   },
@@ -212,7 +212,7 @@ export const singleFaultTable: readonly SingleFault[] = [
     name: 'late message',
     lasts: 'long',
     needs: ['partition', 'one-way'],
-    strikes: 'link',
+    target: 'link',
     suits: (step) => isMessage(step) && !(isOfClient(step) && step.activity === 'rest'),
     start: ({ attacker, message }) => attacker.faults.hold(message!),
   },

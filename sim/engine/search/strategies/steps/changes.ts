@@ -1,5 +1,5 @@
 /**
- * Changes the members one server at a time, and abandons a change when a strike interrupts it. The next change then competes with one that
+ * Changes the members one server at a time, and abandons a change when a hit interrupts it. The next change then competes with one that
  * a server may still be using. If the operator retried the first change instead, all servers would soon agree on it.
  */
 import type { RandomStream } from '../../../kernel/choices.ts';
@@ -20,7 +20,7 @@ export class MemberChanges {
   readonly #faults: RunningFaults;
   readonly #nemesis: Nemesis;
   readonly #membership: Membership;
-  /** The changes since the last strike. */
+  /** The changes since the last hit. */
   readonly #begun: StartedFault[] = [];
 
   /** Undefined unless the nemesis may change the members. */
@@ -48,7 +48,7 @@ export class MemberChanges {
     for (const server of random.shuffled(servers)) {
       const isMember = planned.includes(server.id);
       // The cluster never gets smaller than it was, since the protocol may need all of those servers.
-      if (isMember && (planned.length <= initial.length || !nemesis.permissions.mayStrike(server))) continue;
+      if (isMember && (planned.length <= initial.length || !nemesis.permissions.mayTarget(server))) continue;
       const fault: FaultOf<'members'> = isMember
         ? { kind: 'members', change: 'remove', targets: [server.id], abandon: true }
         : { kind: 'members', change: 'add', servers: [server.id], abandon: true };

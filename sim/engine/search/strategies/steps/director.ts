@@ -1,7 +1,7 @@
 /**
  * Decides when clients act, together with the faults. Busy clients repair what a fault has left behind: a new write makes logs agree, and
  * a retry delivers a stranded write to the next leader. Here a client only acts when a step asks it to. A step waits until the system
- * answers, lets one write go, and strikes at some moment of that write; or it strikes the recovery from the step before.
+ * answers, lets one write go, and hits at some moment of that write; or it hits the recovery from the step before.
  *
  * The steps are generators that yield what they wait for.
  */
@@ -15,10 +15,10 @@ import type { Timeouts } from '../../../world/machines/timeouts.ts';
 import { listens } from '../aim.ts';
 import { allowedFates, MessageFaults } from '../message-faults.ts';
 import { MemberChanges } from './changes.ts';
+import { DirectedFaults } from './directed-faults.ts';
 import type { Moments, StepMoment } from './moments.ts';
-import { Strikes } from './strikes.ts';
 
-/** A wait ends with the first of these, or when the director loses patience. */
+/** A wait ends with the first of these, or when the director loses timeout. */
 interface Wait {
   /** A moment, whose odds are one in so many. */
   readonly oneIn?: number | undefined;
@@ -26,7 +26,7 @@ interface Wait {
   endsWith?(generator: PacedGenerator, isOk: boolean): boolean;
   /** A condition that is tested after each turn of any machine. */
   until?(): boolean;
-  /** A length of time, which takes the place of the director's patience. */
+  /** A length of time, which takes the place of the director's timeout. */
   readonly forUs?: number;
 }
 
@@ -34,7 +34,7 @@ interface Wait {
 type Steps<Result = void> = Generator<Wait, Result, StepMoment | undefined>;
 
 /**
- * What a step strikes:
+ * What a step hits:
  * - `recovery`: the recovery from the step before.
  * - `read`, `write`: such an operation while it is under way.
  * - `overlap`: a write, after another operation has begun at an earlier moment of it.
@@ -60,7 +60,7 @@ const overtakers: readonly (readonly ReadOrWrite[])[] = [
 ];
 
 /** A wait ends after so many of the longest timeouts, or once it has cost so many events. */
-const [patience, waitEventsMax] = [2, 1000];
+const [timeoutFactor, waitEventsMax] = [2, 1000];
 /** The events that the silences of a run may cost together. A system without heartbeats can therefore have many, and long ones. */
 const silenceEventsMax = 300;
 /** Clients that are slow to start get so many waits to do so. */
@@ -81,7 +81,7 @@ export class Director {
   readonly #nemesis: Nemesis;
   readonly #timeouts: Timeouts;
   readonly #moments: Moments;
-  readonly #strikes: Strikes;
+  readonly #faults: DirectedFaults;
   readonly #changes: MemberChanges | undefined;
   readonly #lateMessages: MessageFaults;
   readonly #random: RandomStream;
@@ -90,8 +90,8 @@ export class Director {
   readonly #abandonQuarters: number;
   /** How often the messages of a chosen moment are held back until a later step. */
   readonly #lateQuarters: number;
-  readonly #strikesClients: boolean;
-  /** Whether nothing is written after the last strike, not even in the recovery phase. */
+  readonly #targetsClients: boolean;
+  /** Whether nothing is written after the last hit, not even in the recovery phase. */
   readonly #endsInSilence: boolean;
   /** A client that only acts when all do, so that it keeps trusting a server that has been replaced. */
   readonly #bystander: Machine | undefined;
@@ -111,13 +111,13 @@ export class Director {
     this.#timeouts = timeouts;
     this.#random = random;
     this.#moments = moments;
-    this.#strikes = new Strikes(run, nemesis, timeouts, random);
+    this.#faults = new DirectedFaults(run, nemesis, timeouts, random);
     this.#changes = MemberChanges.of(run, nemesis);
     const aims = random.pick(aimMixes);
     this.#aims = this.#changes ? ['change', 'change', 'change', 'recovery', ...aims.slice(0, 2)] : aims;
     this.#abandonQuarters = random.pick([0, 2, 4, 4]);
     this.#lateQuarters = random.pick([0, 0, 1, 3]);
-    this.#strikesClients = random.below(2) === 0 || this.#lateQuarters > 1;
+    this.#targetsClients = random.below(2) === 0 || this.#lateQuarters > 1;
     this.#bystander = random.below(2) === 0 ? world.clientMachines.at(-1) : undefined;
     this.#endsInSilence = random.below(2) === 0;
     this.#silenceEventsLeft = random.pick([0, 0, 0, silenceEventsMax]);
@@ -134,10 +134,10 @@ export class Director {
     const { permissions } = nemesis;
     pacing.holdUsMax =
       permissions.allows('pause') && random.below(2) === 0
-        ? (client) => (permissions.mayStrike(client) ? nemesis.lastsUsMax : 0)
+        ? (client) => (permissions.mayTarget(client) ? nemesis.lastsUsMax : 0)
         : undefined;
     pacing.onEnd = (generator, isOk) => {
-      this.#strikes.reconnect(generator.client);
+      this.#faults.reconnect(generator.client);
       if (this.#wait?.endsWith?.(generator, isOk)) this.#endWait();
     };
     world.observers.subscribe({ turn: () => void (this.#wait?.until?.() && this.#endWait()) });
@@ -198,12 +198,12 @@ export class Director {
     yield* this.#remainingSteps();
   }
 
-  /** Strikes at once, or lets an operation meet the danger: before the strike, or right after it. */
+  /** Hits at once, or lets an operation meet the near miss: before the hit, or right after it. */
   *#fromNearMiss(actor: Machine): Steps {
     const random = this.#random;
     const operation = random.pick(['none', 'none', 'before', 'after'] as const);
     const moment = operation === 'before' ? yield* this.#anyOperation(random.pick([2, 4])) : undefined;
-    this.#strike(moment?.actor ?? actor, 'any');
+    this.#inject(moment?.actor ?? actor, 'any');
     if (operation === 'after') yield* this.#anyOperation(undefined);
     yield* this.#remainingSteps();
   }
@@ -220,12 +220,12 @@ export class Director {
     const random = this.#random;
     while (this.#stepsLeft-- > 0) {
       const moment = yield* this.#step(random.pick(this.#aims));
-      // Nobody notices that single messages are late, whereas a strike would make the others react.
+      // Nobody notices that single messages are late, whereas a hit would make the others react.
       if (this.#hasHeldBack && random.below(2) === 0) {
         if (random.below(4) > 0) yield* this.#overtake();
       } else if (this.#lateMessages.receivers.length > 0 && random.below(3) === 0)
         yield* this.#deliverAfterRestart();
-      else this.#strike(moment?.actor);
+      else this.#inject(moment?.actor);
     }
     yield* this.#finish();
   }
@@ -258,12 +258,12 @@ export class Director {
     const { world } = this.#run;
     const receiver = this.#random.pick(this.#lateMessages.receivers);
     const { boots } = receiver;
-    if (world.serverMachines.includes(receiver) && this.#strikes.restart(receiver))
+    if (world.serverMachines.includes(receiver) && this.#faults.restart(receiver))
       yield { until: () => receiver.boots > boots && listens(receiver, world) };
     this.#lateMessages.releaseAll();
   }
 
-  /** Returns the moment to strike at. */
+  /** Returns the moment to hit at. */
   *#step(aim: Aim): Steps<StepMoment | undefined> {
     const random = this.#random;
     if (aim === 'recovery') {
@@ -327,7 +327,7 @@ export class Director {
     yield* this.#untilAnswered();
     if (this.#random.below(2) === 0) this.#lateMessages.releaseAll();
     if (this.#endsInSilence) yield* this.#readEverywhere();
-    this.#strikes.endAll();
+    this.#faults.endAll();
     this.#lateMessages.releaseAll();
     phases.safetyEndUsMin = 0;
     phases.endSafetyAt(world.nowUs + 3);
@@ -343,24 +343,24 @@ export class Director {
   }
 
   /** @param actor default: the server that has last answered a client */
-  #strike(actor = this.#moments.answerer, blows: 'usual' | 'any' = 'usual'): void {
+  #inject(actor = this.#moments.answerer, blows: 'usual' | 'any' = 'usual'): void {
     const { world, pacing } = this.#run;
     const random = this.#random;
     if (
       actor !== undefined &&
       world.clientMachines.includes(actor) &&
-      this.#nemesis.permissions.mayStrike(actor)
+      this.#nemesis.permissions.mayTarget(actor)
     ) {
-      this.#strikes.strikeClient(actor, random);
+      this.#faults.injectAtClient(actor, random);
       return;
     }
     const server =
       [actor, this.#moments.answerer].find((machine) => machine && world.serverMachines.includes(machine)) ??
       random.pick(world.serverMachines);
-    const victim = this.#strikes.strikeServer(server, this.#moments.informantOf(server), blows, random);
+    const victim = this.#faults.injectAtServer(server, this.#moments.informantOf(server), blows, random);
     for (const { client, access } of pacing.busy)
       if (access === 'write' && random.below(4) < this.#abandonQuarters)
-        this.#strikes.abandon(client, victim, random);
+        this.#faults.abandon(client, victim, random);
     this.#changes?.abandon();
     if (random.below(3) === 0) this.#lateMessages.releaseAll();
   }
@@ -413,15 +413,15 @@ export class Director {
     if (wait.oneIn !== undefined) {
       const isActor = (machine: Machine) =>
         world.serverMachines.includes(machine) ||
-        (this.#strikesClients && this.#nemesis.permissions.mayStrike(machine));
+        (this.#targetsClients && this.#nemesis.permissions.mayTarget(machine));
       this.#moments.choose(wait.oneIn, this.#random, isActor, (chosen) => this.#endWait(chosen));
     }
     const start = { fromUs: world.nowUs, fromEvent: world.loop.event };
-    if (wait.forUs === undefined) this.#losePatience(wait, start, this.#shortUs);
+    if (wait.forUs === undefined) this.#awaitTimeout(wait, start, this.#shortUs);
     else world.at(world.nowUs + Math.ceil(wait.forUs), () => wait === this.#wait && this.#endWait());
   }
 
-  #losePatience(
+  #awaitTimeout(
     wait: Wait,
     start: { readonly fromUs: number; readonly fromEvent: number },
     afterUs: number,
@@ -430,9 +430,9 @@ export class Director {
     world.at(world.nowUs + afterUs, () => {
       if (wait !== this.#wait) return;
       const waitedUs = world.nowUs - start.fromUs;
-      const leftUs = patience * this.#longestUs - waitedUs;
+      const leftUs = timeoutFactor * this.#longestUs - waitedUs;
       if (leftUs <= 0 || world.loop.event - start.fromEvent > waitEventsMax) this.#endWait();
-      else this.#losePatience(wait, start, Math.min(leftUs, waitedUs));
+      else this.#awaitTimeout(wait, start, Math.min(leftUs, waitedUs));
     });
   }
 

@@ -1,7 +1,8 @@
 /** The strategies in which a `Director` decides when clients act, and the branches in which one takes over at a near miss. */
+
+import { weightedTimeouts } from '../../../run/settings/calibration.ts';
 import { createSetting } from '../../../run/settings/chosen.ts';
 import { stopAfter } from '../../../run/settings/slow.ts';
-import { weightedTimeouts } from '../../../run/settings/timescales.ts';
 import type { RunContext, SearchSubject, Strategy } from '../../../run/strategy.ts';
 import { writesOption } from '../../../scenario/catalogue/key-writes.ts';
 import { isCluster } from '../../../scenario/cluster.ts';
@@ -32,21 +33,21 @@ export const steps: Strategy = {
     // The strategy `leases` directs the clients of that workload.
     subject.workload?.type !== 'mutex',
   contention: [1, 1],
-  settings({ given, scenario, choices, timescales }) {
-    if (timescales === undefined || !steps.appliesTo(given)) return [];
+  settings({ given, scenario, choices, calibration }) {
+    if (calibration === undefined || !steps.appliesTo(given)) return [];
     const random = choices.stream('draw steps');
-    const timeoutUs = weightedTimeouts(timescales, given)[0]!;
-    const patienceUs = Math.min(timeoutUs, timescales.callTimeoutsUs[0] ?? timeoutUs);
-    const meanUs = rounded(patienceUs / random.pick([100, 100, 40, 20]));
+    const timeoutUs = weightedTimeouts(calibration, given)[0]!;
+    const callTimeoutUs = Math.min(timeoutUs, calibration.callTimeoutsUs[0] ?? timeoutUs);
+    const meanUs = rounded(callTimeoutUs / random.pick([100, 100, 40, 20]));
     const latency = { dist: 'exponential', meanUs } as const;
     const sync = {
       dist: 'exponential',
-      meanUs: rounded(Math.min(patienceUs / 8, meanUs * random.pick([0.05, 0.05, 1, 6]))),
+      meanUs: rounded(Math.min(callTimeoutUs / 8, meanUs * random.pick([0.05, 0.05, 1, 6]))),
     } as const;
     // The default has a bound, which would end a cut before a slow system has reacted to it.
     const lasts = { dist: 'exponential', meanUs: timeoutUs } as const;
     const durationUs = Math.max(given.durationUs, mayGoOn(given) ? timeoutsMax * timeoutUs : 0);
-    const shortRunEvents = timescales.startEvents + eventsMax;
+    const shortRunEvents = calibration.startEvents + eventsMax;
     const clients = random.pick([3, 3, 4]);
     // A contended run has drawn several keys only in order to exceed a capacity.
     const keys = Math.max(scenario.workload.keys, random.pick([1, 1, 2]));
@@ -122,8 +123,8 @@ const watch = (run: RunContext): RunKnowledge => ({
 const mayDirect = ({ given, scenario }: RunContext): boolean =>
   steps.appliesTo(given) && scenario.shortRunEvents !== undefined;
 
-/** Strikes where each branch of a seed begins, at the machine that has just had a near miss. */
-export function strikeAtBranches(run: RunContext): void {
+/** Hits where each branch of a seed begins, at the machine that has just had a near miss. */
+export function injectAtBranches(run: RunContext): void {
   const { world, seed, nearMisses, phases, pacing } = run;
   let { nemesis } = run;
   if (nemesis === undefined) return;

@@ -1,4 +1,4 @@
-/** Chooses when an untimed fault strikes, among the kinds of moments at which the strategies `random`, `events` and `steps` aim a nemesis. */
+/** Chooses when an untimed fault hits, among the kinds of moments at which the strategies `random`, `events` and `steps` aim a nemesis. */
 import type { RandomStream } from '../../../kernel/choices.ts';
 import type { RunContext } from '../../../run/strategy.ts';
 import type { TurnPoint } from '../../../world/faults/context.ts';
@@ -14,7 +14,7 @@ import { onUnreplicatedAnswer } from './unreplicated-answers.ts';
 /**
  * What a fault waits for:
  *
- * - `nothing`: it strikes at a random time.
+ * - `nothing`: it hits at a random time.
  * - `event`: a random kind of event, so that a rare one is as likely as a heartbeat.
  * - `effect`: a random kind of message or file operation. A kill interrupts the turn just before it.
  * - `step`: a turn in which any machine sends something or changes a file.
@@ -72,14 +72,14 @@ export class Aimer {
       this.#events.atEachFirst(({ machine }) => {
         // A kill would not stop a server that has yet to boot.
         const haveBooted = world.serverMachines.every(({ boots }) => boots > 0);
-        if (haveBooted && this.#random.chance(oddsOfFirsts)) this.#strikeNext(machine);
+        if (haveBooted && this.#random.chance(oddsOfFirsts)) this.#injectNext(machine);
       });
     } else if (scenario.workload.clients === 0) begin();
     world.observers.subscribe({ operation: (_, stage) => stage === 'ok' && begin() });
     awaitHalfTime();
   }
 
-  /** Draws a period and what to wait for in it. If that does not happen, the fault strikes at the end of the period. */
+  /** Draws a period and what to wait for in it. If that does not happen, the fault hits at the end of the period. */
   #takeAim(): void {
     this.#isAiming = true;
     const { world, scenario, phases } = this.#run;
@@ -96,49 +96,49 @@ export class Aimer {
     world.at(fromUs, () => this.#await(random.pick(aims)));
     world.at(untilUs, () => {
       // Its target may not have existed, as when no server is the primary.
-      if (!this.#strike()) this.#takeAim();
+      if (!this.#inject()) this.#takeAim();
     });
   }
 
   #await(aim: Aim): void {
     this.#aim = aim;
     const random = this.#random;
-    const strikeNext = (actor?: Machine) => this.#strikeNext(actor);
-    if (aim === 'nothing') strikeNext();
-    else if (aim === 'write') this.#afterWrite = strikeNext;
-    else if (aim === 'event') this.#events.afterEvent(random, ({ machine }) => strikeNext(machine));
+    const injectNext = (actor?: Machine) => this.#injectNext(actor);
+    if (aim === 'nothing') injectNext();
+    else if (aim === 'write') this.#afterWrite = injectNext;
+    else if (aim === 'event') this.#events.afterEvent(random, ({ machine }) => injectNext(machine));
     else if (aim === 'step')
       this.#moments.choose(
         random.pick([2, 4, 8]),
         random,
         () => true,
-        ({ actor }) => strikeNext(actor),
+        ({ actor }) => injectNext(actor),
       );
-    else if (aim === 'answer') onUnreplicatedAnswer(this.#run.world, strikeNext);
+    else if (aim === 'answer') onUnreplicatedAnswer(this.#run.world, injectNext);
     else
       this.#events.beforeEffect(random, (point) => {
         // A plan could not repeat a kill during a boot: at the same instant, its fault would come first.
-        if (!point.isBooting && this.#kills(point.machine)) this.#strike(point.machine, point);
-        else strikeNext(point.machine);
+        if (!point.isBooting && this.#kills(point.machine)) this.#inject(point.machine, point);
+        else injectNext(point.machine);
       });
   }
 
-  /** Whether the fault is a kill that is sure to strike this machine. A plan can only repeat it in the middle of its victim's turn. */
+  /** Whether the fault is a kill that is sure to hit this machine. A plan can only repeat it in the middle of its victim's turn. */
   #kills(machine: Machine): boolean {
     const fault = aimedAt(this.#untimed.fault, machine, this.#run.world);
     return fault.kind === 'kill' && typeof fault.targets !== 'string' && fault.targets.includes(machine.id);
   }
 
-  /** Strikes after the current turn. */
-  #strikeNext(actor?: Machine): void {
+  /** Hits after the current turn. */
+  #injectNext(actor?: Machine): void {
     const { world } = this.#run;
     this.#moments.stop();
     this.#afterWrite = undefined;
-    if (!this.#hasStarted) world.at(world.nowUs + 1, () => this.#strike(actor));
+    if (!this.#hasStarted) world.at(world.nowUs + 1, () => this.#inject(actor));
   }
 
   /** Returns whether the fault has started, now or earlier. */
-  #strike(actor?: Machine, interrupts?: TurnPoint): boolean {
+  #inject(actor?: Machine, interrupts?: TurnPoint): boolean {
     const { world, scenario, phases } = this.#run;
     if (this.#hasStarted || world.nowUs >= phases.safetyEndUs) return this.#hasStarted;
     const aimed = actor ? aimedAt(this.#untimed.fault, actor, world) : this.#untimed.fault;

@@ -1,0 +1,38 @@
+/** What programs have had to do without, in words. */
+import type { MissingFeature, Outcome } from '../../sim/engine/index.ts';
+
+const headings: Readonly<Record<MissingFeature['kind'], string>> = {
+  addon: 'native addons that were not loaded',
+  command: 'commands that were not found',
+  host: 'outside hosts that have no mock',
+  mail: 'ports of localhost that have no mail server',
+  answer: 'calls that no route of a mock matches, and that were accepted but not recorded',
+  provider: 'OpenID Connect providers whose mock has no issuer',
+  'power-loss': 'power loss and disk faults are not simulated for SQLite',
+  step: 'parts of commands that were left out',
+  build: 'built files that are older than their sources',
+  process: 'processes that failed while their machine kept running',
+  'system-call': 'calls that returned an error because they are not simulated',
+  option: 'options of system calls that were accepted, but have no effect',
+  processor:
+    'this processor cannot hide its random numbers, so a program that uses them is not deterministic',
+  'thread-switches': 'no pre-emption (threads only switch at system calls, so data races go unnoticed)',
+  'pre-emption': 'no pre-emption (goroutines only switch where they synchronise, so data races go unnoticed)',
+  polling: 'loops that poll without waiting, and were slowed down',
+  assembly: 'built from portable Go instead of their assembly',
+  'unseen-steps': 'no faults between steps that skerry cannot follow',
+};
+
+const namesMax = 8;
+
+/** One line for each kind. */
+export function missingFeatureLines(outcomes: readonly Pick<Outcome, 'missingFeatures'>[]): string[] {
+  const all = outcomes.flatMap(({ missingFeatures = [] }) => missingFeatures);
+  return Object.entries(headings).flatMap(([kind, heading]) => {
+    const names = [
+      ...new Set(all.flatMap((missingFeature) => (missingFeature.kind === kind ? missingFeature.name : []))),
+    ].sort();
+    const more = names.length > namesMax ? ` and ${names.length - namesMax} more` : '';
+    return names.length === 0 ? [] : `${heading}: ${names.slice(0, namesMax).join(', ')}${more}`;
+  });
+}
