@@ -164,6 +164,7 @@ describe('in an empty project', () => {
       'scenarios',
       'schema.json',
       'sim',
+      ...plugins,
     ]);
     // It is compiled on first use.
     for (const name of ['real/preload.c', 'real/preload.h', 'postgres/hooks.c', 'redis/module.c'])

@@ -4,11 +4,13 @@ import { expect, test } from 'vitest';
 import { catalogue } from '../../scenarios/catalogue.ts';
 import { parseDraft, programsOf } from '../../sim/engine/index.ts';
 import { readValue } from '../../sim/engine/scenario/notation/source.ts';
+import { loadScenario } from '../../sim/sweep/load/load.ts';
 import { withPlugins } from '../../sim/sweep/load/plugins.ts';
 
 const requests = { a: 'GET http://api/' };
 const draftOf = (keys: object) =>
   readValue({ machines: { api: { routes: { 'GET /': { json: {} } } } }, ...keys }, 'service');
+const load = (keys: object) => loadScenario('service.yaml', { draft: draftOf(keys) });
 const catalogueFor = (keys: object) => withPlugins(catalogue, programsOf(draftOf(keys), catalogue));
 
 test.each([
@@ -24,18 +26,19 @@ test.each([
 
 test('a key of model: self without that model is reported where it is', async () => {
   const keys = { workload: { requests, ignore: ['x'] } };
-  expect(parseDraft(draftOf(keys), { catalogue: await catalogueFor(keys) })).toMatchObject({
+  expect(await load(keys)).toMatchObject({
     problems: [{ path: 'workload.ignore', hint: 'write model: self' }],
   });
 });
 
 test('the keys of the plug-in are known once it is loaded, although the file was first read without it', async () => {
   const keys = { workload: { requests, model: 'self' }, premise: [{ request: 1, succeeds: true }] };
-  expect(parseDraft(draftOf(keys), { catalogue: await catalogueFor(keys) })).toMatchObject({ ok: true });
+  expect(await load(keys)).toMatchObject({ ok: true });
 });
 
 test('a catalogue without the plug-in refuses model: self', () => {
-  expect(parseDraft(draftOf({ workload: { requests, model: 'self' } }), { catalogue })).toMatchObject({
+  const draft = readValue({ protocol: 'raft', workload: { model: 'self' } }, 'raft');
+  expect(parseDraft(draft, { catalogue })).toMatchObject({
     problems: [{ path: 'workload.model', code: 'unsupported' }],
   });
 });

@@ -93,7 +93,7 @@ export class AcceptedFindings {
         throw new ModuleError([
           {
             file: near(join(folder, formerFileName)),
-            code: 'invalid',
+            code: 'invalid-file',
             message: 'this file has a new name',
             hint: `rename it to ${acceptedFileName}`,
           },
