@@ -64,6 +64,7 @@ export { commandOf } from '../sim/engine/scenario/catalogue/session.ts';
 export type {
   Perform,
   SetUpFailure,
+  Workload,
   WorkloadContext,
 } from '../sim/engine/scenario/catalogue/workload.ts';
 export { isCluster } from '../sim/engine/scenario/cluster.ts';
@@ -88,7 +89,7 @@ export { check, report } from '../sim/engine/scenario/notation/issues.ts';
 export type { DataMap, Draft } from '../sim/engine/scenario/notation/source.ts';
 export { parseDuration } from '../sim/engine/scenario/notation/units.ts';
 export { hostId, map, nameOf, text, whole } from '../sim/engine/scenario/notation/values.ts';
-export { workloadOf } from '../sim/engine/scenario/notation/workload-model.ts';
+export { needsSelfModel, workloadOf } from '../sim/engine/scenario/notation/workload-model.ts';
 export { readYaml } from '../sim/engine/scenario/notation/yaml.ts';
 export { formatProblem, type Issue, type Problem, problemLines } from '../sim/engine/scenario/problem.ts';
 export { asRegression } from '../sim/engine/scenario/regression.ts';
@@ -158,6 +159,7 @@ export {
   firstTargetOf,
   type RequestSettings,
   requestKeys,
+  requestSteps,
   type SetUpStep,
   type SignStep,
   type StatementStep,
@@ -173,6 +175,7 @@ export {
   stepsOf,
 } from '../sim/http/requests/plan.ts';
 export {
+  isRoutePattern,
   isSelected,
   lineOf,
   mentions,

@@ -4,10 +4,11 @@ import type { z } from 'zod';
 import type { ScenarioFile } from '../plugin-api/sweep.ts';
 import type { serialKeys } from './races/notation.ts';
 import type { premise } from './races/premise-notation.ts';
+import type { routeKeys } from './routes/notation.ts';
 
 /** A scenario as you write it in a file or module, with the keys that `model: self` adds. */
 export interface WebScenarioFile extends ScenarioFile {
-  workload?: ScenarioFile['workload'] & z.input<z.ZodObject<typeof serialKeys>>;
+  workload?: ScenarioFile['workload'] & z.input<z.ZodObject<typeof serialKeys & typeof routeKeys>>;
   premise?: z.input<typeof premise>;
 }
 

@@ -6,6 +6,7 @@ import { reportPlugin } from './reports/plugin.ts';
 import { findingsPlugin, sweepPlugin } from './sweep/plugin.ts';
 
 export { checks, plugins } from './catalogue.ts';
+export { withRouteKeys as extendWorkload } from './routes/notation.ts';
 
 findingsPlugins.push(findingsPlugin);
 sweepPlugins.push(sweepPlugin);

@@ -4,7 +4,16 @@ import type { CommandPlugin } from '../plugin-api/commands.ts';
 import type { LoadablePlugin } from '../plugin-api/sweep.ts';
 
 /** The keys of `workload` that only the race finder reads. Without `model: self`, it explains that they need that. */
-const workloadKeys = ['experiment', 'rounds', 'consistency', 'ignore'];
+const workloadKeys = [
+  'experiment',
+  'rounds',
+  'consistency',
+  'ignore',
+  'observe',
+  'routes',
+  'leftOut',
+  'unsent',
+];
 
 export const web: LoadablePlugin & CommandPlugin = {
   isNeededBy: ({ workload, invariants }) =>

@@ -7,7 +7,6 @@ import {
   namesRoute,
   type Outcome,
   planRequests,
-  type RequestSettings,
   type RequestTemplate,
   routesFor,
   type Scenario,
@@ -19,6 +18,7 @@ import {
 import { raceCoveragesOf } from '../races/results.ts';
 import { hasAgenda } from '../races/sweep.ts';
 import type { WebReason } from '../races/unproven.ts';
+import type { RouteSettings } from './notation.ts';
 import { programAt, programsOf } from './programs.ts';
 import type { ListedRoutes, RouteRow, ServedRoute, TestedRoutes } from './tested-routes.ts';
 
@@ -31,7 +31,7 @@ export function testedRoutes(
   listed: ListedRoutes,
   outcomes: readonly Pick<Outcome, 'exercised' | 'methodResults'>[],
 ): TestedRoutes {
-  const settings: RequestSettings = workload.settings ?? {};
+  const settings: RouteSettings = workload.settings ?? {};
   const plan = planRequests(settings);
   const programs = [...programsOf(plan, machines).keys()];
   const [coverage] = raceCoveragesOf(outcomes);

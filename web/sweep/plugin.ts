@@ -9,6 +9,7 @@ import { raceCoveragesOf, resultsOf } from '../races/results.ts';
 import type { WebScenario } from '../races/scenario.ts';
 import { symptomOf } from '../races/symptoms.ts';
 import type { WebFacts } from '../races/unproven.ts';
+import { withoutRouteLists } from '../routes/notation.ts';
 import { hasRoutes, testedRoutes, withRoutes } from '../routes/table.ts';
 import type { ListedRoutes, TestedRoutes } from '../routes/tested-routes.ts';
 import { claimsAllRoutes, untestedRoutes } from '../routes/untested.ts';
@@ -27,7 +28,7 @@ export const findingsPlugin: FindingsPlugin = {
   isHarmless: (violation) => !leavesDamage(violation),
   restsOnLongRuns: (violation) => webEvidenceOf(violation)?.type === 'web/end-state',
   hidingReasons: ['web/unfinished-work', 'web/locked-out'],
-  asRegression: withPremiseOf,
+  asRegression: (regression, violation) => withoutRouteLists(withPremiseOf(regression, violation)),
   guideTo,
 };
 

@@ -1,6 +1,5 @@
 /** What can be wrong with the requests of a scenario as a whole. */
 
-import { hintFor } from '../../check/names/nearest.ts';
 import { entryNamedBy, sharedNameOf } from '../../engine/scenario/hosts.ts';
 import { postgresPrimaries } from '../../engine/scenario/invariants.ts';
 import { jsonPathProblem } from '../../engine/scenario/json-path.ts';
@@ -19,7 +18,6 @@ import {
   type RequestPlan,
   type RequestTemplate,
 } from './plan.ts';
-import { isRoutePattern, lineOf, selects, titleOf } from './routes.ts';
 
 /** The mistakes in the requests of a workload. `machines` are the names in the scenario's section of that name. */
 export function requestIssues(spec: WorkloadSpec, machines: readonly string[], entries?: Machines): Issue[] {
@@ -35,7 +33,6 @@ export function requestIssues(spec: WorkloadSpec, machines: readonly string[], e
   return [
     // Allow `localhost` only for a cluster, whose nodes can be told apart by port. The replicas of a service all use the same port.
     ...planIssues(plan, hasModel(spec) ? [...machines, 'localhost'] : machines),
-    ...routeIssues(settings, steps, spec),
     ...[...plan.setup, ...plan.login]
       .filter(({ local }) => local?.kind === 'sql' && entries && postgresPrimaries(entries).length === 0)
       .map(({ path }): Issue => {
@@ -51,36 +48,6 @@ export function requestIssues(spec: WorkloadSpec, machines: readonly string[], e
     ...[...plan.setup, ...plan.login].flatMap((step) => meaningIssues(step, false)),
     ...[...steps, ...plan.observe].flatMap((step) => meaningIssues(step, hasModel(spec))),
   ];
-}
-
-/** Entries of `routes` and `leftOut` that cannot name anything. */
-function routeIssues(
-  { routes, leftOut = {}, run }: RequestSettings,
-  steps: readonly RequestTemplate[],
-  { script }: WorkloadSpec,
-): Issue[] {
-  const malformed = Object.entries(leftOut).flatMap(([reason, patterns]) =>
-    patterns.flatMap((pattern, at): Issue[] => {
-      const path = ['workload', 'leftOut', reason, at];
-      const hint = 'write a method and a path, such as POST /orders/{id}, or a pattern such as /admin/*';
-      return isRoutePattern(pattern)
-        ? []
-        : [{ path, code: 'syntax', message: `"${pattern}" is not a route`, hint }];
-    }),
-  );
-  if (!Array.isArray(routes) || script !== undefined) return malformed;
-  const path = ['workload', 'routes'];
-  if (run !== undefined)
-    return [
-      { path, code: 'conflict', message: 'the requests of a function cannot be limited to some routes' },
-    ];
-  const known = steps.flatMap((step) => [titleOf(lineOf(step)), step.name]);
-  const unknown = routes.flatMap((entry, at): Issue[] => {
-    if (steps.some((step) => selects(entry, step))) return [];
-    const hint = hintFor(entry, known) ?? 'if the route is new, skerry init adds a request for it';
-    return [{ path: [...path, at], code: 'no-effect', message: `no request goes to ${entry}`, hint }];
-  });
-  return [...malformed, ...unknown];
 }
 
 /** An issue with the last key of a path, rather than with its value. */
@@ -120,12 +87,8 @@ function designIssues({ accepted = {}, isRead, path }: RequestTemplate, spec: Wo
 
 /** Keys that are missing, or that do not fit together. */
 function keyIssues(settings: RequestSettings, spec: WorkloadSpec): Issue[] {
-  const { requests = {}, run, observe } = settings;
-  if (!isComparedSerially(spec)) {
-    if (observe !== undefined) return [needsSelfModel('observe')];
-    if (settings.routes !== undefined) return [needsSelfModel('routes')];
-    if (run !== undefined && spec.model !== undefined) return [needsSelfModel('run')];
-  }
+  const { requests = {}, run } = settings;
+  if (run !== undefined && hasModel(spec)) return [needsSelfModel('run')];
   if (Array.isArray(settings.target) && (isComparedSerially(spec) || run !== undefined)) {
     const message = `a list of targets does not work with ${run === undefined ? 'model: self' : 'run'}`;
     const hint = 'write one URL; a name such as api stands for all replicas';

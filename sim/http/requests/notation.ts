@@ -39,7 +39,6 @@ const weight = whole(0, 1_000)
   .describe('How often this request is chosen, relative to the others. Default: 1.');
 
 const captures = z.record(z.string(), capture).optional();
-const namedLists = z.record(z.string(), z.array(z.string())).optional();
 
 const stepKeys = {
   request: line,
@@ -109,7 +108,7 @@ const step = z.union([line, map(stepKeys)]).meta({
   description:
     'An HTTP request, written either as a map or as one line with a method, a URL and an optional body.',
 });
-const steps = z.array(step).min(1);
+export const requestSteps = z.array(step).min(1);
 
 const sqlStep = map({
   sql: text(10_000).describe(
@@ -157,11 +156,11 @@ const setUpSteps = z
 
 const flow = z.union([
   line,
-  steps,
+  requestSteps,
   map({
     ...stepKeys,
     request: line.optional(),
-    flow: steps
+    flow: requestSteps
       .optional()
       .describe(
         'A sequence of requests to use instead of `request`. Each one is sent only if the previous one succeeded.',
@@ -217,26 +216,6 @@ export const requestKeys = {
     .describe(
       'Steps that each client takes after `setup`. Each client keeps its own captured variables and cookies.',
     ),
-  observe: steps
-    .optional()
-    .describe(
-      'With `model: self`: extra requests that read the state after a collision, in addition to the reads in `requests`.',
-    ),
-  routes: z
-    .union([nameOf('choice of routes', ['all', 'some']), z.array(text(1_000))])
-    .optional()
-    .describe(
-      'With `model: self`: which routes the scenario tests. With `all`, it cannot pass while a route that writes is neither requested nor ' +
-        'in `leftOut`. With `some`, reports only list such routes. A list of routes or request names also limits the collisions to ' +
-        'those, as `--route` does. Default: `all`.',
-    ),
-  leftOut: namedLists.describe(
-    'The routes that are untested on purpose, grouped by reason: `{ they are only for staff: [POST /reindex, /admin/*] }`. `skerry init` ' +
-      'adds those that it could not learn.',
-  ),
-  unsent: namedLists.describe(
-    'For each route, the fields and headers that its handler reads but no request sends. `skerry init` writes this list, and reports include it.',
-  ),
 };
 
 type StepOptions = Readonly<
@@ -272,10 +251,11 @@ export interface RequestSettings {
   readonly variables?: Readonly<Record<string, unknown[] | { readonly min: number; readonly max: number }>>;
   readonly setup?: readonly SetUpStep[] | { readonly run: string };
   readonly login?: readonly SetUpStep[];
+  // These two are for the search method of a plug-in, and files can only have them if that plug-in is loaded.
+  /** Reads that the method can ask for, and that clients never choose at random. */
   readonly observe?: readonly WrittenStep[];
+  /** A list limits the method to these routes or requests. */
   readonly routes?: 'all' | 'some' | readonly string[];
-  readonly leftOut?: Readonly<Record<string, readonly string[]>>;
-  readonly unsent?: Readonly<Record<string, readonly string[]>>;
 }
 
 /** The base URL of a service, or the first one of a cluster. */

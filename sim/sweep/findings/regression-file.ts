@@ -135,7 +135,6 @@ function removeUnsent(
 ): void {
   const { requests } = written.workload as DataMap;
   if (!isMap(requests)) return;
-  for (const key of ['leftOut', 'unsent']) delete (written.workload as DataMap)[key];
   const sent = Object.keys(kinds).filter((f) => kinds[f]!.ended > 0);
   // Go backwards, because a request can only be removed once no later one needs what it captures.
   for (const name of Object.keys(requests).reverse()) {

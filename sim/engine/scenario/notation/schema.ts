@@ -170,8 +170,7 @@ const scriptedOperation = map({
     .optional()
     .describe(
       'For requests to programs: interrupts the request after one of its steps (a statement, command, file operation or ' +
-        'call), before the program receives the result. With `model: self`, if a script has no `interrupt` and no ' +
-        '`overlaps`, all of its requests use `by: others`.',
+        'call), before the program receives the result.',
     ),
 }).transform(whenValid(({ at, ...value }): ScriptedOperation => ({ ...value, atUs: at })));
 
@@ -199,9 +198,8 @@ const workload = z
     model: text(100)
       .optional()
       .describe(
-        'What results are checked against. `self` compares them with the results that the same system gives when it runs ' +
-          'the same operations one at a time; `clients` then defaults to 3 and `keys` to 2. With `requests`, you can also ' +
-          'name a model for the `linearizable` check (see `skerry list`).',
+        'With `requests`: the model that the check `linearizable` compares results with (see `skerry list models`). A plug-in may add ' +
+          'a model that it judges itself.',
       ),
   } satisfies Record<(typeof workloadKeys)[number], z.ZodType>)
   .catchall(z.unknown())

@@ -17,6 +17,7 @@ import {
   type WrittenStep,
 } from '../../../../plugin-api/engine.ts';
 import { mergePatch } from '../../../../plugin-api/sweep.ts';
+import { routeKeys } from '../../../routes/notation.ts';
 import type { SignIn } from '../knowledge.ts';
 import { learntStep } from '../sign-in/entry.ts';
 import type { ChangedRequests } from './workload.ts';
@@ -32,7 +33,7 @@ export function settingsOf({ workload }: DataMap): RequestSettings | undefined {
   // An entry without `request` or `flow` changes a learnt one, and is only complete together with that.
   for (const [name, entry] of Object.entries(settings.requests ?? {}))
     if (isMap(entry) && !('request' in entry || 'flow' in entry)) delete (settings.requests as DataMap)[name];
-  return z.object(requestKeys).safeParse(settings).success ? settings : undefined;
+  return z.object({ ...requestKeys, ...routeKeys }).safeParse(settings).success ? settings : undefined;
 }
 
 /** Puts a prefix before the path of a step, unless it has a whole URL. */
