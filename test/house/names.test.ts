@@ -22,7 +22,8 @@ async function sourcesIn(...folders: readonly string[]): Promise<Source[]> {
   return paths
     .flat()
     .filter(
-      (path) => /\.(tsx?|mjs)$/.test(path) && !/^(scenarios\/packages|\w+\/(test|examples))\//.test(path),
+      (path) =>
+        /\.(tsx?|mjs)$/.test(path) && !/^(scenarios\/packages|\w+\/(test|examples|scenarios))\//.test(path),
     )
     .map((path) => sourceOf(path, readFileSync(join(root, path), 'utf8')));
 }

@@ -1,24 +1,15 @@
 /** Deployments behind a load balancer, as their clients see them. */
 
 import { expect, test } from 'vitest';
-import { misquoted, quotes } from '../../../web/test/packages/patterns-page.ts';
 import { firstViolation } from '../../first-violation.ts';
 import { isRelease } from '../../release.ts';
-import { wording } from '../../reports/fences.ts';
 import { fixture, sweepOf } from './scenarios.ts';
 
 const folder = 'scenarios/programs/deployment';
 
-test('the section about dropped requests quotes the program', () => {
-  const program = [`${folder}/api.js`];
-  expect(misquoted('dropped requests', program)).toEqual([]);
-});
-
-test('its bug fails as the page says, and its fix passes', async () => {
+test('a program that shuts down too early fails, and its fix passes', async () => {
   const violation = await firstViolation(`${folder}/bug.yaml`);
   expect(violation).toMatchObject({ evidence: { mistake: 'early shutdown' } });
-  const plain = (text: string) => wording(text).replace(/\s+/g, ' ').trim();
-  expect(plain(violation!.message)).toContain(plain(quotes.get('dropped requests')!.report));
   expect((await sweepOf({ extends: `./${folder}/fixed.yaml` }, isRelease ? 30 : 1)).verdict).toBe('passed');
 });
 

@@ -1,9 +1,6 @@
-/** The check `graceful-shutdown`, and the grace period. */
-import { fileURLToPath } from 'node:url';
-import { describe, expect, test } from 'vitest';
-import { firstViolation } from '../../first-violation.ts';
+import { expect, test } from 'vitest';
 import { assertBody, checkBody } from '../../results.ts';
-import { fixture, sweepOf } from './scenarios.ts';
+import { fixture } from './scenarios.ts';
 
 const run = fixture('replica.js');
 
@@ -81,20 +78,6 @@ test('a program that ignores the signal is killed after 30 s, and only then is t
       expect([await answer('api1'), await answer('api2')]).toEqual(['api1 v2', 'api2 v1']);
     },
   ));
-
-describe('the scenario shutdown', () => {
-  const scenario = (twin: string) => ({
-    extends: fileURLToPath(new URL(`../../../scenarios/programs/shutdown/${twin}.yaml`, import.meta.url)),
-  });
-
-  test('is found with the default checks', async () => {
-    expect(await firstViolation(scenario('bug'), 100)).toMatchObject({ check: 'graceful-shutdown' });
-  });
-
-  test('is not found in the fixed twin', async () => {
-    expect((await sweepOf(scenario('fixed'), 5)).verdict).toBe('passed');
-  });
-});
 
 test('without a shutdown or a database, a run does not claim to have checked them', async () => {
   const checks = ['graceful-shutdown', 'connections-returned'];

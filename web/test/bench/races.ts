@@ -46,7 +46,7 @@ export async function races(other: string | undefined, rounds: number): Promise<
 /** The folder of a copy of a service, with its packages. */
 export function installedSubject(name: string): string {
   const cwd = join(folder, name);
-  cpSync('scenarios/packages/speed', folder, { recursive: true });
+  cpSync('web/scenarios/packages/speed', folder, { recursive: true });
   if (!existsSync(join(cwd, 'node_modules'))) execFileSync('npm', ['install', '--ignore-scripts'], { cwd });
   return cwd;
 }

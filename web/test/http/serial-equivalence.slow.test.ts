@@ -36,7 +36,7 @@ const evidenceIn = ({ failure }: Report) =>
   failure!.outcome.violations.find(({ check }) => check === 'serial-equivalence')!.evidence as SerialEvidence;
 
 const twinOf = (name: string, twin: string) => ({
-  extends: path(`../../../scenarios/programs/${name}/${twin}.yaml`),
+  extends: path(`../../scenarios/programs/${name}/${twin}.yaml`),
 });
 const valued = (f: string, more = {}) => [1, 2].map((value) => [f, { value, ...more }] as const);
 

@@ -2,11 +2,12 @@
 
 import { describe, expect, test } from 'vitest';
 import type { ScenarioValue } from '../../../sim/main.ts';
-import { hasPackages, inPackages, withoutPackages } from '../../../test/packages/installed.ts';
+import { hasPackages, withoutPackages } from '../../../test/packages/installed.ts';
 import { hasServers, withoutServers } from '../../../test/programs/databases/servers.ts';
 import { wording } from '../../../test/reports/fences.ts';
 import { runOrSweep, staleReplica, stampede } from '../races/experiments.ts';
 import { misquoted, quotes } from './patterns-page.ts';
+import { inWebPackages } from './programs.ts';
 
 const show = 'GET /price';
 const change = { request: 'PUT /price', json: { price: '{value}' } };
@@ -22,8 +23,8 @@ const sections = [
 
 function runOf(version: string, { count, requests, experiment }: (typeof sections)[number]) {
   const machines = {
-    db: { service: 'postgres', init: inPackages('caches/schema.sql') },
-    api: { run: inPackages('caches/api.js'), args: [version], count },
+    db: { service: 'postgres', init: inWebPackages('caches/schema.sql') },
+    api: { run: inWebPackages('caches/api.js'), args: [version], count },
   };
   const scenario = {
     machines,
@@ -34,7 +35,7 @@ function runOf(version: string, { count, requests, experiment }: (typeof section
 }
 
 test.each(sections)('the section $section quotes the fixed program', ({ section }) => {
-  expect(misquoted(section, [inPackages('caches/fixed.js')])).toEqual([]);
+  expect(misquoted(section, [inWebPackages('caches/fixed.js')])).toEqual([]);
 });
 
 describe.runIf(hasPackages && hasServers)(`caches (${withoutPackages}; ${withoutServers})`, () => {

@@ -2,9 +2,10 @@
 
 import { describe, expect, test } from 'vitest';
 import type { ScenarioValue } from '../../../sim/main.ts';
-import { hasPackages, inPackages, withoutPackages } from '../../../test/packages/installed.ts';
+import { hasPackages, withoutPackages } from '../../../test/packages/installed.ts';
 import { hasServers, withoutServers } from '../../../test/programs/databases/servers.ts';
 import { reportOf } from '../races/experiments.ts';
+import { inWebPackages } from './programs.ts';
 
 /** Each request is sent by a client of its own: `POST /withdraw/1`, with any further keys of its operation. */
 function scenarioOf(lines: readonly (string | [string, object])[], env = {}, more = {}): ScenarioValue {
@@ -22,8 +23,8 @@ function scenarioOf(lines: readonly (string | [string, object])[], env = {}, mor
   });
   return {
     machines: {
-      db: { service: 'postgres', init: inPackages('patterns/schema.sql') },
-      api: { run: inPackages('patterns/api.js'), env },
+      db: { service: 'postgres', init: inWebPackages('patterns/schema.sql') },
+      api: { run: inWebPackages('patterns/api.js'), env },
     },
     duration: '3s',
     workload: {
@@ -128,8 +129,8 @@ describe.runIf(hasPackages && hasServers)(`findings (${withoutPackages}; ${witho
   test('a queue that is stuck shows the error that its worker swallows', async () => {
     const { text } = await reportOf({
       machines: {
-        db: { service: 'postgres', init: inPackages('patterns/schema.sql') },
-        worker: { run: inPackages('patterns/stuck-worker.js') },
+        db: { service: 'postgres', init: inWebPackages('patterns/schema.sql') },
+        worker: { run: inWebPackages('patterns/stuck-worker.js') },
       },
       duration: '3s',
       recovery: '2s',

@@ -4,11 +4,12 @@ import { describe, expect, test } from 'vitest';
 import { asRegression } from '../../../sim/engine/scenario/regression.ts';
 import type { ScenarioValue } from '../../../sim/main.ts';
 import { loadInput } from '../../../sim/testing/input.ts';
-import { hasPackages, inPackages, withoutPackages } from '../../../test/packages/installed.ts';
+import { hasPackages, withoutPackages } from '../../../test/packages/installed.ts';
 import { hasServers, withoutServers } from '../../../test/programs/databases/servers.ts';
 import { wording } from '../../../test/reports/fences.ts';
 import { burst, copiesOf, endlessRefusal, heldAfter, runOrSweep, sweepOf } from '../races/experiments.ts';
 import { quotes } from './patterns-page.ts';
+import { inWebPackages } from './programs.ts';
 
 const startUp = {
   kind: 'start-up',
@@ -47,12 +48,12 @@ const sections = [
 ];
 
 function scenarioOf(api: object, requests: object) {
-  const machines = { db: { service: 'postgres', init: inPackages('load/schema.sql') }, api };
+  const machines = { db: { service: 'postgres', init: inWebPackages('load/schema.sql') }, api };
   return { machines, workload: { model: 'self', target: 'http://api', requests } } as ScenarioValue;
 }
 
 describe.runIf(hasPackages && hasServers)(`load (${withoutPackages}; ${withoutServers})`, () => {
-  const run = inPackages('load/api.js');
+  const run = inWebPackages('load/api.js');
 
   describe.each(sections)('the section $section', ({ section, request, pattern, experiment, count = 1 }) => {
     const scenarioWith = (version: string) => scenarioOf({ run, args: [version], count }, { request });
@@ -75,7 +76,7 @@ describe.runIf(hasPackages && hasServers)(`load (${withoutPackages}; ${withoutSe
   });
 
   test('two replicas that create one table on an empty database are a start-up race, even if one crashes', async () => {
-    const api = { run: inPackages('load/empty.js'), count: 2 };
+    const api = { run: inWebPackages('load/empty.js'), count: 2 };
     const requests = { ping: { request: 'POST /', status: 200 } };
     const { failure } = await sweepOf(scenarioOf(api, requests));
     expect(failure!.counterexample).toMatchObject({ check: 'no-uncaught-error', pattern: 'start-up race' });
@@ -90,7 +91,7 @@ describe.runIf(hasPackages && hasServers)(`load (${withoutPackages}; ${withoutSe
   const burstAt = (...args: string[]) =>
     runOrSweep(
       burst('note', 20),
-      scenarioOf({ run: inPackages('load/pools.js'), args }, { note: 'POST /notes' }),
+      scenarioOf({ run: inWebPackages('load/pools.js'), args }, { note: 'POST /notes' }),
     );
 
   test.each(Object.entries({ pg: 14, sequelize: 5, knex: 10, postgres: 10 }))(

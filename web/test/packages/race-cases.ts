@@ -1,9 +1,9 @@
-/** The requests that provoke each race of web/docs/patterns.md in the programs of scenarios/packages/races. */
+/** The requests that provoke each race of web/docs/patterns.md in the programs of web/scenarios/packages/races. */
 
 import type { Interruption } from '../../../sim/engine/scenario/interruption.ts';
 import type { ScenarioValue } from '../../../sim/main.ts';
-import { inPackages } from '../../../test/packages/installed.ts';
 import type { Pattern } from '../../explain/patterns.ts';
+import { inWebPackages } from './programs.ts';
 
 interface RaceRequest {
   readonly f: string;
@@ -152,7 +152,7 @@ const requests: Readonly<Record<string, unknown>> = {
 
 /** @param module the code under test, such as `prisma/fixed` */
 export function raceScenario(module: string, cases: readonly RaceCase[]): ScenarioValue {
-  const program = (name: string) => ({ run: inPackages(`races/${name}.js`), args: [module] });
+  const program = (name: string) => ({ run: inWebPackages(`races/${name}.js`), args: [module] });
   const rounds = cases.flatMap(({ rounds }) => rounds);
   const script = [
     ...rounds.flatMap((round, number) =>
@@ -163,7 +163,7 @@ export function raceScenario(module: string, cases: readonly RaceCase[]): Scenar
   const sent = Object.fromEntries(script.map(({ f }) => [f, requests[f] ?? `POST /${f}/{id}`]));
   return {
     machines: {
-      db: { service: 'postgres', init: inPackages('races/schema.sql') },
+      db: { service: 'postgres', init: inWebPackages('races/schema.sql') },
       api: program('api'),
       ...('jobs' in sent && { worker: { ...program('worker'), count: 2 } }),
       ...('sign-up' in sent && {

@@ -8,18 +8,13 @@ import type { Outcome, ScenarioValue } from '../../../sim/main.ts';
 import { runFully } from '../../../sim/sweep/runner/one-run.ts';
 import { callingThread } from '../../../sim/sweep/runner/perform.ts';
 import { loadInput } from '../../../sim/testing/input.ts';
-import {
-  hasPackages,
-  hasPrisma,
-  inPackages,
-  withoutPackages,
-  withoutPrisma,
-} from '../../../test/packages/installed.ts';
+import { hasPackages, hasPrisma, withoutPackages, withoutPrisma } from '../../../test/packages/installed.ts';
 import { hasServers, withoutServers } from '../../../test/programs/databases/servers.ts';
 import { isRelease } from '../../../test/release.ts';
 import { wording } from '../../../test/reports/fences.ts';
 import { counterexampleOf } from '../counterexample.ts';
 import { misquoted, quotes } from './patterns-page.ts';
+import { inWebPackages } from './programs.ts';
 import {
   type Aftermath,
   cacheCase,
@@ -33,7 +28,7 @@ import '../../install.ts';
 const cases = [...databaseCases, cacheCase];
 const patterns = [...new Set(cases.map(({ pattern }) => pattern))];
 const sourceOf = (module: string) =>
-  readFileSync(inPackages(`races/${module}.js`), 'utf8').replace(/^export /gm, '');
+  readFileSync(inWebPackages(`races/${module}.js`), 'utf8').replace(/^export /gm, '');
 const libraries = ['pg', 'prisma', 'drizzle', 'typeorm', 'sequelize', 'knex'];
 
 /** Spells the digits of statuses and SQLSTATEs as letters, because `wording` erases numbers. */
@@ -82,7 +77,7 @@ test('every section has a case', () => {
 });
 
 test.each(patterns)('the section about %s quotes the fixed programs', (pattern) => {
-  const filesOf = (...modules: string[]) => modules.map((module) => inPackages(`races/${module}.js`));
+  const filesOf = (...modules: string[]) => modules.map((module) => inWebPackages(`races/${module}.js`));
   const fixes = filesOf('pg/fixed', 'ioredis/fixed', 'pg/db', 'retry', 'relay');
   expect(misquoted(pattern, fixes)).toEqual([]);
 });

@@ -7,8 +7,9 @@ import { hasServers, withoutServers } from '../../../test/programs/databases/ser
 import { projectOf } from '../../../test/programs/process/projects.ts';
 import { resultsOf } from '../../races/results.ts';
 import { collision, heldAfter, runOrSweep, sweepOf } from '../races/experiments.ts';
+import { inWebPackages } from './programs.ts';
 
-const scenario = (name: string): ScenarioValue => ({ extends: inPackages(`seats/${name}.yaml`) });
+const scenario = (name: string): ScenarioValue => ({ extends: inWebPackages(`seats/${name}.yaml`) });
 
 describe.runIf(hasPackages)(`model: self (${withoutPackages})`, { timeout: 300_000 }, () => {
   test('raises no alarm on json-server', async () => {

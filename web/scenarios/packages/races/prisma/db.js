@@ -1,4 +1,4 @@
 import { PrismaPg } from '@prisma/adapter-pg';
-import { PrismaClient } from '../../prisma/generated/prisma/client/client.ts';
+import { PrismaClient } from '../../../../../scenarios/packages/prisma/generated/prisma/client/client.ts';
 
 export const prisma = new PrismaClient({ adapter: new PrismaPg({ host: 'db', user: 'postgres' }) });
