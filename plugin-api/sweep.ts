@@ -3,6 +3,7 @@
 export { basesOf, mergePatch } from '../sim/sweep/extends.ts';
 export { AcceptedFindings } from '../sim/sweep/findings/accepted-findings.ts';
 export { type FindingsPlugin, findingsPlugins } from '../sim/sweep/findings/plugin.ts';
+export type { GuidePlugin } from '../sim/sweep/findings/sources.ts';
 export type { FindingSubject } from '../sim/sweep/findings/subject.ts';
 export type { ScenarioFile } from '../sim/sweep/load/define-scenario.ts';
 export { readDraft, withBases, writtenBases } from '../sim/sweep/load/drafts.ts';

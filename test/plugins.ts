@@ -1,11 +1,7 @@
 /** The folders of the registered plug-ins, for the tests of the whole project. */
 
-import { readFileSync } from 'node:fs';
+import { pluginFolders } from '../sim/platform/program-hash.ts';
 
-const registry = readFileSync(new URL('../sim/plugins.ts', import.meta.url), 'utf8');
-
-export const plugins = [...registry.matchAll(/ from '\.\.\/(\w+)\/plugin\.ts'/g)].map(
-  ([, folder]) => folder!,
-);
+export const plugins = pluginFolders();
 
 export const docsFolders = ['docs', ...plugins.map((folder) => `${folder}/docs`)];

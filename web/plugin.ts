@@ -1,7 +1,8 @@
 /** What the simulator knows of the plug-in for web services before it needs it. Everything else is loaded on use. */
 
 import type { CommandPlugin } from '../plugin-api/commands.ts';
-import type { LoadablePlugin } from '../plugin-api/sweep.ts';
+import type { GuidePlugin, LoadablePlugin } from '../plugin-api/sweep.ts';
+import { guideTo } from './sweep/guides.ts';
 
 /** The keys of `workload` that only the race finder reads. Without `model: self`, it explains that they need that. */
 const workloadKeys = [
@@ -15,13 +16,14 @@ const workloadKeys = [
   'unsent',
 ];
 
-export const web: LoadablePlugin & CommandPlugin = {
+export const web: LoadablePlugin & CommandPlugin & GuidePlugin = {
   isNeededBy: ({ workload, invariants }) =>
     workload?.model === 'self' ||
     workloadKeys.some((key) => key in (workload?.settings ?? {})) ||
     // Invariants also judge the end states of work that has no model.
     (invariants !== undefined && workload?.model === undefined),
   load: () => import('./install.ts'),
+  guideTo,
 
   commands: {
     try: {

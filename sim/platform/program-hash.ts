@@ -1,5 +1,7 @@
 /** Identifies the code that affects a run, so that failure files can tell whether it has changed. */
+
 import { createHash } from 'node:crypto';
+import { readFileSync } from 'node:fs';
 import { readdir, readFile } from 'node:fs/promises';
 import { packageRoot, runsFromSource } from './installation.ts';
 
@@ -7,9 +9,17 @@ const sources = ['protocols/', 'scenarios/', 'sim/check/', 'sim/engine/', 'sim/h
 
 let known: Promise<string> | undefined;
 
-/** SHA-256 in hexadecimal of the simulator, the checkers and the built-in protocols. */
+/** The top-level folders of the registered plug-ins. It reads `sim/plugins.ts`, so it only works in a checkout. */
+export function pluginFolders(): string[] {
+  const registry = readFileSync(new URL('sim/plugins.ts', packageRoot), 'utf8');
+  return [...registry.matchAll(/ from '\.\.\/(\w+)\/plugin\.ts'/g)].map(([, folder]) => folder!);
+}
+
+/** SHA-256 in hexadecimal of the simulator, the checkers, the built-in protocols and the plug-ins. */
 export function ownProgramHash(): Promise<string> {
-  known ??= runsFromSource ? hashOfFolders(sources) : hashOfBundle();
+  known ??= runsFromSource
+    ? hashOfFolders([...sources, ...pluginFolders().map((folder) => `${folder}/`)])
+    : hashOfBundle();
   return known;
 }
 
@@ -31,7 +41,9 @@ async function hashOfBundle(): Promise<string> {
 async function hashOfFolders(folders: readonly string[]): Promise<string> {
   const hash = createHash('sha256');
   for (const folder of folders) {
-    for (const path of (await filesIn(folder)).filter((name) => /(?<!\.d)\.ts$/.test(name))) {
+    for (const path of (await filesIn(folder)).filter(
+      (name) => /(?<!\.d)\.ts$/.test(name) && !/^\w+\/(test|examples)\//.test(name),
+    )) {
       hash.update(path);
       hash.update(await readFile(new URL(path, packageRoot)));
     }

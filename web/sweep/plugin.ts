@@ -14,7 +14,6 @@ import { hasRoutes, testedRoutes, withRoutes } from '../routes/table.ts';
 import type { ListedRoutes, TestedRoutes } from '../routes/tested-routes.ts';
 import { claimsAllRoutes, untestedRoutes } from '../routes/untested.ts';
 import { webEvidenceOf } from '../violations.ts';
-import { guideTo } from './guides.ts';
 import { includesRouteOf } from './limit.ts';
 import { staleEntries } from './stale.ts';
 
@@ -29,7 +28,6 @@ export const findingsPlugin: FindingsPlugin = {
   restsOnLongRuns: (violation) => webEvidenceOf(violation)?.type === 'web/end-state',
   hidingReasons: ['web/unfinished-work', 'web/locked-out'],
   asRegression: (regression, violation) => withoutRouteLists(withPremiseOf(regression, violation)),
-  guideTo,
 };
 
 /** Asks the programs of the trial run for their routes. */

@@ -36,6 +36,12 @@ test('the keys of the plug-in are known once it is loaded, although the file was
   expect(await load(keys)).toMatchObject({ ok: true });
 });
 
+test('a misspelt key of the plug-in gets a suggestion', async () => {
+  expect(await load({ workload: { requests, ignor: ['x'] } })).toMatchObject({
+    problems: [{ suggestion: 'ignore' }],
+  });
+});
+
 test('a catalogue without the plug-in refuses model: self', () => {
   const draft = readValue({ protocol: 'raft', workload: { model: 'self' } }, 'raft');
   expect(parseDraft(draft, { catalogue })).toMatchObject({

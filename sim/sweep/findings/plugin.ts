@@ -1,7 +1,7 @@
 /** What a plug-in can say about the findings of its own checks. */
 
 import type { AcceptedFinding } from '../../../reports/result.ts';
-import type { Cause, Counterexample, Scenario, Violation } from '../../engine/index.ts';
+import type { Cause, Scenario, Violation } from '../../engine/index.ts';
 
 export interface FindingsPlugin {
   /** A key that is equal for causes that are the same bug although their names differ. Undefined if the name will do. */
@@ -20,8 +20,6 @@ export interface FindingsPlugin {
   readonly hidingReasons: readonly string[];
   /** Adds to a regression test what the violation from which it was made says about it. */
   asRegression(regression: Scenario, violation: Violation): Scenario;
-  /** The section of its documentation with examples of a bug, as a path in the package with an anchor. */
-  guideTo(counterexample: Counterexample): string | undefined;
 }
 
 /** A plug-in adds itself when it is loaded. */

@@ -4,8 +4,8 @@ import type { ReportedFinding, SourceExcerpt } from '../../../reports/index.ts';
 import type { Counterexample, Finding, SourceLocation, Violation } from '../../engine/index.ts';
 import { locationText } from '../../engine/source-location.ts';
 import { shippedPath } from '../../platform/installation.ts';
+import * as registered from '../../plugins.ts';
 import { readSource } from '../../sandbox/modules/whole-file.ts';
-import { findingsPlugins } from './plugin.ts';
 
 /** Longer lines are cut off, since they probably come from a bundle. */
 const lengthMax = 300;
@@ -33,12 +33,18 @@ export function sourcesOf({ counterexample }: Finding): Pick<ReportedFinding, 's
 const crashLinesOf = ({ evidence }: Violation): readonly SourceLocation[] =>
   (evidence?.type === 'error' && evidence.crash?.lines.slice(0, callersMax)) || [];
 
+/** A plug-in's docs may have examples of bugs that the simulator finds by itself, so this is asked whether or not the plug-in is loaded. */
+export interface GuidePlugin {
+  /** The section with examples of a bug, as a path in the package with an anchor. */
+  guideTo(counterexample: Counterexample): string | undefined;
+}
+
 function guideTo(counterexample: Counterexample): string | undefined {
   const type = counterexample.steps.find((step) => step.type === 'violation')?.violation.evidence?.type;
   const [section] =
     type === 'deployment'
       ? ['docs/guides/machines.md#deployments']
-      : findingsPlugins.flatMap((plugin) => plugin.guideTo(counterexample) ?? []);
+      : Object.values<GuidePlugin>(registered).flatMap((plugin) => plugin.guideTo(counterexample) ?? []);
   return section?.replace(/^[^#]*/, shippedPath);
 }
 

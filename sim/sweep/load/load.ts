@@ -29,6 +29,7 @@ import { withEvidenceOf } from '../findings/plugin.ts';
 import { loadCatalogue, type Resolved } from './catalogue.ts';
 import { readDraft } from './drafts.ts';
 import { choosesEngine, withEngineOverride } from './engine-override.ts';
+import { withPlugins } from './plugins.ts';
 import { nameOf } from './scenario-names.ts';
 
 /** A scenario, ready to run. */
@@ -118,7 +119,11 @@ export async function loadScenario(
       throw isSet ? error : new ModuleError([draft.source.locate(error.issue)]);
     });
     const parsed = parseDraft(draft, { catalogue: resolved.catalogue, set });
-    if (!parsed.ok) return parsed;
+    if (!parsed.ok) {
+      // A misspelt key of a plug-in does not load that plug-in, but only its keys lead to the right suggestion.
+      const withAll = parseDraft(draft, { catalogue: await withPlugins(resolved.catalogue), set });
+      return withAll.ok ? parsed : withAll;
+    }
     return {
       ok: true,
       loaded: {

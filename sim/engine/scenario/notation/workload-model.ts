@@ -85,7 +85,7 @@ function modelIssues({ operations = [] }: Workload, catalogue: Catalogue, { mode
     const hint = 'name a model that skerry list models shows';
     return notationsOf(catalogue).length > 0
       ? []
-      : [unsupported('model', 'no plug-in judges model: self', hint)];
+      : [unsupported('model', 'model: self is not available here', hint)];
   }
   const known = models.get(model);
   if (known === undefined)
