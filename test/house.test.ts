@@ -80,7 +80,7 @@ const onNode = (name: string, mayImport: string[], mayImportTypes?: string[]) =>
 
 /** The one file that names plug-ins, and those that ask it for them. This is the only import that goes upwards. */
 const registry = 'sim/plugins.ts';
-const asksPlugins = ['sim/cli/plugins.ts', 'sim/sweep/load/plugins.ts'];
+const asksPlugins = ['sim/cli/plugins.ts', 'sim/sweep/findings/sources.ts', 'sim/sweep/load/plugins.ts'];
 
 const inPlugins = (paths: string): RegExp[] =>
   plugins.map((folder) => new RegExp(`^${folder}/(?!test/)(${paths})`));
