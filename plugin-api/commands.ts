@@ -33,13 +33,13 @@ export {
 } from '../sim/init/reading/environment.ts';
 export { omittedLines } from '../sim/init/reading/omitted.ts';
 export {
+  type ApplicationProject,
   codeOf,
   type DraftProgram,
   programName,
   programsOf,
   projectToWatch,
   readProject,
-  type ServiceProject,
   variableNames,
 } from '../sim/init/reading/project.ts';
 export {
@@ -57,7 +57,7 @@ export {
   workerScript,
 } from '../sim/init/reading/scripts.ts';
 export { storeRefusal, unsupportedStoreOf } from '../sim/init/reading/unsupported-stores.ts';
-export { nearbyFolders, serviceFolders } from '../sim/init/reading/workspaces.ts';
+export { applicationFolders, nearbyFolders } from '../sim/init/reading/workspaces.ts';
 export { type ComposeService, readComposeServices } from '../sim/init/stack/compose-services.ts';
 export { containerPart } from '../sim/init/stack/containers.ts';
 export { shellLine } from '../sim/init/stack/dockerfile.ts';

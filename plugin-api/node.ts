@@ -14,7 +14,7 @@ export { titleOf } from '../sim/http/requests/routes.ts';
 export { RouteFinder } from '../sim/http/routes/finder.ts';
 export { flattened, type Schema } from '../sim/http/routes/json-schema.ts';
 export { parametersIn, shapeOf } from '../sim/http/routes/paths.ts';
-export { isWrite, type RouteLink, type ServiceRoute } from '../sim/http/routes/route.ts';
+export { type ApplicationRoute, isWrite, type RouteLink } from '../sim/http/routes/route.ts';
 export { defined } from '../sim/http/routes/schemas.ts';
 export { mailConnectionEvent } from '../sim/http/servers/mock.ts';
 export { placesOf, providersIn } from '../sim/http/servers/openid.ts';

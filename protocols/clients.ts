@@ -11,7 +11,7 @@ import type { Host, HostId, Wire } from './host.ts';
 export interface Connect<T> {
   // biome-ignore lint/suspicious/noExplicitAny: a client calls its own protocol's messages, which the caller cannot name.
   (host: Host<any>, servers: readonly HostId[], options: never): T;
-  /** What the library promises, such as its `isolation`. Each entry is the default of a workload's option with that name. */
+  /** What the library guarantees, such as its `isolation`. Each entry is the default of a workload's option with that name. */
   readonly guarantees?: Readonly<Record<string, string>> | undefined;
 }
 
@@ -61,7 +61,7 @@ export const clientKind = <T>(name: string): ClientKind<T> => ({
   },
 });
 
-/** A client library of any kind may offer this, unless its promises only hold while it stays with one server. */
+/** A client library of any kind may offer this, unless its guarantees only hold while it stays with one server. */
 export interface SteerableClient {
   /** Makes the next operation go to this server first. Attacks call it, and so does `server` in a script. */
   useServer(server: HostId): void;

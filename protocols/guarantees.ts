@@ -1,16 +1,16 @@
-/** What a protocol offers and promises, from which the defaults of its scenarios follow. */
+/** What a protocol offers and guarantees, from which the defaults of its scenarios follow. */
 import type { OptionValues } from './options.ts';
 
 /** A check as a scenario writes it: `'linearizable'`, or `{ convergence: { settle: '10s' } }`. */
 export type GuaranteedCheck = string | Readonly<Record<string, OptionValues | string>>;
 
 /**
- * What a protocol offers and promises. A scenario gets these as its defaults, and whatever it writes takes precedence.
+ * What a protocol offers and guarantees. A scenario gets these as its defaults, and whatever it writes takes precedence.
  *
  * @example
- * import type { Promises } from 'skerry';
+ * import type { Guarantees } from 'skerry';
  *
- * export const promises: Promises = {
+ * export const guarantees: Guarantees = {
  *   operations: ['get', 'put'],
  *   checks: [{ convergence: { settle: '10s' } }, 'progress'],
  *   notGuaranteed: { linearizability: 'checks: [linearizable]' },

@@ -21,9 +21,9 @@ export interface FailureGroup {
   readonly severity: Severity;
   /** Only `new` fails a command. `open` is a finding that the user has yet to review. */
   readonly state: 'new' | 'open' | 'warning' | 'accepted';
-  /** Why the baseline accepts it. */
+  /** Why it is accepted. */
   readonly reason?: string;
-  /** If the baseline probably accepts it under an older name: that name, and the command that updates the entry. */
+  /** If it is probably accepted under an older name: that name, and the command that updates the entry. */
   readonly renamed?: { readonly from: string; readonly command: string };
   /** The lines whose statements conflict: `api.ts:12`. */
   readonly lines: readonly string[];

@@ -1,5 +1,5 @@
 /**
- * Tries the packed package as a new user would, on any system: the README's service in TypeScript, from `skerry init` to its race condition
+ * Tries the packed package as a new user would, on any system: the README's application in TypeScript, from `skerry init` to its race condition
  * and its fix, and then a protocol. It needs the npm registry, and packs the last build.
  *
  *   npm run smoke                       on this computer
@@ -42,7 +42,7 @@ app.listen(3000);
 createProject();
 if (docker || chroot) tryContainer();
 else {
-  tryService();
+  tryApplication();
   tryProtocol();
 }
 fs.rmSync(work, { recursive: true, maxRetries: 5 });
@@ -57,7 +57,7 @@ function createProject() {
   npm('install', `./${tarball}`, 'express@5', 'pg@8');
 }
 
-function tryService() {
+function tryApplication() {
   const offered = /^ +npm (install .*)/m.exec(skerry([0, 2], 'init'))?.[1];
   if (offered !== undefined) {
     npm(...offered.split(' '));

@@ -1,4 +1,4 @@
-/** The states in which work comes to rest after faults, as plain JSON data for reports, failure files and baselines. */
+/** The states in which work comes to rest after faults, as plain JSON data for reports, failure files and accepted findings. */
 
 import type { Operation } from '../plugin-api/engine.ts';
 import { briefList } from '../plugin-api/reports.ts';
@@ -136,7 +136,7 @@ export interface EndStateEvidence {
   }[];
 }
 
-/** The `kind` of an end state in a baseline, whatever its verdict is. */
+/** The `kind` of an end state in an accepted finding, whatever its verdict is. */
 export const endStateKind = 'end state';
 
 export const [success, noSuccess] = ['success', 'no success'];

@@ -1,4 +1,4 @@
-/** What the caches promise with each kind of invalidation. */
+/** What the caches guarantee with each kind of invalidation. */
 import { asDuration, type Guarantees, type RoleCounts, tooManyCopies } from '../guarantees.ts';
 import type { CachingOptions } from './options.ts';
 

@@ -68,8 +68,8 @@ class CacheServer {
   #feedPosition: number | null = null;
   /** The latest view for which entries of other caches were dropped. */
   #checkedVersion = 0;
-  /** The longest time to live that this cache has reported a promise for. */
-  #promisedTtlMs = 0;
+  /** The longest time to live that this cache has reported a guarantee for. */
+  #guaranteedTtlMs = 0;
   #hits = 0;
   #misses = 0;
   #loadsGranted = 0;
@@ -90,7 +90,7 @@ class CacheServer {
     this.#leases = new Leases(host.random.below(2 ** 32, 'first token'), rules.mayLoad);
     host.expose((): CacheServerView => this.#expose());
     host.report(cacheContract, () => ({ type: 'caches', entries: this.#expose().cached }));
-    if (options.ttl > 0) this.#promise(options.ttl);
+    if (options.ttl > 0) this.#guarantee(options.ttl);
   }
 
   async run(): Promise<void> {
@@ -147,7 +147,7 @@ class CacheServer {
       this.#host.log('outdated value refused', { key, value, version });
       return;
     }
-    if (this.#options.ttl > 0 && ttl > this.#promisedTtlMs) this.#promise(ttl);
+    if (this.#options.ttl > 0 && ttl > this.#guaranteedTtlMs) this.#guarantee(ttl);
     const bornMs = lease === undefined ? now : this.#rules.bornMs(lease, now);
     this.#entries.put(
       key,
@@ -222,8 +222,8 @@ class CacheServer {
    * Only the time to live bounds how stale a value can be, in every mode: an invalidation may be lost, and the feed may be out of
    * reach. That time takes longest on the slowest clock.
    */
-  #promise(ttlMs: number): void {
-    this.#promisedTtlMs = ttlMs;
+  #guarantee(ttlMs: number): void {
+    this.#guaranteedTtlMs = ttlMs;
     const staleMs = Math.ceil((Math.ceil(ttlMs) * 1_000_000) / (1_000_000 - driftPpmMax));
     this.#host.report(cacheContract, { type: 'guarantees', staleMs });
   }

@@ -76,7 +76,7 @@ export const cacheContract: Contract<CachingClient, CacheFact> = {
       example: 'staleMs: 10_000',
     },
   }),
-  about: 'A cache serves an overwritten value for no longer than it promises.',
+  about: 'A cache serves an overwritten value for no longer than it guarantees.',
   workload: 'cache',
   clients: clientsOf('cache'),
 };

@@ -1,4 +1,4 @@
-/** What the distributed locks promise. */
+/** What the distributed locks guarantee. */
 import {
   asDuration,
   exceeding,
@@ -20,7 +20,7 @@ const progress = ({ ttl, acquireTimeout }: ClientOptions, restartMs = 0): Guaran
   progress: { within: asDuration(ttl + acquireTimeout + restartMs) },
 });
 
-/** The promises of a lock with fencing tokens. */
+/** The guarantees of a lock with fencing tokens. */
 export const fencedGuarantees = (options: ClientOptions): Guarantees => ({
   checks: [...exclusionChecks(options), 'fencing', 'fencing-tokens', 'tokens-unique', progress(options)],
   notGuaranteed: { ...limitations.outages, ...limitations.drift },

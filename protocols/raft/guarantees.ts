@@ -1,4 +1,4 @@
-/** What Raft's replicated map promises. */
+/** What Raft's replicated map guarantees. */
 
 import { mapGuarantees } from '../building-blocks/log/guarantees.ts';
 import { asDuration, type Guarantees, type OptionConflict } from '../guarantees.ts';

@@ -1,4 +1,4 @@
-/** What the banks and shops promise with each way of making their transactions atomic. */
+/** What the banks and shops guarantee with each way of making their transactions atomic. */
 import { type Guarantees, limitations } from '../guarantees.ts';
 
 const transferChecks = [

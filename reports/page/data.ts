@@ -67,7 +67,7 @@ export interface PageSweep extends JsonSweep {
   readonly details?: PluginData;
   /** Set if its seeds are not runs, so that a square for each would mean nothing. */
   readonly hidesSeeds?: boolean;
-  /** The known bugs of its protocols, and what they do not promise. */
+  /** The known bugs of its protocols, and what they do not guarantee. */
   readonly caveats: readonly string[];
   /** What a pass has covered, and what it has not. */
   readonly covered: readonly string[];

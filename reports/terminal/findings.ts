@@ -36,9 +36,9 @@ export const missingFeatureTexts = ({ absent }: Pick<Report, 'absent'>): string[
       `"${causeText({ name, faults })}" is accepted, but no longer occurs with these seeds. If it is fixed, delete it from ${absent!.acceptedFindings}.`,
   );
 
-/** What to do about a finding that the baseline knows by an older name. */
+/** What to do about a finding that is accepted under an older name. */
 export const renameText = (from: string, command: string): string =>
-  `Probably renamed: the baseline accepts "${from}". To update that entry and keep its reason: ${command}`;
+  `Probably renamed: skerry-accepted.yaml accepts "${from}". To update that entry and keep its reason: ${command}`;
 
 /** The titles of the findings that only differ from an earlier one of their scenario in the kinds of fault that they need. */
 const lookalikesIn = ({ results }: Report): string[] =>
@@ -87,7 +87,7 @@ export function findingLines(report: Report, { palette, columns }: Style): strin
         ? []
         : [
             below(`probably renamed from "${renamed.from}"`, palette.caution),
-            `${below('update the baseline:')} ${palette.command(renamed.command)}`,
+            `${below('update its entry:')} ${palette.command(renamed.command)}`,
           ]),
       ...(isShownAbove || state === 'accepted'
         ? []

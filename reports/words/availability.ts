@@ -2,11 +2,11 @@
 import { servedShare } from '../../sim/check/availability.ts';
 import type {
   Availability,
+  AvailabilityByPeriod,
+  AvailabilityLevel,
+  ClientAvailability,
   ClientGap,
-  ClientService,
   GapInRun,
-  ServiceByPeriod,
-  ServiceLevel,
 } from '../../sim/engine/index.ts';
 import { virtual } from '../numbers.ts';
 import { faultName } from './faults.ts';
@@ -25,7 +25,7 @@ export const isLong = ({ fromUs, toUs }: ClientGap): boolean => toUs - fromUs >=
 /** Describes the availability in a history whose faults are not known. */
 export function historyTexts({ withinUs, overall: { faultFree }, longestGap }: Availability): string[] {
   return [
-    ...(faultFree === undefined ? [] : [serviceText(faultFree, withinUs)]),
+    ...(faultFree === undefined ? [] : [levelText(faultFree, withinUs)]),
     ...(isLong(longestGap) ? [gapText(longestGap)] : []),
   ];
 }
@@ -33,22 +33,22 @@ export function historyTexts({ withinUs, overall: { faultFree }, longestGap }: A
 /** One sentence each for fault-free periods and faults. */
 export function availabilityTexts({ withinUs, overall: { faultFree, faults } }: Availability): string[] {
   return [
-    ...(faultFree === undefined ? [] : [`without faults, ${serviceText(faultFree, withinUs)}`]),
-    ...(faults === undefined ? [] : [`during faults, ${serviceText(faults, withinUs)}`]),
+    ...(faultFree === undefined ? [] : [`without faults, ${levelText(faultFree, withinUs)}`]),
+    ...(faults === undefined ? [] : [`during faults, ${levelText(faults, withinUs)}`]),
   ];
 }
 
 /** `operations succeeded within 1s for 99.8% of the time; half took up to 3ms, 99% up to 20ms, all up to 45ms`. */
-function serviceText(service: ServiceLevel, withinUs: number): string {
-  const { latencyUsP50, latencyUsP99, latencyUsMax } = service;
-  const served = `operations succeeded within ${virtual(withinUs)} for ${share(service)} of the time`;
+function levelText(level: AvailabilityLevel, withinUs: number): string {
+  const { latencyUsP50, latencyUsP99, latencyUsMax } = level;
+  const served = `operations succeeded within ${virtual(withinUs)} for ${share(level)} of the time`;
   if (latencyUsP50 === null || latencyUsP99 === null || latencyUsMax === null) return served;
   const [half, most, all] = [latencyUsP50, latencyUsP99, latencyUsMax].map(virtual);
   return `${served}; half took up to ${half}, 99% up to ${most}, the slowest ${all}`;
 }
 
 /** `c1: 100% in time without faults, 32.1% during faults; longest time without a success 6.2s`. */
-export function clientText({ client, faultFree, faults }: ClientService): string {
+export function clientText({ client, faultFree, faults }: ClientAvailability): string {
   const parts = [
     ...(faultFree === undefined ? [] : [`${share(faultFree)} in time without faults`]),
     ...(faults === undefined
@@ -61,10 +61,10 @@ export function clientText({ client, faultFree, faults }: ClientService): string
 const gapUsOf = ({
   faultFree,
   faults,
-}: { [Period in keyof ServiceByPeriod]: ServiceLevel | undefined }): number =>
+}: { [Period in keyof AvailabilityByPeriod]: AvailabilityLevel | undefined }): number =>
   Math.max(faultFree?.gapUs ?? 0, faults?.gapUs ?? 0);
 
 /** Rounded down to a tenth of a percent, so that only everything is 100%. */
-function share(service: ServiceLevel): string {
-  return `${Math.floor(1000 * servedShare(service) + 1e-9) / 10}%`;
+function share(level: AvailabilityLevel): string {
+  return `${Math.floor(1000 * servedShare(level) + 1e-9) / 10}%`;
 }

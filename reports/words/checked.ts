@@ -58,7 +58,8 @@ const exceptionsOf = ({
   unjudged = {},
 }: CheckTotals): string[] => [
   ...Object.entries(exemptions).map(
-    ([by, seeds]) => `excused by ${/^[aeiou]/.test(by) ? 'an' : 'a'} ${by} in ${counted(seeds, 'seed')}`,
+    ([by, seeds]) =>
+      `exempt because of ${/^[aeiou]/.test(by) ? 'an' : 'a'} ${by} in ${counted(seeds, 'seed')}`,
   ),
   ...(violated ? [`violated in ${counted(violated, 'seed')}`] : []),
   ...(undecided ? [`undecided in ${counted(undecided, 'seed')}`] : []),

@@ -36,19 +36,19 @@ const occasions: Readonly<Record<NonNullable<Crash['occasion']>, string>> = {
   fault: 'after a fault',
   disconnect: 'after a lost connection',
   delay: 'after a late reply',
-  mock: 'after a fault of an outside service',
+  mock: 'after a fault of a mock',
 };
 
 function crashHeadline({ host, request, alongside, occasion }: Crash): string {
   if (occasion !== undefined || request === undefined) {
     const during = [request ?? alongside].flat();
     const when = occasion === undefined ? 'outside of any request' : occasions[occasion];
-    return `The service on ${host} crashes ${when}${during.length > 0 ? `, during ${routesText(during)}` : ''}`;
+    return `The application on ${host} crashes ${when}${during.length > 0 ? `, during ${routesText(during)}` : ''}`;
   }
   if (alongside.length === 0)
-    return `A single ${request.route} crashes the service${request.isAnswered ? ', after its response' : ''}`;
+    return `A single ${request.route} crashes the application${request.isAnswered ? ', after its response' : ''}`;
   const routes = routesText([request, ...alongside]);
-  return `${routes[0]!.toUpperCase()}${routes.slice(1)} at once crash the service`;
+  return `${routes[0]!.toUpperCase()}${routes.slice(1)} at once crash the application`;
 }
 
 function crashDetail({ host, error, exitStatus, lines: [line] }: Crash): string {
@@ -66,8 +66,8 @@ function hangHeadline(evidence: HangEvidence): Headline {
     return {
       headline:
         requests.length > 1
-          ? `Pool deadlock: ${routesText(requests)} at once hang the service`
-          : `Pool deadlock: a single ${request.route} hangs the service`,
+          ? `Pool deadlock: ${routesText(requests)} at once hang the application`
+          : `Pool deadlock: a single ${request.route} hangs the application`,
       detail: `the pool of ${host} has ${counted(holders.length, 'connection')} to ${peer}, and ${request.route} waits for another one before it gives its own back`,
     };
   }

@@ -1,4 +1,4 @@
-/** What a verdict must not be taken for: the things that a protocol does not promise, and the bugs that it has by design. */
+/** What a verdict must not be taken for: the things that a protocol does not guarantee, and the bugs that it has by design. */
 import type { Sweep } from '../../sim/engine/index.ts';
 import { type Result, statusOf } from '../result.ts';
 
@@ -9,8 +9,8 @@ export function notGuaranteedLines({
 }: Partial<Pick<Sweep, 'notGuaranteed' | 'checks'>>): string[] {
   return Object.entries(notGuaranteed).map(([what, line]) =>
     Object.keys(checks).some((check) => line === `checks: [${check}]`)
-      ? `not promised: ${what}, although these runs showed no violation`
-      : `not promised: ${what}; a full sweep with ${line} shows why`,
+      ? `not guaranteed: ${what}, although these runs showed no violation`
+      : `not guaranteed: ${what}; a full sweep with ${line} shows why`,
   );
 }
 
@@ -29,7 +29,7 @@ export function knownBugLines({
   );
 }
 
-/** The known bugs of a result's protocols, and for a pass also what they do not promise. */
+/** The known bugs of a result's protocols, and for a pass also what they do not guarantee. */
 export const caveatLines = (result: Result): string[] => [
   ...knownBugLines(result),
   ...(statusOf(result) === 'passed' ? notGuaranteedLines(result.sweep) : []),

@@ -2,7 +2,7 @@
 
 import { distinctBy } from '../../sim/check/collections.ts';
 import type { FaultKind, Outcome, Scenario } from '../../sim/engine/index.ts';
-import { isClusterOfPrograms, whyService } from '../../sim/engine/scenario/cluster.ts';
+import { isClusterOfPrograms, whyApplication } from '../../sim/engine/scenario/cluster.ts';
 import { isBranch, nearMissOf } from '../../sim/engine/search/seed.ts';
 import { counted, duration, grouped } from '../numbers.ts';
 import type { Result } from '../result.ts';
@@ -12,7 +12,7 @@ import { checkedText } from './checked.ts';
 import { offerLines } from './facts.ts';
 import { listed } from './faults.ts';
 import { singleFaultsText } from './single-faults.ts';
-import { replicasText, serviceReasons } from './treatment.ts';
+import { applicationReasons, replicasText } from './treatment.ts';
 
 /** What happens in production, whether or not a scenario asks for it. */
 const usualKinds: readonly FaultKind[] = ['kill', 'pause', 'partition', 'packet', 'clock', 'disk'];
@@ -102,12 +102,12 @@ function faultsText(faults: ReadonlyMap<FaultKind, FaultTotals>, tried: readonly
   return [injected.join(', '), idle.length > 0 && `${listed(idle)} had no effect`].filter(Boolean).join('; ');
 }
 
-/** A line that is labelled `cluster` or `service`, since the two are searched in different ways. */
+/** A line that is labelled `cluster` or `application`, since the two are searched in different ways. */
 function treatmentOf(scenario: Scenario, outcomes: readonly Outcome[]): Record<string, string> {
-  const reason = whyService(scenario);
+  const reason = whyApplication(scenario);
   const text = clusterText(outcomes);
   if (reason === undefined || text === '') return { cluster: text };
-  return { service: `${text}; not searched as a cluster, because ${serviceReasons[reason]}` };
+  return { application: `${text}; not searched as a cluster, because ${applicationReasons[reason]}` };
 }
 
 function clusterText(outcomes: readonly Outcome[]): string {

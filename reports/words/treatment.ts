@@ -1,7 +1,7 @@
-/** How skerry has treated a system of programs: as a cluster or as a service, with whose ports on localhost, and how deeply. */
+/** How skerry has treated a system of programs: as a cluster or as an application, with whose ports on localhost, and how deeply. */
 
 import type { Outcome, Scenario } from '../../sim/engine/index.ts';
-import { isClusterOfPrograms, type ServiceReason } from '../../sim/engine/scenario/cluster.ts';
+import { type ApplicationReason, isClusterOfPrograms } from '../../sim/engine/scenario/cluster.ts';
 import { entriesOf } from '../../sim/engine/scenario/machines/spec.ts';
 import { findReplicas } from '../../sim/engine/scenario/replicas/replicas.ts';
 import { gainsFromEffort } from '../../sim/engine/search/effort.ts';
@@ -10,7 +10,7 @@ import type { Result } from '../result.ts';
 import { listed } from './faults.ts';
 import { briefList } from './lists.ts';
 
-export const serviceReasons: Readonly<Record<ServiceReason, string>> = {
+export const applicationReasons: Readonly<Record<ApplicationReason, string>> = {
   'self-model': 'it is compared with itself',
   store: 'it keeps its state in a database or a protocol',
   'one-disk': 'it has only one disk',

@@ -10,7 +10,7 @@ options: { strategy: cache-aside, invalidation: feed, ttl: 60s, size: 100, feedI
 duration: 5s
 recovery: 3s
 core: all
-# Only the promise of freshness depends on the rate of clocks, and these checks do not.
+# Only the guarantee of freshness depends on the rate of clocks, and these checks do not.
 assumes: { maxDrift: 200000ppm }
 network:
   latency: { dist: lognormal, median: 20ms, p99: 300ms, max: 600ms }

@@ -10,7 +10,7 @@ options: { strategy: write-through, invalidation: feed, copies: 2, ttl: 60s, siz
 duration: 5s
 recovery: 3s
 core: all
-# Only the promise of freshness depends on the rate of clocks, and these checks do not.
+# Only the guarantee of freshness depends on the rate of clocks, and these checks do not.
 assumes: { maxDrift: 200000ppm }
 network:
   latency: { dist: lognormal, median: 4ms, p99: 40ms, max: 300ms }

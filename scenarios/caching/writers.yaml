@@ -11,7 +11,7 @@ options: { strategy: write-through, invalidation: writers, copies: 2, ttl: 60s, 
 duration: 5s
 recovery: 3s
 core: all
-# Only the promise of freshness depends on the rate of clocks, and these checks do not.
+# Only the guarantee of freshness depends on the rate of clocks, and these checks do not.
 assumes: { maxDrift: 200000ppm }
 network:
   latency: { dist: lognormal, median: 8ms, p99: 60ms, max: 400ms }

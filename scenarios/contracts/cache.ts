@@ -14,7 +14,7 @@ import { cacheNearMisses } from './near-misses/cache.ts';
 import { fromFacts, latestFacts, mayBeIdle, ofType, reading } from './reading.ts';
 import { atRest, settlingTiming } from './settling.ts';
 
-type Promised = Extract<CacheFact, { readonly type: 'guarantees' }>;
+type Guaranteed = Extract<CacheFact, { readonly type: 'guarantees' }>;
 
 const { stores, caches, guarantees } = cacheContract.facts;
 const contents = reading<readonly CacheFact[]>({
@@ -41,13 +41,13 @@ const coherentAtRest: Check = {
   timing: (options) => ({ ...settlingTiming(options), warnsAfterMs: staleWarningMs }),
 };
 
-/** The weakest promise so far. A read may go to any cache, also to that of another protocol in the scenario. */
+/** The weakest guarantee so far. A read may go to any cache, also to that of another protocol in the scenario. */
 const weakestGuarantee = reading({
   kinds: [guarantees],
   start() {
     let staleMs = 0;
     return (reports) => {
-      for (const { fact } of reports) staleMs = Math.max(staleMs, (fact as Promised).staleMs);
+      for (const { fact } of reports) staleMs = Math.max(staleMs, (fact as Guaranteed).staleMs);
       return staleMs;
     };
   },
@@ -55,7 +55,7 @@ const weakestGuarantee = reading({
 
 const freshAsGuaranteed: Check = {
   name: 'fresh-as-promised',
-  about: 'No read returns a value that was overwritten longer ago than the cache has promised.',
+  about: 'No read returns a value that was overwritten longer ago than the cache has guaranteed.',
   kind: 'history',
   timing: throughout,
   staleMs: (_, reported) => weakestGuarantee.state(reported) ?? 0,

@@ -12,7 +12,7 @@ options:
   pollEventsMax: 5
   snapshotEntries: 40
   attemptTimeout: 100ms
-# Raft only promises progress while messages are much faster than its election timeout (§5.6 of its paper). A leader whose links stay slow,
+# Raft only guarantees progress while messages are much faster than its election timeout (§5.6 of its paper). A leader whose links stay slow,
 # but still reach a quorum, remains the leader and may commit too little for these clients.
 assumes: { allServers: true }
 duration: 5s

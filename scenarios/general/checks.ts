@@ -37,7 +37,7 @@ const isLinearizable: Check = {
   },
 };
 
-/** A service that has lost a whole list answers 404 or `null`. That is an empty list, not an answer that the model cannot judge. */
+/** An application that has lost a whole list answers 404 or `null`. That is an empty list, not an answer that the model cannot judge. */
 function withEmptyAnswer(operation: Operation, model: Model): Operation {
   const isEmpty = operation.type === 'ok' && (operation.output ?? null) === null;
   if (!isEmpty || model.problem?.(operation) === undefined) return operation;

@@ -91,8 +91,10 @@ function judgeStall(stall: FinalStall, run: FinishedRun): Verdict {
 }
 
 /** For a service: the kinds of requests that have ever succeeded. Any other may be a mistake in the scenario, which makes the sweep inconclusive. */
-const workingKindsOf = ({ history, isService }: FinishedRun): ReadonlySet<string> | undefined =>
-  isService ? new Set(history.flatMap((each) => (answerOf(each) === 'success' ? each.f : []))) : undefined;
+const workingKindsOf = ({ history, isApplication }: FinishedRun): ReadonlySet<string> | undefined =>
+  isApplication
+    ? new Set(history.flatMap((each) => (answerOf(each) === 'success' ? each.f : [])))
+    : undefined;
 
 /** A rejection is not the system's fault if a login has merely expired, which the clients need time to find out. */
 function givenDiagnosis(verdict: Verdict, { diagnosis, stages }: FinishedRun): Verdict {
@@ -185,7 +187,7 @@ function judgeOperations(run: FinishedRun, withinUs: number): Verdict {
   const missed = distinctBy(periods.flatMap(missedBoundsIn), ({ about }) => about.key ?? '');
   const share = judgeShare(run, first, isRecovering);
   if (missed.length > 0)
-    return failedForGood(...(run.isService && share.verdict === 'failed' ? share.violations : missed));
+    return failedForGood(...(run.isApplication && share.verdict === 'failed' ? share.violations : missed));
   if (share.verdict === 'failed') return share;
   if (
     first.operations.some(
@@ -234,7 +236,7 @@ function slowRecovery({ study = {} }: FinishedRun, period: CalmPeriod): Violatio
 /** Judges the failures that form no streak, because successes come between them. With probes, the last client measures those instead. */
 function judgeShare(run: FinishedRun, { ended, terms }: CalmPeriod, isRecovering: boolean): Verdict {
   if (run.hasProbes) return passed;
-  if (run.isService) return judgeService(run, terms);
+  if (run.isApplication) return judgeApplication(run, terms);
   return isRecovering ? mostlyAnswered(ended, terms) : passed;
 }
 
@@ -262,7 +264,7 @@ const isUnserved = (operation: Operation): boolean =>
 
 /** Which operations count as failures. A refusal may be the right answer, unless the workload has probes and cannot use up its data. */
 function failureRuleOf(run: FinishedRun): (operation: Operation, scope: StreakScope) => boolean {
-  const { workload, isService } = run;
+  const { workload, isApplication } = run;
   const mustGrant = workload?.probe !== undefined && !workload.mayRunDry;
   const working = workingKindsOf(run);
   return (operation, scope) => {
@@ -279,15 +281,15 @@ function failureRuleOf(run: FinishedRun): (operation: Operation, scope: StreakSc
     if (isBreakdown(operation)) return true;
     return mustGrant
       ? isUnserved(operation)
-      : answer === 'unavailable' && (scope === 'all' || isService === true);
+      : answer === 'unavailable' && (scope === 'all' || isApplication === true);
   };
 }
 
 /** Why the operations alone do not show that the system has recovered, if they do not. */
 function lackOfEvidence(run: FinishedRun, { ended, streaks, terms }: CalmPeriod): Inconclusive | undefined {
-  const { workload, isService, isScripted } = run;
+  const { workload, isApplication, isScripted } = run;
   // Only probes can tell a system that is stuck from one that has good reasons to refuse.
-  const mayBeStuck = workload?.probe === undefined && !workload?.mayRunDry && !isService;
+  const mayBeStuck = workload?.probe === undefined && !workload?.mayRunDry && !isApplication;
   const refused = mayBeStuck
     ? streaksIn(ended, (each, scope) => scope !== 'client' && isUnserved(each), terms)
     : [];
@@ -316,11 +318,11 @@ function lackOfEvidence(run: FinishedRun, { ended, streaks, terms }: CalmPeriod)
 const firstFaultUsOf = ({ faultTimeline }: FinishedRun): number =>
   faultTimeline.faults?.[0]?.fromUs ?? Number.POSITIVE_INFINITY;
 
-/** The requests of a service are judged from this long after the faults, and only in this last part of the recovery phase. */
+/** The requests of an application are judged from this long after the faults, and only in this last part of the recovery phase. */
 const [warmUpUs, lastPartUs] = [3_000_000, 10_000_000];
 
-/** A service can also be broken for a share of its requests, as when one connection of a pool is. */
-function judgeService(
+/** An application can also be broken for a share of its requests, as when one connection of a pool is. */
+function judgeApplication(
   run: FinishedRun,
   { fromUs, withinUs, areClocksWrong = false }: ProgressTerms,
 ): Verdict {

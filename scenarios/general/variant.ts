@@ -9,7 +9,7 @@ import type { Protocol } from '../../protocols/protocol.ts';
 export interface BugSettings extends Pick<Guarantees, 'workload' | 'faults'>, Pick<Protocol, 'assumes'> {
   /** Defaults of the protocol's options, with durations in milliseconds. */
   readonly options?: OptionValues;
-  /** They replace the checks that the protocol promises. */
+  /** They replace the checks that the protocol guarantees. */
   readonly checks?: readonly GuaranteedCheck[];
 }
 

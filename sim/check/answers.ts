@@ -55,6 +55,6 @@ export const isWorking = (answer: Answer, hasChangedData: boolean): boolean =>
 /** Whether the system could not work properly, so that the operation may or may not have taken effect. */
 export const isServerFailure = (kind: AnswerKind): boolean => kind === 'error' || kind === 'unavailable';
 
-/** Whether a rate limit has hit. That depends on time, and promises that nothing was done. */
+/** Whether a rate limit has turned the request away. That depends on time, and means that nothing was done. */
 export const isThrottled = ({ answer }: Ended): boolean =>
   answer?.kind === 'busy' || answer?.kind === 'exhausted';

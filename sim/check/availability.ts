@@ -31,7 +31,7 @@ export interface FaultTimeline {
 }
 
 /** How clients were served in some part of a run. */
-export interface ServiceLevel {
+export interface AvailabilityLevel {
   /** The operations that count. One that was still open at the end counts only if it was late by then. */
   readonly operations: number;
   /** The number of operations that succeeded in time. A refusal is not a success. */
@@ -56,14 +56,14 @@ export interface ServiceLevel {
 }
 
 /** Either part is absent if no operation belongs to it. */
-export interface ServiceByPeriod {
+export interface AvailabilityByPeriod {
   /** Operations and gaps during which no fault was known to be in force. */
-  readonly faultFree?: ServiceLevel;
+  readonly faultFree?: AvailabilityLevel;
   /** Operations and gaps during which a fault was in force, if only for a part of their time. */
-  readonly faults?: ServiceLevel;
+  readonly faults?: AvailabilityLevel;
 }
 
-export interface ClientService extends ServiceByPeriod {
+export interface ClientAvailability extends AvailabilityByPeriod {
   /** `c1`, or `process 3` if clients have no names. */
   readonly client: string;
 }
@@ -77,9 +77,9 @@ export interface Availability {
   /** An operation is in time if it succeeds within this time. */
   readonly withinUs: number;
   /** All clients together. Its gaps are times in which no client had a success. */
-  readonly overall: ServiceByPeriod;
+  readonly overall: AvailabilityByPeriod;
   /** In the order of their first operations. */
-  readonly clients: readonly ClientService[];
+  readonly clients: readonly ClientAvailability[];
   readonly longestGap: ClientGap;
 }
 
@@ -108,8 +108,8 @@ export function measureAvailability(
 }
 
 export function availabilityIn(measured: Measurement): Availability | undefined {
-  const byPeriod = (client?: string): ServiceByPeriod => {
-    const [faultFree, faults] = [measured.service('fault-free', client), measured.service('faults', client)];
+  const byPeriod = (client?: string): AvailabilityByPeriod => {
+    const [faultFree, faults] = [measured.level('fault-free', client), measured.level('faults', client)];
     if (faultFree === undefined) return faults === undefined ? {} : { faults };
     return faults === undefined ? { faultFree } : { faultFree, faults };
   };
@@ -171,7 +171,7 @@ export class Measurement {
   }
 
   /** Undefined if no operation belongs to that time. */
-  service(during: During, client?: string): ServiceLevel | undefined {
+  level(during: During, client?: string): AvailabilityLevel | undefined {
     const judged = this.attempts(during, client).filter(({ result }) => result !== 'open');
     const [first] = judged;
     if (first === undefined) return undefined;
@@ -274,7 +274,7 @@ export const weightUsOf = (attempts: readonly ClientAttempt[]): number =>
   attempts.reduce((sumUs, { weightUs }) => sumUs + weightUs, 0);
 
 /** The share of the time in which clients were served, from 0 to 1. */
-export const servedShare = ({ servedUs, observedUs }: ServiceLevel): number => servedUs / observedUs;
+export const servedShare = ({ servedUs, observedUs }: AvailabilityLevel): number => servedUs / observedUs;
 
 /** @param attempts sorted by call */
 function gapsOf(attempts: readonly ClientAttempt[]): PeriodUs[] {

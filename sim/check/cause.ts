@@ -22,7 +22,7 @@ export const faultClasses = [
 
 export type FaultClass = (typeof faultClasses)[number];
 
-/** What a baseline knows a bug by. Unlike its name, this stays the same when files move or words change. */
+/** What the list of accepted findings knows a bug by. Unlike its name, this stays the same when files move or words change. */
 export interface BugIdentity {
   /** Such as `lost lease`. */
   readonly kind: string;

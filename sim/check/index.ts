@@ -13,14 +13,14 @@ export {
 } from './answers.ts';
 export {
   type Availability,
+  type AvailabilityByPeriod,
+  type AvailabilityLevel,
+  type ClientAvailability,
   type ClientGap,
-  type ClientService,
   type During,
   type FaultPeriod,
   type FaultTimeline,
   measureAvailability,
-  type ServiceByPeriod,
-  type ServiceLevel,
 } from './availability.ts';
 export {
   type BugIdentity,

@@ -1,4 +1,4 @@
-/** Liveness: how long clients had to wait for service once the faults were over. All times are in virtual microseconds. */
+/** Liveness: how long clients had to wait to be served once the faults were over. All times are in virtual microseconds. */
 
 import { answerOf } from './answers.ts';
 import { groupBy } from './collections.ts';

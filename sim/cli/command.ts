@@ -16,7 +16,7 @@ export interface Command {
   /** Text below the examples in the command's help. */
   readonly details?: string;
   /** Whether the command runs until it is stopped, so that an interrupt is its normal end. */
-  readonly isService?: boolean;
+  readonly runsUntilStopped?: boolean;
   /** Whether it has no results to show before its end, so that an interrupt ends it at once. */
   readonly isAllOrNothing?: boolean;
   /** The names that operands may have, besides files; for shell completion. */

@@ -76,7 +76,7 @@ export const play: Command = {
   ],
   details: `Prints the path or the address of a page. When run in a terminal, it also opens the page in your browser. A protocol runs inside its page, \
 which needs no server. Programs run in this command, which serves their page until you press Ctrl-C. With --site, they are only recorded.`,
-  isService: true,
+  runsUntilStopped: true,
   run: playCommand,
 };
 

@@ -210,7 +210,7 @@ function parsedArgs(
 
 async function perform(command: Command, given: ParsedArgs, context: CommandContext): Promise<ExitCode> {
   const { signal, terminal } = context;
-  if (command.isService) return command.run(given, context);
+  if (command.runsUntilStopped) return command.run(given, context);
   if (command.isAllOrNothing) {
     const interrupted = new Promise<ExitCode>((resolve) =>
       signal.addEventListener('abort', () => {

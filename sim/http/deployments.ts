@@ -47,7 +47,7 @@ export const meetsDeployment = ({ to }: Forwarded): boolean => to.stop !== undef
 
 /**
  * A request counts against a deployment if its replica was stopping or starting, its client saw it fail, and its route never fails in
- * that way on a steady replica. One lost connection is enough. An error or a timeout could be a rare one that the service gives anyway,
+ * that way on a steady replica. One lost connection is enough. An error or a timeout could be a rare one that the application gives anyway,
  * so these must be too many to be a coincidence.
  * @param forwarded the requests that no other fault can have hit
  */

@@ -14,7 +14,7 @@ export interface Route {
 export const routeText = ({ name, label }: Route): string =>
   label === undefined ? name : `${name} (${label})`;
 
-/** The cause of a bug that reports and baselines know by the same term. */
+/** The cause of a bug that reports and accepted findings know by the same term. */
 export const causeOfKind = (
   kind: string,
   severity: Severity,

@@ -1,6 +1,6 @@
 /**
  * Everything that `skerry init` guesses from words: the habits with which programmers name routes, fields, tables, variables, scripts and
- * files, and phrase their messages. A guess chooses what to try first, and never overrules what the service has shown. Each row has a case
+ * files, and phrase their messages. A guess chooses what to try first, and never overrules what the application has shown. Each row has a case
  * in the tests that fails without it. Syntax, standards and facts about a particular tool do not belong here.
  */
 import { writeSync } from 'node:fs';
@@ -186,7 +186,7 @@ export const guesses = {
   passwordInCode: text(/(?:password\w*["']?\s*(?:[:=]|\?\?|\|\|)|(?:hash|crypt|make|md5|sha|digest)\w*\()\s*["'`]([^"'`\s$][^"'`\s]{2,40})["'`]/i, "await hash('sesame')"),
   passwordInProse: text(/(?:password\W{0,3}(?::|\bis\b)|password(?= [`'"])|(?:@[\w.]+|admin|`)\W{0,3}[/|](?= |`))[\s*`'"]*([^\s*`'",;()]{4,40})/i, 'The password is sesame'),
 
-  // Where a service describes itself
+  // Where an application describes itself
   apiPrefix: words(/^(api|v\d+)$/, 'api', '/api', '/api/v1', '/v1'),
   documentRoute: text(/(openapi|swagger|[/-](docs?|specs?|oas|documentation))([-./](json|ya?ml))?$|-json$/i, '/api-docs'),
   documentPath: list('/openapi.json', '/swagger.json', '/api/openapi.json', '/api/swagger.json', '/docs/openapi.json', '/docs/swagger.json'),

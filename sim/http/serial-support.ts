@@ -89,7 +89,7 @@ export interface OperationTraits extends AcceptedDesign {
   readonly route?: Route | undefined;
   /** Set if its protocol declares that it replaces or removes something without any condition. */
   readonly idempotence?: 'replaces' | 'removes' | undefined;
-  /** Whether the request was retried after an attempt with an unknown outcome. The service may then have answered it as a duplicate. */
+  /** Whether the request was retried after an attempt with an unknown outcome. The application may then have answered it as a duplicate. */
   readonly wasRepeated?: boolean | undefined;
   /** The values that its request has taken from variables. */
   readonly sent?: readonly unknown[];

@@ -156,7 +156,7 @@ describe('the check', () => {
       { withinUs: 20 * ms, share: 0, ...options },
     );
 
-  test('holds if clients are served for exactly the promised share of the time', () => {
+  test('holds if clients are served for exactly the guaranteed share of the time', () => {
     const history = [call(0, 10), call(600, 610, 'fail'), call(800, 810), call(900, 910)];
     const verdictFor = (share: number) => available(history, {}, { withinUs: 20 * ms, share });
     expect(verdictFor(0.8)).toEqual({ verdict: 'passed' });
@@ -216,7 +216,7 @@ describe('the check', () => {
     expect(isNinetyPercent([...refusals, ...steady(1)])).toBe(false);
   });
 
-  test('can be promised to each client', () => {
+  test('can be guaranteed to each client', () => {
     expect(judge({ share: 0.7, clients: 'each' })).toMatchObject({
       verdict: 'failed',
       violations: [{ about: { operations: [{ client: 'c1' }, { client: 'c1' }] } }],

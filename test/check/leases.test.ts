@@ -210,7 +210,7 @@ describe('two holders', () => {
   });
 });
 
-describe('the fault that excuses a lost lease', () => {
+describe('the fault that exempts a lost lease', () => {
   const overlapping = [hold(1, 11_000, 12_600), hold(2, 12_100, 12_900)];
   const judgedWith = (
     hindrances: Hindrance[],
@@ -353,7 +353,7 @@ describe('a wrong clock', () => {
     ['the rival is ahead', early, of('w2', 0, Infinity, ahead)],
     ['the rival has stayed ahead', early, of('w2', 0, 5000, drift(20))],
     ['the timers of the rival fire early', early, of('w2', 11_200, 11_200, skip)],
-  ])('excuses a loss if %s', (_, ms, clock) => {
+  ])('exempts a loss if %s', (_, ms, clock) => {
     expect(judgedAt(ms, clock)).toBe('passed');
   });
 
@@ -378,7 +378,7 @@ describe('a wrong clock', () => {
     ['the rival runs slow', late, of('w2', 0, Infinity, drift(-20))],
     ['the rival stands still', late, of('w2', 5000, Infinity, frozen)],
     ['the timers of the rival fired early long ago', late, of('w2', 5000, Infinity, skip)],
-  ])('is no exemption if %s', (_, ms, clock) => {
+  ])('gives no exemption if %s', (_, ms, clock) => {
     expect(judgedAt(ms, clock)).toBe('two holders');
   });
 

@@ -86,7 +86,7 @@ const kinds: readonly Kind[] = [
 ];
 
 /**
- * What a resource with fencing tokens promises, however long clients pause: a lock that is granted later has a greater
+ * What a resource with fencing tokens guarantees, however long clients pause: a lock that is granted later has a greater
  * token, and no write is accepted after one with a greater token (Kleppmann, *How to do distributed locking*, 2016).
  */
 function tokensGrow(history: History): string | undefined {

@@ -164,7 +164,7 @@ test('a launcher is followed, and nodes that register at another one start after
   expect((await run()).error).toMatch(/no put has succeeded[\s\S]*TODO: write the value/);
 });
 
-test('nodes that are not found leave a gap, and init goes on once that is filled', async () => {
+test('nodes that are not found leave a blank, and init goes on once that is filled', async () => {
   const { skerry, read, write } = project('gap', {
     'server.js': server!,
     'README.md': '# A replicated key-value store',
@@ -204,7 +204,7 @@ test('a secret that a launcher passes on from its env file stays out of the scen
   expect(read()).not.toContain(secret);
 });
 
-test('nodes whose packages are not installed are not taken for a service', async () => {
+test('nodes whose packages are not installed are not taken for an application', async () => {
   const { skerry } = project('uninstalled', {
     'package.json': twoScripts,
     'server.js': `import { replicate } from 'no-such-package';`,
@@ -338,7 +338,7 @@ test.each([
   ],
   ['A cache in front of Redis', {}, ['redis'], { type: 'kv', run: './skerry.client.mjs' }],
   ['Locks on files', {}, ['node'], { type: 'mutex' }],
-])('the library "%s" gets a client with gaps', async (description, dependencies, machines, workload) => {
+])('the library "%s" gets a client with blanks', async (description, dependencies, machines, workload) => {
   const { skerry, read } = project(description.replaceAll(' ', '-'), {
     'package.json': JSON.stringify({ description, dependencies, main: 'index.js' }),
     'index.js': 'exports.create = () => {};',
@@ -370,7 +370,7 @@ test('a script that cannot be followed in a Go project is not run as a service',
   expect(read()).toContain('TODO');
 });
 
-test('a script that needs a shell for the settings of its nodes is explained, and leaves a gap', async () => {
+test('a script that needs a shell for the settings of its nodes is explained, and leaves a blank', async () => {
   const { skerry, read } = project('substituted', {
     'README.md': '# Raft',
     'server.js': server!,

@@ -108,7 +108,7 @@ for (const language of [rust, python])
       const { folder, write, skerry } = workplace('built');
       const read = (file: string) => readFileSync(join(folder, file), 'utf8');
 
-      test('init finds the nodes and writes a client, which is inconclusive with its gaps, and passes once they are filled in', async () => {
+      test('init finds the nodes and writes a client, which is inconclusive with its blanks, and passes once they are filled in', async () => {
         for (const [file, text] of Object.entries(language.files)) write(file, text);
         write(
           'README.md',

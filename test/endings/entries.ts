@@ -1,4 +1,4 @@
-/** One entry of each kind that a ledger can hold. */
+/** One entry of each kind that `CheckResults` can hold. */
 import { noSubject, type ResultEntry, undecided, violated } from '../../sim/engine/verdict/results.ts';
 
 const violation = { check: 'a', message: '', about: {} };

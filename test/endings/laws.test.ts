@@ -14,7 +14,7 @@ import { entries } from './entries.ts';
 import { judgeProgress, operation, second } from './histories.ts';
 import { type Ailment, crash, runOf, shortRunOf, stepBack } from './store.ts';
 
-/** 0 for what lets a sweep pass, 1 for a doubt, and 2 for a failure. */
+/** 0 for what lets a sweep pass, 1 for what is inconclusive, and 2 for a failure. */
 const badnessOf = ({ verdict, violations }: RunVerdict, { warnings }: Policy = {}): number =>
   violations.some((violation) => warnings === 'fail' || !isWarning(violation))
     ? 2
@@ -112,7 +112,7 @@ const adding = (...added: unknown[]) =>
   );
 
 describe('adding a check never improves a verdict', () => {
-  test('in a ledger', () => {
+  test('among the results of checks', () => {
     fc.assert(
       fc.property(anyChecks, fc.array(anyEntry), anyPolicy, (checks, added, policy) => {
         expect(badnessOfChecks([...checks, added], policy)).toBeGreaterThanOrEqual(
@@ -147,7 +147,7 @@ describe('adding a check never improves a verdict', () => {
 });
 
 describe('adding a warning never improves a verdict', () => {
-  test('in a ledger, even if the check that warns has given up or failed before', () => {
+  test('among the results of checks, even if the check that warns has given up or failed before', () => {
     const decided = fc.constantFrom<ResultEntry>(entries.held, entries.gaveUp, entries.error);
     fc.assert(
       fc.property(anyChecks, decided, anyPolicy, (checks, first, policy) => {

@@ -185,12 +185,12 @@ describe.each(['protocol', 'functions', 'HTTP'] as const)(
         expect(await stalledKeysOf(orphaned('healthy', {}, attempts))).toContain('b');
       });
 
-      test('is excused if the workload says that locks do not expire', async () => {
+      test('is exempt if the workload says that locks do not expire', async () => {
         const { progress } = await expectPass(orphaned('healthy', { expires: false }, attempts));
         expect(progress).toEqual({ is: 'exempt', by: 'crashed holder' });
       });
 
-      test('is not excused for being stuck on another key', async () => {
+      test('is not exempt for being stuck on another key', async () => {
         expect(await stalledKeysOf(orphaned('stuck', { expires: false }, attempts))).toContain('a');
       });
     });

@@ -114,12 +114,12 @@ test('a pass has the time that the slowest kind of operation took to recover', (
 describe('without probes', () => {
   const refusing = [...reads, ...series('put', 'refused', 10, 20)];
 
-  test('lasting refusals leave a doubt that no other seed can answer, unless the workload may run dry', () => {
+  test('lasting refusals are inconclusive whatever other seeds show, unless the workload may run dry', () => {
     expect(standingOf(refusing, { workload: {} })).toBe('may be stuck');
     expect(standingOf(refusing, { workload: { mayRunDry: true } })).toBe('passed');
   });
 
-  test('the doubt stays if the refusals end, but later than the bound', () => {
+  test('it stays inconclusive if the refusals end, but later than the bound', () => {
     expect(standingOf([...reads, ...until('refused', 14)], { workload: {} })).toBe('may be stuck');
   });
 
@@ -148,7 +148,7 @@ describe('a service that is compared with itself', () => {
       'passed',
     ],
   ])('%s', (_, history, expected) => {
-    expect(standingOf(history, { isService: true, workload: { model: 'self', mayRunDry: true } })).toBe(
+    expect(standingOf(history, { isApplication: true, workload: { model: 'self', mayRunDry: true } })).toBe(
       expected,
     );
   });

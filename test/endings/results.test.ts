@@ -1,4 +1,4 @@
-/** Results, excuses and verdicts on plain data. */
+/** Results, exemptions and verdicts on plain data. */
 import { describe, expect, test } from 'vitest';
 import { orphanedLocks, type Violation } from '../../sim/check/index.ts';
 import { afterExemptions, type Circumstances } from '../../sim/engine/verdict/exemptions.ts';
@@ -103,7 +103,7 @@ describe('exemptions', () => {
       ...more,
     }).result;
 
-  test('nothing excuses wrong data', () => {
+  test('wrong data is never exempt', () => {
     const everything = {
       wallClocks: 'wrong',
       withRightClocks: [],
@@ -113,20 +113,20 @@ describe('exemptions', () => {
     expect(resultOf([stallOf('a')], 'safety', everything)).toEqual({ is: 'violated' });
   });
 
-  test('a clock that is behind only excuses what holds once it is right', () => {
+  test('a clock that is behind only exempts what holds once it is right', () => {
     const whenRight = (withRightClocks?: readonly Violation[]) =>
       resultOf(error.violations, 'liveness', { wallClocks: 'wrong', withRightClocks });
     expect(whenRight([])).toEqual({ is: 'exempt', by: 'late expiry', isWarning: true });
     expect([whenRight(), whenRight(error.violations)]).toEqual([{ is: 'violated' }, { is: 'violated' }]);
   });
 
-  test('a crashed holder only excuses its own lock', () => {
+  test('a crashed holder only exempts its own lock', () => {
     const orphaned = { orphanedLocks: new Set('a') };
     expect(resultOf([stallOf('a')], 'liveness', orphaned)).toEqual({ is: 'exempt', by: 'crashed holder' });
     expect(resultOf([stallOf('a'), stallOf('b')], 'liveness', orphaned)).toEqual({ is: 'violated' });
   });
 
-  test('a damaged disk excuses a stall, and no other check', () => {
+  test('a damaged disk exempts a stall, and no other check', () => {
     expect(resultOf([stallOf('a')], 'liveness', { isDamaged: true }).is).toBe('exempt');
     expect(resultOf(error.violations, 'liveness', { isDamaged: true }).is).toBe('violated');
   });
@@ -155,7 +155,7 @@ describe('exemptions', () => {
     ).toBe(expected);
   });
 
-  test('a crashed holder does not excuse a stall that also affects another key', () => {
+  test('a crashed holder does not exempt a stall that also affects another key', () => {
     const operations = [stallOf('a'), stallOf('b')].flatMap(({ about }) => about.operations!);
     const both = { ...stallOf('a'), about: { operations } };
     expect(resultOf([both], 'liveness', { orphanedLocks: new Set('a') })).toEqual({ is: 'violated' });

@@ -293,7 +293,7 @@ describe('once the probes have succeeded', () => {
     expect((await runOf(overruling, spread)).verdict).toBe('passed');
   });
 
-  test('a wrong clock gives a write more time to show, but does not excuse one that never does', async () => {
+  test('a wrong clock gives a write more time to show, but does not exempt one that never does', async () => {
     const skewed = { ...file, clocks: { skew: '4s' } };
     const ignoringFor = (ms: number) =>
       runOf((moment) => moment.upMs < ms && readOnly(moment) && 'ignore', skewed);
@@ -316,7 +316,7 @@ test.each([
   ['any', 'log', 'exempt'],
   ['any', false, 'violated'],
 ] as const)(
-  'a disk fault only excuses a stall if any damage is allowed, and it has had an effect: %s, %s',
+  'a disk fault only exempts a stall if any damage is allowed, and it has had an effect: %s, %s',
   async (damage, usual, result) => {
     const nemesis = { faults: ['disk'], every: '100ms', budget: { damage } };
     const ailment: Ailment = ({ upMs }) => (upMs > 2500 ? 'refuse' : usual);
@@ -437,7 +437,7 @@ test.each([
 describe('while the wall clock is behind', () => {
   const file = { faults: [stepBack], checks: ['ticket-expires', 'linearizable', 'progress'] };
 
-  test('a late expiry is excused, and skips no stage', async () => {
+  test('a late expiry is exempt, and skips no stage', async () => {
     expect(resultsOf(await runOf(healthy, file))).toEqual(['exempt', 'held', 'held']);
     const losing: Ailment = ({ f, isClockBehind }) => f === 'put' && isClockBehind && 'forget';
     const outcome = await runOf(losing, { ...file, readBack: 'restart' });
@@ -445,7 +445,7 @@ describe('while the wall clock is behind', () => {
     expect(outcome.violations[0]!.cause!.severity).toBe('data');
   });
 
-  test('a restart that brings back old values is not excused', async () => {
+  test('a restart that brings back old values is not exempt', async () => {
     const losing: Ailment = ({ f, upMs }) => f === 'put' && upMs > 2000 && 'forget';
     expect(resultsOf(await runOf(losing, { ...file, checks: ['convergence'], readBack: 'restart' }))).toEqual(
       ['violated'],
@@ -522,6 +522,8 @@ test.each<[object, string]>([
   [{ timing: { class: 'liveness', due: [] } }, 'never due'],
   [{ timing: { class: 'liveness', due: ['read'] } }, 'unknown stage'],
   [{ timing: { class: 'liveness', due: ['reads'], timeoutMs: Infinity } }, 'finite'],
+  [{ obligation: { class: 'liveness', due: ['reads'] } }, 'now called "timing"'],
+  [{ timing: { class: 'liveness', due: ['reads'], patienceMs: 100 } }, 'now called "timeoutMs"'],
 ])('a check with %j is rejected', (more, words) => {
   expect(() =>
     createCatalogue({ checks: [{ name: 'own', about: '', kind: 'history', judge() {}, ...more } as never] }),

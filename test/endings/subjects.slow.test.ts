@@ -14,7 +14,7 @@ test('a sweep is inconclusive if none of its checks has a subject', async () => 
   expect((await sweepWith('fencing-tokens')).reasons).toEqual([
     { type: 'no-subject', checks: ['fencing-tokens'] },
   ]);
-  // After a restart, this lock refuses for longer than the usual bound, and promises no more.
+  // After a restart, this lock refuses for longer than the usual bound, and guarantees no more.
   expect((await sweepWith('fencing-tokens', 'progress')).verdict).toBe('passed');
 });
 

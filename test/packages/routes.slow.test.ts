@@ -5,7 +5,7 @@ import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { World } from '../../sim/engine/world/world.ts';
 import { parsed, type Received } from '../../sim/http/messages.ts';
 import { RouteFinder } from '../../sim/http/routes/finder.ts';
-import { type ServiceRoute, titleOf } from '../../sim/http/routes/route.ts';
+import { type ApplicationRoute, titleOf } from '../../sim/http/routes/route.ts';
 import { assertBody } from '../results.ts';
 import { hasPackages, inPackages, withoutPackages } from './installed.ts';
 
@@ -38,7 +38,7 @@ async function findIn(...command: string[]) {
       return { status: response.status, body: parsed(await response.text()) } as Received;
     });
   }).finally(() => inspecting.mockRestore());
-  const routes: Record<string, ServiceRoute> = Object.fromEntries(
+  const routes: Record<string, ApplicationRoute> = Object.fromEntries(
     found.routes.map((route) => [titleOf(route), route]),
   );
   return { routes, sources: found.sources };

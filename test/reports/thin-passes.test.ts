@@ -27,8 +27,8 @@ test('a pass does not advise a check that it has just run', () => {
   const notGuaranteed = { durability: 'checks: [writes-kept]', linearizability: 'checks: [linearizable]' };
   const checks = checkTotalsOf([outcome(0, { checks: { 'writes-kept': { is: 'no-subject' } } })]);
   expect(notGuaranteedLines({ notGuaranteed, checks })).toEqual([
-    'not promised: durability, although these runs showed no violation',
-    'not promised: linearizability; a full sweep with checks: [linearizable] shows why',
+    'not guaranteed: durability, although these runs showed no violation',
+    'not guaranteed: linearizability; a full sweep with checks: [linearizable] shows why',
   ]);
 });
 

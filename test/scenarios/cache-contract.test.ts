@@ -95,17 +95,17 @@ describe('fresh-as-promised', () => {
     [9, 'put', 2],
   ];
 
-  test('an overwritten value may be read for as long as was promised', () => {
+  test('an overwritten value may be read for as long as was guaranteed', () => {
     expect(judged([100], ...overwritten, [109, 'get', 1], [200, 'get', 2])).toBe('passed');
     expect(judged([100], ...overwritten, [111, 'get', 1])).toBe('failed');
   });
 
-  test('a promise of no staleness allows none', () => {
+  test('a guarantee of no staleness allows none', () => {
     expect(judged([0], ...overwritten, [11, 'get', 2])).toBe('passed');
     expect(judged([0], ...overwritten, [11, 'get', 1])).toBe('failed');
   });
 
-  test('the weakest promise counts, since a read may go to any cache', () => {
+  test('the weakest guarantee counts, since a read may go to any cache', () => {
     expect(judged([500, 100], ...overwritten, [300, 'get', 1])).toBe('passed');
   });
 

@@ -1,4 +1,4 @@
-/** What our caches promise, and how `fresh-as-promised` judges whole runs by it. */
+/** What our caches guarantee, and how `fresh-as-promised` judges whole runs by it. */
 import { describe, expect, test } from 'vitest';
 import type { ScenarioValue } from '../../sim/main.ts';
 import { loadedNamed, recorded } from '../determinism/runs.ts';
@@ -34,7 +34,7 @@ test.each(['cache-aside', 'read-through', 'write-through'])(
   },
 );
 
-test('a cache promises its time to live on the slowest clock, and more for a value that lives longer', async () => {
+test('a cache guarantees its time to live on the slowest clock, and more for a value that lives longer', async () => {
   const loaded = await loadedNamed('caching/own-ttl');
   const { scenario } = loaded;
   const { record } = await recorded(
@@ -52,7 +52,7 @@ test('a cache promises its time to live on the slowest clock, and more for a val
   expect(Math.max(...promisesMs)).toBeLessThanOrEqual(401);
 });
 
-test('random faults leave the rate of clocks within what the promise allows for', async () => {
+test('random faults leave the rate of clocks within what the guarantee allows for', async () => {
   const { scenario } = await loadedNamed('caching/stampede');
   expect(scenario.nemesis!.faults).toContainEqual(expect.objectContaining({ driftPpmMax: 1000 }));
 });
@@ -68,12 +68,12 @@ test('a run without reads has nothing to judge, which only matters if the scenar
 describe('in a scenario with two protocols', () => {
   const cache = { protocol: 'caching', count: { cache: 1 }, options };
 
-  test('one that promises nothing does not forbid stale reads', async () => {
+  test('one that guarantees nothing does not forbid stale reads', async () => {
     const machines = { cache, kv: { protocol: 'raft', count: 1 } };
     expect((await outcomeOf({ machines })).verdict).toBe('passed');
   });
 
-  test('nor does it excuse a broken promise, which is reported once', async () => {
+  test('nor does it exempt a broken guarantee, which is reported once', async () => {
     const machines = {
       kv: { protocol: 'raft', count: 1 },
       cache: { ...cache, protocol: 'zoo/cache-by-wall-clock' },
@@ -86,7 +86,7 @@ describe('in a scenario with two protocols', () => {
     expect(violations).toMatchObject([{ check: 'fresh-as-promised' }]);
   });
 
-  test('a cache that the clients do not use may promise more', async () => {
+  test('a cache that the clients do not use may guarantee more', async () => {
     const machines = { cache, other: { ...cache, options: { ttl: '10ms' } } };
     expect((await outcomeOf({ machines })).verdict).toBe('passed');
   });

@@ -8,7 +8,7 @@ import { FactWatch } from '../../sim/engine/run/judging/fact-watch.ts';
 type Turn = readonly [host: string, ...(readonly ['down'] | readonly object[])];
 
 /** The near misses that the last turn leads to, for the reader of this check. */
-function dangersAfter(check: string, ...turns: readonly Turn[]): string[] {
+function nearMissesAfter(check: string, ...turns: readonly Turn[]): string[] {
   const { reader } = checks.find(({ name }) => name === check)!.facts!;
   const watch = new FactWatch();
   watch.sourceOf(reader);
@@ -31,7 +31,7 @@ function dangersAfter(check: string, ...turns: readonly Turn[]): string[] {
 }
 
 describe('a replicated log', () => {
-  const foundAfter = (...turns: Turn[]) => dangersAfter('log-matching', ...turns);
+  const foundAfter = (...turns: Turn[]) => nearMissesAfter('log-matching', ...turns);
   const follower = (term: number, terms: number[], commitIndex = 1) => ({
     type: 'state',
     term,
@@ -86,7 +86,7 @@ describe('a replicated log', () => {
 });
 
 describe('a store', () => {
-  const foundAfter = (...turns: Turn[]) => dangersAfter('quorums-intersect', ...turns);
+  const foundAfter = (...turns: Turn[]) => nearMissesAfter('quorums-intersect', ...turns);
   const quorum = (access: string, ...members: string[]): Turn => ['c1', { type: 'quorum', access, members }];
   const configuration = (number: number) => ({ type: 'configuration', number, groups: [['n1', 'n2', 'n3']] });
 
@@ -107,7 +107,7 @@ describe('a store', () => {
 });
 
 describe('an atomic commit', () => {
-  const foundAfter = (...turns: Turn[]) => dangersAfter('atomic-commitment', ...turns);
+  const foundAfter = (...turns: Turn[]) => nearMissesAfter('atomic-commitment', ...turns);
   const yes = (host: string): Turn => [host, { type: 'voted', transaction: 't1', vote: 'yes' }];
   const decided = (host: string): Turn => [host, { type: 'decided', transaction: 't1', decision: 'abort' }];
   const restart = (host: string): Turn[] => [[host, 'down'], [host]];
@@ -123,7 +123,7 @@ describe('an atomic commit', () => {
     expect(foundAfter(yes('p2'), yes('p1'))).toEqual([]);
   });
 
-  test('is in near miss at a restart only while a participant is in doubt', () => {
+  test('has a near miss at a restart only while a participant is in doubt', () => {
     expect(foundAfter(yes('p1'), ...restart('p1'))).toEqual(['doubt-at-restart']);
     expect(foundAfter(yes('p1'), ...restart('m1'))).toEqual(['undecided-at-restart']);
     expect(foundAfter(yes('p1'), decided('m1'), ...restart('m1'))).toEqual(['decision-at-restart']);
@@ -133,7 +133,7 @@ describe('an atomic commit', () => {
 
 describe('a saga', () => {
   const foundAfter = (...turns: Turn[]) =>
-    dangersAfter('saga-order', ['o1', { type: 'begun', saga: 's', steps: 3 }], ...turns);
+    nearMissesAfter('saga-order', ['o1', { type: 'begun', saga: 's', steps: 3 }], ...turns);
   const step = (type: string, number: number): Turn => [`s${number}`, { type, saga: 's', step: number }];
   const restart: Turn[] = [['o1', 'down'], ['o1']];
   const halfDone = [step('done', 1), step('done', 2)];
@@ -144,7 +144,7 @@ describe('a saga', () => {
     expect(foundAfter(...halfDone, step('compensated', 2), step('compensated', 1))).toEqual([]);
   });
 
-  test('is in near miss at a restart only while it is unfinished', () => {
+  test('has a near miss at a restart only while it is unfinished', () => {
     expect(foundAfter(...halfDone, ...restart)).toEqual(['restart-halfway']);
     expect(foundAfter(...halfDone, step('compensated', 2), ...restart)).toEqual(['restart-while-undoing']);
     expect(foundAfter(step('done', 1), ...restart, step('done', 2))).toEqual(['resumed-saga']);
@@ -153,14 +153,14 @@ describe('a saga', () => {
 });
 
 describe('a cache', () => {
-  const foundAfter = (...turns: Turn[]) => dangersAfter('cache-coherent', ...turns);
+  const foundAfter = (...turns: Turn[]) => nearMissesAfter('cache-coherent', ...turns);
   const stores = (value: number): Turn => ['d1', { type: 'stores', entries: [['a', value]] }];
   const caches = (...values: number[]): Turn => [
     'm1',
     { type: 'caches', entries: values.map((value) => ['a', value]) },
   ];
 
-  test('is in near miss when it comes to differ from its store', () => {
+  test('has a near miss when it comes to differ from its store', () => {
     expect(foundAfter(stores(1), caches(1))).toEqual([]);
     expect(foundAfter(stores(1), caches(1), stores(2))).toEqual(['overwritten-while-cached']);
     expect(foundAfter(stores(1), caches(), stores(2))).toEqual([]);
@@ -175,7 +175,7 @@ describe('a cache', () => {
 });
 
 describe('a lock', () => {
-  const foundAfter = (...turns: Turn[]) => dangersAfter('fencing', ...turns);
+  const foundAfter = (...turns: Turn[]) => nearMissesAfter('fencing', ...turns);
   const holds = (host: string, remainingMs: number): Turn => [
     host,
     { type: 'holds', locks: [{ key: 'a', owner: host, remainingMs }] },
@@ -202,7 +202,7 @@ describe('a lock', () => {
 });
 
 describe('a transactional store', () => {
-  const foundAfter = (...turns: Turn[]) => dangersAfter('atomic-commitment', ...turns);
+  const foundAfter = (...turns: Turn[]) => nearMissesAfter('atomic-commitment', ...turns);
   const prepared = (transaction: string, key = 'a', host = 's1'): Turn => [
     host,
     { type: 'prepared', transaction, key },
@@ -240,7 +240,8 @@ describe('an event log', () => {
     host,
     { type: 'committed', partition: 'a', offset: 0, previous: -1, event: 7 },
   ];
-  const foundAfter = (...turns: Turn[]) => dangersAfter('offsets-agree', leads('n1'), stored('n1'), ...turns);
+  const foundAfter = (...turns: Turn[]) =>
+    nearMissesAfter('offsets-agree', leads('n1'), stored('n1'), ...turns);
 
   test('has an uncommitted tail if its partition is taken over before the commit', () => {
     expect(foundAfter(leads('n2'))).toEqual(['uncommitted-tail']);

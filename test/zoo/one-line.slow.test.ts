@@ -39,7 +39,7 @@ const textOf = async (scenario: string, ...options: readonly string[]) =>
 
 const pass = { verdict: 'passed', reasons: [], violations: [] };
 
-test.each(correct)('$name keeps its promises', async ({ name }) => {
+test.each(correct)('$name keeps its guarantees', async ({ name }) => {
   expect(await sweepOf({ protocol: name }, ...(isRelease ? [] : ['--seeds', '2..4']))).toMatchObject(pass);
 });
 
@@ -53,16 +53,16 @@ test.each([
   expect(await sweepOf(parse(`{ ${text} }`), '--seeds', seeds)).toMatchObject(pass);
 });
 
-test('a pass says what the protocol does not promise', async () => {
+test('a pass says what the protocol does not guarantee', async () => {
   expect(await textOf('protocol: replication/multi-primary', '--seeds', '2')).toContain(
-    'not promised: linearizability; a full sweep with checks: [linearizable] shows why',
+    'not guaranteed: linearizability; a full sweep with checks: [linearizable] shows why',
   );
 });
 
 test.each([
   ['raft', false],
   ['replication/leaderless', true],
-])('a pass of %s says that there was no leader to hit: %s', async (protocol, isSaid) => {
+])('a pass of %s says that there was no leader to target: %s', async (protocol, isSaid) => {
   const scenario = `{ protocol: ${protocol}, duration: 2s, faults: [{ at: 1s, for: 500ms, pause: leader }] }`;
   expect((await textOf(scenario, '--seeds', '1')).includes('no leader: in 1 seed')).toBe(isSaid);
 });

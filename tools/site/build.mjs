@@ -1,6 +1,6 @@
 /**
  * `npm run site`: builds the documentation site into tools/site/dist. It gathers the pages in tools/site/source, lets skerry write the
- * course, the playgrounds and the sample reports, and then runs VitePress. The report of a service needs Postgres and a C compiler.
+ * course, the playgrounds and the sample reports, and then runs VitePress. The report of an application needs Postgres and a C compiler.
  *
  * `SITE_BASE` is the path under which the site will be served, such as `/skerry/`. `SITE_REPOSITORY` is the repository's URL on GitHub.
  */
@@ -13,7 +13,7 @@ import { build } from 'vitepress';
 const site = fileURLToPath(new URL('.', import.meta.url));
 const root = join(site, '../..');
 const source = join(site, 'source');
-/** skerry runs here. The folder is inside the site, so that the sample service finds express and pg. */
+/** skerry runs here. The folder is inside the site, so that the sample application finds express and pg. */
 const project = join(site, 'bookings');
 const published = (path) => join(source, 'public', path);
 

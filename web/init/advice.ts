@@ -2,7 +2,7 @@
 
 import type { Database } from '../../plugin-api/commands.ts';
 import type { Problem } from '../../plugin-api/engine.ts';
-import { guesses, type ServiceRoute, titleOf } from '../../plugin-api/node.ts';
+import { type ApplicationRoute, guesses, titleOf } from '../../plugin-api/node.ts';
 import { isAboutStep } from './draft/choose-migrations.ts';
 import type { RouteCoverage } from './learn/coverage.ts';
 import type { LearntRequest, SignIn } from './learn/knowledge.ts';
@@ -38,7 +38,7 @@ export function shellScriptAdvice(databases: readonly Database[]): string[] {
 
 /** Whether an update has only been accepted with nothing to update. */
 export function isEmptyUpdate(
-  route: ServiceRoute,
+  route: ApplicationRoute,
   requests: readonly Pick<LearntRequest, 'route' | 'step' | 'changed'>[],
 ): boolean {
   const sent = requests.filter((request) => titleOf(request.route) === titleOf(route));

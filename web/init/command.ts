@@ -3,6 +3,8 @@
 import { realpathSync } from 'node:fs';
 import { parse, resolve, sep } from 'node:path';
 import {
+  type ApplicationProject,
+  applicationFolders,
   asRelative,
   type CommandContext,
   type ExitCode,
@@ -13,8 +15,6 @@ import {
   programOf,
   projectToWatch,
   readProject,
-  type ServiceProject,
-  serviceFolders,
   startProgram,
 } from '../../plugin-api/commands.ts';
 import { relativePath, UsageError, withSlashes } from '../../plugin-api/node.ts';
@@ -29,7 +29,7 @@ export async function init(
   { terminal, signal }: CommandContext,
 ): Promise<ExitCode | undefined> {
   const { budgetMs = budgetMsDefault } = request;
-  const learn = async (folder: string, file: string, findProject: () => ServiceProject) => {
+  const learn = async (folder: string, file: string, findProject: () => ApplicationProject) => {
     const { initService } = await import('./service.ts');
     return initService({ folder, file, findProject }, terminal, { budgetMs, signal });
   };
@@ -53,7 +53,7 @@ export async function init(
   return program && learn(folder, defaultScenario, () => single(program));
 }
 
-function single(found: NodeCommand | UsageError): ServiceProject {
+function single(found: NodeCommand | UsageError): ApplicationProject {
   if (found instanceof UsageError) throw found;
   return readProject(found);
 }
@@ -68,7 +68,7 @@ function findService(): { readonly program: NodeCommand | UsageError | undefined
   const found = startProgram();
   const program = found instanceof UsageError ? undefined : found;
   // A script may start the program of a package inside, whose files then say more.
-  const [folder, ...others] = serviceFolders().filter(
+  const [folder, ...others] = applicationFolders().filter(
     (candidate) => program === undefined || program.entry?.startsWith(resolve(candidate) + sep),
   );
   if (folder === undefined) return { program: found, folder: '.' };

@@ -1,12 +1,12 @@
 /** What the summary says about the services that get no requests from clients, and about those that are missing. */
 
-import { programsOf, type ServiceProject } from '../../plugin-api/commands.ts';
+import { type ApplicationProject, programsOf } from '../../plugin-api/commands.ts';
 import type { Palette } from '../../plugin-api/reports.ts';
 import type { MissingHost } from './draft/missing-hosts.ts';
 import type { TrialResult } from './learn/trial.ts';
 import { machineName } from './machine-names.ts';
 
-export function companionLines(project: ServiceProject, trial: TrialResult, palette: Palette): string[] {
+export function companionLines(project: ApplicationProject, trial: TrialResult, palette: Palette): string[] {
   const { entry = project.program.name, companionPorts: ports = {} } = trial;
   const others = programsOf(project).filter(({ name }) => name !== entry);
   const mark = trial.port === undefined ? palette.faint('-') : palette.good('✓');

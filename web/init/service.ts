@@ -1,11 +1,11 @@
 /** `skerry init` for an existing service: shows how learning goes, and says what to do next. */
 
 import {
+  type ApplicationProject,
   activityOn,
   type Database,
   type ExitCode,
   exitCodes,
-  type ServiceProject,
   type Terminal,
 } from '../../plugin-api/commands.ts';
 import {
@@ -39,7 +39,7 @@ export async function initService(
   place: {
     readonly folder: string;
     readonly file: string;
-    readonly findProject: () => ServiceProject;
+    readonly findProject: () => ApplicationProject;
   },
   terminal: Terminal,
   options: LearningOptions,

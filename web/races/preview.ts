@@ -13,7 +13,7 @@ import { Lab } from './lab/lab.ts';
 import { Moves, withValues } from './moves.ts';
 import { isUnguarded, type Meeting, meetingsOf, ranks } from './survey/pairs.ts';
 import { dataOf, Profiler, type Situation } from './survey/profiles.ts';
-import { hasStake, promiseOf, readsThenWrites } from './survey/promise.ts';
+import { hasStake, prospectOf, readsThenWrites } from './survey/prospects.ts';
 import { SampledLogs } from './survey/sampled-logs.ts';
 import { ambientIn, othersIn, surveyedSystem } from './survey/surroundings.ts';
 import { RequestSurvey } from './survey/survey.ts';
@@ -97,9 +97,9 @@ export class Preview {
     const known = distinctBy([...this.#promising, ...working], ({ signature }) => signature)
       .map((request) => {
         const first = this.#profiler.profiles.get(request.name)!.situations[0]!;
-        return { request, data: dataOf(first), promise: promiseOf(first.call.readWriteSet) };
+        return { request, data: dataOf(first), prospect: prospectOf(first.call.readWriteSet) };
       })
-      .sort((left, right) => right.promise - left.promise);
+      .sort((left, right) => right.prospect - left.prospect);
     const met = new Set<string>();
     for (const lead of known.filter(({ request }) => this.#promising.includes(request))) {
       const rivals = known.filter((other) => other !== lead && isUnguarded(lead.data, other.data));

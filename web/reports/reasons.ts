@@ -98,7 +98,7 @@ export function adviceOn(given: SweepReason, { sweep }: Pick<Result, 'sweep'>): 
   if (reason.type === 'web/hidden-by-finding')
     return reason.hidden.every(({ isBlocked }) => isBlocked)
       ? 'skerry cannot get past that bug to look for others. Fix it, or remove the request that runs into it from the scenario, and list its route under leftOut.'
-      : 'These seeds ran without the baseline. Run them again with it, so that skerry goes on after an accepted finding.';
+      : 'These seeds ran without skerry-accepted.yaml. Run them again with it, so that skerry goes on after an accepted finding.';
   if (reason.type === 'web/unknown-route')
     return `If a route was renamed or removed, ${initCommand(sweep)} updates the requests that it has learnt. Change your own ones by hand.`;
   if (reason.type === 'web/no-premise') {

@@ -10,7 +10,7 @@ import {
   type TrialInspection,
   User,
 } from '../../plugin-api/engine.ts';
-import { defined, isWrite, RouteFinder, type ServiceRoute, titleOf } from '../../plugin-api/node.ts';
+import { type ApplicationRoute, defined, isWrite, RouteFinder, titleOf } from '../../plugin-api/node.ts';
 import { programsOf } from './programs.ts';
 import { testedRoutes } from './table.ts';
 import type { ListedRoutes, RouteRow, ServedRoute } from './tested-routes.ts';
@@ -84,7 +84,7 @@ function readsOf(scenario: Scenario, listed: ListedRoutes, program: string) {
   return { untested: thatAre('untested'), requested: thatAre('requested') };
 }
 
-function served(route: ServiceRoute): ServedRoute {
+function served(route: ApplicationRoute): ServedRoute {
   const { method, path, operation, sameAs } = route;
   return { method, path, isWrite: isWrite(route), ...defined({ operation, sameAs }) };
 }

@@ -1,4 +1,4 @@
-/** Finds the entries of a baseline whose bugs are gone. If they stayed, they would accept those bugs when they come back. */
+/** Finds the accepted findings whose bugs are gone. If they stayed, they would accept those bugs when they come back. */
 
 import { type Outcome, planRequests, type SweepFacts, selects, stepsOf } from '../../plugin-api/engine.ts';
 import { near } from '../../plugin-api/node.ts';

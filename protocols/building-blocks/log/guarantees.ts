@@ -1,4 +1,4 @@
-/** What the protocols with a replicated log promise. */
+/** What the protocols with a replicated log guarantee. */
 import { type GuaranteedCheck, type Guarantees, limitations } from '../../guarantees.ts';
 
 /** The checks that hold even if a failover may lose entries. */
@@ -15,7 +15,7 @@ const logChecks = [
 ];
 
 /**
- * The promises of a map on such a log, whose reads have the level `strong`, `causal` or `eventual`.
+ * The guarantees of a map on such a log, whose reads have the level `strong`, `causal` or `eventual`.
  * @param others checks that the protocol adds
  */
 export function mapGuarantees(level: string, others: readonly GuaranteedCheck[]): Guarantees {

@@ -1,4 +1,4 @@
-/** What the store promises with each of its strategies. */
+/** What the store guarantees with each of its strategies. */
 import {
   asDuration,
   type Guarantees,

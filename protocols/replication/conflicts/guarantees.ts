@@ -1,4 +1,4 @@
-/** What stores promise whose writes may conflict. */
+/** The guarantees of stores whose writes may conflict. */
 import { type Guarantees, limitations } from '../../guarantees.ts';
 
 /** An entry of `notGuaranteed`. */
@@ -11,7 +11,7 @@ export const siblingGuarantees = (settle: string): Guarantees => ({
   notGuaranteed: limitations.lostDisks,
 });
 
-/** The promises of a store in which every server accepts writes by itself. */
+/** The guarantees of a store in which every server accepts writes by itself. */
 export const convergenceGuarantees = (conflict: string, settle: string): Guarantees =>
   conflict === 'siblings'
     ? siblingGuarantees(settle)

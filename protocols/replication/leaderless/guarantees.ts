@@ -1,4 +1,4 @@
-/** What the leaderless store promises, which depends mostly on whether its quorums overlap. */
+/** What the leaderless store guarantees, which depends mostly on whether its quorums overlap. */
 
 import {
   asDuration,

@@ -1,4 +1,4 @@
-/** What a primary and its secondaries promise. */
+/** What a primary and its secondaries guarantee. */
 
 import { leadershipChecks, mapGuarantees } from '../../building-blocks/log/guarantees.ts';
 import {

@@ -24,7 +24,7 @@ export interface TransactionsDefinition<
 > {
   readonly name: string;
   readonly about: string;
-  /** See `Protocol.promises`. */
+  /** See `Protocol.guarantees`. */
   readonly guarantees?: Guarantees;
   /** The participant roles, by name. The names `coordinator` and `t` are reserved. */
   readonly participants: Readonly<Record<Name, ParticipantRole<OptionsOf<Table> & CommitOptions>>>;

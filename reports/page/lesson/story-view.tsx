@@ -1,4 +1,4 @@
-/** A failure as a story on the stage: what was promised, the steps that matter, and the violation. */
+/** A failure as a story on the stage: what was guaranteed, the steps that matter, and the violation. */
 import { useEffect, useMemo } from 'preact/hooks';
 import { spoken } from '../../style.ts';
 import { faultName } from '../../words/faults.ts';
@@ -48,8 +48,8 @@ export function StoryView({ branch, run, onPart, playgroundLink, ...props }: Sto
   };
   useEffect(perform, [part, playback]);
   const sentence = (text: string) => <Sentence key={text} {...{ text, names }} />;
-  const promise = guarantee && (
-    <p class="promise">
+  const guaranteeLine = guarantee && (
+    <p class="guarantee">
       <b>{capitalized(spoken(check))}:</b> {guarantee}
     </p>
   );
@@ -73,7 +73,7 @@ export function StoryView({ branch, run, onPart, playgroundLink, ...props }: Sto
             <>
               <h2>{capitalized(branch.setup.scenario.name)}</h2>
               <p>{branch.setup.system}</p>
-              {promise}
+              {guaranteeLine}
               <p>
                 This run violates {guarantee ? 'that guarantee' : `“${spoken(check)}”`}. The story tells only
                 what led there.
@@ -93,7 +93,7 @@ export function StoryView({ branch, run, onPart, playgroundLink, ...props }: Sto
             <>
               <h2>✕ The check “{spoken(check)}” fails</h2>
               {sentence(plainViolation(last.violation))}
-              {promise}
+              {guaranteeLine}
               {neededTexts(run).map(sentence)}
             </>
           )}

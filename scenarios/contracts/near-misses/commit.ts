@@ -49,7 +49,7 @@ function followTransactions() {
 const atRestart = (
   name: string,
   about: string,
-  isDangerous: (host: string, transaction: Transaction) => boolean,
+  isNearMiss: (host: string, transaction: Transaction) => boolean,
 ): NearMissRule<readonly Fact[]> => ({
   name,
   about,
@@ -60,7 +60,7 @@ const atRestart = (
       enters({ host, up, state: facts = [] }) {
         for (const fact of facts) note(host, fact);
         if (!up) down.add(host);
-        return up && down.delete(host) && [...open].some((transaction) => isDangerous(host, transaction));
+        return up && down.delete(host) && [...open].some((transaction) => isNearMiss(host, transaction));
       },
     };
   },

@@ -48,11 +48,11 @@ class Partition {
   }
 }
 
-/** @param isDangerous sees the partition as it was before the fact */
+/** @param isNearMiss sees the partition as it was before the fact */
 const nearMiss = (
   name: string,
   about: string,
-  isDangerous: (fact: EventLogFact, partition: Partition, host: string) => boolean,
+  isNearMiss: (fact: EventLogFact, partition: Partition, host: string) => boolean,
 ): NearMissRule<readonly EventLogFact[]> => ({
   name,
   about,
@@ -63,7 +63,7 @@ const nearMiss = (
         let hasEntered = false;
         for (const fact of facts) {
           const partition = getOrCreate(partitions, fact.partition, () => new Partition());
-          hasEntered ||= isDangerous(fact, partition, host);
+          hasEntered ||= isNearMiss(fact, partition, host);
           partition.note(fact, host);
         }
         return hasEntered;

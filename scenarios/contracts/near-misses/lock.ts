@@ -59,14 +59,14 @@ function followHolds(listener: (change: Change, previous: Hold | undefined) => v
 const whenHoldChanges = (
   name: string,
   about: string,
-  isDangerous: (change: Change, previous: Hold | undefined) => boolean,
+  isNearMiss: (change: Change, previous: Hold | undefined) => boolean,
 ): NearMissRule<Facts> => ({
   name,
   about,
   start() {
     let hasEntered = false;
     const { update } = followHolds((change, previous) => {
-      hasEntered ||= isDangerous(change, previous);
+      hasEntered ||= isNearMiss(change, previous);
     });
     return {
       enters({ host, atUs, state: facts = [] }) {

@@ -6,7 +6,7 @@
 import type { LogView, Observation } from '../../../sim/check/index.ts';
 import type { NearMissRule } from '../../../sim/engine/index.ts';
 
-/** What the near misses need to know about a server. */
+/** What the rules for near misses need to know about a server. */
 export interface LogServer {
   readonly term: number;
   readonly isLeader: boolean;
@@ -24,7 +24,7 @@ const whenLeader = (
   step: 'is elected' | 'commits',
   name: string,
   about: string,
-  isDangerous: (leader: LogServer, other: LogServer, mayWin: () => boolean) => boolean,
+  isNearMiss: (leader: LogServer, other: LogServer, mayWin: () => boolean) => boolean,
 ): NearMissRule<{ readonly replica: LogServer | undefined }> => ({
   name,
   about,
@@ -42,7 +42,7 @@ const whenLeader = (
         const isNew = !before.isLeader || before.term !== now.term;
         if (step === 'is elected' ? !isNew : now.commitIndex <= before.commitIndex) return false;
         for (const [id, other] of servers)
-          if (id !== host && isDangerous(now, other, () => mayWin(id, servers))) return true;
+          if (id !== host && isNearMiss(now, other, () => mayWin(id, servers))) return true;
         return false;
       },
     };

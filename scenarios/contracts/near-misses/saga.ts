@@ -23,7 +23,7 @@ type Step = 'done' | 'compensated' | 'restart';
 const halfway = (
   name: string,
   about: string,
-  isDangerous: (step: Step, saga: Saga) => boolean,
+  isNearMiss: (step: Step, saga: Saga) => boolean,
 ): NearMissRule<readonly SagaFact[]> => ({
   name,
   about,
@@ -32,7 +32,7 @@ const halfway = (
     return {
       enters: (observation) =>
         follow(observation).some(
-          ([step, saga]) => saga.done.size > saga.compensated.size && isDangerous(step, saga),
+          ([step, saga]) => saga.done.size > saga.compensated.size && isNearMiss(step, saga),
         ),
     };
   },

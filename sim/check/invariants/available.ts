@@ -1,11 +1,11 @@
 /** Whether clients were served: for enough of the time, and never without a success for too long. */
 import {
+  type AvailabilityLevel,
   type ClientAttempt,
   type During,
   type FaultTimeline,
   Measurement,
   meet,
-  type ServiceLevel,
   servedShare,
   weightUsOf,
 } from '../availability.ts';
@@ -44,13 +44,13 @@ export function available(
   const violations: Violation[] = [];
   let isJudged = false;
   for (const client of clients === 'each' ? measured.clients : [undefined]) {
-    const service = measured.service(during, client);
-    if (service === undefined) continue;
+    const level = measured.level(during, client);
+    if (level === undefined) continue;
     isJudged = true;
     const attempts = measured.attempts(during, client);
     violations.push(
-      ...tooSeldom(service, attempts, options, client, faultTimeline),
-      ...tooLong(service, attempts, options, client),
+      ...tooSeldom(level, attempts, options, client, faultTimeline),
+      ...tooLong(level, attempts, options, client),
     );
   }
   if (violations.length > 0) return failed(...violations);
@@ -66,18 +66,18 @@ const nothing = {
 const periods = { all: '', 'fault-free': ' without a fault', faults: ' during faults' } as const;
 
 function tooSeldom(
-  service: ServiceLevel,
+  level: AvailabilityLevel,
   attempts: readonly ClientAttempt[],
   { withinUs, share, during = 'all' }: AvailableOptions,
   client: string | undefined,
   faultTimeline: FaultTimeline,
 ): Violation[] {
-  if (servedShare(service) >= share) return [];
+  if (servedShare(level) >= share) return [];
   const whose = client === undefined ? '' : ` of ${client}`;
   const message =
-    `operations${whose} succeeded within ${showUs(withinUs)} for ${percent(servedShare(service))} of the time${periods[during]}, ` +
+    `operations${whose} succeeded within ${showUs(withinUs)} for ${percent(servedShare(level))} of the time${periods[during]}, ` +
     `but the option share requires ${percent(share)}` +
-    (servedShare(service) > 0 ? courseText(service, attempts, faultTimeline, withinUs) : '');
+    (servedShare(level) > 0 ? courseText(level, attempts, faultTimeline, withinUs) : '');
   return [
     buildViolation(
       message,
@@ -90,7 +90,7 @@ function tooSeldom(
 
 /** Tells a slow start, a failover and an outage apart, since all miss a high share. Empty if it was none of them. */
 function courseText(
-  { gapFromUs, gapUs }: ServiceLevel,
+  { gapFromUs, gapUs }: AvailabilityLevel,
   attempts: readonly ClientAttempt[],
   { faults = [] }: FaultTimeline,
   withinUs: number,
@@ -120,7 +120,7 @@ function courseText(
 }
 
 function tooLong(
-  { gapUs, gapFromUs }: ServiceLevel,
+  { gapUs, gapFromUs }: AvailabilityLevel,
   attempts: readonly ClientAttempt[],
   { gapUs: gapUsMax = Number.POSITIVE_INFINITY, during = 'all' }: AvailableOptions,
   client: string | undefined,

@@ -22,12 +22,12 @@ export interface Pending {
 }
 
 /** What is pending at one machine. */
-class Ledger {
+class Backlog {
   readonly time = new RunTime();
   /** By name: the last update that had it. */
   readonly names = new Map<string, number>();
   updates = 0;
-  /** The pending timings that have not been reported, in the order of their deadlines. */
+  /** The pending items that have not been reported, in the order of their deadlines. */
   readonly open = new Map<string, Beginning & Pick<Pending, 'about'>>();
 }
 
@@ -47,12 +47,12 @@ export function pendingAtMost(
 ): Invariant {
   const reads = (state: unknown) => pending(state) !== undefined;
   const start = (): Watcher => {
-    const ledgerOf = perMachine(() => new Ledger());
-    const busy = new Map<string, Ledger>();
+    const backlogOf = perMachine(() => new Backlog());
+    const busy = new Map<string, Backlog>();
 
-    function update(ledger: Ledger, now: Iterable<string | Pending>, atUs: number): void {
-      const { names, open } = ledger;
-      const update = ++ledger.updates;
+    function update(backlog: Backlog, now: Iterable<string | Pending>, atUs: number): void {
+      const { names, open } = backlog;
+      const update = ++backlog.updates;
       let present = 0;
       for (const duty of now) {
         const what = typeof duty === 'string' ? duty : duty.name;
@@ -62,7 +62,7 @@ export function pendingAtMost(
         names.set(what, update);
         if (last !== undefined) continue;
         const subject = typeof duty === 'string' ? undefined : duty.about;
-        open.set(what, { ...ledger.time.begin(atUs, fromUs), about: subject });
+        open.set(what, { ...backlog.time.begin(atUs, fromUs), about: subject });
       }
       if (present === names.size) return;
       for (const [what, last] of names) {
@@ -73,16 +73,16 @@ export function pendingAtMost(
     }
 
     const observe: Watcher['observe'] = ({ host, up, stalled = false, state, atUs }) => {
-      const hostLedger = ledgerOf(host);
-      hostLedger.time.update(up && !stalled, atUs, fromUs);
-      update(hostLedger, (state !== undefined ? pending(state) : undefined) ?? [], atUs);
-      if (hostLedger.open.size > 0) busy.set(host, hostLedger);
+      const hostBacklog = backlogOf(host);
+      hostBacklog.time.update(up && !stalled, atUs, fromUs);
+      update(hostBacklog, (state !== undefined ? pending(state) : undefined) ?? [], atUs);
+      if (hostBacklog.open.size > 0) busy.set(host, hostBacklog);
       else busy.delete(host);
-      for (const [at, ledger] of busy) {
-        for (const [what, beginning] of ledger.open) {
-          const missed = ledger.time.missed(beginning, withinUs, atUs, at);
+      for (const [at, backlog] of busy) {
+        for (const [what, beginning] of backlog.open) {
+          const missed = backlog.time.missed(beginning, withinUs, atUs, at);
           if (missed === undefined) break;
-          ledger.open.delete(what);
+          backlog.open.delete(what);
           const { sinceUs, about: subject = { ids: [what] } } = beginning;
           const message =
             `${noun} ${show(what)} has been pending at ${at} since ${showUs(sinceUs)} and still was at ` +

@@ -25,7 +25,7 @@ class Member {
 /**
  * No member believes that a machine is alive for longer than the bound after it went down. Only time counts in which the
  * machine is down and the member can run. The clock restarts when the member learns of a later incarnation, since late
- * news may have been under way when the machine died. Partitions do not excuse a late detection: a dead machine does not answer.
+ * news may have been under way when the machine died. A partition is no exemption for a late detection: a dead machine does not answer.
  */
 export function failuresDetected(name: string, about: string, detector: Detector): Invariant {
   const { withinUs, believed, revision } = detector;

@@ -25,11 +25,11 @@ const foundMin = 10;
 
 /**
  * Judges the requests that were sent from `dueUs` on, for each kind and key by itself. It is a violation if
- * - a tenth of them get a server error or lose their connection, or most find the service unavailable;
- * - none succeeds although some did before, and they get no answer, find the service busy, or meet a rejection that came only with the faults.
+ * - a tenth of them get a server error or lose their connection, or most find the application unavailable;
+ * - none succeeds although some did before, and they get no answer, find the application busy, or meet a rejection that came only with the faults.
  *
  * A request that never worked is no violation, since the mistake may be in the scenario: a sweep is inconclusive then. Nor is one
- * that the service declines because of its data, such as a booking when everything is sold out.
+ * that the application declines because of its data, such as a booking when everything is sold out.
  *
  * @returns inconclusive if too few requests have failed to tell
  */

@@ -1,6 +1,6 @@
 /**
- * Judges a lock by what a lease can promise (Gray and Cheriton, *Leases*, SOSP 1989). It cannot promise a single holder, because one that
- * is paused or cut off for long enough goes on although its time is over (Kleppmann, *How to do distributed locking*, 2016). It can promise
+ * Judges a lock by what a lease can guarantee (Gray and Cheriton, *Leases*, SOSP 1989). It cannot guarantee a single holder, because one that
+ * is paused or cut off for long enough goes on although its time is over (Kleppmann, *How to do distributed locking*, 2016). It can guarantee
  * that nothing else leads to two holders, that the former holder finds out and leaves its successor alone, and that fencing tokens rise
  * (the sequencers of Burrows, *The Chubby lock service*, OSDI 2006, §2.4).
  */
@@ -116,7 +116,9 @@ class Judge {
       .duringLease(loser, atUs)
       .harmless.flatMap((each) => this.#log.faultBehind(each) ?? []);
     const minority =
-      fault === undefined ? '' : `; ${fault} is no exemption, since a majority of the stores was unaffected`;
+      fault === undefined
+        ? ''
+        : `; ${fault} gives no exemption, since a majority of the stores was unaffected`;
     const although =
       leaseUs !== undefined && ageUs < leaseUs
         ? `its lease of ${moment(leaseUs)} cannot have run out`
@@ -168,7 +170,7 @@ class Judge {
     const { atUs, loser, winner, exemption } = first;
     const fault = this.#log.faultBehind(exemption!);
     const message = `${loser.client} and ${winner.client} both held ${show(loser.key)} at ${moment(atUs)}, because ${fault === undefined ? '' : `of ${fault}: `}${exemptionText(exemption!, atUs)}`;
-    // Nothing suggests that any other lock is a lease. It may well promise a single holder, whatever happens.
+    // Nothing suggests that any other lock is a lease. It may well guarantee a single holder, whatever happens.
     const isLease = this.#log.hasStore || loser.canBeTold;
     return this.#violation('lost lease', message, atUs, [loser, winner], isLease ? 'warning' : 'data');
   }

@@ -1,4 +1,4 @@
-/** What a lock promises to survive if it is taken on a majority of independent stores (Sanfilippo, *Distributed locks with Redis*). */
+/** What a lock must survive if it is taken on a majority of independent stores (Sanfilippo, *Distributed locks with Redis*). */
 import { groupBy } from '../collections.ts';
 import {
   endsLease,

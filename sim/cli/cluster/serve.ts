@@ -28,7 +28,7 @@ const usage = 'skerry cluster serve raft --id n1 --listen 127.0.0.1:7001 --data 
 
 export const serve: Command = {
   name: 'cluster serve',
-  isService: true,
+  runsUntilStopped: true,
   takes: '<protocol|./protocol.ts>',
   operands: async () => [...catalogue.protocols.keys()],
   options: {

@@ -10,7 +10,7 @@ import { queueTrouble, queueUrl } from '../queue.ts';
 
 export const work: Command = {
   name: 'cluster work',
-  isService: true,
+  runsUntilStopped: true,
   takes: '<redis://host>',
   options: {
     jobs: jobsOption,

@@ -28,7 +28,7 @@ import {
 import type { ClusterTrial } from '../../init/cluster/cluster-job.ts';
 import { goClient } from '../../init/cluster/go-client-text.ts';
 import { type Library, libraryOfProject } from '../../init/cluster/library.ts';
-import { cannotBeService, runsOnLinux } from '../../init/cluster/linux-program.ts';
+import { cannotBeApplication, runsOnLinux } from '../../init/cluster/linux-program.ts';
 import {
   type ClusterStart,
   clusterFolders,
@@ -131,7 +131,7 @@ async function initWithin(
     context.terminal.print(
       'The time ran out in the search for a cluster. To search for longer, raise --budget.',
     );
-    // The project may be a service instead, which gets a search of its own.
+    // The project may be an application instead, which gets a search of its own.
     return describesCluster() ? command.stopped(exitCodes.inconclusive) : undefined;
   } finally {
     await search.close();
@@ -199,13 +199,13 @@ class ClusterInit {
     const { start, setup, trial } = found;
     if (
       !describesCluster() &&
-      !start.nodes.some(cannotBeService) &&
+      !start.nodes.some(cannotBeApplication) &&
       !mayBeCluster(trial) &&
       !copiesNameEachOther(found)
     ) {
       this.#caution(
         stuckIn(trial) ??
-          `the programs of ${start.source} never talk to each other, so they are taken for a service, not a cluster`,
+          `the programs of ${start.source} never talk to each other, so they are taken for an application, not a cluster`,
       );
       return undefined;
     }
@@ -281,7 +281,7 @@ class ClusterInit {
     ]);
   }
 
-  /** Goes on with a scenario whose workload still has gaps. Its machines stay as they are. */
+  /** Goes on with a scenario whose workload still has blanks. Its machines stay as they are. */
   async resume(): Promise<ExitCode | undefined> {
     const written = textIn(this.#place.file);
     if (!written.includes(text.clusterHeading) && !onlyHasNodes(written)) return undefined;
@@ -297,7 +297,7 @@ class ClusterInit {
     if (!loading.ok && loading.problems.some(({ code }) => code === 'syntax'))
       throw badScenarios(loading.problems);
     if (tail.length > 0 && !text.isAsWritten(tail)) this.#keptLines = tail;
-    const trial = await this.#searching(this.#search.probe(parse(head)?.machines ?? {}));
+    const trial = await this.#searching(this.#search.findOperations(parse(head)?.machines ?? {}));
     const calls = 'problems' in trial || head.includes('sleep ') ? [] : trial.startUpCalls;
     const [caller, callee] = calls.find(([from, to]) => waitsFor(from, to, calls)) ?? [];
     if (caller !== undefined)
@@ -319,14 +319,14 @@ class ClusterInit {
   async #withOneServer(program: NodeCommand): Promise<ExitCode> {
     const machines = { server: entryOf(program) };
     this.#caution('nothing starts several nodes, so this is taken for one lock server with many clients');
-    const trial = await this.#searching(this.#search.probe(machines));
+    const trial = await this.#searching(this.#search.findOperations(machines));
     return this.#finish([schemaLine('.'), ...text.machinesLines('package.json', machines)], trial, []);
   }
 
   /** A project that looks like a cluster must not be tested as a single node in silence. */
   #withoutNodes(): ExitCode | undefined {
     const given = this.#place.named;
-    // A cluster's script that could not be followed must not be run as a service.
+    // A cluster's script that could not be followed must not be run as an application.
     const isUnfollowed = given?.endsWith('.sh') && this.#search.passedOver.has(given) && describesCluster();
     const named = isUnfollowed ? undefined : given;
     const programs = new ProjectPrograms(named);
@@ -334,7 +334,7 @@ class ClusterInit {
     const scripts = Object.keys(readManifest().scripts ?? {}).map((name) => `npm run ${name}`);
     // The README may show how to start one node, with its arguments.
     const shown = startsIn(codeIn(readmeText()).join('\n'), '.', programs).filter(runsOnLinux);
-    // In a project without JavaScript, whatever was named cannot be a service, and must not be run as one.
+    // In a project without JavaScript, whatever was named cannot be an application, and must not be run as one.
     const commands =
       named === undefined
         ? [...scripts, ...programs.servers]
@@ -343,11 +343,11 @@ class ClusterInit {
       started === undefined || started instanceof UsageError
         ? [...(named === undefined ? shown : []), ...startsIn(commands.join('\n'), '.', programs)]
         : [started];
-    const isNoService = program !== undefined && cannotBeService(program);
-    if (named !== undefined && !isNoService) {
+    const isNoApplication = program !== undefined && cannotBeApplication(program);
+    if (named !== undefined && !isNoApplication) {
       if (describesCluster() && program !== undefined)
         this.#caution(
-          `the project speaks of a cluster, but ${named} is one program, so it is taken for a service`,
+          `the project speaks of a cluster, but ${named} is one program, so it is taken for an application`,
         );
       return undefined;
     }
@@ -360,14 +360,16 @@ class ClusterInit {
     const isScript = named === undefined && program?.entry?.endsWith('.py') && !describesCluster();
     if (
       !(
-        (isNoService && !isScript) ||
+        (isNoApplication && !isScript) ||
         words.peers.test(source) ||
         (describesCluster() && words.otherNodes.test(source))
       )
     )
       return undefined;
     if (program !== undefined && usesDatabase(program)) {
-      this.#caution('the project speaks of a cluster, but it uses a database, so it is taken for a service');
+      this.#caution(
+        'the project speaks of a cluster, but it uses a database, so it is taken for an application',
+      );
       return undefined;
     }
     this.#writeWithoutWorkload(text.machineBlankLines(program, source));
@@ -376,9 +378,9 @@ class ClusterInit {
         ? 'this looks like a cluster, but no Compose file, script or command in the README starts several nodes'
         : `${named} does not seem to start several nodes; in a script, skerry follows variables, loops and functions, but runs no command`,
     );
-    if (!isNoService)
+    if (!isNoApplication)
       this.#context.terminal.print(
-        `  If it is a service on one machine, delete ${this.#shown(this.#place.file)}, and name its file: skerry init ${program?.run ?? 'server.js'}`,
+        `  If it is an application on one machine, delete ${this.#shown(this.#place.file)}, and name its file: skerry init ${program?.run ?? 'server.js'}`,
       );
     return this.#ask(`Fill in the settings of the nodes, which are marked ${text.blankMark}`, 'init');
   }
@@ -505,7 +507,7 @@ class ClusterInit {
       for (const line of more) print(line);
       return;
     }
-    const { put, get, gap, failing, isDurable } = operations;
+    const { put, get, unsharedWrite, failing, isDurable } = operations;
     good(`${titleOf(put)} writes a value, and ${titleOf(get)} reads it back`);
     if (put.refused ?? get.refused)
       good(
@@ -515,9 +517,9 @@ class ClusterInit {
       this.#caution(
         `a write through ${listed(failing, 'or')} is neither stored nor refused, even without faults`,
       );
-    if (gap !== undefined) {
+    if (unsharedWrite !== undefined) {
       this.#caution(
-        `${gap.reader} does not return a value that was written through ${gap.writer}, even without faults`,
+        `${unsharedWrite.reader} does not return a value that was written through ${unsharedWrite.writer}, even without faults`,
       );
       print(
         '  If clients must not use one of them, take it out of "target". If they must choose a node for each key, they need a client file.',

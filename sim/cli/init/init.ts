@@ -1,4 +1,4 @@
-/** `skerry init`: writes a scenario for an existing cluster or service, or the files to start a new protocol with. */
+/** `skerry init`: writes a scenario for an existing cluster or application, or the files to start a new protocol with. */
 
 import { existsSync } from 'node:fs';
 import { mkdir, stat, writeFile } from 'node:fs/promises';
@@ -43,7 +43,10 @@ export const init: Command = {
     },
   },
   examples: [
-    ['skerry init', `${defaultScenario} for the project's cluster or service; without one, a new protocol`],
+    [
+      'skerry init',
+      `${defaultScenario} for the project's cluster or application; without one, a new protocol`,
+    ],
     ...commandPlugins.flatMap(({ initHelp }) => initHelp.examples),
     ['skerry init scripts/cluster.sh', `${defaultScenario} for the nodes that this script starts`],
     ['skerry init stores/ledger', 'a new protocol: ledger.yaml, ledger.ts and ledger.test.ts in stores'],
@@ -51,7 +54,7 @@ export const init: Command = {
   ],
   details: `For a cluster, it takes the nodes from a Compose file, scripts, a launcher or the README, starts them in a simulation, and finds a put and a get. \
 ${commandPlugins.map(({ initHelp }) => `${initHelp.details} `).join('')}\
-Run it again whenever the service changes: it never changes machines that you have written or that have worked.`,
+Run it again whenever the application changes: it never changes machines that you have written or that have worked.`,
   run: initCommand,
 };
 
@@ -85,7 +88,7 @@ async function initCommand(given: ParsedArgs, context: CommandContext): Promise<
     const ofCluster = await asCluster({ folder: '.', file: defaultScenario, named: path });
     if (ofCluster !== undefined) return ofCluster;
     if (listsNodes(path ?? '') || (isOnLinux && command === undefined))
-      refuse('For a service, run skerry init without an argument.');
+      refuse('For an application, run skerry init without an argument.');
   }
   if (command !== undefined) return (await byPlugin({ of: 'command', command, budgetMs })) ?? refuse();
   if (isScenario) {
@@ -103,7 +106,7 @@ async function initCommand(given: ParsedArgs, context: CommandContext): Promise<
   if (path !== undefined && isFile(path)) refuse();
   if (path === undefined && existsSync('package.json'))
     terminal.say(
-      'No cluster or service was found, so this starts a new protocol. To test a program, name its file: skerry init src/main.ts',
+      'No cluster or application was found, so this starts a new protocol. To test a program, name its file: skerry init src/main.ts',
     );
   return initProtocol(path ?? nameDefault, terminal);
 }

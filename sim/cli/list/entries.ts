@@ -147,7 +147,7 @@ const protocolPage = (
 function accessText({ notation, needs }: Workload): string {
   if (notation === undefined) return `Works through the protocol's ${needs.name} client.`;
   return 'requests' in notation.keys
-    ? 'Clients send the requests that the scenario lists as workload.requests to its machines. With model: self, the service is its own model.'
+    ? 'Clients send the requests that the scenario lists as workload.requests to its machines. With model: self, the application is its own model.'
     : 'Clients call the functions that the programs of the machines export. With workload.run, each client runs that program and calls its functions instead.';
 }
 

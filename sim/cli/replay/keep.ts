@@ -94,7 +94,7 @@ async function smallestFailure(target: string, given: ParsedArgs, context: Comma
       `To find a seed that does: skerry run ${shellWord(loaded.file)}`,
     );
   }
-  // A run can also stop failing because it never reaches the bug, for example if the service lacks its configuration.
+  // A run can also stop failing because it never reaches the bug, for example if the application lacks its configuration.
   // And the test would fail if any run but the original one had a different failure.
   const isFixed =
     fate !== undefined && isGone(fate) && fate.run === 'original' && nondeterministic.length === 0;
@@ -180,7 +180,7 @@ async function accept(given: ParsedArgs, context: CommandContext): Promise<ExitC
   const reason = given.text('accept')!.trim();
   if (reason === '' || reason.length > 2000 || (/\.(json|ya?ml)$/.test(reason) && existsSync(reason))) {
     throw new UsageError(
-      '--accept needs a short reason, which is saved in the baseline',
+      '--accept needs a short reason, which is saved in skerry-accepted.yaml',
       'For example: skerry keep FILE --accept "see ticket 212"',
     );
   }

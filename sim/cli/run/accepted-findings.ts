@@ -1,4 +1,4 @@
-/** What a command says about the baseline as a whole. */
+/** What a command says about the list of accepted findings as a whole. */
 
 import { type Report, type Result, statusOf } from '../../../reports/index.ts';
 import type { AcceptedFinding } from '../../../reports/result.ts';

@@ -27,7 +27,7 @@ export interface Counterexample {
    * many.
    *
    * For a protocol or a cluster of programs, they are a causal slice of 20 to 40 lines: what the violation names, and the messages, log
-   * events, facts, changes of state and faults that have led to it. For a service, there are about 12, which include all operations of a
+   * events, facts, changes of state and faults that have led to it. For an application, there are about 12, which include all operations of a
    * shrunk run, unless it has more than 20.
    *
    * Either may come with up to 16 statements executed by databases, the keys of theirs that have expired, and the arrivals of the
@@ -73,7 +73,7 @@ export function buildCounterexample(
     const steps = [...slice.steps, last];
     return { ...about, steps, widerSteps: [...slice.wider, last], ...clocksOf(steps, record) };
   }
-  const steps = stepsOfService(scene, explainer);
+  const steps = stepsOfApplication(scene, explainer);
   return {
     ...about,
     ...explainer?.describe(violation, steps),
@@ -113,7 +113,7 @@ function hostsIn(step: CounterexampleStep): readonly (string | undefined)[] {
   }
 }
 
-/** The slice of a protocol or a cluster. A service gets none: its state is in its databases, so that statements tell its story. */
+/** The slice of a protocol or a cluster. An application gets none: its state is in its databases, so that statements tell its story. */
 function sliceIfPossible(
   scene: Scene,
   runsProcesses: boolean,
@@ -146,10 +146,10 @@ function withStatements(steps: readonly CounterexampleStep[], scene: Scene): Cou
 }
 
 /**
- * The steps of a service, in this order of preference: the operations in evidence, the faults known to be necessary, and whatever else
+ * The steps of an application, in this order of preference: the operations in evidence, the faults known to be necessary, and whatever else
  * happened before the violation, above all what concerns the same machines and key. Then come the statements around them.
  */
-function stepsOfService(scene: Scene, explainer: Explainer | undefined): CounterexampleStep[] {
+function stepsOfApplication(scene: Scene, explainer: Explainer | undefined): CounterexampleStep[] {
   const { violation, record, servers } = scene;
   const isNeedless = ({ step }: Candidate) =>
     step.type === 'event' &&

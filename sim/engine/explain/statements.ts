@@ -46,7 +46,7 @@ export function statementsAround(chosen: readonly Candidate[], scene: Scene): Ca
 }
 
 /**
- * The statements to leave out when a service has stopped answering: those of earlier requests that succeeded and only read. The last such
+ * The statements to leave out when an application has stopped answering: those of earlier requests that succeeded and only read. The last such
  * statement is still shown, so that the reader sees which database the requests depend on.
  */
 function needlessReads(sent: Period, scene: Scene): Set<StatementEvent> {

@@ -1,14 +1,14 @@
 const slots = {
   event: 0,
   machine: 1,
-  slice: 2,
+  quantum: 2,
   arrayBufferBytes: 3,
   job: 4,
   isSlow: 5,
   progress: 6,
   query: 7,
   repeats: 8,
-  isInService: 9,
+  isInApplication: 9,
   hasPartialResult: 10,
   isAskedToStop: 11,
 } as const;
@@ -35,7 +35,7 @@ export class Heartbeat {
     this.#values[slots.event] = event;
     this.#values[slots.machine] = machine;
     this.#values[slots.isSlow] = 0;
-    this.#values[slots.isInService] = 0;
+    this.#values[slots.isInApplication] = 0;
   }
 
   /** Whether the current event is known to need much processor time, because it loads modules or hashes a password. */
@@ -63,7 +63,7 @@ export class Heartbeat {
   }
 
   /** Grows at the start and at the end of each quantum. */
-  get slice(): number {
+  get quantum(): number {
     return this.#values[slots.slice]!;
   }
 
@@ -108,13 +108,13 @@ export class Heartbeat {
     this.#values[slots.repeats] = count;
   }
 
-  /** Whether the current event runs the code of a service, which may have much to compute. */
-  get isInService(): boolean {
-    return this.#values[slots.isInService] === 1;
+  /** Whether the current event runs the code of an application, which may have much to compute. */
+  get isInApplication(): boolean {
+    return this.#values[slots.isInApplication] === 1;
   }
 
-  set isInService(isInService: boolean) {
-    this.#values[slots.isInService] = Number(isInService);
+  set isInApplication(isInApplication: boolean) {
+    this.#values[slots.isInApplication] = Number(isInApplication);
   }
 
   /** The number of the query that a database is carrying out in this thread, or 0. */

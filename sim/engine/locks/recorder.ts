@@ -186,7 +186,7 @@ export class LockRecorder implements LockLog {
     for (const [stream, [first]] of this.#underWay) if (isVoid(first!)) this.#abandon(stream);
   }
 
-  /** A database may forget. Any other machine is part of the lock, so its crash is only an exemption for the wait. */
+  /** A database may forget. Any other machine is part of the lock, so its crash only exempts the wait. */
   #downtime(machine: Machine, fromUs: number, toUs: number): Hindrance[] {
     const [{ layout }, { id }] = [this, machine];
     const forUsers = (kind: Hindrance['kind'], untilUs: number) =>

@@ -10,7 +10,12 @@ import type { Catalogue } from '../scenario/catalogue/catalogue.ts';
 import { isBuiltIn } from '../scenario/catalogue/catalogue.ts';
 import type { FinishedRun } from '../scenario/catalogue/content.ts';
 import { missingMethodError } from '../scenario/catalogue/implemented.ts';
-import { callsFunctions, isCluster, isClusterOfPrograms, isJudgedAsService } from '../scenario/cluster.ts';
+import {
+  callsFunctions,
+  isCluster,
+  isClusterOfPrograms,
+  isJudgedAsApplication,
+} from '../scenario/cluster.ts';
 import { changesMembers, hostsOf, operatorId, testHostId } from '../scenario/hosts.ts';
 import type { Scenario } from '../scenario/index.ts';
 import type { Machines } from '../scenario/machines/spec.ts';
@@ -164,7 +169,7 @@ export function buildRun(given: Scenario, seed: Seed, catalogue: Catalogue, opti
   const followsRequests = driver.followsRequests === true || needsAccesses(scenario);
   world.programs.accesses.isFollowing = world.observers.isTraced || followsRequests;
   world.programs.accesses.judgesRequests = followsRequests;
-  if (!followsRequests && !isJudgedAsService(scenario)) world.programs.stacks.beSparing();
+  if (!followsRequests && !isJudgedAsApplication(scenario)) world.programs.stacks.beSparing();
   world.programs.missingFeatures.trustsTasks = followsRequests;
   world.programs.exported.areCalled = callsFunctions(scenario);
   world.programs.processIds.mayChange = !isComparedSerially(scenario.workload);
@@ -325,7 +330,7 @@ export function finishedRun(run: Run): FinishedRun {
     workloadOptions: run.scenario.workload.options,
     study: run.scenario.study,
     hasDiverged: unexpectedReplies > 0,
-    isService: run.driving.context !== undefined && isJudgedAsService(run.scenario),
+    isApplication: run.driving.context !== undefined && isJudgedAsApplication(run.scenario),
     wallClocks: run.recovery.wallClocks,
     diagnosis,
     retransmittedUs: run.recovery.settledUs,
@@ -377,7 +382,7 @@ function createMachines(
   const { nodes, spares, options, workload } = scenario;
   const { servers, clients } = hostsOf(system, { nodes, spares, clients: workload.clients });
   const ids = servers.map(({ id }) => id);
-  // Separate entries of `machines` only count as replicas of each other in a cluster. In a service, each entry is a group of its own.
+  // Separate entries of `machines` only count as replicas of each other in a cluster. In an application, each entry is a group of its own.
   const replicas = isClusterOfPrograms(scenario) ? findReplicas(scenario) : [];
   const all = servers.map(
     ({ id, role, isSpare }): WorldMachine => ({

@@ -21,7 +21,7 @@ const operationsMin = 10;
  */
 const durationUsMax = 80_000_000;
 
-/** The scenario for the fault-free run that measures the calibration. It has the file's own values, not those that a seed would draw. */
+/** The scenario for the fault-free run that calibrates the times of the others. It has the file's own values, not those that a seed would draw. */
 export const measuredScenario = (scenario: Scenario): Scenario => ({
   ...withPatientClients(faultFreeScenario(scenario), durationUsMax),
   durationUs: durationUsMax,

@@ -14,7 +14,7 @@ export function countsOf({ count, countMin = 1, countMax = count < 3 ? count : I
 
 /** Empty if the option does not vary. */
 export function alternativesOf(option: Option): OptionValues[string][] {
-  // By default, an option only varies if it has both bounds. A single bound just rules out nonsense: `min: 1` is no promise that a quorum
+  // By default, an option only varies if it has both bounds. A single bound just rules out nonsense: `min: 1` is no guarantee that a quorum
   // of one is safe.
   const { varies = 'min' in option && 'max' in option } = option;
   const values = typeof varies === 'object' ? varies : varies ? extremesOf(option) : [];

@@ -24,13 +24,13 @@ export const callsFunctions = ({ machines = {}, workload }: SystemDescription): 
   (protocolsOf(machines).length === 0 || holdsObjects(machines));
 
 /**
- * Why a system counts as a service and not as a cluster:
+ * Why a system counts as an application and not as a cluster:
  * - `self-model`: it has `model: self`, so the race finder compares it with itself
  * - `store`: its state is in a database or a protocol beside the programs
  * - `one-disk`: at most one of its programs has a disk of its own
  * - `no-replicas`: its programs all differ, and no model says that they keep one state together
  */
-export type ServiceReason = 'self-model' | 'store' | 'one-disk' | 'no-replicas';
+export type ApplicationReason = 'self-model' | 'store' | 'one-disk' | 'no-replicas';
 
 /** Whether programs offer reads and writes over HTTP, and keep their data in a database, as caches do. */
 function isStoreOnDatabase({ machines = {}, workload }: SystemDescription): boolean {
@@ -39,10 +39,10 @@ function isStoreOnDatabase({ machines = {}, workload }: SystemDescription): bool
 }
 
 /**
- * Why a system is a service. Undefined for a cluster, which keeps its own state on several machines: a protocol, a library, copies of a
+ * Why a system is an application. Undefined for a cluster, which keeps its own state on several machines: a protocol, a library, copies of a
  * program, or programs that implement a model together. A single server with a model counts as a cluster of one, and so does a store on a database.
  */
-export function whyService(subject: SystemDescription): ServiceReason | undefined {
+export function whyApplication(subject: SystemDescription): ApplicationReason | undefined {
   const { machines = {}, workload = {} } = subject;
   if (soleProtocol(machines) !== undefined) return undefined;
   if (isComparedSerially(workload)) return 'self-model';
@@ -56,13 +56,13 @@ export function whyService(subject: SystemDescription): ServiceReason | undefine
   return workload.model === undefined ? 'no-replicas' : undefined;
 }
 
-export const isCluster = (subject: SystemDescription): boolean => whyService(subject) === undefined;
+export const isCluster = (subject: SystemDescription): boolean => whyApplication(subject) === undefined;
 
 /**
- * Whether a system is judged as a web service. That includes a single HTTP server, and programs that keep a key-value store in a database,
+ * Whether a system is judged as an application. That includes a single HTTP server, and programs that keep a key-value store in a database,
  * even if their model makes the search treat them as a cluster.
  */
-export const isJudgedAsService = (scenario: Scenario): boolean =>
+export const isJudgedAsApplication = (scenario: Scenario): boolean =>
   !isCluster(scenario) ||
   (isClusterOfPrograms(scenario) &&
     !callsFunctions(scenario) &&
@@ -87,7 +87,7 @@ export const hasUnknownReplicas = (scenario: Scenario): boolean =>
 
 /**
  * The replicas of a cluster, given what its machines have done. The scenario has been loaded as a cluster, and must stay one, so a result
- * that would turn it into a service is ignored.
+ * that would turn it into an application is ignored.
  */
 export function observedReplicas(scenario: Scenario, behaviours: Behaviours): ReplicaSets {
   const replicas = findReplicas(scenario, behaviours);

@@ -1,5 +1,5 @@
 /**
- * Reads what a scenario's protocols declare (their promises, assumptions and conflicts) for the options that the scenario gives them. No
+ * Reads what a scenario's protocols declare (their guarantees, assumptions and conflicts) for the options that the scenario gives them. No
  * other module reads those declarations.
  */
 
@@ -37,7 +37,7 @@ export const guaranteesOf = (part: Part): Guarantees => declared(part.protocol.g
 export const checkNamesIn = ({ checks = [] }: Guarantees): string[] =>
   checks.flatMap((check) => (typeof check === 'string' ? check : Object.keys(check)));
 
-/** The options of `progress` that a protocol promises, as a scenario writes them. They also apply if a scenario lists the check without any. */
+/** The options of `progress` that a protocol guarantees, as a scenario writes them. They also apply if a scenario lists the check without any. */
 export const guaranteedProgressOf = (part: Part): OptionValues | undefined =>
   guaranteesOf(part)
     .checks?.map((check) => (typeof check === 'string' ? undefined : check[progressCheck]))
@@ -64,7 +64,7 @@ export const byDefault = (protocol: Protocol): Part => ({
   counts: Object.fromEntries(Object.entries(protocol.roles).map(([role, { count }]) => [role, count])),
 });
 
-/** The protocol whose promises apply to a workload: the one that serves it, through the same client library as its own workload. */
+/** The protocol whose guarantees apply to a workload: the one that serves it, through the same client library as its own workload. */
 export function guarantorFor(
   { needs }: Workload,
   parts: readonly Part[],
@@ -74,7 +74,7 @@ export function guarantorFor(
   return part && ownWorkloadOf(part, catalogue)?.needs.name === needs.name ? part : undefined;
 }
 
-/** The defaults that promises give to the options of a workload, as a scenario would write them. */
+/** The defaults that guarantees give to the options of a workload, as a scenario would write them. */
 export function workloadDefaults(
   { options: table, weights = {} }: Workload,
   { workload = {}, operations }: Guarantees,
@@ -83,7 +83,7 @@ export function workloadDefaults(
   return { ...Object.fromEntries(given), ...zeroWeights(weights, (f) => operations?.includes(f) ?? true) };
 }
 
-/** The promises that apply to the workload of a scenario. */
+/** The guarantees that apply to the workload of a scenario. */
 export function guaranteesIn(scenario: Scenario, catalogue: Entries): Guarantees {
   const workload = catalogue.workloads.get(scenario.workload.type);
   const part = workload && guarantorFor(workload, configuredParts(scenario, catalogue), catalogue);
@@ -95,7 +95,7 @@ export const isPossible = (scenario: Configuration, catalogue: Entries): boolean
   !configuredParts(scenario, catalogue).some(conflictIn);
 
 /**
- * Whether the protocols still work, and promise and assume the same, with other options or numbers of machines. Seeds and shrinking make no
+ * Whether the protocols still work, and guarantee and assume the same, with other options or numbers of machines. Seeds and shrinking make no
  * other changes, since a failure would then say nothing about the system that the scenario describes.
  */
 export function keepsGuarantees(

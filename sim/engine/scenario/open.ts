@@ -83,7 +83,7 @@ export function variedSettings(
 }
 
 /**
- * Lets the seeds of a service draw incidents (lasting trouble for one machine, such as a long outage), unless the file says how often
+ * Lets the seeds of an application draw incidents (lasting trouble for one machine, such as a long outage), unless the file says how often
  * faults occur or how long they last.
  */
 export function withIncidents(scenario: Scenario, written: DataMap, catalogue: Catalogue): Scenario {

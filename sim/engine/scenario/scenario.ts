@@ -115,7 +115,7 @@ export interface Scenario {
 export const isScripted = ({ workload, planned }: Scenario): boolean =>
   workload.script !== undefined && planned === undefined;
 
-/** Whether it is up to the seed when faults hit: there is a nemesis, or a listed fault has no time. */
+/** Whether it is up to the seed when faults occur: there is a nemesis, or a listed fault has no time. */
 export const hasRandomFaults = ({ nemesis, faults }: Pick<Scenario, 'nemesis' | 'faults'>): boolean =>
   nemesis !== undefined || faults.some(isUntimed);
 

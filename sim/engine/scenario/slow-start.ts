@@ -57,7 +57,7 @@ export const isSlowStart = (start: SystemStart, operationUs: number, scenario: S
   (isOpen(scenario, 'duration') && start.waitedUs > instantOperations * operationUs) ||
   start.expectedUs > Math.min(1_000_000, scenario.durationUs / 4);
 
-/** The odds that a seed waits for a slow start. The other seeds hit during it. */
+/** The odds that a seed waits for a slow start. The other seeds inject their faults during it. */
 export const warmUpOdds: Odds = [7, 8];
 
 /** The options of workloads that say when, in milliseconds since the run began, clients stop doing something. */

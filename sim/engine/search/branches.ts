@@ -1,6 +1,6 @@
 /**
  * Returns to the near misses of earlier runs. A deep bug needs several rare things in a row. A *branch* repeats a run up to one of them,
- * and hits there, so that only the rest is left to chance. Its own near misses get branches in turn. This is known as importance
+ * and injects a fault there, so that only the rest is left to chance. Its own near misses get branches in turn. This is known as importance
  * splitting (Kahn & Harris, *Estimation of Particle Transmission by Random Sampling*, 1951).
  */
 import { getOrCreate, maxBy } from '../../check/collections.ts';
@@ -12,7 +12,7 @@ import { hasShortRuns } from '../scenario/cluster.ts';
 import type { Scenario } from '../scenario/index.ts';
 import { branchSeed, isBranch, rootOf } from './seed.ts';
 
-/** Whether a scenario has faults to hit with, and runs that are cheap enough to repeat. */
+/** Whether a scenario has faults to inject, and runs that are cheap enough to repeat. */
 export const gainsFromBranches = (scenario: Scenario): boolean =>
   scenario.nemesis !== undefined && hasShortRuns(scenario);
 
@@ -68,7 +68,7 @@ interface Kind {
 const rareSeeds = 10;
 /** The most branches of one near miss of a rare kind, by how much its source tells. */
 const branchesMax = { contract: 16, history: 4, hint: 8 };
-/** A contract's near miss that is not rare gets one branch for so many seeds, each at another near miss. Other such kinds get none. */
+/** A contract's kind of near miss that is not rare gets one branch for so many seeds, each at another moment. Other such kinds get none. */
 const seedsPerCommonBranch = 24;
 /** All hints together get one branch for so many seeds at most, because a program may log ever new names. */
 const seedsPerHintBranch = 5;

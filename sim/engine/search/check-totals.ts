@@ -13,7 +13,7 @@ export interface CheckTotals {
   readonly recoveredUs?: number;
   /** What it has left out in all runs, by reason. Absent if there is nothing. */
   readonly unjudged?: Readonly<Record<string, number>>;
-  /** The number of runs in which it was excused, by excuse. Absent if there are none. */
+  /** The number of runs in which it was exempt, by exemption. Absent if there are none. */
   readonly exemptions?: Readonly<Partial<Record<RunExemption, number>>>;
 }
 

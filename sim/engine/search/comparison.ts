@@ -1,6 +1,6 @@
 /** Compares implementations: the same clients, and one kind of fault at a time. */
 import { servedShare } from '../../check/availability.ts';
-import type { ServiceByPeriod } from '../../check/index.ts';
+import type { AvailabilityByPeriod } from '../../check/index.ts';
 import type { Outcome } from '../run/outcome.ts';
 import type { Catalogue } from '../scenario/catalogue/catalogue.ts';
 import { classOf } from '../scenario/catalogue/check-timing.ts';
@@ -103,11 +103,11 @@ export function comparisonRow(
 }
 
 /** How a client was served while a fault was in force, or in the whole run if there was no fault. */
-function shareOf({ faultFree, faults }: ServiceByPeriod): Omit<ClientShare, 'client'> {
-  const service = faults ?? faultFree;
+function shareOf({ faultFree, faults }: AvailabilityByPeriod): Omit<ClientShare, 'client'> {
+  const level = faults ?? faultFree;
   return {
-    served: service === undefined ? null : servedShare(service),
-    latencyUsP50: service?.latencyUsP50 ?? null,
-    latencyUsP99: service?.latencyUsP99 ?? null,
+    served: level === undefined ? null : servedShare(level),
+    latencyUsP50: level?.latencyUsP50 ?? null,
+    latencyUsP99: level?.latencyUsP99 ?? null,
   };
 }

@@ -3,7 +3,7 @@
  *
  * - `17+events`: with the strategy of this name.
  * - `17+fault-free~label~3~9`: the draw with this label and ordinal is 9.
- * - `17+events~5000000.3`: the run of `17+events` until 5 s, given in microseconds. There the search hits at the last near
+ * - `17+events~5000000.3`: the run of `17+events` until 5 s, given in microseconds. There the search injects a fault at the last near
  *   miss, and draws all later choices anew. 3 is the number of this attempt. It can have branches in turn: `17~5000000.3~7500000.1`.
  *
  * So a seed identifies one run, and a plain seed never changes its meaning because of these.

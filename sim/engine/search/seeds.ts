@@ -68,7 +68,7 @@ export function seedsBetween(from: number, to: number, scenario: SearchSubject):
 const furtherSeedsMax = 100;
 
 /**
- * The seeds that follow those of a sweep, in case it lacks evidence. Only a random search of a cluster gets any: runs of services are
+ * The seeds that follow those of a sweep, in case it lacks evidence. Only a random search of a cluster gets any: runs of applications are
  * too slow, and a single seed asks for one particular run.
  */
 export function seedsForEvidence(scenario: Scenario, seeds: readonly string[]): string[] {

@@ -2,7 +2,7 @@
 
 import { servedShare } from '../../check/availability.ts';
 import { getOrCreate } from '../../check/collections.ts';
-import type { ServiceByPeriod, ServiceLevel } from '../../check/index.ts';
+import type { AvailabilityByPeriod, AvailabilityLevel } from '../../check/index.ts';
 import { OutageTotals } from '../run/observing/outages.ts';
 import type { Outcome } from '../run/outcome.ts';
 import { Histogram } from './distribution.ts';
@@ -44,12 +44,12 @@ function* metricsIn(outcome: Outcome): Generator<readonly [name: string, value: 
   for (const [name, value] of Object.entries(exposed)) yield [`exposed.${name}`, value];
 }
 
-function* served(overall: ServiceByPeriod): Generator<readonly [name: string, value: number]> {
+function* served(overall: AvailabilityByPeriod): Generator<readonly [name: string, value: number]> {
   for (const period of ['faultFree', 'faults'] as const) {
-    const service = overall[period];
-    if (service === undefined) continue;
-    const { latencyUsP50, latencyUsP99, gapUs } = service;
-    yield [`${period}.available`, servedShare(service)];
+    const level = overall[period];
+    if (level === undefined) continue;
+    const { latencyUsP50, latencyUsP99, gapUs } = level;
+    yield [`${period}.available`, servedShare(level)];
     if (latencyUsP50 !== null) yield [`${period}.latencyUsP50`, latencyUsP50];
     if (latencyUsP99 !== null) yield [`${period}.latencyUsP99`, latencyUsP99];
     yield [`${period}.longestGapUs`, gapUs];
@@ -67,8 +67,8 @@ export function combinedAvailability(outcomes: readonly Outcome[]): SweepAvailab
     if (availability === undefined) continue;
     withinUs ??= availability.withinUs;
     overall.add(availability.overall);
-    for (const { client, ...service } of availability.clients) {
-      getOrCreate(byClient, client, () => new CombinedPeriods()).add(service);
+    for (const { client, ...level } of availability.clients) {
+      getOrCreate(byClient, client, () => new CombinedPeriods()).add(level);
     }
     const { fromUs, toUs } = availability.longestGap;
     if (longestGap === undefined || toUs - fromUs >= longestGap.toUs - longestGap.fromUs)
@@ -89,22 +89,22 @@ export function combinedAvailability(outcomes: readonly Outcome[]): SweepAvailab
 }
 
 class CombinedPeriods {
-  readonly #faultFree = new CombinedService();
-  readonly #faults = new CombinedService();
+  readonly #faultFree = new CombinedLevel();
+  readonly #faults = new CombinedLevel();
 
-  add({ faultFree, faults }: ServiceByPeriod): void {
+  add({ faultFree, faults }: AvailabilityByPeriod): void {
     if (faultFree) this.#faultFree.add(faultFree);
     if (faults) this.#faults.add(faults);
   }
 
-  result(): ServiceByPeriod {
+  result(): AvailabilityByPeriod {
     const [faultFree, faults] = [this.#faultFree.result(), this.#faults.result()];
     return { ...(faultFree && { faultFree }), ...(faults && { faults }) };
   }
 }
 
 /** Sums and medians over all runs, in memory that does not grow with their number. */
-class CombinedService {
+class CombinedLevel {
   #operations = 0;
   #inTime = 0;
   #observedUs = 0;
@@ -112,22 +112,22 @@ class CombinedService {
   readonly #latenciesUsP50 = new Histogram();
   readonly #latenciesUsP99 = new Histogram();
   #latencyUsMax: number | null = null;
-  #longest: ServiceLevel | undefined;
+  #longest: AvailabilityLevel | undefined;
 
-  add(service: ServiceLevel): void {
-    const { operations, inTime, latencyUsP50, latencyUsP99, latencyUsMax, gapUs } = service;
+  add(level: AvailabilityLevel): void {
+    const { operations, inTime, latencyUsP50, latencyUsP99, latencyUsMax, gapUs } = level;
     this.#operations += operations;
     this.#inTime += inTime;
-    this.#observedUs += service.observedUs;
-    this.#servedUs += service.servedUs;
+    this.#observedUs += level.observedUs;
+    this.#servedUs += level.servedUs;
     if (latencyUsP50 !== null) this.#latenciesUsP50.add(latencyUsP50);
     if (latencyUsP99 !== null) this.#latenciesUsP99.add(latencyUsP99);
     if (latencyUsMax !== null) this.#latencyUsMax = Math.max(this.#latencyUsMax ?? 0, latencyUsMax);
-    if (this.#longest === undefined || gapUs > this.#longest.gapUs) this.#longest = service;
+    if (this.#longest === undefined || gapUs > this.#longest.gapUs) this.#longest = level;
   }
 
   /** Undefined if nothing was added. */
-  result(): ServiceLevel | undefined {
+  result(): AvailabilityLevel | undefined {
     if (this.#longest === undefined) return undefined;
     const { gapUs, gapFromUs } = this.#longest;
     return {

@@ -50,7 +50,7 @@ export interface Sweep {
   readonly unusedChecks?: readonly UnusedCheck[];
   /** The operations of the workload that no client has sent, usually because the system does not support them. */
   readonly unsentOperations?: readonly string[];
-  /** What the protocol does not promise, each with the line of a scenario that shows why. */
+  /** What the protocol does not guarantee, each with the line of a scenario that shows why. */
   readonly notGuaranteed?: Readonly<Record<string, string>>;
   /** The protocols of the scenario that are wrong by design. */
   readonly knownBugs?: readonly KnownBadProtocol[];
@@ -168,7 +168,7 @@ type EngineReason =
       readonly ended: number;
       readonly seeds: number;
     }
-  /** The baseline would accept bugs that are gone, if they came back. */
+  /** Some accepted bugs are gone, and would be accepted again if they came back. */
   | ({ readonly type: 'stale-acceptance' } & StaleEntries)
   /** The run of a failure file passes, but there is no script to try with other timings. */
   | { readonly type: 'one-timing' }

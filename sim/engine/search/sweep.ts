@@ -28,7 +28,7 @@ export const hasOnlyWarnings = (scenario: Scenario, { violations }: Outcome): bo
  * A sweep has failed if any run has, with more than warnings. Otherwise it is inconclusive if:
  * - a run that could hide a violation was not judged, for example because it exceeded a limit;
  * - a plug-in knows of something that it has left `untested`;
- * - the baseline accepts a bug that it has shown to be gone;
+ * - it has shown that an accepted bug is gone;
  * - too few runs had anything to judge (`haveSeenTooLittle`), or the median run did less than the scenario requires (`busyRunsMin`);
  * - together they do not show that the system works (`unproven`);
  * - a check was never decided, or has got its facts and never had anything to judge, or no check had a subject;
@@ -210,7 +210,7 @@ function inconclusiveReasons(
       )
       .map((of): SweepReason => ({ type: 'too-few', of, median: medians[of], required: required[of] })),
     ...(isFew ? [] : neverTrue).map((check): SweepReason => ({ type: 'never-true', check, seeds })),
-    // One seed asks for one particular run, and a few runs of a service are too slow to be followed by more.
+    // One seed asks for one particular run, and a few runs of an application are too slow to be followed by more.
     ...(seeds === 1 || (isFew && !hasShortRuns(scenario)) ? [] : idleNemesis(scenario, outcomes)),
   ];
 }
@@ -248,7 +248,7 @@ function haveSeenTooLittle(
 export const isUnjudged = ({ reasons }: Outcome, reported?: ReadonlySet<string>): boolean =>
   reasons.some((reason) => mayHideViolation(reason, reported));
 
-/** A finding that the baseline accepts does not answer for the other checks of its run, unless it has ended the run before them. */
+/** An accepted finding does not answer for the other checks of its run, unless it has ended the run before them. */
 function withoutFindings(outcome: Outcome): Outcome {
   if (outcome.violations.length === 0) return outcome;
   const reasons = Object.values(outcome.checks).flatMap((result) =>

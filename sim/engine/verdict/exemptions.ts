@@ -1,8 +1,8 @@
 /**
  * Lists every way in which a run can be exempt from a check.
  *
- * An *excuse* drops a violation, or reduces it to a warning. Excuses only exist for things that happen late or stall, and for a lease that
- * a fault took from its holder. Nothing excuses lost or wrong data.
+ * An *exemption* drops a violation, or reduces it to a warning. Exemptions only exist for things that happen late or stall, and for a lease that
+ * a fault took from its holder. There is none for lost or wrong data.
  *
  * An *omission* is something that a check does not judge, such as a key that nobody read at the end. The check's result counts its
  * omissions.
@@ -96,7 +96,7 @@ const exemptions: readonly Exemption[] = [
     class: 'liveness',
     covers: (violation, { orphanedLocks }) => isStallOf(violation, (key) => orphanedLocks?.has(key) === true),
   },
-  // No protocol can promise to serve its clients after arbitrary data loss.
+  // No protocol can be expected to serve its clients after arbitrary data loss.
   {
     name: 'damaged disk',
     class: 'liveness',
@@ -173,7 +173,7 @@ const asLateExpiry = ({ message, cause, ...violation }: Violation, evidence: str
   variant: 'overdue',
 });
 
-/** The entry for the violations of one check. It is only excused if each of them is. */
+/** The entry for the violations of one check. It is only exempt if each of them is. */
 export function afterExemptions(
   violations: readonly Violation[],
   checkClass: CheckTiming['class'],

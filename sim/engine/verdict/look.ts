@@ -1,8 +1,8 @@
-/** Turns what a check says at one moment into an entry for the ledger. */
+/** Turns what a check says at one moment into an entry of `CheckResults`. */
 import type { Verdict, Violation } from '../../check/verdict.ts';
 import { noSubject, type ResultEntry, undecided, violated, withUnjudged } from './results.ts';
 
-/** The result of a check at one moment. It becomes the check's entry in the ledger if the run stops waiting now. */
+/** The result of a check at one moment. It becomes the check's entry in `CheckResults` if the run stops waiting now. */
 export interface CheckLook extends ResultEntry {
   /** Whether the result may still improve if the run goes on, as when replicas have yet to converge. */
   readonly isPending?: boolean;

@@ -4,7 +4,7 @@ import { isWarning, type Violation } from '../../check/verdict.ts';
 import { invariant } from '../kernel/invariant.ts';
 import { mayHideViolation, type RunReason } from './reason.ts';
 
-/** What can excuse a violation. `exemptions.ts` says when. */
+/** The exemptions for a violation. `exemptions.ts` says when each applies. */
 export type RunExemption =
   | 'lost lease'
   | 'late expiry'
@@ -134,7 +134,7 @@ export class CheckResults {
     });
   }
 
-  /** Whether a check is violated, and nothing excuses that. */
+  /** Whether a check is violated, and no exemption applies. */
   get hasFailed(): boolean {
     return [...this.#entries.values()].some(({ result }) => isError(result));
   }
@@ -208,7 +208,7 @@ export const undecidedEntry = (check: string, text: string): NamedEntry => [
 
 /**
  * Adds entries to the results of a finished run. They are merged and weighed like those of the run itself, so they cannot make up for
- * anything, and a late warning does not hide a doubt. Their violations come before those of the run.
+ * anything, and a late warning does not hide a reason to be inconclusive. Their violations come before those of the run.
  */
 export function amended<Judged extends JudgedRun>(
   outcome: Judged,

@@ -131,7 +131,7 @@ export interface DiskSpec {
   readonly capacityBytes?: number;
   /**
    * What a power loss may leave of a rename before `syncNames`. `atomic`, the default, is what the contract of `Disk`
-   * promises: the old name or the new one. `torn`: also both names, no target, or an empty target.
+   * guarantees: the old name or the new one. `torn`: also both names, no target, or an empty target.
    */
   readonly renames?: 'atomic' | 'torn';
 }

@@ -8,7 +8,7 @@ import { signToken } from '../servers/tokens.ts';
 const { Response } = globalThis;
 
 /**
- * Performs an `sql` or `sign` step and returns the result as a response. Failures get status 500 so that the set-up retries them: a service
+ * Performs an `sql` or `sign` step and returns the result as a response. Failures get status 500 so that the set-up retries them: an application
  * that has just started may still be creating its tables.
  */
 export async function performLocally(host: ProcessHost, url: string, body: string): Promise<Response> {

@@ -16,7 +16,7 @@ function msOfDayIn(date: string): number {
 }
 
 /**
- * How long a rate-limited response asks the client to wait, if it says. Any header that starts with `Retry-After` counts, since a service
+ * How long a rate-limited response asks the client to wait, if it says. Any header that starts with `Retry-After` counts, since an application
  * with several limits may append the limit's name.
  */
 export function retryAfterMsOf(response: Received | undefined): number | undefined {

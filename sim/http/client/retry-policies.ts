@@ -7,7 +7,7 @@ import { outlastingRateLimit } from './rate-limits.ts';
 export interface RetryPolicy {
   /** Default: the workload's `timeout`. */
   readonly timeoutMs?: number;
-  /** How often the request is sent while the service refuses connections or answers with a server error. */
+  /** How often the request is sent while the application refuses connections or answers with a server error. */
   readonly attempts: number;
   readonly outlastsRateLimits: boolean;
   readonly repeatsRejections?: boolean;
@@ -16,7 +16,7 @@ export interface RetryPolicy {
 const lateLogin = { timeoutMs: 5_000, attempts: 1, outlastsRateLimits: false };
 
 export const retryPolicies = {
-  /** `setup` and `login`. A service that has just started may still wait for its database. */
+  /** `setup` and `login`. An application that has just started may still wait for its database. */
   setUp: { timeoutMs: 60_000, attempts: 20, outlastsRateLimits: true },
   /** The same in a cluster, which may take many seconds to elect a leader, and rejects requests with any status until then. */
   clusterSetUp: { timeoutMs: 60_000, attempts: 200, outlastsRateLimits: true, repeatsRejections: true },
@@ -37,7 +37,7 @@ interface Transport<Result> {
   awaitLimit?(ms: number): Promise<void>;
 }
 
-/** Sends a request, and again while the service is not ready or a rate limit lasts. */
+/** Sends a request, and again while the application is not ready or a rate limit lasts. */
 export async function sendWithRetries<Result extends Delivery>(
   { timeoutMs, attempts, outlastsRateLimits, repeatsRejections }: RetryPolicy,
   { send, sleep, awaitLimit = sleep }: Transport<Result>,

@@ -33,7 +33,7 @@ export function requestIssues(spec: WorkloadSpec, machines: readonly string[], e
     return [atKey(['workload', 'writes'], { code: 'no-effect', message, hint: 'remove it' })];
   }
   return [
-    // Allow `localhost` only for a cluster, whose nodes can be told apart by port. The replicas of a service all use the same port.
+    // Allow `localhost` only for a cluster, whose nodes can be told apart by port. The replicas of an application all use the same port.
     ...planIssues(plan, hasModel(spec) ? [...machines, 'localhost'] : machines),
     ...routeIssues(settings, steps, spec),
     ...[...plan.setup, ...plan.login]

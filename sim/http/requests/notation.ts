@@ -115,7 +115,7 @@ const sqlStep = map({
   sql: text(10_000).describe(
     "A statement for Postgres, such as one that adds a user. Variables are inserted as they are: `'{client}@example.com'`.",
   ),
-  service: text(100).optional().describe('The service that runs it. Default: the only Postgres.'),
+  service: text(100).optional().describe('The database that runs it. Default: the only Postgres.'),
   capture: captures.describe('Variables to capture from the first row of the result: `{ user: $.id }`.'),
 });
 
@@ -127,7 +127,7 @@ const signStep = map({
     ),
   secret: text(10_000)
     .optional()
-    .describe('The secret with which your service verifies tokens, or a private key in PEM format.'),
+    .describe('The secret with which your application verifies tokens, or a private key in PEM format.'),
   algorithm: nameOf('algorithm', ['HS256', 'HS384', 'HS512', 'RS256'])
     .optional()
     .describe('How the token is signed with `secret`. Default: `HS256`.'),
@@ -140,7 +140,7 @@ const signStep = map({
 }).superRefine(({ secret, by, algorithm }, context) => {
   if ((secret === undefined) === (by === undefined)) {
     const hint =
-      "write secret: with the service's own secret, or by: with the name of a mock that has an issuer";
+      "write secret: with the application's own secret, or by: with the name of a mock that has an issuer";
     report(context, { code: 'conflict', message: 'sign needs either secret or by', hint });
   } else if (by !== undefined && algorithm !== undefined)
     report(context, { code: 'no-effect', message: 'a provider always signs with RS256' }, ['algorithm']);
@@ -278,7 +278,7 @@ export interface RequestSettings {
   readonly unsent?: Readonly<Record<string, readonly string[]>>;
 }
 
-/** The base URL of a service, or the first one of a cluster. */
+/** The base URL of an application, or the first one of a cluster. */
 export const firstTargetOf = ({ target }: RequestSettings): string | undefined => [target].flat()[0];
 
 /** A program in place of the steps is run by the loader of scenarios. */

@@ -16,7 +16,7 @@ export interface RequestLine extends Omit<RouteName, 'operation'> {
   readonly content?: string;
 }
 
-/** `POST /shows/{id}`, or `POST /graphql (addShow)`. No two routes of a service have the same title. */
+/** `POST /shows/{id}`, or `POST /graphql (addShow)`. No two routes of an application have the same title. */
 export const titleOf = ({ method, path, operation }: RouteName): string =>
   `${method} ${path}${operation === undefined ? '' : ` (${operation})`}`;
 
@@ -37,7 +37,7 @@ const withHoles = (path: string): string =>
 
 /** @param forHole what may take the place of a parameter, as a regular expression */
 function fits(pattern: string, path: string, forHole: string): boolean {
-  // A large service compares hundreds of paths with hundreds of patterns, and most already differ in their first word.
+  // A large application compares hundreds of paths with hundreds of patterns, and most already differ in their first word.
   const [beginning] = /^(\/[\w-]+)*/.exec(pattern)!;
   if (!path.toLowerCase().startsWith(beginning.toLowerCase())) return false;
   const source = withHoles(pattern)

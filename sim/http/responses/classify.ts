@@ -21,7 +21,7 @@ const byStatus: Readonly<Record<number, AnswerKind>> = {
 const [accepted, tooManyRequests] = [202, 429];
 /** A request has timed out, perhaps while it was being carried out. 499 is the status of nginx for that. */
 const timedOut = [408, 499];
-/** A `Retry-After` of this many seconds says that the client has used up a quota. A service that is only busy asks for less. */
+/** A `Retry-After` of this many seconds says that the client has used up a quota. An application that is only busy asks for less. */
 const quotaSecondsMin = 5;
 
 /** @param redirectedTo where the response comes from, if the client has followed a redirect */
@@ -129,7 +129,7 @@ function reportsOnlyErrors(request: Outgoing, { headers, body }: Response): bool
   if (jsonrpc === '2.0') return error !== undefined && error !== null;
   if (!Array.isArray(errors) || errors.length === 0) return false;
   if (Object.values(data ?? {}).some((field) => field !== null)) return false;
-  // Any service may have a field called `errors`. A persisted query has no document, but its response has the shape of the standard.
+  // Any application may have a field called `errors`. A persisted query has no document, but its response has the shape of the standard.
   return (
     isGraphQl({ url: request.url, body: bodyText(request) }) ||
     headers.get('content-type')?.startsWith('application/graphql') === true ||

@@ -34,7 +34,7 @@ interface Asked {
   readonly wasRepeated: boolean;
   /**
    * Whether this is the trial run before a sweep. A response that lacks `resultAt` must not end that run, since later requests will show
-   * whether the scenario or the service is at fault.
+   * whether the scenario or the application is at fault.
    */
   readonly isTrial: boolean;
 }

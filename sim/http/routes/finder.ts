@@ -1,4 +1,4 @@
-/** Finds the routes of a service while it runs. */
+/** Finds the routes of an application while it runs. */
 import { readFileSync } from 'node:fs';
 import { unlessFailed } from '../../check/plain.ts';
 import type { InspectedThread, ProgramInspector } from '../../engine/world/programs/inspector.ts';
@@ -20,8 +20,8 @@ import { trpc } from './frameworks/trpc.ts';
 import { graphql } from './graphql.ts';
 import { mergeRoutes, withDuplicatesMarked } from './merge.ts';
 import { openApi } from './openapi.ts';
-import type { AskService, RunningService, Untyped } from './reader.ts';
-import type { ServiceRoute } from './route.ts';
+import type { AskApplication, RunningApplication, Untyped } from './reader.ts';
+import type { ApplicationRoute } from './route.ts';
 
 /** Next.js comes first because it loads code on demand. The readers from `openApi` on build on the routes that the routers have. */
 const readers = [
@@ -65,8 +65,8 @@ export class RouteFinder implements ProgramInspector {
     if (definesApplications(file)) this.#applications.watch(exports());
   }
 
-  /** Call it inside the simulation, once the service listens. `sources` names the readers that have found something. */
-  async find(ask: AskService): Promise<{ routes: ServiceRoute[]; sources: string[] }> {
+  /** Call it inside the simulation, once the application listens. `sources` names the readers that have found something. */
+  async find(ask: AskApplication): Promise<{ routes: ApplicationRoute[]; sources: string[] }> {
     this.#serving.clear();
     await ask('GET', '/favicon.ico');
     const threads = this.#serving.size > 0 ? [...this.#serving] : [...this.#latest.values()].flat().slice(-1);
@@ -78,23 +78,27 @@ export class RouteFinder implements ProgramInspector {
    * crash the program.
    * @param onProgress gets all that is known after each reader
    */
-  async list(host: string, ask: AskService, onProgress: (routes: ServiceRoute[]) => void): Promise<void> {
+  async list(
+    host: string,
+    ask: AskApplication,
+    onProgress: (routes: ApplicationRoute[]) => void,
+  ): Promise<void> {
     const all = this.#latest.get(host) ?? [];
     const serving = all.filter((thread) => this.#serving.has(thread));
     await this.#read(ask, serving.length > 0 ? serving : all, onProgress);
   }
 
   async #read(
-    ask: AskService,
+    ask: AskApplication,
     threads: readonly (typeof globalThis)[],
-    onProgress?: (routes: ServiceRoute[]) => void,
+    onProgress?: (routes: ApplicationRoute[]) => void,
   ) {
-    const routes: ServiceRoute[] = [];
+    const routes: ApplicationRoute[] = [];
     const sources: string[] = [];
     const files = this.#files;
     let objects: object[] | undefined;
-    let lastAnswer: ReturnType<AskService> | undefined;
-    const service: RunningService = {
+    let lastAnswer: ReturnType<AskApplication> | undefined;
+    const application: RunningApplication = {
       ask: (...request) => (lastAnswer = ask(...request)),
       routes,
       objectsWith(...keys) {
@@ -110,7 +114,9 @@ export class RouteFinder implements ProgramInspector {
         const created = threads.flatMap((thread) => this.#applications.createdIn(thread));
         const otherFiles = [...files].filter((file) => !definesApplications(file));
         // Only the heap shows which of several applications are still in use, and those of a bundled Express.
-        return created.length === 1 && !mentionAll(otherFiles, keys) ? created : service.objectsWith(...keys);
+        return created.length === 1 && !mentionAll(otherFiles, keys)
+          ? created
+          : application.objectsWith(...keys);
       },
       refresh() {
         objects = undefined;
@@ -118,7 +124,7 @@ export class RouteFinder implements ProgramInspector {
     };
     for (const { name, read } of readers) {
       try {
-        const found = structuredClone(withDuplicatesMarked(await read(service)));
+        const found = structuredClone(withDuplicatesMarked(await read(application)));
         if (mergeRoutes(found).length > 0) sources.push(name);
         routes.push(...found);
         if (found.length > 0) onProgress?.(mergeRoutes(routes));

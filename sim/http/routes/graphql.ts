@@ -3,7 +3,7 @@
 import { guesses, wordsOf } from '../guesses.ts';
 import type { Schema } from './json-schema.ts';
 import { bodyOf, mountPoints, type RouteReader } from './reader.ts';
-import type { ServiceRoute } from './route.ts';
+import type { ApplicationRoute } from './route.ts';
 import { objectSchema } from './schemas.ts';
 
 interface TypeReference {
@@ -33,11 +33,11 @@ const query = `query IntrospectionQuery { __schema { queryType { name } mutation
 
 export const graphql: RouteReader = {
   name: 'its GraphQL schema',
-  async read(service) {
-    const routes: ServiceRoute[] = [];
+  async read(application) {
+    const routes: ApplicationRoute[] = [];
     const seen = new Set<string>();
-    for (const path of mountPoints(service, guesses.graphqlRoute, guesses.graphqlRoute.values)) {
-      const schema = bodyOf(await service.ask('POST', path || '/', { query }))?.data?.__schema;
+    for (const path of mountPoints(application, guesses.graphqlRoute, guesses.graphqlRoute.values)) {
+      const schema = bodyOf(await application.ask('POST', path || '/', { query }))?.data?.__schema;
       // Some servers answer at every path.
       if (!schema || seen.has(JSON.stringify(schema))) continue;
       seen.add(JSON.stringify(schema));

@@ -1,11 +1,11 @@
-/** The routes in a service's OpenAPI document, which may be invalid or out of date. */
+/** The routes in an application's OpenAPI document, which may be invalid or out of date. */
 import { readFileSync } from 'node:fs';
 import { parse } from 'yaml';
 import { unguarded } from '../../sandbox/guards/guards.ts';
 import { guesses } from '../guesses.ts';
 import { shapeOf } from './paths.ts';
-import { bodyOf, type RouteReader, type RunningService, readEach, type Untyped } from './reader.ts';
-import type { ServiceRoute } from './route.ts';
+import { bodyOf, type RouteReader, type RunningApplication, readEach, type Untyped } from './reader.ts';
+import type { ApplicationRoute } from './route.ts';
 import { defined, dereferenced, objectSchema } from './schemas.ts';
 
 const documentsIn = (folder: string): string[] =>
@@ -15,23 +15,23 @@ const documentsIn = (folder: string): string[] =>
 
 export const openApi: RouteReader = {
   name: 'its OpenAPI document',
-  async read(service) {
-    const { paths = {}, servers, basePath } = dereferenced((await documentOf(service)) ?? {});
+  async read(application) {
+    const { paths = {}, servers, basePath } = dereferenced((await documentOf(application)) ?? {});
     const routes = readEach(Object.entries<Untyped>(paths), ([path, item]) =>
       ['get', 'post', 'put', 'patch', 'delete'].flatMap((verb) =>
         item[verb] ? routeOf(path, verb, item) : [],
       ),
     );
     const stated = String(basePath ?? servers?.[0]?.url ?? '').replace(/^[^/]*(\/\/[^/]*)?|\/$/g, '');
-    const base = await baseOf(routes, stated, service);
+    const base = await baseOf(routes, stated, application);
     return routes
       .map((route) => ({ ...route, path: base + route.path }))
-      .filter((route) => !isMistaken(route, service.routes));
+      .filter((route) => !isMistaken(route, application.routes));
   },
 };
 
 /** Whether a documented route is wrong: the router has its path only for other methods, or the document forgot a parameter's braces. */
-function isMistaken({ method, path }: ServiceRoute, table: readonly ServiceRoute[]): boolean {
+function isMistaken({ method, path }: ApplicationRoute, table: readonly ApplicationRoute[]): boolean {
   const alike = table.filter((route) => shapeOf(route.path) === shapeOf(path));
   return alike.length > 0
     ? !alike.some((route) => [method, 'ALL'].includes(route.method))
@@ -41,8 +41,8 @@ function isMistaken({ method, path }: ServiceRoute, table: readonly ServiceRoute
 const isDocument = (value: Untyped) =>
   (value?.openapi ?? value?.swagger) && Object.keys(value.paths ?? {}).length > 0;
 
-/** The document that the service serves, or else holds in memory, or else has in its folder. */
-async function documentOf({ ask, routes, objectsWith }: RunningService): Promise<unknown> {
+/** The document that the application serves, or else holds in memory, or else has in its folder. */
+async function documentOf({ ask, routes, objectsWith }: RunningApplication): Promise<unknown> {
   const paths = routes.flatMap(({ method, path }) => {
     const base = path.replace(/\/\*?$/, '');
     if (!['GET', 'ALL'].includes(method) || !guesses.documentRoute.test(base) || base.includes('{'))
@@ -69,7 +69,7 @@ async function documentOf({ ask, routes, objectsWith }: RunningService): Promise
 }
 
 /** Reads OpenAPI 3, and Swagger 2.0, in which bodies are parameters and most parameters are their own schema. */
-function routeOf(path: string, verb: string, item: Untyped): ServiceRoute {
+function routeOf(path: string, verb: string, item: Untyped): ApplicationRoute {
   const parameters: Untyped[] = [...(item.parameters ?? []), ...(item[verb].parameters ?? [])];
   const schemaIn = (place: string) => {
     const fields = parameters
@@ -97,7 +97,11 @@ function routeOf(path: string, verb: string, item: Untyped): ServiceRoute {
  * Finds the base path of the documented routes: the prefix under which the router has most of them, or else the first prefix with which a
  * documented `GET` does not return 404.
  */
-async function baseOf(documented: readonly ServiceRoute[], stated: string, { routes, ask }: RunningService) {
+async function baseOf(
+  documented: readonly ApplicationRoute[],
+  stated: string,
+  { routes, ask }: RunningApplication,
+) {
   const votes = new Map([[stated, 0]]);
   const known = [...new Set(routes.map(({ path }) => shapeOf(path)))];
   const endings = new Set(documented.map(({ path }) => shapeOf(path)).filter((path) => /\w/.test(path)));
@@ -108,10 +112,10 @@ async function baseOf(documented: readonly ServiceRoute[], stated: string, { rou
     }
   const [best, count] = [...votes].sort((left, right) => right[1] - left[1])[0]!;
   if (count > endings.size / 3) return best;
-  const probes = documented
+  const samples = documented
     .filter(({ method, path }) => method === 'GET' && /^[^{]{2,}$/.test(path))
     .slice(0, 3);
   for (const base of new Set([stated, best, '', ...guesses.apiPrefix.values]))
-    for (const { path } of probes) if ((await ask('GET', base + path))?.status !== 404) return base;
+    for (const { path } of samples) if ((await ask('GET', base + path))?.status !== 404) return base;
   return stated;
 }

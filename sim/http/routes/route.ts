@@ -4,8 +4,8 @@ import type { Schema } from './json-schema.ts';
 
 export { titleOf } from '../requests/routes.ts';
 
-/** A route of the service, with what is known about its input. Its path has no wildcards. */
-export interface ServiceRoute extends RouteName {
+/** A route of the application, with what is known about its input. Its path has no wildcards. */
+export interface ApplicationRoute extends RouteName {
   /** The title of an earlier route that has the same handler, because their router is mounted twice. */
   readonly sameAs?: string;
   /** Set if it is only known from a request in the scenario. */
@@ -16,7 +16,7 @@ export interface ServiceRoute extends RouteName {
   readonly parameters?: Schema;
   readonly query?: Schema;
   readonly headers?: Schema;
-  /** How the body travels. By default it is JSON, or a form if the service ignores JSON. */
+  /** How the body travels. By default it is JSON, or a form if the application ignores JSON. */
   readonly encoding?: BodyEncoding;
   /** The values that come from another route's response. Each key is the value's position in the request, such as `body.csrfToken`. */
   readonly links?: Readonly<Record<string, RouteLink>>;
@@ -38,5 +38,5 @@ export interface RouteLink {
   readonly capture: string;
 }
 
-export const isWrite = ({ method, encoding }: ServiceRoute): boolean =>
+export const isWrite = ({ method, encoding }: ApplicationRoute): boolean =>
   encoding?.kind === 'graphql' ? /^\s*mutation\b/.test(encoding.document) : method !== 'GET';

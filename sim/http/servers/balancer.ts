@@ -41,16 +41,16 @@ interface Exchange {
 
 /** A replica that does not accept a connection in this time is passed over. It is the default `proxy-connect-timeout` of ingress-nginx. */
 const connectMs = 5000;
-/** The default `timeoutSeconds` of a probe in Kubernetes. */
+/** The default `timeoutSeconds` of a readiness probe in Kubernetes. */
 const checkMsMax = 1000;
-/** The time between the checks of a healthy replica. It is the default `periodSeconds` of a probe. */
+/** The time between the checks of a healthy replica. It is the default `periodSeconds` of a readiness probe. */
 const checkEveryMs = 10_000;
-/** A replica that fails this many checks in a row gets no more requests. It is the default `failureThreshold` of a probe. */
+/** A replica that fails this many checks in a row gets no more requests. It is the default `failureThreshold` of a readiness probe. */
 const failuresMax = 3;
-/** The time between the checks of a replica that gets no requests. Kubernetes, too, may probe such a pod more often. */
+/** The time between the checks of a replica that gets no requests. Kubernetes, too, may check such a pod more often. */
 const recheckMs = { starting: 100, unhealthy: 1000 };
 /** After this much silence, TCP asks whether the machine of a replica is still there. */
-const probeMs = 5000;
+const keepAliveMs = 5000;
 
 /** Headers that apply to a single connection, and are not forwarded (RFC 9110, §7.6.1). `expect` has already been answered. */
 const hopByHop = ['connection', 'keep-alive', 'te', 'transfer-encoding', 'upgrade', 'expect'];
@@ -219,7 +219,7 @@ class Balancer {
     const { release } = replica;
     const isGone = () => !replica.isHealthy || replica.release !== release || replica.stop?.isOver();
     const socket = isGone() ? undefined : await this.#connect(replica, connectMs);
-    if (socket !== undefined && !isGone()) return { socket: socket.setKeepAlive(true, probeMs) };
+    if (socket !== undefined && !isGone()) return { socket: socket.setKeepAlive(true, keepAliveMs) };
     socket?.destroy();
     return undefined;
   }

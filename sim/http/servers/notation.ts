@@ -159,7 +159,7 @@ export const mockSchema = map({
     .optional()
     .describe(
       'Makes the mock an OpenID Connect provider that answers under the host name of this URL, such as ' +
-        '`https://accounts.google.com`. Write it exactly as your service expects it in the claim `iss`.',
+        '`https://accounts.google.com`. Write it exactly as your application expects it in the claim `iss`.',
     ),
   smtp: whole(1, 65_535)
     .optional()

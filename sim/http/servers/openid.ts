@@ -181,13 +181,13 @@ export class OpenIdProvider {
 
   /** RFC 6749 §4.1.3, §4.4 and §6. A code can be used again, and also serves as the refresh token. */
   #grant({ grant_type, code, refresh_token = code, client_id, audience, scope }: Fields): Reply {
-    const isService = grant_type === 'client_credentials';
-    const grant = isService ? { user: { sub: client_id, aud: audience, scope } } : verified(refresh_token);
+    const isForClient = grant_type === 'client_credentials';
+    const grant = isForClient ? { user: { sub: client_id, aud: audience, scope } } : verified(refresh_token);
     const user = grant?.user as Claims | undefined;
     if (user === undefined) return [400, { error: 'invalid_grant' }];
     const accessToken = this.#sign({ ...user, aud: user.aud ?? client_id });
     const tokens = { access_token: accessToken, token_type: 'Bearer', expires_in: tokenSeconds };
-    if (isService) return [200, tokens];
+    if (isForClient) return [200, tokens];
     const idToken = this.#sign({ ...user, aud: client_id, scope: null, nonce: grant!.nonce });
     return [200, { ...tokens, id_token: idToken, refresh_token }];
   }

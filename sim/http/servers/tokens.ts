@@ -19,7 +19,7 @@ export function signToken(
   key: string | KeyObject,
   header: jws.Header,
 ): string {
-  // A client's clock may be ahead of that of the service.
+  // A client's clock may be ahead of that of the application.
   const iat = Math.floor(nowMs / 1000) - 1;
   const all = Object.entries({ iat, exp: iat + tokenSeconds, ...claims });
   const payload = Object.fromEntries(all.filter(([, value]) => value !== null));

@@ -1,13 +1,13 @@
 /**
- * Decides when clients log in again. A refusal looks the same whether a session expired or the service lost it, so clients assume expiry
+ * Decides when clients log in again. A refusal looks the same whether a session expired or the application lost it, so clients assume expiry
  * and log in again. Once the faults are over, one client runs a *control*: it leaves a new session unused until it is as old as the refused
- * one was. If the service still accepts it, the old sessions were lost, and clients switch back to them.
+ * one was. If the application still accepts it, the old sessions were lost, and clients switch back to them.
  *
  * Times are in milliseconds since the start of the run.
  */
 import type { RejectionDiagnosis } from '../../engine/scenario/catalogue/workload.ts';
 
-/** What a client presents to the service. */
+/** What a client presents to the application. */
 export interface Credentials {
   /** Makes the client use them. */
   use(): void;
@@ -40,12 +40,12 @@ export interface Login {
     | undefined;
   /** Why the last attempt to log in again has not worked. */
   failure?: string | undefined;
-  /** The service has lost its session. */
+  /** The application has lost its session. */
   isLost?: boolean;
   isRenewing?: boolean;
 }
 
-/** 401 is the status for missing credentials (RFC 9110, §15.5.2), but many services use 403. */
+/** 401 is the status for missing credentials (RFC 9110, §15.5.2), but many applications use 403. */
 const [unauthorized, forbidden] = [401, 403];
 /** The shortest session lifetime that we assume. It is also the precision of session ages, since tokens count in whole seconds. */
 const secondMs = 1000;
@@ -89,7 +89,7 @@ export class Expiry {
     const isControl = this.#control?.login === login;
     if (login.isLost || (isControl && this.#control!.unused)) {
       if (!isSuccess || !this.#guarded.has(f)) return;
-      // The refused session still works, so this service refuses requests for other reasons, too.
+      // The refused session still works, so this application refuses requests for other reasons, too.
       [this.isTrusted, login.isLost] = [true, false];
     } else if (isSuccess) {
       this.#noteSuccess(login, response);
@@ -194,7 +194,7 @@ export class Expiry {
       if (hasExpired !== false) login.failure = next;
     } else if (isControl && this.#control === undefined && login.suspect !== undefined) {
       const { ageMs, credentials: refused } = login.suspect;
-      // Use the refused session while the new one ages. The current one may not be stable, as some services end earlier sessions on login.
+      // Use the refused session while the new one ages. The current one may not be stable, as some applications end earlier sessions on login.
       this.replace(login, refused);
       this.#control = { login, ageMs, unused: next };
       this.#readyMs = this.#nowMs() + ageMs + secondMs;
@@ -247,12 +247,13 @@ export class Expiry {
     if (this.#youngestSuspect() !== undefined || (isLost && this.#nowMs() < this.#lostMs + aftermathMs))
       return {
         untilUs,
-        reason: 'the run was too short to show whether a login has expired or the service has lost it',
+        reason: 'the run was too short to show whether a login has expired or the application has lost it',
       };
     if (!isLost) return { untilUs };
     return {
       untilUs,
-      finding: 'the service has lost sessions: they were refused at an age at which a new one still worked',
+      finding:
+        'the application has lost sessions: they were refused at an age at which a new one still worked',
     };
   }
 }

@@ -59,11 +59,11 @@ export async function runAtRate(
 
 /** The final reads: sends each read of the scenario, for every key that an operation has named. */
 export async function readBack({ history, ask }: FinalOperations, user: UserView): Promise<void> {
-  // From now on, treat every refusal as an expired session. Whether the service loses sessions has already been checked.
+  // From now on, treat every refusal as an expired session. Whether the application loses sessions has already been checked.
   user.logins?.trust();
   const keys = keysIn(history);
   for (const { name: f, isRead, variables } of usable(user, user.plan.flows).flatMap(({ steps }) => steps)) {
-    // Recognise writes by their name and variables, since some services accept writes through GET.
+    // Recognise writes by their name and variables, since some applications accept writes through GET.
     const writes = f === 'delete' || variables.some((name) => name === 'value' || name === 'to');
     if (writes || !(isRead || f === 'get' || f === 'read')) continue;
     for (const key of variables.includes('key') ? keys : [undefined]) await ask({ f, ...(key && { key }) });

@@ -113,7 +113,7 @@ export class Logins {
     return {
       path: ['workload', 'login'],
       message: `the session of ${login.client} has expired while other clients waited for a rate limit, and ${next}`,
-      hint: 'let the service allow more logins under test, or write clients: 2 in the workload',
+      hint: 'let the application allow more logins under test, or write clients: 2 in the workload',
     };
   }
 

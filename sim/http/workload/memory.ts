@@ -10,7 +10,7 @@ import { Identity } from './identity.ts';
 
 /**
  * A part of an earlier response. Operations contain references in place of captured values, so that they can be repeated in a run
- * in which the service hands out other ids.
+ * in which the application hands out other ids.
  */
 export interface Reference {
   /** The label of the operation. */

@@ -17,7 +17,7 @@ export type UserView = Pick<
 
 /**
  * Creates the function that sends a request. Each request is marked optional, so it can be dropped on its own when a failing run is
- * minimised: a service must cope with any request at any time. It resolves with what has become of the request, or with undefined if
+ * minimised: an application must cope with any request at any time. It resolves with what has become of the request, or with undefined if
  * something that it needs was not captured.
  */
 export const requesterOf =

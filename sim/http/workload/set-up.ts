@@ -61,7 +61,7 @@ export async function sendUnrecorded(
 /** The hint for a refused set-up request. It does not suggest accepting a 429, because that would leave the client signed out. */
 export const refusalHint = (status: number): string =>
   status === 429
-    ? "the service's rate limit does not let all clients sign in, even after a wait: raise it for tests, or lower workload.clients in your scenario"
+    ? "the application's rate limit does not let all clients sign in, even after a wait: raise it for tests, or lower workload.clients in your scenario"
     : `if that is expected, write status: ${status}`;
 
 /** Sends the requests of `setup` or `login`. What they capture belongs to the identity. */

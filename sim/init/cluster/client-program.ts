@@ -14,7 +14,7 @@ export interface ClientRequest {
 export interface ClientProgram {
   /** What `workload.run` says. */
   readonly run: string;
-  /** The texts by their paths. The first has the gaps, and a call that reaches one ends the client, so that the run is inconclusive. */
+  /** The texts by their paths. The first has the blanks, and a call that reaches one ends the client, so that the run is inconclusive. */
   readonly files: Readonly<Record<string, string>>;
 }
 
@@ -22,7 +22,7 @@ export interface ClientProgram {
 export type ClientWriter = (request: ClientRequest) => ClientProgram | undefined;
 
 /**
- * The comment at the top of the file with the gaps.
+ * The comment at the top of the file with the blanks.
  * @param mark what begins a comment
  * @param refusal how a call says that it was refused
  */

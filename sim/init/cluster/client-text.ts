@@ -1,4 +1,4 @@
-/** The text of the client file that `skerry init` writes for a cluster without a put and a get over HTTP. Its gaps are marked with `TODO`. */
+/** The text of the client file that `skerry init` writes for a cluster without a put and a get over HTTP. Its blanks are marked with `TODO`. */
 
 import { distinctBy } from '../../check/collections.ts';
 import { filesNamed, foldersBelow, textIn } from '../../programs/commands/files.ts';

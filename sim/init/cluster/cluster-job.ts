@@ -25,7 +25,7 @@ export type MachineEntries = Readonly<Record<string, string | object>>;
 
 export type ClusterJob = { readonly file: string; readonly machines: MachineEntries } & (
   | { readonly kind: 'launcher' }
-  | ({ readonly kind: 'probe' } & Omit<OperationSearch, 'source'>)
+  | ({ readonly kind: 'operations' } & Omit<OperationSearch, 'source'>)
 );
 
 /** The result of running the cluster's nodes, or its launcher, in a simulation. */
@@ -62,8 +62,8 @@ export async function work(
   job: ClusterJob,
   { heartbeat }: JobContext,
 ): Promise<ClusterTrial | { problems: readonly Problem[] }> {
-  // Let probed nodes crash and restart. A guessed request may crash one, which should neither be reported nor end the search.
-  const supervised = job.kind === 'probe' && { mayCrash: true, restart: '1s' };
+  // Let nodes crash and restart while requests are tried on them. A guessed request may crash one, which should neither be reported nor end the search.
+  const supervised = job.kind === 'operations' && { mayCrash: true, restart: '1s' };
   const machines = Object.entries(job.machines).map(([name, entry]) => [
     name,
     { ...(typeof entry === 'string' ? { run: entry } : entry), ...supervised },
@@ -81,8 +81,8 @@ export async function work(
       ? modules.map((path) => textIn(join(module, path))).join('\n')
       : ownSource(sourceFiles[language]);
 
-  // A run may be restarted, so `start` recreates the watch and the probe, and only the last attempt's results are kept.
-  let [watch, probe] = [
+  // A run may be restarted, so `start` recreates the watch and the finder, and only the last attempt's results are kept.
+  let [watch, finder] = [
     new LauncherWatch(),
     new OperationFinder({ setup: [], examples: [], isCommit: false, source }),
   ];
@@ -93,14 +93,16 @@ export async function work(
     isScripted: true,
     start(run) {
       world = run.world;
-      [watch, probe] = [
+      [watch, finder] = [
         new LauncherWatch(),
         new OperationFinder({ setup: [], examples: [], isCommit: false, ...job, source }),
       ];
-      run.world.programs.inspectors.push((job.kind === 'probe' ? probe : watch) satisfies ProgramInspector);
+      run.world.programs.inspectors.push(
+        (job.kind === 'operations' ? finder : watch) satisfies ProgramInspector,
+      );
       const stopIfExhausted = () => {
         const { loop, nowUs } = run.world;
-        if (loop.event < searchEventsMax * (probe.findings.operations ? 2 : 1)) return;
+        if (loop.event < searchEventsMax * (finder.findings.operations ? 2 : 1)) return;
         gaveUpUs = nowUs;
         loop.stop();
       };
@@ -113,7 +115,7 @@ export async function work(
       run.world.observers.subscribe({ arrival: stopIfExhausted });
       const clients = new Clients(run);
       const boot = async (host: Host<never>) => {
-        await (job.kind === 'probe' ? probe.run(clients, host) : host.clock.sleep(launchMs));
+        await (job.kind === 'operations' ? finder.run(clients, host) : host.clock.sleep(launchMs));
         run.end();
       };
       return { boot, report: () => ({}) };
@@ -128,13 +130,13 @@ export async function work(
   );
   const { serverMachines, network } = world!;
   return {
-    ...probe.findings,
+    ...finder.findings,
     commands: watch.commands,
     // A program that listens for a moment and then exits has not started.
     programs: serverMachines.map((machine) => {
       const health = healthOf(machine, violations);
       const { needsNoPort: _, ...rest } = health;
-      return probe.findings.exiting.includes(machine.id) ? { ...rest, listened: [] } : health;
+      return finder.findings.exiting.includes(machine.id) ? { ...rest, listened: [] } : health;
     }),
     refusedConnections: network.refusals.list(),
     source,

@@ -221,12 +221,12 @@ export class ClusterSearch {
   }
 
   /** Tries machines as they are. */
-  async probe(machines: MachineEntries, setup: readonly ExampleRequest[] = []): Promise<Tried> {
+  async findOperations(machines: MachineEntries, setup: readonly ExampleRequest[] = []): Promise<Tried> {
     // Only this thread can show the progress of a build, whose result the worker then finds in the cache.
     const loading = await loadNodes(machines, this.#file);
     if (!loading.ok) return { problems: loading.problems };
     const plan = { setup, examples: this.#examples, isCommit: words.commit.test(headlineOfProject()) };
-    const trial = await this.#perform({ kind: 'probe', file: this.#file, machines, ...plan });
+    const trial = await this.#perform({ kind: 'operations', file: this.#file, machines, ...plan });
     if ('gaveUpUs' in trial || 'stuck' in trial) this.#exhausted += 1;
     return trial;
   }
@@ -236,7 +236,7 @@ export class ClusterSearch {
     const attempt = async (start: ClusterStart, setup: readonly ExampleRequest[] = []) => ({
       start,
       setup,
-      trial: await this.probe(machinesOf(start), setup),
+      trial: await this.findOperations(machinesOf(start), setup),
     });
     let tried: TriedCluster = await attempt(given);
     const tryChanged = async (change: (trial: ClusterTrial) => Partial<TriedCluster> | undefined) => {

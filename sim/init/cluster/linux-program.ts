@@ -18,5 +18,5 @@ export const runsOnLinux = ({ entry }: Pick<NodeCommand, 'entry'>): boolean =>
   entry !== undefined && (/\.(rs|py)$/.test(entry) || isElf(entry));
 
 /** Only the nodes of a cluster can be written in another language than JavaScript. */
-export const cannotBeService = (program: Pick<NodeCommand, 'entry'>): boolean =>
+export const cannotBeApplication = (program: Pick<NodeCommand, 'entry'>): boolean =>
   runsOnLinux(program) || program.entry?.endsWith('.go') === true;

@@ -10,7 +10,7 @@ import { filesNamed, isElf, isFile, manifestIn, textIn } from '../../programs/co
 import { Code } from '../reading/code.ts';
 import { filledIn } from '../reading/compose.ts';
 import { findDatabases, serviceOfImage } from '../reading/databases.ts';
-import type { OmittedService } from '../reading/omitted.ts';
+import type { OmittedPart } from '../reading/omitted.ts';
 import { type NodeCommand, programOf, readManifest, startProgram } from '../reading/scripts.ts';
 import { unsupportedStoreOf } from '../reading/unsupported-stores.ts';
 import { nearbyFolders } from '../reading/workspaces.ts';
@@ -19,7 +19,7 @@ import { containerPart } from '../stack/containers.ts';
 import { fromFolder, mentions, type StackPart, variablesWhere, within } from '../stack/member.ts';
 import { nodeCommand } from '../stack/signs.ts';
 import { asScript } from './go-programs.ts';
-import { cannotBeService, runsOnLinux } from './linux-program.ts';
+import { cannotBeApplication, runsOnLinux } from './linux-program.ts';
 import { ProjectPrograms } from './programs.ts';
 import { ownFolders } from './project-files.ts';
 import {
@@ -59,7 +59,7 @@ export interface ClusterStart {
   /** The file or command that defines this way of starting, such as `docker-compose.yml`. */
   readonly source: string;
   readonly nodes: readonly ClusterNode[];
-  readonly omitted: readonly OmittedService[];
+  readonly omitted: readonly OmittedPart[];
   /** Whether the nodes are meant to share one computer, and so need different ports. */
   readonly sharesComputer: boolean;
   /** The env files that it names, but that do not exist. */
@@ -94,8 +94,10 @@ export function onlyHasNodes(written: string): boolean {
   if (/^(extends|protocol):|\b(requests|service|type):/m.test(written) || !/^machines:/m.test(written))
     return false;
   const hasCopies = /\bcount:/.test(written) || written.split(/\brun:/).length > 2;
-  const hasNoService = new ProjectPrograms().servers.length > 0 && !isFile('package.json');
-  return hasNoService || /\bmodel: kv\b|\{(peers|all)\b/.test(written) || (hasCopies && describesCluster());
+  const hasNoApplication = new ProjectPrograms().servers.length > 0 && !isFile('package.json');
+  return (
+    hasNoApplication || /\bmodel: kv\b|\{(peers|all)\b/.test(written) || (hasCopies && describesCluster())
+  );
 }
 
 /** Whether a program keeps its data in a database. If so, its instances are replicas of a web service, not nodes of a cluster. */
@@ -223,7 +225,7 @@ function foreignPart(service: ComposeService, programs: ProjectPrograms): StackP
   )
     return undefined;
   const line = filledIn(`${entrypoint} ${command}`.trim(), env);
-  const start = startsIn(line, buildFolders.at(-1) ?? '.', programs).findLast(cannotBeService);
+  const start = startsIn(line, buildFolders.at(-1) ?? '.', programs).findLast(cannotBeApplication);
   if (start === undefined) return undefined;
   const program = {
     ...start,
@@ -233,7 +235,7 @@ function foreignPart(service: ComposeService, programs: ProjectPrograms): StackP
     },
   };
   return {
-    role: 'service',
+    role: 'application',
     name,
     hosts,
     ports,
@@ -265,7 +267,7 @@ function containersIn(
     (service) => foreignPart(service, programs) ?? containerPart({ ...service, hasProfile: false }),
   );
   const members = parts.flatMap((part) =>
-    part.role === 'service' && !words.notNode.test(part.name) ? part : [],
+    part.role === 'application' && !words.notNode.test(part.name) ? part : [],
   );
   const settings = members.map(({ program }) => JSON.stringify([program.run, program.args, program.env]));
   const sources = [settings.join(), members.map(({ code }) => code.source).join()];
@@ -290,7 +292,7 @@ function containersIn(
     ),
     omitted: parts.flatMap((part) => {
       if (part.role === 'omitted') return part;
-      return part.role === 'service' && !members.includes(part)
+      return part.role === 'application' && !members.includes(part)
         ? { name: part.name, reason: 'its name is not that of a node' }
         : [];
     }),

@@ -48,14 +48,14 @@ export interface Operations {
   readonly put: RequestGuess & ResponseMeanings;
   readonly get: RequestGuess & ResponseMeanings & { readonly place: string };
   /** A node that has not returned a value which was written through another one, even after a while. */
-  readonly gap?: { readonly writer: string; readonly reader: string };
+  readonly unsharedWrite?: { readonly writer: string; readonly reader: string };
   /** The targets that neither carry out the put nor refuse it in a way that is understood, as machines. */
   readonly failing: readonly string[];
   /** Whether a value is still there after all nodes have been restarted. Absent if the trial has ended before that was known. */
   readonly isDurable?: boolean;
 }
 
-/** What a probe has found so far. */
+/** What the search has found so far. */
 export interface Findings {
   /** The ports that speak HTTP, as base URLs. */
   origins: string[];
@@ -130,7 +130,7 @@ export class OperationFinder implements ProgramInspector {
   };
   readonly #plan: OperationSearch;
   readonly #finder = new RouteFinder();
-  /** The requests that nodes have sent each other, with the route that the probe was calling at the time. */
+  /** The requests that nodes have sent each other, with the route that the finder was calling at the time. */
   readonly #peerCalls = new Map<string, RouteName & { readonly machine: string; readonly during: string }>();
   /** `#inspected` holds the machines that run Node, and `#httpPorts` their HTTP servers, as `<machine> <port>`. */
   readonly #inspected = new Set<string>();
@@ -430,7 +430,7 @@ export class OperationFinder implements ProgramInspector {
   }
 
   /**
-   * Whether the put's route is internal to the cluster: nodes called it on each other while the probe was not trying it. Calls while it was
+   * Whether the put's route is internal to the cluster: nodes called it on each other while the finder was not trying it. Calls while it was
    * being tried do not count, since a follower may just have forwarded the request.
    */
   #isForPeers({ put, at }: Pair, endpoints: readonly Endpoint[]): boolean {
@@ -496,9 +496,13 @@ export class OperationFinder implements ProgramInspector {
     const absence = unwritten && absenceIn(unwritten, place);
     const servedBy = (operation: 'put' | 'get') =>
       serving.filter((answer) => !refusalOf(answer[operation])).map((answer) => answer.at);
-    const gap = await this.#findGap({ put, get, place, at }, servedBy('put'), servedBy('get'));
+    const unsharedWrite = await this.#findUnsharedWrite(
+      { put, get, place, at },
+      servedBy('put'),
+      servedBy('get'),
+    );
     return {
-      ...(gap && { gap }),
+      ...(unsharedWrite && { unsharedWrite }),
       targets: targets.map(({ url }) => url),
       failing: usable.flatMap((answer) =>
         answer.put === 'served' || refusalOf(answer.put) || answer.put?.answer.kind === 'rejected'
@@ -510,11 +514,11 @@ export class OperationFinder implements ProgramInspector {
     };
   }
 
-  async #findGap(
+  async #findUnsharedWrite(
     { put, get }: Pair,
     writers: readonly Endpoint[],
     readers: readonly Endpoint[],
-  ): Promise<Operations['gap']> {
+  ): Promise<Operations['unsharedWrite']> {
     const writes = await Promise.all([...writers, ...writers].map((writer) => this.#write(writer, put)));
     await this.#host.clock.sleep(applyMs.at(-1)!);
     for (const write of writes.filter(({ response }) => mayBeStored(response)))

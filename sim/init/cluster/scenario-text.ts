@@ -1,4 +1,4 @@
-/** The text of the scenario that `skerry init` writes for a cluster. Each gap in it is marked with `TODO`. */
+/** The text of the scenario that `skerry init` writes for a cluster. Each blank in it is marked with `TODO`. */
 
 import { stringify } from 'yaml';
 import { distinctBy } from '../../check/collections.ts';
@@ -278,7 +278,7 @@ export const guaranteeLines = (type: ClientType, durability: Durability): string
   ...(type === 'mutex'
     ? [leaseComment]
     : [
-        '# Reads must return the latest write: skerry checks linearizability. If the nodes only promise to agree in the end, use this line:',
+        '# Reads must return the latest write: skerry checks linearizability. If the nodes only guarantee that they agree in the end, use this line:',
         '# checks: [convergence: { settle: 10s }, progress]',
         '# For a quorum store, whose reads may disagree until a write is acknowledged, use this one:',
         '# checks: [bounded-staleness, progress]',

@@ -10,7 +10,7 @@ const scenarioLines: Readonly<Record<string, string>> = {
   'atomic-commit': '',
   saga: '',
   cache: '',
-  'transactional-store': '# workload: { isolation: serializable }   # a stronger level than it promises\n',
+  'transactional-store': '# workload: { isolation: serializable }   # a stronger level than it guarantees\n',
   'event-log': '',
 };
 

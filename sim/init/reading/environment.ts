@@ -114,7 +114,7 @@ const isSecret = (name: string): boolean => guesses.secret.test(name) || guesses
 /** Long enough for libraries that insist on 32 characters. */
 const madeUpSecret = 'made-up-by-skerry-for-simulations';
 
-export interface ServiceEnvironment {
+export interface ApplicationEnvironment {
   readonly env: EnvironmentVariables;
   /** The variables that the program reads without a default, and for which no value was found. */
   readonly unset: readonly string[];
@@ -128,7 +128,7 @@ export function environmentOf(
   given: EnvironmentVariables,
   code: string,
   databases: readonly Database[],
-): ServiceEnvironment {
+): ApplicationEnvironment {
   const reads = variablesRead(code);
   const env: Record<string, string> = {};
   const unset: string[] = [];

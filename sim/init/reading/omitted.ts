@@ -1,5 +1,5 @@
-/** A service of the project that gets no machine. */
-export interface OmittedService {
+/** A part of the project, such as a Compose service, that gets no machine. */
+export interface OmittedPart {
   readonly name: string;
   /** Completes the sentence "It is left out, because …". */
   readonly reason: string;
@@ -8,7 +8,7 @@ export interface OmittedService {
 }
 
 /** The lines of a scenario that keep it from passing without the programs that it needs. */
-export function omittedLines(omitted: readonly OmittedService[]): string[] {
+export function omittedLines(omitted: readonly OmittedPart[]): string[] {
   const needed = omitted.filter(({ isNeeded }) => isNeeded);
   if (needed.length === 0) return [];
   return [

@@ -1,4 +1,4 @@
-/** What the files in the working directory say about a service. */
+/** What the files in the working directory say about an application. */
 
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
@@ -8,7 +8,7 @@ import { Code } from './code.ts';
 import { exampleVariables, readContainers } from './compose.ts';
 import { findDatabases } from './databases.ts';
 import { type Database, environmentOf } from './environment.ts';
-import type { OmittedService } from './omitted.ts';
+import type { OmittedPart } from './omitted.ts';
 import { type EnvironmentVariables, isFile, type NodeCommand } from './scripts.ts';
 import { storeRefusal, unsupportedStoreOf } from './unsupported-stores.ts';
 
@@ -21,12 +21,12 @@ export interface DraftProgram extends NodeCommand {
   readonly isLocal?: boolean;
 }
 
-export interface ServiceProject {
-  /** The service to which clients send their requests. */
+export interface ApplicationProject {
+  /** The application to which clients send their requests. */
   readonly program: DraftProgram;
-  /** The workers and the other services that run beside it. */
+  /** The workers and the other applications that run beside it. */
   readonly companions: readonly DraftProgram[];
-  readonly omitted: readonly OmittedService[];
+  readonly omitted: readonly OmittedPart[];
   /** Set if the program is only a stand-in: the start command, which cannot be simulated. */
   readonly commandToWatch?: string;
   /** Set if it comes from watching a command, and not from the project's files. */
@@ -40,19 +40,19 @@ export interface ServiceProject {
   readonly variables: readonly string[];
 }
 
-export const programsOf = ({ program, companions }: ServiceProject): DraftProgram[] => [
+export const programsOf = ({ program, companions }: ApplicationProject): DraftProgram[] => [
   program,
   ...companions,
 ];
 
-/** The machine of a project's only service. */
+/** The machine of a project's only application. */
 export const programName = 'app';
 
 /** @throws UsageError one of its files is invalid, or its database cannot be simulated */
-export function readProject(start: NodeCommand): ServiceProject {
+export function readProject(start: NodeCommand): ApplicationProject {
   const code = codeOf(start);
   const store = unsupportedStoreOf(code);
-  if (store !== undefined) throw storeRefusal('the service', store);
+  if (store !== undefined) throw storeRefusal('the application', store);
   const examples = exampleVariables();
   const containers = readContainers(examples);
   const application = containers.find(({ image }) => image === '' || /^node(:|$)/.test(image));
@@ -70,7 +70,7 @@ export function readProject(start: NodeCommand): ServiceProject {
 }
 
 /** Like `readProject`, for a command whose programs are only known once it has been watched. */
-export const projectToWatch = (command: string): ServiceProject => ({
+export const projectToWatch = (command: string): ApplicationProject => ({
   ...readProject({ run: 'node -e 0', entry: undefined, args: [], env: {} }),
   commandToWatch: command,
 });

@@ -1,4 +1,4 @@
-/** Chooses the scripts of a package.json that start a service, and that prepare its database. */
+/** Chooses the scripts of a package.json that start an application, and that prepare its database. */
 import { existsSync, realpathSync } from 'node:fs';
 import { dirname, isAbsolute, join } from 'node:path';
 import { type Guess, guesses } from '../../http/guesses.ts';
@@ -15,7 +15,7 @@ export { isFile };
 
 export type EnvironmentVariables = Readonly<Record<string, string>>;
 
-/** A service, and how it is started. */
+/** An application, and how it is started. */
 export interface NodeCommand {
   /** A command, or the path of the program relative to the project: `./src/server.ts`. */
   readonly run: string;
@@ -57,7 +57,7 @@ export function schemaLine(folder: string): string {
 
 /**
  * What `npm start` or a similar script runs in the working directory. If there are such scripts and none of them can be simulated, the
- * result is the error that says why. Undefined if nothing looks like a service.
+ * result is the error that says why. Undefined if nothing looks like an application.
  * @throws UsageError package.json is invalid
  */
 export function startProgram(): NodeCommand | UsageError | undefined {
@@ -84,7 +84,7 @@ export function startProgram(): NodeCommand | UsageError | undefined {
   // A project with dependencies may well have a server, so fail rather than fall back to creating a new protocol.
   return (
     refusal ??
-    (hasPackages ? new UsageError('no script in package.json starts a service', others) : undefined)
+    (hasPackages ? new UsageError('no script in package.json starts an application', others) : undefined)
   );
 }
 
@@ -94,7 +94,7 @@ export class NeedsWatching extends UsageError {}
 /** What a command runs, or why it cannot be simulated. */
 export function programOf(command: string): NodeCommand | UsageError {
   const launches = tryLaunches(command);
-  if (Array.isArray(launches)) return serviceOf(command, launches);
+  if (Array.isArray(launches)) return applicationOf(command, launches);
   const message = `skerry cannot run "${command}": ${launches.message}`;
   return launches instanceof NeedsShell
     ? new NeedsWatching(
@@ -108,7 +108,7 @@ export function programOf(command: string): NodeCommand | UsageError {
 }
 
 /** If the command only runs one file, the scenario names that file's source instead, because a build may be out of date. */
-function serviceOf(command: string, launches: readonly ProgramLaunch[]): NodeCommand {
+function applicationOf(command: string, launches: readonly ProgramLaunch[]): NodeCommand {
   const last = launches.at(-1)!;
   if (isGoLaunch(last)) return goCommandOf(last);
   const { file, text, args = [], env = {}, execArgv = [] } = last;
@@ -171,7 +171,7 @@ export function migrationCommands(): string[] {
   ]);
 }
 
-/** The packages of its workspace that the service depends on. One of them may have the schema. */
+/** The packages of its workspace that the application depends on. One of them may have the schema. */
 export const siblingFolders = (): string[] =>
   Object.keys(readManifest().dependencies ?? {})
     .flatMap((name) => installed(`${name}/package.json`) ?? [])

@@ -1,4 +1,4 @@
-/** The databases and drivers that cannot be simulated. Without this check, a service would only fail later, with an error that hides why. */
+/** The databases and drivers that cannot be simulated. Without this check, an application would only fail later, with an error that hides why. */
 import { readdirSync } from 'node:fs';
 import { UsageError } from '../../platform/usage-error.ts';
 import { foldersBelow, jsonIn, textIn } from '../../programs/commands/files.ts';
@@ -11,7 +11,7 @@ export interface UnsupportedStore {
   readonly wayOut: string;
 }
 
-const mongo = { name: 'MongoDB', wayOut: 'Only services on Postgres, Redis or SQLite can be tested.' };
+const mongo = { name: 'MongoDB', wayOut: 'Only applications on Postgres, Redis or SQLite can be tested.' };
 const mysql = {
   name: 'MySQL',
   wayOut: 'If your ORM also works with Postgres, install pg and switch to it for tests.',
@@ -45,8 +45,8 @@ const supportedDrivers = [
 ];
 
 /**
- * Returns the unsupported store that the service in the working directory depends on, if any. An unsupported driver is tolerated if the
- * service also has a supported one, which it may be able to use instead.
+ * Returns the unsupported store that the application in the working directory depends on, if any. An unsupported driver is tolerated if the
+ * application also has a supported one, which it may be able to use instead.
  */
 export function unsupportedStoreOf({
   packages,
@@ -82,5 +82,5 @@ export const storeRefusal = (user: string, { name, wayOut }: UnsupportedStore): 
   new UsageError(
     `${user} uses ${name}, which skerry cannot run`,
     wayOut,
-    'If the service can do without it, write "machines" in the scenario yourself, and run skerry init again.',
+    'If the application can do without it, write "machines" in the scenario yourself, and run skerry init again.',
   );

@@ -1,4 +1,4 @@
-/** Finds the services in a repository with several packages. */
+/** Finds the applications in a repository with several packages. */
 import { readdirSync } from 'node:fs';
 import { guesses } from '../../http/guesses.ts';
 import { textIn } from '../../programs/commands/files.ts';
@@ -18,7 +18,7 @@ export function nearbyFolders(): string[] {
 }
 
 /** The folders near the working directory whose packages depend on a web framework. */
-export function serviceFolders(): string[] {
+export function applicationFolders(): string[] {
   const folders = nearbyFolders();
   const using = (pattern: RegExp) =>
     folders.filter((folder) => pattern.test(textIn(`${folder}/package.json`)));

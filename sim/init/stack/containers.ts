@@ -49,7 +49,7 @@ export function containerPart(container: ComposeService): StackPart {
   const run = withEnvFiles(fromFolder(start.folder, start.program.run), privateFiles, folder);
   return {
     ...{ name, hosts, ports, dependencies, folder, code },
-    role: isTask ? 'task' : 'service',
+    role: isTask ? 'task' : 'application',
     program: { ...start.program, run, env },
   };
 }

@@ -1,15 +1,15 @@
-/** One of several Node services in a project, as its files describe it. */
+/** One of several Node applications in a project, as its files describe it. */
 import { dirname, resolve } from 'node:path';
 import { withRunPath } from '../../engine/scenario/machines/command.ts';
 import { joinPath, relativePath } from '../../platform/paths.ts';
 import { packageAround } from '../../programs/commands/files.ts';
 import type { Code } from '../reading/code.ts';
-import type { OmittedService } from '../reading/omitted.ts';
+import type { OmittedPart } from '../reading/omitted.ts';
 import { asRelative, type EnvironmentVariables, type NodeCommand } from '../reading/scripts.ts';
 
-/** How the services of a project reach one of them. */
+/** How the applications of a project reach one of them. */
 export interface Addressee {
-  /** The service's name, as written in the project's files. */
+  /** The application's name, as written in the project's files. */
   readonly name: string;
   readonly hosts: readonly string[];
   /** For each port of localhost that leads to it, the port on which it listens. */
@@ -19,18 +19,18 @@ export interface Addressee {
 export interface StackMember extends Addressee {
   /** The folder of its package. Like all paths of a stack, it is relative to the working directory. */
   readonly folder: string;
-  /** How the service is started. Its environment variables still hold the project's original addresses, not the simulated ones. */
+  /** How the application is started. Its environment variables still hold the project's original addresses, not the simulated ones. */
   readonly program: NodeCommand;
   readonly code: Code;
   /** The containers that it waits for. */
   readonly dependencies: readonly string[];
 }
 
-export type Outsider = Addressee & OmittedService;
+export type Outsider = Addressee & OmittedPart;
 
 /** A container or a package, tagged with its role in the simulation. A task, such as a migration, runs once. */
 export type StackPart =
-  | ({ readonly role: 'service' | 'task' } & StackMember)
+  | ({ readonly role: 'application' | 'task' } & StackMember)
   | ({ readonly role: 'omitted' } & Outsider);
 
 /** Calls `read` with the working directory temporarily changed to `folder`. */

@@ -19,13 +19,13 @@ const localAddress =
 const databaseUrl =
   /^((?:postgres(?:ql)?|rediss?):\/\/)(?:([\w-]*).*@)?([\w.-]*)((?::\d+)?(?:\/[\w-]*)?(?:\?schema=\w+)?)/;
 
-/** Replaces the name of a remote host with a hash. That keeps it private, and still shows whether two services share the server. */
+/** Replaces the name of a remote host with a hash. That keeps it private, and still shows whether two applications share the server. */
 const publicHost = (host: string): string =>
   localAddress.test(host) ? host : `remote-${sha256(host).slice(0, 8)}`;
 
 /**
  * A version of a private env value that is safe to write into a scenario, or undefined if there is none. Local addresses are kept, since
- * services need them to find each other. Secrets are replaced with made-up values.
+ * applications need them to find each other. Secrets are replaced with made-up values.
  */
 export function publicForm(name: string, value: string): string | undefined {
   const setting = settingOf(name, value) ?? '';
@@ -76,8 +76,8 @@ export function variablesInFolder(folder: string): EnvironmentVariables {
 }
 
 /**
- * The variables that a service gets from the env files at the root and in its own folder. The root's files are shared by all services, so
- * each service only takes the variables that its code mentions, and never `PORT`.
+ * The variables that an application gets from the env files at the root and in its own folder. The root's files are shared by all applications, so
+ * each application only takes the variables that its code mentions, and never `PORT`.
  */
 export const surroundingVariables = (folder: string, code: Code): EnvironmentVariables => ({
   ...variablesWhere(variablesInFolder('.'), (name) => name !== 'PORT' && mentions(code, name)),

@@ -20,18 +20,18 @@ export interface Wiring extends ObservedServer {
   served(): void;
 }
 
-/** One service time in so many is long, by up to this factor. That widens the windows for races. */
+/** One processing time in so many is long, by up to this factor. That widens the windows for races. */
 const slow = { oneIn: 20, factor: 25 };
 
 /** Draws how long a server takes to get to a request, or to carry out a part of it. */
-export function serviceTimeUs({ random }: ProcessHost, { serviceUs }: Dialect, label: string): number {
+export function processingTimeUs({ random }: ProcessHost, { processingUs }: Dialect, label: string): number {
   const isSlow = random.below(slow.oneIn, label) === slow.oneIn - 1;
-  return serviceUs / 2 + random.below(serviceUs * (isSlow ? slow.factor : 1), label);
+  return processingUs / 2 + random.below(processingUs * (isSlow ? slow.factor : 1), label);
 }
 
 /**
- * Most commits are visible before anything that replication sends can arrive. One in so many loses its processor first, for a few time
- * slices of a busy machine. They stay rare, because a slow commit also gives a lagging standby time to catch up.
+ * Most commits are visible before anything that replication sends can arrive. One in so many loses its processor first, for a few scheduling
+ * delays of a busy machine. They stay rare, because a slow commit also gives a lagging standby time to catch up.
  */
 const preempted = { oneIn: 8, usMin: 1000, doublingsMax: 5 };
 
@@ -116,11 +116,11 @@ const peerOf = (socket: StreamSocket): Peer => ({
   closed: () => socket.close(),
 });
 
-/** Each input waits for a service time before the server gets it. */
+/** Each input waits for a processing time before the server gets it. */
 function createQueue({ host, dialect, drive }: Wiring, client: string): (task: () => void) => void {
   const tasks: (() => void)[] = [];
   const serveLater = () => {
-    host.clock.after(serviceTimeUs(host, dialect, `service time for ${client}`) / 1000, () => {
+    host.clock.after(processingTimeUs(host, dialect, `service time for ${client}`) / 1000, () => {
       for (const task of tasks.splice(0)) drive(task);
     });
   };

@@ -7,9 +7,9 @@ import type { Access, AccessOrigin, StatementReadWriteSet } from '../../engine/w
 export interface Dialect {
   readonly port: number;
   /** How long a typical request takes the server. */
-  readonly serviceUs: number;
+  readonly processingUs: number;
   /**
-   * The server's settings for TCP keepalive: the idle time and the interval between probes in milliseconds, and the
+   * The server's settings for TCP keepalive: the idle time and the interval between keepalive probes in milliseconds, and the
    * number of probes.
    */
   keepAlive(spec: DatabaseSpec): readonly [number | undefined, number, number];

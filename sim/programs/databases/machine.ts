@@ -12,7 +12,7 @@ import { addressOf } from '../../engine/world/sockets/addresses.ts';
 import type { Storage } from '../../engine/world/spec.ts';
 import type { AttachedProgram, World } from '../../engine/world/world.ts';
 import { refuse } from '../../sandbox/guards/unsupported.ts';
-import { acceptClient, commitDelayUs, dial, serviceTimeUs, type Wiring } from './connections.ts';
+import { acceptClient, commitDelayUs, dial, processingTimeUs, type Wiring } from './connections.ts';
 import { type Dialect, QueryError } from './dialect.ts';
 import {
   type Activity,
@@ -279,7 +279,7 @@ class DatabaseMachine implements DatabaseServer {
   #durationUs(host: ProcessHost, activity: Activity): number {
     switch (activity) {
       case 'executing':
-        return serviceTimeUs(host, this.#plan.dialect, 'execution time');
+        return processingTimeUs(host, this.#plan.dialect, 'execution time');
       case 'syncing':
         return (host.disk as SimulatedDisk).durationUs('sync');
       case 'committing':

@@ -31,7 +31,7 @@ export class MutexClient {
     const { holdUs, leaseUs = 2 * holdUs } = this.#locks.terms;
     for (const us of [holdUs, leaseUs]) caller.host.noteTimer(us / 1000, true);
     const held = () => (this.#hold ? [{ key: this.#hold.key }] : []);
-    // A report would bring the checks of locks, which unlike `lease` do not excuse a lost lease.
+    // A report would bring the checks of locks, which unlike `lease` have no exemption for a lost lease.
     if (run.isNeeded!(lockContract.facts.holds))
       caller.host.report(lockContract, () => ({ type: 'holds', locks: held() }));
     caller.host.expose(() => ({ role: 'client', held: held() }));

@@ -24,7 +24,7 @@ import { Zygote } from './managed/zygote.ts';
 import type { IpStack } from './network/tcp.ts';
 import type { UnixDomain } from './network/unix.ts';
 import { ElfFile } from './processes/elf.ts';
-import { LinuxProcess, type LinuxThread, type ProcessServices } from './processes/process.ts';
+import { type KernelFacilities, LinuxProcess, type LinuxThread } from './processes/process.ts';
 import {
   SA_NOCLDSTOP,
   SA_NOCLDWAIT,
@@ -71,7 +71,7 @@ const cpuidInstruction = Buffer.from([0x0f, 0xa2]);
 const [timeoutNsMin, timeoutNsMax] = [1e7, 1e11];
 const traceCalls = debuglog('skerry-calls').enabled;
 
-export class LinuxKernel implements ProcessServices {
+export class LinuxKernel implements KernelFacilities {
   readonly host: ProcessHost;
   readonly zygote = Zygote.ofThread();
   readonly scheduler: Scheduler;

@@ -167,10 +167,10 @@ class RunningCommand {
     const lastWords = this.#lastLines.join('\n');
     const diskError = diskErrorBehind(culprit, kernel, lastWords);
     // The program of a set-up fails until the servers are ready, whatever it has tried on the way.
-    const gap =
+    const unsupported =
       kernel.unsupportedCalls.mentionedIn(lastWords) ??
       (takesEnd || diskError ? undefined : kernel.unsupportedCalls.justMet());
-    const refusal = gap ?? missingBehind(culprit, kernel, lastWords);
+    const refusal = unsupported ?? missingBehind(culprit, kernel, lastWords);
     if (refusal !== undefined) refuse(refusal);
     host.run.missingFeatures.gaveUp(host.id, [this.#lastLines]);
     // The world knows what to do with a program that gives up because of its disk.

@@ -1,5 +1,5 @@
 /**
- * What programs have asked for and this kernel lacks. Most programs try a feature and do without it, so a gap only makes its call fail, and
+ * What programs have asked for and this kernel lacks. Most programs try a feature and do without it, so an unsupported call only fails, and
  * is listed in the report. But a program that gives up soon afterwards has found a limit of skerry, not a bug of its own.
  */
 import type { ProcessHost } from '../../engine/world/programs/process-host.ts';
@@ -9,7 +9,7 @@ import { type ErrorName, fail } from './abi/errors.ts';
 /** A program that runs on for this long has shown that it can do without a feature. */
 const timeoutUs = { starting: 1_000_000, serving: 20_000 };
 
-/** How `strerror` describes the errors that gaps return, unless programs meet them for many other reasons. */
+/** How `strerror` describes the errors that unsupported calls return, unless programs meet them for many other reasons. */
 const errorTexts: Partial<Record<ErrorName, RegExp>> = {
   ENOSYS: /function not implemented|ENOSYS/i,
   ENOTSUP: /operation not supported|EOPNOTSUPP|ENOTSUP/i,
@@ -26,7 +26,7 @@ interface UnsupportedCall {
   readonly sinceUs: number;
 }
 
-/** The gaps that the programs of a run have outlived, each as the name of a machine and that of a gap. */
+/** The unsupported calls that the programs of a run have outlived, each as the name of a machine and that of the call. */
 class ToleratedCalls extends Set<string> {}
 
 export class UnsupportedCalls {
@@ -63,7 +63,7 @@ export class UnsupportedCalls {
     this.#host.run.missingFeatures.note({ kind: 'option', name, host: this.#host.id });
   }
 
-  /** Remembers, for the next boots of the machine, which gaps its program has outlived. */
+  /** Remembers, for the next boots of the machine, which unsupported calls its program has outlived. */
   noteTolerated(): void {
     const { id, run, hasListened } = this.#host;
     const limitUs = hasListened ? timeoutUs.serving : timeoutUs.starting;
@@ -71,12 +71,12 @@ export class UnsupportedCalls {
       if (run.nowUs >= sinceUs + limitUs) run.shared(ToleratedCalls).add(`${id} ${name}`);
   }
 
-  /** The latest gap whose error a program has printed. */
+  /** The latest unsupported call whose error a program has printed. */
   mentionedIn(lastWords: string): Refusal | undefined {
     return [...this.#met.values()].findLast(({ code }) => errorTexts[code]?.test(lastWords))?.refusal;
   }
 
-  /** The latest gap that the program has not outlived yet. */
+  /** The latest unsupported call that the program has not outlived yet. */
   justMet(): Refusal | undefined {
     const { id, run } = this.#host;
     this.noteTolerated();

@@ -1,6 +1,6 @@
 /**
- * A *gap* is something that the running Node has, and that its simulation lacks: usually because this Node is newer than skerry.
- * Left open, it would become a `TypeError` in the program, and so the program's failure. Gaps are found by comparing with the real
+ * A *missing binding* is something that the running Node has, and that its simulation lacks: usually because this Node is newer than skerry.
+ * Left alone, it would become a `TypeError` in the program, and so the program's failure. Missing bindings are found by comparing with the real
  * thing. They are closed with functions that end the run as unsupported when they are called, so that Node's tests for features
  * still give their real answers, and nothing happens to programs that never get there.
  */
@@ -14,7 +14,7 @@ export const insteadKnownNode = `update skerry, or use a version of Node that it
 
 /**
  * The real bindings that copies of Node's modules may use, unless their process simulates them. Any other could reach the real
- * machine, so it is a gap as a whole.
+ * machine, so it counts as missing as a whole.
  */
 export const knownBindings: ReadonlySet<string> = new Set([
   ...['buffer', 'config', 'constants', 'credentials', 'crypto', 'diagnostics_channel', 'encoding_binding'],

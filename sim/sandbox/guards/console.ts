@@ -10,7 +10,7 @@ type Method = (typeof methods)[number];
 
 let print: Print | undefined;
 
-/** Sets the function that takes what is printed during the slice of events that begins now. */
+/** Sets the function that takes what is printed during the quantum of events that begins now. */
 export function onPrint(next: Print | undefined): void {
   print = next;
 }

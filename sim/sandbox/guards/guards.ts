@@ -1,10 +1,10 @@
 /**
- * Keeps protocol code from using real time, real randomness and the outside world. A *slice* is an uninterrupted piece of
+ * Keeps protocol code from using real time, real randomness and the outside world. A *quantum* is an uninterrupted piece of
  * a run.
  *
  * Invariants
- * 1. Nothing is guarded outside a slice: globals are restored (but see `keepWrappers` and `installWrappers`), and wrappers pass calls through.
- * 2. A wrapper reports to `armed`, the guard of the current slice. It is never set after `off`.
+ * 1. Nothing is guarded outside a quantum: globals are restored (but see `keepWrappers` and `installWrappers`), and wrappers pass calls through.
+ * 2. A wrapper reports to `armed`, the guard of the current quantum. It is never set after `off`.
  * 3. Afterwards everything is as it was before, including fake timers of a test.
  */
 
@@ -38,26 +38,26 @@ type AnyFunction = (...args: unknown[]) => unknown;
 type Owner = Record<PropertyKey, unknown>;
 
 interface Sentry {
-  /** Reports the first forbidden call in a slice, even if the program catches the error. Without it, nothing is forbidden. */
+  /** Reports the first forbidden call in a quantum, even if the program catches the error. Without it, nothing is forbidden. */
   report?(report: NondeterminismReport): void;
   machineInTurn(): GlobalsSource | undefined;
   readonly platform?: Platform | undefined;
 }
 
-/** The guard of the current slice. */
+/** The guard of the current quantum. */
 let armed: Sentry | undefined;
-/** The guards of open slices; more than one only if asynchronous runs overlap. */
+/** The guards of open quanta; more than one only if asynchronous runs overlap. */
 const onDuty: Sentry[] = [];
 let holders = 0;
 let swaps: readonly Swap[] | undefined;
-/** Counts open slices and modules that are being loaded. */
+/** Counts open quanta and modules that are being loaded. */
 let swappers = 0;
 let restoreGlobals = () => {};
 let restoreModules = () => {};
 
 /**
  * Wraps the functions of Node's modules, including named imports such as `import { readFileSync } from 'node:fs'`, and
- * returns the guards that a pump switches on and off around each slice.
+ * returns the guards that a pump switches on and off around each quantum.
  * @param onNondeterminism hears of the first source of nondeterminism only; what it does itself is not guarded
  * @param machineInTurn the machine whose protocol code is running, if any
  * @param platform it needs `installWrappers`. Globals then stay as they are, so that the mocks of a test count
@@ -109,7 +109,7 @@ export function holdGuards(
 }
 
 /**
- * Loads a program so that copies it makes while loading (`const { now } = Date`) are guarded in its slices, too.
+ * Loads a program so that copies it makes while loading (`const { now } = Date`) are guarded in its quanta, too.
  * Nothing is forbidden while it loads.
  */
 export async function whileLoading<T>(load: () => Promise<T>): Promise<T> {
@@ -124,7 +124,7 @@ export async function whileLoading<T>(load: () => Promise<T>): Promise<T> {
 }
 
 /**
- * Leaves the wrappers of global variables in place between slices, where they pass calls through, until the returned function is called.
+ * Leaves the wrappers of global variables in place between quanta, where they pass calls through, until the returned function is called.
  * Only for a thread in which no other code runs meanwhile.
  */
 export function keepWrappers(): () => void {
@@ -137,7 +137,7 @@ let uninstall = () => {};
 
 /**
  * Puts all wrappers in place until the returned function is called, so that a library which copies `Date.now` while it loads gets one.
- * Outside a slice, they pass every call through. Unlike with `keepWrappers`, other code may replace them meanwhile.
+ * Outside a quantum, they pass every call through. Unlike with `keepWrappers`, other code may replace them meanwhile.
  */
 export function installWrappers(): () => void {
   if (installations++ === 0) {
@@ -178,7 +178,7 @@ const constructorSwaps = (done: readonly Pick<Swap, 'owner' | 'key'>[]): Swap[] 
     return isClass ? { owner: wrapper.prototype, key: 'constructor', guarded } : [];
   });
 
-/** Like `whileLoading`, for an instance of a program that is created in the middle of a slice. It gets the globals of its machine. */
+/** Like `whileLoading`, for an instance of a program that is created in the middle of a quantum. It gets the globals of its machine. */
 export function whileInstantiating<T>(create: () => T): T {
   const sentry = armed;
   swapIn();
@@ -213,7 +213,7 @@ export function unguarded<T>(task: () => T): T {
   }
 }
 
-/** Reports a forbidden call and returns the error to throw; undefined if no slice is open, or if Node itself made the call. */
+/** Reports a forbidden call and returns the error to throw; undefined if no quantum is open, or if Node itself made the call. */
 function caught(what: string, instead: string): NondeterminismError | undefined {
   const tell = armed?.report;
   if (tell === undefined || isCalledByNode()) return undefined;
@@ -245,7 +245,7 @@ const originals = new WeakMap<object, unknown>();
 export const originalOf = <F>(wrapper: F): F =>
   typeof wrapper === 'function' ? ((originals.get(wrapper) as F | undefined) ?? wrapper) : wrapper;
 
-/** A wrapper for a function or class: forbidden during a slice, transparent otherwise. */
+/** A wrapper for a function or class: forbidden during a quantum, transparent otherwise. */
 function forbid<F extends AnyFunction>(original: F, what: string, { instead, when }: Forbidden): F {
   const wrapper = new Proxy(original, {
     apply(target, self, args) {
@@ -282,11 +282,11 @@ function forbid<F extends AnyFunction>(original: F, what: string, { instead, whe
   return wrapper;
 }
 
-/** A property that is replaced during a slice. */
+/** A property that is replaced during a quantum. */
 interface Swap {
   readonly owner: Owner;
   readonly key: string;
-  /** Created once, or from the current value at the start of a slice, so that a test's spy keeps its calls. */
+  /** Created once, or from the current value at the start of a quantum, so that a test's spy keeps its calls. */
   readonly guarded: PropertyDescriptor | (() => PropertyDescriptor | undefined);
 }
 

@@ -40,7 +40,7 @@ export async function makePump(options: PumpOptions = {}): Promise<Pump> {
   const { guards, heartbeat = new Heartbeat() } = options;
   triedDrain ??= tryDrain();
   const drain = options.way === 'hop' ? undefined : await triedDrain;
-  const hop = drain === undefined && (await probeQuietHop()) ? quietHop : tickHop;
+  const hop = drain === undefined && (await tryQuietHop()) ? quietHop : tickHop;
   let quantum: Quantum | undefined;
   const noteMemory = () => {
     if (options.heartbeat === undefined || nowMs() - measuredMs < memoryEveryMs) return;
@@ -245,7 +245,7 @@ async function quietHop(): Promise<void> {
 }
 
 /** Whether Node reports unhandled rejections; a flag can switch that off. */
-async function probeQuietHop(): Promise<boolean> {
+async function tryQuietHop(): Promise<boolean> {
   await new Promise((resolve) => setImmediate(resolve));
   const quantum = openQuantum(() => {});
   try {

@@ -5,7 +5,7 @@ export type Preparation = (restarts: number) => void | Promise<void>;
 
 let listener: ((prepare: Preparation) => void) | undefined;
 
-/** Sets the function that restarts the run whose slice of events begins now. */
+/** Sets the function that restarts the run whose quantum of events begins now. */
 export function onRestart(next: typeof listener): void {
   listener = next;
 }

@@ -19,7 +19,7 @@ export const insteadDefault =
 
 let listener: ((refusal: Refusal) => void) | undefined;
 
-/** Sets the function that hears of refusals, for the slice of events that starts now. */
+/** Sets the function that hears of refusals, for the quantum of events that starts now. */
 export function onRefusal(next: typeof listener): void {
   listener = next;
 }

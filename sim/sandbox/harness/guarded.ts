@@ -99,12 +99,12 @@ class Watch implements Guards {
     this.#refuse({ capability: 'a restart', instead: 'this outcome is discarded' });
   };
 
-  /** @param isWorker whether this thread does nothing else between the slices of the run */
+  /** @param isWorker whether this thread does nothing else between the quanta of the run */
   constructor(isWorker: boolean, platform: Platform | undefined) {
     this.#isWorker = isWorker;
     this.#guards = holdGuards(
       (source) => {
-        // A program has its own time and randomness. If it gets to the real ones through Node, that is a gap in the simulation.
+        // A program has its own time and randomness. If it gets to the real ones through Node, that is a flaw in the simulation.
         if (running()?.presence === undefined) this.#report(source);
         else this.#refuse(refusalHere(source.what, insteadDefault));
       },

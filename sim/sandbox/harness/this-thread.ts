@@ -32,7 +32,7 @@ let beats = 0;
 let watchdog: Promise<void> | undefined;
 /** For each task that is watched, the function that fails it. */
 const failures = new Set<(error: LoopError) => void>();
-/** Fails the run whose slice of events is running. */
+/** Fails the run whose quantum of events is running. */
 let failQuantum: ((error: LoopError) => void) | undefined;
 let looks = 0;
 
@@ -90,18 +90,18 @@ async function startWatchdog(): Promise<void> {
  */
 export function watchedRun<T>(pump: Pump, run: (watchedPump: Pump) => Promise<T>): Promise<T> {
   let hang: LoopError | undefined;
-  const runQuantum = (slice: () => void) => {
+  const runQuantum = (quantum: () => void) => {
     let hasReturned = false;
     failQuantum = (error) => {
       hang = error;
       inMessage(() => {
         if (hasReturned) return;
-        // The slice was terminated, so do its clean-up here, and run it again to make it throw the error.
+        // The quantum was terminated, so do its clean-up here, and run it again to make it throw the error.
         pump.leave();
-        runQuantum(slice);
+        runQuantum(quantum);
       });
     };
-    slice();
+    quantum();
     hasReturned = true;
     failQuantum = undefined;
   };
@@ -110,7 +110,7 @@ export function watchedRun<T>(pump: Pump, run: (watchedPump: Pump) => Promise<T>
       if (hang !== undefined) throw hang;
       return pump.isEarly?.(atUs, nowUs) === true;
     },
-    macrotask: (slice) => pump.macrotask(() => inMessage(() => runQuantum(slice))),
+    macrotask: (quantum) => pump.macrotask(() => inMessage(() => runQuantum(quantum))),
   };
   return watched(async () => {
     const result = await run(Object.assign({}, pump, watching));

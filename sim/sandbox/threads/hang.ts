@@ -6,7 +6,7 @@ export const watchdogMsDefault = 5_000;
 const outsideFactor = 12;
 
 /** Changes whenever a thread makes progress. */
-export const placeOf = ({ job, slice, event }: Heartbeat): string => `${job} ${slice} ${event}`;
+export const placeOf = ({ job, quantum, event }: Heartbeat): string => `${job} ${quantum} ${event}`;
 
 /** Where a thread was seen, and when. */
 export interface ThreadSighting {
@@ -17,12 +17,12 @@ export interface ThreadSighting {
   readonly progress: number;
   readonly query: number;
   readonly repeats: number;
-  readonly isInService: boolean;
+  readonly isInApplication: boolean;
 }
 
 export function sight(heartbeat: Heartbeat): ThreadSighting {
   const { user, system } = process.cpuUsage();
-  const { progress, query, repeats, isInService } = heartbeat;
+  const { progress, query, repeats, isInApplication } = heartbeat;
   return {
     place: placeOf(heartbeat),
     processorMs: (user + system) / 1000,
@@ -30,18 +30,18 @@ export function sight(heartbeat: Heartbeat): ThreadSighting {
     progress,
     query,
     repeats,
-    isInService,
+    isInApplication,
   };
 }
 
 /**
  * Whether an event that has used up its time might still end: in the second half of that time, it has made progress, or has waited for a
- * single query. A service also gets the benefit of the doubt if it has only computed, since nothing tells that from an endless loop.
+ * single query. An application also gets the benefit of the doubt if it has only computed, since nothing tells that from an endless loop.
  */
 export const mightEnd = (halfway: ThreadSighting, now: ThreadSighting): boolean =>
   now.progress !== halfway.progress ||
   (now.query !== 0 && now.query === halfway.query) ||
-  (now.isInService && now.repeats === halfway.repeats);
+  (now.isInApplication && now.repeats === halfway.repeats);
 
 /**
  * How long a thread has worked between two sightings. Real time alone would blame a machine that is slow or was suspended, and

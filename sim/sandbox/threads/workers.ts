@@ -123,7 +123,7 @@ const nowhere: Member['seen'] = {
   progress: 0,
   query: 0,
   repeats: 0,
-  isInService: false,
+  isInApplication: false,
   event: 0,
   residentBytes: 0,
 };

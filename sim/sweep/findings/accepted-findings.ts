@@ -246,7 +246,7 @@ export class AcceptedFindings {
     await writeWhole(this.path, document.toString({ lineWidth: 0 }));
   }
 
-  /** Paths only say which service an entry is about, so they are followed when files move. */
+  /** Paths only say which application an entry is about, so they are followed when files move. */
   #appliesTo(entry: AcceptedFinding, subject: FindingSubject): boolean {
     const isOwn = entry.scenario === this.#relative(subject.file) || this.#hasMoved(entry, subject);
     // A regression test fails as long as its bug exists, unless that very test was accepted.
@@ -279,7 +279,7 @@ export class AcceptedFindings {
     return extname(path) !== '' && !existsSync(resolve(dirname(this.path), path));
   }
 
-  /** The name of a scenario in baseline entries: its path, or its own name if it is outside the project. */
+  /** The name of a scenario in the entries of accepted findings: its path, or its own name if it is outside the project. */
   #scenarioOf(file: string, name: string): string {
     const path = this.#relative(file);
     return /^\.\.|node_modules\//.test(path) ? name : path;

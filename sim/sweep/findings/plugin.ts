@@ -8,7 +8,7 @@ export interface FindingsPlugin {
   symptomOf(cause: Cause): string | undefined;
   /** Whether a finding neither passes nor fails by itself, so that the user has to review it. */
   needsReview(cause: Cause): boolean;
-  /** The `details` of another entry of the baseline that accepts a finding, too. */
+  /** The `details` of another entry of `skerry-accepted.yaml` that accepts a finding, too. */
   widerDetailsOf(finding: Pick<AcceptedFinding, 'kind' | 'details'>): readonly string[] | undefined;
   /** Whether a sweep of this scenario would show an accepted finding. It would not if it is limited to other requests. */
   wouldShow(entry: AcceptedFinding, scenario: Scenario): boolean;

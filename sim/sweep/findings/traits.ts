@@ -1,4 +1,4 @@
-/** What a baseline entry says about a bug, and how that is compared with a finding. */
+/** What an entry of `skerry-accepted.yaml` says about a bug, and how that is compared with a finding. */
 import { resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { isDeepStrictEqual } from 'node:util';
@@ -19,7 +19,7 @@ export type Traits = Pick<
 
 const sourceLengthMax = 200;
 
-/** @param folder that of the baseline */
+/** @param folder that of `skerry-accepted.yaml` */
 export function traitsOf({ name, identity }: Cause, scenario: Scenario, folder: string): Traits {
   if (identity === undefined) return { finding: name };
   const { kind, routes = [], data = [], details = [], values, thrownAt } = identity;
@@ -54,7 +54,7 @@ function linesOf(path: string): string[] {
   return text === '' ? [] : text.split('\n').map((line) => line.trim().slice(0, sourceLengthMax));
 }
 
-/** @param folder that of the baseline */
+/** @param folder that of `skerry-accepted.yaml` */
 export function isSameBug(entry: Traits, seen: Traits, scenario: Scenario, folder: string): boolean {
   if (entry.kind === undefined) return isSameName(entry.finding, seen.finding, scenario);
   return (

@@ -5,7 +5,7 @@
  * is lost in a crash and one that is lost in a partition. Only shrinking shows which faults a run needs, and that is slow. So we *examine*
  * (repeat and shrink) one run of each group, and then a few that may show another bug. The rest count towards the findings that fit them.
  *
- * A finding is *accepted* if the project's baseline lists it as known. It is still reported, but is not saved and does not fail the sweep.
+ * A finding is *accepted* if the project's `skerry-accepted.yaml` lists it as known. It is still reported, but is not saved and does not fail the sweep.
  */
 
 import { resolve } from 'node:path';
@@ -228,7 +228,7 @@ export function withSeedsOf(finding: ReportedFinding, other: Identified): Report
   };
 }
 
-/** Marks the new findings that the baseline probably lists under an older name, and adds the command that updates each entry. */
+/** Marks the new findings that are probably accepted under an older name, and adds the command that updates each entry. */
 export function withRenames(
   subject: FindingSubject,
   findings: readonly ReportedFinding[],

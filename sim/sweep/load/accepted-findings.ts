@@ -1,11 +1,11 @@
-/** Loads the baseline, together with what the scenarios of its entries run today. */
+/** Loads the accepted findings, together with what their scenarios run today. */
 import { dirname, resolve } from 'node:path';
 import { programsOf } from '../../engine/index.ts';
 import { AcceptedFindings, type MachinesOf } from '../findings/accepted-findings.ts';
 import { loadCatalogue } from './catalogue.ts';
 import { readDraft } from './drafts.ts';
 
-/** @throws ModuleError the baseline cannot be read, or is invalid */
+/** @throws ModuleError `skerry-accepted.yaml` cannot be read, or is invalid */
 export async function loadAcceptedFindings(): Promise<AcceptedFindings> {
   const { path, entries } = await AcceptedFindings.load();
   const scenarios = new Map<string, MachinesOf>();

@@ -44,19 +44,19 @@ export async function readDraft(file: string, extending: readonly string[] = [])
       { file, code: 'invalid-file', message: 'it is a protocol, not a scenario', hint },
     ]);
   }
-  const hint = `if this is your service, write a scenario for it first: skerry init ${shellWord(file)}`;
-  const mayBeService = extending.length === 0 && !/skerry/.test(await readFile(file, 'utf8'));
+  const hint = `if this is your application, write a scenario for it first: skerry init ${shellWord(file)}`;
+  const mayBeApplication = extending.length === 0 && !/skerry/.test(await readFile(file, 'utf8'));
   const { exports, modules } = await loadModule(file, {
     wanted: ['default', 'scenario'],
     watch: watchLoading,
   }).catch((error) => {
-    if (!(error instanceof ModuleError && mayBeService)) throw error;
+    if (!(error instanceof ModuleError && mayBeApplication)) throw error;
     const [first, ...others] = error.problems;
     throw new ModuleError([{ ...first!, hint: [first!.hint ?? [], hint].flat().join('; ') }, ...others]);
   });
   const value = exports.scenario ?? exports.default;
   if (
-    mayBeService &&
+    mayBeApplication &&
     !['schema', 'extends', 'machines', 'protocol'].some((key) => key in propertiesOf(value))
   )
     throw new ModuleError([{ file, code: 'invalid-file', message: 'it exports no scenario', hint }]);

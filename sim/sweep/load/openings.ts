@@ -6,7 +6,7 @@ import { hostsOf, type Scenario, systemOf } from '../../engine/index.ts';
 export interface Opening {
   /** Keys of a scenario file. */
   readonly settings: object;
-  /** The check that shows the classic failure of such a system, whether or not the protocol promises it. */
+  /** The check that shows the classic failure of such a system, whether or not the protocol guarantees it. */
   readonly limit: GuaranteedCheck;
 }
 

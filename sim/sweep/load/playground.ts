@@ -47,14 +47,14 @@ export async function playgroundOf(protocol: string, set: readonly string[]): Pr
   if (opening === undefined)
     return { ok: true, loaded: await loadFromValue(protocol, protocol, usual.scenario) };
   const opened = { ...opening.settings, ...classroomSettings[protocol] };
-  // Naming a check replaces those that the protocol promises, so the two lists are read separately.
-  const [promised, tested] = [read(opened), read({ checks: [opening.limit], ...opened })];
-  if (!promised.ok) return promised;
+  // Naming a check replaces those that the protocol guarantees, so the two lists are read separately.
+  const [guaranteed, tested] = [read(opened), read({ checks: [opening.limit], ...opened })];
+  if (!guaranteed.ok) return guaranteed;
   if (!tested.ok) return tested;
-  const checks = [...promised.scenario.checks, ...tested.scenario.checks].filter(
+  const checks = [...guaranteed.scenario.checks, ...tested.scenario.checks].filter(
     ({ name }, index, all) => all.findIndex((other) => other.name === name) === index,
   );
-  return { ok: true, loaded: await loadFromValue(protocol, protocol, { ...promised.scenario, checks }) };
+  return { ok: true, loaded: await loadFromValue(protocol, protocol, { ...guaranteed.scenario, checks }) };
 }
 
 /** The default scenario for the module of a user's protocol. */

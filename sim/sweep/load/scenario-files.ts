@@ -17,7 +17,7 @@ export interface FoundScenarios {
   readonly missing: readonly string[];
 }
 
-/** What `skerry init` writes for a service, and what is meant if no scenario is named. */
+/** What `skerry init` writes for an application, and what is meant if no scenario is named. */
 export const defaultScenario = 'skerry.yaml';
 
 /** The file in which `skerry init` keeps what it has learnt for a scenario: `skerry.learnt.yaml`. */
@@ -38,7 +38,7 @@ export async function findScenarios(paths: readonly string[]): Promise<FoundScen
   const files = new Set<string>();
   const problems: Problem[] = [];
   const missing: string[] = [];
-  // A pattern such as *.yaml also matches the baseline and the learnt requests.
+  // A pattern such as *.yaml also matches skerry-accepted.yaml and the learnt requests.
   for (const path of paths.filter((given) => !isCompanion(given))) {
     const name = withSlashes(normalize(path)).replace(/(.)[/\\]$/, '$1');
     const found = await stat(path).catch((error: NodeJS.ErrnoException) => error);

@@ -201,7 +201,7 @@ function isTooSlowToShrink(
 ): boolean {
   const limitMs = Math.max(budget.wallMs ?? 0, shrinkBudgetDefault.wallMs);
   if (what !== 'unexpected' || fixedRuns * outcome.wallMs <= limitMs) return false;
-  // An entry of a baseline may name the faults that its bug needs. Only shrinking finds those, so it decides what is accepted.
+  // An accepted finding may name the faults that its bug needs. Only shrinking finds those, so it decides what is accepted.
   return !isThorough && identify(loaded, { outcome }, acceptedFindings).accepted?.faults === undefined;
 }
 

@@ -59,7 +59,7 @@ export interface Plan
   readonly changesMax?: number | undefined;
   /** Record the first run if none fails, for reporters that show one. */
   readonly isRecorded?: boolean;
-  /** Count the lines that the sweep of a service executes, for its page. */
+  /** Count the lines that the sweep of an application executes, for its page. */
   readonly countsLines?: boolean;
   readonly listener?: ScenarioListener;
 }
@@ -197,7 +197,7 @@ async function inTurns(targets: readonly Target[], plan: Plan, budgetMs: number)
           (outcome) => !looksTolerated(target.loaded, outcome, plan.acceptedFindings),
         );
       if (failure.signal.aborted && !hasFailed) return [];
-      // With a baseline, only shrinking can tell whether the failure is new.
+      // If some findings are accepted, only shrinking can tell whether the failure is new.
       if (plan.bail && hasFailed && !plan.acceptedFindings?.entries.length) failure.abort();
       const wallMs = allocation.spentMs(target.loaded);
       // A seed that has only waited for its turn was not running for all that time.

@@ -42,7 +42,7 @@ export interface Search<Plan> {
   isDisarmed(saved: TestCase<Plan>, run: TestRun<Plan>): boolean;
   /** Why runs without a failure do not amount to a pass. Empty if they do. */
   whyInconclusive(runs: readonly TestRun<Plan>[]): string[];
-  /** Whether further seeds may dispel those doubts. */
+  /** Whether further seeds may remove those reasons. */
   lacksEvidence(runs: readonly TestRun<Plan>[]): boolean;
 }
 

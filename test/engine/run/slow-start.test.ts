@@ -67,7 +67,7 @@ const fixedPace = 'duration: 2s\nrecovery: 1s\nnemesis: { faults: [pause], every
 const putsOf = ({ record }: Outcome) => record!.history.filter(({ f }) => f === 'put');
 const firstFaultUs = ({ record }: Outcome) => record!.faults[0]!.atUs;
 
-test('most seeds have their whole safety phase after the first write, and some hit during the start', async () => {
+test('most seeds have their whole safety phase after the first write, and some inject faults during the start', async () => {
   const outcomes = await storeWith(fixedPace).runs('random', 16);
   const waiting = outcomes.filter((outcome) => firstFaultUs(outcome) > firstGrantUs(putsOf(outcome)));
   expect(waiting.length).toBeGreaterThan(8);
@@ -82,7 +82,7 @@ test('most seeds have their whole safety phase after the first write, and some h
 const open = storeWith();
 
 test.each(strategies.filter((strategy) => strategy.appliesTo(open.scenario)).map(({ name }) => name))(
-  'the strategy %s hits after the first write, and its plan has the same history',
+  'the strategy %s injects faults after the first write, and its plan has the same history',
   async (name) => {
     const { scenario, catalogue, runs } = open;
     const outcome = (await runs(name, 1))[0]!;

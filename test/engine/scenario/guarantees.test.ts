@@ -27,7 +27,7 @@ function read(text: string, catalogue = builtIn): Scenario {
 
 const checksOf = (text: string, catalogue = builtIn) => read(text, catalogue).checks.map(({ name }) => name);
 
-describe("a user's promises", () => {
+describe("a user's guarantees", () => {
   const mine = declaring({
     guarantees: {
       workload: { type: 'few-values', gets: 9 },
@@ -58,14 +58,14 @@ describe("a user's promises", () => {
     expect([scenario, read(formatScenario(scenario, mine), mine)]).toMatchObject([expected, expected]);
   });
 
-  test('cannot go unchecked for lack of facts', () => {
+  test('are not silently ignored under their former key', () lack of facts', () => {
     expect(read('protocol: mine', mine).checks[1]!.options.optional).toBe(false);
   });
 
   test('are not dropped if the run is too short for their bound', () => {
     const text = 'protocol: mine\nrecovery: 1s';
-    const promising = (check: object) => declaring({ guarantees: { checks: [check] } });
-    expect(problemsOf(text, promising({ 'goodput-recovers': { within: '5s' } }))).toEqual([
+    const guaranteeing = (check: object) => declaring({ guarantees: { checks: [check] } });
+    expect(problemsOf(text, guaranteeing({ 'goodput-recovers': { within: '5s' } }))).toEqual([
       expect.stringContaining('make the recovery phase longer'),
     ]);
     expect(checksOf('{ protocol: locks/single-node, duration: 1s, recovery: 1s }')).toContain('lock-freed');
@@ -123,9 +123,9 @@ describe('built-in protocols', () => {
     ['caching', 'invalidation: none', 'fresh-as-promised', 'feed-applied'],
     ['locks/redlock', '', 'mutual-exclusion', 'fencing'],
     ['transactions/tcc', '', 'transactions-whole', 'atomic-commitment'],
-  ])('%s with { %s } promises %s, and not %s', (protocol, options, promised, other) => {
+  ])('%s with { %s } guarantees %s, and not %s', (protocol, options, guaranteed, other) => {
     const checks = checksOf(`{ protocol: ${protocol}, options: { ${options} } }`);
-    expect([checks.includes(promised), checks.includes(other)]).toEqual([true, false]);
+    expect([checks.includes(guaranteed), checks.includes(other)]).toEqual([true, false]);
   });
 
   test('assume what their options need', () => {
@@ -133,7 +133,7 @@ describe('built-in protocols', () => {
     expect(read(text).assumes).toMatchObject({ driftPpmMax: 70 });
   });
 
-  test('all load from one line, and say either what they do not promise or what their bug is', () => {
+  test('all load from one line, and say either what they do not guarantee or what their bug is', () => {
     for (const { name, knownBug } of builtIn.protocols.values()) {
       const { notGuaranteed } = guaranteesIn(read(`protocol: ${name}`), builtIn);
       expect([name, notGuaranteed === undefined]).toEqual([name, knownBug !== undefined]);
@@ -177,7 +177,7 @@ describe('impossible settings', () => {
     ]);
   });
 
-  test('are out of bounds for seeds and for shrinking, like those that change the promise', () => {
+  test('are out of bounds for seeds and for shrinking, like those that change the guarantee', () => {
     const scenario = read('{ protocol: replication/leaderless, options: { replicas: 4 } }');
     const changes = [
       { nodes: { node: 4 } },

@@ -26,7 +26,7 @@ describe('the near misses of a run', () => {
     expect(await sightingsOf(() => sometimes(false, 'full'))).toEqual([]);
   });
 
-  test('do not include those of the recovery phase, in which nothing may hit', async () => {
+  test('do not include those of the recovery phase, in which no fault may be injected', async () => {
     expect(await sightingsOf((host) => host.log('elected'), 2500)).toEqual([]);
   });
 
@@ -66,12 +66,12 @@ describe('branches', () => {
     return branches;
   };
 
-  test('ignore a frequent hint, and go to a frequent near miss only now and then', () => {
+  test('ignore a frequent hint, and go to a frequent near miss of a contract only now and then', () => {
     expect(sweepWith(sighting('elected', 'hint')).take(10)).toEqual([]);
     expect(sweepWith(sighting('two-leaders', 'contract')).take(10)).toEqual(['1~101.1', '2~101.2']);
   });
 
-  test('return to a rare near miss several times, and most often to a near miss of a contract', () => {
+  test('return to a rare near miss several times, and most often to one of a contract', () => {
     const branches = sweepWith();
     branches.add({ seed: 'logged', verdict: 'passed', observed: [sighting('gave up', 'hint', 900)] });
     branches.add({
@@ -117,7 +117,7 @@ describe('branches', () => {
     expect(rootOf(next[0]!)).toBe('49+steps');
   });
 
-  test('repeat their run up to the near miss, and hit the machine that had it', async () => {
+  test('repeat their run up to the near miss, and inject a fault at the machine that had it', async () => {
     const server = async (host: Server) => {
       await host.clock.sleep(500);
       if (host.id === 'n2' && host.random.chance([1, 40], 'rare')) host.log('rare');

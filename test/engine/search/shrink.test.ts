@@ -151,15 +151,14 @@ describe('a shrunk failure', () => {
   });
 
   test('has a counterexample with every necessary fault', () => {
-    const { steps, guarantee: promise } = buildFinding(scenario, shrunk.outcome, catalogue, shrunk)
-      .counterexample!;
+    const { steps, guarantee } = buildFinding(scenario, shrunk.outcome, catalogue, shrunk).counterexample!;
     const faults = steps.filter(
       (step) => step.type === 'event' && ['fault', 'kill'].includes(step.event.type),
     );
     expect(faults.length).toBeGreaterThanOrEqual(shrunk.after.faults);
     expect(steps.length).toBeLessThanOrEqual(32);
     expect(steps.at(-1)).toMatchObject({ type: 'violation' });
-    expect(promise).toBe(catalogue.checks.get('election-safety')!.about);
+    expect(guarantee).toBe(catalogue.checks.get('election-safety')!.about);
   });
 
   test('can be written as a scenario file, which repeats the run', async () => {

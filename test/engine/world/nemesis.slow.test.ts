@@ -22,7 +22,7 @@ const spec: NemesisSpec = {
 
 const safetyUs = 5 * seconds;
 
-interface Struck {
+interface Injected {
   readonly world: World;
   readonly faults: Faults;
   /** The most servers that were down, paused or isolated at once. */
@@ -36,7 +36,7 @@ async function inject(
   overrides: Partial<NemesisSpec> = {},
   size = 5,
   watch: (world: World) => void = () => {},
-): Promise<Struck> {
+): Promise<Injected> {
   let downMost = 0;
   const chatter = async (host: LooseHost) => {
     host.expose(() => ({ role: host.id === 'n1' ? 'leader' : 'follower' }));

@@ -96,7 +96,7 @@ test.each([
   expect(kindsIn(await sweep('none', scripted(fault, { lease: '1s' })))).toEqual([]);
 });
 
-test('a fault behind a gateway excuses a lost lease, and is named', async () => {
+test('a fault behind a gateway exempts a lost lease, and is named', async () => {
   const w = { run: fixture('lease'), count: 2 };
   const machines = { backend: fixture('lease-store'), store: fixture('lease-gateway'), w };
   const fault = { at: '1990ms', clock: { targets: ['backend'], offset: '5s' } };

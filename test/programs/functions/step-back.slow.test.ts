@@ -45,7 +45,7 @@ test.each([
   expect(outcomes[0]!.violations).toMatchObject([{ cause: { identity: { kind }, severity: 'warning' } }]);
 });
 
-test('servers that still disagree once the clocks are right are not excused', async () => {
+test('servers that still disagree once the clocks are right are not exempt', async () => {
   const { outcomes } = await checked('none', { checks: [{ convergence: { settle: '1s' } }] });
   expect(outcomes[0]!.violations[0]).toMatchObject({ check: 'convergence', cause: { severity: 'data' } });
 });

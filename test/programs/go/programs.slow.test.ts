@@ -199,7 +199,7 @@ describe.skipIf(!hasGo)(`Go (${withoutGo})`, () => {
     expect([built.status, built.stderr]).toEqual([0, '']);
   });
 
-  test('init writes a client in Go, which is inconclusive with its gaps, and shows a bug once they are filled in', async () => {
+  test('init writes a client in Go, which is inconclusive with its blanks, and shows a bug once they are filled in', async () => {
     const scenario = write('rpc.yaml', 'machines: { node: { run: ./cmd/server, count: 3 } }\n');
     const { out } = await skerry('init', scenario);
     expect(out).toContain('Fill in the calls in rpc-client/calls.go');

@@ -266,8 +266,8 @@ describe.skipIf(!canRunExecutables)(`executables (${withoutExecutables})`, () =>
       expect([join(folder, 'made'), '/usr/made-by-skerry'].filter(existsSync)).toEqual([]);
     });
 
-    const isPuppet = (pid: number) =>
-      unlessFailed(() => readFileSync(`/proc/${pid}/cmdline`, 'utf8'))?.includes('/puppet-') === true;
+    const isManaged = (pid: number) =>
+      unlessFailed(() => readFileSync(`/proc/${pid}/cmdline`, 'utf8'))?.includes('/stub-') === true;
 
     test.each([
       ['run --seeds 100000', 'SIGKILL'],
@@ -279,14 +279,14 @@ describe.skipIf(!canRunExecutables)(`executables (${withoutExecutables})`, () =>
       const { child, ended } = started;
       if (command.startsWith('play')) await beginLiveRun((await serving(started)).address);
       let managedProcesses: number[] = [];
-      const countPuppets = () => {
-        managedProcesses = descendantsOf(child.pid!).filter(isPuppet);
+      const countManaged = () => {
+        managedProcesses = descendantsOf(child.pid!).filter(isManaged);
         return managedProcesses.length;
       };
-      await expect.poll(countPuppets, { timeout: 120_000 }).toBeGreaterThan(4);
+      await expect.poll(countManaged, { timeout: 120_000 }).toBeGreaterThan(4);
       child.kill(signal);
       await ended;
-      await expect.poll(() => managedProcesses.filter(isPuppet)).toEqual([]);
+      await expect.poll(() => managedProcesses.filter(isManaged)).toEqual([]);
     });
   });
 

@@ -60,7 +60,7 @@ test('a binding that skerry does not know is unsupported', async () => {
   await expectUnsupported(`(await import('node:util')).parseEnv('A=1');`, 'util.');
 });
 
-test('a gap that Node only looks at leaves the verdict to the program', async () => {
+test('a missing binding that Node only looks at leaves the verdict to the program', async () => {
   change('os', ({ getHostname, ...rest }) => rest);
   const start = `import os from 'node:os'; os.uptime();`;
   expect((await outcomeOf(start)).verdict).toBe('passed');

@@ -110,17 +110,17 @@ test('an operation is followed through TLS, and loading a module is no access', 
 test('a program that only computes gets the benefit of the doubt if its requests are judged, and not because it is traced', async () => {
   const run = await system();
   async function isEverInService(record: boolean, judgesRequests?: true) {
-    let isInService = false;
+    let isInApplication = false;
     const prepare = (world: World) => {
       if (judgesRequests) world.programs.accesses.judgesRequests = true;
       world.observers.subscribe({
         effect() {
-          isInService ||= currentHeartbeat()?.isInService === true;
+          isInApplication ||= currentHeartbeat()?.isInApplication === true;
         },
       });
     };
     await run({ record, prepare });
-    return isInService;
+    return isInApplication;
   }
   expect(await isEverInService(true)).toBe(false);
   expect([await isEverInService(false, true), await isEverInService(true, true)]).toEqual([true, true]);

@@ -85,7 +85,7 @@ describe.each([raft, primarySecondary])('$name', (protocol) => {
 });
 
 simulation(
-  'if one server acknowledges writes, no read can promise more',
+  'if one server acknowledges writes, no read can guarantee more',
   { protocol: primarySecondary, options: { consistency: 'one' }, seeds: 1 },
   (sim) =>
     sim.use(leveledClients, async (map) => {

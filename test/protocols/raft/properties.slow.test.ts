@@ -7,7 +7,7 @@ import { check } from '../../results.ts';
 
 const long = process.env.SKERRY_LONG === '1';
 
-test('figure 3: what it promises holds under whatever schedule of faults', async () => {
+test('figure 3: what it guarantees holds under whatever schedule of faults', async () => {
   await assertHolds(
     {
       protocol: raft,

@@ -1,4 +1,4 @@
-/** What each rule prevents: one real server among managed processes, first with the rules of the papers, then with one replaced. */
+/** What each rule prevents: one real server among scripted peers, first with the rules of the papers, then with one replaced. */
 import { describe, expect, test } from 'vitest';
 import type { Snapshot } from '../../../protocols/building-blocks/log/snapshot.ts';
 import type { Host, HostId } from '../../../protocols/host.ts';
@@ -19,7 +19,7 @@ import { noDuplicates, simulatedLab } from '../../contract/simulated.ts';
 import { snapshotAfter } from '../building-blocks/log/logs.ts';
 
 /** A server played by the test: it grants all votes, and replies to AppendEntries as the test says. */
-interface ManagedProcess {
+interface ScriptedPeer {
   host: Host<RaftWire>;
   onAppend: (request: AppendRequest) => AppendReply | Promise<AppendReply>;
   /** Parts of snapshots that it received. */
@@ -29,8 +29,8 @@ interface ManagedProcess {
 interface Stage {
   readonly control: Control;
   readonly c1: LooseHost;
-  readonly n2: ManagedProcess;
-  readonly n3: ManagedProcess;
+  readonly n2: ScriptedPeer;
+  readonly n3: ScriptedPeer;
   readonly view: () => RaftView;
 }
 
@@ -51,10 +51,10 @@ function stage<T>(
   seed = 'stage',
 ): Promise<T> {
   const defaults = defaultsOf(raftOptions);
-  const managedProcesses: Record<HostId, ManagedProcess> = {};
-  const managed = (host: LooseHost) => {
-    const self: ManagedProcess = { host: host as unknown as Host<RaftWire>, onAppend: accept, parts: [] };
-    managedProcesses[host.id] = self;
+  const peers: Record<HostId, ScriptedPeer> = {};
+  const scripted = (host: LooseHost) => {
+    const self: ScriptedPeer = { host: host as unknown as Host<RaftWire>, onAppend: accept, parts: [] };
+    peers[host.id] = self;
     host.on('requestVote', ({ term, preVote }) => ({ term: preVote ? term - 1 : term, granted: true }));
     host.on('appendEntries', (request) => self.onAppend(request));
     host.on('installSnapshot', (request) => {
@@ -64,28 +64,28 @@ function stage<T>(
   };
   const program = raftServer({ ...defaults, ...options }, { ...paperRules, ...rules });
   return simulatedLab(seed, noDuplicates).play(
-    { n1: program, n2: managed, n3: managed },
+    { n1: program, n2: scripted, n3: scripted },
     async (c1, control) => {
       const view = () => control.view('n1') as RaftView;
       await until(c1, 'recovery', view);
-      return act({ control, c1, n2: managedProcesses.n2!, n3: managedProcesses.n3!, view });
+      return act({ control, c1, n2: peers.n2!, n3: peers.n3!, view });
     },
   );
 }
 
-/** For tests in which managed processes lead: n1 starts no elections. */
+/** For tests in which scripted peers lead: n1 starts no elections. */
 const noElections = { electionTimeout: 60_000 };
 const timeoutMs = 1000;
 
 const entry = (term: number): Entry => ({ term, command: { kind: 'noop' } });
-const append = (leader: ManagedProcess, request: Partial<AppendRequest>) =>
+const append = (leader: ScriptedPeer, request: Partial<AppendRequest>) =>
   leader.host.call(
     'n1',
     'appendEntries',
     { term: 1, prevIndex: 0, prevTerm: 0, entries: [], commitIndex: 0, ...request },
     { timeoutMs },
   );
-const askVote = (candidate: ManagedProcess, term: number) =>
+const askVote = (candidate: ScriptedPeer, term: number) =>
   candidate.host.call(
     'n1',
     'requestVote',
@@ -108,8 +108,8 @@ describe('§5.4.2 an entry of an older term is not committed by counting replica
   const act: Act<number> = async ({ c1, n2, n3, view }) => {
     await append(n2, { entries: [entry(1)] });
     // They accept old entries, but never the no-op after them.
-    for (const managed of [n2, n3]) {
-      managed.onAppend = (request) => {
+    for (const scripted of [n2, n3]) {
+      scripted.onAppend = (request) => {
         if (request.prevIndex > 0)
           return { ...accept(request), success: false, conflictTerm: 0, conflictIndex: 1 };
         return request.entries.length === 1 ? accept(request) : silence;
@@ -151,7 +151,7 @@ describe('thesis §6.4.1 with leased reads', () => {
   const answersAfter = (silenceMs: number, options: Partial<ServerOptions>) =>
     stage({}, { heartbeatInterval: 5, ...options }, async (stage) => {
       await until(stage.c1, 'the first commit', () => stage.view().commitIndex > 0);
-      for (const managed of [stage.n2, stage.n3]) managed.onAppend = () => silence;
+      for (const scripted of [stage.n2, stage.n3]) scripted.onAppend = () => silence;
       await stage.c1.clock.sleep(silenceMs);
       return isAnswered(stage);
     });
@@ -164,8 +164,8 @@ describe('thesis §6.4.1 with leased reads', () => {
 
   test('a leader has no lease before it has committed an entry', () =>
     stage({}, leased, async (stage) => {
-      for (const managed of [stage.n2, stage.n3])
-        managed.onAppend = (request) =>
+      for (const scripted of [stage.n2, stage.n3])
+        scripted.onAppend = (request) =>
           request.prevIndex + request.entries.length > 0 ? silence : accept(request);
       await until(stage.c1, 'the leadership', () => stage.view().role === 'leader');
       await stage.c1.clock.sleep(100);
@@ -208,7 +208,7 @@ describe('correction of 2015: no change of members before an entry of the leader
   };
   const act: Act<readonly string[]> = async ({ c1, n2, n3, view }) => {
     // The no-op is never stored: another leader may have committed a change that this one does not know of.
-    for (const managed of [n2, n3]) managed.onAppend = () => silence;
+    for (const scripted of [n2, n3]) scripted.onAppend = () => silence;
     await until(c1, 'the leadership', () => view().role === 'leader');
     const request = { change: 'remove', server: 'n3', index: 0, term: 0, relay: false };
     const answer = c1.call('n1', 'change', request, { timeoutMs: 20 });
@@ -269,7 +269,7 @@ describe('thesis §6.2 a leader that hears from no quorum steps down', () => {
     const { term } = view();
     n2.onAppend = n3.onAppend = () => silence;
     await c1.clock.sleep(2000);
-    // The managed processes elect it again at once, in a later term.
+    // The scripted peers elect it again at once, in a later term.
     return view().term === term && view().role === 'leader';
   };
   test('as in the paper', async () => expect(await stage({}, {}, act)).toBe(false));
@@ -346,7 +346,7 @@ describe('snapshots', () => {
     command: { kind: 'write', session: '1.1', seq, operation: { kind: 'put', key: 'x', value: seq } },
   });
   const log: Entry[] = [{ term: 1, command: { kind: 'register' } }, ...[1, 2, 3, 4, 5].map(put)];
-  const install = (leader: ManagedProcess, entries: readonly Entry[], term = 1) => {
+  const install = (leader: ScriptedPeer, entries: readonly Entry[], term = 1) => {
     const request = { ...snapshotAfter(entries, servers), term };
     return leader.host.call('n1', 'installSnapshot', request, { timeoutMs });
   };

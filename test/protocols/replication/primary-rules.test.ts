@@ -1,4 +1,4 @@
-/** What each rule prevents: one real server among managed processes, first as it ships, then with one rule replaced. */
+/** What each rule prevents: one real server among scripted peers, first as it ships, then with one rule replaced. */
 import { describe, expect, test } from 'vitest';
 import type { Entry } from '../../../protocols/building-blocks/log/entry.ts';
 import type { Snapshot } from '../../../protocols/building-blocks/log/snapshot.ts';
@@ -22,7 +22,7 @@ import { noDuplicates, simulatedLab } from '../../contract/simulated.ts';
 import { snapshotAfter } from '../building-blocks/log/logs.ts';
 
 /** A server played by the test: it agrees to everything, and replies to entries as the test says. */
-interface ManagedProcess {
+interface ScriptedPeer {
   host: Host<PrimarySecondaryWire>;
   end: { lastIndex: number; lastTerm: number };
   agreesToFailover: boolean;
@@ -33,8 +33,8 @@ interface ManagedProcess {
 interface Stage {
   readonly control: Control;
   readonly c1: LooseHost;
-  readonly n2: ManagedProcess;
-  readonly n3: ManagedProcess;
+  readonly n2: ScriptedPeer;
+  readonly n3: ScriptedPeer;
   readonly view: () => PrimarySecondaryView;
 }
 
@@ -56,17 +56,17 @@ function stage<T>(
   seed = 'stage',
 ): Promise<T> {
   const defaults = defaultsOf(primarySecondaryOptions);
-  const managedProcesses: Record<HostId, ManagedProcess> = {};
-  const managed = (loose: LooseHost) => {
+  const peers: Record<HostId, ScriptedPeer> = {};
+  const scripted = (loose: LooseHost) => {
     const host = loose as unknown as Host<PrimarySecondaryWire>;
-    const self: ManagedProcess = {
+    const self: ScriptedPeer = {
       host,
       end: { lastIndex: 0, lastTerm: 0 },
       agreesToFailover: true,
       promotedTo: 0,
       onReplicate: accept,
     };
-    managedProcesses[host.id] = self;
+    peers[host.id] = self;
     host.on('suspect', ({ epoch }) => ({ agrees: self.agreesToFailover, epoch: epoch - 1 }));
     const members = { voters: host.peers, earlier: [] };
     host.on('promise', ({ epoch }) => ({ granted: true, epoch, end: { ...self.end, ...members } }));
@@ -78,32 +78,32 @@ function stage<T>(
   };
   const program = primarySecondaryServer({ ...defaults, ...options }, { ...soundRules, ...rules });
   return simulatedLab(seed, noDuplicates).play(
-    { n1: program, n2: managed, n3: managed },
+    { n1: program, n2: scripted, n3: scripted },
     async (c1, control) => {
       const view = () => control.view('n1') as PrimarySecondaryView;
       await until(c1, 'recovery', view);
-      return act({ control, c1, n2: managedProcesses.n2!, n3: managedProcesses.n3!, view });
+      return act({ control, c1, n2: peers.n2!, n3: peers.n3!, view });
     },
   );
 }
 
 const timeoutMs = 1000;
-/** For tests in which managed processes lead: n1 starts no failovers, and soon misses its primary. */
+/** For tests in which scripted peers lead: n1 starts no failovers, and soon misses its primary. */
 const meek = { failoverTimeout: 400 };
 const atOnce: Partial<Rules> = { persistEntries: async (journal) => void journal.sync() };
 const seeds = Array.from({ length: 8 }, (_, at) => `seed ${at}`);
 
 const entry = (term: number): Entry => ({ term, command: { kind: 'noop' } });
-const replicate = (primary: ManagedProcess, request: Partial<ReplicateRequest>) =>
+const replicate = (primary: ScriptedPeer, request: Partial<ReplicateRequest>) =>
   primary.host.call(
     'n1',
     'replicate',
     { epoch: 1, prevIndex: 0, prevTerm: 0, entries: [], commitIndex: 0, ...request },
     { timeoutMs },
   );
-const promise = (coordinator: ManagedProcess, epoch: number) =>
+const promise = (coordinator: ScriptedPeer, epoch: number) =>
   coordinator.host.call('n1', 'promise', { epoch }, { timeoutMs });
-const promote = (coordinator: ManagedProcess, epoch: number) =>
+const promote = (coordinator: ScriptedPeer, epoch: number) =>
   coordinator.host.call('n1', 'promote', { epoch }, { timeoutMs });
 
 async function restart({ control, c1, view }: Stage): Promise<void> {
@@ -112,9 +112,9 @@ async function restart({ control, c1, view }: Stage): Promise<void> {
   await until(c1, 'recovery', view);
 }
 
-/** Until n1 has heard no primary for the failover timeout. The managed processes keep it from coordinating a failover itself. */
+/** Until n1 has heard no primary for the failover timeout. The scripted peers keep it from coordinating a failover itself. */
 function quiet({ c1, n2, n3 }: Stage): Promise<void> {
-  for (const managed of [n2, n3]) managed.agreesToFailover = false;
+  for (const scripted of [n2, n3]) scripted.agreesToFailover = false;
   return c1.clock.sleep(meek.failoverTimeout + 2);
 }
 
@@ -238,13 +238,13 @@ describe('a write is acknowledged when enough secondaries have stored it', () =>
   /** How many secondaries must reply. */
   const needed = (options: Partial<PrimarySecondaryOptions>, rules: Partial<Rules> = {}) =>
     stage(rules, options, async ({ c1, n2, n3, view }) => {
-      for (const managed of [n2, n3])
-        managed.onReplicate = (request) => (request.entries.length > 0 ? silence : accept(request));
+      for (const scripted of [n2, n3])
+        scripted.onReplicate = (request) => (request.entries.length > 0 ? silence : accept(request));
       await until(c1, 'the office', () => view().role === 'primary');
-      for (const [count, managed] of [n2, n3, undefined].entries()) {
+      for (const [count, scripted] of [n2, n3, undefined].entries()) {
         await c1.clock.sleep(120);
         if (view().commitIndex > 0) return count;
-        if (managed !== undefined) managed.onReplicate = accept;
+        if (scripted !== undefined) scripted.onReplicate = accept;
       }
       return 3;
     });
@@ -344,7 +344,7 @@ describe('snapshots', () => {
   const full = { entries: log, commitIndex: 6 };
   const install = (
     { view }: Stage,
-    primary: ManagedProcess,
+    primary: ScriptedPeer,
     epoch: number,
     entries: readonly Entry[],
     incarnation = view().incarnation,
@@ -473,7 +473,7 @@ test('a primary steps down if too few secondaries reply', () =>
     const { epoch } = view();
     n2.onReplicate = n3.onReplicate = () => silence;
     await c1.clock.sleep(1500);
-    // The managed processes elect it again at once, in a later epoch.
+    // The scripted peers elect it again at once, in a later epoch.
     expect(view().epoch > epoch || view().role === 'secondary').toBe(true);
   }));
 

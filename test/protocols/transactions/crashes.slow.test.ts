@@ -31,7 +31,7 @@ const isLong = process.env.SKERRY_LONG === '1';
 const compacting = { outcomesKept: 1, compactionRecords: 1 };
 
 const allCommitChecks = [...commitChecks, ...commitmentChecks];
-/** Sagas promise no isolation. */
+/** Sagas guarantee no isolation. */
 const atomicityChecks = orderChecks.filter(({ name }) => name !== 'order-isolation');
 
 const optionsOf = <T extends OptionTable>(table: T, given: object) => ({ ...defaultsOf(table), ...given });

@@ -19,7 +19,7 @@ function held(): { guards: HeldGuards; reports: NondeterminismReport[] } {
   return { guards, reports };
 }
 
-/** Runs a task in a slice. */
+/** Runs a task in a quantum. */
 function within<T>(guards: HeldGuards, task: () => T): T {
   guards.on();
   try {
@@ -60,7 +60,7 @@ const sources: [what: string, task: () => unknown][] = [
 const { Now = {} } = Reflect.get(globalThis, 'Temporal') ?? {};
 for (const name of Object.getOwnPropertyNames(Now)) sources.push([`Temporal.Now.${name}`, () => Now[name]()]);
 
-test.each(sources)('%s is out of bounds in a slice, and nowhere else', (what, task) => {
+test.each(sources)('%s is out of bounds in a quantum, and nowhere else', (what, task) => {
   const { guards, reports } = held();
   expect(() => within(guards, task)).toThrow(NondeterminismError);
   expect(reports).toHaveLength(1);
@@ -110,7 +110,7 @@ test('only the first violation is reported, even if the program catches the erro
   expect(reports.map(({ what }) => what)).toEqual(['Math.random']);
 });
 
-test('functions without side effects outside the process work in a slice', () => {
+test('functions without side effects outside the process work in a quantum', () => {
   const { guards, reports } = held();
   const log = vi.spyOn(console, 'log').mockImplementation(() => {});
   within(guards, () => {
@@ -173,7 +173,7 @@ test('each of two overlapping runs gets its own reports', () => {
   expect([first.reports.length, second.reports.length]).toEqual([0, 1]);
 });
 
-test('Node can handle an uncaught error in a slice', async () => {
+test('Node can handle an uncaught error in a quantum', async () => {
   const { guards, reports } = held();
   const { queueMicrotask: captured } = globalThis;
   const { makePump } = await import('../../../sim/sandbox/guards/pump.ts');

@@ -117,7 +117,7 @@ test('if a module throws while it loads, the error names the line', async () => 
   expect(await problemOf(file)).toMatch(/d\/part\.ts:4:\d+ invalid-file$/);
 });
 
-test('functions that a module has saved in variables are guarded too, but only in slices', async () => {
+test('functions that a module has saved in variables are guarded too, but only in quanta', async () => {
   const file = await write(
     'e/keeper.ts',
     "import { promisify } from 'node:util';",

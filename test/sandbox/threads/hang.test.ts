@@ -11,7 +11,7 @@ const at = (processorMs: number, realMs: number) => ({
   progress: 0,
   query: 0,
   repeats: 0,
-  isInService: false,
+  isInApplication: false,
 });
 
 test('a thread is not blamed for a slow machine, or for the work of other threads', () => {
@@ -32,7 +32,7 @@ test('an event might end if it makes progress or waits for one query, but not if
 });
 
 test('in a service, so might one that only computes', () => {
-  const halfway = { ...at(0, 0), isInService: true };
+  const halfway = { ...at(0, 0), isInApplication: true };
   expect([0, 1].map((repeats) => mightEnd(halfway, { ...halfway, repeats }))).toEqual([true, false]);
 });
 

@@ -1,6 +1,6 @@
 /** Finds out by experiment what prepares the databases of a project. */
 
-import { type Database, databasesFor, type ServiceProject } from '../../../plugin-api/commands.ts';
+import { type ApplicationProject, type Database, databasesFor } from '../../../plugin-api/commands.ts';
 import { type Problem, problemLines } from '../../../plugin-api/engine.ts';
 import { type StartResult, subjectOf, type TriedDraft } from './tried.ts';
 
@@ -40,8 +40,8 @@ type ChosenDraft<Result extends StartResult> = TriedDraft<Result> & { readonly n
  * `notes` explains why a likelier one was given up.
  */
 export async function chooseMigrations<Result extends StartResult>(
-  project: ServiceProject,
-  tryDraft: (project: ServiceProject) => Promise<TriedDraft<Result>>,
+  project: ApplicationProject,
+  tryDraft: (project: ApplicationProject) => Promise<TriedDraft<Result>>,
 ): Promise<ChosenDraft<Result>> {
   let chosen: ChosenDraft<Result> = { ...(await tryDraft(project)), notes: [] };
   const open = new Set(project.databases.filter(({ init }) => init.length > 0));
@@ -57,7 +57,7 @@ export async function chooseMigrations<Result extends StartResult>(
 async function chooseFor<Result extends StartResult>(
   postgres: Database,
   first: TriedDraft<Result>,
-  tryDraft: (project: ServiceProject) => Promise<TriedDraft<Result>>,
+  tryDraft: (project: ApplicationProject) => Promise<TriedDraft<Result>>,
 ): Promise<ChosenDraft<Result>> {
   const hasTables = (draft: TriedDraft) => !isSuspect(draft, postgres);
   let last = first;

@@ -1,6 +1,6 @@
 /** The programs that run beside the service in a draft: whether they stay up, and what happens to one that does not. */
 
-import type { ServiceProject } from '../../../plugin-api/commands.ts';
+import type { ApplicationProject } from '../../../plugin-api/commands.ts';
 import type { Machine } from '../../../plugin-api/engine.ts';
 import type { DirectedWorld } from '../../races/lab/directed-world.ts';
 import type { TriedDraft } from './tried.ts';
@@ -27,7 +27,7 @@ export async function failingCompanion(
 }
 
 /** The draft without the companion that has not started, so that the others can still be tested. Undefined if there is none. */
-export function withoutFailedCompanion({ project, trial }: TriedDraft): ServiceProject | undefined {
+export function withoutFailedCompanion({ project, trial }: TriedDraft): ApplicationProject | undefined {
   const failed = project.companions.find(({ name }) => name === trial?.entry);
   if (failed === undefined || trial?.port !== undefined) return undefined;
   const { stdout = [], stderr = [], crash = [] } = trial?.health ?? {};

@@ -1,6 +1,6 @@
 /** Gives a database the embedded engine if its real server cannot run on this computer. */
 
-import type { Database, ServiceProject } from '../../../plugin-api/commands.ts';
+import type { ApplicationProject, Database } from '../../../plugin-api/commands.ts';
 import type { DataMap } from '../../../plugin-api/engine.ts';
 import { DatabaseError, kinds } from '../../../plugin-api/node.ts';
 import { engineOverride } from '../../../plugin-api/sweep.ts';
@@ -10,9 +10,9 @@ import { engineOverride } from '../../../plugin-api/sweep.ts';
  * `SKERRY_ENGINE` is not saved in it.
  */
 export function withEngines(
-  project: ServiceProject,
+  project: ApplicationProject,
   machines: Readonly<Record<string, DataMap>>,
-): ServiceProject {
+): ApplicationProject {
   const databases = project.databases.map((database) => {
     const wasEmbedded = machines[database.name]?.engine === 'embedded';
     const isNew = !(database.name in machines);
@@ -25,7 +25,7 @@ export function withEngines(
 }
 
 /** The databases whose embedded engine is used now. */
-export const embeddedIn = ({ databases }: ServiceProject): Database[] =>
+export const embeddedIn = ({ databases }: ApplicationProject): Database[] =>
   databases.filter(({ isEmbedded }) => (engineOverride() ? engineOverride() === 'embedded' : isEmbedded));
 
 /** Why the real server of a database cannot run on this computer. */

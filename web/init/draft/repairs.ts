@@ -1,13 +1,13 @@
 /** Gives a program what it lacks to start or to answer at all: variables, tables, a database, or another address, name or user for one. */
 
 import {
+  type ApplicationProject,
   type Database,
   type DraftProgram,
   databasesFor,
   plausibleValue,
   preparations,
   programsOf,
-  type ServiceProject,
   settingFor,
   settingOf,
   usualDatabases,
@@ -25,9 +25,9 @@ const repairsMax = 6;
 
 /** Tries a draft again for as long as a repair changes the complaint. */
 export async function tryWithRepairs<Result extends StartResult>(
-  project: ServiceProject,
+  project: ApplicationProject,
   deadlineMs: number,
-  tryDraft: (project: ServiceProject) => Promise<TriedDraft<Result>>,
+  tryDraft: (project: ApplicationProject) => Promise<TriedDraft<Result>>,
 ): Promise<TriedDraft<Result>> {
   let last = await tryDraft(project);
   let repairs = repairsOf(last);
@@ -57,7 +57,7 @@ function isProgress(last: TriedDraft, next: TriedDraft): boolean {
 }
 
 /** The repaired projects to try, the likeliest first. */
-function repairsOf(draft: TriedDraft): ServiceProject[] {
+function repairsOf(draft: TriedDraft): ApplicationProject[] {
   const database = wantedDatabase(draft);
   if (database !== undefined) return [withDatabase(draft, database)];
   const { project, trial: { port, trouble, health } = {} } = draft;
@@ -79,14 +79,14 @@ function repairsOf(draft: TriedDraft): ServiceProject[] {
   ];
 }
 
-function withProgram(project: ServiceProject, changed: DraftProgram): ServiceProject {
+function withProgram(project: ApplicationProject, changed: DraftProgram): ApplicationProject {
   const [program, ...companions] = programsOf(project).map((other) =>
     other.name === changed.name ? changed : other,
   );
   return { ...project, program: program!, companions };
 }
 
-const withEnv = (project: ServiceProject, program: DraftProgram, changes: object): ServiceProject =>
+const withEnv = (project: ApplicationProject, program: DraftProgram, changes: object): ApplicationProject =>
   withProgram(project, { ...program, env: { ...program.env, ...changes } });
 
 const databasesIn = (draft: TriedDraft): Database[] =>
@@ -117,7 +117,7 @@ function wantedDatabase(draft: TriedDraft): Database | undefined {
     : { ...postgres, [key]: name };
 }
 
-function withDatabase(draft: TriedDraft, database: Database): ServiceProject {
+function withDatabase(draft: TriedDraft, database: Database): ApplicationProject {
   const [{ project, trial }, program] = [draft, subjectOf(draft)];
   const { databases } = project;
   const env = { ...program.env };
@@ -132,7 +132,7 @@ function withDatabase(draft: TriedDraft, database: Database): ServiceProject {
   };
 }
 
-function withVariables(draft: TriedDraft): ServiceProject[] {
+function withVariables(draft: TriedDraft): ApplicationProject[] {
   const [{ unset, variables }, program, databases] = [draft.project, subjectOf(draft), databasesIn(draft)];
   const read = draft.trial?.unset ?? [];
   const mentioned = new Set(guesses.variableInMessage.matchesIn(complaintIn(draft)).map(([name]) => name));

@@ -1,6 +1,6 @@
 /** What has happened when a draft of a scenario was tried. */
 
-import type { DraftProgram, ServiceProject } from '../../../plugin-api/commands.ts';
+import type { ApplicationProject, DraftProgram } from '../../../plugin-api/commands.ts';
 import type { Problem, UnhealthyProgram, Unsupported } from '../../../plugin-api/engine.ts';
 import type { Symptoms } from './symptoms.ts';
 import type { Trouble } from './trouble-text.ts';
@@ -27,7 +27,7 @@ export interface StartResult {
 }
 
 export interface TriedDraft<Result extends StartResult = StartResult> {
-  readonly project: ServiceProject;
+  readonly project: ApplicationProject;
   /** Why the draft cannot be loaded. It then has no trial. */
   readonly problems: readonly Problem[];
   readonly trial?: Result;

@@ -53,7 +53,7 @@ export class BehaviourSearch {
     const [session, request] = [this.#session, this.#request];
     session.startAfresh();
     await session.save();
-    // Use the second attempt as the baseline, since the first may also fill caches. It is fine if it fails: an optional field may be what
+    // Use the second attempt as the reference, since the first may also fill caches. It is fine if it fails: an optional field may be what
     // lets the request create a second resource.
     await session.attempt(request);
     this.#found.push({ request, seen: await session.attempt(request) });
@@ -109,7 +109,7 @@ export class BehaviourSearch {
   }
 
   /**
-   * Whether a reaction has different statements than the baseline. If so, the baseline is sent again to confirm it, since a cache that has
+   * Whether a reaction has different statements than the reference. If so, the reference is sent again to confirm it, since a cache that has
    * filled or expired in the meantime also changes the statements.
    */
   async #differs({ statements }: Reaction, behaviour: Behaviour): Promise<boolean> {

@@ -1,7 +1,7 @@
 /** Which routes of a service work, and why the others are left out. */
 
 import { type FullStep, lineOf, planRequests, routesFor } from '../../../plugin-api/engine.ts';
-import { isWrite, type ServiceRoute, titleOf } from '../../../plugin-api/node.ts';
+import { type ApplicationRoute, isWrite, titleOf } from '../../../plugin-api/node.ts';
 import { isReadEverywhere } from './behaviours.ts';
 import type { Obstacle, ServiceKnowledge } from './knowledge.ts';
 import { isLogout } from './requests/names.ts';
@@ -25,18 +25,18 @@ const reasons: Readonly<Record<Obstacle['kind'] | 'removed', string>> = {
 };
 
 export interface RouteCoverage {
-  readonly working: readonly ServiceRoute[];
+  readonly working: readonly ApplicationRoute[];
   /** The largest group comes first. Within a group, the routes that write come first, and those with the shortest paths, on which others tend to depend. */
   readonly leftOut: readonly {
     readonly kind: keyof typeof reasons;
     readonly reason: string;
-    readonly routes: readonly ServiceRoute[];
+    readonly routes: readonly ApplicationRoute[];
   }[];
   /** By the title of a route: the fields that its handler has read, and that no request sends. Routes that write come first. */
   readonly unsent: readonly (readonly [route: string, fields: readonly string[]])[];
 }
 
-const rankOf = (route: ServiceRoute): number =>
+const rankOf = (route: ApplicationRoute): number =>
   route.path.split('/').length + (route.method === 'POST' && isWrite(route) ? 0 : isWrite(route) ? 100 : 200);
 
 /**
@@ -53,16 +53,16 @@ export function coverageOf(
   const working = routes.filter(
     (route) => requests.has(titleOf(route)) || entrances.includes(titleOf(route)),
   );
-  const isWritten = (route: ServiceRoute) => written.some((step) => isRequestTo(route, step));
+  const isWritten = (route: ApplicationRoute) => written.some((step) => isRequestTo(route, step));
   const included = [...entrances, ...neededRequests(knowledge).requests.map(({ route }) => titleOf(route))];
   const lines = planRequests({ observe: sent ?? [] }).observe.map(lineOf);
   const requested = new Set(lines.flatMap((line) => routesFor(line, routes)));
-  const isRemoved = (route: ServiceRoute) =>
+  const isRemoved = (route: ApplicationRoute) =>
     sent !== undefined &&
     included.includes(titleOf(route)) &&
     !entrances.includes(titleOf(route)) &&
     !requested.has(route);
-  const kindOf = (route: ServiceRoute): keyof typeof reasons => {
+  const kindOf = (route: ApplicationRoute): keyof typeof reasons => {
     if (isRemoved(route)) return 'removed';
     if (working.includes(route)) return 'no-data';
     const first = routes.find((other) => titleOf(other) === route.sameAs);

@@ -1,10 +1,10 @@
 /** What has been learnt about a service. It is plain data, so learning can go on in another run or another worker. */
 import type { FullStep, SetUpStep, StatementStep } from '../../../plugin-api/engine.ts';
-import type { RouteLink, ServiceRoute } from '../../../plugin-api/node.ts';
+import type { ApplicationRoute, RouteLink } from '../../../plugin-api/node.ts';
 import type { WorkingRequest } from '../../races/survey/preconditions.ts';
 
 export interface ServiceKnowledge {
-  routes: ServiceRoute[];
+  routes: ApplicationRoute[];
   /** Where the routes were found, as text for the user. */
   origins: string[];
   /** Whether a request for the API's documentation was refused, so that a session may show more routes. */
@@ -156,7 +156,7 @@ export interface ReferringField {
 export interface LearntRequest {
   /** The title of its route. Further requests to the same route add a suffix, such as ` #new`. */
   readonly id: string;
-  readonly route: ServiceRoute;
+  readonly route: ApplicationRoute;
   step: FullStep;
   /** The step with which it first worked, if optional fields have been added since. */
   plainStep?: FullStep | undefined;

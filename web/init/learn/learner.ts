@@ -4,7 +4,7 @@
  */
 
 import { type FullStep, fillJson, find, type Received, variablesIn } from '../../../plugin-api/engine.ts';
-import { guesses, isWrite, type ServiceRoute, shapeOf, titleOf } from '../../../plugin-api/node.ts';
+import { type ApplicationRoute, guesses, isWrite, shapeOf, titleOf } from '../../../plugin-api/node.ts';
 import { BehaviourSearch } from './behaviours.ts';
 import type { HeaderTemplates, LearntRequest, Setback } from './knowledge.ts';
 import { brokenWriteIdOf, failsAfterWrite } from './requests/broken-writes.ts';
@@ -54,11 +54,11 @@ export interface GivenRequests {
 const passesMax = 6;
 const fixedNames = { '{key}': 'a', '{uuid}': 'aaaaaaaa-aaaa-4aaa-8aaa-aaaaaaaaaaaa' };
 
-const creates = (route: ServiceRoute): boolean =>
+const creates = (route: ApplicationRoute): boolean =>
   isWrite(route) && route.method === 'POST' && !isRemoval(route) && !guesses.update.test(routeWords(route));
 
 /** The order in which routes are tried: creations, reads, other writes, removals, logout. Parents are created first and deleted last. */
-function rankOf(route: ServiceRoute): number {
+function rankOf(route: ApplicationRoute): number {
   const depth = 10 * route.path.split('{').length + routeWords(route).split(' ').length;
   if (isLogout(route)) return 5_000;
   return isRemoval(route) ? 4_000 - depth : depth + (creates(route) ? 0 : isWrite(route) ? 2_000 : 1_000);
@@ -91,7 +91,7 @@ export class Learner {
     // Add the routes of the given requests, since inspecting the router may not have revealed them.
     for (const step of [...this.#given.written, ...this.#given.earlier])
       if (!routes.some((route) => isRequestTo(route, step, /./)))
-        routes.push(...routeOf(step, this.#session.probe.mailboxes));
+        routes.push(...routeOf(step, this.#session.inspector.mailboxes));
     // Routes that an earlier run gave up on are not tried again, unless another request may help them.
     const open = routes
       .filter(
@@ -100,7 +100,7 @@ export class Learner {
           (setbacks.has(titleOf(route)) || (obstacles.get(titleOf(route))?.kind ?? 'missing') === 'missing'),
       )
       .sort((left, right) => rankOf(left) - rankOf(right));
-    await this.#session.probe.spreadIds();
+    await this.#session.inspector.spreadIds();
     await this.#repeatSignUp();
     for (const stage of ['patient', 'all', 'removals']) {
       for (let pass = 0; pass < passesMax; pass += 1) {
@@ -123,7 +123,7 @@ export class Learner {
   }
 
   /** As a last resort, inserts the rows that failed writes have looked for, and learns those routes again. Returns whether it has added any. */
-  async #addMissingRows(routes: readonly ServiceRoute[]): Promise<boolean> {
+  async #addMissingRows(routes: readonly ApplicationRoute[]): Promise<boolean> {
     const { signIn } = this.#session;
     const { addedRows } = signIn;
     // Reads come last, since they only profit from the rows of writes.
@@ -132,7 +132,7 @@ export class Learner {
     return signIn.addedRows !== addedRows;
   }
 
-  async #addRowsFor(route: ServiceRoute): Promise<void> {
+  async #addRowsFor(route: ApplicationRoute): Promise<void> {
     const session = this.#session;
     const setback = session.knowledge.setbacks.get(titleOf(route));
     if (setback === undefined || setback.missingRow !== undefined) return;
@@ -221,7 +221,7 @@ export class Learner {
     return false;
   }
 
-  #mayLockOut(route: ServiceRoute, seen: Reaction): boolean {
+  #mayLockOut(route: ApplicationRoute, seen: Reaction): boolean {
     const ofAccounts = this.#session.signIn.renewal.flatMap(({ read }) => read);
     // Without a database, there is no telling what a write has changed.
     return (
@@ -258,7 +258,7 @@ export class Learner {
   }
 
   /** @param isPatient whether a route waits until there are values for its references */
-  async #consider(route: ServiceRoute, isPatient: boolean): Promise<void> {
+  async #consider(route: ApplicationRoute, isPatient: boolean): Promise<void> {
     const { obstacles, setbacks } = this.#session.knowledge;
     const title = titleOf(route);
     const setback = setbacks.get(title);
@@ -277,13 +277,13 @@ export class Learner {
     else if (!isPatient) await this.#prepare(route, setback);
   }
 
-  #actsOnNewThing(route: ServiceRoute): boolean {
+  #actsOnNewThing(route: ApplicationRoute): boolean {
     return this.#session
       .sourcesIn(new RequestFields(route, this.#session).step)
       .some(({ origin }) => origin === 'created');
   }
 
-  #offerFor(route: ServiceRoute, attempt: RequestAttempt, references: Setback['references']): string {
+  #offerFor(route: ApplicationRoute, attempt: RequestAttempt, references: Setback['references']): string {
     const { sources, names } = this.#session.knowledge;
     const given = [...this.#given.written, ...this.#given.earlier].filter((step) => isRequestTo(route, step));
     const best = [
@@ -298,7 +298,7 @@ export class Learner {
     ]);
   }
 
-  async #learn(route: ServiceRoute): Promise<void> {
+  async #learn(route: ApplicationRoute): Promise<void> {
     const session = this.#session;
     const title = titleOf(route);
     session.onRoute(title);
@@ -365,7 +365,7 @@ export class Learner {
    * Yields other credentials to try, as headers, after a route has refused the client. Users with other roles are only created once the
    * existing accounts have all been refused.
    */
-  async *#otherCredentials(route: ServiceRoute, refusal: Reaction): AsyncGenerator<HeaderTemplates> {
+  async *#otherCredentials(route: ApplicationRoute, refusal: Reaction): AsyncGenerator<HeaderTemplates> {
     const session = this.#session;
     const { signIn, knowledge } = session;
     const refresh = knowledge.sources.find(
@@ -377,14 +377,14 @@ export class Learner {
     // On a session route such as a login, 401 means a wrong password or code, so another role would not help.
     if (refusal.response?.status !== 403 && guesses.aboutSessions.test(routeWords(route))) return;
     signIn.roles ??= await addRoleAccounts(session);
-    signIn.sqliteRole = sqliteRoleIn(session.probe.columns);
+    signIn.sqliteRole = sqliteRoleIn(session.inspector.columns);
     yield* signIn.roles.map(({ headers }) => headers);
   }
 
   /**
    * Returns the failed attempt for a route that does not work yet. If it failed in an earlier run, resends the request to observe it again.
    */
-  async #failureOf(route: ServiceRoute, setback: Setback): Promise<RequestAttempt> {
+  async #failureOf(route: ApplicationRoute, setback: Setback): Promise<RequestAttempt> {
     const session = this.#session;
     if (!this.#failures.has(setback)) {
       session.onRoute(titleOf(route));
@@ -402,7 +402,7 @@ export class Learner {
    * makes all requests use the same one.
    */
   async #withFixedName(
-    { path }: ServiceRoute,
+    { path }: ApplicationRoute,
     attempt: RequestAttempt,
     placeholder: keyof typeof fixedNames,
   ): Promise<RequestAttempt> {
@@ -433,7 +433,7 @@ export class Learner {
     };
   }
 
-  async #prepare(route: ServiceRoute, setback: Setback): Promise<void> {
+  async #prepare(route: ApplicationRoute, setback: Setback): Promise<void> {
     const session = this.#session;
     const attempt = await this.#failureOf(route, setback);
     const { kind } = obstacleIn(attempt.seen);
@@ -451,7 +451,7 @@ export class Learner {
   }
 
   /** Tries the first of these steps that goes to a route, once its variables have values. */
-  async #tryGiven(route: ServiceRoute, steps: readonly FullStep[]): Promise<boolean> {
+  async #tryGiven(route: ApplicationRoute, steps: readonly FullStep[]): Promise<boolean> {
     const session = this.#session;
     const { sources, pools } = session.knowledge;
     const given = steps.find((other) => isRequestTo(route, other));
@@ -468,7 +468,7 @@ export class Learner {
   }
 
   /** Keeps a request that has worked, unless the clients cannot go on after it. */
-  async #adopt(route: ServiceRoute, attempt: RequestAttempt, after?: string): Promise<void> {
+  async #adopt(route: ApplicationRoute, attempt: RequestAttempt, after?: string): Promise<void> {
     const session = this.#session;
     const { signIn, knowledge } = session;
     const response = attempt.seen.response!;

@@ -1,10 +1,10 @@
 /** Learns the service in the working directory: starts it, finds out what each route can do, and writes that down for its scenario. */
 
 import {
+  type ApplicationProject,
   missedAmong,
   preparations,
   programsOf,
-  type ServiceProject,
   usualDatabases,
 } from '../../../plugin-api/commands.ts';
 import {
@@ -43,7 +43,7 @@ import { isTracked, projectOf } from './watching/programs.ts';
 export interface ServiceDraft {
   readonly files: ScenarioFiles;
   /** What the project's files say about the service. Absent if the scenario has its machines already. */
-  readonly project: ServiceProject | undefined;
+  readonly project: ApplicationProject | undefined;
   /** The keys of the workload that the owner has written, and those that were learnt before. */
   readonly written: RequestSettings;
   readonly earlier: RequestSettings;
@@ -64,7 +64,7 @@ export interface LearningListener {
 
 export interface LearntService {
   /** The draft that was chosen. Absent if the scenario had its machines already. */
-  readonly project: ServiceProject | undefined;
+  readonly project: ApplicationProject | undefined;
   readonly trial: TrialResult;
   readonly coverage: RouteCoverage;
   /** Why a likelier way to start the service was given up. */
@@ -102,7 +102,10 @@ const timerMsMax = 2 ** 31 - 1;
  * @param findProject is only called if the scenario needs machines
  * @throws UsageError the project or the scenario cannot be read, or the scenario cannot take learnt requests
  */
-export async function readService(file: string, findProject: () => ServiceProject): Promise<ServiceDraft> {
+export async function readService(
+  file: string,
+  findProject: () => ApplicationProject,
+): Promise<ServiceDraft> {
   const files = await ScenarioFiles.read(file);
   const {
     requests,
@@ -225,7 +228,7 @@ async function withWatchedPrograms(
   const { files, project: guess } = draft;
   if (guess?.commandToWatch === undefined) return draft;
   const command = guess.commandToWatch;
-  let watched: ServiceProject | undefined;
+  let watched: ApplicationProject | undefined;
   try {
     const start = await watchCommand(
       command,
@@ -261,7 +264,7 @@ async function tryDrafts(
   const progress = listener.trying();
   channel.onmessage = (event) => progress.show((event as MessageEvent).data.line);
   let latest: Pick<LearntService, 'project' | 'trial'> = { project: draft.project, trial: {} };
-  const attempt = async <Project extends ServiceProject | undefined>(project: Project) => {
+  const attempt = async <Project extends ApplicationProject | undefined>(project: Project) => {
     signal.throwIfAborted();
     const onCheckpoint = (trial: TrialResult) => {
       latest = { project, trial };
@@ -279,7 +282,7 @@ async function tryDrafts(
   };
   try {
     if (draft.project === undefined) return { ...(await attempt(undefined)), notes: [] };
-    const choose = (project: ServiceProject) =>
+    const choose = (project: ApplicationProject) =>
       chooseMigrations(project, (prepared) => tryWithRepairs(prepared, deadlineMs, attempt));
     let chosen = await choose(draft.project);
     for (let rest = withoutFailedCompanion(chosen); rest !== undefined; rest = withoutFailedCompanion(chosen))
@@ -300,7 +303,7 @@ async function tryDrafts(
 
 /** Finds migrations with which the service starts, and loads that draft with every database that the command may need. Learns no requests. */
 async function loadDraft(
-  draft: ServiceDraft & { readonly project: ServiceProject },
+  draft: ServiceDraft & { readonly project: ApplicationProject },
   listener: LearningListener,
   signal: AbortSignal,
 ): Promise<Loaded> {

@@ -262,9 +262,9 @@ export class ServiceTrial {
         await directed.ready;
         const machine = await this.#awaitService(directed, candidates);
         if (machine === undefined) return;
-        const probe = await this.#probeOf(directed, machine, watcher!);
+        const inspector = await this.#inspectorOf(directed, machine, watcher!);
         await this.#learn(
-          new TrialSession(probe, knowledge, (title) => this.#turnTo(title, 'trying')),
+          new TrialSession(inspector, knowledge, (title) => this.#turnTo(title, 'trying')),
           finder,
         );
       });
@@ -315,7 +315,11 @@ export class ServiceTrial {
     return machine;
   }
 
-  async #probeOf(directed: DirectedWorld, machine: Machine, watcher: ReadWatcher): Promise<ServiceInspector> {
+  async #inspectorOf(
+    directed: DirectedWorld,
+    machine: Machine,
+    watcher: ReadWatcher,
+  ): Promise<ServiceInspector> {
     const [found, { machines }, { world }] = [this.#found, this.#loaded.scenario, directed.run];
     const { target = '' } = this.#plan;
     const [{ env }, ports] = [machines[machine.entry] as ProgramSpec, portsOf(machine)];

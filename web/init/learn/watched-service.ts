@@ -24,7 +24,7 @@ import {
 import { masked, unguarded } from '../../../plugin-api/node.ts';
 import { suspectMockIn } from '../../races/judge/leftovers.ts';
 import type { DirectedWorld } from '../../races/lab/directed-world.ts';
-import { promiseOf } from '../../races/survey/promise.ts';
+import { promiseOf } from '../../races/survey/prospects.ts';
 import { hasWorked, plainText, type Reaction } from './requests/reaction.ts';
 import type { ReadWatcher } from './requests/reads.ts';
 

@@ -1,13 +1,13 @@
 /** Drafts the machines of a stack: one for each service and each database, with variables that lead from one to another. */
 import {
   type Addressee,
+  type ApplicationProject,
   type Database,
   type DraftProgram,
   defaultsIn,
   environmentOf,
   isProxy,
   mentions,
-  type ServiceProject,
   type StackMember,
   servesHttp,
   settingFor,
@@ -35,7 +35,7 @@ interface LinkedService {
  * @param wanted the machine to which clients are to send their requests, if there is one of that name
  * @throws UsageError one of its files is invalid
  */
-export function readStack(wanted?: string): ServiceProject | undefined {
+export function readStack(wanted?: string): ApplicationProject | undefined {
   const stack = findStack();
   if (stack === undefined) return undefined;
   const { services, tasks, outsiders, servers } = stack;

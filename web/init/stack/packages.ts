@@ -2,6 +2,7 @@
 import { basename } from 'node:path';
 import { parseDocument } from 'yaml';
 import {
+  applicationFolders,
   type Code,
   codeOf,
   defaultsIn,
@@ -14,7 +15,6 @@ import {
   readManifest,
   type StackPart,
   servesHttp,
-  serviceFolders,
   startProgram,
   surroundingVariables,
   variablesInFolder,
@@ -71,7 +71,7 @@ function partIn(folder: string, isImported: boolean): StackPart | undefined {
   if ((start instanceof UsageError || start.entry === undefined) && hasFrontEnd(folder))
     return omitted('it is a front end');
   if (start instanceof UsageError)
-    return serviceFolders().includes(folder) ? omitted(start.message, { isNeeded: true }) : undefined;
+    return applicationFolders().includes(folder) ? omitted(start.message, { isNeeded: true }) : undefined;
   const code = within(folder, () => codeOf(start));
   const env = { ...surroundingVariables(folder, code), ...start.env };
   const isWorker = () =>
@@ -80,7 +80,7 @@ function partIn(folder: string, isImported: boolean): StackPart | undefined {
     within(folder, () => findDatabases(code, [], env)).length > 0;
   if ((isImported && start.entry === undefined) || !(servesHttp(code) || isWorker())) return undefined;
   return {
-    ...{ role: 'service', folder, code, dependencies: [] },
+    ...{ role: 'application', folder, code, dependencies: [] },
     ...at(servesHttp(code) ? portOf(code, env) : undefined),
     program: { ...start, run: fromFolder(folder, start.run), env },
   };

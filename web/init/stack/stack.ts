@@ -84,7 +84,7 @@ function withPackages(ofCompose: readonly StackPart[]): StackPart[] {
 function servicesAmong(parts: readonly StackPart[]): StackMember[] {
   const services = new Map<string, StackMember>();
   for (const part of parts) {
-    if (part.role !== 'service') continue;
+    if (part.role !== 'application') continue;
     const { entry, run, args, env } = part.program;
     const settings = Object.entries(env).filter(
       ([name, value]) =>

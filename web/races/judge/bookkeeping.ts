@@ -59,7 +59,7 @@ export function isDeadEntry({ store, place, after }: Change, seen: Observed): bo
  */
 export function isRoutine(difference: DataDifference, evidence: ComparisonEvidence): boolean {
   const [{ observed, serial }, { routine }] = [difference, evidence];
-  // A removed key counts as queried, so that the lenient rule for statistics cannot excuse a deletion.
+  // A removed key counts as queried, so that the lenient rule for statistics cannot exempt a deletion.
   const queried = [
     ...queriedBy(evidence),
     ...changesOf(difference).flatMap(({ place, after }) => (after === undefined ? place : [])),

@@ -98,7 +98,7 @@ export class Comparison {
   }
 
   /**
-   * Finds the closest serial order, and checks with control runs that the differences it excused are harmless. Tries again if one is not.
+   * Finds the closest serial order, and checks with control runs that the differences it exempted are harmless. Tries again if one is not.
    */
   async #fitAfterControls(seen: Observed, played: Experiment): Promise<Fit> {
     for (;;) {

@@ -1,4 +1,4 @@
-/** Uses control runs to verify excuses, which are harmless explanations for why a concurrent run differs from a serial one. */
+/** Uses control runs to verify exemptions, which are harmless explanations for why a concurrent run differs from a serial one. */
 
 import type { Lab } from '../lab/lab.ts';
 import { unlessAbandoned } from '../lab/lab.ts';

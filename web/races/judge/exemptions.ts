@@ -1,10 +1,10 @@
 /**
- * The table of *excuses*: reasons not to report a difference between an experiment and a serial run of the same requests. Each row rests on
+ * The table of *exemptions*: reasons not to report a difference between an experiment and a serial run of the same requests. Each row rests on
  * something that the scenario, the protocol or the kind of experiment declares, or on a *control*: another run that shows the difference to
  * be harmless. A field's name or a value's appearance is never enough, and a passing report lists and counts the rows that were used.
  *
  * To add a row, first add the service that needs it to the generator's catalogue. For each row, `exemptions.slow.test.ts` has an example that it
- * excuses and one that must still be reported. The examples for end states are in `recovery/states.test.ts`.
+ * exempts and one that must still be reported. The examples for end states are in `recovery/states.test.ts`.
  */
 
 import {
@@ -78,7 +78,7 @@ const ofPart =
     difference.part === part && covers(...callsAt(difference, evidence.seen, evidence.serial), evidence);
 const [ofAnswer, ofProbe] = [ofPart('answers'), ofPart('probes')];
 
-/** Limits an exemption to data left behind by a request that was refused or hit by a fault. Calls to other services are never excused. */
+/** Limits an exemption to data left behind by a request that was refused or hit by a fault. Calls to other services are never exempt. */
 const ofLeftovers =
   (covers: Asked<DataDifference>): Asked<SerialDifference> =>
   (difference, evidence) =>
@@ -342,7 +342,7 @@ export const exemptionTable: readonly (Exemption | Exclusion)[] = [
     control: goneAfterWaiting,
   },
 
-  // The last five rows only apply to the states in which work ends after faults. The first two excuse a library's own data and a job's
+  // The last five rows only apply to the states in which work ends after faults. The first two exempt a library's own data and a job's
   // record of its attempts. Their control is the idle system, which shows who polls a table or key.
   {
     name: 'library',

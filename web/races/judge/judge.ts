@@ -141,7 +141,7 @@ function differenceAt(wrong: Mismatch, evidence: ComparisonEvidence): SerialDiff
   };
 }
 
-/** How a report names a difference that was excused: by its request, or as entries for `ignore`. */
+/** How a report names a difference that was exempted: by its request, or as entries for `ignore`. */
 function pathsOf(difference: SerialDifference, { calls, probes }: Observed): FieldPath[] {
   if (difference.part !== 'data')
     return [[(difference.part === 'answers' ? calls : probes)[difference.index]!.operation.f]];

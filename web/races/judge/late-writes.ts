@@ -10,7 +10,7 @@ import {
 import { quietUs } from '../lab/bench.ts';
 import type { Call, Observed } from '../observation.ts';
 import { callsOf } from '../observation.ts';
-import { excludesOthers } from '../survey/promise.ts';
+import { excludesOthers } from '../survey/prospects.ts';
 
 /** A change that a request makes well after its response, to a place that it has queried before. */
 interface LateWrite {

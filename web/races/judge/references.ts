@@ -107,7 +107,7 @@ export class FreshReferences implements SerialReferences {
   async fit(experiment: Experiment, seen: Observed, Method: typeof Comparison): Promise<Fitted> {
     const [afterUndo, withOtherSeed] = this.#samplersFor(experiment, seen);
     const controls = new ControlRuns(this.#lab);
-    // If the scenario fails on warnings, treat all changed data as read by some request, so that no difference is excused as unread.
+    // If the scenario fails on warnings, treat all changed data as read by some request, so that no difference is exempted as unread.
     const read = this.#system.scenario.warnings === 'fail' ? seen.changes.map(({ place }) => place) : [];
     const fitWith = async (routine: Routine) => {
       const judge = async (sampler: SerialSampler) => {

@@ -25,7 +25,7 @@ import { duplicateOf, Moves, quorumLabel, withValues } from '../moves.ts';
 import type { WorkEnding } from '../recovery/findings.ts';
 import { causeOf, violationOf } from '../recovery/findings.ts';
 import { mayUseQuorums } from '../recovery/quorums.ts';
-import { studyOf } from '../recovery/reference-runs.ts';
+import { referenceRunsOf } from '../recovery/reference-runs.ts';
 import { awaitTime } from '../recovery/rest.ts';
 import { timelineOf } from '../recovery/timeline.ts';
 import { variantNameOf } from '../recovery/variants.ts';
@@ -208,7 +208,7 @@ function recoveryItem(
     const tried = new TriedItem();
     context.onAttempt?.(tried);
     system.announce(`following ${name} until it is at rest`);
-    const reference = await unlessAbandoned(studyOf(experiment, system, lab, others));
+    const reference = await unlessAbandoned(referenceRunsOf(experiment, system, lab, others));
     if (reference === undefined) return tried.abandoned(name, lab);
     const moves = new Moves(system.support.requests, system.scenario.workload.clients);
     const second = moves.requestOf(move)
@@ -294,7 +294,7 @@ async function judge(
   const { round, faults, found } = experiment;
   if (round.length === 0 || (system.scenario.regression ?? serialEquivalenceCheck) !== serialEquivalenceCheck)
     return nothingWrong;
-  const reference = await studyOf(experiment, system, lab, { read: [], routine: new Routine() });
+  const reference = await referenceRunsOf(experiment, system, lab, { read: [], routine: new Routine() });
   if (round.length > 1 && (await reference.pairUp(experiment, lab)) === undefined) throw new Abandoned();
   const isAtRest = reference.isFinal(shown) && hasDetailsOf(found, reference.endingOf(shown));
   const follow = () =>

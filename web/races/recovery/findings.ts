@@ -59,7 +59,7 @@ const shortName = (text: string, identity: string): string =>
     ? text
     : `${text.slice(0, lengthsMax.name).replace(/;[^;]*$/, ';')} … (${(hashText(identity) >>> 0).toString(36)})`;
 
-/** A value as baselines and JSON reports have it, with `+10` or `-10` for the change of a number. */
+/** A value as accepted findings and JSON reports have it, with `+10` or `-10` for the change of a number. */
 const valueTextOf = ({ role, value }: Field): string =>
   shortened(
     `${role === 'growth' && Number(value) > 0 ? '+' : ''}${value}`.replace(/\s+/g, ' '),

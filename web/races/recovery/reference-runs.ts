@@ -1,6 +1,6 @@
 /**
- * A *study* records what a piece of *work* (a request and all that it triggers) does from a fresh start without faults. It then runs the
- * work with faults, and judges the end state against that baseline.
+ * *Reference runs* record what a piece of *work* (a request and all that it triggers) does from a fresh start without faults. They then runs the
+ * work with faults, and judges the end state against the usual one.
  */
 
 import { answerOf, type Change, distinctBy, getOrCreate, groupBy } from '../../../plugin-api/engine.ts';
@@ -44,24 +44,24 @@ const poolIdleUs = 11_000_000;
 /** A run in another world, with other ids, times and random numbers. */
 const elsewhere: InTurn = { order: [0], repetition: 1, flipsCoins: true };
 
-class Studies extends Map<string, ReferenceRuns> {}
+class KnownReferenceRuns extends Map<string, ReferenceRuns> {}
 /** Caches what the system does when idle, keyed by how long it was watched. */
 class IdleSystems extends Map<number, IdleSystem> {}
 
-/** The study of an experiment's first piece of work. It is only made once for a seed. */
-export async function studyOf(
+/** The reference runs of an experiment's first piece of work. They are only made once for a seed. */
+export async function referenceRunsOf(
   experiment: RecoveryExperiment,
   system: TestedSystem,
   lab: Lab,
   others: OtherRequests,
 ): Promise<ReferenceRuns> {
   const { state, round, probes, settleUs, reads, variant } = experiment;
-  const [studies, idles] = [system.established.of(Studies), system.established.of(IdleSystems)];
+  const [byWork, idles] = [system.established.of(KnownReferenceRuns), system.established.of(IdleSystems)];
   const [move, restUs] = [unscheduled(round[0]!), restUsOf(system, round[0]!)];
   // Leave `cookiesFrom` out of the cache key: a run that confirms a finding sends the same request with this field added.
   const { cookiesFrom: _, ...values } = valuesOf(move);
   const key = JSON.stringify([state, move.client, move.f, Object.entries(values).sort()]);
-  if (!studies.has(key)) {
+  if (!byWork.has(key)) {
     if (!idles.has(restUs)) idles.set(restUs, await watchIdle(lab, restUs));
     const plain: RecoveryExperiment = {
       kind: 'recovery',
@@ -75,9 +75,9 @@ export async function studyOf(
     };
     const reference = new ReferenceRuns(plain, idles.get(restUs)!, restUs, system);
     await reference.prepare(lab, others);
-    studies.set(key, reference);
+    byWork.set(key, reference);
   }
-  return studies.get(key)!;
+  return byWork.get(key)!;
 }
 
 interface Playing extends Omit<Following, 'wait'> {

@@ -42,7 +42,7 @@ export function judgeState(
     return { verdict: hidesRefusal ? 'open' : 'complete', telling: [] };
   const usual = complete[0].effects;
   const missing = without(usual, effects, effectKeyOf);
-  const isPromised = told.includes(success);
+  const isGuaranteed = told.includes(success);
   if (equals(nothing) && told.every((answer) => answer === noSuccess))
     return { verdict: 'undone', telling: [] };
   const repeated = repeatedIn(effects, usual, told.length);
@@ -50,7 +50,7 @@ export function judgeState(
   const isUnfinished =
     missing.length + effects.length > 0 && without(effects, nothing, effectKeyOf).every(isOnTheWay);
   const absent = without(usual, effects, ({ place }) => place);
-  if (isPromised && isUnfinished) return { verdict: 'lost', telling: missing };
+  if (isGuaranteed && isUnfinished) return { verdict: 'lost', telling: missing };
   if (isSynchronous && absent.length > 0 && told.every((answer) => answer === success))
     return { verdict: 'lost', telling: absent };
   return { verdict: isUnfinished && !hasReacted && !equals(nothing) ? 'partial' : 'open', telling: missing };

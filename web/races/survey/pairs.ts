@@ -15,7 +15,7 @@ import {
   withValues,
 } from '../moves.ts';
 import { affects, courseOf, dataOf, type Profiler, type Situation, type UsedData } from './profiles.ts';
-import { hasStake } from './promise.ts';
+import { hasStake } from './prospects.ts';
 
 /** One request or two, and the state from which they are sent. */
 export interface Meeting {

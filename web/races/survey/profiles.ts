@@ -346,7 +346,7 @@ export class Profiler {
 
   /**
    * Runs an experiment, and retries from a fresh start if a request is rejected, since the session may have expired during earlier
-   * sketches.
+   * tentative profiles.
    */
   async #observeSignedIn(experiment: Experiment): Promise<Observed> {
     const [{ f }, { isFresh }] = [experiment.round[0]!, this.lab];

@@ -1,6 +1,6 @@
 /**
  * Sends the scenario's requests one at a time, to find their *situations*: the states in which they succeed. A *walk* is a sequence of
- * requests that ends with the one being studied. A *profile* records what a request does, and a *sketch* is a rough profile from a single
+ * requests that ends with the one in question. A *profile* records what a request does, and a *tentative* one comes from a single
  * attempt.
  */
 
@@ -59,7 +59,7 @@ export class RequestSurvey {
 
   /**
    * Finds the first situation of each request. What one request needs may only be known once another has worked.
-   * @param isRough whether sketches are enough
+   * @param isRough whether tentative profiles are enough
    */
   async introduce(isRough: boolean): Promise<void> {
     this.#isRough = isRough;
@@ -103,7 +103,7 @@ export class RequestSurvey {
   }
 
   /**
-   * Sketches one request, after the requests that its flow and its variables depend on. Each call only tries the likeliest untried walks.
+   * Makes a tentative profile of one request, after the requests that its flow and its variables depend on. Each call only tries the likeliest untried walks.
    * @param dependents the requests that are waiting for this one
    * @returns undefined if it has not worked
    */
@@ -122,11 +122,11 @@ export class RequestSurvey {
     return known(request);
   }
 
-  /** Replaces the sketches of the selected requests with profiles, and then those of the requests that they may meet or need. */
+  /** Replaces the tentative profiles of the selected requests with full ones, and then those of the requests that they may meet or need. */
   async focus(): Promise<void> {
     const { profiles, lab } = this.#profiler;
     this.#isRough = false;
-    // Force a fresh start, since sketching does not check what requests leave in the programs' memory.
+    // Force a fresh start, since a tentative profile does not check what requests leave in the programs' memory.
     lab.noteLastingEffects();
     const selected = this.#requests.filter(({ isSelected }) => isSelected);
     await this.#redo(selected);
@@ -150,7 +150,7 @@ export class RequestSurvey {
     await this.#redo(this.#requests.filter(mayMeet));
   }
 
-  /** Profiles the requests that only have sketches, after those that prepare their states. */
+  /** Profiles the requests that only have tentative profiles, after those that prepare their states. */
   async #redo(requests: readonly ListedRequest[]): Promise<void> {
     const { profiles } = this.#profiler;
     const readsFirst = requests.toSorted((left, right) => Number(right.isRead) - Number(left.isRead));

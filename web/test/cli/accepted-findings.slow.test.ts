@@ -125,7 +125,7 @@ test('a harmless race that was kept fails its regression test, without any setti
   rmSync(join(folder, 'regressions'), { recursive: true });
 });
 
-test('a mistake in the baseline is reported with its line', async () => {
+test('a mistake in skerry-accepted.yaml is reported with its line', async () => {
   write('skerry-accepted.yaml', 'accepted:\n  - finding: x\n    raeson: y\n');
   expect(await skerry('run')).toMatchObject({
     code: 64,

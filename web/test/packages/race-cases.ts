@@ -47,7 +47,7 @@ const killed = (f: string, valueFor: (round: number) => RaceRequest['value']): R
   [{ f, value: valueFor(4) }],
 ];
 
-/** Those with crashes come last, because a fault excuses later server errors. */
+/** Those with crashes come last, because a fault exempts later server errors. */
 export const databaseCases: readonly RaceCase[] = [
   {
     name: 'withdraw',

@@ -1,4 +1,4 @@
-/** For each row of the table of exemptions: what it excuses, and what it must still report. */
+/** For each row of the table of exemptions: what it exempts, and what it must still report. */
 
 import { describe, expect, test } from 'vitest';
 import { propertiesOf } from '../../../sim/check/plain.ts';
@@ -373,7 +373,7 @@ const lostIncrement = (entry: string, verdict: string): JudgedCase => [
   { ignore: [entry] },
 ];
 
-/** If a row is asked about differences, the first example that it excuses must be reported without that row. */
+/** If a row is asked about differences, the first example that it exempts must be reported without that row. */
 const examples: Partial<Record<ExemptionName, Examples>> = {
   ignored: {
     exemptions: [
@@ -1080,7 +1080,7 @@ async function resultOf(example: Example, more: Circumstances = {}) {
 
 describe.each(Object.entries(examples))('the row %s', (name, { exemptions, reports }) => {
   for (const example of exemptions)
-    test(`excuses ${example[0]}`, async () => {
+    test(`exempts ${example[0]}`, async () => {
       const { verdict, omissions, expected } = await resultOf(example);
       expect(['passed', 'warning']).toContain(verdict);
       expect(verdict).toBe(expected);
@@ -1136,7 +1136,7 @@ test('a refusal that adds more than a count to unread statistics gets a warning'
   expect(await verdictOf(collision, serial)).toBe('warning');
 });
 
-test('a read whose session has ended excuses what it would have written', async () => {
+test('a read whose session has ended exempts what it would have written', async () => {
   const renewing: SerialBehaviour = (count) =>
     seen([ok, ok], [...counted(count), touched(1)], {
       probes: [call(200, 0, { readWriteSet: readWriteSetOf('w db/session') })],

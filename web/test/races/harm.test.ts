@@ -204,7 +204,7 @@ test.each(['race condition', 'end state'])(
   },
 );
 
-test('a race names the schema of its table, which a baseline does not need', async () => {
+test('a race names the schema of its table, which an accepted finding does not need', async () => {
   const selling = (atUs: number) =>
     call(200, 0, { readWriteSet: [access('r db/item', atUs), access('w db/item', atUs + 5)] });
   const leaving = (units: number) =>

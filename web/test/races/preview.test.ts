@@ -10,7 +10,7 @@ import type { Loaded } from '../../../sim/sweep/load/load.ts';
 import { type ExamineOptions, examinerOf } from '../../../sim/sweep/runner/examine.ts';
 import { Preview } from '../../races/preview.ts';
 import { resultsOf } from '../../races/results.ts';
-import { promiseOf } from '../../races/survey/promise.ts';
+import { prospectOf } from '../../races/survey/prospects.ts';
 import { progressLines } from '../../reports/progress.ts';
 import type { Process, Service } from './memory/steps.ts';
 import { increment, insert, mutex, read, write } from './memory/steps.ts';
@@ -67,7 +67,7 @@ describe('the promise of a request', () => {
     ['a new owner', [look, setting('account_id')], 2],
     ['a new balance', [look, setting('balanceCents')], 3],
     ['a new state without a read', [setting('status')], 1],
-  ])('with %s', (_, readWriteSet, promise) => expect(promiseOf(readWriteSet)).toBe(promise));
+  ])('with %s', (_, readWriteSet, prospect) => expect(prospectOf(readWriteSet)).toBe(prospect));
 });
 
 describe('the preview', () => {

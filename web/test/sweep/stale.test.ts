@@ -1,4 +1,4 @@
-/** When a sweep has shown that the bug of a baseline entry is gone, decided on made-up outcomes. */
+/** When a sweep has shown that the bug of an accepted finding is gone, decided on made-up outcomes. */
 import { resolve } from 'node:path';
 import { expect, test } from 'vitest';
 import type { AcceptedFinding, ReportedFinding } from '../../../reports/result.ts';

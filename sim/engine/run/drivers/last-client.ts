@@ -8,7 +8,7 @@ import type { DriverContext, LastClient } from '../driver.ts';
 import { orphanedLocksOf } from '../judging/orphans.ts';
 import type { Clients } from './clients.ts';
 import { LoneClient } from './lone-client.ts';
-import { measureService } from './measurement.ts';
+import { measureProgress } from './measurement.ts';
 import { Probes } from './probes.ts';
 
 /**
@@ -100,6 +100,6 @@ export class WorkloadLastClient implements LastClient {
       await probes.repeatUntilEffect(key);
       ending.probed += 1;
     }
-    if (progressBoundUs(scenario.checks) !== undefined) await measureService(probes, this.#client);
+    if (progressBoundUs(scenario.checks) !== undefined) await measureProgress(probes, this.#client);
   }
 }

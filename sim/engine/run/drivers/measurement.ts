@@ -46,7 +46,7 @@ interface Sample {
 }
 
 /** Resolves when the work has been served, or the client has given up. */
-export async function measureService(probes: Probes, client: LoneClient): Promise<void> {
+export async function measureProgress(probes: Probes, client: LoneClient): Promise<void> {
   if (probes.smoothOperations === 0 && !probes.hasMetFailure) return;
   const { world, ending, recorder } = client.run;
   const isSpread = drawsSpread(client.run);

@@ -19,7 +19,7 @@ export class Assertions {
     this.#violated = violated;
   }
 
-  /** A pump that checks assertions in its slices. Several runs may take turns in one process. */
+  /** A pump that checks assertions in its quanta. Several runs may take turns in one process. */
   watching(pump: Pump): Pump {
     const place = globalThis as { [monitorKey]?: unknown };
     let outer: unknown;

@@ -49,7 +49,7 @@ export class FactSource {
     this.observation = reused;
   }
 
-  /** Tells the listener of each dangerous state that the last turn has led to. */
+  /** Tells the listener of each near miss that the last turn has led to. */
   findNearMisses(listener: NearMissListener): void {
     const { observation } = this;
     if (observation === undefined) return;

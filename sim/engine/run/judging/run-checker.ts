@@ -1,4 +1,4 @@
-/** Decides which checks are due at each stage of a run's end, and keeps the ledger of their results. */
+/** Decides which checks are due at each stage of a run's end, and keeps their results. */
 import type { Violation } from '../../../check/index.ts';
 import { showUs } from '../../../check/plain.ts';
 import type { Stage } from '../../scenario/catalogue/check-timing.ts';
@@ -71,8 +71,8 @@ export class RunChecker {
   }
 
   /**
-   * Whether a check has a violation that nothing can excuse. With `outlastsInvariants`, a broken invariant only counts once it is in the
-   * ledger.
+   * Whether a check has a violation to which no exemption can apply. With `outlastsInvariants`, a broken invariant only counts once it is among the
+   * results.
    */
   get hasFailed(): boolean {
     return this.#run.checks.haveEndedRun || this.#checkResults.hasFailed;

@@ -1,4 +1,4 @@
-/** Gathers the results of a run's checks and the doubts about the whole run. `verdictOf` picks the worst of them. */
+/** Gathers the results of a run's checks and the reasons why the whole run is inconclusive. `verdictOf` picks the worst of them. */
 
 import { answerOf, type Operation, type Violation } from '../../../check/index.ts';
 import { isWarning } from '../../../check/verdict.ts';
@@ -92,7 +92,7 @@ function whyCutShort({ world, storms, driving }: Run, stop: Stop): RunReason | V
 
 /**
  * Makes a run inconclusive if its final reads or probes have stalled, even if the scenario lacks the check `progress`. If `progress` has
- * excused the stall, stalled probes are accepted. Stalled reads are not, since the data went unchecked, unless a lock's holder has crashed.
+ * exempted the stall, stalled probes are accepted. Stalled reads are not, since the data went unchecked, unless a lock's holder has crashed.
  */
 function unanswered({ ending: { stall } }: Run, progress: CheckResult | undefined): RunReason[] {
   if (stall === undefined) return [];
@@ -116,7 +116,7 @@ const isRecording = ({ scenario: { nemesis, seeds, faults }, seed }: Run): boole
 /** Why a run has tested nothing, if that is so. */
 function whyEmpty({ scenario, workload, seed, driver, recorder, script }: Run): RunReason | undefined {
   if (scenario.regression !== undefined) {
-    // A regression test needs at least one answered operation. For a service, an error response will do, since it may well be the right
+    // A regression test needs at least one answered operation. For an application, an error response will do, since it may well be the right
     // answer. Faults without an effect are accepted, because the fix may have removed what they hit.
     const history = driver.controlsRun ? [] : recorder.history();
     const isAnswered = (operation: Operation) =>

@@ -31,7 +31,7 @@ export function exercisedIn(run: Run): Exercised {
         : undefined;
   const listedKinds = run.driver.controlsRun ? [] : (run.workload.requiredOperations ?? []);
   const replicas = replicasIn(run);
-  const idleRoles = finished.isService ? [] : idleRolesIn(run, history);
+  const idleRoles = finished.isApplication ? [] : idleRolesIn(run, history);
   return {
     kinds: countKinds(history, listedKinds, faultFreeSinceUs(run, finished), run.recorder.errorOutputs),
     ...(readsBack !== undefined && { readsBack }),
@@ -101,16 +101,16 @@ function replicasIn({ world }: Run): NonNullable<Exercised['replicas']> {
     .flatMap((machines) => machines.map(({ entry, id }) => ({ entry, id, wasAsked: receivers.has(id) })));
 }
 
-/** When the last fault ended; infinite if there was none, or if the run does not promise that anything works afterwards. */
+/** When the last fault ended; infinite if there was none, or if the run does not guarantee that anything works afterwards. */
 function faultFreeSinceUs(run: Run, { faultTimeline, recoveryUs }: FinishedRun): number {
   const lastUs = (faultTimeline.faults ?? []).reduce((last, { toUs }) => Math.max(last, toUs), 0);
   const sinceUs = Math.min(lastUs, recoveryUs?.from ?? lastUs);
-  const isPromised =
+  const isGuaranteed =
     lastUs > 0 &&
     run.workload.mayRunDry !== true &&
     run.scenario.nemesis?.damage !== 'any' &&
     run.world.nowUs - sinceUs >= faultFreeUsMin;
-  return isPromised ? sinceUs : Number.POSITIVE_INFINITY;
+  return isGuaranteed ? sinceUs : Number.POSITIVE_INFINITY;
 }
 
 type Counting = { -readonly [Field in keyof KindCounts]: KindCounts[Field] };

@@ -11,7 +11,7 @@ export interface NearMiss {
   readonly name: string;
   /**
    * - `contract`: the facts show one of its near misses.
-   * - `history`: clients have seen something that is dangerous in any system.
+   * - `history`: clients have seen something that is a near miss in any system.
    * - `hint`: a logged event or a sometimes assertion, which only means something if it is rare.
    */
   readonly source: 'contract' | 'history' | 'hint';

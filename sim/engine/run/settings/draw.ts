@@ -264,12 +264,12 @@ class Draws {
 
   /**
    * Draws the *core*: the servers that are healed for the recovery phase. The other servers are killed, unless the scenario sets `core`
-   * itself, because few protocols promise progress while a server is half connected.
+   * itself, because few protocols guarantee progress while a server is half connected.
    */
   #drawCore(): void {
     const { nemesis, core } = this.#scenario;
     if (nemesis === undefined) return;
-    // Programs declare no promises. But if they elect a leader, they are presumably meant to keep working while a minority is down.
+    // Programs declare no guarantees. But if they elect a leader, they are presumably meant to keep working while a minority is down.
     const isElected = this.#options.calibration?.study?.leader === 'elected';
     if (core === 'all' && !(isElected && mayDoWithMajority(this.#scenario))) return;
     const mayKill =
@@ -474,7 +474,7 @@ class Draws {
     return random.below(4) < 4 - quarters ? undefined : random.pick(values);
   }
 
-  /** Does nothing unless the setting is open, and the protocol keeps its promises with it. */
+  /** Does nothing unless the setting is open, and the protocol keeps its guarantees with it. */
   #set(path: string, written: unknown, changes: Changes): void {
     if (this.#isOpen(path) && this.#isSound(changes))
       this.#settings.push(createSetting(path, written, changes));

@@ -157,7 +157,7 @@ export function drawIncident(
   return [createSetting(incidentPath, `${kind.name} of ${target}`, changes)];
 }
 
-/** The servers that the nemesis may hit, and the databases among them. */
+/** The servers that the nemesis may target, and the databases among them. */
 function targetsOf(scenario: Scenario, catalogue: Catalogue) {
   const { nemesis, machines } = scenario;
   const mayTarget = (id: string) =>

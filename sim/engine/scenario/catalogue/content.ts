@@ -152,8 +152,8 @@ export interface FinishedRun {
   readonly diagnosis?: RejectionDiagnosis | undefined;
   /** Whether an operation of a script has got another reply than it expects. */
   readonly hasDiverged?: boolean;
-  /** Whether the system is a service, rather than a cluster. */
-  readonly isService?: boolean;
+  /** Whether the system is an application, rather than a cluster. */
+  readonly isApplication?: boolean;
 }
 
 /** When a stage first began; undefined if it has not. */

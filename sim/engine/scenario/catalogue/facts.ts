@@ -11,7 +11,7 @@ export interface FactReader<State = unknown> {
    * time.
    */
   readonly skipsRepeats?: boolean;
-  /** The dangerous states that these facts can reveal, at which the search aims further faults. */
+  /** The near misses that these facts can reveal, at which the search aims further faults. */
   readonly nearMisses?: readonly NearMissRule<State>[];
   /**
    * Returns a function for one run. From the first fact on, that is called after every turn of every machine that is up, with the
@@ -22,7 +22,7 @@ export interface FactReader<State = unknown> {
 
 /**
  * A state from which one more fault could break the guarantee of a contract. It follows from the invariant that makes the guarantee hold,
- * and describes no particular bug. The search returns to such moments, and hits there.
+ * and describes no particular bug. The search returns to such moments, and injects a fault there.
  */
 export interface NearMissRule<State = unknown> {
   /** Lower-case words with hyphens. */

@@ -47,6 +47,7 @@ export function validateProtocol(protocol: unknown): string | undefined {
   if (error !== undefined) return error;
   const { name, roles, options } = protocol as { name: string; roles: Properties; options: Properties };
   const called = `protocol "${name}"`;
+  if ('promises' in (protocol as object)) return renamed(called, 'promises', 'guarantees');
   if (Object.keys(roles).length === 0) return `${called} has no role`;
   const roleError = firstOf(Object.entries(roles), ([role, value]) => {
     const shape = { prefix: 'string', count: 'number', program: 'function' } as const;
@@ -118,9 +119,16 @@ function validateCheck(check: unknown): string | undefined {
   }
 }
 
+/** The error for a key of an earlier version, which would otherwise be ignored. */
+const renamed = (called: string, from: string, to: string): string =>
+  `${called} has the key "${from}", which is now called "${to}"`;
+
 function validateCheckTiming(called: string, check: Check): string | undefined {
+  if ('obligation' in check) return renamed(called, 'obligation', 'timing');
   if (check.timing === undefined) return undefined;
-  const { class: checkClass, due, timeoutMs = 0, severity = 'data' } = { ...timingOfCheck(check) };
+  const timing = { ...timingOfCheck(check) };
+  if ('patienceMs' in timing) return renamed(called, 'patienceMs', 'timeoutMs');
+  const { class: checkClass, due, timeoutMs = 0, severity = 'data' } = timing;
   if (!checkClasses.includes(checkClass))
     return `${called} has an unknown class, "${checkClass}"; ${hintFor(String(checkClass), checkClasses)}`;
   if (severity !== 'data' && severity !== 'error')

@@ -124,7 +124,7 @@ export const nemesis = map({
     .min(1)
     .prefault(['one', 'minority', 'leader'])
     .describe(
-      'The targets to choose from for each fault. If you leave them out, some seeds also hit clients, or several servers at once.',
+      'The targets to choose from for each fault. If you leave them out, some seeds also target clients, or several servers at once.',
     ),
   budget: map({
     down: nameOf('budget', ['minority', 'none'])
@@ -139,7 +139,7 @@ export const nemesis = map({
       .describe(
         'How much damage faults may do to synced data. `none` allows no damage. `recoverable` allows only damage that a ' +
           'reader can detect, on a minority of the servers. `any` sets no limit and skips `eventually` checks, because no ' +
-          'protocol could promise to recover.',
+          'protocol could be expected to recover.',
       ),
   })
     .prefault({})

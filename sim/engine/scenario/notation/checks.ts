@@ -32,7 +32,7 @@ interface ResolvedChecks {
 /**
  * @param written the file as data, which shows whether it lists its checks
  * @param workload undefined if that section is invalid, like its `workloadOptions`
- * @param guarantor the protocol whose promises apply to the workload
+ * @param guarantor the protocol whose guarantees apply to the workload
  */
 export function resolveChecks(
   sections: Sections,
@@ -58,10 +58,10 @@ class CheckResolver {
   }
 
   resolve(written: DataMap, workload: Workload | undefined, guarantor: Part | undefined): ResolvedChecks {
-    const promised = workload && guarantor && this.#guaranteedChecks(workload, guarantor);
-    const checks = promised ?? this.#checks(workload, guarantor && guaranteedProgressOf(guarantor));
+    const guaranteed = workload && guarantor && this.#guaranteedChecks(workload, guarantor);
+    const checks = guaranteed ?? this.#checks(workload, guarantor && guaranteedProgressOf(guarantor));
     this.#checkModel(checks, workload);
-    const standbyChecks = promised ? [] : this.#standbyChecks(workload);
+    const standbyChecks = guaranteed ? [] : this.#standbyChecks(workload);
     this.#checkExpectation(checks, standbyChecks, 'checks' in written);
     this.#checkRegression();
     return { checks, standbyChecks, issues: this.#issues };
@@ -85,7 +85,7 @@ class CheckResolver {
   }
 
   /**
-   * The checks that the protocol promises to pass. Undefined if it names none, or if the scenario lists its own checks or has
+   * The checks that the protocol guarantees. Undefined if it names none, or if the scenario lists its own checks or has
    * `model: self`.
    */
   #guaranteedChecks(workload: Workload, guarantor: Part): CheckSpec[] | undefined {
@@ -93,7 +93,7 @@ class CheckResolver {
     if (checks === undefined || this.#sections.checks !== undefined || isComparedSerially(workload))
       return undefined;
     const before = this.#issues.length;
-    // If a user's protocol runs under a nemesis, its promised checks require their facts, so that a promise cannot silently go untested.
+    // If a user's protocol runs under a nemesis, its guaranteed checks require their facts, so that a guarantee cannot silently go untested.
     // Built-in protocols are known to report their facts whenever a run gives them occasion to.
     const needsFacts =
       !this.#catalogue.builtInProtocols.has(guarantor.protocol) && this.#sections.nemesis !== undefined;

@@ -74,7 +74,7 @@ const describesRun = (written: DataMap): boolean =>
   ['nemesis', 'faults', 'regression'].some((key) => key in written);
 
 /**
- * The defaults for a system that is not a single protocol, and so declares no promises. All servers are healed for the recovery phase, and
+ * The defaults for a system that is not a single protocol, and so declares no guarantees. All servers are healed for the recovery phase, and
  * there is no workload unless the file describes one. Any number of servers may be down at once, except in a cluster of three or more
  * replicas, which gets nothing done without a majority.
  */

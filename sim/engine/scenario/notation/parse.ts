@@ -85,9 +85,9 @@ export function parseDraft(draft: Draft, options: Omit<ParseOptions, 'file'>): P
   return { ok: false, problems: distinctBy(problems).sort(byLocation) };
 }
 
-const changedPromise: ProblemDetails = {
+const changedGuarantee: ProblemDetails = {
   code: 'conflict',
-  message: 'the protocol promises or assumes something else with this value',
+  message: 'the protocol guarantees or assumes something else with this value',
   hint: 'give it a scenario of its own, or list the checks that must hold for all values',
 };
 
@@ -130,7 +130,7 @@ function checkAll(
     const result = checkAll(other, catalogue);
     const isFair =
       'checks' in root || !result.scenario || keepsGuarantees(resolved.scenario!, result.scenario, catalogue);
-    return isFair ? result : { scenario: undefined, issues: [{ path, ...changedPromise }] };
+    return isFair ? result : { scenario: undefined, issues: [{ path, ...changedGuarantee }] };
   });
   if (variations.issues.length > 0) return { scenario: undefined, issues: variations.issues };
   const varied = variedSettings(resolved.scenario, root, catalogue, variations.vary);

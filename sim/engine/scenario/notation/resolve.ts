@@ -68,7 +68,7 @@ export function resolve(
 interface ResolvedWorkload {
   readonly spec: WorkloadSpec;
   readonly info: Workload;
-  /** The protocol whose promises apply to it. */
+  /** The protocol whose guarantees apply to it. */
   readonly guarantor: Part | undefined;
 }
 

@@ -442,7 +442,7 @@ export const scenarioFile = map({
   checks: checkList
     .optional()
     .describe(
-      'The checks to apply. Default: those that the protocol promises, or else those of the workload and of every contract whose facts are reported.',
+      'The checks to apply. Default: those that the protocol guarantees, or else those of the workload and of every contract whose facts are reported.',
     ),
   invariants: invariants.optional(),
   seeds: z

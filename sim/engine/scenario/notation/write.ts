@@ -267,7 +267,7 @@ function writeCheck(
 
 /**
  * Writes the check `progress` with an explicit `within` if leaving it out would give another default than the check's own, because the
- * protocol promises a limit or `patientProgressMs` applies. Undefined in all other cases, which `writeCheck` handles.
+ * protocol guarantees a limit or `patientProgressMs` applies. Undefined in all other cases, which `writeCheck` handles.
  */
 function writeProgress(
   { name, options }: CheckSpec,
@@ -275,12 +275,12 @@ function writeProgress(
   catalogue: Catalogue,
 ): Written<'checks'>[number] | undefined {
   if (name !== progressCheck) return undefined;
-  const isPromised = configuredParts(scenario, catalogue).some(guaranteedProgressOf);
-  if (!isPromised && !hasPatientBound(scenario, catalogue)) return undefined;
+  const isGuaranteed = configuredParts(scenario, catalogue).some(guaranteedProgressOf);
+  if (!isGuaranteed && !hasPatientBound(scenario, catalogue)) return undefined;
   const table = catalogue.checks.get(name)!.options!;
   const { within: _, ...others } = writeOptions(options, table);
   // Leave out the default limit if `recovery` is open, because an explicit `within` would keep seeds from scaling the recovery phase.
-  const isImplied = !isPromised && options.within === patientProgressMs && isOpen(scenario, 'recovery');
+  const isImplied = !isGuaranteed && options.within === patientProgressMs && isOpen(scenario, 'recovery');
   const written = isImplied ? others : { within: writeOption(table.within, options.within!), ...others };
   return Object.keys(written).length === 0 ? name : { [name]: written };
 }

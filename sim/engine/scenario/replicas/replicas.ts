@@ -120,7 +120,7 @@ class ObservedRoles {
     return shows(a, b) || shows(b, a);
   }
 
-  /** Whether two entries call each other, and a third does so with both. Different services seldom do that. */
+  /** Whether two entries call each other, and a third does so with both. Different applications seldom do that. */
   areInMesh(a: string, b: string): boolean {
     const areMutual = (entry: string, other: string) =>
       this.#calls(entry, other) && this.#calls(other, entry);

@@ -25,7 +25,7 @@ export const shrinkBudgetDefault: ShrinkBudget = { runs: 10_000, events: 10_000_
 const stallLimit = { runs: 2000, events: 2_000_000 };
 const stalledRunsMin = 30;
 
-/** With runs of several seconds, the timeout above would outlast the time limit. So this many such runs without a gain end the search. */
+/** With runs of several seconds, `stallLimit` would outlast the time limit. So this many such runs without a gain end the search. */
 const slowRuns = { count: 8, meanMs: 2_500 };
 
 /**
@@ -87,7 +87,7 @@ export class Spending {
     this.#atGain = { runs: this.runs, events: this.#events, wallMs: this.wallMs };
   }
 
-  /** Whether the search has used this part of its timeout since the failure last became smaller. */
+  /** Whether the search has used this part of `stallLimit` since the failure last became smaller. */
   isStalled(part: number): boolean {
     const runs = this.runsSinceGain;
     const events = this.eventsSinceGain;

@@ -107,7 +107,7 @@ export const fewerServers: Reduction = function* (scenario, { system, catalogue 
 
 /**
  * Whether a server must stay: without it, the operations would fail for another reason, or the core would not be the
- * promised one.
+ * guaranteed one.
  */
 function isNeeded({ core, workload: { script = [] } }: Scenario, id: HostId): boolean {
   if (Array.isArray(core) && core.includes(id)) return true;

@@ -85,7 +85,7 @@ export interface Pass {
   run(shrinker: Shrinker): Promise<unknown>;
 }
 
-/** The part of its timeout after which the search tries no more other seeds. */
+/** The part of the budget's `stallLimit` after which the search tries no more other seeds. */
 const otherSeedsPart = 0.4;
 
 export class Shrinker {

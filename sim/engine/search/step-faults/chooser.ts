@@ -16,7 +16,7 @@ export interface ChosenFault {
 const firstOdds = [2, 3, 4, 6, 10];
 /** How fast those odds fall with each further step of that kind. If they did not, heartbeats would take all faults. */
 const slopes = [0, 0.25, 0.25, 1];
-/** How many kinds of faults a seed uses. With few, each can hit often (Groce et al., Swarm Testing, 2012). */
+/** How many kinds of faults a seed uses. With few, each can be injected often (Groce et al., Swarm Testing, 2012). */
 const kindCounts = [1, 2, 2, 3, Infinity];
 /** The longest is enough for a link to notice. */
 const lengthsUs = [10_000, 100_000, 300_000, 1_000_000, 3_500_000];

@@ -1,5 +1,5 @@
 /**
- * Aims faults at the steps of a test that makes its own calls. Such a test is over in milliseconds, long before a nemesis would hit.
+ * Aims faults at the steps of a test that makes its own calls. Such a test is over in milliseconds, long before a nemesis would inject anything.
  *
  * A fault is tied to its step rather than to a time. So it still hits when shrinking has removed another fault, and after most edits of the code.
  */

@@ -1,5 +1,5 @@
 /**
- * Hits clients while they are busy, and lets them have several calls in flight. A client library is part of its protocol: it may
+ * Injects faults at clients while they are busy, and lets them have several calls in flight. A client library is part of its protocol: it may
  * write to a quorum, run the steps of a saga, or number its requests.
  */
 import type { RunContext, Strategy } from '../../run/strategy.ts';

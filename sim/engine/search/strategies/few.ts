@@ -1,6 +1,6 @@
 /**
  * Gives the objects of a test a few faults at single messages, while clients keep using one key. Their bugs are mostly simple, and one
- * fault too many makes an operation time out, which exemptions whatever follows it.
+ * fault too many makes an operation time out, which then explains whatever follows it.
  */
 import { createSetting } from '../../run/settings/chosen.ts';
 import type { Strategy } from '../../run/strategy.ts';

@@ -37,10 +37,10 @@ export const leases: Strategy = {
     workload?.type === 'mutex' &&
     callsFunctions({ machines, workload }) &&
     nemesis !== undefined &&
-    // Clients that run the lock themselves are hit unless the scenario's targets leave them out.
+    // Clients that run the lock themselves are targeted unless the scenario's targets leave them out.
     (workload.settings?.run === undefined ||
       isOpen({ varied }, 'nemesis.targets') ||
-      // No setting is open once a seed has drawn them, but by then `includingClients` has let the nemesis hit clients.
+      // No setting is open once a seed has drawn them, but by then `includingClients` has let the nemesis target clients.
       nemesis.clients !== undefined ||
       nemesis.targets.some((targets) => targets === 'one-client' || typeof targets !== 'string')) &&
     (allowsFault(nemesis, 'pause') || allowsFault(nemesis, 'partition', 'isolate')),
@@ -269,7 +269,7 @@ class HolderStops {
     const isInVain = this.#onTurn !== undefined && !mayCutOff;
     this.#survivesPauses ||= this.#onTurn !== undefined && this.#count === 1;
     this.#onTurn = undefined;
-    // The next stop must not excuse what the former holder does now.
+    // The next stop must not be an exemption for what the former holder does now.
     world.at(world.nowUs + this.#locks.terms.holdUs, () => {
       this.#isBusy = false;
       const isEnough = isInVain || this.#count >= (world.loop.event < eventsMax ? stopsMax : stopsMin);

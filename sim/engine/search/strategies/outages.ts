@@ -171,7 +171,7 @@ class Outages {
     });
   }
 
-  /** Waits for one of the first messages of an operation, to hit its sender or receiver. At a random time, slow clients would be idle. */
+  /** Waits for one of the first messages of an operation, to inject a fault at its sender or receiver. At a random time, slow clients would be idle. */
   #awaitMessage(inject: (machine: Machine | undefined) => void): void {
     const world = this.#world;
     let [hasBegun, isOver] = [false, false];

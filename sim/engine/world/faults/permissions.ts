@@ -82,7 +82,7 @@ export class Permissions {
   get downMax(): number | undefined {
     const { length } = this.#world.servers;
     if (this.#spec.down === 'minority') return Math.floor((length - 1) / 2);
-    // Any limit keeps a fault from striking a server that is down already, which would prolong its outage.
+    // Any limit keeps a fault from hitting a server that is down already, which would prolong its outage.
     return this.#spec.outageUsMax === undefined ? undefined : length;
   }
 }

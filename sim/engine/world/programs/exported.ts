@@ -5,7 +5,7 @@ import type { Host, HostId } from '../../../../protocols/host.ts';
 export interface Exporter {
   /** False once the process has ended. */
   readonly isRunning: boolean;
-  /** Whether its function `acquire` promises to tell a holder that has lost its lock. */
+  /** Whether its function `acquire` undertakes to tell a holder that has lost its lock. */
   readonly reportsLoss: boolean;
   /** Undefined unless the module, or the object that is its default export, has such a function. */
   find(name: string): ((...args: unknown[]) => unknown) | undefined;

@@ -1,5 +1,5 @@
 /**
- * Things that programs have asked for and the simulation lacks. That alone does no harm, since many programs probe for optional
+ * Things that programs have asked for and the simulation lacks. That alone does no harm, since many programs look for optional
  * features. But if a program fails because of a missing feature, the failure is not a bug in the program.
  */
 import { parseStack, type SourceLocation } from '../../source-location.ts';
@@ -57,7 +57,7 @@ export interface Encounter extends MissingFeature {
     readonly instead: string;
     readonly where?: SourceLocation;
   };
-  /** An error message that contains one of these strings is blamed on this absence. */
+  /** An error message that contains one of these strings is blamed on this missing feature. */
   readonly signs?: readonly string[];
   /** Recognises an error whose text cannot be known in advance. */
   explains?(text: string): boolean;
@@ -88,7 +88,7 @@ export class MissingFeatures {
   readonly #tolerated = new Set<string>();
   readonly #successfulKinds = new Set<string>();
 
-  /** Each absence once. */
+  /** Each missing feature once. */
   list(): MissingFeature[] {
     const all = [...this.#encounters.values()];
     return [...new Map(all.map(({ kind, name }) => [`${kind} ${name}`, { kind, name }])).values()];

@@ -9,7 +9,7 @@ const sparingMax = 2_000;
 export class StackAllowance {
   #left = Number.POSITIVE_INFINITY;
 
-  /** Whether each promise gets a stack, too. Only that reveals the lines behind the queries and hangs of a service. */
+  /** Whether each promise gets a stack, too. Only that reveals the lines behind the queries and hangs of an application. */
   get coversPromises(): boolean {
     return this.#left === Number.POSITIVE_INFINITY;
   }

@@ -62,7 +62,7 @@ export class Localhost {
     return ofSender?.replaceAll(names[machine]!, '') === other?.replaceAll(names[owner]!, '');
   }
 
-  /** The one machine whose programs have used an endpoint of localhost. Undefined if none has, or several, as the replicas of a service do. */
+  /** The one machine whose programs have used an endpoint of localhost. Undefined if none has, or several, as the replicas of an application do. */
   ownerOf(transport: SocketTransport, { address, port }: Endpoint): number | undefined {
     const bindings = isLoopback(address) ? (this.#bindings[transport].get(port) ?? []) : [];
     const [first, ...others] = bindings.filter((binding) => covers(binding, address));

@@ -1,17 +1,17 @@
 /** The routes with which Auth.js (NextAuth.js) signs in with credentials. */
 import { bodyOf, mountPoints, type RouteReader, type Untyped } from '../reader.ts';
-import type { ServiceRoute } from '../route.ts';
+import type { ApplicationRoute } from '../route.ts';
 import { objectSchema } from '../schemas.ts';
 
 export const authJs: RouteReader = {
   name: 'Auth.js',
-  async read(service) {
-    for (const base of mountPoints(service, /auth$/i, ['/api/auth', '/auth'])) {
-      const listed = bodyOf(await service.ask('GET', `${base}/providers`));
+  async read(application) {
+    for (const base of mountPoints(application, /auth$/i, ['/api/auth', '/auth'])) {
+      const listed = bodyOf(await application.ask('GET', `${base}/providers`));
       const providers = Object.values<Untyped>(listed ?? {}).filter((provider) => provider?.signinUrl);
       if (providers.length === 0) continue;
-      const callbackOf = ({ id }: Untyped): ServiceRoute => {
-        const declared = service
+      const callbackOf = ({ id }: Untyped): ApplicationRoute => {
+        const declared = application
           .objectsWith('authorize', 'credentials')
           .flatMap((provider) =>
             (provider.id ?? 'credentials') === id ? Object.keys(provider.credentials) : [],

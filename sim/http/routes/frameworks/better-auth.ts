@@ -10,13 +10,13 @@ const credentials = [
 
 export const betterAuth: RouteReader = {
   name: 'better-auth',
-  async read(service) {
-    const statusOf = async (path: string) => (await service.ask('POST', path, {}))?.status ?? 404;
-    for (const base of mountPoints(service, /auth$/i, ['/api/auth'])) {
+  async read(application) {
+    const statusOf = async (path: string) => (await application.ask('POST', path, {}))?.status ?? 404;
+    for (const base of mountPoints(application, /auth$/i, ['/api/auth'])) {
       const status = await statusOf(`${base}/sign-up/email`);
       // A sign-up without credentials cannot succeed.
       if (status < 400 || status === 404 || status === (await statusOf(`${base}/sign-up/nothing`))) continue;
-      const endpoints = service.objectsWith('signInEmail', 'getSession').flatMap(Object.values);
+      const endpoints = application.objectsWith('signInEmail', 'getSession').flatMap(Object.values);
       return [
         {
           method: 'POST',

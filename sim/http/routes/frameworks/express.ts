@@ -2,14 +2,14 @@
 import { capturedBy } from '../../../sandbox/modules/inspector.ts';
 import { routesAt } from '../paths.ts';
 import { type RouteReader, readEach, type Untyped } from '../reader.ts';
-import type { ServiceRoute } from '../route.ts';
+import type { ApplicationRoute } from '../route.ts';
 
 export const express: RouteReader = {
   name: 'Express',
   read({ expressApplications }) {
     const mounted = new Set<unknown>();
     const roots = readEach(expressApplications(), routerOf);
-    const walk = (router: Untyped, base: string, above: readonly unknown[]): ServiceRoute[] =>
+    const walk = (router: Untyped, base: string, above: readonly unknown[]): ApplicationRoute[] =>
       readEach(router.stack, (layer: Untyped) => {
         if (layer.route) return routesOf(layer, base);
         // Sub-applications, and some routers, are wrapped in a function, so look at what it calls.
@@ -42,7 +42,7 @@ const calledBy = (middleware: unknown) =>
     )
     .map(([, value]) => value);
 
-function routesOf({ route }: Untyped, base: string): ServiceRoute[] {
+function routesOf({ route }: Untyped, base: string): ApplicationRoute[] {
   const methods = Object.keys(route.methods).map((method) => method.replace('_', ''));
   return [route.path]
     .flat(Infinity)

@@ -2,7 +2,7 @@
 import { capturedBy } from '../../../sandbox/modules/inspector.ts';
 import { routesAt } from '../paths.ts';
 import { type RouteReader, readEach, type Untyped } from '../reader.ts';
-import type { ServiceRoute } from '../route.ts';
+import type { ApplicationRoute } from '../route.ts';
 
 export const koa: RouteReader = {
   name: 'Koa',
@@ -20,7 +20,7 @@ export const koa: RouteReader = {
   },
 };
 
-function walk(middleware: Untyped, base: string, above: readonly unknown[]): ServiceRoute[] {
+function walk(middleware: Untyped, base: string, above: readonly unknown[]): ApplicationRoute[] {
   if (typeof middleware !== 'function' || above.includes(middleware)) return [];
   if (middleware.router) return routesOf(middleware.router, base);
   const captured = capturedBy(middleware);
@@ -33,7 +33,7 @@ function walk(middleware: Untyped, base: string, above: readonly unknown[]): Ser
   return readEach(inner.flat(), (value) => walk(value, base, path));
 }
 
-const routesOf = ({ stack }: Untyped, base: string): ServiceRoute[] =>
+const routesOf = ({ stack }: Untyped, base: string): ApplicationRoute[] =>
   stack.flatMap(({ methods, path, stack: handlers }: Untyped) =>
     typeof path === 'string' ? routesAt(methods, base + path, handlers.at(-1)) : [],
   );

@@ -1,7 +1,7 @@
 /** The route handlers and API routes of Next.js. Server actions are not found. */
 import { routesAt } from '../paths.ts';
 import type { RouteReader } from '../reader.ts';
-import type { ServiceRoute } from '../route.ts';
+import type { ApplicationRoute } from '../route.ts';
 
 export const next: RouteReader = {
   name: 'Next.js',
@@ -22,7 +22,7 @@ export const next: RouteReader = {
     for (const page of pages) await ask('OPTIONS', patternOf(page).replace(/:\w+|\*/g, '1') || '/');
     refresh();
     const modules = objectsWith('definition');
-    return pages.flatMap((page): ServiceRoute[] => {
+    return pages.flatMap((page): ApplicationRoute[] => {
       const exported = modules.find(
         (module) => module.definition?.page === page && module.userland,
       )?.userland;

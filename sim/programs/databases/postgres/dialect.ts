@@ -14,7 +14,7 @@ const tables = `select oid::regclass::text as name from pg_class
 
 export const postgres: Dialect = {
   port,
-  serviceUs: 400,
+  processingUs: 400,
   // 0 stands for the default of Linux.
   keepAlive: ({ settings }) => [
     1000 * (Number.parseInt(settings.tcp_keepalives_idle ?? '', 10) || 7200),

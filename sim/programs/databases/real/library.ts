@@ -17,7 +17,7 @@ const libraries = ['-ldl', '-lpthread', '-lrt'];
 const libraryFd = 5;
 /** The path by which a server knows the library. */
 export const preloadedPath = `/proc/self/fd/${libraryFd}`;
-const probeStatus = 42;
+const selfTestStatus = 42;
 
 let compiled: string | undefined;
 
@@ -69,10 +69,10 @@ export function checkPreloading(program: string): void {
     );
   }
   const { status, stderr } = withLibrary(
-    { env: { SKERRY_PROBE: '1' }, stdio: ['ignore', 'ignore', 'pipe'] },
+    { env: { SKERRY_SELF_TEST: '1' }, stdio: ['ignore', 'ignore', 'pipe'] },
     (options) => spawnSync(program, ['--version'], { ...options, ...serverAccount(), cwd: '/' }),
   );
-  if (status === probeStatus) return;
+  if (status === selfTestStatus) return;
   throw new DatabaseError(
     `${program} does not load ${libraryPath()}. ${String(stderr ?? '').trim()}`.trim(),
     'the server must be linked dynamically with glibc, and XDG_CACHE_HOME must not be mounted with noexec',

@@ -379,7 +379,7 @@ static void become_process(void) {
 
 __attribute__((constructor)) static void start(void) {
   /* Tells `library.ts` that this program does load the library. */
-  if (getenv("SKERRY_PROBE")) syscall(SYS_exit_group, 42);
+  if (getenv("SKERRY_SELF_TEST")) syscall(SYS_exit_group, 42);
   shared = mmap(NULL, sizeof *shared, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
   shared->next_pid = FIRST_PID + 1;
   shared->real_pids[own_pid] = syscall(SYS_getpid);

@@ -26,7 +26,7 @@ const readers: Readonly<Record<string, (query: Query, key: string) => unknown>> 
 
 export const redis: Dialect = {
   port,
-  serviceUs: 50,
+  processingUs: 50,
   keepAlive({ settings }) {
     const idleMs = 1000 * Number(settings['tcp-keepalive'] ?? 300);
     return [idleMs || undefined, Math.floor(idleMs / 3), 3];

@@ -1,4 +1,4 @@
-/** The fixed addresses in a managed process. `stub.c` and `managed.h` have some of them too. Programs' mappings lie below all of these. */
+/** The fixed addresses in a managed process. `stub.c` and `stub.h` have some of them too. Programs' mappings lie below all of these. */
 
 /** A page for the arguments of the real system calls that skerry makes. */
 export const scratchAt = 0x510000001000;

@@ -43,7 +43,7 @@ export type Termination =
   | { readonly signal: number; readonly where?: string | undefined };
 
 /** What processes need from their kernel. */
-export interface ProcessServices {
+export interface KernelFacilities {
   readonly scheduler: Scheduler;
   readonly futexes: Futexes;
   /** Carries out a system call, or deals with a fault. */
@@ -62,7 +62,7 @@ export interface ProcessServices {
 
 export class LinuxProcess {
   readonly pid: number;
-  readonly kernel: ProcessServices;
+  readonly kernel: KernelFacilities;
   parent: LinuxProcess | undefined;
   group: number;
   session: number;
@@ -93,7 +93,7 @@ export class LinuxProcess {
   readonly departure = new WaitQueue();
 
   /** A child inherits what fork(2) says. */
-  constructor(kernel: ProcessServices, pid: number, parent?: LinuxProcess) {
+  constructor(kernel: KernelFacilities, pid: number, parent?: LinuxProcess) {
     this.kernel = kernel;
     this.pid = pid;
     this.parent = parent;

@@ -15,7 +15,7 @@ import { later } from './time.ts';
 let currentMachine: () => CallingMachine;
 let library: NodeLibrary | undefined;
 
-/** To be called when a slice of events begins. */
+/** To be called when a quantum of events begins. */
 export function useNodePartsFor(current: () => CallingMachine): void {
   currentMachine = current;
 }

@@ -81,7 +81,7 @@ export class ObjectPlatform implements Platform {
   #isAbandoned = false;
 
   /**
-   * To be called in a slice of each world, before any code of the test runs.
+   * To be called in a quantum of each world, before any code of the test runs.
    * @param hasRealWork whether its machines need real sockets and threads, as programs and databases do
    */
   useFor(world: World, hasRealWork: boolean): void {
@@ -110,13 +110,13 @@ export class ObjectPlatform implements Platform {
     });
   }
 
-  /** To be called when a slice of events begins. */
+  /** To be called when a quantum of events begins. */
   enter(): void {
     this.#realWork?.ignorePending();
     this.#follow();
   }
 
-  /** To be called before a slice ends. Refuses the run if real work has begun in it. */
+  /** To be called before a quantum ends. Refuses the run if real work has begun in it. */
   leave(): void {
     for (const undo of this.#undo.splice(0)) undo();
     if (!this.#isAbandoned) this.#realWork?.refuseNew();

@@ -41,7 +41,7 @@ export function attributeCalls(tree: FileTree, descriptors: Descriptors, files: 
   }
 
   /** For calls that report every error as a missing file. */
-  const probe = <T>(path: PathArgument, result: (found: ExistingPath | undefined) => T) =>
+  const lookUp = <T>(path: PathArgument, result: (found: ExistingPath | undefined) => T) =>
     step('read', { syscall: 'access', path: decodePath(path) }, () => {
       try {
         return result(find(decodePath(path)));
@@ -79,9 +79,9 @@ export function attributeCalls(tree: FileTree, descriptors: Descriptors, files: 
   return {
     stat: stat('stat'),
     lstat: stat('lstat'),
-    existsSync: (path: PathArgument) => probe(path, (found) => found !== undefined),
+    existsSync: (path: PathArgument) => lookUp(path, (found) => found !== undefined),
     internalModuleStat: (path: PathArgument) =>
-      probe(path, (found) => (found === undefined ? errno('ENOENT').errno : Number(found.inode.isFolder))),
+      lookUp(path, (found) => (found === undefined ? errno('ENOENT').errno : Number(found.inode.isFolder))),
     access(path: PathArgument, mode: unknown) {
       const isToExecute = (modeOf(mode) & X_OK) !== 0;
       return step('read', { syscall: 'access', path: decodePath(path) }, () => {

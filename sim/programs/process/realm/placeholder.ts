@@ -8,7 +8,7 @@ interface PlaceholderUses {
 }
 
 /** Whoever asks for these wants to know what kind of thing it is. */
-const probes = new Set(['then', '__esModule', 'default']);
+const featureTests = new Set(['then', '__esModule', 'default']);
 
 export function placeholder(uses: PlaceholderUses, name = ''): object {
   const use = <T>(result: T): T => {
@@ -21,7 +21,7 @@ export function placeholder(uses: PlaceholderUses, name = ''): object {
   function get(target: object, key: string | symbol, receiver: unknown): unknown {
     if (key === Symbol.toPrimitive) return () => use('');
     if (key === Symbol.iterator) return () => use([].values());
-    if (typeof key === 'string' && !(key in target) && !probes.has(key))
+    if (typeof key === 'string' && !(key in target) && !featureTests.has(key))
       Object.defineProperty(target, key, {
         value: placeholder(uses, key),
         writable: true,
@@ -31,7 +31,7 @@ export function placeholder(uses: PlaceholderUses, name = ''): object {
   }
   return new Proxy(native, {
     get,
-    has: (target, key) => key in target || (typeof key === 'string' && !probes.has(key)),
+    has: (target, key) => key in target || (typeof key === 'string' && !featureTests.has(key)),
     apply: () => use(placeholder(uses, `${name}()`)),
     construct: () => use(placeholder(uses, `${name}()`)),
     ownKeys(target) {

@@ -89,7 +89,7 @@ export function followRequest(
     // After `process.exit()`, a framework may still try to answer.
     const isSent = host.run.isTraced && host.isRunning;
     const line = isSent && host.run.stacks.take() ? callersHere()().find(({ quoted }) => !quoted) : undefined;
-    // A service further in may still answer a call that its caller has given up.
+    // An application further in may still answer a call that its caller has given up.
     if (line !== undefined && (sender === undefined || !accesses.answers.has(operation)))
       accesses.responseLines[operation] = line;
 

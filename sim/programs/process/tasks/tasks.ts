@@ -84,7 +84,7 @@ export class Tasks {
   enter(origin: AccessOrigin): void {
     const heartbeat = this.#run.accesses.isFollowing ? currentHeartbeat() : undefined;
     if (heartbeat !== undefined) {
-      heartbeat.isInService = this.#run.accesses.judgesRequests;
+      heartbeat.isInApplication = this.#run.accesses.judgesRequests;
       heartbeat.request = this.#requestOf(origin);
     }
     this.#switchTo(origin);

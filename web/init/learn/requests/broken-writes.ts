@@ -1,11 +1,11 @@
 /** A request that commits data and then answers 500, or crashes after its success, has a bug. It stays in the scenario, where a run can report it. */
 
-import { type ServiceRoute, titleOf } from '../../../../plugin-api/node.ts';
+import { type ApplicationRoute, titleOf } from '../../../../plugin-api/node.ts';
 import type { LearntRequest } from '../knowledge.ts';
 import { effectsOf, hasWorked, type Reaction } from './reaction.ts';
 
 /** The id under which a route's broken write is stored among the learnt requests. It is removed once a request to that route works. */
-export const brokenWriteIdOf = (route: ServiceRoute): string => `${titleOf(route)} #broken`;
+export const brokenWriteIdOf = (route: ApplicationRoute): string => `${titleOf(route)} #broken`;
 
 export const isBrokenWrite = ({ id, route }: LearntRequest): boolean => id === brokenWriteIdOf(route);
 

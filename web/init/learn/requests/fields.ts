@@ -8,11 +8,11 @@ import {
   variablesIn,
 } from '../../../../plugin-api/engine.ts';
 import {
+  type ApplicationRoute,
   flattened,
   guesses,
   parametersIn,
   type Schema,
-  type ServiceRoute,
   shapeOf,
   someList,
 } from '../../../../plugin-api/node.ts';
@@ -45,7 +45,7 @@ const choicesMax = 6;
 export const holdsFields = (value: unknown): boolean => value === someList || JSON.stringify(value) === '{}';
 
 export class RequestFields {
-  readonly route: ServiceRoute;
+  readonly route: ApplicationRoute;
   isForm: boolean;
   /** The tables that attempts have reached, the latest first. */
   tables: readonly string[] = [];
@@ -56,7 +56,7 @@ export class RequestFields {
 
   /** @param base a request that is complete already. The fields are then only those that are added to it or changed in it */
   constructor(
-    route: ServiceRoute,
+    route: ApplicationRoute,
     session: TrialSession,
     preferences: Preferences = () => [],
     base?: FullStep,
@@ -178,7 +178,7 @@ export class RequestFields {
 
   /** The columns that the route is likely to fill. */
   get columns(): Column[] {
-    const { columns } = this.#session.probe;
+    const { columns } = this.#session.inspector;
     const subject = routeSubject(this.route);
     const named = columns.filter(({ table }) => nounOf(table) === subject);
     return [...named, ...this.tables.flatMap((table) => columns.filter((column) => column.table === table))];
@@ -192,7 +192,7 @@ export class RequestFields {
     const foreign = this.#columnOf(name)?.references ?? this.#columnOf(`${name}Id`)?.references;
     const subject = subjectOf(owner ?? before);
     const wanted = stemOf(name) || subject;
-    const named = this.#session.probe.columns.find(({ table }) => nounOf(table) === wanted)?.table;
+    const named = this.#session.inspector.columns.find(({ table }) => nounOf(table) === wanted)?.table;
     const tables = [foreign ?? named ?? this.tables[0] ?? []].flat();
     const link = route.links?.[path.join('.')];
     return { name, isParameter, link, path: before, subject, tables };
@@ -299,7 +299,7 @@ export class RequestFields {
 
   /** Untried values for a field that identify existing rows in `tables`, where the handler's lookup has found nothing so far. */
   existingValues(field: RequestField, tables: readonly string[]): unknown[] {
-    const { knowledge, probe, signIn } = this.#session;
+    const { knowledge, inspector, signIn } = this.#session;
     if (
       tables.length === 0 ||
       holdsFields(field.value) ||
@@ -317,7 +317,7 @@ export class RequestFields {
           source.tables.some((table) => tables.includes(table)),
       )
       .map(({ variable }) => `{${variable}}`);
-    const seeded = probe.columns
+    const seeded = inspector.columns
       .filter(
         ({ table, samples }) =>
           tables.includes(table) && typeof samples[0] === 'string' && samples[0].length < 40,
@@ -353,7 +353,7 @@ export class RequestFields {
   }
 
   isColumn(name: string): boolean {
-    return this.#session.probe.columns.some(
+    return this.#session.inspector.columns.some(
       (column) => nounOf(column.name) === nounOf(name) && !/json|\[/.test(column.type),
     );
   }
@@ -361,7 +361,7 @@ export class RequestFields {
   #columnOf(name: string): Column | undefined {
     const noun = nounOf(name);
     const isMeant = (column: Column) => nounOf(column.name) === noun;
-    const anywhere = this.#session.probe.columns.filter(isMeant);
+    const anywhere = this.#session.inspector.columns.filter(isMeant);
     if (anywhere.length === 0) return undefined;
     const isUnambiguous =
       new Set(anywhere.map(({ type, references, options }) => [type, references, options].join())).size === 1;
@@ -381,7 +381,7 @@ export class RequestFields {
     const reference = this.referenceOf(path.length === 1 ? { path, name: 'id' } : field);
     const chosen = reference.isParameter && this.#session.knowledge.names.get(shapeOf(reference.path));
     if (chosen) return [chosen];
-    const madeUp = valuesFor({ ...field, column }, this.#session.probe.startMs).filter(
+    const madeUp = valuesFor({ ...field, column }, this.#session.inspector.startMs).filter(
       (value) =>
         (path[0] === 'body' || typeof value !== 'object') && !(path.at(-1) === '0' && Array.isArray(value)),
     );
@@ -425,7 +425,7 @@ export class RequestFields {
 
   /** Values from responses, and then the keys of rows that the seeds have inserted. */
   #referredValues(field: RequestField, reference: ReferringField): unknown[] {
-    const { knowledge, probe } = this.#session;
+    const { knowledge, inspector } = this.#session;
     const others = this.sent.filter((other) => other !== field).map(({ value }) => value);
     const deletesIt = isRemoval(this.route) && /^[^{]*\{[^{]*\}\/?$/.test(this.route.path);
     const ranked = sourcesFor(reference, knowledge.sources).filter(
@@ -446,7 +446,7 @@ export class RequestFields {
       });
     const noun = nounOf(field.name);
     const tables = [...reference.tables.map(nounOf), stemOf(field.name) || reference.subject];
-    const seeded = probe.columns
+    const seeded = inspector.columns
       .filter(
         ({ table, name }) =>
           tables.includes(nounOf(table)) &&

@@ -1,7 +1,7 @@
 /** What the names of routes, fields and headers suggest. They only decide what is tried; the service decides what works. */
 
 import { asText } from '../../../../plugin-api/engine.ts';
-import { guesses, type ServiceRoute, wordsOf } from '../../../../plugin-api/node.ts';
+import { type ApplicationRoute, guesses, wordsOf } from '../../../../plugin-api/node.ts';
 import type { RouteFeature } from '../knowledge.ts';
 
 /** A cache for `nounOf`. Each field is compared with each column, and a large application has a thousand columns. */
@@ -24,7 +24,7 @@ export function nounOf(name: string): string {
 export const stemOf = (name: string): string => nounOf(guesses.id.removedFrom(name));
 
 /** The words of a route's operation, or else of its path. */
-export const routeWords = ({ path, operation }: ServiceRoute): string =>
+export const routeWords = ({ path, operation }: ApplicationRoute): string =>
   wordsOf(operation ?? path.replace(/\{.*?\}/g, ''));
 
 /** What a path or the name of an operation is about: `post` for `/posts/{id}/edit`, `post.create` and `createPost`. */
@@ -36,12 +36,12 @@ export const subjectOf = (path: string): string =>
     .map((part) => (part.startsWith('{') ? '' : nounOf(guesses.verb.removedFrom(part))))
     .findLast(Boolean) ?? '';
 
-export const routeSubject = ({ path, operation }: ServiceRoute): string => subjectOf(operation ?? path);
+export const routeSubject = ({ path, operation }: ApplicationRoute): string => subjectOf(operation ?? path);
 
-export const isRemoval = (route: ServiceRoute): boolean =>
+export const isRemoval = (route: ApplicationRoute): boolean =>
   route.method === 'DELETE' || guesses.removal.test(routeWords(route));
 
-export const isLogout = (route: ServiceRoute): boolean => guesses.logout.test(routeWords(route));
+export const isLogout = (route: ApplicationRoute): boolean => guesses.logout.test(routeWords(route));
 
 /** Whether a field, header or cookie may hold what a client presents to prove who it is. */
 export const isCredential = (name: string): boolean =>

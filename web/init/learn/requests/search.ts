@@ -5,11 +5,11 @@
 
 import { type FullStep, fillText } from '../../../../plugin-api/engine.ts';
 import {
+  type ApplicationRoute,
   flattened,
   guesses,
   isWrite,
   type Schema,
-  type ServiceRoute,
   someList,
   wordsOf,
 } from '../../../../plugin-api/node.ts';
@@ -71,7 +71,7 @@ export class RequestSearch {
   readonly #quoted = new Set<RequestField>();
   #hasTriedForm = false;
 
-  constructor(route: ServiceRoute, session: TrialSession, options: RequestSearchOptions = {}) {
+  constructor(route: ApplicationRoute, session: TrialSession, options: RequestSearchOptions = {}) {
     this.fields = new RequestFields(route, session, options.preferences, options.base?.step);
     this.#session = session;
     this.#options = options;
@@ -126,7 +126,7 @@ export class RequestSearch {
       effectsOf(seen).length === 0 &&
       (isPage ||
         fields.sent.some(
-          ({ value }) => JSON.stringify(value) === '[]' && this.#session.probe.columns.length > 0,
+          ({ value }) => JSON.stringify(value) === '[]' && this.#session.inspector.columns.length > 0,
         ) ||
         (seen.read.length + seen.written.length > 0 && fields.sent.some(fields.isDangling)));
     const works = accepts ? await accepts(seen, step) : hasWorked(seen) && !isIdle && quotation === undefined;
@@ -207,7 +207,7 @@ export class RequestSearch {
         hinted !== undefined &&
         progressOf(next.seen) >= progressOf(seen) &&
         obstacleIn(next.seen).kind === obstacleIn(seen).kind &&
-        hintedValues(this.#vagueText(next.seen), this.#session.probe.startMs)[0] !== hinted.field.value;
+        hintedValues(this.#vagueText(next.seen), this.#session.inspector.startMs)[0] !== hinted.field.value;
       if (change === undefined || next.works || isAnswered || this.#isFurther(next.seen, seen, change.field))
         [current, futile] = [next, 0];
       else [change.field.value, futile] = [change.before, futile + 1];
@@ -566,7 +566,7 @@ export class RequestSearch {
   #followHint(seen: Reaction): FieldChange | undefined {
     const [value] =
       obstacleIn(seen).kind === 'invalid'
-        ? hintedValues(this.#vagueText(seen), this.#session.probe.startMs)
+        ? hintedValues(this.#vagueText(seen), this.#session.inspector.startMs)
         : [];
     const field = this.fields.sent.find(
       (other) => String(other.value).endsWith('-{key}') && !other.tried.includes(value),

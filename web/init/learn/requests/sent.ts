@@ -8,13 +8,13 @@ import {
   planRequests,
   propertiesOf,
 } from '../../../../plugin-api/engine.ts';
-import type { ServiceRoute } from '../../../../plugin-api/node.ts';
+import type { ApplicationRoute } from '../../../../plugin-api/node.ts';
 import type { RequestPlace } from './reads.ts';
 
 type Sent = readonly [path: RequestPlace, value: unknown];
 
 /** The values that a step sends at or below a path such as `['body', 'items']`. A list index in the path matches every element. */
-export function valuesSent(route: ServiceRoute, step: FullStep, place: RequestPlace): unknown[] {
+export function valuesSent(route: ApplicationRoute, step: FullStep, place: RequestPlace): unknown[] {
   const plain = (path: RequestPlace) =>
     path.map((key) => (path[0] === 'headers' ? key.toLowerCase() : key.replace(/^\d+$/, '0')));
   // For GraphQL, match only the field's name, since the author of a document is free to name and nest its variables.
@@ -25,7 +25,7 @@ export function valuesSent(route: ServiceRoute, step: FullStep, place: RequestPl
   return sentBy(route, step).flatMap(([path, value]) => (isAt(path) ? [value] : []));
 }
 
-function sentBy({ method, encoding }: ServiceRoute, step: FullStep): Sent[] {
+function sentBy({ method, encoding }: ApplicationRoute, step: FullStep): Sent[] {
   const template = planRequests({ observe: [step] }).observe[0]!;
   const request = fill(template, Object.fromEntries(template.variables.map((name) => [name, 1])), '');
   const query = new URLSearchParams(/\?.*/.exec(request.url)?.[0]);

@@ -26,7 +26,7 @@ import { literal } from './values.ts';
 const keyOf = (count: number): string => String.fromCharCode(100 + (count % 23)) + Math.floor(count / 23);
 
 export class TrialSession {
-  readonly probe: ServiceInspector;
+  readonly inspector: ServiceInspector;
   readonly knowledge: ServiceKnowledge;
   /** Is called before a route is tried, so that it can be left out if it ends the run. */
   readonly onRoute: (title: string) => void;
@@ -51,9 +51,9 @@ export class TrialSession {
   #count = 0;
   #keys = 0;
 
-  constructor(probe: ServiceInspector, knowledge: ServiceKnowledge, onRoute: (title: string) => void) {
+  constructor(inspector: ServiceInspector, knowledge: ServiceKnowledge, onRoute: (title: string) => void) {
     this.onRoute = onRoute;
-    this.probe = probe;
+    this.inspector = inspector;
     this.knowledge = knowledge;
     this.values.client = 'c1';
   }
@@ -74,7 +74,7 @@ export class TrialSession {
 
   /** Makes the present state of the service and of this client the saved one. */
   async save(): Promise<void> {
-    const { stores } = this.probe;
+    const { stores } = this.inspector;
     if (!stores.isAsSaved || this.#hasRunSql) await stores.save();
     this.#hasRunSql = false;
     const [restoreClient, fresh, signedInMs] = [this.client.save(), [...this.#fresh], [...this.#signedInMs]];
@@ -88,7 +88,7 @@ export class TrialSession {
 
   /** Returns to the saved state. If the service keeps its data in memory, the next request gets new resources instead. */
   undo(): void {
-    const { stores } = this.probe;
+    const { stores } = this.inspector;
     if (!stores.isAsSaved || this.#hasRunSql) {
       this.#hasRunSql = false;
       stores.restore('saved');
@@ -136,7 +136,7 @@ export class TrialSession {
     keepsKey: boolean,
     retryPolicy: RetryPolicy = retryPolicies.trial,
   ): Promise<Reaction> {
-    const { values, probe, knowledge } = this;
+    const { values, inspector, knowledge } = this;
     Object.assign(values, knowledge.signIn?.variables);
     for (const [name, [first]] of knowledge.pools) values[name] = first;
     this.#count += 1;
@@ -147,10 +147,11 @@ export class TrialSession {
     values.value = this.#count;
     const [template] = this.#planOf(values, [], [step]).login;
     return sendWithRetries(retryPolicy, {
-      send: (timeoutMs) => probe.send(fill(template!, values, probe.target), this.client.jar, timeoutMs),
-      sleep: probe.sleep,
+      send: (timeoutMs) =>
+        inspector.send(fill(template!, values, inspector.target), this.client.jar, timeoutMs),
+      sleep: inspector.sleep,
       awaitLimit: async (ms) => {
-        await probe.sleep(ms);
+        await inspector.sleep(ms);
         if (!mayExpireWithin(ms) || step.request === this.signIn.guarded?.request) return;
         this.#waits.all += 1;
         await this.#catchUp(step);
@@ -243,19 +244,19 @@ export class TrialSession {
 
   /** Gives the client and some other users new sessions, as a run does. Returns whether that has worked. */
   async renewSessions(others = otherUsersOf(this.signIn)): Promise<boolean> {
-    const { probe, signIn, client, values } = this;
+    const { inspector, signIn, client, values } = this;
     const stepsOf = (stage: 'setup' | 'login') => signIn[stage].map(({ step }) => step);
     const planned = this.#planOf(signIn.variables ?? {}, stepsOf('setup'), stepsOf('login'));
     const named = (stage: 'setup' | 'login') =>
       planned[stage].map((request, at) => ({ ...request, name: signIn[stage][at]!.id }));
-    const plan = { target: probe.target, setup: named('setup'), login: named('login') };
+    const plan = { target: inspector.target, setup: named('setup'), login: named('login') };
     const users = [signIn.headers, ...others];
-    const [tokens, startMs] = [variablesIn(users), probe.elapsedMs()];
+    const [tokens, startMs] = [variablesIn(users), inspector.elapsedMs()];
     const secrets = await renewSessions(
       { plan, senders: { setup: client, login: client }, tokens, known: values },
       async (request, jar) => {
-        const send = (timeoutMs?: number) => probe.send(request, jar, timeoutMs);
-        return (await sendWithRetries(retryPolicies.trialLogin, { send, sleep: probe.sleep })).response;
+        const send = (timeoutMs?: number) => inspector.send(request, jar, timeoutMs);
+        return (await sendWithRetries(retryPolicies.trialLogin, { send, sleep: inspector.sleep })).response;
       },
     );
     for (const user of users) this.#signedInMs.set(user, startMs);
@@ -267,10 +268,10 @@ export class TrialSession {
 
   /** Renews the session of a step's sender if the guarded route now rejects it. Returns whether it was renewed. */
   async #renewIfExpired(step: FullStep): Promise<boolean> {
-    const { signIn, probe } = this;
+    const { signIn, inspector } = this;
     const sender = otherUsersOf(signIn).find((headers) => isSentWith(headers, step));
     const hasExpired = async () =>
-      mayExpireWithin(probe.elapsedMs() - (this.#signedInMs.get(sender ?? signIn.headers) ?? 0)) &&
+      mayExpireWithin(inspector.elapsedMs() - (this.#signedInMs.get(sender ?? signIn.headers) ?? 0)) &&
       !(await this.isSignedIn(sender));
     const renew = () => this.renewSessions(sender ? [sender] : []);
     if (this.#isSigningIn(step) || !(await hasExpired()) || !(await renew())) return false;

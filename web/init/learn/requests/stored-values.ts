@@ -22,14 +22,14 @@ export async function varyStoredValue(
   request: LearntRequest,
   seen: Reaction,
 ): Promise<void> {
-  const { knowledge, probe, signIn } = session;
+  const { knowledge, inspector, signIn } = session;
   const stored = request.fields.filter(
     ({ path, value, alternatives }) =>
       path[0] === 'body' &&
       alternatives !== undefined &&
       session.sourcesIn(value).length === 0 &&
       (request.route.method !== 'POST' ||
-        probe.columns.some(
+        inspector.columns.some(
           ({ table, name }) => seen.updated.includes(table) && nounOf(name) === nounOf(path.at(-1)!),
         )),
   );

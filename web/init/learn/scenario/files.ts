@@ -114,8 +114,8 @@ export class ScenarioFiles {
   get earlierMocks(): DraftMock[] {
     const ofOwner = mocksIn(this.written.machines);
     return mocksIn(this.earlier.machines).filter(
-      ({ name, absence }) =>
-        !ofOwner.some((other) => other.name !== name && other.missingFeature.name === absence.name),
+      ({ name, missingFeature }) =>
+        !ofOwner.some((other) => other.name !== name && other.missingFeature.name === missingFeature.name),
     );
   }
 

@@ -2,11 +2,11 @@
 
 import { stringify } from 'yaml';
 import {
+  type ApplicationProject,
   type Database,
   type DraftProgram,
   omittedLines,
   programsOf,
-  type ServiceProject,
   schemaLine,
 } from '../../../../plugin-api/commands.ts';
 import {
@@ -39,7 +39,7 @@ extends: ./${learntFile}
 
 `;
 
-export const machinesText = (project: ServiceProject): string =>
+export const machinesText = (project: ApplicationProject): string =>
   textOf([
     ...section('machines:', [
       ...programsOf(project).flatMap(programLines),

@@ -7,7 +7,7 @@ import {
   type RequestLine,
   variablesIn,
 } from '../../../../plugin-api/engine.ts';
-import { guesses, isWrite, type ServiceRoute, shapeOf, wordsOf } from '../../../../plugin-api/node.ts';
+import { type ApplicationRoute, guesses, isWrite, shapeOf, wordsOf } from '../../../../plugin-api/node.ts';
 import type {
   HeaderTemplates,
   LearntRequest,
@@ -49,7 +49,7 @@ function lineOfStep({ request, form, json = form }: FullStep): RequestLine {
 }
 
 /** The route of a step, as far as the step tells. None if it goes to one of these other machines. */
-export function routeOf(step: FullStep, others: readonly string[]): ServiceRoute[] {
+export function routeOf(step: FullStep, others: readonly string[]): ApplicationRoute[] {
   const { method, path } = lineOfStep(step);
   return path.startsWith('/') && !others.some((name) => step.request.includes(`//${name}/`))
     ? [{ method, path, isAssumed: true }]
@@ -60,7 +60,7 @@ export function routeOf(step: FullStep, others: readonly string[]): ServiceRoute
  * Whether a step goes to a route.
  * @param value what a literal segment must have to pass for a parameter. By default a word does not, since `/users/me` may be another route
  */
-export function isRequestTo(route: ServiceRoute, step: FullStep, value = /\d/): boolean {
+export function isRequestTo(route: ApplicationRoute, step: FullStep, value = /\d/): boolean {
   const line = lineOfStep(step);
   const [parts, others] = [route, line].map(({ method, path }) => shapeOf(`${method} ${path}`).split('/'));
   const fits = (part: string, at: number) =>

@@ -1,6 +1,6 @@
 /** The steps with which a client signs in. */
 import type { FullStep } from '../../../../plugin-api/engine.ts';
-import { type ServiceRoute, titleOf } from '../../../../plugin-api/node.ts';
+import { type ApplicationRoute, titleOf } from '../../../../plugin-api/node.ts';
 import { type LearntRequest, type SignIn, unobserved } from '../knowledge.ts';
 import type { RequestAttempt } from '../requests/search.ts';
 import type { Credential } from './gate.ts';
@@ -14,7 +14,7 @@ export interface Entry {
 }
 
 export const learntFrom = (
-  route: ServiceRoute,
+  route: ApplicationRoute,
   { step, seen, fields = [], missed = [] }: Pick<RequestAttempt, 'step' | 'seen'> & Partial<RequestAttempt>,
   role?: string,
 ): LearntRequest => ({

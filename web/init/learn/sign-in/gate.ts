@@ -7,7 +7,7 @@ import {
   nameAndValueOf,
   type Received,
 } from '../../../../plugin-api/engine.ts';
-import { guesses, isWrite, type ServiceRoute, titleOf } from '../../../../plugin-api/node.ts';
+import { type ApplicationRoute, guesses, isWrite, titleOf } from '../../../../plugin-api/node.ts';
 import { type HeaderTemplates, type LearntRequest, unobserved } from '../knowledge.ts';
 import { isCredential, isLogout, isRemoval, routeWords, usualHeader } from '../requests/names.ts';
 import { hasWorked, isUnauthorized, type Reaction } from '../requests/reaction.ts';
@@ -34,7 +34,8 @@ export const cookiesOf = ({ headers }: Received): string[] =>
 
 export class SessionGate {
   readonly #session: TrialSession;
-  readonly #guards: { readonly route: ServiceRoute; readonly step: FullStep; readonly seen: Reaction }[] = [];
+  readonly #guards: { readonly route: ApplicationRoute; readonly step: FullStep; readonly seen: Reaction }[] =
+    [];
   /** The headers and cookies that the service has looked for. */
   readonly #lookups = new Set<string>();
   /** The requests that give a CSRF token, as `{csrf}`. */
@@ -57,7 +58,7 @@ export class SessionGate {
   async survey(): Promise<boolean> {
     let hasWritten = false;
     const session = this.#session;
-    const rank = (route: ServiceRoute) =>
+    const rank = (route: ApplicationRoute) =>
       Number(route.path.includes('{')) -
       2 * Number([ownAccount, csrf, logIn].some((guess) => guess.test(routeWords(route))));
     const routes = session.knowledge.routes
@@ -85,7 +86,7 @@ export class SessionGate {
       if (isWrite(route)) session.undo();
       this.#noteCsrfRequest(route, step, seen);
       // Clear the cookies, since a redirect to an identity provider may have signed the anonymous client in.
-      if (session.probe.providers.length > 0 && this.csrfRequests.length === 0)
+      if (session.inspector.providers.length > 0 && this.csrfRequests.length === 0)
         session.client.jar = new CookieJar();
       if (isUnauthorized(seen) && !aboutSessions.test(routeWords(route)))
         this.#guards.push({ route, step, seen });
@@ -119,7 +120,7 @@ export class SessionGate {
     return { csrf: capture };
   }
 
-  #noteCsrfRequest(route: ServiceRoute, step: FullStep, seen: Reaction): void {
+  #noteCsrfRequest(route: ApplicationRoute, step: FullStep, seen: Reaction): void {
     const capture = isWrite(route) ? {} : this.csrfCaptureIn(seen);
     if ('csrf' in capture)
       this.csrfRequests.push({
@@ -132,7 +133,7 @@ export class SessionGate {
 
   /** If the service needs a header that browsers send, such as `origin`, adds it to all requests. Returns whether it added one. */
   async adaptHeaders(step: FullStep, seen: Reaction): Promise<boolean> {
-    const { signIn, probe, values } = this.#session;
+    const { signIn, inspector, values } = this.#session;
     for (const path of seen.lookups) this.#lookups.add(path.join(' '));
     const isText =
       seen.response !== undefined && seen.response.status >= 300 && typeof seen.response.body === 'string';
@@ -152,14 +153,16 @@ export class SessionGate {
     const misses = ({ response }: Reaction) =>
       response !== undefined && response.status >= 400 && guesses.crossSite.test(response.text);
     if (!misses(seen)) return false;
-    const origins = Object.values(probe.env).flatMap((value) => value.match(/https?:\/\/[\w.:-]+/g) ?? []);
+    const origins = Object.values(inspector.env).flatMap(
+      (value) => value.match(/https?:\/\/[\w.:-]+/g) ?? [],
+    );
     const candidates = [
       ...('csrf' in values
         ? this.#lookedFor('headers', csrf.test).map((name) => ({ [name]: '{csrf}' }))
         : []),
-      ...[...new Set([probe.target, ...origins, probe.target.replace(/\/\/[^:]*/, '//localhost')])].map(
-        (origin) => ({ origin }),
-      ),
+      ...[
+        ...new Set([inspector.target, ...origins, inspector.target.replace(/\/\/[^:]*/, '//localhost')]),
+      ].map((origin) => ({ origin })),
     ];
     for (const headers of candidates) {
       if (misses(await this.#session.send({ ...step, headers: { ...step.headers, ...headers } }))) continue;
@@ -198,7 +201,7 @@ export class SessionGate {
     // An earlier attempt may have got the cookie of the session already.
     const hasCookies =
       cookiesOf(response).length > 0 ||
-      (this.isClosed && this.#session.client.jar.header(new URL(this.#session.probe.target), 0) !== '');
+      (this.isClosed && this.#session.client.jar.header(new URL(this.#session.inspector.target), 0) !== '');
     if (hasCookies) await this.fetchCsrf();
     const guarded = hasCookies ? await this.opened({}) : undefined;
     if (guarded !== undefined) return { capture: given, headers: {}, guarded };

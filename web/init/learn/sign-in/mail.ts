@@ -1,7 +1,7 @@
 /** Reads the codes that a service sends by mail. */
 
 import type { Received } from '../../../../plugin-api/engine.ts';
-import { guesses, type ServiceRoute } from '../../../../plugin-api/node.ts';
+import { type ApplicationRoute, guesses } from '../../../../plugin-api/node.ts';
 import { type LearntRequest, unobserved } from '../knowledge.ts';
 import type { TrialSession } from '../requests/session.ts';
 
@@ -11,7 +11,7 @@ export interface MailWithCode {
   readonly response: Received;
   readonly capture: string;
   /** The route that the link in the message points to, if the link has the code in its query string. */
-  readonly link: ServiceRoute | undefined;
+  readonly link: ApplicationRoute | undefined;
 }
 
 /**
@@ -24,7 +24,7 @@ export async function fetchMail(
   address: string,
   cause: string,
 ): Promise<MailWithCode | undefined> {
-  for (const mailbox of session.probe.mailboxes) {
+  for (const mailbox of session.inspector.mailboxes) {
     const step = { request: `GET http://${mailbox}/messages/${address}` };
     const { response } = await session.send(step, true);
     const capture =

@@ -48,7 +48,7 @@ export class MissingRows {
 
   /** The row that a failed request may lack: with its defaults, and with larger amounts. Empty if no lookup explains the failure. */
   async behind(seen: Reaction): Promise<MissingRow[]> {
-    const { columns: all } = this.#session.probe;
+    const { columns: all } = this.#session.inspector;
     const { tables = [], key = {}, statement = '', isLast } = seen.emptyLookup ?? {};
     const columnsOf = (table: string) =>
       all.filter(
@@ -135,14 +135,14 @@ export class MissingRows {
   /** Returns the SQL expression for a key's value. A user's id is replaced by an expression that works for any client and in any run. */
   async #sqlFor(value: string, { references, service, name }: Column): Promise<string> {
     const session = this.#session;
-    const { probe, signIn, values } = session;
+    const { inspector, signIn, values } = session;
     const client = new RegExp(`(?<![a-z\\d])${values.client}(?![a-z\\d])`, 'g');
     const general = (text: string) =>
       signIn.login.length > 0 ? quoted(text).replace(client, '{client}') : quoted(text);
-    const [users] = userTables(probe.columns);
+    const [users] = userTables(inspector.columns);
     if (users === undefined || (references === null ? name === 'id' : references !== users))
       return general(value);
-    const relation = relationOf(users, probe.columns);
+    const relation = relationOf(users, inspector.columns);
     const sql = `select * from ${relation} where id::text = ${quoted(value)}`;
     const { response } = await session.send(asRequest({ sql, ...(service && { service }) }));
     const user = isMap(response?.body) ? response.body : {};

@@ -46,7 +46,7 @@ export class PasswordlessSearch {
     this.#session = session;
     this.#gate = gate;
     this.#responses = responses;
-    this.#tables = [...userTables(session.probe.columns), undefined];
+    this.#tables = [...userTables(session.inspector.columns), undefined];
   }
 
   /**
@@ -58,14 +58,14 @@ export class PasswordlessSearch {
     session.client.jar = new CookieJar();
     // Send the fake token. If the service decodes it as a JWT, this sets `gate.claims`.
     await this.#gate.credentialOf(bait);
-    const secrets = this.#gate.claims ? settingsLike(session.probe.env, ...secretNames) : [];
+    const secrets = this.#gate.claims ? settingsLike(session.inspector.env, ...secretNames) : [];
     for (const secret of secrets.slice(0, triedMax.secrets)) {
       const found = await this.#withSecret(secret);
       if (found !== undefined) return found;
     }
     if (this.#gate.claims) {
       const [table] = this.#tables;
-      const sign = claimsFor(this.#gate.claims, table ? { id: 1 } : {}, table, session.probe.env, false);
+      const sign = claimsFor(this.#gate.claims, table ? { id: 1 } : {}, table, session.inspector.env, false);
       session.signIn.example = [...this.#rowSteps(table, false, sign), { sign, secret: 'YOUR_SECRET' }];
     }
     const user = await this.#withProvider();
@@ -116,7 +116,7 @@ export class PasswordlessSearch {
    */
   async #withProvider(): Promise<Entry | undefined> {
     const session = this.#session;
-    const { env, providers } = session.probe;
+    const { env, providers } = session.inspector;
     session.values.id_token = bait;
     if (providers.length === 0) return this.#exchange([]);
     const ids = settingsLike(env, guesses.audience, guesses.clientId);
@@ -193,7 +193,7 @@ export class PasswordlessSearch {
     if (table === undefined) return [];
     const used = variablesIn(claims).filter((name) => name.startsWith('user_'));
     const capture = Object.fromEntries(used.map((name) => [name, `$.${name.slice('user_'.length)}`]));
-    const { columns } = this.#session.probe;
+    const { columns } = this.#session.inspector;
     const service = columns.find((column) => column.table === table)?.service;
     const sql = insertion(
       table,

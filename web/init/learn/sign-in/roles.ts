@@ -43,9 +43,9 @@ export function sqliteRoleIn(columns: readonly Column[]): string | undefined {
 
 /** Signs up a user for each role, and adds the steps to the set-up. The role is set before the login, since a token may contain it. */
 export async function addRoleAccounts(session: TrialSession): Promise<RoleAccount[]> {
-  const { signIn, probe } = session;
-  const [table] = userTables(probe.columns);
-  const columns = probe.columns.filter((column) => column.store === 'postgres' && column.table === table);
+  const { signIn, inspector } = session;
+  const [table] = userTables(inspector.columns);
+  const columns = inspector.columns.filter((column) => column.store === 'postgres' && column.table === table);
   const [key] = Object.entries(signIn.identity).flatMap(([field, template]) => {
     const column = columns.find(({ name }) => nounOf(name) === nounOf(field));
     return column && variablesIn(template).includes('client') && !guesses.password.test(field)
@@ -63,7 +63,7 @@ export async function addRoleAccounts(session: TrialSession): Promise<RoleAccoun
   const names = ['guest', ...(signIn.admin ? ['admin'] : [])];
   const accounts: RoleAccount[] = [];
   const roles = columns.flatMap((column) =>
-    rolesIn(column, probe.columns).map((value) => ({ column, value })),
+    rolesIn(column, inspector.columns).map((value) => ({ column, value })),
   );
   for (const { column, value } of roles.slice(0, rolesMax)) {
     const stem = wordsOf(/^'[a-z_ -]+'$/i.test(value) ? value : column.name).replaceAll(' ', '');

@@ -7,7 +7,7 @@ import {
   type Received,
   retryPolicies,
 } from '../../../../plugin-api/engine.ts';
-import { type Guess, guesses, isWrite, type ServiceRoute, titleOf } from '../../../../plugin-api/node.ts';
+import { type ApplicationRoute, type Guess, guesses, isWrite, titleOf } from '../../../../plugin-api/node.ts';
 import type { LearntRequest, SignIn } from '../knowledge.ts';
 import { routeWords } from '../requests/names.ts';
 import { effectsOf, hasWorked, obstacleIn, type Reaction } from '../requests/reaction.ts';
@@ -138,7 +138,7 @@ export class SignInSearch {
       });
   }
 
-  #routesFor(purpose: keyof typeof entrances): ServiceRoute[] {
+  #routesFor(purpose: keyof typeof entrances): ApplicationRoute[] {
     const routes = this.#session.knowledge.routes
       .filter((route) => !this.#session.knowledge.obstacles.has(titleOf(route)) && !route.sameAs)
       .filter(
@@ -159,14 +159,14 @@ export class SignInSearch {
     return this.#gate.fetchCsrf();
   }
 
-  async #search(route: ServiceRoute, options: RequestSearchOptions): Promise<RequestAttempt> {
+  async #search(route: ApplicationRoute, options: RequestSearchOptions): Promise<RequestAttempt> {
     this.#session.onRoute(titleOf(route));
     const found = await new RequestSearch(route, this.#session, options).run();
     const isRepeated = !found.works && (await this.#gate.adaptHeaders(found.step, found.seen));
     return isRepeated ? new RequestSearch(route, this.#session, options).run() : found;
   }
 
-  #noteRefusal(route: ServiceRoute, seen: Reaction): void {
+  #noteRefusal(route: ApplicationRoute, seen: Reaction): void {
     const answer = hasWorked(seen)
       ? `${seen.response!.status}, but no session that other routes accept`
       : obstacleIn(seen).detail;
@@ -177,7 +177,7 @@ export class SignInSearch {
   #hasMadeAccount(seen: Reaction): boolean {
     return (
       hasWorked(seen) ||
-      (this.#session.probe.columns.length === 0 && seen.response?.answer.kind === 'success')
+      (this.#session.inspector.columns.length === 0 && seen.response?.answer.kind === 'success')
     );
   }
 
@@ -239,7 +239,7 @@ export class SignInSearch {
     const accepts = async (seen: Reaction, sent: FullStep) =>
       JSON.stringify(sent).includes('{code}') &&
       seen.response?.answer.kind === 'success' &&
-      (effectsOf(seen).length > 0 || (session.probe.columns.length === 0 && hasWorked(seen)));
+      (effectsOf(seen).length > 0 || (session.inspector.columns.length === 0 && hasWorked(seen)));
     for (const route of [...this.#routesFor('confirm'), ...(mail?.link ? [mail.link] : [])]) {
       const found = await this.#search(route, { preferences, accepts });
       if (!found.works) continue;
@@ -290,7 +290,7 @@ export class SignInSearch {
   }
 
   async #seededAdmin(passwords: ProjectPasswords): Promise<Entry | undefined> {
-    const identities = seededAccounts(this.#session.probe, passwords).map(({ names, password }) => ({
+    const identities = seededAccounts(this.#session.inspector, passwords).map(({ names, password }) => ({
       ...Object.fromEntries(
         names.map((name) => [name.includes('@') ? 'email' : 'username', escapeTemplate(name)]),
       ),
@@ -308,7 +308,7 @@ export class SignInSearch {
   async #configuredKey(): Promise<Credential | undefined> {
     const session = this.#session;
     const { jar } = session.client;
-    const keys = Object.entries(session.probe.env).filter(([name]) => guesses.apiKey.test(name));
+    const keys = Object.entries(session.inspector.env).filter(([name]) => guesses.apiKey.test(name));
     let credential: Credential | undefined;
     session.client.jar = new CookieJar();
     for (const key of new Set(

@@ -4,6 +4,7 @@ import { existsSync } from 'node:fs';
 import { parse, sep } from 'node:path';
 import { quote } from 'shell-quote';
 import {
+  type ApplicationProject,
   asRelative,
   confidential,
   type Database,
@@ -14,7 +15,6 @@ import {
   pointedAt,
   programName,
   programOf,
-  type ServiceProject,
   serviceAt,
   settingOf,
   usualDatabases,
@@ -96,10 +96,10 @@ export function isTracked(text: string, command: string): boolean {
  */
 export function projectOf(
   start: WatchedStart,
-  guess: ServiceProject,
+  guess: ApplicationProject,
   schemaFile: string,
   isPublic: (text: string) => boolean,
-): ServiceProject | undefined {
+): ApplicationProject | undefined {
   const [server, ...others] = programsIn(start);
   if (server === undefined) return undefined;
   const serviceIn = (value: string) =>

@@ -1,7 +1,7 @@
 /** Which of the guessed migrations `skerry init` keeps. */
 
 import { expect, test } from 'vitest';
-import type { ServiceProject } from '../../../../sim/init/reading/project.ts';
+import type { ApplicationProject } from '../../../../sim/init/reading/project.ts';
 import { chooseMigrations } from '../../../init/draft/choose-migrations.ts';
 
 test.each([
@@ -28,7 +28,7 @@ test.each([
     program: { env: {} },
     companions: [],
     databases: [{ init: ['a'], alternatives: [['b']] }],
-  } as unknown as ServiceProject;
+  } as unknown as ApplicationProject;
   const chosen = await chooseMigrations(project, async (draft) => ({
     project: draft,
     problems: [],
@@ -38,7 +38,7 @@ test.each([
 });
 
 test('in skerry init, only the first error of a failed guess is shown once another guess works', async () => {
-  const project = { databases: [{ name: 'db', init: ['a'] }] } as unknown as ServiceProject;
+  const project = { databases: [{ name: 'db', init: ['a'] }] } as unknown as ApplicationProject;
   const notes = [
     'It printed:',
     '  │ begin',

@@ -1,6 +1,6 @@
 /** With several services, a fault is put down to the program, the database or the host that has it. */
 import { expect, test } from 'vitest';
-import type { ServiceProject } from '../../../../sim/init/reading/project.ts';
+import type { ApplicationProject } from '../../../../sim/init/reading/project.ts';
 import { chooseMigrations } from '../../../init/draft/choose-migrations.ts';
 import { missingHosts } from '../../../init/draft/missing-hosts.ts';
 import type { Unreached } from '../../../init/draft/symptoms.ts';
@@ -18,7 +18,7 @@ const program = (name: string) => ({
 });
 const database = (name: string) =>
   ({ name: `${name}-db`, service: 'postgres', init: [`./${name}`], alternatives: [['./other']] }) as const;
-const project: ServiceProject = {
+const project: ApplicationProject = {
   ...{ program: program('shop'), companions: [program('stock')], omitted: [], unset: [], variables: [] },
   databases: [database('shop'), database('stock')],
 };

@@ -1,6 +1,6 @@
 /** The one cause for which a service fails as a whole: how it is found, named and repaired. */
 import { expect, onTestFinished, test } from 'vitest';
-import type { ServiceProject } from '../../../../sim/init/reading/project.ts';
+import type { ApplicationProject } from '../../../../sim/init/reading/project.ts';
 import { workplace } from '../../../../test/cli/skerry.ts';
 import { tryWithRepairs } from '../../../init/draft/repairs.ts';
 import { holderOf } from '../../../init/draft/symptoms.ts';
@@ -78,7 +78,7 @@ test('a draft is repaired until its routes work, and never so that it ceases to 
     args: [],
     env: { DB_URL: 'localhost:5433' },
   };
-  const draft: ServiceProject = {
+  const draft: ApplicationProject = {
     program,
     companions: [],
     omitted: [],

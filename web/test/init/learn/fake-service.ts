@@ -2,7 +2,7 @@
 
 import { propertiesOf } from '../../../../sim/check/plain.ts';
 import { bodyText, type Outgoing, parsed } from '../../../../sim/http/messages.ts';
-import type { ServiceRoute } from '../../../../sim/http/routes/route.ts';
+import type { ApplicationRoute } from '../../../../sim/http/routes/route.ts';
 import type { Untyped } from '../../../../sim/sandbox/modules/node-internals.ts';
 import { deliveryOf } from '../../../../test/http/deliveries.ts';
 import { noKnowledge, type ServiceKnowledge } from '../../../init/learn/knowledge.ts';
@@ -42,7 +42,7 @@ export function reactionOf(
   };
 }
 
-export function routeNamed(title: string): ServiceRoute {
+export function routeNamed(title: string): ApplicationRoute {
   const [method = '', path = ''] = title.split(' ');
   return { method, path };
 }
@@ -83,7 +83,7 @@ function respond(handlers: FakeHandlers, request: Outgoing): Reaction {
 
 /** A client of the service that has learnt nothing but its routes. */
 export function sessionWith(handlers: FakeHandlers, facts: Partial<ServiceInspector> = {}): TrialSession {
-  const probe: ServiceInspector = {
+  const inspector: ServiceInspector = {
     ...{ target: 'http://app:3000', env: {}, columns: [], mailboxes: [], providers: [], banner: '' },
     startMs: Date.UTC(2026, 0, 1),
     spreadIds: async () => {},
@@ -98,7 +98,7 @@ export function sessionWith(handlers: FakeHandlers, facts: Partial<ServiceInspec
     routes: Object.keys(handlers).map(routeNamed),
     signIn: writtenSignIn({}, {}),
   };
-  return new TrialSession(probe, knowledge, () => {});
+  return new TrialSession(inspector, knowledge, () => {});
 }
 
 /** Signs in, and works out the requests. */

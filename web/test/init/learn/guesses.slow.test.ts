@@ -6,7 +6,7 @@ import { guesses, someList } from '../../../../sim/http/guesses.ts';
 import { graphql } from '../../../../sim/http/routes/graphql.ts';
 import { openApi } from '../../../../sim/http/routes/openapi.ts';
 import type { RouteReader } from '../../../../sim/http/routes/reader.ts';
-import { type ServiceRoute, titleOf } from '../../../../sim/http/routes/route.ts';
+import { type ApplicationRoute, titleOf } from '../../../../sim/http/routes/route.ts';
 import { exampleVariables } from '../../../../sim/init/reading/compose.ts';
 import { preparations } from '../../../../sim/init/reading/databases.ts';
 import { environmentOf, plausibleValue } from '../../../../sim/init/reading/environment.ts';
@@ -16,7 +16,7 @@ import {
   startProgram,
   workerScript,
 } from '../../../../sim/init/reading/scripts.ts';
-import { serviceFolders } from '../../../../sim/init/reading/workspaces.ts';
+import { applicationFolders } from '../../../../sim/init/reading/workspaces.ts';
 import type { Untyped } from '../../../../sim/sandbox/modules/node-internals.ts';
 import { inProject } from '../../../../test/init/projects.ts';
 import { rateLimitAdvice } from '../../../init/advice.ts';
@@ -98,7 +98,7 @@ const routesBy = async (
     expressApplications: () => [],
     refresh() {},
   });
-const titles = async (routes: Promise<readonly ServiceRoute[]>) => (await routes).map(titleOf);
+const titles = async (routes: Promise<readonly ApplicationRoute[]>) => (await routes).map(titleOf);
 const document = { openapi: '3.0.0', paths: { '/shows': { get: {} } } };
 
 function introspection(...names: string[]) {
@@ -145,7 +145,11 @@ const echoed = (name: string) => linked(name, { [name]: 'x7' });
 const shows = routeNamed('POST /shows');
 const fieldsOf = () => new RequestFields(shows, sessionWith({}));
 /** The request that the search finds for a handler. */
-async function found(handler: FakeHandler, body?: ServiceRoute['body'], facts?: Partial<ServiceInspector>) {
+async function found(
+  handler: FakeHandler,
+  body?: ApplicationRoute['body'],
+  facts?: Partial<ServiceInspector>,
+) {
   const session = sessionWith({ 'POST /shows': handler }, facts);
   const { works, step } = await new RequestSearch({ ...shows, ...(body && { body }) }, session).run();
   return works ? step : undefined;
@@ -182,7 +186,7 @@ const entranceWith = (option: string) => (value: string) => entrance(accounts({ 
 const accountIn = async (handlers: FakeHandlers, facts?: Partial<ServiceInspector>) =>
   (await learnt(handlers, facts)).signIn!.account;
 const seeded = (env: Record<string, string>) =>
-  seededAccounts(sessionWith({}, { env }).probe, { mentioned: [], secrets: [] })[0];
+  seededAccounts(sessionWith({}, { env }).inspector, { mentioned: [], secrets: [] })[0];
 const providers = [{ by: 'google', issuer: 'https://accounts.example.com' }];
 
 /** The kind of account that clients get if this variable signs the tokens, and five others look like keys too. */
@@ -258,7 +262,7 @@ const cases: Record<keyof typeof guesses, Case> = {
   seedFile: [(file) => preparedBy('schema.sql', file), ['./schema.sql', './seed.sql']],
   exampleFile: [(file) => inProject({ [file]: 'MODE=fast' }, exampleVariables), { MODE: 'fast' }],
   notProgram: [(folder) => preparedBy(`${folder}/schema.sql`, 'src/db/schema.sql'), ['./src/db/schema.sql']],
-  packagesFolder: [(folder) => inProject({ [`${folder}/api/package.json`]: '{ "dependencies": { "koa": "2" } }' }, serviceFolders), ['apps/api']],
+  packagesFolder: [(folder) => inProject({ [`${folder}/api/package.json`]: '{ "dependencies": { "koa": "2" } }' }, applicationFolders), ['apps/api']],
   taskContainer: [(name) => inProject({ [`${name}/package.json`]: '{}', [`${name}/server.js`]: "require('pg')" }, () => packageParts().length), 0],
   serviceWord: [(word) => isNamedAfter('STOCK_URL', `stock-${word}`), true],
 

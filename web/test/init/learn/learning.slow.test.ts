@@ -477,13 +477,13 @@ workload: { requests: { post-likes: null } }
 });
 
 test('a password from .env is not used, even if the service prints it', () => {
-  const probe = {
+  const inspector = {
     columns: [],
     env: { ADMIN_EMAIL: 'ann@example.com' },
     banner: 'password: hunter22',
   } as unknown as ServiceInspector;
   const tried = (secrets: string[]) =>
-    seededAccounts(probe, { mentioned: [], secrets }).map(({ password }) => password);
+    seededAccounts(inspector, { mentioned: [], secrets }).map(({ password }) => password);
   expect(tried([])).toContain('hunter22');
   expect(tried(['hunter22'])).not.toContain('hunter22');
 });

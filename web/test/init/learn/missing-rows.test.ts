@@ -27,7 +27,7 @@ const columns = ['plan', 'billing.plan'].flatMap((relation) =>
 const signIn = { ...writtenSignIn({}, {}), account: 'written', identity: { email: '{client}@example.com' } };
 const knowledge = { requests: new Map(), origins: [], obstacles: new Map(), bugs: new Map(), signIn };
 const missing = new MissingRows({
-  probe: { columns },
+  inspector: { columns },
   signIn,
   knowledge,
   values: { client: 'c1' },

@@ -1,5 +1,5 @@
 /**
- * A bench whose system is a service in memory, so that a whole search takes milliseconds. The real code sends, holds and hits its
+ * A bench whose system is a service in memory, so that a whole search takes milliseconds. The real code sends, holds and disturbs its
  * requests. `../benches.slow.test.ts` checks that it behaves as the engine's bench does.
  *
  * It has no transactions, pools, hangs, invariants, power losses or webhooks. Rules about those need the engine.

@@ -1,4 +1,4 @@
-/** Runs services in memory on a virtual clock. It has as much of the engine's `World` as the code that holds and hits requests needs. */
+/** Runs services in memory on a virtual clock. It has as much of the engine's `World` as the code that holds and disturbs requests needs. */
 
 import { setImmediate } from 'node:timers/promises';
 import { hashText } from '../../../../sim/engine/kernel/choices.ts';

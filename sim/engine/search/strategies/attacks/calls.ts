@@ -1,4 +1,4 @@
-/** An attack on work that takes several calls between servers, such as a commit or a saga. Each round hits at one of its requests. */
+/** An attack on work that takes several calls between servers, such as a commit or a saga. Each round injects a fault at one of its requests. */
 
 import { listens } from '../aim.ts';
 import type { Attack, Attacker } from './attacker.ts';
@@ -12,7 +12,7 @@ const requestsMax = 16;
 const isRequest = ({ from, to }: PeerMessage, requests: readonly PeerMessage[]): boolean =>
   !requests.some((request) => request.from === to && request.to === from);
 
-/** Begins a write, and waits for one of its requests. Nobody knows how many it has, so after a miss the next write is hit earlier. */
+/** Begins a write, and waits for one of its requests. Nobody knows how many it has, so after a miss the next write gets its fault earlier. */
 function* awaitRequest(attacker: Attacker): Coroutine<PeerMessage | undefined> {
   const { clients, random, replicas } = attacker;
   for (let count = 1 + random.below(requestsMax); ; count = 1 + random.below(count - 1)) {

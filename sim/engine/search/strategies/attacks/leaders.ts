@@ -77,7 +77,7 @@ export const secondVote: Attack = {
     links.push(faults.block(rival, winner));
     faults.end(crash);
     yield { us: unitUs / 32 };
-    // A write makes the logs differ, but it would also excuse a read at the winner that misses the rival's write.
+    // A write makes the logs differ, but it would also justify a read at the winner that misses the rival's write.
     if (random.below(3) === 0) clients.ask('write', winner);
     const isRestarted = yield* restartInTimeFor(attacker, rival, vote);
     if (!(yield* attacker.write(1, attacker.besides(winner)))) return false;

@@ -52,7 +52,7 @@ export class AimedFaults {
     );
   }
 
-  /** Aims a fault for one random machine at this one, if the nemesis may hit it. */
+  /** Aims a fault for one random machine at this one, if the nemesis may target it. */
   #aimedAt(fault: Fault, machine: Machine): Fault {
     const isFree =
       'targets' in fault && fault.targets === 'one' && this.#nemesis.permissions.mayTarget(machine);

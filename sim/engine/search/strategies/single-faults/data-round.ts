@@ -9,7 +9,7 @@ import type { Reader, RoundSession } from './session.ts';
 import { clientRoles } from './steps.ts';
 import type { FaultLength } from './table.ts';
 
-/** How many events a wait may take once it has outlasted all known timeouts. Few rounds hit an idle machine, so those get more. */
+/** How many events a wait may take once it has outlasted all known timeouts. Few rounds target an idle machine, so those get more. */
 const extraEventsMax = { unserved: 1000, atStep: 300, whileIdle: 5000, untilHeard: 300 };
 /** A system gets this long, and this many events, to get over the previous round. */
 const recoveryMax = { us: 80_000_000, events: 6000 };

@@ -1,4 +1,4 @@
-/** Plays one round: prepares a key, hits at a step, and has clients find out what the fault has done. */
+/** Plays one round: prepares a key, injects a fault at a step, and has clients find out what the fault has done. */
 import type { ClientActivity } from '../../../run/settings/census.ts';
 import type { TurnPoint } from '../../../world/faults/context.ts';
 import type { Machine } from '../../../world/machines/machine.ts';
@@ -28,7 +28,7 @@ export interface RoundFault {
   readonly interrupted?: DirectedCall | undefined;
 }
 
-/** One thing that happens after a hit, such as a read at every server. */
+/** One thing that happens after the fault, such as a read at every server. */
 export interface RoundMove {
   readonly name: string;
   /** The faults after which it is played. */

@@ -1,5 +1,5 @@
 /**
- * Changes the members one server at a time, and abandons a change when a hit interrupts it. The next change then competes with one that
+ * Changes the members one server at a time, and abandons a change when a fault interrupts it. The next change then competes with one that
  * a server may still be using. If the operator retried the first change instead, all servers would soon agree on it.
  */
 import type { RandomStream } from '../../../kernel/choices.ts';
@@ -20,7 +20,7 @@ export class MemberChanges {
   readonly #faults: RunningFaults;
   readonly #nemesis: Nemesis;
   readonly #membership: Membership;
-  /** The changes since the last hit. */
+  /** The changes since the last fault. */
   readonly #begun: StartedFault[] = [];
 
   /** Undefined unless the nemesis may change the members. */

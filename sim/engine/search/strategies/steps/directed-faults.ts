@@ -1,5 +1,5 @@
 /**
- * What happens to a machine that is hit at a chosen moment. A replica stays cut off until a later hit takes its place, so the others
+ * What happens to a machine that is hit at a chosen moment. A replica stays cut off until a later fault takes its place, so the others
  * must go on with whatever the interrupted step has left them.
  */
 import type { HostId } from '../../../../../protocols/host.ts';
@@ -26,7 +26,7 @@ import { exchangeableIn } from './changes.ts';
  */
 type Blow = 'isolate' | 'crash' | 'pause' | 'links' | 'forget' | 'restart' | 'other' | 'heal' | 'none';
 
-/** A run draws one of these lists, and each of its hits an entry. */
+/** A run draws one of these lists, and an entry of it for each injection. */
 const blowMixes: readonly (readonly Blow[])[] = [
   ['isolate'],
   ['isolate', 'isolate', 'forget', 'other'],
@@ -62,13 +62,13 @@ export class DirectedFaults {
   readonly #distortsTime: boolean;
   /** How often a server that is cut off from the others cannot be reached by clients either. */
   readonly #clientQuarters: number;
-  /** The faults of the hits that are in force, the oldest first. */
+  /** The faults of the injections that are in force, the oldest first. */
   readonly #inForce: (readonly StartedFault[])[];
   /** The faults that keep clients from finishing their operations. */
   readonly #clientCuts = new Map<Machine, StartedFault>();
   #count = 0;
 
-  /** The faults that are in force already count as one hit. */
+  /** The faults that are in force already count as one injection. */
   constructor(run: RunContext, nemesis: Nemesis, timeouts: Timeouts, random: RandomStream) {
     this.#run = run;
     this.#nemesis = nemesis;

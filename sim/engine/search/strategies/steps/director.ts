@@ -1,7 +1,7 @@
 /**
  * Decides when clients act, together with the faults. Busy clients repair what a fault has left behind: a new write makes logs agree, and
  * a retry delivers a stranded write to the next leader. Here a client only acts when a step asks it to. A step waits until the system
- * answers, lets one write go, and hits at some moment of that write; or it hits the recovery from the step before.
+ * answers, lets one write go, and injects a fault at some moment of that write, or during the recovery from the step before.
  *
  * The steps are generators that yield what they wait for.
  */
@@ -18,7 +18,7 @@ import { MemberChanges } from './changes.ts';
 import { DirectedFaults } from './directed-faults.ts';
 import type { Moments, StepMoment } from './moments.ts';
 
-/** A wait ends with the first of these, or when the director loses timeout. */
+/** A wait ends with the first of these, or when the director's timeout expires. */
 interface Wait {
   /** A moment, whose odds are one in so many. */
   readonly oneIn?: number | undefined;
@@ -34,7 +34,7 @@ interface Wait {
 type Steps<Result = void> = Generator<Wait, Result, StepMoment | undefined>;
 
 /**
- * What a step hits:
+ * What the fault of a step hits:
  * - `recovery`: the recovery from the step before.
  * - `read`, `write`: such an operation while it is under way.
  * - `overlap`: a write, after another operation has begun at an earlier moment of it.
@@ -91,7 +91,7 @@ export class Director {
   /** How often the messages of a chosen moment are held back until a later step. */
   readonly #lateQuarters: number;
   readonly #targetsClients: boolean;
-  /** Whether nothing is written after the last hit, not even in the recovery phase. */
+  /** Whether nothing is written after the last fault, not even in the recovery phase. */
   readonly #endsInSilence: boolean;
   /** A client that only acts when all do, so that it keeps trusting a server that has been replaced. */
   readonly #bystander: Machine | undefined;
@@ -198,7 +198,7 @@ export class Director {
     yield* this.#remainingSteps();
   }
 
-  /** Hits at once, or lets an operation meet the near miss: before the hit, or right after it. */
+  /** Injects a fault at once, or lets an operation meet the near miss: before the fault, or right after it. */
   *#fromNearMiss(actor: Machine): Steps {
     const random = this.#random;
     const operation = random.pick(['none', 'none', 'before', 'after'] as const);
@@ -220,7 +220,7 @@ export class Director {
     const random = this.#random;
     while (this.#stepsLeft-- > 0) {
       const moment = yield* this.#step(random.pick(this.#aims));
-      // Nobody notices that single messages are late, whereas a hit would make the others react.
+      // Nobody notices that single messages are late, whereas a fault at a machine would make the others react.
       if (this.#hasHeldBack && random.below(2) === 0) {
         if (random.below(4) > 0) yield* this.#overtake();
       } else if (this.#lateMessages.receivers.length > 0 && random.below(3) === 0)
@@ -263,7 +263,7 @@ export class Director {
     this.#lateMessages.releaseAll();
   }
 
-  /** Returns the moment to hit at. */
+  /** Returns the moment at which to inject the fault. */
   *#step(aim: Aim): Steps<StepMoment | undefined> {
     const random = this.#random;
     if (aim === 'recovery') {

@@ -123,7 +123,7 @@ const watch = (run: RunContext): RunKnowledge => ({
 const mayDirect = ({ given, scenario }: RunContext): boolean =>
   steps.appliesTo(given) && scenario.shortRunEvents !== undefined;
 
-/** Hits where each branch of a seed begins, at the machine that has just had a near miss. */
+/** Injects a fault where each branch of a seed begins, at the machine that has just had a near miss. */
 export function injectAtBranches(run: RunContext): void {
   const { world, seed, nearMisses, phases, pacing } = run;
   let { nemesis } = run;

@@ -129,7 +129,7 @@ export class Aimer {
     return fault.kind === 'kill' && typeof fault.targets !== 'string' && fault.targets.includes(machine.id);
   }
 
-  /** Hits after the current turn. */
+  /** Injects the fault after the current turn. */
   #injectNext(actor?: Machine): void {
     const { world } = this.#run;
     this.#moments.stop();

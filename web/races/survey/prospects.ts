@@ -32,5 +32,5 @@ export const hasStake = (readWriteSet: ReadWriteSet): boolean =>
   readWriteSet.some(({ syntax }) => Object.keys(syntax?.assigned ?? {}).some((name) => stakes.test(name)));
 
 /** Scores how likely a request is to have a race that matters: 2 for an unlocked read before a write, plus 1 for `hasStake`. */
-export const promiseOf = (readWriteSet: ReadWriteSet): number =>
+export const prospectOf = (readWriteSet: ReadWriteSet): number =>
   2 * Number(readsThenWrites(readWriteSet)) + Number(hasStake(readWriteSet));
