@@ -47,7 +47,7 @@ export const knownBadPrimaries = [
     'zoo/primary-promised-by-too-few',
     'A failover with a majority of the servers, of which none may have an acknowledged write.',
     primarySecondaryWith({
-      quorums: (options, servers) => ({ ...quorumsOf(options, servers), guarantees: (servers >>> 1) + 1 }),
+      quorums: (options, servers) => ({ ...quorumsOf(options, servers), promises: (servers >>> 1) + 1 }),
     }),
     { options: { acknowledgements: 1 } },
   ),
@@ -70,7 +70,7 @@ export const knownBadPrimaries = [
     'zoo/primary-promoted-unfenced',
     'A server that becomes primary although the others have not promised to ignore the former one.',
     primarySecondaryWith({
-      quorums: (options, servers) => ({ ...quorumsOf(options, servers), guarantees: 1 }),
+      quorums: (options, servers) => ({ ...quorumsOf(options, servers), promises: 1 }),
     }),
   ),
 ];

@@ -15,7 +15,7 @@ const outage = timeline(`
 const columnOf = (client: string, nth: number, edge: 'callUs' | 'returnUs'): number =>
   outage.filter((operation) => operation.client === client)[nth]![edge]!;
 
-describe('the service of a client', () => {
+describe('the availability for a client', () => {
   test('a gap begins with the first attempt after a success, and ends with the next success', () => {
     const from = columnOf('c1', 2, 'callUs');
     const to = columnOf('c1', 4, 'returnUs');
@@ -51,7 +51,7 @@ describe('the service of a client', () => {
     const history = timeline('c1: [get x ?]');
     const { callUs = 0 } = history[0]!;
     const operations = (waitedUs: number) =>
-      new Measurement(history, { endUs: callUs + waitedUs }, 5 * ms).service('all')?.operations;
+      new Measurement(history, { endUs: callUs + waitedUs }, 5 * ms).level('all')?.operations;
     expect(operations(5 * ms)).toBeUndefined();
     expect(operations(5 * ms + 1)).toBe(1);
   });
@@ -100,19 +100,19 @@ test('gaps, latencies and shares are as defined', () => {
   for (let seed = 1; seed <= 2000; seed += 1) {
     const history = randomHistory(randomNumbers(seed));
     const withinUs = 5;
-    const service = new Measurement(history, {}, withinUs).service('all')!;
+    const level = new Measurement(history, {}, withinUs).level('all')!;
     const took = history
       .filter(({ type }) => type === 'ok')
       .map(({ callUs, returnUs }) => returnUs! - callUs!)
       .sort((left, right) => left - right);
-    expect({ seed, ...service }).toMatchObject({
+    expect({ seed, ...level }).toMatchObject({
       seed,
       operations: history.length,
       inTime: took.filter((us) => us <= withinUs).length,
       latencyUsMax: took.at(-1) ?? null,
       gapUs: longestGapUs(history),
     });
-    const { latencyUsP50: half } = service;
+    const { latencyUsP50: half } = level;
     if (half === null) continue;
     expect(took.filter((us) => us <= half).length * 2).toBeGreaterThanOrEqual(took.length);
     expect(took.filter((us) => us < half).length * 2).toBeLessThan(took.length);

@@ -79,7 +79,7 @@ function fact(to: Draft, word: string, rest: readonly string[], value: string): 
       });
       return;
     }
-    case 'caution':
+    case 'give-up':
       change(to, rest[0]!, {
         verdict: 'inconclusive',
         reasons: [{ type: 'check', check: 'linearizable', text: rest.slice(1).join(' ') }],

@@ -105,8 +105,8 @@ test('programs that are not searched as a cluster are called a service, with the
   };
   const lineFor = (label: string, workload: object) =>
     lineOf(label, '', [{ servers: 2 }], {}, { machines, workload: { type: 'http', ...workload } });
-  expect(lineFor('service', {})).toMatch(/^2 servers; not searched as a cluster, .* no model$/);
-  expect([lineFor('service', { model: 'kv' }), lineFor('cluster', { model: 'kv' })]).toEqual([
+  expect(lineFor('application', {})).toMatch(/^2 servers; not searched as a cluster, .* no model$/);
+  expect([lineFor('application', { model: 'kv' }), lineFor('cluster', { model: 'kv' })]).toEqual([
     undefined,
     '2 servers',
   ]);

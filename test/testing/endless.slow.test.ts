@@ -12,7 +12,7 @@ test.each<[string, () => unknown]>([
     },
   ],
   [
-    'guarantees',
+    'promises',
     async () => {
       for (;;) await null;
     },

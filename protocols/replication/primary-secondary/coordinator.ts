@@ -33,7 +33,7 @@ export async function failOver(context: CoordinatorContext): Promise<boolean> {
   const quorums = ({ length }: readonly HostId[]) => rules.quorums(options, length);
   const agreed = () => {
     const { voters } = replica.configuration;
-    return voters.filter((id) => agreeing.has(id)).length >= quorums(voters).guarantees;
+    return voters.filter((id) => agreeing.has(id)).length >= quorums(voters).promises;
   };
   await askOthers(
     context,
@@ -55,10 +55,10 @@ export async function failOver(context: CoordinatorContext): Promise<boolean> {
   const members = () => rules.electorate(endOf(replica), ends);
   const promised = () => {
     const { voters, earlier } = members();
-    const guaranteesOf = (servers: readonly HostId[]) => servers.filter((id) => ends.has(id)).length;
+    const promisesOf = (servers: readonly HostId[]) => servers.filter((id) => ends.has(id)).length;
     // A primary that never saw the latest configuration may have acknowledged writes in an earlier one.
-    const haveWitness = earlier.every((servers) => guaranteesOf(servers) >= quorums(servers).witnesses);
-    return haveWitness && guaranteesOf(voters) >= quorums(voters).guarantees;
+    const haveWitness = earlier.every((servers) => promisesOf(servers) >= quorums(servers).witnesses);
+    return haveWitness && promisesOf(voters) >= quorums(voters).promises;
   };
   const asked = () => [members().voters, ...members().earlier].flat();
   await askOthers(context, 'promise', epoch, asked, (reply, from) => {

@@ -12,7 +12,7 @@ export interface Quorums {
   /** Servers of which at least one has stored each acknowledged write. */
   readonly witnesses: number;
   /** Servers that must promise a new epoch before it can have a primary, including the coordinator. */
-  readonly guarantees: number;
+  readonly promises: number;
   /** Servers that must follow a primary, including itself, so that there can be no other. */
   readonly confirmations: number;
 }
@@ -30,8 +30,8 @@ export function quorumsOf(
 ): Quorums {
   const acknowledgements = acknowledgementsOf(mode, asked, servers);
   const witnesses = mode === 'asynchronous' ? 0 : servers - acknowledgements;
-  const guarantees = Math.max(majority(servers), witnesses);
-  return { acknowledgements, witnesses, guarantees, confirmations: servers - guarantees + 1 };
+  const promises = Math.max(majority(servers), witnesses);
+  return { acknowledgements, witnesses, promises, confirmations: servers - promises + 1 };
 }
 
 function acknowledgementsOf(mode: string, asked: number, servers: number): number {

@@ -173,10 +173,10 @@ class Server implements Candidate, Post {
 
   quorumSizes(): QuorumSizes {
     const { length } = this.replica.configuration.voters;
-    const { acknowledgements, guarantees, confirmations } = this.rules.quorums(this.options, length);
+    const { acknowledgements, promises, confirmations } = this.rules.quorums(this.options, length);
     // In that mode, a primary does not wait for silent secondaries.
     const read = this.options.mode === 'in-sync' ? confirmations : acknowledgements + 1;
-    return { replicas: length, read, write: guarantees };
+    return { replicas: length, read, write: promises };
   }
 
   // Failover

@@ -49,7 +49,7 @@ export class Heartbeat {
 
   /** Called at the start and at the end of each quantum of events. */
   toggleQuantum(): void {
-    this.#values[slots.slice] = this.slice + 1;
+    this.#values[slots.quantum] = this.quantum + 1;
   }
 
   /** The number of the current event. */
@@ -64,12 +64,12 @@ export class Heartbeat {
 
   /** Grows at the start and at the end of each quantum. */
   get quantum(): number {
-    return this.#values[slots.slice]!;
+    return this.#values[slots.quantum]!;
   }
 
   /** Whether simulated programs are running, rather than the preparation of the run or its checks. */
   get isInQuantum(): boolean {
-    return this.slice % 2 === 1;
+    return this.quantum % 2 === 1;
   }
 
   /** The size of all array buffers of the thread, which its memory limit does not cover. */

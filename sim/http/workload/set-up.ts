@@ -45,8 +45,8 @@ export async function sendUnrecorded(
   label: string,
   isLate = false,
 ): Promise<Received> {
-  const timeoutFactor = retryPolicies[isLate ? 'lateLogin' : user.isCluster ? 'clusterSetUp' : 'setUp'];
-  const { response, error } = await sendWithRetries(timeoutFactor, {
+  const retryPolicy = retryPolicies[isLate ? 'lateLogin' : user.isCluster ? 'clusterSetUp' : 'setUp'];
+  const { response, error } = await sendWithRetries(retryPolicy, {
     send: (timeoutMs) => deliver(user.sender(jar, timeoutMs), request),
     sleep: (ms) => user.host.clock.sleep(ms),
     awaitLimit: (ms) => user.waitInSetUp(ms),

@@ -163,7 +163,7 @@ const addressLines = (addresses: readonly ServerAddress[]): string[] => [
   '};',
 ];
 
-const gapLines = (type: ClientType): string[] =>
+const blankLines = (type: ClientType): string[] =>
   functions[type].flatMap(([name, parameters, task]) => [
     `export async function ${name}(${parameters}) {`,
     `  throw new Error('${blankMark}: ${task}');`,
@@ -185,7 +185,7 @@ export function clientText(type: ClientType, trial: ClusterTrial): string {
     ...lines.slice(body + 1),
     '',
     `// Use it like this: const reply = await ${example};`,
-    ...gapLines(type),
+    ...blankLines(type),
   ].join('\n');
 }
 
@@ -203,5 +203,5 @@ export const libraryClientText = (
           '// If the lock can expire, give acquire a second parameter, lost, and call it once the lock can no longer be trusted.',
         ]
       : []),
-    ...gapLines(type),
+    ...blankLines(type),
   ].join('\n');

@@ -18,7 +18,7 @@ export class EventProgress {
    * @param question what was asked for, or undefined if it has changed something
    */
   note(heartbeat: Heartbeat, request: string, question: string | undefined): void {
-    const place = `${heartbeat.slice} ${heartbeat.event}`;
+    const place = `${heartbeat.quantum} ${heartbeat.event}`;
     if (place !== this.#place || this.#questions.size > questionsMax) this.#questions.clear();
     heartbeat.request = request;
     this.#place = place;

@@ -109,7 +109,7 @@ test('an operation is followed through TLS, and loading a module is no access', 
 
 test('a program that only computes gets the benefit of the doubt if its requests are judged, and not because it is traced', async () => {
   const run = await system();
-  async function isEverInService(record: boolean, judgesRequests?: true) {
+  async function isEverInApplication(record: boolean, judgesRequests?: true) {
     let isInApplication = false;
     const prepare = (world: World) => {
       if (judgesRequests) world.programs.accesses.judgesRequests = true;
@@ -122,6 +122,9 @@ test('a program that only computes gets the benefit of the doubt if its requests
     await run({ record, prepare });
     return isInApplication;
   }
-  expect(await isEverInService(true)).toBe(false);
-  expect([await isEverInService(false, true), await isEverInService(true, true)]).toEqual([true, true]);
+  expect(await isEverInApplication(true)).toBe(false);
+  expect([await isEverInApplication(false, true), await isEverInApplication(true, true)]).toEqual([
+    true,
+    true,
+  ]);
 });

@@ -33,24 +33,24 @@ describe('how many servers a decision takes', () => {
     '%s, %i acknowledgements, %i servers: among those that promise an epoch, one has stored each acknowledged write',
     (mode, acknowledgements, servers) => {
       const quorums = quorumsOf({ mode, acknowledgements }, servers);
-      expect(quorums.guarantees + quorums.acknowledgements + 1).toBeGreaterThan(servers);
-      expect(quorums.guarantees, 'so no two coordinators get one epoch').toBeGreaterThan(servers / 2);
+      expect(quorums.promises + quorums.acknowledgements + 1).toBeGreaterThan(servers);
+      expect(quorums.promises, 'so no two coordinators get one epoch').toBeGreaterThan(servers / 2);
       expect(
-        quorums.guarantees + quorums.confirmations,
+        quorums.promises + quorums.confirmations,
         'so a deposed primary answers no reads',
       ).toBeGreaterThan(servers);
-      expect(Math.max(quorums.guarantees, quorums.acknowledgements + 1)).toBeLessThanOrEqual(servers);
+      expect(Math.max(quorums.promises, quorums.acknowledgements + 1)).toBeLessThanOrEqual(servers);
     },
   );
 
   test('an asynchronous primary needs no acknowledgements, and a failover needs only a majority', () => {
     const quorums = quorumsOf({ mode: 'asynchronous', acknowledgements: 3 }, 5);
-    expect(quorums).toEqual({ acknowledgements: 0, witnesses: 0, guarantees: 3, confirmations: 3 });
+    expect(quorums).toEqual({ acknowledgements: 0, witnesses: 0, promises: 3, confirmations: 3 });
   });
 
   test('with one acknowledgement of four, writes continue with three servers down, and failovers with one', () => {
     const quorums = quorumsOf({ mode: 'semi-synchronous', acknowledgements: 1 }, 5);
-    expect(quorums).toEqual({ acknowledgements: 1, witnesses: 4, guarantees: 4, confirmations: 2 });
+    expect(quorums).toEqual({ acknowledgements: 1, witnesses: 4, promises: 4, confirmations: 2 });
   });
 
   test.each([

@@ -24,7 +24,7 @@ import {
 import { masked, unguarded } from '../../../plugin-api/node.ts';
 import { suspectMockIn } from '../../races/judge/leftovers.ts';
 import type { DirectedWorld } from '../../races/lab/directed-world.ts';
-import { promiseOf } from '../../races/survey/prospects.ts';
+import { prospectOf } from '../../races/survey/prospects.ts';
 import { hasWorked, plainText, type Reaction } from './requests/reaction.ts';
 import type { ReadWatcher } from './requests/reads.ts';
 
@@ -205,7 +205,7 @@ export class WatchedService {
         .map((name) => name.slice(name.lastIndexOf('/') + 1));
     return {
       ...{ ...reads, response, error, printed, lacks, crash, bug },
-      promise: promiseOf(log),
+      promise: prospectOf(log),
       emptyLookup: emptyLookupIn(log),
       mayBlameMock: suspectMockIn(log, [...printed, response?.text].join(), isMock) !== undefined,
       statements: log.flatMap(statementOf).sort(),

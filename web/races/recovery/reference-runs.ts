@@ -1,5 +1,5 @@
 /**
- * *Reference runs* record what a piece of *work* (a request and all that it triggers) does from a fresh start without faults. They then runs the
+ * *Reference runs* record what a piece of *work* (a request and all that it triggers) does from a fresh start without faults. skerry then runs the
  * work with faults, and judges the end state against the usual one.
  */
 

@@ -18,7 +18,7 @@ export class Member {
   readonly #name: string;
   /** The machine that this server believes to be the primary. */
   #leader: string;
-  #ping: { readonly socket: StreamSocket; readonly to: string } | undefined;
+  #pingLink: { readonly socket: StreamSocket; readonly to: string } | undefined;
   #missed = 0;
 
   constructor(runningServer: RunningServer) {
@@ -56,11 +56,11 @@ export class Member {
     const { host, spec, drive } = this.#runningServer;
     const to = this.#primary;
     // After a miss, a new connection does not have to wait for retransmissions.
-    if (this.#ping?.to !== to || this.#ping.socket.isBroken || this.#missed > 1) {
-      this.#ping?.socket.reset();
-      this.#ping = { socket: host.sockets.connect(this.#endpointOf(to)), to };
+    if (this.#pingLink?.to !== to || this.#pingLink.socket.isBroken || this.#missed > 1) {
+      this.#pingLink?.socket.reset();
+      this.#pingLink = { socket: host.sockets.connect(this.#endpointOf(to)), to };
     }
-    const { socket } = this.#ping;
+    const { socket } = this.#pingLink;
     socket.handler = {
       received: () => {
         this.#missed = 0;

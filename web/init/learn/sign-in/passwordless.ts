@@ -73,7 +73,7 @@ export class PasswordlessSearch {
   }
 
   async #withSecret(secret: string): Promise<{ readonly user: Entry; readonly admin?: Entry } | undefined> {
-    const [gate, { env, columns }] = [this.#gate, this.#session.probe];
+    const [gate, { env, columns }] = [this.#gate, this.#session.inspector];
     gate.claims = new Set();
     await this.#perform([{ sign: {}, secret }]);
     await gate.credentialOf('{token}');
