@@ -344,6 +344,7 @@ const layers: readonly Layer[] = [
       ...[
         'catalogue',
         'content',
+        'hand-over',
         'implemented',
         'key-writes',
         'lock-options',

@@ -30,9 +30,9 @@ test('the engine and the checkers compile with nothing but the interface of prot
     'protocols/building-blocks/system.ts',
     'protocols/building-blocks/view-kind.ts',
     'protocols/clients.ts',
+    'protocols/guarantees.ts',
     'protocols/host.ts',
     'protocols/options.ts',
-    'protocols/guarantees.ts',
     'protocols/protocol.ts',
   ]);
 });
@@ -71,7 +71,7 @@ test('each folder of tests belongs to a folder of the source, or tests skerry as
     'endings',
     'house',
     'packages',
-    'probes',
+    'small-protocols',
     'transcripts',
     'zoo',
   ];

@@ -1,8 +1,10 @@
 /** How the declarations of a protocol become the defaults of its scenarios. */
+
 import { describe, expect, test } from 'vitest';
 import type { Protocol } from '../../../protocols/protocol.ts';
 import { catalogue as builtIn } from '../../../scenarios/catalogue.ts';
 import { type Catalogue, parseScenario, type Scenario } from '../../../sim/engine/index.ts';
+import { validateProtocol } from '../../../sim/engine/scenario/catalogue/validation.ts';
 import { guaranteesIn, keepsGuarantees } from '../../../sim/engine/scenario/guarantees.ts';
 import { formatScenario } from '../../../sim/engine/scenario/notation/write.ts';
 
@@ -59,7 +61,7 @@ describe("a user's guarantees", () => {
   });
 
   test('are not silently ignored under their former key', () => {
-    expect(() => declaring({ promises: {} } as never)).toThrow('now called "guarantees"');
+    expect(validateProtocol({ ...store, promises: {} })).toContain('now called "guarantees"');
   });
 
   test('cannot go unchecked for lack of facts', () => {

@@ -13,7 +13,7 @@ import { isTelling, streaksIn } from '../../../check/progress.ts';
 import { progressCheck } from '../../scenario/progress-bound.ts';
 import type { DriverContext } from '../driver.ts';
 import type { LoneClient } from './lone-client.ts';
-import type { Pace, ProbeAttempt, Probes } from './probes.ts';
+import type { ProbeAttempt, ProbePace, Probes } from './probes.ts';
 
 /** If nothing fails, this many operations are enough. Those that the probes have already performed count towards it. */
 const fewOperations = 12;
@@ -31,7 +31,7 @@ const spreadOdds = { alone: 4, withPeers: 24 };
 /** A client that is told to slow down doubles the pauses between its operations, within these limits. */
 const [throttledUsMin, throttledUsMax] = [250_000, 8_000_000];
 
-interface Work extends Pick<Pace, 'settlingUs'> {
+interface Work extends Pick<ProbePace, 'settlingUs'> {
   /** The number of operations, and the time over which they are spread. */
   readonly size: number;
   readonly lengthUs: number;

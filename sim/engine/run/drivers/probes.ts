@@ -37,7 +37,7 @@ interface Refusal {
 }
 
 /** How much time a measurement takes over its work. */
-export interface Pace {
+export interface ProbePace {
   /** Whether the work is spread over time at the moment. */
   readonly hasTime: boolean;
   /** Whether the probe waits for the effect of each write. */
@@ -50,7 +50,7 @@ export interface Pace {
 interface Series {
   readonly key: string;
   /** Set while the calls belong to a measurement; see `measurement.ts`. */
-  readonly pace: Pace | undefined;
+  readonly pace: ProbePace | undefined;
   /** The position in the history at which the first of these calls began. */
   readonly position: number;
   readonly succeeded: Set<string>;
@@ -131,7 +131,7 @@ export class Probes {
    * Does the work once. The client may turn to other servers, but repeats nothing else. A server that has served a step before may have
    * stepped down since, so it is asked once more. If it then serves the step, its failure counts.
    */
-  async tryOnce(key: string, pace: Pace): Promise<ProbeAttempt> {
+  async tryOnce(key: string, pace: ProbePace): Promise<ProbeAttempt> {
     const series = this.#begin(key, pace);
     const warned: ProbeAttempt[] = [];
     for (const left = new Set<string>(); ; this.#client.waitAnew()) {
@@ -187,7 +187,7 @@ export class Probes {
     }
   }
 
-  #begin(key: string, pace?: Pace): Series {
+  #begin(key: string, pace?: ProbePace): Series {
     this.#client.waitAnew();
     const position = this.#client.run.recorder.length;
     return { key, pace, position, succeeded: new Set(), steps: new Set() };
