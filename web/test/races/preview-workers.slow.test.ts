@@ -4,12 +4,12 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import type { JsonReport } from '../../../reports/index.ts';
 import { workplace } from '../../../test/cli/skerry.ts';
+import '../../install.ts';
 
 const { folder, write, skerry } = workplace('built');
 
 const server = `import { readFile, writeFile } from 'node:fs/promises';
 import { createServer } from 'node:http';
-import '../../install.ts';
 await writeFile('stock', '0');
 createServer(async ({ method }, response) => {
   if (method === 'POST') await writeFile('stock', String(Number(await readFile('stock')) + 1));

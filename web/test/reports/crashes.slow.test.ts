@@ -5,6 +5,7 @@ import type { ScenarioValue } from '../../../sim/main.ts';
 import { projectOf } from '../../../test/programs/process/projects.ts';
 import { check } from '../../../test/results.ts';
 import { omissionLines, unusedIgnoreLines } from '../../reports/omissions.ts';
+import '../../install.ts';
 
 const program = () =>
   join(
@@ -78,7 +79,6 @@ export async function handle(response) {
 }`,
     'api.mjs': `import { createServer } from 'node:http';
 import { handle } from 'counter/index.mjs';
-import '../../install.ts';
 createServer((_, response) => handle(response)).listen(80);`,
   });
   const machines = { api: { run: join(folder, 'api.mjs') } };
