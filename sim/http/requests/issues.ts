@@ -31,7 +31,7 @@ export function requestIssues(spec: WorkloadSpec, machines: readonly string[], e
     return [atKey(['workload', 'writes'], { code: 'no-effect', message, hint: 'remove it' })];
   }
   return [
-    // Allow `localhost` only for a cluster, whose nodes can be told apart by port. The replicas of a service all use the same port.
+    // Allow `localhost` only for a cluster, whose nodes can be told apart by port. The replicas of an application all use the same port.
     ...planIssues(plan, hasModel(spec) ? [...machines, 'localhost'] : machines),
     ...[...plan.setup, ...plan.login]
       .filter(({ local }) => local?.kind === 'sql' && entries && postgresPrimaries(entries).length === 0)

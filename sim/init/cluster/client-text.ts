@@ -1,4 +1,4 @@
-/** The text of the client file that `skerry init` writes for a cluster without a put and a get over HTTP. Its gaps are marked with `TODO`. */
+/** The text of the client file that `skerry init` writes for a cluster without a put and a get over HTTP. Its blanks are marked with `TODO`. */
 
 import { distinctBy } from '../../check/collections.ts';
 import { filesNamed, foldersBelow, textIn } from '../../programs/commands/files.ts';
@@ -163,7 +163,7 @@ const addressLines = (addresses: readonly ServerAddress[]): string[] => [
   '};',
 ];
 
-const gapLines = (type: ClientType): string[] =>
+const blankLines = (type: ClientType): string[] =>
   functions[type].flatMap(([name, parameters, task]) => [
     `export async function ${name}(${parameters}) {`,
     `  throw new Error('${blankMark}: ${task}');`,
@@ -185,7 +185,7 @@ export function clientText(type: ClientType, trial: ClusterTrial): string {
     ...lines.slice(body + 1),
     '',
     `// Use it like this: const reply = await ${example};`,
-    ...gapLines(type),
+    ...blankLines(type),
   ].join('\n');
 }
 
@@ -203,5 +203,5 @@ export const libraryClientText = (
           '// If the lock can expire, give acquire a second parameter, lost, and call it once the lock can no longer be trusted.',
         ]
       : []),
-    ...gapLines(type),
+    ...blankLines(type),
   ].join('\n');

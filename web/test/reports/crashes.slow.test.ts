@@ -5,6 +5,7 @@ import type { ScenarioValue } from '../../../sim/main.ts';
 import { projectOf } from '../../../test/programs/process/projects.ts';
 import { check } from '../../../test/results.ts';
 import { omissionLines, unusedIgnoreLines } from '../../reports/omissions.ts';
+import '../../install.ts';
 
 const program = () =>
   join(
@@ -40,9 +41,9 @@ test.each([
     'checkout',
     ['c1', 'c2'],
     {},
-    /Two POST \/checkout at once crash the service.*A: POST \/checkout +. B: POST.*fails here.*> +8 \| +cart = /s,
+    /Two POST \/checkout at once crash the application.*A: POST \/checkout +. B: POST.*fails here.*> +8 \| +cart = /s,
   ],
-  ['report', ['c1'], {}, /A single POST \/report crashes the service, after its response.*> +10 \| /s],
+  ['report', ['c1'], {}, /A single POST \/report crashes the application, after its response.*> +10 \| /s],
   ['report', ['c1'], { LOG: 1 }, /api exited with status 3 after Error: no template.*> +10 \| /s],
   [
     'refresh',
@@ -78,7 +79,6 @@ export async function handle(response) {
 }`,
     'api.mjs': `import { createServer } from 'node:http';
 import { handle } from 'counter/index.mjs';
-import '../../install.ts';
 createServer((_, response) => handle(response)).listen(80);`,
   });
   const machines = { api: { run: join(folder, 'api.mjs') } };
