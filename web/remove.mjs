@@ -22,6 +22,10 @@ function editJson(file, change = () => {}) {
 rmSync('web', { recursive: true });
 edit('sim/plugins.ts', (text) => text.replace(/^export .*web.*$/m, 'export {};'));
 
+edit('test/transcripts/reports/commands.txt', (text) =>
+  text.replace(/^ {2}skerry try .*\n/m, '').replace(/^ +--route .*\n.*\n/m, ''),
+);
+
 editJson('package.json', ({ scripts }) => {
   delete scripts['bench:web'];
   delete scripts.verdicts;

@@ -1,6 +1,6 @@
 /** Every exit code, with what the JSON report says about it. A real process ends with each code at least once. */
 
-import { existsSync, mkdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { repetitions } from '../release.ts';
@@ -191,19 +191,6 @@ describe('130: interrupted', slow, () => {
     await expect.poll(() => statSync(join(folder, 'two.json.journal')).size, slow).toBeGreaterThan(1000);
     child.kill('SIGINT');
     expect((await ended).out).toMatch(/2 scenarios: .*1 not run \(interrupted\)/);
-  });
-
-  test('init ends at the first one even if its program hangs, and says how to go on', async () => {
-    mkdirSync(join(folder, 'busy'));
-    writeFileSync(join(folder, 'busy/api.js'), 'for (;;);');
-    writeFileSync(join(folder, 'busy/api.yaml'), 'schema: 1\nname: busy\nmachines: { api: ./api.js }\n');
-    const { child, ended } = start(['init', 'busy/api.yaml']);
-    await expect.poll(() => statSync(join(folder, 'busy/api.learnt.yaml')).size, slow).toBeGreaterThan(0);
-    child.kill('SIGINT');
-    expect(await ended).toMatchObject({
-      code: 130,
-      out: expect.stringContaining('To go on from here: skerry init'),
-    });
   });
 
   test('the second interrupt ends it immediately', async () => {

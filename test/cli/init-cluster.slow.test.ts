@@ -1,24 +1,17 @@
 /** `skerry init` in projects that are clusters. */
+
 import { readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { parse } from 'yaml';
 import { clusterHeading } from '../../sim/init/cluster/scenario-text.ts';
 import { fencesOf } from '../reports/fences.ts';
-import { skerryIn, workplace } from './skerry.ts';
+import { projectsIn, twoScripts } from './cluster-projects.ts';
+import { workplace } from './skerry.ts';
 
-const { folder, write, start } = workplace('built');
-
-function project(name: string, files: Readonly<Record<string, string>>) {
-  for (const [file, text] of Object.entries({ 'package.json': '{ "type": "module" }', ...files }))
-    write(join(name, file), text);
-  return {
-    skerry: (...words: string[]) => start(words, {}, name).ended,
-    run: (...words: string[]) => skerryIn(join(folder, name), ['run', ...words]),
-    read: (file = 'skerry.yaml') => readFileSync(join(folder, name, file), 'utf8'),
-    write: (file: string, text: string) => write(join(name, file), text),
-  };
-}
+const place = workplace('built');
+const { folder, start } = place;
+const project = projectsIn(place);
 
 const [server, script] = fencesOf(
   readFileSync(new URL('../../docs/guides/clusters.md', import.meta.url), 'utf8'),
@@ -183,9 +176,6 @@ test('nodes that are not found leave a blank, and init goes on once that is fill
   expect(read()).not.toMatch(/TODO|except/);
 });
 
-const twoScripts =
-  '{ "type": "module", "scripts": { "a": "node server.js 4001", "b": "node server.js 4002" } }';
-
 test('a secret that a launcher passes on from its env file stays out of the scenario', async () => {
   const secret = 'hunter2-Zq81xLp0Vw73';
   const { skerry, read } = project('secretive', {
@@ -202,15 +192,6 @@ test('a secret that a launcher passes on from its env file stays out of the scen
     CLUSTER_SECRET: expect.any(String),
   });
   expect(read()).not.toContain(secret);
-});
-
-test('nodes whose packages are not installed are not taken for an application', async () => {
-  const { skerry } = project('uninstalled', {
-    'package.json': twoScripts,
-    'server.js': `import { replicate } from 'no-such-package';`,
-  });
-  const { code, error } = await skerry('init');
-  expect([code, error]).toEqual([64, expect.stringMatching(/no-such-package[\s\S]*npm install/)]);
 });
 
 test('a node that exits right after it listens has not started, and one that needs another one first is named', async () => {
@@ -378,24 +359,6 @@ test('a script that needs a shell for the settings of its nodes is explained, an
   });
   expect((await skerry('init', 'start.sh')).out).toMatch(/start\.sh is not used.*\$\(cat nodes\)/);
   expect(parse(read()).machines.node).toMatchObject({ run: './server.js', count: 3 });
-});
-
-test('a commit gets the requests that have succeeded, and is compared with itself', async () => {
-  const { skerry, read } = project('commit', {
-    'package.json': twoScripts,
-    'README.md': `# Two-phase commit\ncurl localhost:4001/commit -d '{"amount":5}'\ncurl localhost:4001/nonsense -d '{}'`,
-    'server.js': `import { createServer } from 'node:http';
-      const port = process.argv[2];
-      createServer(async ({ method, url }, response) => {
-        if (method !== 'POST' || url !== (port === '4001' ? '/commit' : '/prepare')) return response.writeHead(404).end();
-        if (port === '4001') await fetch('http://localhost:4002/prepare', { method });
-        response.end('done');
-      }).listen(port);`,
-  });
-  expect((await skerry('init')).code).toBe(0);
-  expect(Object.values(parse(read()).workload.requests)).toEqual([
-    { request: expect.stringMatching(/^POST http:.*:4001\/commit$/), json: { amount: 5 } },
-  ]);
 });
 
 test('the search ends for busy nodes that never serve, and shows what each has printed and what has succeeded', async () => {

@@ -3,7 +3,7 @@ import { isBuiltin } from 'node:module';
 import { expect, test } from 'vitest';
 import { workplace } from './skerry.ts';
 
-const { write, reported, skerry } = workplace();
+const { write, reported } = workplace();
 
 function writeService(loop: string) {
   write(
@@ -15,7 +15,7 @@ require('node:http').createServer(() => {
   );
   write(
     'skerry.yaml',
-    "{ schema: 1, name: long, machines: { api: ./api.cjs }, workload: { model: self, target: 'http://api', requests: { total: POST /totals } } }",
+    "{ schema: 1, name: long, machines: { api: ./api.cjs }, workload: { target: 'http://api', requests: { total: POST /totals } } }",
   );
 }
 
@@ -54,9 +54,3 @@ if (isBuiltin('node:sqlite')) {
   test('one that keeps sending the same statement is stuck', () =>
     expectEndlessLoop(`${prepare} while (echo.get(1));`));
 }
-
-test('skerry try names the limit, too', async () => {
-  writeService("for (let row = 0; ; row += 1) fs.existsSync('/tmp/' + row);");
-  const { out } = await skerry('try', 'POST /totals');
-  expect(out.replaceAll(/\s+/g, ' ')).toMatch(/POST \/totals .*reached skerry's limit of 5s/);
-});

@@ -1,26 +1,22 @@
 /** `skerry run --queue` and `skerry cluster work`, with a real Redis. */
-import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
+
+import { spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { afterAll, assert, beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest';
+import { assert, beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest';
 import { loadScenario } from '../../sim/sweep/load/load.ts';
 import type { JobResult } from '../../sim/sweep/runner/job-data.ts';
 import { QueueRunner } from '../../sim/sweep/runner/queue/sender.ts';
 import { workForQueue } from '../../sim/sweep/runner/queue/worker.ts';
 import { WorkerPool } from '../../sim/sweep/runner/worker-pool.ts';
-import { freePorts } from '../contract/node.ts';
 import { isRelease } from '../release.ts';
+import { hasRedis, port, startRedis, timelessReport, url } from './queue.ts';
 import { readOnlyStore, scenario, workplace } from './skerry.ts';
 
-const hasRedis = spawnSync('redis-server', ['--version']).status === 0;
-const [port] = await freePorts(1);
-const url = `redis://127.0.0.1:${port}`;
-
 const { folder, write, skerry, start } = workplace();
-const reportIn = (name: string) =>
-  JSON.parse(readFileSync(join(folder, name), 'utf8'), (key, value) => (key === 'wallMs' ? 0 : value));
+const reportIn = (name: string) => timelessReport(join(folder, name));
 
 test('mistakes are explained', async () => {
   write('good.yaml', scenario('raft'));
@@ -37,16 +33,7 @@ test('mistakes are explained', async () => {
 });
 
 describe.skipIf(!hasRedis)('a queue (skipped without redis-server)', { timeout: 120_000 }, () => {
-  let redis: ChildProcess;
-  beforeAll(async () => {
-    redis = spawn('redis-server', ['--port', String(port), '--save', '', '--appendonly', 'no'], {
-      cwd: folder,
-    });
-    await new Promise<void>((resolve) => {
-      redis.stdout!.on('data', (text) => String(text).includes('Ready to accept') && resolve());
-    });
-  });
-  afterAll(() => redis.kill('SIGKILL'));
+  beforeAll(() => startRedis(folder));
 
   test('a killed worker costs no seed, and no seed counts twice', async () => {
     write('small.yaml', scenario('raft', { duration: '1s', recovery: '1s' }));
@@ -78,26 +65,6 @@ describe.skipIf(!hasRedis)('a queue (skipped without redis-server)', { timeout: 
     const alone = await start([...command, 'json:alone.json']).ended;
     expect(code).toBe(alone.code);
     expect(reportIn('queue.json')).toEqual(reportIn('alone.json'));
-  });
-
-  test('the parts of an agenda give the same findings as without a queue', async () => {
-    const command = [
-      'run',
-      'programs/lost-update/bug',
-      '--set',
-      'expect=passed',
-      ...(isRelease ? [] : ['--set', 'workload.rounds=1', '--no-shrink']),
-      '--seeds',
-      '1',
-      '--reporter',
-    ];
-    const worker = start(['cluster', 'work', url, '--jobs', '1']);
-    const { code } = await start([...command, 'json:races.json', '--queue', url]).ended;
-    worker.child.kill('SIGTERM');
-    await worker.ended;
-    await start([...command, 'json:races-alone.json']).ended;
-    expect(code).toBe(1);
-    expect(reportIn('races.json')).toEqual(reportIn('races-alone.json'));
   });
 
   test('an interrupted sweep gets the results that its worker has, even if an earlier job has none', async () => {

@@ -9,25 +9,18 @@ import { catalogue } from '../../scenarios/catalogue.ts';
 import { ParsedArgs } from '../../sim/cli/command.ts';
 import { maelstromTest } from '../../sim/cli/maelstrom/maelstrom.ts';
 import { formatScenario as maelstromScenario, workloadNames } from '../../sim/cli/maelstrom/scenario.ts';
-import { formatScenario, parseScenario, type Scenario } from '../../sim/engine/index.ts';
+import { formatScenario, parseScenario } from '../../sim/engine/index.ts';
 import { firstDifference, planOf } from '../../sim/engine/run/plan.ts';
 import { calledFunctions } from '../../sim/engine/scenario/called-functions.ts';
 import { faultKinds, faultPages } from '../../sim/engine/scenario/faults/kinds.ts';
 import { rotations } from '../../sim/engine/search/strategies/index.ts';
-import type { ScenarioValue } from '../../sim/main.ts';
 import { runGuarded } from '../../sim/sandbox/harness/guarded.ts';
-import { type Loaded, loadScenario } from '../../sim/sweep/load/load.ts';
-import { loadInput } from '../../sim/testing/input.ts';
+import { loadScenario } from '../../sim/sweep/load/load.ts';
 import { isRelease } from '../release.ts';
+import { expectLaw, loaded, seedsOfStrategies } from './plan-law.ts';
 import { root } from './runs.ts';
 
-const strategies = [...new Set([...rotations.longRuns, ...rotations.shortRuns])];
-
-/** One seed for each strategy that applies. */
-const seedsOfStrategies = (scenario: Scenario): string[] =>
-  strategies
-    .filter((strategy) => strategy.appliesTo(scenario))
-    .map(({ name }, at) => (name === 'random' ? `${at + 1}` : `${at + 1}+${name}`));
+const _strategies = [...new Set([...rotations.longRuns, ...rotations.shortRuns])];
 
 const someSeeds = (count: number): string[] =>
   Array.from({ length: isRelease ? 4 * count : count }, (_, at) => `${at + 1}`);
@@ -39,29 +32,6 @@ const againstClients = {
   every: '60ms',
   lasts: '200ms',
 };
-
-const loaded = async (scenario: object): Promise<Loaded> =>
-  (await loadInput(scenario as ScenarioValue, {})).loaded;
-
-async function expectLaw(
-  { scenario, catalogue }: Pick<Loaded, 'scenario' | 'catalogue'>,
-  seeds: readonly string[],
-) {
-  const calibrationCache = new WeakMap();
-  let operations = 0;
-  for (const seed of new Set([...seeds, ...(isRelease ? seedsOfStrategies(scenario).slice(1) : [])])) {
-    const run = (given: Scenario) => runGuarded(given, seed, catalogue, { record: 'full', calibrationCache });
-    const original = await run(scenario);
-    // A fault without an effect makes the run inconclusive, but is only mentioned in its plan.
-    if (scenario.nemesis === undefined && original.reasons.some(({ type }) => type === 'idle-fault'))
-      continue;
-    const plan = planOf(scenario, original);
-    expect(plan.workload.script, `seed ${seed}`).toBeDefined();
-    expect(firstDifference(original, await run(plan)), `seed ${seed}`).toBeUndefined();
-    operations += original.operations.ok;
-  }
-  expect(operations).toBeGreaterThan(seeds.length);
-}
 
 /** The workloads that some built-in protocol serves, each with the first such protocol. */
 const ofProtocols = [...catalogue.workloads.values()].flatMap((workload) => {
@@ -209,7 +179,6 @@ describe('HTTP', () => {
 
   test.each([
     ['requests that capture values', shop, listed],
-    ['requests that are recorded in full', shop, { ...listed, model: 'self' }],
     ['a function', shop, { run: fixture('visitor.ts') }],
     ['a function that sends requests side by side', shop, { run: fixture('hasty-visitor.ts') }],
     ['a function whose session expires', expiring, { run: fixture('sessions-client.js') }],
@@ -220,7 +189,6 @@ describe('HTTP', () => {
       machines,
       workload: { target, clients: 2, rate: 6, ...workload },
     });
-    // With `model: self`, only a seed that names a strategy is an ordinary run.
     await expectLaw(
       subject,
       someSeeds(1).map((seed) => `${seed}+events`),

@@ -48,3 +48,14 @@ test('a catalogue without the plug-in refuses model: self', () => {
     problems: [{ path: 'workload.model', code: 'unsupported' }],
   });
 });
+
+test('readBack is rejected with model: self, where it would have no effect', async () => {
+  const draft = readValue(
+    { protocol: 'raft', workload: { type: 'kv', model: 'self' }, readBack: 'reads' },
+    'raft',
+  );
+  expect(await loadScenario('raft.yaml', { draft })).toMatchObject({
+    ok: false,
+    problems: [{ code: 'no-effect' }],
+  });
+});

@@ -4,6 +4,5 @@ name: a service answers
 machines:
   app: { run: ./hono.js }
 workload:
-  model: self
   target: http://app:3000
   requests: { add: POST /api/shows }

@@ -128,8 +128,3 @@ test.each([
   expect(reads[0]!.callUs).toBeLessThan(scenario.durationUs);
   expect(reads.at(-1)!.callUs).toBeGreaterThan(record!.faults.at(-1)!.atUs);
 });
-
-test('readBack is rejected where it would have no effect', () => {
-  const text = 'schema: 1\nname: x\nprotocol: raft\nworkload: { type: kv, model: self }\nreadBack: reads';
-  expect(parsed(text)).toMatchObject({ ok: false, problems: [{ code: 'no-effect' }] });
-});

@@ -1,22 +1,12 @@
 /** Mocks for outside HTTP APIs. */
 
-import { describe, expect, test } from 'vitest';
+import { expect, test } from 'vitest';
 import { formatScenario, parseScenario } from '../../../sim/engine/index.ts';
 import { loadInput } from '../../../sim/testing/input.ts';
 import type { ScenarioSim } from '../../../sim/testing/simulate/types.ts';
-import { firstViolation } from '../../first-violation.ts';
 import { assertBody } from '../../results.ts';
-import { fixture, problemOf, sweepOf } from './scenarios.ts';
-
-const shop = fixture('shop.js');
-const webhook = { url: 'http://shop:8080/webhooks', json: { sequence: '{id}', plan: '{plan}' } };
-const routes = {
-  'POST /charges': { status: 201 },
-  'POST /users/{user}/cards': { json: { id: 'card_{id}', user: '{user}', limit: '{body.limit}' } },
-  'PUT /plan/{plan}': { webhook },
-  'POST /book': { idempotencyKey: ['query.gid', 'body.step'] },
-  'GET /rates': { json: { from: '{query.from}' } },
-};
+import { fixture, problemOf } from './scenarios.ts';
+import { routes, shop } from './shop.ts';
 
 const inWorld = (faults: object, body: (sim: ScenarioSim) => Promise<void>) =>
   assertBody({ machines: { shop, payments: { routes, faults } }, seeds: ['1'] }, async (sim) => {
@@ -89,32 +79,6 @@ test('delivers webhooks twice and out of order, and until they are accepted', ()
     await sim.sleep('2s');
     expect(received().at(-1)).toBe(11);
   }));
-
-describe.each<[string, object]>([
-  ['no-key', { requests: { order: 'POST http://shop:8080/orders/{value}' } }],
-  [
-    'last-wins',
-    {
-      consistency: 'eventual',
-      requests: { change: 'PUT http://payments/plan/{value}' },
-      observe: ['GET http://shop:8080/plan'],
-    },
-  ],
-])('a shop that is its own model, with the bug %s', (bug, workload) => {
-  const scenario = (BUG: string) => ({
-    machines: { shop: { run: shop, env: { BUG } }, payments: { routes } },
-    duration: '3s',
-    workload: { model: 'self', ...workload },
-  });
-
-  test('fails with the default faults of the mock', async () => {
-    expect(await firstViolation(scenario(bug), 100)).toMatchObject({ check: 'serial-equivalence' });
-  });
-
-  test('passes without the bug', async () => {
-    expect((await sweepOf(scenario(''), 3)).verdict).toBe('passed');
-  });
-});
 
 test.each([
   [{ '/charges': {} }, '/charges'],

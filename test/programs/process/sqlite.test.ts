@@ -214,16 +214,4 @@ function suite(library: string): void {
     const { outcomes, text } = await sweepOf({ machines: { api }, duration: '1s', invariants: { holds } }, 1);
     expect(outcomes[0]?.verdict, text).toBe(verdict);
   });
-
-  test('a race is found, and explained with its statements', async () => {
-    const api = programOf(`db.exec('create table likes (n); insert into likes values (0)');
-      require('http').createServer(async ({ method }, response) => {
-        const { n } = db.prepare('select n from likes').get();
-        await new Promise((resolve) => setTimeout(resolve, 5));
-        if (method === 'POST') db.prepare('update likes set n = ?').run(n + 1);
-        response.end(String(n));
-      }).listen(80);`);
-    const workload = { model: 'self', requests: { like: 'POST http://api/', read: 'GET http://api/' } };
-    expect((await sweepOf({ machines: { api }, workload }, 2)).text).toContain('update likes set n = ?');
-  });
 }

@@ -1,51 +1,13 @@
 /** What the list of accepted findings still accepts after the project has changed. */
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterEach, beforeEach, expect, test, vi } from 'vitest';
+import { expect, test, vi } from 'vitest';
 import { parse } from 'yaml';
-import type { BugIdentity, Cause } from '../../../sim/check/index.ts';
-import type { Scenario } from '../../../sim/engine/index.ts';
-import { AcceptedFindings, type NamedFinding } from '../../../sim/sweep/findings/accepted-findings.ts';
+import { AcceptedFindings } from '../../../sim/sweep/findings/accepted-findings.ts';
+import { acceptingProject, booking } from './accepting.ts';
 
-let folder = '';
-beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), 'skerry-accepted-'));
-  mkdirSync(join(folder, 'src'));
-  for (const file of ['skerry.yaml', 'api.js']) write(file);
-});
-afterEach(() => rmSync(folder, { recursive: true }));
-
-const write = (file: string, text = '') => writeFileSync(join(folder, file), text);
-const remove = (file: string) => rmSync(join(folder, file));
-const path = () => join(folder, 'skerry-accepted.yaml');
-
-function finding(
-  identity: Partial<BugIdentity>,
-  { file = 'skerry.yaml', run = './api.js', name = 'shop', requests = {} as object, title = 'a title' } = {},
-): NamedFinding {
-  const scenario = {
-    name,
-    machines: { api: { kind: 'program', run, count: 1, args: [], env: {} } },
-    workload: { settings: { requests } },
-  };
-  const cause: Cause = { name: title, severity: 'data', identity: { kind: 'race condition', ...identity } };
-  return { file: join(folder, file), name, scenario: scenario as unknown as Scenario, cause };
-}
-
-async function accepting(accepted: NamedFinding) {
-  await new AcceptedFindings(path(), []).accept([accepted], 'ticket 212');
-  const acceptedFindings = new AcceptedFindings(path(), parse(readFileSync(path(), 'utf8')).accepted);
-  const standingOf = (found: NamedFinding) =>
-    acceptedFindings.find(found, found.cause, true)
-      ? 'accepted'
-      : acceptedFindings.renamed(found, [found.cause])[0]
-        ? 'renamed'
-        : 'new';
-  return { acceptedFindings, standingOf };
-}
-
-const booking = { routes: [{ name: 'POST /seats/{seat}' }], data: ['db/seat'] };
+const { folderOf, write, remove, path, finding, accepting } = acceptingProject();
 
 test('neither the title of a finding nor the names of its variables matter', async () => {
   const { standingOf } = await accepting(finding(booking));
@@ -88,7 +50,11 @@ test('parentheses in the label of a request do not change its route', async () =
 
 test('a crash may move to another file, and does not stand for one with the same message', async () => {
   const crash = (file: string, line: number) =>
-    finding({ kind: 'uncaught error', details: ['TypeError'], thrownAt: { file: join(folder, file), line } });
+    finding({
+      kind: 'uncaught error',
+      details: ['TypeError'],
+      thrownAt: { file: join(folderOf(), file), line },
+    });
   for (const file of ['api.js', 'src/users.js']) write(file, 'send(user.name);\nsend(order.name);');
   const { standingOf } = await accepting(crash('api.js', 1));
   expect(standingOf(crash('src/users.js', 1))).not.toBe('accepted');
@@ -128,15 +94,6 @@ test('an entry that has only a title is read, and can be updated', () => {
   expect(acceptedFindings.renamed(moved, [moved.cause])).toEqual(acceptedFindings.entries);
 });
 
-test.each([
-  ['success', 'no success', 'accepted'],
-  ['no success', 'success', 'new'],
-])('if an end state was accepted with %s, the same data with %s is %s', async (before, now, standing) => {
-  const telling = (told: string) =>
-    finding({ ...booking, kind: 'end state', details: [`the client gets ${told}`] });
-  expect((await accepting(telling(before))).standingOf(telling(now))).toBe(standing);
-});
-
 test('an end state may gain and lose columns, but not change their values', async () => {
   const refund = (values: Record<string, string>) => finding({ ...booking, kind: 'end state', values });
   const { standingOf } = await accepting(refund({ 'db/refunds.amount': '10', 'db/refunds.note': 'x' }));
@@ -146,7 +103,7 @@ test('an end state may gain and lose columns, but not change their values', asyn
 
 test('a file with the former name is not silently ignored', async () => {
   write('skerry-baseline.yaml');
-  const cwd = vi.spyOn(process, 'cwd').mockReturnValue(folder);
+  const cwd = vi.spyOn(process, 'cwd').mockReturnValue(folderOf());
   await expect(AcceptedFindings.load().finally(() => cwd.mockRestore())).rejects.toMatchObject({
     problems: [{ hint: 'rename it to skerry-accepted.yaml' }],
   });

@@ -9,7 +9,6 @@ import { diagramOfSteps } from '../../../reports/diagram.ts';
 import type { CheckReport, Result } from '../../../reports/index.ts';
 import type { PageData, PageRun } from '../../../reports/page/data.ts';
 import { isImplied } from '../../../reports/words/slice.ts';
-import { propertiesOf } from '../../../sim/check/plain.ts';
 import {
   buildFinding,
   historyOf,
@@ -65,12 +64,6 @@ test('it fits into 790 kB without its data', async () => {
   for (const protocol of ['raft', 'locks/redlock', 'transactions/order', 'replication/leaderless']) {
     expect(pageText({}, await bundleSimulator([protocol])).length).toBeLessThan(790_000);
   }
-});
-
-test('only a page for model: self has the code for experiments', async () => {
-  const codeFor = async (...names: string[]) => propertiesOf(await bundleSimulator(['raft', ...names])).code;
-  expect(await codeFor()).not.toContain('confirming from a fresh start');
-  expect(await codeFor('serial-equivalence')).toContain('confirming from a fresh start');
 });
 
 test('the page of a long run leaves out what it can simulate again', async () => {

@@ -131,7 +131,7 @@ describe('a service with logins, sequences that skip, tokens and reads of two st
 
   test('loses acknowledged writes in a crash if it keeps them in memory', async () => {
     const scenario = {
-      machines: { posts: path('../../programs/process/fixtures/machines/posts.cjs') },
+      machines: { posts: path('../../../test/programs/process/fixtures/machines/posts.cjs') },
       workload: {
         model: 'self',
         target: 'http://posts:8080',

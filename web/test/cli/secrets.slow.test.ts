@@ -3,7 +3,7 @@ import { readdirSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { expect, test } from 'vitest';
-import { failureIn, workplace } from './skerry.ts';
+import { failureIn, workplace } from '../../../test/cli/skerry.ts';
 
 const { folder, write, skerry, reported } = workplace();
 

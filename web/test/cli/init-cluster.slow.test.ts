@@ -1,0 +1,35 @@
+/** What `skerry init` does for projects that are neither plainly a cluster nor a web service. */
+
+import { expect, test } from 'vitest';
+import { parse } from 'yaml';
+import { projectsIn, twoScripts } from '../../../test/cli/cluster-projects.ts';
+import { workplace } from '../../../test/cli/skerry.ts';
+
+const project = projectsIn(workplace('built'));
+
+test('nodes whose packages are not installed are not taken for an application', async () => {
+  const { skerry } = project('uninstalled', {
+    'package.json': twoScripts,
+    'server.js': `import { replicate } from 'no-such-package';`,
+  });
+  const { code, error } = await skerry('init');
+  expect([code, error]).toEqual([64, expect.stringMatching(/no-such-package[\s\S]*npm install/)]);
+});
+
+test('a commit gets the requests that have succeeded, and is compared with itself', async () => {
+  const { skerry, read } = project('commit', {
+    'package.json': twoScripts,
+    'README.md': `# Two-phase commit\ncurl localhost:4001/commit -d '{"amount":5}'\ncurl localhost:4001/nonsense -d '{}'`,
+    'server.js': `import { createServer } from 'node:http';
+      const port = process.argv[2];
+      createServer(async ({ method, url }, response) => {
+        if (method !== 'POST' || url !== (port === '4001' ? '/commit' : '/prepare')) return response.writeHead(404).end();
+        if (port === '4001') await fetch('http://localhost:4002/prepare', { method });
+        response.end('done');
+      }).listen(port);`,
+  });
+  expect((await skerry('init')).code).toBe(0);
+  expect(Object.values(parse(read()).workload.requests)).toEqual([
+    { request: expect.stringMatching(/^POST http:.*:4001\/commit$/), json: { amount: 5 } },
+  ]);
+});
