@@ -34,8 +34,13 @@ editJson('package.json', ({ scripts }) => {
 editJson('biome.json', (json) => {
   json.overrides = json.overrides.filter(({ includes }) => includes.length > 0);
 });
-// Nothing imports the entry files now, but they are still what the simulator offers to plug-ins.
-editJson('knip.json', ({ entry }) => entry.push('plugin-api/*.ts'));
+editJson('knip.json', (json) => {
+  // Nothing imports the entry files now, but they are still what the simulator offers to plug-ins.
+  json.entry.push('plugin-api/*.ts', 'reports/page/plugin.ts');
+  // Some helpers are only exported for the plug-in's tests and benchmarks.
+  json.entry.push('test/bench/processor-time.ts');
+  json.ignoreExportsUsedInFile = true;
+});
 for (const file of ['tsconfig.json', 'tsconfig.check.json', 'typedoc.json']) editJson(file);
 
 const sections = /^## (Web services and sagas|The plug-in for web services)\n.*?(?=^## )/gms;

@@ -3,11 +3,14 @@
 import { expect } from 'vitest';
 import type { Scenario } from '../../sim/engine/index.ts';
 import { firstDifference, planOf } from '../../sim/engine/run/plan.ts';
+import { rotations } from '../../sim/engine/search/strategies/index.ts';
 import type { ScenarioValue } from '../../sim/main.ts';
 import { runGuarded } from '../../sim/sandbox/harness/guarded.ts';
 import type { Loaded } from '../../sim/sweep/load/load.ts';
 import { loadInput } from '../../sim/testing/input.ts';
 import { isRelease } from '../release.ts';
+
+const strategies = [...new Set([...rotations.longRuns, ...rotations.shortRuns])];
 
 /** One seed for each strategy that applies. */
 export const seedsOfStrategies = (scenario: Scenario): string[] =>

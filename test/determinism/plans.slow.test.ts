@@ -20,8 +20,6 @@ import { isRelease } from '../release.ts';
 import { expectLaw, loaded, seedsOfStrategies } from './plan-law.ts';
 import { root } from './runs.ts';
 
-const _strategies = [...new Set([...rotations.longRuns, ...rotations.shortRuns])];
-
 const someSeeds = (count: number): string[] =>
   Array.from({ length: isRelease ? 4 * count : count }, (_, at) => `${at + 1}`);
 

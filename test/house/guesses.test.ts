@@ -94,7 +94,7 @@ test('no regular expression outside the table guesses from words', async () => {
   const paths = (await Promise.all(folders.map((folder) => filesIn(folder))))
     .flat()
     .filter((path) => !exemptFiles.some((part) => path.includes(part)));
-  expect(paths).toContain('web/init/learn/learner.ts');
+  expect(paths).toContain('sim/http/routes/finder.ts');
   const sources = paths.map((path) =>
     sourceOf(path, readFileSync(new URL(`../../${path}`, import.meta.url), 'utf8')),
   );

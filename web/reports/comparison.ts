@@ -18,7 +18,9 @@ import { webEvidenceOf } from '../violations.ts';
 import { gridLines } from './end-state-tables.ts';
 import { type EndStateGrid, gridOf } from './end-states.ts';
 
-export type ShownComparison = SerialComparison | { readonly type: 'web/end-state'; readonly grid: EndStateGrid };
+export type ShownComparison =
+  | SerialComparison
+  | { readonly type: 'web/end-state'; readonly grid: EndStateGrid };
 
 export interface SerialComparison {
   readonly type: 'web/serial';
@@ -51,7 +53,10 @@ export function tablePartOf(violation: Violation): TablePart | undefined {
       wrong: { call: undefined, why },
       // Work that is followed to its end uses many connections.
       hasColumnPerProgram: true,
-      comparison: (): ShownComparison => ({ type: evidence.type, grid: gridOf([evidence.usual, evidence.state]) }),
+      comparison: (): ShownComparison => ({
+        type: evidence.type,
+        grid: gridOf([evidence.usual, evidence.state]),
+      }),
     };
   const { rows, culprits, wrongPlace, differences, changes } = evidence;
   return {

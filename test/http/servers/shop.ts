@@ -3,7 +3,7 @@
 import { fixture } from './scenarios.ts';
 
 export const shop = fixture('shop.js');
-export const webhook = { url: 'http://shop:8080/webhooks', json: { sequence: '{id}', plan: '{plan}' } };
+const webhook = { url: 'http://shop:8080/webhooks', json: { sequence: '{id}', plan: '{plan}' } };
 export const routes = {
   'POST /charges': { status: 201 },
   'POST /users/{user}/cards': { json: { id: 'card_{id}', user: '{user}', limit: '{body.limit}' } },

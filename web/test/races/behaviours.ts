@@ -1,6 +1,6 @@
 /** What some small services do one request at a time, as plain data. */
 
-import type { Change } from '../../../sim/engine/world/programs/changes.ts';
+import type { Change } from '../../../sim/engine/world/programs/store.ts';
 import type { Call } from '../../races/observation.ts';
 import { call, readWriteSetOf, row, type SerialBehaviour, seen } from './observations.ts';
 

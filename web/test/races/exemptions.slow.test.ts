@@ -2,7 +2,7 @@
 
 import { describe, expect, test } from 'vitest';
 import { propertiesOf } from '../../../sim/check/plain.ts';
-import type { Change } from '../../../sim/engine/world/programs/changes.ts';
+import type { Change } from '../../../sim/engine/world/programs/store.ts';
 import type { Consistency } from '../../../sim/http/serial-support.ts';
 import type { Experiment } from '../../races/experiment.ts';
 import { judgeAgreement } from '../../races/judge/agreement.ts';

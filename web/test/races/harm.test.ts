@@ -2,7 +2,7 @@
 
 import { expect, test } from 'vitest';
 import type { Outcome, Violation } from '../../../sim/engine/index.ts';
-import type { Change } from '../../../sim/engine/world/programs/changes.ts';
+import type { Change } from '../../../sim/engine/world/programs/store.ts';
 import { isSameFinding } from '../../../sim/sweep/findings/identity.ts';
 import { type Examiner, triage } from '../../../sim/sweep/findings/triage.ts';
 import type { SerialEvidence } from '../../evidence.ts';

@@ -1,6 +1,6 @@
 /** Which writes only store what is there already. */
 import { expect, test } from 'vitest';
-import type { Change } from '../../../sim/engine/world/programs/changes.ts';
+import type { Change } from '../../../sim/engine/world/programs/store.ts';
 import { idleFieldsOf } from '../../races/survey/idle-writes.ts';
 import { call, readWriteSetOf, row, seen } from './observations.ts';
 

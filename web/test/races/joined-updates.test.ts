@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { Change } from '../../../sim/engine/world/programs/changes.ts';
+import type { Change } from '../../../sim/engine/world/programs/store.ts';
 import { replacedRowIn, withJoinedUpdates } from '../../races/judge/joined-updates.ts';
 
 const row = (sides: Partial<Change>): Change => ({ store: 'postgres', place: 'db/wallet', ...sides });

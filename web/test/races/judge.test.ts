@@ -1,7 +1,7 @@
 /** Which collisions the serial orders explain, and how severe the others are. `exemptions.slow.test.ts` has the differences that are let pass. */
 
 import { describe, expect, test } from 'vitest';
-import type { Change } from '../../../sim/engine/world/programs/changes.ts';
+import type { Change } from '../../../sim/engine/world/programs/store.ts';
 import { resultLike } from '../../races/judge/result.ts';
 import { ordersOf } from '../../races/judge/serial-runs.ts';
 import type { Observed } from '../../races/observation.ts';

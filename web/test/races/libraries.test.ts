@@ -1,7 +1,7 @@
 /** How the comparison of a race finds out which data belongs to a library. */
 
 import { expect, test } from 'vitest';
-import type { Change } from '../../../sim/engine/world/programs/changes.ts';
+import type { Change } from '../../../sim/engine/world/programs/store.ts';
 import { type Experiment, sequenceOf } from '../../races/experiment.ts';
 import { libraryWeigher } from '../../races/judge/libraries.ts';
 import type { Lab } from '../../races/lab/lab.ts';

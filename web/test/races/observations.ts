@@ -2,7 +2,7 @@
 
 import { propertiesOf } from '../../../sim/check/plain.ts';
 import type { Access } from '../../../sim/engine/world/programs/accesses.ts';
-import type { Change } from '../../../sim/engine/world/programs/changes.ts';
+import type { Change } from '../../../sim/engine/world/programs/store.ts';
 import { classify } from '../../../sim/http/responses/classify.ts';
 import { type Experiment, sequenceOf } from '../../races/experiment.ts';
 import { BurstComparison } from '../../races/judge/burst-comparison.ts';

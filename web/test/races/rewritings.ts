@@ -2,7 +2,7 @@
 
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import type { Change } from '../../../sim/engine/world/programs/changes.ts';
+import type { Change } from '../../../sim/engine/world/programs/store.ts';
 import { repetitions } from '../../../test/release.ts';
 import { isFields } from '../../races/judge/noise.ts';
 import type { Call, Observed } from '../../races/observation.ts';

@@ -1,6 +1,6 @@
 /** Which changes are made for every request, and so are no reason for two requests to meet. */
 import { expect, test } from 'vitest';
-import type { Change } from '../../../sim/engine/world/programs/changes.ts';
+import type { Change } from '../../../sim/engine/world/programs/store.ts';
 import { Routine } from '../../races/survey/routine.ts';
 import { sampledBetween } from '../../races/survey/sampled-logs.ts';
 import { access, call, readWriteSetOf, row, seen } from './observations.ts';

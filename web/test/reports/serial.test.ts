@@ -4,7 +4,7 @@ import { expect, test } from 'vitest';
 import { plainStyle } from '../../../reports/style.ts';
 import { counterexampleLines, violationText } from '../../../reports/terminal/counterexample.ts';
 import type { Outcome } from '../../../sim/engine/index.ts';
-import type { Change } from '../../../sim/engine/world/programs/changes.ts';
+import type { Change } from '../../../sim/engine/world/programs/store.ts';
 import { violationOf } from '../../races/judge/violation.ts';
 import type { Call } from '../../races/observation.ts';
 import type { RaceResults } from '../../races/results.ts';

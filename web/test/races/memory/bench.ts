@@ -9,7 +9,7 @@ import type { Run } from '../../../../sim/engine/run/build.ts';
 import { Interruptions } from '../../../../sim/engine/run/drivers/interruptions.ts';
 import type { Outcome } from '../../../../sim/engine/run/outcome.ts';
 import { clientIds } from '../../../../sim/engine/scenario/hosts.ts';
-import type { Change } from '../../../../sim/engine/world/programs/changes.ts';
+import type { Change } from '../../../../sim/engine/world/programs/store.ts';
 import type { ClientMove } from '../../../races/experiment.ts';
 import { ActivityWatcher } from '../../../races/lab/activity.ts';
 import type { BenchOptions } from '../../../races/lab/bench.ts';

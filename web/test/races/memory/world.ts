@@ -6,7 +6,7 @@ import type { Scenario } from '../../../../sim/engine/scenario/scenario.ts';
 import type { Access, DataStore, Task } from '../../../../sim/engine/world/programs/accesses.ts';
 import { Accesses } from '../../../../sim/engine/world/programs/accesses.ts';
 import { Attempts } from '../../../../sim/engine/world/programs/attempts.ts';
-import type { Change } from '../../../../sim/engine/world/programs/changes.ts';
+import type { Change } from '../../../../sim/engine/world/programs/store.ts';
 import type { Process, Service, Step } from './steps.ts';
 
 /** How long a message takes in one direction. */

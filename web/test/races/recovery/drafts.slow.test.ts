@@ -1,7 +1,7 @@
 /** Files that some work only writes on its way, and what it means if a fault leaves them behind. */
 import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from 'vitest';
-import type { Change } from '../../../../sim/engine/world/programs/changes.ts';
+import type { Change } from '../../../../sim/engine/world/programs/store.ts';
 import { withoutDrafts } from '../../../races/recovery/drafts.ts';
 import { copiesOf, runOnly, sweepOf } from '../experiments.ts';
 

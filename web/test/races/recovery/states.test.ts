@@ -2,7 +2,7 @@
 
 import { describe, expect, test } from 'vitest';
 import type { Machines } from '../../../../sim/engine/scenario/machines/spec.ts';
-import type { Change } from '../../../../sim/engine/world/programs/changes.ts';
+import type { Change } from '../../../../sim/engine/world/programs/store.ts';
 import { type EndState, type StepFault, stepFaultText } from '../../../end-states.ts';
 import type { Call } from '../../../races/observation.ts';
 import { addedSteps, faultsFor, likeliestFirst } from '../../../races/recovery/choices.ts';
