@@ -13,7 +13,6 @@ import { formatScenario, parseScenario } from '../../sim/engine/index.ts';
 import { firstDifference, planOf } from '../../sim/engine/run/plan.ts';
 import { calledFunctions } from '../../sim/engine/scenario/called-functions.ts';
 import { faultKinds, faultPages } from '../../sim/engine/scenario/faults/kinds.ts';
-import { rotations } from '../../sim/engine/search/strategies/index.ts';
 import { runGuarded } from '../../sim/sandbox/harness/guarded.ts';
 import { loadScenario } from '../../sim/sweep/load/load.ts';
 import { isRelease } from '../release.ts';

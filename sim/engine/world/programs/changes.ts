@@ -3,8 +3,6 @@ import { DiskStore } from '../disk/changes.ts';
 import type { World } from '../world.ts';
 import { combinedStore, type Store } from './store.ts';
 
-export type { Change } from './store.ts';
-
 /**
  * Begins to track all stores of the world, including those that are opened later. The present state is the saved one, and a world has
  * only one. Replicas are left to follow their primaries.
