@@ -2,6 +2,7 @@
  * Selects what a space-time diagram shows of a failed run, as plain data: the steps of its counterexample, the messages that connect
  * them, and the condition of each machine. The terminal and the HTML page draw the same selection.
  */
+
 import { addTo } from '../sim/check/collections.ts';
 import type {
   Counterexample,
@@ -16,6 +17,7 @@ import type {
   TraceEvent,
   TraceEventOf,
 } from '../sim/engine/index.ts';
+import { faultTraits } from '../sim/engine/world/fault-traits.ts';
 import type { Contents } from './words/messages.ts';
 import type { Exchange } from './words/slice.ts';
 
@@ -321,8 +323,7 @@ const arrowOf = ({
 const pointOf = ({ event, atUs }: TraceEvent): RunPoint => ({ event, atUs });
 
 /** Faults of links concern the network, and not the machines by themselves. */
-const isOfLinks = (event: TraceEventOf<'fault' | 'heal'>): boolean =>
-  ['partition', 'packet', 'hold', 'bandwidth'].includes(event.fault.kind);
+const isOfLinks = (event: TraceEventOf<'fault' | 'heal'>): boolean => faultTraits[event.fault.kind].isOfLinks;
 
 /**
  * Of a small run, every message. If only those since the first mark are few, these and what has led to the marks. Sockets that open and

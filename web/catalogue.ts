@@ -21,7 +21,7 @@ const isSeriallyEquivalent: Check = {
 const raceFinder: Plugin = {
   name: 'web',
   notation: raceNotation,
-  examples: ['workload: { model: self }'],
+  examples: ['workload: { model: self, observe: [GET /items] }'],
   methodOf: raceMethodOf,
   untested: untestedIn,
   // A read that is sent to a specific replica must succeed, since its answer is what reveals a stale replica.

@@ -128,6 +128,7 @@ const confirmedOnce: FinalInvariant = {
   },
 };
 
+/** `fromFacts` names the facts that a check needs to be reported, and `madeFor` the protocols whose state it can read. */
 export const reservationChecks: readonly Check[] = [
   ...madeFor(
     ['transactions/tcc', 'transactions/order-tcc'],

@@ -28,7 +28,7 @@ export const httpPlugin: Plugin = {
   examples: [
     'workload: { requests: { <read>: GET /items } }',
     'workload: { requests: { <add>: { request: POST /items, json: { <name>: tea }, status: 201 } } }',
-    'workload: { setup: [POST /reset], login: [POST /login], observe: [GET /items] }',
+    'workload: { setup: [POST /reset], login: [POST /login] }',
     'workload: { headers: { <accept>: application/json } }',
     'workload: { variables: { <amount>: { min: 1, max: 9 } } }',
     'machines: { <payments>: { routes: { <POST /charges>: { status: 201 } } } }',

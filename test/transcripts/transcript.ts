@@ -32,7 +32,10 @@ export function transcript(
       const [run, recordedRun] = [actual, expected].map((output) => /^run \w{16}\n/.exec(output)?.[0]);
       const isOtherRun = run !== undefined && recordedRun !== undefined && run !== recordedRun;
       if (!update && isOtherRun) return console.warn(`${name}: "${title}" is another run now; npm run pins`);
-      if (!update) return expect(actual).toBe(expected);
+      if (!update)
+        return expect(actual, 'if the change is intended, run again with UPDATE_TRANSCRIPTS=1').toBe(
+          expected,
+        );
       if (written.length === steps.length) writeFileSync(file, written.join(''));
     });
   }

@@ -1,5 +1,5 @@
 /**
- * Snapshots: the state after an entry, in place of all entries up to it (thesis §5; Liskov & Cowling, *Viewstamped
+ * Snapshots: the state after an entry, in place of all entries up to it (Ongaro's thesis, §5; Liskov & Cowling, *Viewstamped
  * Replication Revisited*, 2012, §5.1). They are sent in parts (Ongaro & Ousterhout, §7, figure 13).
  */
 import type { LogEnd } from './log.ts';

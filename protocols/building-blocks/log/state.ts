@@ -49,7 +49,7 @@ export interface StateMachine<O = Operation, Q = Query> {
   view?(): object;
 }
 
-/** How a state machine learns the time: from the log, so that all replicas agree on it (thesis §6.3). */
+/** How a state machine learns the time: from the log, so that all replicas agree on it (Ongaro's thesis, §6.3). */
 export interface MachineTime {
   /** The cluster time at which something expires next, or null. The leader adds an entry soon after. */
   readonly dueMs: number | null;

@@ -11,7 +11,7 @@ interface Tombstone {
 
 /**
  * Forgets tombstones when no older state can come back: all replicas have the tombstone, no server has a hint for the
- * key, and every message from before the deletion has arrived. A replica that is down for a long time therefore
+ * key, and `tombstoneGrace` has passed, so older messages should have arrived. A replica that is down for a long time therefore
  * delays this. (Cassandra forgets tombstones after `gc_grace_seconds` in any case, so that deleted data may
  * reappear.)
  */

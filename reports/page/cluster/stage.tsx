@@ -225,7 +225,11 @@ function troubleText({ fault }: FaultFacts): string[] {
       return ['lies'];
     case 'dns':
       return ['no DNS'];
-    default:
+    case 'partition':
+    case 'kill':
+    case 'pause':
+    case 'restart':
+    case 'members':
       return [];
   }
 }

@@ -1,9 +1,11 @@
 /** The steps that a counterexample could have, each with a score: events, operations, packets, and the start of the recovery phase. */
+
 import { addTo, upperMedian } from '../../check/collections.ts';
 import type { Operation, Violation } from '../../check/index.ts';
 import type { Tape } from '../kernel/choices.ts';
 import type { SourceLocation } from '../source-location.ts';
 import type { NamedValue, TraceEvent, TraceEventOf } from '../world/events.ts';
+import { faultTraits } from '../world/fault-traits.ts';
 import type { FaultKind, TimedFault } from '../world/spec.ts';
 import { isOfEpoch, isPrintedWarning, nameOf } from './notes.ts';
 import type { Scene } from './scene.ts';
@@ -122,11 +124,11 @@ export const candidatesIn = (scene: Scene): Candidate[] => [
 ];
 
 /** These kinds of faults affect nearly every operation, so it means nothing that an operation is near one. */
-const wideFaults: ReadonlySet<FaultKind> = new Set(['partition', 'packet', 'hold', 'bandwidth', 'members']);
+const isWide = (kind: FaultKind): boolean => faultTraits[kind].isOfLinks || kind === 'members';
 
 /** Whether a fault hit a machine that the operations in evidence reached, while they went on. */
 function isNear(event: TraceEvent, { reach }: Scene): boolean {
-  const isHostFault = event.type === 'fault' && !wideFaults.has(event.fault.kind);
+  const isHostFault = event.type === 'fault' && !isWide(event.fault.kind);
   if (event.type !== 'kill' && !isHostFault) return false;
   const lastsUs = event.type === 'fault' ? (event.forUs ?? 0) : 0;
   if (event.atUs > reach.untilUs || event.atUs + lastsUs < reach.fromUs) return false;

@@ -60,7 +60,7 @@ export interface ExamineListener extends PreviewListener {
 
 interface Examination extends ExamineOptions {
   /** Undefined unless the sweeps were interrupted or have used up their time. The signal then says when further runs must stop. */
-  lastChance(): AbortSignal | undefined;
+  finalDeadline(): AbortSignal | undefined;
   readonly preview: FailurePreview;
   /** By the outcome of a finding: the smallest failure so far, if shrinking was interrupted before it could record that. */
   readonly unrecorded: Map<Outcome, Shrunk>;
@@ -77,13 +77,13 @@ export function examinerOf(
 ): Examiner {
   const { signal, deadline } = given;
   let ending: AbortSignal | undefined;
-  const lastChance = () => {
+  const finalDeadline = () => {
     if (signal?.aborted) ending ??= AbortSignal.timeout(graceMs);
     else if (deadline?.endOfSweeps.aborted)
       ending ??= AbortSignal.timeout(Math.max(graceMs, deadline.leftMs));
     return ending;
   };
-  const options = { ...given, lastChance, preview, unrecorded: new Map() };
+  const options = { ...given, finalDeadline, preview, unrecorded: new Map() };
   /** The finding that was examined last, until it has been saved for its report. */
   let previous: Finding | undefined;
   return {
@@ -160,13 +160,16 @@ async function record(loaded: Loaded, seed: string, options: Examination): Promi
   return (await runUntil(options.signal, loaded, job, options).finally(() => line?.stop()))?.outcome;
 }
 
-/** Records the script that a search has confirmed. It is not judged again if time is short, or if that takes several long runs. */
+/**
+ * A plug-in's search method reports a bug with a short list of operations, a *script*, that reproduces it. This records a run of that
+ * script. The run is not judged again if time is short, or if judging it would take several long runs.
+ */
 async function runScript(
   loaded: Loaded,
   { violations: [found] }: Outcome,
   options: Examination,
 ): Promise<Outcome | undefined> {
-  const [seed, ending] = [loaded.scenario.seeds[0]!, options.lastChance()];
+  const [seed, ending] = [loaded.scenario.seeds[0]!, options.finalDeadline()];
   if (!restsOnLongRuns(found) && ending === undefined) return runFully(loaded, seed, options);
   const result = await runUntil(
     ending,
@@ -180,7 +183,7 @@ async function runScript(
 export function isWorthShrinking(loaded: Loaded, outcome: Outcome, { what }: Shrinking): boolean {
   if (loaded.isRealTime) return false;
   if (what !== 'unexpected') return what === 'all';
-  // Its headline says all there is to say, and every lease would pay for the search in each sweep.
+  // A tolerated lost lease is not shrunk: most sweeps of a lock have one, and its message already explains it.
   const [first] = outcome.violations;
   if (first?.cause?.kind === 'lost lease' && isTolerated(loaded.scenario, first)) return false;
   // A regression was shrunk when it was found.
@@ -259,7 +262,7 @@ async function save(loaded: Loaded, finding: Finding, options: Examination): Ret
       const test = describeTest?.(finding);
       const isRecorded = test === undefined && !options.signal?.aborted;
       const services = isRecorded
-        ? await withReplies(loaded, finding, { pool, watchdogMs }, options.lastChance())
+        ? await withReplies(loaded, finding, { pool, watchdogMs }, options.finalDeadline())
         : loaded.services;
       await saveFailure({ ...loaded, services }, smallest, { test, file });
       saved = { ...unsaved, replay: test?.command ?? `skerry replay ${shellWord(file)}${asShown}`, file };

@@ -67,7 +67,7 @@ const unknownWrite = -1;
 const noWrite = -2;
 
 // A configuration is a row of integers: the stored value, `since`, a bit for each slot, and for each tally the number
-// of writes used.
+// of writes used. Each pending operation has a *slot*, and each value that writes of unknown outcome store has a *tally*.
 const storedField = 0;
 const sinceField = 1;
 const bitsField = 2;
@@ -249,6 +249,7 @@ export function sweepFrontier(
       } else if (slot[event] !== -1) pendingWrites.add(event, to[event]!);
       continue;
     }
+    // A negative event is the return of the operation `~event`.
     const operation = ~event;
     const isRead = kind[operation] === Kind.read;
     const isDone = isDoneEverywhere(operation, at);

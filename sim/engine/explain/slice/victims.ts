@@ -1,5 +1,6 @@
 /** What each fault of a slice has done. By itself, "the network was partitioned" leaves a reader to guess which message was missed. */
 
+import { faultTraits } from '../../world/fault-traits.ts';
 import type { Fault } from '../../world/spec.ts';
 import { isSignal } from '../socket-messages.ts';
 import { logsDecision } from './decisions.ts';
@@ -50,7 +51,7 @@ function hasDelayed(fault: TracedFault, message: TracedMessage, { turns }: Reada
   return slowsLinks(begin.fault) && isOnLink && isDuring(fault, message.sent.atUs, dueUs);
 }
 
-const slowsLinks = ({ kind }: Fault): boolean => kind === 'packet' || kind === 'hold' || kind === 'bandwidth';
+const slowsLinks = ({ kind }: Fault): boolean => faultTraits[kind].slowsLinks;
 
 /** A machine that resumes may take the answer to a request from before its pause for news. */
 const staleAnswerAmong = (

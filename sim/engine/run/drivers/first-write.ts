@@ -1,6 +1,6 @@
 /**
- * Lets the clients of a trial follow their workload until a write has succeeded. If none does without faults, the scenario is most likely
- * wrong, and every check would either pass or blame the faults.
+ * In the trial run before a sweep, lets the clients follow their workload until a write has succeeded. If none does without faults, the
+ * scenario is most likely wrong, and every check would either pass or blame the faults.
  */
 import type { HostId } from '../../../../protocols/host.ts';
 import { groupBy } from '../../../check/collections.ts';
@@ -44,6 +44,7 @@ export async function awaitFirstWrite(
 
   const untilUs = Math.max(deadlineUs, fromUs + tryingUsMin);
   while (!isOver) {
+    // The pauses grow with the time so far, so that a long wait takes few looks at the history.
     await clients.sleep(Math.max(stepUs, Math.floor((world.nowUs - fromUs) / 16)));
     const writes = recorder.history().filter(isWrite);
     const write = writes.find(isGranted);

@@ -14,13 +14,11 @@ import { systemOf } from '../../scenario/machines/system.ts';
 import { isOpen } from '../../scenario/open.ts';
 import { replicatedMachinesOf } from '../../scenario/replicas/replicas.ts';
 import type { Scenario, ScriptedOperation } from '../../scenario/scenario.ts';
+import { faultTraits } from '../../world/fault-traits.ts';
 import { allowsFault, anyServer } from '../../world/faults/permissions.ts';
-import type { Fault, FaultKind, TimedFault } from '../../world/spec.ts';
+import type { Fault, TimedFault } from '../../world/spec.ts';
 
-/** These faults only stop or delay things, so one that lasts longer or overlaps another is still a fault of the same kind. */
-const movableKinds: readonly FaultKind[] = ['partition', 'packet', 'hold', 'kill', 'pause', 'slow', 'dns'];
-
-export const isMovable = ({ fault }: TimedFault): boolean => movableKinds.includes(fault.kind);
+export const isMovable = ({ fault }: TimedFault): boolean => faultTraits[fault.kind].isMovable;
 
 export class Leeway {
   /**

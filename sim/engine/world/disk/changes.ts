@@ -1,4 +1,7 @@
-/** Reads and undoes the changes on a disk. A file keeps its identity, so a program can go on using it while it is open. */
+/**
+ * Reads and undoes the changes on a disk, for searches that try many requests from one state without starting the programs again. `Store`
+ * documents the methods. A file keeps its identity, so a program can go on using it while it is open, and undoing never fails.
+ */
 import { hashText } from '../../kernel/choices.ts';
 import type { Change, Store } from '../programs/store.ts';
 import type { StoredFiles } from './disk.ts';

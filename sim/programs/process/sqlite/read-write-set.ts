@@ -37,6 +37,7 @@ export function tablesUsedBy(
     'sqlite_master';
   try {
     for (const { opcode, p1, p2, p3 } of native.rows(`explain ${statement.text}`, parameters)) {
+      // Database 0 is the main one. The others hold temporary tables, or are attached.
       if (/^(OpenRead|ReopenIdx)$/.test(opcode) && p3 === 0n) reads.add(tableAt(p2));
       if (opcode === 'OpenWrite' && p3 === 0n) writes.add(tableAt(p2));
       if (opcode === 'Clear' && p2 === 0n) writes.add(tableAt(p1));

@@ -23,6 +23,7 @@ export interface Credential {
   readonly guarded: FullStep | undefined;
 }
 
+/** At most this many routes of each kind are tried, each at most `attempts` times. */
 const surveyed = { reads: 30, writes: 12, guards: 8, attempts: 3 };
 const { csrf, aboutSessions, ownAccount, logIn } = guesses;
 
@@ -47,7 +48,7 @@ export class SessionGate {
     this.#session = session;
   }
 
-  get isClosed(): boolean {
+  get hasGuardedRoutes(): boolean {
     return this.#guards.length > 0;
   }
 
@@ -82,6 +83,7 @@ export class SessionGate {
         isWrite(route) && !guesses.users.test(routeWords(route)) ? surveyed.attempts : 1,
       );
       if (await this.adaptHeaders(step, seen)) seen = await session.send(step);
+      // A write that has succeeded without a visible change went somewhere that cannot be undone, such as memory.
       hasWritten ||= isWrite(route) && hasWorked(seen) && seen.changed.length === 0;
       if (isWrite(route)) session.undo();
       this.#noteCsrfRequest(route, step, seen);
@@ -201,16 +203,17 @@ export class SessionGate {
     // An earlier attempt may have got the cookie of the session already.
     const hasCookies =
       cookiesOf(response).length > 0 ||
-      (this.isClosed && this.#session.client.jar.header(new URL(this.#session.inspector.target), 0) !== '');
+      (this.hasGuardedRoutes &&
+        this.#session.client.jar.header(new URL(this.#session.inspector.target), 0) !== '');
     if (hasCookies) await this.fetchCsrf();
-    const guarded = hasCookies ? await this.opened({}) : undefined;
+    const guarded = hasCookies ? await this.firstAcceptedWith({}) : undefined;
     if (guarded !== undefined) return { capture: given, headers: {}, guarded };
     for (const capture of tokens) {
       this.#session.values[variable] = find(capture, response)![0]!.value;
       const credential = await this.credentialOf(`{${variable}}`);
       if (credential !== undefined) return { ...credential, capture: { ...given, [variable]: capture } };
     }
-    return hasCookies && !this.isClosed ? { capture: {}, headers: {}, guarded } : undefined;
+    return hasCookies && !this.hasGuardedRoutes ? { capture: {}, headers: {}, guarded } : undefined;
   }
 
   /** Tries a token in each place where the service may expect one. */
@@ -224,8 +227,8 @@ export class SessionGate {
       { 'x-api-key': token },
     ];
     for (const headers of forms) {
-      const guarded = await this.opened(headers);
-      if (guarded !== undefined || !this.isClosed) return { capture: {}, headers, guarded };
+      const guarded = await this.firstAcceptedWith(headers);
+      if (guarded !== undefined || !this.hasGuardedRoutes) return { capture: {}, headers, guarded };
     }
     return undefined;
   }
@@ -234,7 +237,7 @@ export class SessionGate {
    * The first request that was refused without a session and gets through with these headers.
    * @param sendsAll whether to go on after that one, to see more `claims`
    */
-  async opened(headers: HeaderTemplates, sendsAll = false): Promise<FullStep | undefined> {
+  async firstAcceptedWith(headers: HeaderTemplates, sendsAll = false): Promise<FullStep | undefined> {
     let first: FullStep | undefined;
     for (const { step } of this.#guards) {
       const seen = await this.#session.send({ ...step, headers: { ...step.headers, ...headers } });

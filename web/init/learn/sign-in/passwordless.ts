@@ -93,7 +93,7 @@ export class PasswordlessSearch {
         known = gate.claims.size;
         await this.#perform(stepsFor(row, false).slice(-1));
         credential = await gate.credentialOf('{token}');
-        if (credential !== undefined) await gate.opened(credential.headers, true);
+        if (credential !== undefined) await gate.firstAcceptedWith(credential.headers, true);
       }
       if (row === undefined || credential === undefined) continue;
       const adminRow = (rights.length > 0 || gate.claims.has('role')) && (await this.#addUser(table, true));

@@ -59,12 +59,12 @@ export class SignInSearch {
     const [logIn] = this.#routesFor('logIn');
     const json = { email: 'ann@example.com', password: 'secret' };
     if (logIn) signIn.example = [{ request: `POST ${logIn.path}`, json, capture: { token: '$.token' } }];
-    let admin = gate.isClosed
+    let admin = gate.hasGuardedRoutes
       ? ((await this.#signUp('firstAdmin')) ?? (await this.#seededAdmin(passwords)))
       : undefined;
     const adminJar = session.client.jar;
     let user = await this.#signUp('signUp');
-    if (user === undefined && gate.isClosed) {
+    if (user === undefined && gate.hasGuardedRoutes) {
       const found = await new PasswordlessSearch(session, gate, this.#responses).run();
       [user, admin] = [found.user, admin ?? found.admin];
     }
@@ -77,9 +77,9 @@ export class SignInSearch {
       [admin, user] = [{ ...user, identity: replaced(user.identity, 'client', name) }, undefined];
     } else if (user === undefined) session.client.jar = adminJar;
     const entry = user ?? admin;
-    const key = admin === undefined && gate.isClosed ? await this.#configuredKey() : undefined;
+    const key = admin === undefined && gate.hasGuardedRoutes ? await this.#configuredKey() : undefined;
     const credential = entry?.credential ?? key;
-    signIn.account = user ? 'own' : credential ? 'shared' : gate.isClosed ? 'missing' : 'unneeded';
+    signIn.account = user ? 'own' : credential ? 'shared' : gate.hasGuardedRoutes ? 'missing' : 'unneeded';
     signIn.setup = admin?.steps ?? (user ? [] : await gate.fetchCsrf());
     this.#addSources(entry?.steps ?? [], 'self');
     if (user !== undefined && guest !== undefined) {
@@ -121,7 +121,7 @@ export class SignInSearch {
           );
       }
     }
-    signIn.guarded = await this.#gate.opened({});
+    signIn.guarded = await this.#gate.firstAcceptedWith({});
     if (signIn.login.length > 0 && tokenOf('admin') in session.values)
       signIn.admin = {
         headers: replaced(signIn.headers, tokenOf('user'), `{${tokenOf('admin')}}`),
