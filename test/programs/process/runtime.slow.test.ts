@@ -33,10 +33,10 @@ test('random bytes, keys, signatures and paddings follow from the seed', async (
 });
 
 test('the time zone and the locale of the real machine do not show', async () => {
-  const main = new URL('../../../dist/main.js', import.meta.url);
-  const script = `const { assertBody } = await import('${main}');
+  const main = new URL('../../../dist/sim.js', import.meta.url);
+  const script = `const { simulate } = await import('${main}');
     let lines;
-    await assertBody({ machines: { m: process.argv[1] }, seeds: 1 }, async (sim) => {
+    await simulate({ scenario: { machines: { m: process.argv[1] } }, faults: [], seeds: 1 }, async (sim) => {
       await sim.sleep('1s');
       lines = sim.outputOf('m').stdout;
     });

@@ -17,7 +17,7 @@ test('the server gets exactly the bytes that the workload has sent, also in seri
     'server.mjs': `
       import { createServer } from 'node:http';
       import { buffer } from 'node:stream/consumers';
-      import requests from '../../../test/http/requests.json' with { type: 'json' };
+      import requests from './requests.json' with { type: 'json' };
       const known = requests.map(({ path, headers, body }) =>
         JSON.stringify([path.replace(/\\?$/, ''), headers['content-type'], headers['x-note'], body.join()]));
       createServer(async (request, response) => {
@@ -30,7 +30,7 @@ test('the server gets exactly the bytes that the workload has sent, also in seri
         response.end(got);
       }).listen(80);`,
     'client.mjs': `
-      import requests from '../../../test/http/requests.json' with { type: 'json' };
+      import requests from './requests.json' with { type: 'json' };
       export default async function turn({ fetch }) {
         const { id } = await (await fetch('/users', { method: 'PUT' })).json();
         for (const { path, headers, body } of requests) {

@@ -33,5 +33,5 @@ test('a sweep in which a client has no valid session does not pass', { timeout: 
   write('light.yaml', JSON.stringify({ machines: { api: { run: './light.mjs' } }, workload }));
   const { code } = await skerry('run', 'light.yaml', '--seeds', '1', '--reporter', 'json:report.json');
   expect(code).toBe(2);
-  expect(readFileSync(join(folder, 'report.json'), 'utf8')).toContain('"locked-out"');
+  expect(readFileSync(join(folder, 'report.json'), 'utf8')).toContain('"web/locked-out"');
 });

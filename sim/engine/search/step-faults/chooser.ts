@@ -43,16 +43,27 @@ export class StepFaultChooser {
   /** How often each kind of step has occurred, whatever its machines are. */
   readonly #seen = new Map<unknown, number>();
 
-  /** @param allowed the kinds to choose from, as far as the nemesis has them */
-  constructor(random: RandomStream, nemesis: Nemesis, allowed: readonly FaultKind[]) {
+  /**
+   * @param allowed the kinds to choose from, as far as the nemesis has them
+   * @param choosesTargets whether the scenario leaves the targets of faults to the search
+   */
+  constructor(
+    random: RandomStream,
+    nemesis: Nemesis,
+    allowed: readonly FaultKind[],
+    choosesTargets: boolean,
+  ) {
     [this.#random, this.#nemesis] = [random, nemesis];
     [this.#odds, this.#slope, this.#kindCount] = [
       random.pick(firstOdds),
       random.pick(slopes),
       random.pick(kindCounts),
     ];
+    const { permissions } = nemesis;
+    const mayHitGroup = choosesTargets || (permissions.mayTargetAll && permissions.downMax === undefined);
     let left = stepFaultKinds.filter(
-      ({ needs: [kind, variant] }) => allowed.includes(kind) && nemesis.permissions.allows(kind, variant),
+      ({ needs: [kind, variant], hitsGroup }) =>
+        allowed.includes(kind) && permissions.allows(kind, variant) && (mayHitGroup || !hitsGroup),
     );
     while (left.length > 0) {
       this.#ranking.push(random.pick(weighted(left)));

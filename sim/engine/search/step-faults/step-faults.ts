@@ -3,7 +3,9 @@
  *
  * A fault is tied to its step rather than to a time. So it still hits when shrinking has removed another fault, and after most edits of the code.
  */
+
 import type { RunContext } from '../../run/strategy.ts';
+import { isOpen } from '../../scenario/open.ts';
 import type { StartedFault } from '../../world/faults/faults.ts';
 import type { Nemesis } from '../../world/faults/nemesis.ts';
 import type { Machine } from '../../world/machines/machine.ts';
@@ -63,7 +65,7 @@ export class StepFaults {
     const random = world.choices.stream('step faults');
     [this.#run, this.#nemesis, this.#given] = [run, nemesis, plan];
     this.#paceUs = plan?.paceUs ?? random.pick(pacesUs);
-    this.#chooser = new StepFaultChooser(random, nemesis, kinds);
+    this.#chooser = new StepFaultChooser(random, nemesis, kinds, isOpen(run.given, 'nemesis.targets'));
     world.observers.hearsAllData = true;
     world.observers.subscribe({
       wait: (us) => this.#chooser.noteWait(us),

@@ -29,6 +29,8 @@ export interface StepFaultKind {
   readonly weight: number;
   /** How long it lasts, unless that is drawn. */
   readonly forUs?: number;
+  /** Set if it hits all machines of a group, which the nemesis may rule out. */
+  readonly hitsGroup?: true;
   /** @param victim one of the machines of the step, in case the fault hits a single one */
   draw(step: TestStep, victim: Machine, nemesis: Nemesis): Fault;
 }
@@ -101,6 +103,7 @@ export const stepFaultKinds: readonly StepFaultKind[] = [
     at: everywhere,
     weight: 2,
     forUs: restartUs,
+    hitsGroup: true,
     draw: (step, victim, nemesis) =>
       ({ ...drawn('kill')(step, victim, nemesis), targets: groupOf(victim) }) as Fault,
   },
