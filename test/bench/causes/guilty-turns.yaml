@@ -45,7 +45,7 @@ zoo-discovery-counts-from-arrival: { host: n2, atUs: 4406754, wrong: [ sends ren
 zoo-discovery-renews-by-gossip: { host: n2, atUs: 4091252, wrong: [ sends pull answer ] }
 zoo-election-by-coin-flip: { host: n2, atUs: 131437, wrong: [] }
 zoo-election-leader-stays: { host: n2, atUs: 458835, wrong: [ reports state, state ] }
-zoo-events-sent-again: { host: n1, atUs: 2720842, wrong: [ reports applied, sends write answer, state ] }
+zoo-events-sent-again: { host: n1, atUs: 2670583, wrong: [ reports applied, sends write answer, state ] }
 zoo-events-start-at-end: { host: n1, atUs: 512004, wrong: [ reports applied, state ] }
 zoo-ids-counter-in-memory: { host: a1, atUs: 102001, wrong: [ sends take answer ] }
 zoo-ids-follow-clock: { host: n2, atUs: 1001000, wrong: [ logs id generated, sends generate answer, state ] }
