@@ -2,12 +2,14 @@
  * Everything that the package exports has a docstring. Every value also has an example, in a docstring or in the documentation, which
  * `test/reports/docs.slow.test.ts` compiles.
  */
+
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import ts from 'typescript';
 import { expect, test } from 'vitest';
 import { docstringExamples } from './docstrings.ts';
+import { docsFolders } from './plugins.ts';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
 const { exports } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'));
@@ -22,9 +24,11 @@ const modules = Object.entries<{ types?: string }>(exports).flatMap(([key, { typ
     .filter(([, file]) => existsSync(join(root, file)));
 });
 
-const pages = readdirSync(join(root, 'docs'), { recursive: true, encoding: 'utf8' })
-  .filter((name) => name.endsWith('.md'))
-  .map((name) => readFileSync(join(root, 'docs', name), 'utf8'));
+const pages = docsFolders.flatMap((folder) =>
+  readdirSync(join(root, folder), { recursive: true, encoding: 'utf8' })
+    .filter((name) => name.endsWith('.md'))
+    .map((name) => readFileSync(join(root, folder, name), 'utf8')),
+);
 
 /** `skerry/host Refused`. */
 const shown = new Set(
@@ -37,7 +41,8 @@ const shown = new Set(
 
 test.each(modules)('%s has an example for everything that it exports', async (module, source) => {
   const names = Object.keys(await import(join(root, source)));
-  expect(names.length).toBeGreaterThan(0);
+  // That module only registers matchers.
+  expect(names.length > 0).toBe(module !== 'skerry/vitest');
   expect(names.filter((name) => !shown.has(`${module} ${name}`))).toEqual([]);
 });
 

@@ -4,6 +4,23 @@
  * Importing it wraps the timers, clocks and random numbers of Node, so that a library which copies `Date.now` while it loads is still
  * simulated. Outside a simulation, they behave as before.
  *
+ * @example
+ * import { Refused, simulate, TimedOut } from 'skerry/sim';
+ * import { expect, test } from 'vitest';
+ *
+ * test('a call is refused or times out, but never succeeds', () =>
+ *   simulate({ faults: ['partition', 'packet'], seeds: 10 }, async (sim) => {
+ *     const [db] = await sim.machines('db', 1, () => ({
+ *       put(): void {
+ *         throw new Refused('the store is read-only');
+ *       },
+ *     }));
+ *     const [app] = await sim.machines('app', 1, () => ({
+ *       save: () => db.put().catch((error) => error instanceof Refused || error instanceof TimedOut),
+ *     }));
+ *     expect(await app.save()).toBe(true);
+ *   }));
+ *
  * @module skerry/sim
  */
 import { installWrappers } from '../sandbox/guards/guards.ts';

@@ -47,7 +47,20 @@ export interface ObjectsClient {
   fields(map: string): Promise<ReadonlyMap<string, readonly Value[]>>;
 }
 
-/** The client kind for replicated counters, sets and maps. Use it with `sim.use` or in a workload to get an `ObjectsClient`. */
+/**
+ * The client kind for replicated counters, sets and maps. Use it with `sim.use` or in a workload to get an `ObjectsClient`.
+ *
+ * @example
+ * import { objectsClients } from 'skerry/protocols/replication';
+ * import { simulate } from 'skerry/sim';
+ * import { expect, test } from 'vitest';
+ *
+ * test('a client sees its own addition', () =>
+ *   simulate({ scenario: { protocol: 'replication/multi-primary' }, faults: [], seeds: 1 }, async (sim) => {
+ *     await sim.use(objectsClients, (store) => store.add('likes', 2), 'c1');
+ *     expect(await sim.use(objectsClients, (store) => store.sum('likes'), 'c1')).toBe(2);
+ *   }));
+ */
 export const objectsClients = clientKind<ObjectsClient>('objects');
 
 /**

@@ -12,8 +12,11 @@ import type {
   OptionsByWorkload,
 } from './generated.ts';
 
+/** The name of a built-in protocol. */
 export type ProtocolName = keyof OptionsByProtocol;
+/** The name of a built-in workload. */
 export type WorkloadName = keyof OptionsByWorkload;
+/** The name of a built-in check. */
 export type CheckName = keyof OptionsByCheck;
 
 /** The name of a check, or a map from that name to its options. */
