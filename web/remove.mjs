@@ -23,7 +23,10 @@ rmSync('web', { recursive: true });
 edit('sim/plugins.ts', (text) => text.replace(/^export .*web.*$/m, 'export {};'));
 
 edit('test/transcripts/reports/commands.txt', (text) =>
-  text.replace(/^ {2}skerry try .*\n/m, '').replace(/^ +--route .*\n.*\n/m, ''),
+  text
+    .replaceAll(' try, list,', ' list,')
+    .replace(/^ {2}skerry try .*\n/m, '')
+    .replace(/^ +--route .*\n.*\n/m, ''),
 );
 
 editJson('package.json', ({ scripts }) => {

@@ -89,6 +89,5 @@ function findService(): { readonly program: NodeCommand | UsageError | undefined
 function programAt(path: string): NodeCommand | undefined {
   if (isFile(path))
     return { run: asRelative(withSlashes(path)), entry: realpathSync(path), args: [], env: {} };
-  if (/\.[cm]?[jt]s$/.test(path)) throw new UsageError(`${path} could not be read: it does not exist`);
   return undefined;
 }

@@ -104,6 +104,7 @@ async function initCommand(given: ParsedArgs, context: CommandContext): Promise<
   const ofPlugin = await byPlugin({ of: 'project', path, budgetMs });
   if (ofPlugin !== undefined) return ofPlugin;
   if (path !== undefined && isFile(path)) refuse();
+  if (/\.[cm]?[jt]s$/.test(path ?? '')) throw new UsageError(`${path} could not be read: it does not exist`);
   if (path === undefined && existsSync('package.json'))
     terminal.say(
       'No cluster or application was found, so this starts a new protocol. To test a program, name its file: skerry init src/main.ts',
