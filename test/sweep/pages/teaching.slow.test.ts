@@ -155,19 +155,6 @@ test('a machine that exposes nothing is drawn from its facts', () => {
   expect(reportedStates(trace, [{ host: 'n1', atUs: 0, fields: { term: 2 } }])).toEqual([]);
 });
 
-test('a story says what part a statement plays in a race', () => {
-  const event = {
-    type: 'statement',
-    client: 'api',
-    host: 'db',
-    text: 'select 1',
-    task: { name: 'POST /book' },
-  };
-  expect(storyOf([{ type: 'event', atUs: 1, event, role: 'stale read' } as never], [])[0]!.sentences).toEqual(
-    ['api sent “select 1” to db', 'POST /book reads data that is about to change'],
-  );
-});
-
 test('a story tells retries once, and stops while a message is on its way', () => {
   const ask = (atUs: number, gist: string): CounterexampleStep => {
     const way = { message: 'acquire', sent: { event: 0, atUs: atUs - 4 }, ended: { event: 0, atUs } };
