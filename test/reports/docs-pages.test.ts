@@ -107,8 +107,11 @@ test('docs/README.md lists every page', () => {
 });
 
 test('the guide to troubleshooting quotes messages that exist', () => {
-  const fragments = [...prose('docs/guides/troubleshooting.md').matchAll(/^### `(.*)`$/gm)].flatMap(
-    ([, message]) => message!.split('…'),
+  const guides = ['docs/guides', ...docsFolders.slice(1)].map((folder) =>
+    prose(`${folder}/troubleshooting.md`),
+  );
+  const fragments = [...guides.join('\n').matchAll(/^### `(.*)`$/gm)].flatMap(([, message]) =>
+    message!.split('…'),
   );
   expect(fragments.length).toBeGreaterThan(10);
   expect(fragments.filter((fragment) => !source.includes(fragment.trim()))).toEqual([]);

@@ -51,11 +51,11 @@ export function callingProperty<Plan>({ frames = [] }: TestLocation): Property<P
   return getOrCreate(ofTest, frames[0] ?? '', () => new Property());
 }
 
-const readWriteSet = Symbol.for('fast-check/PreconditionFailure');
+const footprint = Symbol.for('fast-check/PreconditionFailure');
 
-export const isDiscard = (error: unknown): boolean => propertiesOf(error).readWriteSet === readWriteSet;
+export const isDiscard = (error: unknown): boolean => propertiesOf(error).footprint === footprint;
 
 /** Has fast-check generate other values instead, as `fc.pre(false)` does. */
 export function discard(): never {
-  throw Object.assign(new Error('this run has proved nothing'), { readWriteSet, interruptExecution: false });
+  throw Object.assign(new Error('this run has proved nothing'), { footprint, interruptExecution: false });
 }

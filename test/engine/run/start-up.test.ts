@@ -10,7 +10,7 @@ import { printedBy, projectOf, simulated } from '../../programs/process/projects
 const server = (handler = 'response.end()') => `require('http').createServer((_, response) => ${handler})`;
 
 function load(main: string, entry = 'run: node app.js', request = 'GET http://app:80/') {
-  const yaml = `schema: 1\nname: start\nmachines:\n  app: { ${entry} }\nworkload:\n  requests:\n    home: ${request}`;
+  const yaml = `schema: 1\nname: start\nmachines:\n  app: { ${entry} }\nworkload:\n  setup: [{ request: 'GET http://app:80/', status: 500 }]\n  requests:\n    home: ${request}`;
   return loadScenario(join(projectOf({ 'app.js': main, 'skerry.yaml': yaml }), 'skerry.yaml'));
 }
 
