@@ -14,4 +14,5 @@ faults:
   - { at: 500ms, clock: { targets: [n2, n3], drift: 40% } }
   - { at: 1s, for: 500ms, partition: { groups: [[n1, c1, c3, c5, c7], [n2, n3, c2, c4, c6, c8]] } }
 checks: [linearizable, progress]
+seeds: [7013] # a client never got as far as asking a relay
 atLeast: { operations: 20 }

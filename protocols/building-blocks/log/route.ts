@@ -62,6 +62,8 @@ export class LeaderRoute<W extends Wire> {
   #turn: number;
   /** Whether the target must relay the request, because this machine cannot reach the leader. */
   #relay = false;
+  /** Whether that relay has been chosen, but not asked yet. */
+  #isRelayUntried = false;
   /** Servers that did not reply, and the `elapsed` time until which others relay requests to them. */
   readonly #silentUntil = new Map<HostId, number>();
 
@@ -130,7 +132,10 @@ export class LeaderRoute<W extends Wire> {
     leftMs: number,
   ): Promise<Attempt<Exclude<ReplyOf<W, K>, Retried>>> {
     const { clock } = this.#host;
-    this.#forgetSilence();
+    // If the last request ran out of time before it could try a relay, this one does. Otherwise a client with a short timeout and long
+    // pauses would go back to the silent leader every time, and never be served.
+    if (numbers.attempt !== 1 || !this.#isRelayUntried) this.#forgetSilence();
+    this.#isRelayUntried = false;
     const asked = this.#target;
     const relay = this.#relay;
     // The relay is known to be up, but the leader may be slow to reach through it.
@@ -166,6 +171,7 @@ export class LeaderRoute<W extends Wire> {
   #turnTo(server: HostId, relay = false): void {
     this.#target = server;
     this.#relay = relay;
+    this.#isRelayUntried = relay;
   }
 
   /** Tries silent servers again after a while: they may be back, and are faster than a relay. */
