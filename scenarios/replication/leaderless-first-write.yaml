@@ -27,4 +27,5 @@ checks:
   - read-repaired
   - replicas-exchanged
   - progress: { within: 3s }
+seeds: [7025+majorities] # a probe was the first to write a key, and the next probe expected to overwrite it
 atLeast: { operations: 100, overlapping: 30%, faults: 3 }

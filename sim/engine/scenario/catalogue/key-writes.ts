@@ -119,7 +119,8 @@ export async function probeKey(
   context: Omit<ProbeContext, 'view'>,
 ): Promise<unknown> {
   const { options, fresh, tried, succeeded, earlier, isMeasuring, awaitEffect, mayMiss, lacks } = context;
-  const isFixed = [...tried].some((f) => isFinal(f, options.final));
+  // The probe's own write counts, too: an earlier round of probes may have been the first to write this key.
+  const isFixed = [...tried, write ?? 'get'].some((f) => isFinal(f, options.final));
   const key = isFixed ? (earlier.find(({ f }) => f !== 'delete')?.key ?? `${usedKey}-${fresh()}`) : usedKey;
   const written: unknown[] = earlier.flatMap((operation) => writtenBy(operation)?.value ?? []);
   const read = () => attempt({ f: 'get', key });
