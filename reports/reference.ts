@@ -52,7 +52,7 @@ const machineTitles = {
 };
 
 /** Only skerry writes these maps, into failure files and regression tests, so their keys are left out. */
-const recorded = ['experiment', 'premise', 'interrupt', 'expects'];
+const recorded = ['interrupt', 'expects'];
 
 export function reference({ schema, faults }: ReferenceOf): string {
   const { properties = {}, required = [] } = schema;
@@ -64,8 +64,8 @@ export function reference({ schema, faults }: ReferenceOf): string {
     'This page lists the keys of a [scenario](../guides/scenarios.md). Only `protocol` or `machines` is required. See [Values](#values) for how to',
     'write durations and probabilities. For completion in your editor, use `node_modules/skerry/schema.json`.',
     '',
-    'The guides describe the keys of [requests](../services/requests.md), [routes of mocks](../services/machines.md#mock-outside-apis) and',
-    '[invariants](../services/verdicts.md#state-invariants-about-the-data). For the options of a protocol, a workload or a check, run `skerry list NAME`.',
+    'The guides describe the keys of [requests](../guides/requests.md), [routes of mocks](../guides/machines.md#mock-outside-apis) and',
+    '[invariants](../guides/machines.md#state-invariants-about-the-data). For the options of a protocol, a workload or a check, run `skerry list NAME`.',
     'For example, `skerry list kv` explains `workload.writes`, whose values `retire` and `chain` keep later writes from hiding a lost one.',
     '',
     'A scenario gets the default nemesis unless it has `faults`, a script, or `machines` whose functions no client calls.',

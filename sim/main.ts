@@ -3,7 +3,6 @@
  * workloads, checks and models.
  *
  * - To run a scenario with many seeds, use {@link assertHolds}.
- * - To make given requests collide, use {@link collide}.
  * - To test your own objects, or a sequence of steps, use `simulate` from `skerry/sim`.
  * - To extend the simulator, write a module that exports a {@link Protocol} and name it in your scenario. The module can also
  *   export {@link Workload}s, {@link Check}s and {@link Model}s.
@@ -26,17 +25,17 @@ export {
   type SteerableClient,
 } from '../protocols/clients.ts';
 
-// It only adds fields to the exported types, such as those of `Outcome.methodResults`.
-import './web/additions.ts';
+// It only adds fields to the exported types, such as the evidence of a hang.
+import './http/additions.ts';
 
+export type { Guarantees } from '../protocols/guarantees.ts';
 export type { OptionsOf, OptionTable, OptionValues } from '../protocols/options.ts';
-export type { Promises } from '../protocols/promises.ts';
 export type { Assumptions, Protocol, Role } from '../protocols/protocol.ts';
 export type { History, Operation } from './check/history.ts';
 export {
   atTheEnd,
-  defineCoveragePoint,
   defineInvariant,
+  defineSometimes,
   type Observation,
 } from './check/invariants/invariant.ts';
 export { exposing, type Selector, withRole } from './check/invariants/selector.ts';
@@ -44,8 +43,8 @@ export { defineModel } from './check/models/custom.ts';
 export { illegal, type Model } from './check/models/model.ts';
 export { failed, inconclusive, passed, type Subject, type Verdict, type Violation } from './check/verdict.ts';
 export type { Counterexample, Finding, Outcome, RunRecord, TraceEvent } from './engine/index.ts';
+export type { CheckTiming } from './engine/scenario/catalogue/check-timing.ts';
 export type { Check, Data, FinishedRun } from './engine/scenario/catalogue/content.ts';
-export type { Obligation } from './engine/scenario/catalogue/obligation.ts';
 export type { ClientCommand, Invocation, Reply, Session } from './engine/scenario/catalogue/session.ts';
 export {
   type Ask,
@@ -60,15 +59,14 @@ export {
   type WorkloadDefinition,
 } from './engine/scenario/catalogue/workload.ts';
 export { listStrategies } from './engine/search/seeds.ts';
-export type { CheckResult } from './engine/verdict/ledger.ts';
+export type { CheckResult } from './engine/verdict/results.ts';
+export type { HttpClient } from './http/workload/functions.ts';
 export { defineScenario, type ScenarioExtension, type ScenarioFile } from './sweep/load/define-scenario.ts';
 export { type Loaded, loadScenario } from './sweep/load/load.ts';
 export { shrinkFailure } from './sweep/runner/shrink.ts';
 export { type SweepResult, sweep } from './sweep/runner/sweep.ts';
 export { WorkerPool } from './sweep/runner/worker-pool.ts';
 export { type AssertOptions, assertHolds, SimulationError } from './testing/check.ts';
-export { type CollideOptions, type Collision, collide, type TestRequest } from './testing/collide.ts';
 export { ScenarioError, type ScenarioValue } from './testing/input.ts';
 export type { ArbitraryScenario, CheckName, ProtocolName, WorkloadName } from './testing/names/types.ts';
 export type { Seeds } from './testing/seeds.ts';
-export type { HttpClient } from './web/http/workload/functions.ts';

@@ -16,12 +16,13 @@ import {
 import { reference } from '../reports/reference.ts';
 import { catalogue } from '../scenarios/catalogue.ts';
 import { editorJsonSchema, faultPages, scenarioJsonSchema } from '../sim/engine/scenario/index.ts';
+import { withPlugins } from '../sim/sweep/load/plugins.ts';
 import { namesSource } from './names.ts';
 
 const schema = scenarioJsonSchema(catalogue);
 const config = {
   ...DEFAULT_CONFIG,
-  path: 'reports/formats/json.ts',
+  path: '{reports/formats/json,sim/http/additions}.ts',
   tsconfig: 'tsconfig.json',
   topRef: false,
   skipTypeCheck: true,
@@ -40,7 +41,7 @@ const reportSchema = JSON.parse(JSON.stringify(closedSchema), (key, value) =>
 );
 
 const write = (file: string, value: unknown) => writeFileSync(file, `${JSON.stringify(value, null, 2)}\n`);
-write('schema.json', editorJsonSchema(catalogue));
+write('schema.json', editorJsonSchema(await withPlugins(catalogue)));
 write('report.schema.json', reportSchema);
 writeFileSync('docs/reference/scenarios.md', reference({ schema, faults: [...faultPages.keys()] }));
 const names = 'sim/testing/names/generated.ts';
@@ -51,12 +52,12 @@ execFileSync(process.execPath, [biome, 'format', '--write', 'schema.json', 'repo
   stdio: 'inherit',
 });
 
-/** The generator only reads the first declaration of an interface. So that one gets what `sim/web/additions.ts` adds to it. */
+/** The generator only reads the first declaration of an interface. So that one gets what `sim/http/additions.ts` adds to it. */
 function withMergedInterfaces(program: ts.Program): ts.Program {
   const checker = program.getTypeChecker();
   const additions = program
     .getSourceFiles()
-    .find(({ fileName }) => fileName.endsWith('sim/web/additions.ts'))!;
+    .find(({ fileName }) => fileName.endsWith('sim/http/additions.ts'))!;
   const interfaces = additions.statements
     .filter(ts.isModuleDeclaration)
     .flatMap(({ body }) => (body as ts.ModuleBlock).statements.filter(ts.isInterfaceDeclaration));

@@ -1,31 +1,26 @@
-/** Crashes, hangs and deadlocks in words. Each has a headline that says what happens to which requests, and a detail. */
+/** Crashes and hangs in words. Each has a headline that says what happens to which requests, and a detail. */
 
-import type { Operation, Violation } from '../../sim/engine/index.ts';
+import type { Violation } from '../../sim/engine/index.ts';
 import { endingText } from '../../sim/engine/verdict/fatal-errors.ts';
-import type { Crash, HangEvidence, InvolvedRequest, SerialEvidence } from '../../sim/web/index.ts';
+import type { Crash, HangEvidence, InvolvedRequest } from '../../sim/http/evidence.ts';
 import { counted } from '../numbers.ts';
+import { askPlugins, type Headline } from '../plugin.ts';
 import { listed } from './faults.ts';
 import { packageRelativeText } from './locations.ts';
 
-export interface Headline {
-  readonly headline: string;
-  readonly detail: string;
-}
-
 /** Undefined for other violations. */
 export function headlineOf(violation: Violation): Headline | undefined {
-  const { evidence, cause } = violation;
+  const { evidence } = violation;
   if (evidence?.type === 'error' && evidence.crash !== undefined)
     return { headline: crashHeadline(evidence.crash), detail: crashDetail(evidence.crash) };
   if (evidence?.type === 'hang') return hangHeadline(evidence);
-  if (evidence?.type === 'serial' && cause?.kind === 'deadlock') return deadlockHeadline(evidence, violation);
-  return undefined;
+  return askPlugins((plugin) => plugin.headlineOf(violation));
 }
 
 const routesMax = 3;
 
 /** `two POST /checkout`, `POST /checkout and DELETE /cart`, `12 requests`. */
-function routesText(requests: readonly Pick<InvolvedRequest, 'route'>[]): string {
+export function routesText(requests: readonly Pick<InvolvedRequest, 'route'>[]): string {
   const routes = [...new Set(requests.map(({ route }) => route))];
   if (routes.length > routesMax) return counted(requests.length, 'request');
   return listed(
@@ -41,19 +36,19 @@ const occasions: Readonly<Record<NonNullable<Crash['occasion']>, string>> = {
   fault: 'after a fault',
   disconnect: 'after a lost connection',
   delay: 'after a late reply',
-  mock: 'after a fault of an outside service',
+  mock: 'after a fault of a mock',
 };
 
 function crashHeadline({ host, request, alongside, occasion }: Crash): string {
   if (occasion !== undefined || request === undefined) {
     const during = [request ?? alongside].flat();
     const when = occasion === undefined ? 'outside of any request' : occasions[occasion];
-    return `The service on ${host} crashes ${when}${during.length > 0 ? `, during ${routesText(during)}` : ''}`;
+    return `The application on ${host} crashes ${when}${during.length > 0 ? `, during ${routesText(during)}` : ''}`;
   }
   if (alongside.length === 0)
-    return `A single ${request.route} crashes the service${request.isAnswered ? ', after its response' : ''}`;
+    return `A single ${request.route} crashes the application${request.isAnswered ? ', after its response' : ''}`;
   const routes = routesText([request, ...alongside]);
-  return `${routes[0]!.toUpperCase()}${routes.slice(1)} at once crash the service`;
+  return `${routes[0]!.toUpperCase()}${routes.slice(1)} at once crash the application`;
 }
 
 function crashDetail({ host, error, exitStatus, lines: [line] }: Crash): string {
@@ -64,31 +59,6 @@ function crashDetail({ host, error, exitStatus, lines: [line] }: Crash): string 
   return `${host} ${what.replace(/\.$/, '')}${line === undefined ? '' : ` (${packageRelativeText(line)})`}`;
 }
 
-function deadlockHeadline(
-  { rows, culprits, wrongPlace }: SerialEvidence,
-  { cause, message }: Violation,
-): Headline {
-  const routeOf = ({ title, f }: Operation) => ({ route: title ?? f });
-  const sides = rows.flatMap(({ operation }) =>
-    culprits.includes(operation.call) ? routeOf(operation) : [],
-  );
-  const aborted = rows.find(({ place }) => place === wrongPlace)?.operation;
-  // Of more than two requests, the violation only knows the one that was aborted.
-  const who =
-    sides.length === 2
-      ? routesText(sides)
-      : aborted
-        ? `${routeOf(aborted).route} and another request`
-        : 'requests';
-  const status = cause?.severity === 'error' && aborted?.answer?.kind === 'error' && aborted.answer.label;
-  return {
-    headline: `Deadlock: ${who} wait for each other's locks`,
-    detail: status
-      ? `the database aborts one of them (SQLSTATE 40P01), and ${routeOf(aborted).route} gets ${status}`
-      : message,
-  };
-}
-
 function hangHeadline(evidence: HangEvidence): Headline {
   const { waitsFor, host, peer, request, holders, alongside = [] } = evidence;
   if (waitsFor === 'second connection') {
@@ -96,8 +66,8 @@ function hangHeadline(evidence: HangEvidence): Headline {
     return {
       headline:
         requests.length > 1
-          ? `Pool deadlock: ${routesText(requests)} at once hang the service`
-          : `Pool deadlock: a single ${request.route} hangs the service`,
+          ? `Pool deadlock: ${routesText(requests)} at once hang the application`
+          : `Pool deadlock: a single ${request.route} hangs the application`,
       detail: `the pool of ${host} has ${counted(holders.length, 'connection')} to ${peer}, and ${request.route} waits for another one before it gives its own back`,
     };
   }

@@ -1,16 +1,16 @@
-/** How skerry has treated a system of programs: as a cluster or as a service, with whose ports on localhost, and how deeply. */
+/** How skerry has treated a system of programs: as a cluster or as an application, with whose ports on localhost, and how deeply. */
 
 import type { Outcome, Scenario } from '../../sim/engine/index.ts';
-import { isClusterOfPrograms, type ServiceReason } from '../../sim/engine/scenario/cluster.ts';
+import { type ApplicationReason, isClusterOfPrograms } from '../../sim/engine/scenario/cluster.ts';
 import { entriesOf } from '../../sim/engine/scenario/machines/spec.ts';
 import { findReplicas } from '../../sim/engine/scenario/replicas/replicas.ts';
 import { gainsFromEffort } from '../../sim/engine/search/effort.ts';
-import { briefList } from '../../sim/web/end-states.ts';
 import { counted, duration } from '../numbers.ts';
 import type { Result } from '../result.ts';
 import { listed } from './faults.ts';
+import { briefList } from './lists.ts';
 
-export const serviceReasons: Readonly<Record<ServiceReason, string>> = {
+export const applicationReasons: Readonly<Record<ApplicationReason, string>> = {
   'self-model': 'it is compared with itself',
   store: 'it keeps its state in a database or a protocol',
   'one-disk': 'it has only one disk',
@@ -63,9 +63,9 @@ export function fixedTimesLines({ scenario }: Pick<Result, 'scenario'>): string[
     ({ atUs, every, when }) => atUs !== undefined && every === undefined && when === undefined,
   );
   if (faults.length === 0 || !areFixed || nemesis !== undefined || workload.script !== undefined) return [];
-  const [struck, aimed] = faults.length === 1 ? ['the fault', 'it'] : ['each fault', 'them'];
+  const [injected, aimed] = faults.length === 1 ? ['the fault', 'it'] : ['each fault', 'them'];
   return [
-    `one moment tried: ${struck} struck at the same time in every seed, and may do harm at another. Remove "at" to let each seed aim ${aimed}`,
+    `one moment tried: ${injected} hit at the same time in every seed, and may do harm at another. Remove "at" to let each seed aim ${aimed}`,
   ];
 }
 

@@ -11,13 +11,11 @@ import {
   linearizable,
   type Model,
   type Operation,
-  passed,
   shownByOperations,
   type Verdict,
 } from '../../sim/check/index.ts';
 import type { Check } from '../../sim/engine/index.ts';
-import { throughout } from '../../sim/engine/scenario/catalogue/obligation.ts';
-import { serialEquivalenceCheck } from '../../sim/web/evidence.ts';
+import { throughout } from '../../sim/engine/scenario/catalogue/check-timing.ts';
 import { progress } from './progress.ts';
 
 const isLinearizable: Check = {
@@ -25,7 +23,7 @@ const isLinearizable: Check = {
   about:
     'The servers behave like a single copy of the data: every operation takes effect at one moment between its call and its return.',
   kind: 'history',
-  obligation: throughout,
+  timing: throughout,
   fits: ({ model }) => model !== undefined && model !== 'self',
   judge({ history, model, isScripted = false }) {
     if (model === undefined) return inconclusive('the workload has no model to check its history against');
@@ -39,7 +37,7 @@ const isLinearizable: Check = {
   },
 };
 
-/** A service that has lost a whole list answers 404 or `null`. That is an empty list, not an answer that the model cannot judge. */
+/** An application that has lost a whole list answers 404 or `null`. That is an empty list, not an answer that the model cannot judge. */
 function withEmptyAnswer(operation: Operation, model: Model): Operation {
   const isEmpty = operation.type === 'ok' && (operation.output ?? null) === null;
   if (!isEmpty || model.problem?.(operation) === undefined) return operation;
@@ -65,21 +63,11 @@ function malformedAnswer(history: History, operations: History, model: Model): V
   return failed({ check: 'linearizable', message, ...shownByOperations([wrong]) });
 }
 
-const isSeriallyEquivalent: Check = {
-  name: serialEquivalenceCheck,
-  about:
-    'The system gives the same answers, and ends in the same state, as if it got the operations one at a time.',
-  kind: 'history',
-  fits: ({ model }) => model === 'self',
-  // It takes further runs, which `sim/web/races` performs.
-  judge: () => passed,
-};
-
 const isAvailable: Check = {
   name: 'available',
   about: 'Operations succeed quickly for enough of the time, with and without faults.',
   kind: 'history',
-  obligation: { class: 'rate', due: ['recovery'] },
+  timing: { class: 'rate', due: ['recovery'] },
   options: {
     within: duration(1000, 'The time within which an operation must succeed to count.'),
     share: {
@@ -127,7 +115,7 @@ const recoversGoodput: Check = {
   name: 'goodput-recovers',
   about: 'Some time after the faults, as many operations succeed per second as before them.',
   kind: 'eventually',
-  obligation: { class: 'rate', due: ['recovery'], boundOption: 'within' },
+  timing: { class: 'rate', due: ['recovery'], boundOption: 'within' },
   options: {
     baseline: duration(
       2000,
@@ -161,7 +149,6 @@ const everywhere = (name: string, about: string): Check => ({
 
 export const generalChecks: readonly Check[] = [
   isLinearizable,
-  isSeriallyEquivalent,
   progress,
   isAvailable,
   recoversGoodput,

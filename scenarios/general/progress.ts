@@ -38,7 +38,7 @@ import { isFinal } from '../../sim/engine/scenario/catalogue/key-writes.ts';
 import { type FinalStall, stallText, witnessesOf } from '../../sim/engine/scenario/catalogue/stall.ts';
 import { finalDownUs, progressCheck, progressMsDefault } from '../../sim/engine/scenario/progress-bound.ts';
 import { isComparedSerially } from '../../sim/engine/scenario/self-model.ts';
-import { omitted } from '../../sim/engine/verdict/excuses.ts';
+import { omitted } from '../../sim/engine/verdict/exemptions.ts';
 
 export const progress = {
   name: progressCheck,
@@ -56,10 +56,10 @@ export const progress = {
       about: 'The proportion of its operations that a client which is alone must get served in the end.',
     },
   },
-  obligation: ({ within }) => ({
+  timing: ({ within }) => ({
     class: 'liveness',
     due: ['recovery', 'quiet', 'reads', 'final-faults', 'probes'],
-    patienceMs: Number(within),
+    timeoutMs: Number(within),
   }),
   judge(run, { within }) {
     const verdict = run.stall
@@ -67,7 +67,7 @@ export const progress = {
       : judgeOperations(run, Math.round(1000 * Number(within)));
     return isComparedSerially(run.workload ?? {})
       ? verdict
-      : withOperationHint(givenDoubt(verdict, run), run);
+      : withOperationHint(givenDiagnosis(verdict, run), run);
   },
 } satisfies Check;
 
@@ -91,17 +91,20 @@ function judgeStall(stall: FinalStall, run: FinishedRun): Verdict {
 }
 
 /** For a service: the kinds of requests that have ever succeeded. Any other may be a mistake in the scenario, which makes the sweep inconclusive. */
-const workingKindsOf = ({ history, isService }: FinishedRun): ReadonlySet<string> | undefined =>
-  isService ? new Set(history.flatMap((each) => (answerOf(each) === 'success' ? each.f : []))) : undefined;
+const workingKindsOf = ({ history, isApplication }: FinishedRun): ReadonlySet<string> | undefined =>
+  isApplication
+    ? new Set(history.flatMap((each) => (answerOf(each) === 'success' ? each.f : [])))
+    : undefined;
 
 /** A rejection is not the system's fault if a login has merely expired, which the clients need time to find out. */
-function givenDoubt(verdict: Verdict, { doubt, stages }: FinishedRun): Verdict {
+function givenDiagnosis(verdict: Verdict, { diagnosis, stages }: FinishedRun): Verdict {
   const [violation] = verdict.verdict === 'failed' ? verdict.violations : [];
   if (violation && !violation.about.operations?.every(({ answer }) => answer?.kind === 'rejected'))
     return verdict;
-  if (doubt?.reason !== undefined) return (stages?.length === 1 ? pending : inconclusive)(doubt.reason);
-  return violation && doubt?.finding
-    ? failed({ ...violation, message: `${violation.message}; ${doubt.finding}` })
+  if (diagnosis?.reason !== undefined)
+    return (stages?.length === 1 ? pending : inconclusive)(diagnosis.reason);
+  return violation && diagnosis?.finding
+    ? failed({ ...violation, message: `${violation.message}; ${diagnosis.finding}` })
     : verdict;
 }
 
@@ -184,7 +187,7 @@ function judgeOperations(run: FinishedRun, withinUs: number): Verdict {
   const missed = distinctBy(periods.flatMap(missedBoundsIn), ({ about }) => about.key ?? '');
   const share = judgeShare(run, first, isRecovering);
   if (missed.length > 0)
-    return failedForGood(...(run.isService && share.verdict === 'failed' ? share.violations : missed));
+    return failedForGood(...(run.isApplication && share.verdict === 'failed' ? share.violations : missed));
   if (share.verdict === 'failed') return share;
   if (
     first.operations.some(
@@ -194,9 +197,10 @@ function judgeOperations(run: FinishedRun, withinUs: number): Verdict {
     return pending('the run ended before its last operations did');
   const reservations = isRecovering ? [] : [...orphansOf(run), ...silentServersOf(run)];
   if (reservations.length > 0) return failedForGood(...reservations);
-  const doubt =
+  const diagnosis =
     lackOfEvidence(run, first) ?? (share.verdict === 'inconclusive' ? pending(share.reason) : undefined);
-  if (doubt !== undefined && !run.probed) return isRecovering ? doubt : { ...doubt, isPending: false };
+  if (diagnosis !== undefined && !run.probed)
+    return isRecovering ? diagnosis : { ...diagnosis, isPending: false };
   const hadFaults = Boolean(run.faultTimeline.faults?.length);
   const warning = hadFaults && !isRecovering ? slowRecovery(run, first) : undefined;
   if (warning !== undefined) return failedForGood(warning);
@@ -232,11 +236,11 @@ function slowRecovery({ study = {} }: FinishedRun, period: CalmPeriod): Violatio
 /** Judges the failures that form no streak, because successes come between them. With probes, the last client measures those instead. */
 function judgeShare(run: FinishedRun, { ended, terms }: CalmPeriod, isRecovering: boolean): Verdict {
   if (run.hasProbes) return passed;
-  if (run.isService) return judgeService(run, terms);
+  if (run.isApplication) return judgeApplication(run, terms);
   return isRecovering ? mostlyAnswered(ended, terms) : passed;
 }
 
-/** Nobody waits for such a lock, or probes it. The scenario has declared an excuse for it, which the report then names. */
+/** Nobody waits for such a lock, or probes it. The scenario has declared an exemption for it, which the report then names. */
 const orphansOf = ({ orphanedLocks = new Set(), history }: FinishedRun): Violation[] =>
   [...orphanedLocks].map((key) => ({
     check: progressCheck,
@@ -260,7 +264,7 @@ const isUnserved = (operation: Operation): boolean =>
 
 /** Which operations count as failures. A refusal may be the right answer, unless the workload has probes and cannot use up its data. */
 function failureRuleOf(run: FinishedRun): (operation: Operation, scope: StreakScope) => boolean {
-  const { workload, isService } = run;
+  const { workload, isApplication } = run;
   const mustGrant = workload?.probe !== undefined && !workload.mayRunDry;
   const working = workingKindsOf(run);
   return (operation, scope) => {
@@ -277,15 +281,15 @@ function failureRuleOf(run: FinishedRun): (operation: Operation, scope: StreakSc
     if (isBreakdown(operation)) return true;
     return mustGrant
       ? isUnserved(operation)
-      : answer === 'unavailable' && (scope === 'all' || isService === true);
+      : answer === 'unavailable' && (scope === 'all' || isApplication === true);
   };
 }
 
 /** Why the operations alone do not show that the system has recovered, if they do not. */
 function lackOfEvidence(run: FinishedRun, { ended, streaks, terms }: CalmPeriod): Inconclusive | undefined {
-  const { workload, isService, isScripted } = run;
+  const { workload, isApplication, isScripted } = run;
   // Only probes can tell a system that is stuck from one that has good reasons to refuse.
-  const mayBeStuck = workload?.probe === undefined && !workload?.mayRunDry && !isService;
+  const mayBeStuck = workload?.probe === undefined && !workload?.mayRunDry && !isApplication;
   const refused = mayBeStuck
     ? streaksIn(ended, (each, scope) => scope !== 'client' && isUnserved(each), terms)
     : [];
@@ -314,11 +318,11 @@ function lackOfEvidence(run: FinishedRun, { ended, streaks, terms }: CalmPeriod)
 const firstFaultUsOf = ({ faultTimeline }: FinishedRun): number =>
   faultTimeline.faults?.[0]?.fromUs ?? Number.POSITIVE_INFINITY;
 
-/** The requests of a service are judged from this long after the faults, and only in this last part of the recovery phase. */
+/** The requests of an application are judged from this long after the faults, and only in this last part of the recovery phase. */
 const [warmUpUs, lastPartUs] = [3_000_000, 10_000_000];
 
-/** A service can also be broken for a share of its requests, as when one connection of a pool is. */
-function judgeService(
+/** An application can also be broken for a share of its requests, as when one connection of a pool is. */
+function judgeApplication(
   run: FinishedRun,
   { fromUs, withinUs, areClocksWrong = false }: ProgressTerms,
 ): Verdict {

@@ -13,14 +13,14 @@ export {
 } from './answers.ts';
 export {
   type Availability,
+  type AvailabilityByPeriod,
+  type AvailabilityLevel,
+  type ClientAvailability,
   type ClientGap,
-  type ClientService,
   type During,
   type FaultPeriod,
   type FaultTimeline,
   measureAvailability,
-  type ServiceByPeriod,
-  type ServiceLevel,
 } from './availability.ts';
 export {
   type BugIdentity,
@@ -83,15 +83,15 @@ export {
 export {
   alwaysOver,
   atTheEnd,
-  type CoveragePoint,
-  defineCoveragePoint,
   defineInvariant,
+  defineSometimes,
   type FinalInvariant,
   hasAny,
   type Invariant,
   type Observation,
   perMachine,
   type RecoveryUs,
+  type SometimesAssertion,
   sometimesOver,
   type Watcher,
 } from './invariants/invariant.ts';

@@ -16,13 +16,21 @@ export interface Command {
   /** Text below the examples in the command's help. */
   readonly details?: string;
   /** Whether the command runs until it is stopped, so that an interrupt is its normal end. */
-  readonly isService?: boolean;
+  readonly runsUntilStopped?: boolean;
   /** Whether it has no results to show before its end, so that an interrupt ends it at once. */
   readonly isAllOrNothing?: boolean;
   /** The names that operands may have, besides files; for shell completion. */
   operands?(): Promise<readonly string[]>;
   run(given: ParsedArgs, context: CommandContext): Promise<ExitCode>;
 }
+
+/** By name. `about` is the line in the help. Commands are loaded on use: `skerry check` needs no simulator. */
+export type CommandTable = Readonly<
+  Record<
+    string,
+    { readonly about: string } & ({ load(): Promise<Command> } | { readonly commands: CommandTable })
+  >
+>;
 
 export interface OptionSpec {
   readonly about: string;

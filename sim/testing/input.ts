@@ -25,6 +25,7 @@ import type { ScenarioExtension } from '../sweep/load/define-scenario.ts';
 import { withBases } from '../sweep/load/drafts.ts';
 import { withEngineOverride } from '../sweep/load/engine-override.ts';
 import { createLoaded, type Loaded, loadScenario } from '../sweep/load/load.ts';
+import { withPlugins } from '../sweep/load/plugins.ts';
 
 /** One operation of a client, as a scenario file writes it. */
 export interface ScriptLine {
@@ -158,7 +159,7 @@ export async function loadInput(
   const resolved = extended(
     name,
     typeof protocol === 'object' || replacement
-      ? { catalogue }
+      ? { catalogue: await withPlugins(catalogue, programsOf(draft, catalogue, assignments)) }
       : await loadCatalogue(programsOf(draft, catalogue, assignments)).catch(asScenarioError),
     protocol,
     { workloads, checks, models },

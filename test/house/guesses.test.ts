@@ -1,17 +1,18 @@
-/** The code that starts and learns a service guesses from words in one place only: the table in `sim/web/guesses.ts`. */
+/** The code that starts and learns a service guesses from words in one place only: the table in `sim/http/guesses.ts`. */
+
 import { readFileSync } from 'node:fs';
 import ts from 'typescript';
 import { expect, test } from 'vitest';
 import { filesIn } from '../../sim/platform/program-hash.ts';
+import { plugins } from '../plugins.ts';
 import { each, lineOf, type Source, sourceOf } from './source.ts';
 
 const folders = [
-  'sim/init/learn/',
-  'sim/web/routes/',
+  'sim/http/routes/',
   'sim/init/reading/',
   'sim/init/stack/',
-  'sim/init/draft/',
   'sim/cli/init/',
+  ...plugins.flatMap((folder) => [`${folder}/init/`, `${folder}/routes/`]),
 ];
 
 /** Facts about named frameworks and packages, and the rules for privacy, which nobody may switch off. */
@@ -21,14 +22,14 @@ const exemptFiles = [
   'reading/workspaces.ts',
   'reading/unsupported-stores.ts',
   'stack/signs.ts',
-  'recording/vocabulary.ts',
+  'init/source-text.ts',
 ];
 
 /** Constants and functions that list what a standard or a named tool defines, or what is private. */
 const exemptDeclarations = [
-  ...['usualHeader', 'prose', 'staticFile', 'programFile', 'exchangesOf', 'plainText', 'byType', 'scalars'],
+  ...['usualHeader', 'prose', 'staticFile', 'programFile', 'plainText', 'byType', 'scalars'],
   ...[
-    'typeProbe',
+    'typeTest',
     'listMethod',
     'toolPatterns',
     'validatorOptions',
@@ -45,9 +46,8 @@ const exemptDeclarations = [
 
 /** The words that any other regular expression may contain. */
 const exemptWords = Object.values({
-  http: 'http https file localhost get post put atch patch delete bearer eyj cookie xsrf etag content encoding gzip deflate smtp',
-  formats:
-    'html form name value json null true false openapi swagger options query mutation fragment scalar enum',
+  http: 'http https file localhost get post put atch patch delete bearer eyj cookie xsrf content smtp',
+  formats: 'html form name value json null true false openapi swagger options query mutation scalar enum',
   types: 'object string uuid char text date timestamp',
   databases:
     'postgres redis rediss host user database role schema regclass fkey restrict noscript does not exist support ssl migrate create table foreign constraint',
@@ -83,7 +83,9 @@ function guessesIn({ path, tree }: Source): string[] {
       .match(/[a-z]{3,}/g);
     const word = words?.find((other) => !exemptWords.includes(other));
     if (word !== undefined && !ts.findAncestor(node, isExempt))
-      complaints.push(`${path}:${lineOf(tree, node)}: a guess about "${word}" belongs in sim/web/guesses.ts`);
+      complaints.push(
+        `${path}:${lineOf(tree, node)}: a guess about "${word}" belongs in sim/http/guesses.ts`,
+      );
   });
   return complaints;
 }
@@ -92,7 +94,7 @@ test('no regular expression outside the table guesses from words', async () => {
   const paths = (await Promise.all(folders.map((folder) => filesIn(folder))))
     .flat()
     .filter((path) => !exemptFiles.some((part) => path.includes(part)));
-  expect(paths).toContain('sim/init/learn/learner.ts');
+  expect(paths).toContain('sim/http/routes/finder.ts');
   const sources = paths.map((path) =>
     sourceOf(path, readFileSync(new URL(`../../${path}`, import.meta.url), 'utf8')),
   );
@@ -101,7 +103,7 @@ test('no regular expression outside the table guesses from words', async () => {
 
 test.each(['/coupon|voucher/i.test(name)', "new RegExp('^coupon')"])('the rule notices %s', (text) => {
   expect(guessesIn(sourceOf('sim/a.ts', text))).toEqual([
-    'sim/a.ts:1: a guess about "coupon" belongs in sim/web/guesses.ts',
+    'sim/a.ts:1: a guess about "coupon" belongs in sim/http/guesses.ts',
   ]);
 });
 

@@ -3,9 +3,9 @@
 import { Session } from 'node:inspector';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { World } from '../../sim/engine/world/world.ts';
-import { parsed, type Received } from '../../sim/web/http/messages.ts';
-import { RouteFinder } from '../../sim/web/routes/finder.ts';
-import { type ServiceRoute, titleOf } from '../../sim/web/routes/route.ts';
+import { parsed, type Received } from '../../sim/http/messages.ts';
+import { RouteFinder } from '../../sim/http/routes/finder.ts';
+import { type ApplicationRoute, titleOf } from '../../sim/http/routes/route.ts';
 import { assertBody } from '../results.ts';
 import { hasPackages, inPackages, withoutPackages } from './installed.ts';
 
@@ -38,7 +38,7 @@ async function findIn(...command: string[]) {
       return { status: response.status, body: parsed(await response.text()) } as Received;
     });
   }).finally(() => inspecting.mockRestore());
-  const routes: Record<string, ServiceRoute> = Object.fromEntries(
+  const routes: Record<string, ApplicationRoute> = Object.fromEntries(
     found.routes.map((route) => [titleOf(route), route]),
   );
   return { routes, sources: found.sources };
@@ -59,7 +59,7 @@ describe.skipIf(!hasPackages)(`the routes of a running program (${withoutPackage
     ]);
   });
 
-  // `test/init/learn/learning.slow.test.ts` reads the routes of Express, too.
+  // `web/test/init/learn/learning.slow.test.ts` reads the routes of Express, too.
   for (const name of ['express', 'express-4'])
     test(`${name} has nested routers, a document with a wrong base, and a hidden sign-up`, async () => {
       const { routes, sources } = await findIn('./express.js', name);

@@ -4,25 +4,26 @@ import { existsSync } from 'node:fs';
 import { causeText, counted, type Result, statusOf, violationText } from '../../../reports/index.ts';
 import { engineLimits } from '../../../reports/words/engines.ts';
 import { isWarning } from '../../check/verdict.ts';
-import { asRegression, type Scenario, type Violation } from '../../engine/index.ts';
+import { asRegression, type RunSettings, type Scenario, type Violation } from '../../engine/index.ts';
 import { causeOf } from '../../engine/run/judging/causes.ts';
 import { joinPath } from '../../platform/paths.ts';
 import { UsageError, unwritable } from '../../platform/usage-error.ts';
 import { masked } from '../../programs/secrets/secrets.ts';
 import { near } from '../../sandbox/modules/module-error.ts';
-import type { Baseline, NamedFinding } from '../../sweep/findings/baseline.ts';
+import type { AcceptedFindings, NamedFinding } from '../../sweep/findings/accepted-findings.ts';
 import { isFailureFile } from '../../sweep/findings/failure-file.ts';
 import { isGone } from '../../sweep/findings/fate.ts';
 import { identify } from '../../sweep/findings/identity.ts';
+import { withEvidenceOf } from '../../sweep/findings/plugin.ts';
 import { saveRegression } from '../../sweep/findings/regression-file.ts';
-import { loadBaseline } from '../../sweep/load/baseline.ts';
+import { loadAcceptedFindings } from '../../sweep/load/accepted-findings.ts';
 import type { Loaded } from '../../sweep/load/load.ts';
 import { baseOf } from '../../sweep/load/regression-base.ts';
 import { mergeReports } from '../../sweep/runner/merge.ts';
 import { runOne } from '../../sweep/runner/one-run.ts';
+import { sweepPlugins } from '../../sweep/runner/plugin.ts';
 import { reproduce, sourceOf } from '../../sweep/runner/reproduce.ts';
 import { withWorkerPool } from '../../sweep/runner/worker-pool.ts';
-import { withPremiseOf, withSeenPremise } from '../../web/races/premise.ts';
 import { jobCount, quoted, seedChoice, shellWord } from '../arguments.ts';
 import type { Command, CommandContext, ParsedArgs } from '../command.ts';
 import { type ExitCode, exitCodes } from '../exit.ts';
@@ -43,7 +44,7 @@ export const keep: Command = {
     accept: {
       value: 'REASON',
       about:
-        'Instead of writing a test, add the finding to skerry-baseline.yaml. Pass scenarios or JSON reports to accept all their findings. The reason "renamed" only updates the entries of renamed findings',
+        'Instead of writing a test, add the finding to skerry-accepted.yaml. Pass scenarios or JSON reports to accept all their findings. The reason "renamed" only updates the entries of renamed findings',
       example: '"see ticket 212"',
     },
   },
@@ -93,7 +94,7 @@ async function smallestFailure(target: string, given: ParsedArgs, context: Comma
       `To find a seed that does: skerry run ${shellWord(loaded.file)}`,
     );
   }
-  // A run can also stop failing because it never reaches the bug, for example if the service lacks its configuration.
+  // A run can also stop failing because it never reaches the bug, for example if the application lacks its configuration.
   // And the test would fail if any run but the original one had a different failure.
   const isFixed =
     fate !== undefined && isGone(fate) && fate.run === 'original' && nondeterministic.length === 0;
@@ -131,7 +132,7 @@ async function writeRegression(given: ParsedArgs, context: CommandContext): Prom
     seeds: [shrunk?.seed ?? seed],
     ...(isWarning(violation) && { warnings: 'fail' }),
   };
-  const regression = await withPremise({ ...loaded, scenario: script }, violation, stillFails, context);
+  const regression = await completed({ ...loaded, scenario: script }, violation, stillFails, context);
   const base = await baseOf(sourceOf(smallest.subject));
   await saveRegression(path, regression, loaded, {
     outcome: shrunk === finding.shrunk ? finding.shrunk?.outcome : undefined,
@@ -148,21 +149,21 @@ async function writeRegression(given: ParsedArgs, context: CommandContext): Prom
   return exitCodes.ok;
 }
 
-async function withPremise(
+/** The regression test with what the plug-ins add to it. */
+async function completed(
   loaded: Loaded,
   violation: Violation,
   stillFails: boolean,
   { terminal, pool }: CommandContext,
 ): Promise<Scenario> {
-  const scenario = withPremiseOf(loaded.scenario, violation);
-  if (scenario.premise === undefined) return scenario;
-  const job = { seed: scenario.seeds[0]!, settings: { findsPremise: true, isAlone: true } };
-  const { methodResults } = (
-    await whileDoing('sending its requests one at a time', terminal, () =>
-      runOne({ ...loaded, scenario }, job, { pool }),
-    )
-  ).outcome;
-  return withSeenPremise(scenario, methodResults?.oneAtATime, stillFails);
+  let scenario = withEvidenceOf(loaded.scenario, violation);
+  const run = async (purpose: string, settings: RunSettings) => {
+    const job = { seed: scenario.seeds[0]!, settings };
+    return (await whileDoing(purpose, terminal, () => runOne({ ...loaded, scenario }, job, { pool })))
+      .outcome;
+  };
+  for (const plugin of sweepPlugins) scenario = await plugin.completeRegression(scenario, stillFails, run);
+  return scenario;
 }
 
 const slugOf = (violation: Violation): string =>
@@ -179,18 +180,18 @@ async function accept(given: ParsedArgs, context: CommandContext): Promise<ExitC
   const reason = given.text('accept')!.trim();
   if (reason === '' || reason.length > 2000 || (/\.(json|ya?ml)$/.test(reason) && existsSync(reason))) {
     throw new UsageError(
-      '--accept needs a short reason, which is saved in the baseline',
+      '--accept needs a short reason, which is saved in skerry-accepted.yaml',
       'For example: skerry keep FILE --accept "see ticket 212"',
     );
   }
-  const baseline = await loadBaseline();
+  const acceptedFindings = await loadAcceptedFindings();
   const [findings, reports, scenarios]: [Found[], string[], string[]] = [[], [], []];
   for (const target of given.positional) {
     if (given.flag('seed') || (await isFailureFile(target)))
       findings.push(...(await findingOf(target, given, context)));
     else (/\.json$/i.test(target) ? reports : scenarios).push(target);
   }
-  const results = await mergeReports(reports, baseline);
+  const results = await mergeReports(reports, acceptedFindings);
   const vague = results
     .flatMap((result) => result.findings)
     .find(
@@ -202,13 +203,13 @@ async function accept(given: ParsedArgs, context: CommandContext): Promise<ExitC
     );
   findings.push(...results.flatMap(findingsIn));
   if (scenarios.length > 0 || given.positional.length === 0)
-    findings.push(...(await sweepFor(scenarios, baseline, context)));
+    findings.push(...(await sweepFor(scenarios, acceptedFindings, context)));
   if (signal.aborted) return exitCodes.interrupted;
 
-  const path = near(baseline.path);
+  const path = near(acceptedFindings.path);
   if (reason === 'renamed') {
-    const renames = baseline.renamesIn(findings);
-    await baseline.update(renames).catch(unwritable(path));
+    const renames = acceptedFindings.renamesIn(findings);
+    await acceptedFindings.update(renames).catch(unwritable(path));
     for (const [{ finding }, { cause }] of renames) terminal.print(`renamed: ${finding} → ${cause.name}`);
     terminal.say(
       renames.size === 0
@@ -217,7 +218,7 @@ async function accept(given: ParsedArgs, context: CommandContext): Promise<ExitC
     );
     return exitCodes.ok;
   }
-  const added = await baseline
+  const added = await acceptedFindings
     .accept(
       findings.filter(({ isAccepted }) => !isAccepted),
       reason,
@@ -257,7 +258,7 @@ const findingsIn = ({ sweep, scenario, findings }: Result): Found[] =>
 /** Runs scenarios as `skerry run` does by default. */
 async function sweepFor(
   named: readonly string[],
-  baseline: Baseline,
+  acceptedFindings: AcceptedFindings,
   context: CommandContext,
 ): Promise<Found[]> {
   const scenarios = await loadScenarios(named);
@@ -268,7 +269,7 @@ async function sweepFor(
     jobs: jobCount(undefined),
     named,
     set: [],
-    baseline,
+    acceptedFindings,
     isThorough: true,
   };
   return withWorkerPool(context.pool, async (pool) => {

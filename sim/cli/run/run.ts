@@ -3,7 +3,8 @@
 import { counted, type Result, reporters, statusOf } from '../../../reports/index.ts';
 import { runsProcesses } from '../../engine/scenario/machines/spec.ts';
 import { UsageError, unwritable } from '../../platform/usage-error.ts';
-import { loadBaseline } from '../../sweep/load/baseline.ts';
+import { loadAcceptedFindings } from '../../sweep/load/accepted-findings.ts';
+import type { Loaded } from '../../sweep/load/load.ts';
 import type { Shrinking } from '../../sweep/runner/examine.ts';
 import { Journal } from '../../sweep/runner/journal.ts';
 import { failingRun } from '../../sweep/runner/reproduce.ts';
@@ -21,13 +22,14 @@ import type { Command, CommandContext, ParsedArgs } from '../command.ts';
 import { codeOf, type ExitCode, exitCodes, exitCodesHelp, worst } from '../exit.ts';
 import { sayInternalError } from '../internal-error.ts';
 import { jobsOption } from '../options.ts';
+import { commandPlugins } from '../plugins.ts';
 import { checkSeed } from '../seed.ts';
 import { loadScenarios, scenarioNames, setOption } from '../targets.ts';
 import { outputOptions, ResultPrinter } from '../terminal/output.ts';
 import { sayPrinted } from '../terminal/printed.ts';
 import { whileLoading } from '../terminal/progress.ts';
 import { parseShrinkCost, shrinkOptions } from '../terminal/shrinking.ts';
-import { absentFrom } from './baseline.ts';
+import { absentFrom } from './accepted-findings.ts';
 import { dryRun } from './dry-run.ts';
 import { type CommandPlan, type SweepResources, sweeps } from './sweeps.ts';
 
@@ -51,19 +53,7 @@ export const run: Command = {
       example: '2',
       conflicts: ['seed', 'seeds', 'shard', 'coverage'],
     },
-    route: {
-      group: 'Effort',
-      value: 'ROUTE',
-      about: 'Only try the collisions that involve this route or request',
-      example: "'POST /orders'",
-      repeatable: true,
-    },
-    changed: {
-      group: 'Effort',
-      value: 'REVISION',
-      about: 'Only try the collisions of routes whose code has changed since this git revision',
-      example: 'origin/main',
-    },
+    ...Object.assign({}, ...commandPlugins.map((plugin) => plugin.runOptions)),
     jobs: { group: 'Effort', ...jobsOption },
     queue: {
       group: 'Effort',
@@ -99,7 +89,7 @@ export const run: Command = {
     ],
   ],
   details: `Failures are shrunk, and saved in .skerry/failures for skerry replay. Warnings, and the findings in \
-skerry-baseline.yaml, do not fail the command. A scenario with "expect: failed" passes if its \
+skerry-accepted.yaml, do not fail the command. A scenario with "expect: failed" passes if its \
 bug is found. With --reporter json:PATH, an interrupted sweep resumes when you repeat the command.
 
 ${exitCodesHelp}`,
@@ -152,18 +142,16 @@ function changesMax(given: ParsedArgs): number | undefined {
 
 async function runCommand(given: ParsedArgs, commandContext: CommandContext): Promise<ExitCode> {
   const startMs = performance.now();
-  const plan = { ...buildPlan(given), baseline: await loadBaseline() };
+  const plan = { ...buildPlan(given), acceptedFindings: await loadAcceptedFindings() };
   if (given.flag('dry-run')) {
     // The printer is created only so that it rejects unknown reporters.
     new ResultPrinter(given, commandContext.terminal, []);
     return dryRun(given, commandContext);
   }
-  const named = await whileLoading(commandContext.terminal, () => loadScenarios(given.positional, plan));
-  const limits = { routes: given.list('route'), revision: given.text('changed') };
-  const chosen =
-    limits.routes.length > 0 || limits.revision !== undefined
-      ? await (await import('./limit.ts')).limited(named, limits, commandContext.terminal)
-      : named;
+  let chosen: readonly Loaded[] = await whileLoading(commandContext.terminal, () =>
+    loadScenarios(given.positional, plan),
+  );
+  for (const plugin of commandPlugins) chosen = await plugin.adjust(chosen, given);
   const scenarios = [];
   for (const loaded of chosen) scenarios.push(await failingRun(loaded, commandContext));
   const output = new ResultPrinter(given, commandContext.terminal, scenarios);
@@ -190,7 +178,7 @@ async function runCommand(given: ParsedArgs, commandContext: CommandContext): Pr
     }
     const notRun = scenarios.length - output.results.length;
     await output.end({
-      ...absentFrom(output.results, plan.baseline),
+      ...absentFrom(output.results, plan.acceptedFindings),
       ...(commandContext.signal.aborted && { interruption: { notRun } }),
     });
     isFinished = !commandContext.signal.aborted;

@@ -27,7 +27,7 @@ export interface Counterexample {
    * many.
    *
    * For a protocol or a cluster of programs, they are a causal slice of 20 to 40 lines: what the violation names, and the messages, log
-   * events, facts, changes of state and faults that have led to it. For a service, there are about 12, which include all operations of a
+   * events, facts, changes of state and faults that have led to it. For an application, there are about 12, which include all operations of a
    * shrunk run, unless it has more than 20.
    *
    * Either may come with up to 16 statements executed by databases, the keys of theirs that have expired, and the arrivals of the
@@ -61,7 +61,7 @@ export function buildCounterexample(
 ): Counterexample | undefined {
   const [violation] = violations;
   if (violation === undefined || record === undefined) return undefined;
-  const scene = new Scene(violation, record, virtualUs, options, explainer?.isAboutFinalState(violation));
+  const scene = new Scene(violation, record, virtualUs, options, explainer?.isAboutFinalState?.(violation));
   const { guarantee } = options;
   const about = { check: violation.check, ...(guarantee !== undefined && { guarantee }) };
   const last = { type: 'violation', atUs: scene.seenUs, violation } as const;
@@ -73,7 +73,7 @@ export function buildCounterexample(
     const steps = [...slice.steps, last];
     return { ...about, steps, widerSteps: [...slice.wider, last], ...clocksOf(steps, record) };
   }
-  const steps = stepsOfService(scene, explainer);
+  const steps = stepsOfApplication(scene, explainer);
   return {
     ...about,
     ...explainer?.describe(violation, steps),
@@ -113,7 +113,7 @@ function hostsIn(step: CounterexampleStep): readonly (string | undefined)[] {
   }
 }
 
-/** The slice of a protocol or a cluster. A service gets none: its state is in its databases, so that statements tell its story. */
+/** The slice of a protocol or a cluster. An application gets none: its state is in its databases, so that statements tell its story. */
 function sliceIfPossible(
   scene: Scene,
   runsProcesses: boolean,
@@ -130,7 +130,7 @@ function sliceIfPossible(
   if (messageReader === undefined || !(isClusterOfPrograms || isAboutFacts)) return undefined;
   // Calls of a machine's own file system only matter if a power failure undoes them, and the step of that failure says so.
   const isRoutine = (event: TraceEventOf<'log'>) =>
-    explainer?.repeatsOperation(event) === true ||
+    explainer?.repeatsOperation?.(event) === true ||
     isStackFrame(event) ||
     (isFileCall(event) && !scene.options.sharesDisk);
   const { steps, wider } = sliceOf(scene, asProtocolTrace(scene, messageReader, isRoutine));
@@ -146,15 +146,15 @@ function withStatements(steps: readonly CounterexampleStep[], scene: Scene): Cou
 }
 
 /**
- * The steps of a service, in this order of preference: the operations in evidence, the faults known to be necessary, and whatever else
+ * The steps of an application, in this order of preference: the operations in evidence, the faults known to be necessary, and whatever else
  * happened before the violation, above all what concerns the same machines and key. Then come the statements around them.
  */
-function stepsOfService(scene: Scene, explainer: Explainer | undefined): CounterexampleStep[] {
+function stepsOfApplication(scene: Scene, explainer: Explainer | undefined): CounterexampleStep[] {
   const { violation, record, servers } = scene;
   const isNeedless = ({ step }: Candidate) =>
     step.type === 'event' &&
     step.event.type === 'log' &&
-    explainer?.repeatsOperation(step.event) &&
+    explainer?.repeatsOperation?.(step.event) &&
     isOfServedOperation(step.atUs, scene);
   const candidates = candidatesIn(scene).filter((candidate) => !isNeedless(candidate));
   const survivors = candidates.filter(({ hasSurvived }) => hasSurvived);
@@ -176,7 +176,7 @@ function stepsOfService(scene: Scene, explainer: Explainer | undefined): Counter
     ...calls(),
   ];
   const injected =
-    explainer?.faultsIn(record.trace).filter((fault) => chosen.every(({ seq }) => seq !== fault.seq)) ?? [];
+    explainer?.faultsIn?.(record.trace).filter((fault) => chosen.every(({ seq }) => seq !== fault.seq)) ?? [];
   const told = [...chosen, ...injected, ...stallCandidates(chosen, scene)];
   const faults =
     scene.isShrunk || told.some(isFaultItself) ? [] : choose(candidates.filter(isFaultItself), faultsMin);

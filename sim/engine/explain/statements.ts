@@ -2,7 +2,7 @@
 
 import { groupBy } from '../../check/collections.ts';
 import type { TraceEventOf } from '../world/events.ts';
-import { intersect } from '../world/programs/footprints.ts';
+import { intersect } from '../world/programs/read-write-sets.ts';
 import type { Candidate } from './candidates.ts';
 import { isServedEarlier, type Scene } from './scene.ts';
 
@@ -46,7 +46,7 @@ export function statementsAround(chosen: readonly Candidate[], scene: Scene): Ca
 }
 
 /**
- * The statements to leave out when a service has stopped answering: those of earlier requests that succeeded and only read. The last such
+ * The statements to leave out when an application has stopped answering: those of earlier requests that succeeded and only read. The last such
  * statement is still shown, so that the reader sees which database the requests depend on.
  */
 function needlessReads(sent: Period, scene: Scene): Set<StatementEvent> {

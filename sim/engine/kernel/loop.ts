@@ -26,9 +26,9 @@ export interface Pump {
    * virtual time is free to jump. If it throws, the run fails with that error.
    */
   readonly isEarly?: (atUs: number, nowUs: number) => boolean;
-  /** Called before a slice of events: turns guards on, and passes on rejections that no code handles. */
+  /** Called before a quantum of events: turns guards on, and passes on rejections that no code handles. */
   enter(onUnhandled: (reason: unknown) => void): void;
-  /** Called after a slice of events. */
+  /** Called after a quantum of events. */
   leave(): void;
   readonly heartbeat: Heartbeat;
 }
@@ -72,7 +72,7 @@ export type Stop =
   | { readonly reason: 'limit'; readonly limit: keyof Limits; readonly value: number; readonly atUs: number };
 
 /** Real time after which the runtime's own event loop gets a turn. */
-const sliceMs = 50;
+const quantumMs = 50;
 /** Events between two readings of the real clock, which costs about as much as an event. */
 const eventsPerReading = 64;
 
@@ -90,7 +90,7 @@ export class Loop {
   #instantEvents = 0;
   #stop: Stop | undefined;
   #startMs: number | undefined;
-  /** What `resume` has left for the next slice to do first. */
+  /** What `resume` has left for the next quantum to do first. */
   #prelude: (() => void) | undefined;
 
   constructor(handler: EventHandler, limits: Limits = limitsDefault) {
@@ -104,6 +104,7 @@ export class Loop {
    * @param delayUs whole microseconds from now, not negative
    */
   schedule(delayUs: number, tie: number, kind: number, subject: number, payload: unknown): EventHandle {
+    invariant(delayUs >= 0, 'no event is scheduled in the past');
     return this.queue.push(this.nowUs + delayUs, tie, kind, subject, this.event, payload);
   }
 
@@ -142,8 +143,8 @@ export class Loop {
     const queue = this.queue;
     const unhandled = (reason: unknown) => handler.unhandled(reason);
     return new Promise((resolve, reject) => {
-      const slice = () => {
-        const untilMs = pump.nowMs() + sliceMs;
+      const quantum = () => {
+        const untilMs = pump.nowMs() + quantumMs;
         pump.enter(unhandled);
         try {
           if (this.#runPrelude()) drain();
@@ -167,9 +168,9 @@ export class Loop {
           pump.leave();
         }
         if (this.#stop !== undefined) resolve(this.#stop);
-        else pump.macrotask(slice);
+        else pump.macrotask(quantum);
       };
-      pump.macrotask(slice);
+      pump.macrotask(quantum);
     });
   }
 
@@ -178,7 +179,7 @@ export class Loop {
     const unhandled = (reason: unknown) => this.#handler.unhandled(reason);
     for (;;) {
       await macrotask();
-      const untilMs = pump.nowMs() + sliceMs;
+      const untilMs = pump.nowMs() + quantumMs;
       pump.enter(unhandled);
       try {
         if (this.#runPrelude()) await pump.hop();
@@ -229,12 +230,14 @@ export class Loop {
       this.#instantEvents += 1;
     } else {
       invariant(nextUs > this.nowUs, 'virtual time never goes back');
+      invariant(Number.isInteger(nextUs), 'virtual time is in whole microseconds');
       this.#instantEvents = 1;
       this.nowUs = nextUs;
     }
     queue.pop();
     this.event += 1;
     this.cause = queue.cause;
+    invariant(this.cause < this.event, 'an event comes after its cause');
     return true;
   }
 

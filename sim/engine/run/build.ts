@@ -10,7 +10,12 @@ import type { Catalogue } from '../scenario/catalogue/catalogue.ts';
 import { isBuiltIn } from '../scenario/catalogue/catalogue.ts';
 import type { FinishedRun } from '../scenario/catalogue/content.ts';
 import { missingMethodError } from '../scenario/catalogue/implemented.ts';
-import { callsFunctions, isCluster, isClusterOfPrograms, isJudgedAsService } from '../scenario/cluster.ts';
+import {
+  callsFunctions,
+  isCluster,
+  isClusterOfPrograms,
+  isJudgedAsApplication,
+} from '../scenario/cluster.ts';
 import { changesMembers, hostsOf, operatorId, testHostId } from '../scenario/hosts.ts';
 import type { Scenario } from '../scenario/index.ts';
 import type { Machines } from '../scenario/machines/spec.ts';
@@ -49,11 +54,11 @@ import { Phases } from './phases/phases.ts';
 import { Recovery } from './phases/recovery.ts';
 import type { AnalysedRun, RunAnalysis } from './plugin.ts';
 import { analysesOf } from './plugin.ts';
+import { type Calibration, needsCalibration } from './settings/calibration.ts';
 import { type ChosenSetting, createSetting, replacing, withSettings } from './settings/chosen.ts';
 import { drawSettings } from './settings/draw.ts';
 import { drawIncident } from './settings/incidents.ts';
-import { laterStop, withTimeToRecover } from './settings/patience.ts';
-import { needsTimescales, type Timescales } from './settings/timescales.ts';
+import { laterStop, withTimeToRecover } from './settings/time-to-recover.ts';
 import type { Seed } from './strategy.ts';
 
 export interface BuildOptions {
@@ -65,8 +70,10 @@ export interface BuildOptions {
   readonly driver?: Driver;
   /** Starts the machines of a test before the driver, the strategy and the phases begin. */
   readonly setUp?: TestSetUp | undefined;
-  /** Without them, the times that the scenario leaves open keep their defaults. */
-  readonly timescales?: Timescales | undefined;
+  /**
+   * How fast the system was in a fault-free run. Without this, seeds draw no times, and those that the scenario omits keep their defaults.
+   */
+  readonly calibration?: Calibration | undefined;
   /** Is called with each event of a recorded run when it happens. */
   readonly watchTrace?: (event: TraceEvent) => void;
   /**
@@ -96,19 +103,21 @@ export function buildRun(given: Scenario, seed: Seed, catalogue: Catalogue, opti
   const chosen = settingsOf(given, seed, catalogue, options, choices);
   const system = systemOf(given, catalogue);
   const drawn = withSettings(given, chosen);
-  const patient = options.timescales ? withTimeToRecover(drawn, given, options.timescales, catalogue) : drawn;
+  const patient = options.calibration
+    ? withTimeToRecover(drawn, given, options.calibration, catalogue)
+    : drawn;
   const later = laterStop(patient, given, catalogue);
-  const start = mayWarmUp(given, seed, options) ? options.timescales?.start : undefined;
+  const start = mayWarmUp(given, seed, options) ? options.calibration?.start : undefined;
   if (
     start &&
-    isSlowStart(start, options.timescales!.operationUs, given) &&
+    isSlowStart(start, options.calibration!.operationUs, given) &&
     choices.chance(warmUpOdds, 'draw warm-up')
   )
     later.push(
       createSetting('nemesis.start', 'at the first success', waitingFor(start, withSettings(patient, later))),
     );
   const settings = replacing(chosen, later);
-  const { study } = options.timescales ?? {};
+  const { study } = options.calibration ?? {};
   const scenario = withSettings(study ? { ...patient, study } : patient, later);
 
   const checks = new CheckRunner(scenario, catalogue, options.outlastsInvariants === true);
@@ -160,17 +169,17 @@ export function buildRun(given: Scenario, seed: Seed, catalogue: Catalogue, opti
   const followsRequests = driver.followsRequests === true || needsAccesses(scenario);
   world.programs.accesses.isFollowing = world.observers.isTraced || followsRequests;
   world.programs.accesses.judgesRequests = followsRequests;
-  if (!followsRequests && !isJudgedAsService(scenario)) world.programs.stacks.beSparing();
-  world.programs.absences.trustsTasks = followsRequests;
+  if (!followsRequests && !isJudgedAsApplication(scenario)) world.programs.stacks.beSparing();
+  world.programs.missingFeatures.trustsTasks = followsRequests;
   world.programs.exported.areCalled = callsFunctions(scenario);
   world.programs.processIds.mayChange = !isComparedSerially(scenario.workload);
   checks.watch(world);
-  // A built-in protocol says who leads.
+  // For a user's cluster, assume that it elects a leader. A built-in protocol needs no such guess, because it says which server leads.
   const leadership = isCluster(scenario) && !isBuiltIn(scenario, catalogue) ? 'elected' : 'none';
   const faults = new Faults(world, new Set(scenario.without), scenario.study?.leader ?? leadership);
   // V8 creates a function in the old generation if it is assigned to a property right away, and there it would keep the whole run alive.
   const disturbedUntilUs = (): number => (faults.areHeld ? 0 : plannedDurationUs(context));
-  world.programs.absences.explainsRequests = () =>
+  world.programs.missingFeatures.explainsRequests = () =>
     faults.started.length + world.programs.disturbances.periods.length === 0;
   world.programs.disturbances.untilUs = disturbedUntilUs;
   const limited = scenario.nemesis && besideStandingErrors(scenario.nemesis, scenario, given.clocks);
@@ -189,8 +198,8 @@ export function buildRun(given: Scenario, seed: Seed, catalogue: Catalogue, opti
     faults,
     script,
     nemesis,
-    phases: new Phases(world, nemesis, scenario, options.timescales?.startEvents),
-    timescales: needsTimescales(given) ? options.timescales : undefined,
+    phases: new Phases(world, nemesis, scenario, options.calibration?.startEvents),
+    calibration: needsCalibration(given) ? options.calibration : undefined,
     pacing: new Pacing(),
     attacks: { effective: {}, tried: [], failovers: 0 },
     singleFaults: { total: 0, parts: 0, tried: [], missed: [], skipped: [], rounds: [] },
@@ -222,7 +231,10 @@ export function buildRun(given: Scenario, seed: Seed, catalogue: Catalogue, opti
   return run;
 }
 
-/** Whether the log of accesses has a reader: the interruptions of a script, or the check for leaked connections. */
+/**
+ * Whether the run must log what programs access, such as SQL statements and files. The interruptions of a script need that log, and so does
+ * the check for leaked database connections.
+ */
 const needsAccesses = ({ workload, machines }: Scenario): boolean =>
   workload.script?.some(({ interrupt }) => interrupt !== undefined) === true ||
   Object.values(machines).some(({ kind }) => kind === 'service');
@@ -232,7 +244,7 @@ function driverOf(scenario: Scenario): Driver {
   return script === undefined ? workloadDriver : scriptDriver(script, isScripted(scenario));
 }
 
-/** What a seed draws in place of the scenario's values. The numbers of machines do not depend on `options.timescales`. */
+/** What a seed draws in place of the scenario's values. The numbers of machines do not depend on `options.calibration`. */
 export function settingsOf(
   scenario: Scenario,
   seed: Seed,
@@ -242,11 +254,11 @@ export function settingsOf(
 ): ChosenSetting[] {
   const { contention = [1, 3], allowsIncidents, hasSingleFault, undrawn = [] } = seed.strategy;
   const varying = drawsSettings(seed, options) ? scenario : withoutOpenSettings(scenario);
-  const timescales = needsTimescales(scenario) ? options.timescales : undefined;
-  const settings = drawSettings(varying, choices, { catalogue, timescales, contention });
+  const calibration = needsCalibration(scenario) ? options.calibration : undefined;
+  const settings = drawSettings(varying, choices, { catalogue, calibration, contention });
   if (seed.strategy.settings !== undefined && isOpen(scenario) && options.driver?.controlsRun !== true) {
     const wanted = seed.strategy
-      .settings({ given: scenario, scenario: withSettings(scenario, settings), choices, timescales })
+      .settings({ given: scenario, scenario: withSettings(scenario, settings), choices, calibration })
       .filter(({ path }) => isOpen(scenario, path));
     const isKept = ({ path }: ChosenSetting) =>
       (wanted.length > 0 || hasSingleFault) &&
@@ -262,11 +274,17 @@ export function settingsOf(
   return [...settings, ...drawIncident(withSettings(scenario, settings), seed.base, choices, catalogue)];
 }
 
-/** Whether open settings are drawn. The body of a test counts on the machines and the timing that it has asked for. */
+/**
+ * Whether the seed draws values for the settings that the scenario leaves out. It does not if a driver such as the body of a test controls
+ * the run, because that relies on the machines and the timing that it asked for.
+ */
 export const drawsSettings = ({ strategy }: Seed, { driver }: BuildOptions): boolean =>
   driver?.controlsRun !== true && strategy.keepsDefaults !== true;
 
-/** Whether it is up to the seed to let random faults wait for the first success. A script or another driver has its own timing. */
+/**
+ * Whether the seed may choose a warm-up, in which random faults wait for the first successful operation. Runs with a script or a custom
+ * driver have their own timing, and get none.
+ */
 export const mayWarmUp = ({ nemesis, workload }: Scenario, { strategy }: Seed, { driver }: BuildOptions) =>
   nemesis !== undefined && !nemesis.warmUp && !workload.script && !driver && !strategy.skipsWarmUp;
 
@@ -285,7 +303,7 @@ export function finishedRun(run: Run): FinishedRun {
   const { core, phaseUs } = run.recovery;
   const { model } = workload;
   const { faults, endUs } = createFaultTimeline(run.faults.started, run.world.nowUs);
-  const { doubt, unexpectedReplies = 0 } = run.driving.report();
+  const { diagnosis, unexpectedReplies = 0 } = run.driving.report();
   const databases = run.world.machines.flatMap(({ database }) => database ?? []);
   const finished: FinishedRun = {
     isScripted: run.driver.isScripted,
@@ -312,9 +330,9 @@ export function finishedRun(run: Run): FinishedRun {
     workloadOptions: run.scenario.workload.options,
     study: run.scenario.study,
     hasDiverged: unexpectedReplies > 0,
-    isService: run.driving.context !== undefined && isJudgedAsService(run.scenario),
+    isApplication: run.driving.context !== undefined && isJudgedAsApplication(run.scenario),
     wallClocks: run.recovery.wallClocks,
-    doubt,
+    diagnosis,
     retransmittedUs: run.recovery.settledUs,
     plannedEndUs: run.phases.recoveryEndUs,
   };
@@ -364,7 +382,7 @@ function createMachines(
   const { nodes, spares, options, workload } = scenario;
   const { servers, clients } = hostsOf(system, { nodes, spares, clients: workload.clients });
   const ids = servers.map(({ id }) => id);
-  // In a service, each entry stands alone.
+  // Separate entries of `machines` only count as replicas of each other in a cluster. In an application, each entry is a group of its own.
   const replicas = isClusterOfPrograms(scenario) ? findReplicas(scenario) : [];
   const all = servers.map(
     ({ id, role, isSpare }): WorldMachine => ({

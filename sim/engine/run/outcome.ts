@@ -5,14 +5,14 @@ import type { Availability, ClientGap, History } from '../../check/index.ts';
 import type { Tape } from '../kernel/choices.ts';
 import type { Scenario, ScriptedOperation } from '../scenario/scenario.ts';
 import type { SourceLocation } from '../source-location.ts';
-import type { CheckResult, RunVerdict } from '../verdict/ledger.ts';
-import type { DamageTotals } from '../world/disk/damage-ledger.ts';
+import type { CheckResult, RunVerdict } from '../verdict/results.ts';
+import type { DamageTotals } from '../world/disk/damage-account.ts';
 import type { FaultFacts, ScriptedFault, TraceEvent } from '../world/events.ts';
 import type { IdleFault } from '../world/faults/script.ts';
 import type { CodeLineTable } from '../world/machines/code-lines.ts';
 import type { UndeliveredMessage } from '../world/machines/undelivered.ts';
 import type { Mishap } from '../world/network/network.ts';
-import type { Absence } from '../world/programs/absences.ts';
+import type { MissingFeature } from '../world/programs/missing-features.ts';
 import type { ListeningPlace } from '../world/programs/process-host.ts';
 import type { FaultKind } from '../world/spec.ts';
 import type { Outage } from './observing/outages.ts';
@@ -74,17 +74,17 @@ export interface Measurements {
   readonly faults: Readonly<Partial<Record<FaultKind, number>>>;
   /** How long the longest of those faults lasted, by kind, in virtual microseconds. Faults that never ended are left out. */
   readonly longestFaultsUs?: Readonly<Partial<Record<FaultKind, number>>>;
-  /** The kinds of those faults that have struck a client. Absent if there are none. */
+  /** The kinds of those faults that have hit a client. Absent if there are none. */
   readonly clientFaults?: readonly FaultKind[];
-  /** The kinds of those faults that have struck a server. Absent if there are none. */
+  /** The kinds of those faults that have hit a server. Absent if there are none. */
   readonly serverFaults?: readonly FaultKind[];
-  /** Set if a timed fault was aimed at the leader when none was known, and struck a random server. */
+  /** Set if a timed fault was aimed at the leader when none was known, and hit a random server. */
   readonly hasMissedLeader?: true;
   /** Which entries are replicas, if the scenario says so or a fault-free run has shown it. */
   readonly replicas?: Scenario['replicas'];
   /** What is known about how the system behaves. */
   readonly study?: Scenario['study'];
-  /** Absent unless the run has played attacks. */
+  /** What the run's attacks (short, targeted sequences of faults and operations) have achieved. Absent if it had none. */
   readonly attacks?: AttackTally;
   /** Absent unless the run belongs to the phase of single faults. */
   readonly singleFaults?: SingleFaultTally;
@@ -94,7 +94,10 @@ export interface Measurements {
   readonly callsInFlight?: number;
   /** Set if a run without faults has shown no timeouts, or no successful operation, so that the faults could not be scaled to the system. */
   readonly isPaceGuessed?: true;
-  /** Why the search could not decide when clients act: the settings that the scenario fixes, or none if clients did not call `think`. */
+  /**
+   * Set if the search could not decide when clients act. `fixed` lists the settings of the scenario that prevented it. It is empty if the
+   * reason is that clients never called `think`.
+   */
   readonly undirected?: { readonly fixed: readonly string[] };
   /** The bound on the standing error of the wall clocks, in microseconds. Absent if it is 0. */
   readonly skewUs?: number;
@@ -131,7 +134,7 @@ export interface Measurements {
 export interface Diagnostics {
   /** The behaviour that the run showed to work. Absent if the run was aborted. */
   readonly exercised?: Exercised;
-  /** Whether each coverage point was true in this run, by name. */
+  /** Whether each sometimes assertion was true in this run, by name. */
   readonly sometimes: Readonly<Record<string, boolean>>;
   /** The kinds of facts that were reported to the checks, such as `saga/done`. */
   readonly reportedFacts?: readonly string[];
@@ -146,27 +149,36 @@ export interface Diagnostics {
   /** Set if a protocol used global timers, clocks or random numbers, such as `setTimeout`. HTML pages cannot repeat such a run. */
   readonly usesGlobals?: true;
   /** What the programs had to run without, such as addons, commands or outside hosts. Absent if nothing was missing. */
-  readonly absences?: readonly Absence[];
+  readonly missingFeatures?: readonly MissingFeature[];
   /** By port of localhost: the machine to which other machines' connections and datagrams were passed on. Absent if there are none. */
   readonly forwardedPorts?: Readonly<Record<number, string>>;
   /** The programs that died or never served a client. Absent if there are none. */
   readonly unhealthy?: readonly UnhealthyProgram[];
 }
 
-/**
- * A plug-in adds the results of its search method here, by declaration merging. They must be plain data.
- * @public Plug-ins can only merge into what is exported.
- */
-// biome-ignore lint/suspicious/noEmptyInterface: the engine must not know any of its fields
-export interface MethodResults {}
+/** What a search method reports about a seed. It may add fields of its own, which must be plain data. */
+export interface MethodResults {
+  /** For each violation, by the name of its cause: a short script that shows it from a fresh start. It pins its seed. */
+  readonly scripts?: Readonly<Record<string, Scenario>>;
+  /** How many timings were tried, if the seed reruns a script with several. */
+  readonly schedules?: number;
+  /** Set if the seed has done only a part of its work. */
+  readonly progress?: {
+    /** The bugs that it suspects, but has had no time to confirm. */
+    readonly unconfirmed: readonly string[];
+  };
+}
 
 /** What one run has shown to work. */
 export interface Exercised {
-  /** By the function of the operations. */
+  /** The counts for each kind of operation, by its `f`, such as `get`. */
   readonly kinds: Readonly<Record<string, KindCounts>>;
   /** Whether some answer showed what another operation had written. Absent if nothing was written. */
   readonly readsBack?: boolean;
-  /** The replicas of each program that has served a request, and whether each has got one. Absent if there are none. */
+  /**
+   * For each replicated program that has served a request: its replicas, and whether each of them received a request. Absent if there are
+   * none.
+   */
   readonly replicas?: readonly { readonly entry: string; readonly id: string; readonly wasAsked: boolean }[];
   /** Absent unless the system is a cluster of programs. */
   readonly contacts?: Contacts;
@@ -195,7 +207,10 @@ export interface KindCounts {
   readonly succeeded: number;
   /** Those that the system has turned down with a proper answer, such as 409. Absent if none. */
   readonly turnedDown?: number;
-  /** Those that had not ended when the last fault did. */
+  /**
+   * The operations that show whether the system works after the last fault: those called after it, and earlier ones that succeeded after
+   * it.
+   */
   readonly afterFaults: number;
   readonly succeededAfterFaults: number;
   /** The label of the last answer that was no success. */
@@ -324,7 +339,7 @@ export interface MachineState {
 interface Messages {
   readonly sent: number;
   readonly delivered: number;
-  /** On links or because of partitions. */
+  /** The packets that were lost on unreliable links or in partitions. */
   readonly lost: number;
   readonly duplicated: number;
 }
@@ -356,7 +371,7 @@ export interface NondeterminismSource {
 export interface Unsupported {
   /** By the name that the program used: `inspector.open`. */
   readonly capability: string;
-  /** The way round. */
+  /** What the user can do instead. */
   readonly instead: string;
   /** The package that asked for it. Absent if the program itself did. */
   readonly package?: string;
@@ -371,7 +386,7 @@ export interface UnhealthyProgram {
   readonly host: string;
   /** Its entry under `machines`. */
   readonly entry: string;
-  /** With which it last ended by itself. Absent if it never did. */
+  /** The status with which the program last exited on its own. Absent if it never did. */
   readonly exitStatus?: number;
   /** Where it has listened at some time. */
   readonly listened: readonly ListeningPlace[];
@@ -399,13 +414,17 @@ export interface AttackTally {
   readonly effective: Record<string, number>;
   /** The attacks that have had a round. A run may end before each has had its turn. */
   readonly tried: string[];
-  /** How often the other servers have replaced a leader that was struck. */
+  /** How often the other servers have replaced a leader that was hit. */
   failovers: number;
 }
 
-/** What one run has contributed to the phase of single faults. */
+/**
+ * What one run has contributed to the phase of single faults, in which a sweep tries each fault at each step of the system, one at a time.
+ */
 export interface SingleFaultTally {
-  /** How many pairs of a fault and a step the whole phase has, and how many seeds it takes to play them all. */
+  /**
+   * `total` is the number of pairs of a fault and a step in the whole phase. `parts` is the number of seeds that it takes to try them all.
+   */
   total: number;
   parts: number;
   /** The pairs in which this run's fault has met its step and had an effect, such as `freeze at write: the leader sends udp/append to a follower #1`. */

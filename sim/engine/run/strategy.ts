@@ -12,9 +12,9 @@ import type { NearMisses } from './observing/near-misses.ts';
 import type { AttackTally, SingleFaultTally } from './outcome.ts';
 import type { Phases } from './phases/phases.ts';
 import type { Recovery } from './phases/recovery.ts';
+import type { Calibration } from './settings/calibration.ts';
 import type { Census } from './settings/census.ts';
 import type { ChosenSetting } from './settings/chosen.ts';
-import type { Timescales } from './settings/timescales.ts';
 
 /** A way to look for failures. A seed names the one that its run uses: `17+events`. */
 export interface Strategy {
@@ -22,7 +22,7 @@ export interface Strategy {
   readonly name: string;
   /** One sentence, for lists of strategies. */
   readonly about: string;
-  /** Whether a sweep gives it a turn. A seed can name it even if they do not. */
+  /** Whether a sweep of this scenario uses the strategy for some of its seeds. If not, a seed can still name it explicitly. */
   appliesTo(subject: SearchSubject): boolean;
   /** Whether the settings that a scenario leaves open keep their defaults. Default: the seed draws them. */
   readonly keepsDefaults?: boolean;
@@ -30,7 +30,10 @@ export interface Strategy {
   settings?(drawn: DrawnSeed): ChosenSetting[];
   /** The open settings, or sections of them, that its seeds do not draw. */
   readonly undrawn?: readonly string[];
-  /** Whether its one fault must not meet any other, so that its runs get no branches. */
+  /**
+   * Whether the strategy injects one fault that must not be combined with any other. The search then does not repeat its runs with extra
+   * faults (see `search/branches.ts`).
+   */
   readonly hasSingleFault?: boolean;
   /** Whether it leaves faults to chance, so that its seeds may have an incident instead; see `settings/incidents.ts`. */
   readonly allowsIncidents?: boolean;
@@ -38,8 +41,8 @@ export interface Strategy {
   readonly skipsWarmUp?: boolean;
   /** The odds that its seeds draw a contended run: a few clients that keep using one key. Default: one in three. */
   readonly contention?: Odds;
-  /** Lists the steps of the system in runs of its own. Its seeds find the result in their timescales. */
-  takeCensus?(scenario: Scenario, timescales: Timescales, runAside: RunAside): Promise<Census>;
+  /** Lists the steps of the system in runs of its own. Its seeds find the result in their calibration. */
+  takeCensus?(scenario: Scenario, calibration: Calibration, runAside: RunAside): Promise<Census>;
   /** How random choices are made. Default: all are drawn from the seed. */
   choices?(seed: Seed): ChoicesOptions;
   /** Called before the first event. It may only cause what the scenario allows, or its failures would not be bugs. */
@@ -57,7 +60,7 @@ interface DrawnSeed {
   readonly scenario: Scenario;
   readonly choices: Choices;
   /** Undefined if no time is left open. */
-  readonly timescales: Timescales | undefined;
+  readonly calibration: Calibration | undefined;
 }
 
 /** What decides which strategies suit a sweep. */
@@ -68,7 +71,7 @@ export interface SearchSubject
       'nemesis' | 'faults' | 'machines' | 'replicas' | 'workload' | 'varied' | 'nodes' | 'network' | 'checks'
     >
   > {
-  /** Whether a test asks for priorities although there are no random faults. */
+  /** Whether a test asks for the strategy `priorities`, which otherwise only applies to scenarios with a nemesis. */
   readonly wantsPriorities?: boolean;
 }
 
@@ -90,7 +93,7 @@ export interface RunContext {
   readonly pacing: Pacing;
   readonly nearMisses: NearMisses;
   /** Undefined if no time is left open. */
-  readonly timescales: Timescales | undefined;
+  readonly calibration: Calibration | undefined;
   readonly attacks: AttackTally;
   readonly singleFaults: SingleFaultTally;
   /** What the seed has drawn. `scenario` has these values. */
@@ -110,9 +113,9 @@ export interface Seed {
   readonly base: string;
   readonly strategy: Strategy;
 
-  /** Draws that have these values instead. */
+  /** Random choices whose values the seed overrides. All others are drawn from `base`. */
   readonly changes: Tape;
-  /** When choices are drawn anew, and from what; in the order of time. */
+  /** The virtual times at which the random choices switch to another seed, in ascending order. */
   readonly redraws: readonly { readonly atUs: number; readonly seed: string }[];
 }
 

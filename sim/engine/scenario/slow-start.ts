@@ -9,7 +9,7 @@ import type { Changes, Scenario } from './scenario.ts';
 
 /** How a system starts if nothing goes wrong. */
 export interface SystemStart extends Pick<WarmUpSpec, 'expectedUs' | 'trivialKinds'> {
-  /** For how long clients had been trying by then. */
+  /** How long clients had been trying when the system began to work. */
   readonly waitedUs: number;
 }
 
@@ -20,7 +20,7 @@ export const isGranted = (operation: Pick<Operation, 'type' | 'answer' | 'output
 /** What is taken for a write if the workload does not say. */
 export const hasArgument = ({ value }: Operation): boolean => value !== undefined;
 
-/** A kind of operation that is not among so many first ones is too rare to wait for. */
+/** Only the kinds of operations among this many first ones decide when a system works. Other kinds are too rare to wait for. */
 const firstOperations = 50;
 
 /** When the first of these operations was granted; infinite if none was. */
@@ -45,19 +45,19 @@ export function startIn(history: History, isWrite = hasArgument): SystemStart | 
   };
 }
 
-/** A start is no longer instant if clients wait for as long as so many operations take. */
+/** A start counts as slow if clients wait for longer than this many ordinary operations take. */
 const instantOperations = 10;
 
 /**
- * Whether a start could use up a good part of the faults. In a short run, that is any start for which clients must wait, such as an
- * election. In a long run, it takes more than a second, or more than a quarter of the safety phase.
+ * Whether the system starts so slowly that many faults could be over before it works. In a short run, that is any start for which clients
+ * must wait, such as an election. In a long run, the start must take more than a second, or more than a quarter of the safety phase.
  * @param operationUs how long an operation usually takes
  */
 export const isSlowStart = (start: SystemStart, operationUs: number, scenario: Scenario): boolean =>
   (isOpen(scenario, 'duration') && start.waitedUs > instantOperations * operationUs) ||
   start.expectedUs > Math.min(1_000_000, scenario.durationUs / 4);
 
-/** The odds that a seed waits for a slow start. The other seeds strike during it. */
+/** The odds that a seed waits for a slow start. The other seeds inject their faults during it. */
 export const warmUpOdds: Odds = [7, 8];
 
 /** The options of workloads that say when, in milliseconds since the run began, clients stop doing something. */
@@ -79,7 +79,7 @@ export const withPatientClients = (scenario: Scenario, us: number): Scenario =>
   merged(scenario, withLaterDeadlines(scenario, us / 1000));
 
 /** The settings of a seed may slow the start down. Faults wait for at most so many times its usual length. */
-const patience = 8;
+const timeoutFactor = 8;
 
 /**
  * The changes that make random faults wait for the first success. Deadlines of the workload must move by as much as the safety phase does,
@@ -88,7 +88,7 @@ const patience = 8;
 export function waitingFor({ expectedUs, trivialKinds }: SystemStart, scenario: Scenario): Changes {
   const ms = Math.ceil(expectedUs / 1000);
   const [usMin, usMax] =
-    deadlinesOf(scenario).length > 0 ? [1000 * ms, 1000 * ms] : [0, patience * 1000 * ms];
+    deadlinesOf(scenario).length > 0 ? [1000 * ms, 1000 * ms] : [0, timeoutFactor * 1000 * ms];
   return {
     nemesis: { warmUp: { usMin, usMax, expectedUs, trivialKinds } },
     ...withLaterDeadlines(scenario, ms),

@@ -1,10 +1,11 @@
 /** The results of sweeps, as plain data. */
 
+import type { PluginData } from '../../check/evidence.ts';
 import type { Availability } from '../../check/index.ts';
 import type { Outage } from '../run/observing/outages.ts';
 import type { GapInRun, Outcome } from '../run/outcome.ts';
 import type { FactDescription } from '../scenario/catalogue/facts.ts';
-import type { KnownBadProtocol } from '../scenario/promises.ts';
+import type { KnownBadProtocol } from '../scenario/guarantees.ts';
 import type { MissingFacts, RunReason } from '../verdict/reason.ts';
 import type { UndeliveredMessage } from '../world/machines/undelivered.ts';
 import type { FaultKind } from '../world/spec.ts';
@@ -21,6 +22,8 @@ export interface Explored {
 
 /** The result of a scenario with many seeds. */
 export interface Sweep {
+  /** What the scenario's search method has found out about the whole sweep, as plain data. */
+  readonly methodResults?: object;
   /** The scenario's name in reports, such as `raft/partition`. */
   readonly scenario: string;
   /** The path to the scenario file, as you passed it. It is used in suggested commands. */
@@ -47,11 +50,11 @@ export interface Sweep {
   readonly unusedChecks?: readonly UnusedCheck[];
   /** The operations of the workload that no client has sent, usually because the system does not support them. */
   readonly unsentOperations?: readonly string[];
-  /** What the protocol does not promise, each with the line of a scenario that shows why. */
-  readonly notPromised?: Readonly<Record<string, string>>;
+  /** What the protocol does not guarantee, each with the line of a scenario that shows why. */
+  readonly notGuaranteed?: Readonly<Record<string, string>>;
   /** The protocols of the scenario that are wrong by design. */
   readonly knownBugs?: readonly KnownBadProtocol[];
-  /** The number of runs in which each coverage point was true, by name. */
+  /** The number of runs in which each sometimes assertion was true, by name. */
   readonly sometimes: Readonly<Record<string, number>>;
   /**
    * Percentiles across all runs, keyed by metric name. Metrics include rates, latencies, measurements from checks (`figures.…`),
@@ -75,6 +78,8 @@ export interface SweepFacts {
   readonly areTolerated?: boolean;
   readonly isInterrupted?: boolean;
   readonly stale?: StaleEntries | undefined;
+  /** How many findings neither pass nor fail by themselves, so that the user has yet to review them. */
+  readonly openFindings?: number;
 }
 
 /** Accepted findings that a sweep would have shown if their bugs were still there. */
@@ -82,7 +87,7 @@ interface StaleEntries {
   /** The names of their causes. */
   readonly findings: readonly string[];
   /** The path of the file that accepts them. */
-  readonly baseline: string;
+  readonly acceptedFindings: string;
 }
 
 /** Values are rounded to three digits if there are more than 1,000 seeds. */
@@ -122,21 +127,10 @@ export interface Medians {
 }
 
 /** Why a sweep is inconclusive, or does not have the expected verdict. */
-export type SweepReason = SweepReasonsBySource[keyof SweepReasonsBySource];
+export type SweepReason = EngineReason | PluginData;
 
-/**
- * A plug-in adds its own reasons here, by declaration merging.
- * @public Plug-ins can only merge into what is exported.
- */
-export interface SweepReasonsBySource {
-  readonly engine: EngineReason;
-}
-
-/**
- * No operation with this function succeeded in any run, or none after the faults.
- * @public Plug-ins can only merge into what is exported.
- */
-export interface NeverSucceeded {
+/** No operation with this function succeeded in any run, or none after the faults. */
+interface NeverSucceeded {
   readonly type: 'never-succeeded';
   readonly f: string;
   readonly attempts: number;
@@ -174,8 +168,8 @@ type EngineReason =
       readonly ended: number;
       readonly seeds: number;
     }
-  /** The baseline would accept bugs that are gone, if they came back. */
-  | ({ readonly type: 'stale-baseline' } & StaleEntries)
+  /** Some accepted bugs are gone, and would be accepted again if they came back. */
+  | ({ readonly type: 'stale-acceptance' } & StaleEntries)
   /** The run of a failure file passes, but there is no script to try with other timings. */
   | { readonly type: 'one-timing' }
   /** In the search for a saved failure, two runs of this seed have differed. */
@@ -209,7 +203,7 @@ type EngineReason =
   | { readonly type: 'omitted'; readonly name: string; readonly why: string }
   /** Some roles have taken part in no run. */
   | { readonly type: 'idle-roles'; readonly idle: readonly string[]; readonly others: readonly string[] }
-  /** A coverage point was true in no run. */
+  /** A sometimes assertion was true in no run. */
   | { readonly type: 'never-true'; readonly check: string; readonly seeds: number }
   /** The scenario has random faults, but none of them had an effect in any run. */
   | { readonly type: 'idle-nemesis'; readonly kinds: readonly FaultKind[]; readonly seeds: number }

@@ -1,18 +1,24 @@
-/** The one loop in which the end of a run waits, like that of TigerBeetle's simulator (`src/vopr.zig`). It knows nothing of worlds. */
+/**
+ * The loop in which every stage at the end of a run waits for its checks, modelled on TigerBeetle's simulator (`src/vopr.zig`). It does not
+ * depend on the simulated world, which it only drives through `Wait`.
+ */
 import { invariant } from '../kernel/invariant.ts';
-import type { LedgerEntry } from './ledger.ts';
 import type { CheckLook } from './look.ts';
+import type { ResultEntry } from './results.ts';
 
 /** A check for which a stage may have to wait. */
 export interface DueCheck {
-  readonly patienceUs: number;
+  readonly timeoutUs: number;
   look(): CheckLook;
-  conclude(entry: LedgerEntry): void;
+  conclude(entry: ResultEntry): void;
 }
 
 /** A stage that has begun. */
 export interface Wait<Step> {
-  /** For how long the checks have been owed what they see now, in virtual microseconds. It is negative until they are. */
+  /**
+   * The virtual microseconds since the system should have begun to satisfy the checks, for example since the planned end of the recovery
+   * phase. Negative before that moment. Each check's `timeoutUs` counts from there.
+   */
   overdueUs(): number;
   /** Whether the stage itself needs more time, whatever the checks say. */
   isBusy(): boolean;
@@ -27,8 +33,9 @@ const isSatisfied = ({ result, isPending }: CheckLook): boolean =>
     (result.is === 'undecided' && result.why.type === 'missing-facts'));
 
 /**
- * Concludes each check once: when it is no longer pending, or at its own deadline, however long the others keep the stage waiting. Before
- * the checks are owed anything, the stage only ends if all of them are satisfied.
+ * Lets a stage run until each of its checks has a final result. A check is concluded once: when it is no longer pending, or when its own
+ * timeout runs out, even if other checks keep the stage going. While `overdueUs` is negative, the stage only ends if all checks are
+ * satisfied.
  */
 export function* untilNothingIsPending<Step>(wait: Wait<Step>, due: readonly DueCheck[]): Generator<Step> {
   let open = due;
@@ -36,12 +43,12 @@ export function* untilNothingIsPending<Step>(wait: Wait<Step>, due: readonly Due
     const [overdueUs, isBusy] = [wait.overdueUs(), wait.isBusy()];
     const looks = overdueUs < 0 && isBusy ? undefined : open.map((check) => check.look());
     if (looks !== undefined && (overdueUs >= 0 || looks.every(isSatisfied))) {
-      const isOpen = ({ patienceUs }: DueCheck, at: number) => looks[at]!.isPending && overdueUs < patienceUs;
+      const isOpen = ({ timeoutUs }: DueCheck, at: number) => looks[at]!.isPending && overdueUs < timeoutUs;
       for (const [at, check] of open.entries()) if (!isOpen(check, at)) check.conclude(looks[at]!);
       open = open.filter(isOpen);
     }
     if (open.length === 0 && !isBusy) return;
-    const usMax = Math.min(...open.map(({ patienceUs }) => (overdueUs < 0 ? 0 : patienceUs))) - overdueUs;
+    const usMax = Math.min(...open.map(({ timeoutUs }) => (overdueUs < 0 ? 0 : timeoutUs))) - overdueUs;
     invariant(usMax > 0, 'no check is open after its deadline');
     yield wait.advance(usMax);
   }

@@ -131,7 +131,7 @@ export interface DiskSpec {
   readonly capacityBytes?: number;
   /**
    * What a power loss may leave of a rename before `syncNames`. `atomic`, the default, is what the contract of `Disk`
-   * promises: the old name or the new one. `torn`: also both names, no target, or an empty target.
+   * guarantees: the old name or the new one. `torn`: also both names, no target, or an empty target.
    */
   readonly renames?: 'atomic' | 'torn';
 }
@@ -442,7 +442,7 @@ export interface Incident {
 
 /**
  * What faults may do to synced data. `recoverable`: damage only what a careful program can detect, and only on a
- * minority of the servers; see `DamageLedger`.
+ * minority of the servers; see `DamageAccount`.
  */
 export type DamageBudget = 'none' | 'recoverable' | 'any';
 

@@ -1,8 +1,8 @@
 /** The requests that may write or read a key, made from the routes of a node, its code, and the examples in its README. */
 import { distinctBy } from '../../check/collections.ts';
 import { isMap } from '../../check/plain.ts';
-import type { RouteName } from '../../web/http/requests/routes.ts';
-import { routesFor } from '../../web/http/requests/routes.ts';
+import type { RouteName } from '../../http/requests/routes.ts';
+import { routesFor } from '../../http/requests/routes.ts';
 import type { ExampleRequest } from './readme.ts';
 import { isForClients, words } from './words.ts';
 

@@ -1,10 +1,10 @@
-/** The text of the client file that `skerry init` writes for a cluster without a put and a get over HTTP. Its gaps are marked with `TODO`. */
+/** The text of the client file that `skerry init` writes for a cluster without a put and a get over HTTP. Its blanks are marked with `TODO`. */
 
 import { distinctBy } from '../../check/collections.ts';
 import { filesNamed, foldersBelow, textIn } from '../../programs/commands/files.ts';
 import { servesClientsOverHttp } from './cluster.ts';
 import type { ClusterTrial } from './cluster-job.ts';
-import { type ClientType, gapMark } from './scenario-text.ts';
+import { blankMark, type ClientType } from './scenario-text.ts';
 import { isForClients, words } from './words.ts';
 
 /** Where a client reaches a server. */
@@ -44,7 +44,7 @@ export function addressesIn({
     if (first === undefined) return [];
     const address = `${/^(127\.|::1$)/.test(first.address ?? '') ? 'localhost' : host}:${first.port}`;
     const isGuess = others[0]?.use === first.use;
-    const note = `${isGuess ? `${gapMark}: check the port; ` : ''}it also listens on ${others.map(({ port }) => port).join(', ')}`;
+    const note = `${isGuess ? `${blankMark}: check the port; ` : ''}it also listens on ${others.map(({ port }) => port).join(', ')}`;
     return { server: host, address, ...(others.length > 0 && { note }), ...(isGuess && { isGuess }) };
   });
 }
@@ -163,10 +163,10 @@ const addressLines = (addresses: readonly ServerAddress[]): string[] => [
   '};',
 ];
 
-const gapLines = (type: ClientType): string[] =>
+const blankLines = (type: ClientType): string[] =>
   functions[type].flatMap(([name, parameters, task]) => [
     `export async function ${name}(${parameters}) {`,
-    `  throw new Error('${gapMark}: ${task}');`,
+    `  throw new Error('${blankMark}: ${task}');`,
     '}',
   ]);
 
@@ -185,7 +185,7 @@ export function clientText(type: ClientType, trial: ClusterTrial): string {
     ...lines.slice(body + 1),
     '',
     `// Use it like this: const reply = await ${example};`,
-    ...gapLines(type),
+    ...blankLines(type),
   ].join('\n');
 }
 
@@ -203,5 +203,5 @@ export const libraryClientText = (
           '// If the lock can expire, give acquire a second parameter, lost, and call it once the lock can no longer be trusted.',
         ]
       : []),
-    ...gapLines(type),
+    ...blankLines(type),
   ].join('\n');

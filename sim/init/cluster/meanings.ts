@@ -4,8 +4,8 @@
  */
 import { isMap } from '../../check/plain.ts';
 import { endsAtEmptyData, formatJsonPath, select } from '../../engine/scenario/json-path.ts';
-import { type Replica, replicaMeantBy } from '../../web/http/client/replicas.ts';
-import type { Received, ResponseCondition } from '../../web/http/messages.ts';
+import { type Replica, replicaMeantBy } from '../../http/client/replicas.ts';
+import type { Received, ResponseCondition } from '../../http/messages.ts';
 import { words } from './words.ts';
 
 type Response = Pick<Received, 'status' | 'headers' | 'text' | 'body'>;

@@ -1,15 +1,14 @@
-/** What the files in the working directory say about a service. */
+/** What the files in the working directory say about an application. */
 
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { UsageError } from '../../platform/usage-error.ts';
+import { guesses } from '../../http/guesses.ts';
 import { foldersBelow } from '../../programs/commands/files.ts';
-import { guesses } from '../../web/guesses.ts';
 import { Code } from './code.ts';
 import { exampleVariables, readContainers } from './compose.ts';
 import { findDatabases } from './databases.ts';
 import { type Database, environmentOf } from './environment.ts';
-import type { OmittedService } from './omitted.ts';
+import type { OmittedPart } from './omitted.ts';
 import { type EnvironmentVariables, isFile, type NodeCommand } from './scripts.ts';
 import { storeRefusal, unsupportedStoreOf } from './unsupported-stores.ts';
 
@@ -22,14 +21,14 @@ export interface DraftProgram extends NodeCommand {
   readonly isLocal?: boolean;
 }
 
-export interface ServiceProject {
-  /** The service to which clients send their requests. */
+export interface ApplicationProject {
+  /** The application to which clients send their requests. */
   readonly program: DraftProgram;
-  /** The workers and the other services that run beside it. */
+  /** The workers and the other applications that run beside it. */
   readonly companions: readonly DraftProgram[];
-  readonly omitted: readonly OmittedService[];
-  /** Set if the program is only a stand-in: why the start command cannot be simulated. */
-  readonly refusal?: UsageError | undefined;
+  readonly omitted: readonly OmittedPart[];
+  /** Set if the program is only a stand-in: the start command, which cannot be simulated. */
+  readonly commandToWatch?: string;
   /** Set if it comes from watching a command, and not from the project's files. */
   readonly isWatched?: true;
   /** The variables whose values were private, and have been made up. */
@@ -41,21 +40,19 @@ export interface ServiceProject {
   readonly variables: readonly string[];
 }
 
-export const programsOf = ({ program, companions }: ServiceProject): DraftProgram[] => [
+export const programsOf = ({ program, companions }: ApplicationProject): DraftProgram[] => [
   program,
   ...companions,
 ];
 
-/** The machine of a project's only service. */
+/** The machine of a project's only application. */
 export const programName = 'app';
 
 /** @throws UsageError one of its files is invalid, or its database cannot be simulated */
-export function readProject(start: NodeCommand | UsageError): ServiceProject {
-  if (start instanceof UsageError)
-    return { ...readProject({ run: 'node -e 0', entry: undefined, args: [], env: {} }), refusal: start };
+export function readProject(start: NodeCommand): ApplicationProject {
   const code = codeOf(start);
   const store = unsupportedStoreOf(code);
-  if (store !== undefined) throw storeRefusal('the service', store);
+  if (store !== undefined) throw storeRefusal('the application', store);
   const examples = exampleVariables();
   const containers = readContainers(examples);
   const application = containers.find(({ image }) => image === '' || /^node(:|$)/.test(image));
@@ -71,6 +68,12 @@ export function readProject(start: NodeCommand | UsageError): ServiceProject {
     variables: variableNames(given, code),
   };
 }
+
+/** Like `readProject`, for a command whose programs are only known once it has been watched. */
+export const projectToWatch = (command: string): ApplicationProject => ({
+  ...readProject({ run: 'node -e 0', entry: undefined, args: [], env: {} }),
+  commandToWatch: command,
+});
 
 export const variableNames = (given: EnvironmentVariables, { source }: Code): string[] => [
   ...Object.keys(given),

@@ -2,14 +2,14 @@
 
 import type { DatabaseSpec } from '../../engine/scenario/machines/spec.ts';
 import type { PushFacts, StatementFacts } from '../../engine/world/events.ts';
-import type { Access, AccessOrigin, StatementFootprint } from '../../engine/world/programs/accesses.ts';
+import type { Access, AccessOrigin, StatementReadWriteSet } from '../../engine/world/programs/accesses.ts';
 
 export interface Dialect {
   readonly port: number;
   /** How long a typical request takes the server. */
-  readonly serviceUs: number;
+  readonly processingUs: number;
   /**
-   * The server's settings for TCP keepalive: the idle time and the interval between probes in milliseconds, and the
+   * The server's settings for TCP keepalive: the idle time and the interval between keepalive probes in milliseconds, and the
    * number of probes.
    */
   keepAlive(spec: DatabaseSpec): readonly [number | undefined, number, number];
@@ -93,7 +93,7 @@ export const anything = '*';
 export interface Effect {
   readonly origin: AccessOrigin;
   /** Its names do not begin with the machine yet. */
-  readonly footprint: StatementFootprint;
+  readonly readWriteSet: StatementReadWriteSet;
   /** As in `RemoteAccess`. */
   readonly summary: string;
   /** As in `RemoteAccess`. */

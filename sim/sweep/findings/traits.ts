@@ -1,25 +1,25 @@
-/** What a baseline entry says about a bug, and how that is compared with a finding. */
+/** What an entry of `skerry-accepted.yaml` says about a bug, and how that is compared with a finding. */
 import { resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { isDeepStrictEqual } from 'node:util';
-import type { BaselineEntry } from '../../../reports/result.ts';
+import type { AcceptedFinding } from '../../../reports/result.ts';
 import type { BugIdentity, Cause } from '../../check/index.ts';
 import { propertiesOf } from '../../check/plain.ts';
 import type { Scenario } from '../../engine/scenario/scenario.ts';
+import { planRequests, stepsOf } from '../../http/requests/plan.ts';
+import { lineOf, titleOf } from '../../http/requests/routes.ts';
 import { relativePath } from '../../platform/paths.ts';
 import { readSource } from '../../sandbox/modules/whole-file.ts';
-import { planRequests, stepsOf } from '../../web/http/requests/plan.ts';
-import { lineOf, titleOf } from '../../web/http/requests/routes.ts';
 import { hashOf } from './failure-file.ts';
 
 export type Traits = Pick<
-  BaselineEntry,
+  AcceptedFinding,
   'finding' | 'kind' | 'routes' | 'data' | 'details' | 'values' | 'requests' | 'source'
 >;
 
 const sourceLengthMax = 200;
 
-/** @param folder that of the baseline */
+/** @param folder that of `skerry-accepted.yaml` */
 export function traitsOf({ name, identity }: Cause, scenario: Scenario, folder: string): Traits {
   if (identity === undefined) return { finding: name };
   const { kind, routes = [], data = [], details = [], values, thrownAt } = identity;
@@ -54,7 +54,7 @@ function linesOf(path: string): string[] {
   return text === '' ? [] : text.split('\n').map((line) => line.trim().slice(0, sourceLengthMax));
 }
 
-/** @param folder that of the baseline */
+/** @param folder that of `skerry-accepted.yaml` */
 export function isSameBug(entry: Traits, seen: Traits, scenario: Scenario, folder: string): boolean {
   if (entry.kind === undefined) return isSameName(entry.finding, seen.finding, scenario);
   return (

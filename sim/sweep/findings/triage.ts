@@ -5,7 +5,7 @@
  * is lost in a crash and one that is lost in a partition. Only shrinking shows which faults a run needs, and that is slow. So we *examine*
  * (repeat and shrink) one run of each group, and then a few that may show another bug. The rest count towards the findings that fit them.
  *
- * A finding is *accepted* if the project's baseline lists it as known. It is still reported, but is not saved and does not fail the sweep.
+ * A finding is *accepted* if the project's `skerry-accepted.yaml` lists it as known. It is still reported, but is not saved and does not fail the sweep.
  */
 
 import { resolve } from 'node:path';
@@ -23,9 +23,7 @@ import { causeOf, focusedOn } from '../../engine/run/judging/causes.ts';
 import { incidentOf } from '../../engine/run/settings/incidents.ts';
 import { shellWord } from '../../platform/shell.ts';
 import { near } from '../../sandbox/modules/module-error.ts';
-import { leavesDamage } from '../../web/races/judge/harm.ts';
-import { symptomOf } from '../../web/races/symptoms.ts';
-import type { Baseline } from './baseline.ts';
+import type { AcceptedFindings } from './accepted-findings.ts';
 import {
   distinctIn,
   firstCauseOf,
@@ -35,10 +33,11 @@ import {
   isSettled,
   isUnexpected,
 } from './identity.ts';
+import { findingsPlugins, symptomOf } from './plugin.ts';
 import type { FindingSubject } from './subject.ts';
 
 export interface TriageOptions {
-  readonly baseline?: Baseline | undefined;
+  readonly acceptedFindings?: AcceptedFindings | undefined;
   /** Whether to search for further findings as hard as if all those found so far had been accepted. */
   readonly isThorough?: boolean;
   /** Leaves out the failures that the scenario expects. */
@@ -110,7 +109,7 @@ export async function triage(
   }
   const reported = expectsFailure
     ? findings
-    : withRenames(subject, findings.sort(byImportance), options.baseline);
+    : withRenames(subject, findings.sort(byImportance), options.acceptedFindings);
 
   // An aborted run has no violation, but the user needs a way to repeat it.
   const aborted = outcomes.find(({ isAborted, verdict }) => isAborted && verdict === 'inconclusive');
@@ -136,17 +135,17 @@ function groupsOf(outcomes: readonly Outcome[], { subject, skipsExpected }: Tria
 
 /** The bugs behind one symptom, each with the number of runs that count towards it. */
 async function findingsIn(group: Group, context: Triage): Promise<Identified[]> {
-  const { subject, examiner, baseline, isThorough } = context;
+  const { subject, examiner, acceptedFindings, isThorough } = context;
   const first = bestExampleAmong(group.runs);
   const shrinks = group.mayShrink && examiner.isWorthShrinking(first);
   const examine = async (outcome: Outcome, knownCauses?: readonly Cause[]): Promise<Identified> => {
     const finding = await examiner.examine(outcome, shrinks, knownCauses);
-    return { ...finding, ...identify(subject, finding, baseline) };
+    return { ...finding, ...identify(subject, finding, acceptedFindings) };
   };
 
   // A cause without a list of faults, such as a race of two requests, already names its bug. An expected failure needs only one example.
   if (firstCauseOf(group.runs[0]!).faults === undefined || subject.scenario.expect.verdict === 'failed') {
-    const asFound = { outcome: first, ...identify(subject, { outcome: first }, baseline) };
+    const asFound = { outcome: first, ...identify(subject, { outcome: first }, acceptedFindings) };
     return [{ ...(asFound.accepted ? asFound : await examine(first)), seeds: group.runs.length }];
   }
 
@@ -178,10 +177,12 @@ async function findingsIn(group: Group, context: Triage): Promise<Identified[]> 
   return withRunsCounted(found, [...waiting, ...resembling]);
 }
 
-/** The search for races in web services gives some runs a short script of the guilty requests. Prefers such a run, and among those one that leaves damaged data. */
+/** A search method may give some runs a short script of the guilty requests. Prefers such a run, and among those one that leaves damaged data. */
 function bestExampleAmong(runs: readonly Outcome[]): Outcome {
   const scripted = runs.filter((run) => run.methodResults?.scripts?.[firstCauseOf(run).name] !== undefined);
-  return scripted.find(({ violations }) => leavesDamage(violations[0]!)) ?? scripted[0] ?? runs[0]!;
+  const leavesDamage = ({ violations }: Outcome) =>
+    !findingsPlugins.some((plugin) => plugin.isHarmless(violations[0]!));
+  return scripted.find(leavesDamage) ?? scripted[0] ?? runs[0]!;
 }
 
 /** Whether a run may show a finding's bug: it has the same symptom, and every kind of fault that the bug needs. */
@@ -227,32 +228,31 @@ export function withSeedsOf(finding: ReportedFinding, other: Identified): Report
   };
 }
 
-/** Marks the new findings that the baseline probably lists under an older name, and adds the command that updates each entry. */
+/** Marks the new findings that are probably accepted under an older name, and adds the command that updates each entry. */
 export function withRenames(
   subject: FindingSubject,
   findings: readonly ReportedFinding[],
-  baseline: Baseline | undefined,
+  acceptedFindings: AcceptedFindings | undefined,
 ): ReportedFinding[] {
   const identified = findings.filter(({ cause }) => cause !== undefined);
   const causes = identified.map(({ cause }) => cause!);
-  const entries = baseline?.renamed(subject, causes) ?? [];
+  const entries = acceptedFindings?.renamed(subject, causes) ?? [];
   return findings.map((finding) => {
     const entry = entries[identified.indexOf(finding)];
     if (entry === undefined) return finding;
-    // The search for races finds the same bugs in every sweep, so the command can name the scenario. Other findings need their failure file.
-    const isOfRaceFinder = finding.outcome.methodResults?.scripts !== undefined;
-    const target = (!isOfRaceFinder && finding.file) || near(resolve(subject.file));
+    // A search method that writes scripts finds the same bugs in every sweep, so the command can name the scenario. Other findings need their failure file.
+    const isScripted = finding.outcome.methodResults?.scripts !== undefined;
+    const target = (!isScripted && finding.file) || near(resolve(subject.file));
     return { ...finding, renamed: { entry, command: `skerry keep ${shellWord(target)} --accept renamed` } };
   });
 }
 
 /**
- * What its findings mean for the verdict of a sweep. Accepted findings do not fail it. Nor do *open* ones, which are end states of a saga
- * or a job that only the owner can judge.
+ * What its findings mean for the verdict of a sweep. Accepted findings do not fail it. Nor do *open* ones, which the user has yet to review.
  */
 export const standingOf = (scenario: Scenario, findings: readonly ReportedFinding[]) => ({
   areTolerated:
     findings.some(({ accepted, isOpen }) => accepted ?? isOpen) &&
     !findings.some((finding) => isNew(scenario, finding)),
-  openEndStates: findings.filter(({ isOpen }) => isOpen).length,
+  openFindings: findings.filter(({ isOpen }) => isOpen).length,
 });

@@ -4,7 +4,7 @@ import { basename, normalize } from 'node:path';
 import type { Problem } from '../../engine/scenario/problem.ts';
 import { joinPath, relativePath, withSlashes } from '../../platform/paths.ts';
 import { fileProblem, near } from '../../sandbox/modules/module-error.ts';
-import { baselineName } from '../findings/baseline.ts';
+import { acceptedFileName } from '../findings/accepted-findings.ts';
 import { isFailureFile } from '../findings/failure-file.ts';
 import { builtInFolder, isScenarioName, isSearched } from './scenario-names.ts';
 
@@ -17,7 +17,7 @@ export interface FoundScenarios {
   readonly missing: readonly string[];
 }
 
-/** What `skerry init` writes for a service, and what is meant if no scenario is named. */
+/** What `skerry init` writes for an application, and what is meant if no scenario is named. */
 export const defaultScenario = 'skerry.yaml';
 
 /** The file in which `skerry init` keeps what it has learnt for a scenario: `skerry.learnt.yaml`. */
@@ -25,7 +25,7 @@ export const learntFileOf = (scenario: string): string => scenario.replace(/(\.y
 
 /** These YAML files accompany scenarios. */
 const isCompanion = (path: string): boolean =>
-  basename(path) === baselineName || path.endsWith(learntFileOf(''));
+  basename(path) === acceptedFileName || path.endsWith(learntFileOf(''));
 
 const byName = /\.(ya?ml|[cm]?[jt]s|json)$/;
 const kinds = 'scenarios end in .yaml, .yml or .scenario.ts, failure files in .json';
@@ -38,7 +38,7 @@ export async function findScenarios(paths: readonly string[]): Promise<FoundScen
   const files = new Set<string>();
   const problems: Problem[] = [];
   const missing: string[] = [];
-  // A pattern such as *.yaml also matches the baseline and the learnt requests.
+  // A pattern such as *.yaml also matches skerry-accepted.yaml and the learnt requests.
   for (const path of paths.filter((given) => !isCompanion(given))) {
     const name = withSlashes(normalize(path)).replace(/(.)[/\\]$/, '$1');
     const found = await stat(path).catch((error: NodeJS.ErrnoException) => error);

@@ -9,19 +9,16 @@ import {
   isGood,
   jsonFinding,
   jsonSweep,
-  omissionLines,
   type ReportedFinding,
   type Result,
   statusOf,
-  unusedIgnoreLines,
 } from '../../../reports/index.ts';
 import type { Guarantee, PageSetup } from '../../../reports/page/cluster/setup.ts';
 import type { PageData, PageHistory, PageRun, PageSweep } from '../../../reports/page/data.ts';
 import { fitted, slimmed } from '../../../reports/page/excerpt.ts';
 import type { CourseEntry, Lesson } from '../../../reports/page/lesson/lesson.ts';
-import { endStateSummaries } from '../../../reports/words/end-states.ts';
+import { askPlugins } from '../../../reports/plugin.ts';
 import { engineLimits } from '../../../reports/words/engines.ts';
-import { routeSummaries } from '../../../reports/words/routes.ts';
 import { catalogue as builtIn } from '../../../scenarios/catalogue.ts';
 import {
   type Check,
@@ -34,7 +31,7 @@ import {
 } from '../../engine/index.ts';
 import type { Diagnostics } from '../../engine/run/outcome.ts';
 import { countsOf } from '../../engine/scenario/alternatives.ts';
-import { obligationOf } from '../../engine/scenario/catalogue/obligation.ts';
+import { timingOfCheck } from '../../engine/scenario/catalogue/check-timing.ts';
 import { protocolsOf, runsProcesses, soleProtocol } from '../../engine/scenario/machines/spec.ts';
 import { workloadOf } from '../../engine/scenario/notation/workload-model.ts';
 import { isOpen } from '../../engine/scenario/open.ts';
@@ -86,15 +83,13 @@ export async function sweepPage(results: readonly LoadedResult[]): Promise<strin
           ...(places.has(seed) && { run: places.get(seed)! }),
         })),
       findings,
-      table: routeSummaries(result),
-      endStates: endStateSummaries(result),
+      ...askPlugins((plugin) => plugin.pageDetailsOf(result)),
       ...(files?.length && { unexecuted: unexecutedIn(files) }),
       caveats: caveatLines(result),
       covered:
         statusOf(result) === 'passed'
-          ? [...coveredLines(withoutRows(result)), ...engineLimits(result.scenario)]
+          ? [...coveredLines(result, true), ...engineLimits(result.scenario)]
           : [],
-      notCompared: [...omissionLines(result.sweep.outcomes), ...unusedIgnoreLines(result.sweep.outcomes)],
       pace: paceOf(result.sweep),
     };
   });
@@ -104,12 +99,6 @@ export async function sweepPage(results: readonly LoadedResult[]): Promise<strin
   );
   return pageWith(simulator, { runs, sweeps });
 }
-
-/** A page has a table for what the terminal says about single routes. */
-const withoutRows = ({ sweep: { routes, ...sweep }, ...result }: Result): Result => ({
-  ...result,
-  sweep: { ...sweep, ...(routes && { routes: { ...routes, rows: [] } }) },
-});
 
 function paceOf({ outcomes }: Sweep): PageSweep['pace'] {
   const bySpeed = outcomes.map(({ seed, wallMs }) => ({ seed, wallMs }));
@@ -204,7 +193,7 @@ export function setupOf({
 
 function timingOf(check: Check): Guarantee['judged'] {
   if (check.kind === 'always') return 'each turn';
-  return obligationOf(check).class === 'safety' ? 'in hindsight' : 'at the end';
+  return timingOfCheck(check).class === 'safety' ? 'in hindsight' : 'at the end';
 }
 
 /** Includes the servers that only some seeds have. */

@@ -15,11 +15,12 @@ import { focusedOn, isTolerated } from '../../engine/run/judging/causes.ts';
 import { methodOf } from '../../engine/search/method.ts';
 import { shrinkBudgetDefault } from '../../engine/search/shrink/budget.ts';
 import { asShrunk } from '../../engine/search/shrink/shrunk.ts';
-import { failedWith } from '../../engine/verdict/ledger.ts';
+import { amended, violationEntries } from '../../engine/verdict/results.ts';
 import { shellArguments, shellWord } from '../../platform/shell.ts';
 import { writeWithFolder } from '../../sandbox/modules/whole-file.ts';
 import { type Failure, ownFailurePath, saveFailure } from '../findings/failure-file.ts';
 import { identify, isUnexpected, untoleratedIn } from '../findings/identity.ts';
+import { restsOnLongRuns } from '../findings/plugin.ts';
 import { sourcesOf } from '../findings/sources.ts';
 import type { Examiner, TriageOptions } from '../findings/triage.ts';
 import type { Loaded } from '../load/load.ts';
@@ -30,7 +31,7 @@ import { withReplies } from './recorded-replies.ts';
 import { shrinkFailure } from './shrink.ts';
 import type { JobRunner } from './worker-pool.ts';
 
-export interface ExamineOptions extends Pick<TriageOptions, 'baseline' | 'isThorough'> {
+export interface ExamineOptions extends Pick<TriageOptions, 'acceptedFindings' | 'isThorough'> {
   readonly pool: JobRunner;
   readonly watchdogMs?: number | undefined;
   readonly signal?: AbortSignal;
@@ -59,7 +60,7 @@ export interface ExamineListener extends PreviewListener {
 
 interface Examination extends ExamineOptions {
   /** Undefined unless the sweeps were interrupted or have used up their time. The signal then says when further runs must stop. */
-  lastChance(): AbortSignal | undefined;
+  finalDeadline(): AbortSignal | undefined;
   readonly preview: FailurePreview;
   /** By the outcome of a finding: the smallest failure so far, if shrinking was interrupted before it could record that. */
   readonly unrecorded: Map<Outcome, Shrunk>;
@@ -76,13 +77,13 @@ export function examinerOf(
 ): Examiner {
   const { signal, deadline } = given;
   let ending: AbortSignal | undefined;
-  const lastChance = () => {
+  const finalDeadline = () => {
     if (signal?.aborted) ending ??= AbortSignal.timeout(graceMs);
     else if (deadline?.endOfSweeps.aborted)
       ending ??= AbortSignal.timeout(Math.max(graceMs, deadline.leftMs));
     return ending;
   };
-  const options = { ...given, lastChance, preview, unrecorded: new Map() };
+  const options = { ...given, finalDeadline, preview, unrecorded: new Map() };
   /** The finding that was examined last, until it has been saved for its report. */
   let previous: Finding | undefined;
   return {
@@ -159,27 +160,30 @@ async function record(loaded: Loaded, seed: string, options: Examination): Promi
   return (await runUntil(options.signal, loaded, job, options).finally(() => line?.stop()))?.outcome;
 }
 
-/** Records the script that a search has confirmed. It is not judged again if time is short, or if that takes long, as for an end state. */
+/**
+ * A plug-in's search method reports a bug with a short list of operations, a *script*, that reproduces it. This records a run of that
+ * script. The run is not judged again if time is short, or if judging it would take several long runs.
+ */
 async function runScript(
   loaded: Loaded,
   { violations: [found] }: Outcome,
   options: Examination,
 ): Promise<Outcome | undefined> {
-  const [seed, ending] = [loaded.scenario.seeds[0]!, options.lastChance()];
-  if (found?.evidence?.type !== 'end-state' && ending === undefined) return runFully(loaded, seed, options);
+  const [seed, ending] = [loaded.scenario.seeds[0]!, options.finalDeadline()];
+  if (!restsOnLongRuns(found) && ending === undefined) return runFully(loaded, seed, options);
   const result = await runUntil(
     ending,
     loaded,
     { seed, settings: { record: 'full', isAlone: true } },
     options,
   );
-  return result && failedWith(result.outcome, [found!]);
+  return result && amended(result.outcome, violationEntries([found!]), loaded.scenario);
 }
 
 export function isWorthShrinking(loaded: Loaded, outcome: Outcome, { what }: Shrinking): boolean {
   if (loaded.isRealTime) return false;
   if (what !== 'unexpected') return what === 'all';
-  // Its headline says all there is to say, and every lease would pay for the search in each sweep.
+  // A tolerated lost lease is not shrunk: most sweeps of a lock have one, and its message already explains it.
   const [first] = outcome.violations;
   if (first?.cause?.kind === 'lost lease' && isTolerated(loaded.scenario, first)) return false;
   // A regression was shrunk when it was found.
@@ -196,16 +200,16 @@ const fixedRuns = 4;
 function isTooSlowToShrink(
   loaded: Loaded,
   outcome: Outcome,
-  { shrink: { what, budget }, baseline, isThorough }: ExamineOptions,
+  { shrink: { what, budget }, acceptedFindings, isThorough }: ExamineOptions,
 ): boolean {
   const limitMs = Math.max(budget.wallMs ?? 0, shrinkBudgetDefault.wallMs);
   if (what !== 'unexpected' || fixedRuns * outcome.wallMs <= limitMs) return false;
-  // An entry of a baseline may name the faults that its bug needs. Only shrinking finds those, so it decides what is accepted.
-  return !isThorough && identify(loaded, { outcome }, baseline).accepted?.faults === undefined;
+  // An accepted finding may name the faults that its bug needs. Only shrinking finds those, so it decides what is accepted.
+  return !isThorough && identify(loaded, { outcome }, acceptedFindings).accepted?.faults === undefined;
 }
 
 async function shrunkFailure(loaded: Loaded, recorded: Outcome, { knownCauses }: Goal, options: Examination) {
-  const { pool, signal, shrink, listener, deadline, preview, baseline } = options;
+  const { pool, signal, shrink, listener, deadline, preview, acceptedFindings } = options;
   if (signal?.aborted) return undefined;
   const [{ seed, violations }, { budget }] = [recorded, shrink];
   const leftMs = deadline?.leftMs ?? Number.POSITIVE_INFINITY;
@@ -220,7 +224,7 @@ async function shrunkFailure(loaded: Loaded, recorded: Outcome, { knownCauses }:
   const isNew =
     knownCauses.length === 0 &&
     isUnexpected(loaded.scenario, recorded) &&
-    untoleratedIn(loaded, recorded, baseline)[0] === violations[0];
+    untoleratedIn(loaded, recorded, acceptedFindings)[0] === violations[0];
   const endPreview = isNew ? preview.whileShrinking(recorded) : undefined;
   const line = listener?.shrinking?.(loaded, seed);
   const result = await shrinkFailure(loaded, seed, {
@@ -258,7 +262,7 @@ async function save(loaded: Loaded, finding: Finding, options: Examination): Ret
       const test = describeTest?.(finding);
       const isRecorded = test === undefined && !options.signal?.aborted;
       const services = isRecorded
-        ? await withReplies(loaded, finding, { pool, watchdogMs }, options.lastChance())
+        ? await withReplies(loaded, finding, { pool, watchdogMs }, options.finalDeadline())
         : loaded.services;
       await saveFailure({ ...loaded, services }, smallest, { test, file });
       saved = { ...unsaved, replay: test?.command ?? `skerry replay ${shellWord(file)}${asShown}`, file };

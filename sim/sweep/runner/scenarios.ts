@@ -5,6 +5,7 @@ import {
   judgeSweep,
   type Nondeterminism,
   type Outcome,
+  type Scenario,
   type SeedRequest,
   type Violation,
 } from '../../engine/index.ts';
@@ -18,11 +19,7 @@ import { partOfEffort } from '../../engine/search/single-fault-phase.ts';
 import { hasTimings, timingSeeds } from '../../engine/search/timings.ts';
 import { shellArguments } from '../../platform/shell.ts';
 import { errorAsData } from '../../sandbox/threads/job.ts';
-import { hasRoutes, testedRoutes, withRoutes } from '../../web/routes/table.ts';
-import type { ListedRoutes } from '../../web/routes/tested-routes.ts';
-import { untestedRoutes } from '../../web/routes/untested.ts';
 import { isUnexpected, looksTolerated, untoleratedIn } from '../findings/identity.ts';
-import { staleEntries } from '../findings/stale.ts';
 import { standingOf, type TriageOptions, triage } from '../findings/triage.ts';
 import { expectsFailure, type Loaded } from '../load/load.ts';
 import { abortedOutcome } from './aborted.ts';
@@ -31,6 +28,7 @@ import { type ExamineListener, type ExamineOptions, examinerOf, isWorthShrinking
 import { asExplored, explore } from './explore.ts';
 import { runFully } from './one-run.ts';
 import { callingThread } from './perform.ts';
+import { conclusionOf, sweepPlugins } from './plugin.ts';
 import { type CallOff, FailurePreview } from './preview.ts';
 import { type SweepOptions, type SweepResult, sweep } from './sweep.ts';
 import { tryWorkload } from './trial.ts';
@@ -61,7 +59,7 @@ export interface Plan
   readonly changesMax?: number | undefined;
   /** Record the first run if none fails, for reporters that show one. */
   readonly isRecorded?: boolean;
-  /** Count the lines that the sweep of a service executes, for its page. */
+  /** Count the lines that the sweep of an application executes, for its page. */
   readonly countsLines?: boolean;
   readonly listener?: ScenarioListener;
 }
@@ -69,7 +67,7 @@ export interface Plan
 /** Is told what happens, and cannot change it. */
 export interface ScenarioListener extends ExamineListener {
   /** Before any seed, something in a scenario has turned out to be probably a mistake. */
-  readonly doubted?: (problem: Problem) => void;
+  readonly warned?: (problem: Problem) => void;
   /** A sweep of one scenario starts, or of several in turns. */
   sweeping?(sweep: SweepStart): SweepListener;
   /** A run has failed unexpectedly, by a violation that is neither accepted nor a warning. It is examined when its sweep is over. */
@@ -106,17 +104,17 @@ export async function* runScenarios(
 ): AsyncGenerator<{ readonly loaded: Loaded; readonly result: Result }> {
   const { changesMax, deadline } = plan;
   const countsLines =
-    plan.coverage || (plan.countsLines && targets.some(({ loaded }) => hasRoutes(loaded.scenario)));
-  const routes = new Map<Loaded, ListedRoutes | undefined>();
+    plan.coverage || (plan.countsLines && targets.some(({ loaded }) => countsLinesOf(loaded.scenario)));
+  const found = new Map<Loaded, object | undefined>();
   for (const { loaded } of targets)
     if (!plan.signal?.aborted)
-      routes.set(loaded, await tryWorkload(loaded, plan, endOfSweeps(plan), plan.listener?.doubted));
+      found.set(loaded, await tryWorkload(loaded, plan, endOfSweeps(plan), plan.listener?.warned));
   const budgetMs = deadline === undefined ? plan.budgetMs : Math.max(1, deadline.leftMs);
   const timed = { ...plan, budgetMs };
   const takesTurns = budgetMs !== undefined && targets.length > 1 && !countsLines && changesMax === undefined;
   for await (const swept of takesTurns ? await inTurns(targets, timed, budgetMs) : inOrder(targets, timed)) {
     const target = targets.find(({ loaded }) => loaded === swept.loaded)!;
-    const result = await examined(swept, plan, routes.get(swept.loaded));
+    const result = await examined(swept, plan, found.get(swept.loaded));
     // Shrinking may show that the failure at which a sweep has stopped is an accepted one. That must not leave the other seeds untried.
     const isFalseStop =
       result.stopped === 'bail' && swept.sweep.verdict === 'failed' && result.sweep.verdict !== 'failed';
@@ -129,10 +127,13 @@ export async function* runScenarios(
       ));
     yield {
       loaded: swept.loaded,
-      result: whole ? await examined(whole, plan, routes.get(swept.loaded)) : result,
+      result: whole ? await examined(whole, plan, found.get(swept.loaded)) : result,
     };
   }
 }
+
+const countsLinesOf = (scenario: Scenario): boolean =>
+  sweepPlugins.some((plugin) => plugin.countsLines(scenario));
 
 const endOfSweeps = ({ signal, deadline }: Plan): AbortSignal =>
   AbortSignal.any([signal ?? [], deadline?.endOfSweeps ?? []].flat());
@@ -192,10 +193,12 @@ async function inTurns(targets: readonly Target[], plan: Plan, budgetMs: number)
       const result = await sweepScenario(target, shared, progress);
       const hasFailed =
         !result.sweep.expected &&
-        result.sweep.outcomes.some((outcome) => !looksTolerated(target.loaded, outcome, plan.baseline));
+        result.sweep.outcomes.some(
+          (outcome) => !looksTolerated(target.loaded, outcome, plan.acceptedFindings),
+        );
       if (failure.signal.aborted && !hasFailed) return [];
-      // With a baseline, only shrinking can tell whether the failure is new.
-      if (plan.bail && hasFailed && !plan.baseline?.entries.length) failure.abort();
+      // If some findings are accepted, only shrinking can tell whether the failure is new.
+      if (plan.bail && hasFailed && !plan.acceptedFindings?.entries.length) failure.abort();
       const wallMs = allocation.spentMs(target.loaded);
       // A seed that has only waited for its turn was not running for all that time.
       const { abandoned, ...sweep } = result.sweep;
@@ -214,8 +217,8 @@ async function sweepScenario(
   const { name, file, scenario, hash, programHash, modules } = loaded;
   const { budgetMs, changesMax, signal, listener, deadline } = plan;
   const startMs = performance.now();
-  const isTolerated = (outcome: Outcome) => looksTolerated(loaded, outcome, plan.baseline);
-  const mayAccept = plan.isThorough === true || Boolean(plan.baseline?.entries.length);
+  const isTolerated = (outcome: Outcome) => looksTolerated(loaded, outcome, plan.acceptedFindings);
+  const mayAccept = plan.isThorough === true || Boolean(plan.acceptedFindings?.entries.length);
   const preview = new FailurePreview(loaded, listener);
   let endPreview: CallOff | undefined;
   let parts = 0;
@@ -226,7 +229,7 @@ async function sweepScenario(
     untilFailure:
       scenario.expect.verdict === 'failed' && plan.bail !== false && !plan.coverage && !plan.checkDeterminism,
     isTolerated,
-    ...(plan.countsLines && !plan.coverage && hasRoutes(scenario) && { coverage: 'lines' as const }),
+    ...(plan.countsLines && !plan.coverage && countsLinesOf(scenario) && { coverage: 'lines' as const }),
     whole:
       asked === undefined
         ? isOneRun
@@ -250,14 +253,16 @@ async function sweepScenario(
       progress?.note(
         outcome.verdict === 'failed' && isTolerated(outcome) ? { ...outcome, verdict: 'passed' } : outcome,
       );
-      if (outcome.methodResults?.raceCoverage !== undefined && parts++ === 0)
+      if (methodOf(loaded).plan?.revealsSize(outcome) && parts++ === 0)
         progress?.expect(dueSeeds(loaded, { seeds, whole: options.whole }, [outcome]).length - done);
       const hasScript = methodOf(loaded).scriptFor(outcome) !== undefined;
       if (outcome.verdict === 'failed' && !hasScript && isWorthShrinking(loaded, outcome, plan.shrink))
         deadline?.reserveFor(loaded);
     },
     onFailure(outcome: Outcome) {
-      const violations = isUnexpected(scenario, outcome) ? untoleratedIn(loaded, outcome, plan.baseline) : [];
+      const violations = isUnexpected(scenario, outcome)
+        ? untoleratedIn(loaded, outcome, plan.acceptedFindings)
+        : [];
       for (const violation of violations) listener?.failed?.(loaded, outcome.seed, violation);
       if (violations.length > 0 && !plan.bail)
         endPreview ??= preview.whileSweeping(focusedOn(outcome, violations[0]), plan);
@@ -302,7 +307,7 @@ async function sweepScenario(
       : outcomes.length + (next === undefined ? 0 : next.runs - next.done);
   const stopping = estimate > outcomes.length ? rulesOfEffort(options) : options;
   const hasBailed = finishedAmong(outcomes).some((outcome) => endsSweep(scenario, stopping, outcome));
-  // If one part of an agenda cannot run, the others are not tried.
+  // If one share of a search method's work cannot run, the others are not tried.
   const hasGivenUp =
     result.verdict === 'inconclusive' &&
     outcomes.some(({ seed, verdict }) => verdict === 'inconclusive' && methodOf(loaded).isShare(seed));
@@ -331,20 +336,26 @@ const isOverridden = ({ set = [] }: Loaded): boolean => set.length > 0;
 async function examined(
   { loaded, sweep, preview, ...figures }: Swept,
   plan: Plan,
-  listed: ListedRoutes | undefined,
+  found: object | undefined,
 ): Promise<Result> {
   const findings = await triage(loaded, sweep.outcomes, examinerOf(loaded, plan, preview), plan);
-  const routes = listed && testedRoutes(loaded.scenario, listed, sweep.outcomes);
+  const acceptedFindings = isOverridden(loaded) ? undefined : plan.acceptedFindings;
+  const conclusion = conclusionOf({
+    subject: loaded,
+    outcomes: sweep.outcomes,
+    findings,
+    found,
+    acceptedFindings,
+  });
   const facts = {
     isPart: figures.origin?.asked[0]?.shard !== undefined,
     ...standingOf(loaded.scenario, findings),
     isInterrupted:
       figures.stopped === 'interrupt' || (figures.stopped === 'budget' && hasTimings(loaded.scenario)),
-    stale: isOverridden(loaded) ? undefined : staleEntries(loaded, sweep.outcomes, findings, plan.baseline),
-    untestedRoutes: untestedRoutes(loaded.scenario, sweep.outcomes, routes),
+    ...conclusion?.facts,
   };
   const judged =
-    (facts.areTolerated || facts.isInterrupted || facts.stale || facts.untestedRoutes.length > 0) &&
+    (facts.areTolerated || facts.isInterrupted || conclusion !== undefined) &&
     judgeSweep(
       sweep.explored ? { ...loaded, scenario: asExplored(loaded.scenario) } : loaded,
       sweep.outcomes,
@@ -360,8 +371,9 @@ async function examined(
   const outcomes = isMissing
     ? [await runFully(loaded, first.seed, plan), ...sweep.outcomes.filter((other) => other !== first)]
     : sweep.outcomes;
+  const whole = { ...sweep, ...judged, outcomes };
   return {
-    sweep: withRoutes({ ...sweep, ...judged, outcomes }, routes),
+    sweep: conclusion?.applyTo(whole) ?? whole,
     scenario: loaded.scenario,
     ...figures,
     findings,

@@ -9,7 +9,7 @@ import { readScenario } from '../../../sim/engine/scenario/index.ts';
 import { check } from '../../../sim/engine/scenario/notation/issues.ts';
 import { readOptions } from '../../../sim/engine/scenario/notation/options.ts';
 import { scenarioFile, sectionsOf } from '../../../sim/engine/scenario/notation/schema.ts';
-import { requestKeys } from '../../../sim/web/http/requests/notation.ts';
+import { requestKeys } from '../../../sim/http/requests/notation.ts';
 import { parse } from './fixture.ts';
 
 function problemsOf(value: object) {

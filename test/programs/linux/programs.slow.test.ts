@@ -266,8 +266,8 @@ describe.skipIf(!canRunExecutables)(`executables (${withoutExecutables})`, () =>
       expect([join(folder, 'made'), '/usr/made-by-skerry'].filter(existsSync)).toEqual([]);
     });
 
-    const isPuppet = (pid: number) =>
-      unlessFailed(() => readFileSync(`/proc/${pid}/cmdline`, 'utf8'))?.includes('/puppet-') === true;
+    const isManaged = (pid: number) =>
+      unlessFailed(() => readFileSync(`/proc/${pid}/cmdline`, 'utf8'))?.includes('/stub-') === true;
 
     test.each([
       ['run --seeds 100000', 'SIGKILL'],
@@ -278,15 +278,15 @@ describe.skipIf(!canRunExecutables)(`executables (${withoutExecutables})`, () =>
       const started = start(command.split(' '), {}, 'forker');
       const { child, ended } = started;
       if (command.startsWith('play')) await beginLiveRun((await serving(started)).address);
-      let puppets: number[] = [];
-      const countPuppets = () => {
-        puppets = descendantsOf(child.pid!).filter(isPuppet);
-        return puppets.length;
+      let managedProcesses: number[] = [];
+      const countManaged = () => {
+        managedProcesses = descendantsOf(child.pid!).filter(isManaged);
+        return managedProcesses.length;
       };
-      await expect.poll(countPuppets, { timeout: 120_000 }).toBeGreaterThan(4);
+      await expect.poll(countManaged, { timeout: 120_000 }).toBeGreaterThan(4);
       child.kill(signal);
       await ended;
-      await expect.poll(() => puppets.filter(isPuppet)).toEqual([]);
+      await expect.poll(() => managedProcesses.filter(isManaged)).toEqual([]);
     });
   });
 

@@ -41,7 +41,11 @@ export async function simulated(run: string, count = 1, seeds = 1): Promise<Simu
     await sim.sleep('5s');
   });
   // A run may start again, and its first attempt is then discarded.
-  return { printed: printed.slice(-count * outcomes.length), outcome: outcomes[0]!, text: error?.message ?? '' };
+  return {
+    printed: printed.slice(-count * outcomes.length),
+    outcome: outcomes[0]!,
+    text: error?.message ?? '',
+  };
 }
 
 /** @throws Error the run has not passed */

@@ -8,8 +8,8 @@ import { describe, expect, test } from 'vitest';
 import { trackChanges } from '../../../sim/engine/world/programs/changes.ts';
 import { splitSql } from '../../../sim/programs/process/sqlite/sql.ts';
 import { inSteps, restart } from '../../engine/world/tracked.ts';
+import { sweepOf } from '../../http/servers/scenarios.ts';
 import { hasPackages, inPackages, withoutPackages } from '../../packages/installed.ts';
-import { sweepOf } from '../../web/http/servers/scenarios.ts';
 import { printedBy, printedByNode, projectOf, simulated } from './projects.ts';
 
 test('a semicolon in a text, a comment or a trigger ends no statement', () => {
@@ -141,7 +141,7 @@ function suite(library: string): void {
     expect(printed[0]![0]).toMatch(/^2,2026-01-01 00:00:00,2026-01-01,/);
     expect(printed[1]).not.toEqual(printed[0]);
     expect(await printedBy(program)).toEqual(printed[0]);
-    expect(outcome.absences).toEqual([{ kind: 'power-loss', name: '/app.db' }]);
+    expect(outcome.missingFeatures).toEqual([{ kind: 'power-loss', name: '/app.db' }]);
     expect(files()).toEqual(before);
   });
 
@@ -213,17 +213,5 @@ function suite(library: string): void {
     );
     const { outcomes, text } = await sweepOf({ machines: { api }, duration: '1s', invariants: { holds } }, 1);
     expect(outcomes[0]?.verdict, text).toBe(verdict);
-  });
-
-  test('a race is found, and explained with its statements', async () => {
-    const api = programOf(`db.exec('create table likes (n); insert into likes values (0)');
-      require('http').createServer(async ({ method }, response) => {
-        const { n } = db.prepare('select n from likes').get();
-        await new Promise((resolve) => setTimeout(resolve, 5));
-        if (method === 'POST') db.prepare('update likes set n = ?').run(n + 1);
-        response.end(String(n));
-      }).listen(80);`);
-    const workload = { model: 'self', requests: { like: 'POST http://api/', read: 'GET http://api/' } };
-    expect((await sweepOf({ machines: { api }, workload }, 2)).text).toContain('update likes set n = ?');
   });
 }

@@ -1,6 +1,6 @@
 /**
- * Lets the clients of a trial follow their workload until a write has succeeded. If none does without faults, the scenario is most likely
- * wrong, and every check would either pass or blame the faults.
+ * In the trial run before a sweep, lets the clients follow their workload until a write has succeeded. If none does without faults, the
+ * scenario is most likely wrong, and every check would either pass or blame the faults.
  */
 import type { HostId } from '../../../../protocols/host.ts';
 import { groupBy } from '../../../check/collections.ts';
@@ -12,9 +12,9 @@ import { isGranted } from '../../scenario/slow-start.ts';
 import { neverSettles } from '../../world/machines/incarnation.ts';
 import type { Clients } from './clients.ts';
 
-/** Programs get until this time to start and elect a leader, and the clients try for at least the second one. */
+/** Clients try to write until `deadlineUs`, which gives programs time to start and elect a leader, and for at least `tryingUsMin`. */
 const [deadlineUs, tryingUsMin] = [60_000_000, 5_000_000];
-/** The pauses of a client grow with the time, so that a system which never works costs few operations. */
+/** A client pauses for at least the elapsed time divided by this number, so that a system which never works costs few operations. */
 const pausesPerAge = 8;
 /** If so many operations have succeeded and none has tried to write, the workload has no writes. */
 const readsMax = 50;
@@ -44,6 +44,7 @@ export async function awaitFirstWrite(
 
   const untilUs = Math.max(deadlineUs, fromUs + tryingUsMin);
   while (!isOver) {
+    // The pauses grow with the time so far, so that a long wait takes few looks at the history.
     await clients.sleep(Math.max(stepUs, Math.floor((world.nowUs - fromUs) / 16)));
     const writes = recorder.history().filter(isWrite);
     const write = writes.find(isGranted);

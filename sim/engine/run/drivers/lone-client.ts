@@ -15,11 +15,14 @@ import type { StartedClient } from './generators.ts';
 
 /** The pause before something is tried again. It doubles each time, up to a limit. */
 const [retryUsMin, retryUsMax] = [25_000, 4_000_000];
-/** It tries about this often within its bound. */
+/** The pause between retries is capped so that the client makes about this many attempts before its timeout runs out. */
 const attemptsPerBound = 32;
 
-/** A regression test no longer has the bound of its scenario, which may have allowed for long leases. */
-const regressionPatienceUs = 600_000_000;
+/**
+ * The timeout in a regression test that has probes but no check `progress`. It is generous, because the limit of the original scenario is
+ * no longer known, and may have allowed for long leases.
+ */
+const regressionTimeoutUs = 600_000_000;
 
 interface Waiting {
   /** When the client last got somewhere, and the position in the history at that time. */
@@ -27,14 +30,14 @@ interface Waiting {
   readonly position: number;
   deadlineUs: number;
   symptom: StallSymptom;
-  /** How much longer than usual it waits. */
+  /** How much has been added to the deadline by `waitFor`, for example because reads are allowed to be stale. */
   addedUs: number;
 }
 
 export class LoneClient {
   readonly run: DriverContext;
-  /** How long it tries without getting anywhere. */
-  readonly patienceUs: number;
+  /** How long the client keeps trying without any progress before it gives up. Normally this is the time limit of the check `progress`. */
+  readonly timeoutUs: number;
   /** Until when the final faults may keep it from being served. */
   hinderedUntilUs = 0;
   /** The machine that has last sent it a message. */
@@ -49,8 +52,8 @@ export class LoneClient {
     this.run = clients.run;
     this.#clients = clients;
     const { checks, regression, probes } = clients.run.scenario;
-    this.patienceUs =
-      progressBoundUs(checks) ?? (regression && probes ? regressionPatienceUs : unknownTimeoutUs);
+    this.timeoutUs =
+      progressBoundUs(checks) ?? (regression && probes ? regressionTimeoutUs : unknownTimeoutUs);
   }
 
   /** Has all clients stop, and release what they hold. */
@@ -95,9 +98,10 @@ export class LoneClient {
       if (world.nowUs < deadlineUs) return void world.at(deadlineUs, watchDeadline);
       const recent = recorder.history().filter((each) => (each.return ?? position) >= position);
       const failures = recent.filter((each) => !hasSucceeded(each));
-      // A few lost packets and long timeouts can use up the time by chance.
+      // A few lost packets and long timeouts can use up the time by chance, so do not give up while the client is still trying and has only
+      // had a few failures.
       const isStillTrying =
-        world.nowUs - (failures.at(-1)?.callUs ?? -Infinity) <= this.patienceUs + this.#pauseUsMax;
+        world.nowUs - (failures.at(-1)?.callUs ?? -Infinity) <= this.timeoutUs + this.#pauseUsMax;
       if (isStillTrying && failures.length <= flakyFailuresMax)
         return void world.at(world.nowUs + this.#pauseUsMax, watchDeadline);
       this.giveUp(symptom, sinceUs, symptom.type === 'no-effect' ? symptom.operations : failures);
@@ -120,18 +124,21 @@ export class LoneClient {
     ending.stall = { stage: stage!, after, symptom, sinceUs, untilUs: world.nowUs, failures };
   }
 
-  /** The deadline leaves room for one more attempt after the bound, which counts from when the faults have stopped having effects. */
+  /**
+   * Restarts the deadline. The client's timeout counts from now, or from when the effects of the faults end if that is later. The deadline
+   * is one pause after that, to leave room for a last attempt.
+   */
   waitAnew(): void {
     const { world, recorder, recovery } = this.run;
     const fromUs = Math.max(world.nowUs, this.hinderedUntilUs, recovery.settledUs);
     const symptom = { type: 'unserved' } as const;
     this.#waiting = { sinceUs: world.nowUs, position: recorder.length, deadlineUs: 0, symptom, addedUs: 0 };
-    this.#waiting.deadlineUs = fromUs + this.patienceUs + this.#pauseUsMax;
+    this.#waiting.deadlineUs = fromUs + this.timeoutUs + this.#pauseUsMax;
   }
 
   /**
-   * Says what it is waiting for, until it next gets somewhere.
-   * @param addedUs how much longer than the bound that may take
+   * Records the symptom to report if the deadline passes. It applies until the next call of `waitAnew`.
+   * @param addedUs how much longer than `timeoutUs` the client should wait
    */
   waitFor(symptom: StallSymptom, addedUs = 0): void {
     const waiting = this.#waiting;
@@ -139,13 +146,13 @@ export class LoneClient {
     Object.assign(waiting, { symptom, addedUs: Math.max(addedUs, waiting.addedUs) });
   }
 
-  /** This time does not count against the system. */
+  /** Waits, and moves the deadline by as much, so that this time does not count against the system. */
   rest(us: number): Promise<void> {
     this.#waiting.deadlineUs += us;
     return this.pause(us);
   }
 
-  /** This time does. */
+  /** Waits without moving the deadline, so that this time counts against the system. */
   pause(us: number): Promise<void> {
     return alarm(this.#machine!.incarnation!, us);
   }
@@ -197,7 +204,7 @@ export class LoneClient {
   }
 
   get #pauseUsMax(): number {
-    const usualUs = Math.min(retryUsMax, Math.ceil(this.patienceUs / attemptsPerBound) + 1);
+    const usualUs = Math.min(retryUsMax, Math.ceil(this.timeoutUs / attemptsPerBound) + 1);
     return usualUs + Math.floor((this.#waiting?.addedUs ?? 0) / attemptsPerBound);
   }
 
@@ -208,7 +215,10 @@ export class LoneClient {
     return free[(free.indexOf(this.#machine!) + 1) % free.length] ?? this.#machine!;
   }
 
-  /** Runs a task in a turn of the first of these clients that is free. Its library may be unable to take a second operation. */
+  /**
+   * Runs a task on the first of these clients that is ready and has no open operation, as soon as there is one. A busy client will not do,
+   * because its library may be unable to handle two operations at once.
+   */
   #onceIdle(
     machines: readonly Machine[],
     isReady: (machine: Machine) => boolean,
@@ -239,7 +249,7 @@ export class LoneClient {
 const hasSucceeded = (operation: Operation): boolean =>
   operation.type === 'ok' && operation.output !== false && !isThrottled(operation);
 
-/** A class, because a getter in an object literal would keep its run alive until the next full garbage collection. */
+/** This is a class and not an object literal, whose getter would keep the whole run in memory until the next full garbage collection. */
 class Operations implements FinalOperations {
   readonly #recorder: DriverContext['recorder'];
   attempt: FinalOperations['attempt'];

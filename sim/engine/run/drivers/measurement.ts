@@ -1,11 +1,11 @@
 /**
- * Measures whether a system serves all of its work again, once the probes have shown that it serves some. One client does that work, and
- * repeats nothing. If the probes, which have been on every key, have met no failure, they count as a part of it, or even as all of it.
+ * Measures whether a system serves all operations again, once the probes have shown that it serves some. One client runs the workload's
+ * probe without retries. If the probes, which have visited every key, met no failure, their operations count towards this sample.
  *
- * The first failure may be due to a lost packet, a slow disk, or a server that is still down, so all of those end. Further ones may be
- * what the faults have left, such as connections that have died in a pool. After each, the client begins again with more work, on every
- * key. The system fails if that still happens once the bound of `progress` has passed since the first. A system that has had an outage
- * without a fault may have another, so it must then serve for a whole bound.
+ * The first failure may be due to a lost packet, a slow disk, or a server that is still down, so all such conditions are then removed.
+ * Later failures may be after-effects of the faults, such as dead connections in a pool. After each failure, the client starts over with
+ * more operations on every key. The system fails if they still fail once the time limit of `progress` has passed since the first failure.
+ * A system that has had an outage without any fault may have another, so it must then keep serving for that whole time limit.
  */
 import { isThrottled } from '../../../check/answers.ts';
 import type { Operation } from '../../../check/index.ts';
@@ -13,22 +13,25 @@ import { isTelling, streaksIn } from '../../../check/progress.ts';
 import { progressCheck } from '../../scenario/progress-bound.ts';
 import type { DriverContext } from '../driver.ts';
 import type { LoneClient } from './lone-client.ts';
-import type { Pace, ProbeAttempt, Probes } from './probes.ts';
+import type { ProbeAttempt, ProbePace, Probes } from './probes.ts';
 
-/** The number of operations, including those of the probes, if none of them fails. */
+/** If nothing fails, this many operations are enough. Those that the probes have already performed count towards it. */
 const fewOperations = 12;
-/** After a failure: three times as many as so far, within these limits. A system that keeps failing now and then rarely gets through those. */
+/**
+ * After a failure, the next sample has `growth` times as many operations as were performed so far, within these limits. A system that keeps
+ * failing now and then is unlikely to get through that many by luck.
+ */
 const [growth, operationsMin, operationsMax] = [3, 60, 600];
 
 /** A system may die a while after its faults, so some runs spread the work over this time, with these pauses. */
 const [spreadUs, spreadGapUs] = [30_000_000, 2_000_000];
-/** One run in so many does. Servers that have peers keep busy in the pauses, which makes those expensive. */
+/** One run in this many spreads its work out. It is rarer with several servers, whose traffic makes the pauses expensive to simulate. */
 const spreadOdds = { alone: 4, withPeers: 24 };
 
 /** A client that is told to slow down doubles the pauses between its operations, within these limits. */
 const [throttledUsMin, throttledUsMax] = [250_000, 8_000_000];
 
-interface Work extends Pick<Pace, 'settlingUs'> {
+interface Work extends Pick<ProbePace, 'settlingUs'> {
   /** The number of operations, and the time over which they are spread. */
   readonly size: number;
   readonly lengthUs: number;
@@ -36,14 +39,14 @@ interface Work extends Pick<Pace, 'settlingUs'> {
 
 interface Sample {
   performed: number;
-  /** The operations that show each failure. */
+  /** For each failed call of the probe, the operation that best shows the failure. */
   readonly failures: Operation[];
-  /** Set once there are too many failures: the last of them, and its key. */
+  /** Set once there are too many failures: the last failed call of the probe, and its key. */
   excess?: ProbeAttempt & { readonly key: string };
 }
 
 /** Resolves when the work has been served, or the client has given up. */
-export async function measureService(probes: Probes, client: LoneClient): Promise<void> {
+export async function measureProgress(probes: Probes, client: LoneClient): Promise<void> {
   if (probes.smoothOperations === 0 && !probes.hasMetFailure) return;
   const { world, ending, recorder } = client.run;
   const isSpread = drawsSpread(client.run);
@@ -54,7 +57,7 @@ export async function measureService(probes: Probes, client: LoneClient): Promis
   let [settlingUs, isPauseLongest] = [0, false];
   let hasRelapsed = calmPeriodsOf(client.run).some(([fromUs, untilUs]) => hasOutage(client, fromUs, untilUs));
   for (let restarts = 0; ; restarts += 1) {
-    const lengthUs = Math.max(isSpread ? spreadUs : 0, hasRelapsed ? client.patienceUs : 0);
+    const lengthUs = Math.max(isSpread ? spreadUs : 0, hasRelapsed ? client.timeoutUs : 0);
     const { failures, excess } = await takeSample(probes, client, { size, lengthUs, settlingUs });
     for (const { call } of failures) failedCalls.add(call);
     if (excess === undefined) {
@@ -64,7 +67,7 @@ export async function measureService(probes: Probes, client: LoneClient): Promis
     const performed = recorder.since(position);
     const last = failures.at(-1);
     // A correct store may let a write be overruled by one that has not reached all copies yet, or whose clock was ahead. Longer pauses rule that out.
-    const settlingUsMax = Math.max(client.patienceUs, client.run.staleUs()) + (probes.overrulingUs ?? 0);
+    const settlingUsMax = Math.max(client.timeoutUs, client.run.staleUs()) + (probes.overrulingUs ?? 0);
     const mayBeOverruled = excess.isWriteLost && !isPauseLongest;
     if (mayBeOverruled) {
       settlingUs = Math.min(settlingUsMax, Math.max(throttledUsMin, 4 * settlingUs));
@@ -73,7 +76,7 @@ export async function measureService(probes: Probes, client: LoneClient): Promis
       probes.gapUs = Math.max(throttledUsMin, 2 * probes.gapUs);
     else if (deadlineUs === undefined) {
       await probes.calmDown();
-      deadlineUs = world.nowUs + client.patienceUs;
+      deadlineUs = world.nowUs + client.timeoutUs;
     } else if ((last?.callUs ?? world.nowUs) > deadlineUs) {
       const symptom = { type: 'partly-served', performed: performed.length, text: excess.lack } as const;
       const unserved = performed.filter(({ type, call }) => type !== 'ok' || failedCalls.has(call));
@@ -100,24 +103,29 @@ function calmPeriodsOf({ faults, recovery, ending }: DriverContext): [fromUs: nu
 }
 
 /** Whether the system has stopped serving in this time, for long enough that work which is spread would notice it. */
-function hasOutage({ run, patienceUs }: LoneClient, fromUs: number, untilUs: number): boolean {
+function hasOutage({ run, timeoutUs }: LoneClient, fromUs: number, untilUs: number): boolean {
   const ended = run.recorder
     .history()
     .filter(({ callUs = 0, returnUs }) => callUs >= fromUs && (returnUs ?? Infinity) <= untilUs);
-  const terms = { fromUs, nowUs: untilUs, withinUs: patienceUs, isLossy: true };
+  const terms = { fromUs, nowUs: untilUs, withinUs: timeoutUs, isLossy: true };
   const isFailure = (operation: Operation) => operation.type !== 'ok' && !isThrottled(operation);
   return streaksIn(ended, (operation, scope) => scope === 'all' && isFailure(operation), terms).some(
     (streak) => !streak.isFirst && streak.lengthUs >= spreadGapUs && isTelling(streak, terms),
   );
 }
 
-/** A saved failure of `progress` must not pass because its seed has changed. */
+/**
+ * Whether this run spreads its work over time. A regression test for `progress` always does, or it could pass just because another seed
+ * happens to skip the pauses.
+ */
 function drawsSpread({ scenario, world }: DriverContext): boolean {
   const odds = world.servers.length > 1 ? spreadOdds.withPeers : spreadOdds.alone;
   return scenario.regression === progressCheck || world.choices.chance([1, odds], 'spread work');
 }
 
-/** Works until so many operations have been performed, or too many have failed. After any failure, that includes every key. */
+/**
+ * Calls the probe until `size` operations have been performed, or too many have failed. If a probe has ever failed, every key gets a call.
+ */
 async function takeSample(
   probes: Probes,
   client: LoneClient,

@@ -20,27 +20,27 @@ const clockWaitUsMax = { alone: 600_000_000, withPeers: 2_000_000 };
 export interface ProbeAttempt {
   readonly hasSucceeded: boolean;
   readonly operations: History;
-  /** The effect that has not shown, in the words of the probe. */
+  /** The probe's description of an effect that did not show, such as a write that could not be read back. */
   readonly lack: string | undefined;
-  /** Whether that is the effect of a write, which an earlier write may have overruled. */
+  /** Whether the missing effect is that of a write, which an earlier write with a later timestamp may have overruled. */
   readonly isWriteLost: boolean;
-  /** Where it has failed, if the client had a choice of servers. */
+  /** The server at which an operation failed, if the client had a choice of servers. */
   readonly refusal: Refusal | undefined;
 }
 
-/** A step that a server has not served. The server may be a follower. */
+/** An operation on a key, such as `put a`, that a server has failed. The server may simply be a follower, so another one is worth trying. */
 interface Refusal {
   readonly step: string;
   readonly server: string;
-  /** Whether it has served that step the time before. */
+  /** Whether this server served the same step the last time it was asked. */
   readonly hadServed: boolean;
 }
 
 /** How much time a measurement takes over its work. */
-export interface Pace {
-  /** Whether it is spread over time at the moment. */
+export interface ProbePace {
+  /** Whether the work is spread over time at the moment. */
   readonly hasTime: boolean;
-  /** Whether it waits for the effect of each write. */
+  /** Whether the probe waits for the effect of each write. */
   readonly awaitsEffects: boolean;
   /** The pause before every operation, in which the writes before it can reach all copies. */
   readonly settlingUs: number;
@@ -49,9 +49,9 @@ export interface Pace {
 /** What the calls of the probe for one key have in common. */
 interface Series {
   readonly key: string;
-  /** Undefined until the measurement. */
-  readonly pace: Pace | undefined;
-  /** Where they begin in the history. */
+  /** Set while the calls belong to a measurement; see `measurement.ts`. */
+  readonly pace: ProbePace | undefined;
+  /** The position in the history at which the first of these calls began. */
   readonly position: number;
   readonly succeeded: Set<string>;
   /** The operations that have been granted, each with its key. */
@@ -62,9 +62,9 @@ interface Series {
 
 export class Probes {
   readonly keys: readonly string[];
-  /** Whether a call has failed, or has needed an operation that has. */
+  /** Whether any call of the probe has failed, or has contained an operation that failed. */
   hasMetFailure = false;
-  /** The number of operations in the other calls. */
+  /** The number of operations in those calls of the probe in which nothing failed. */
   smoothOperations = 0;
   /** The pause before every operation that a rate limit has asked for, in microseconds. */
   gapUs = 0;
@@ -72,9 +72,9 @@ export class Probes {
   readonly #servers: FinalServers;
   /** By key: the operations that clients have tried. */
   readonly #tried: ReadonlyMap<string | undefined, History>;
-  /** By kind of operation. */
+  /** The current pause before each kind of operation, by its `f`; see `#attemptAfterPause`. */
   readonly #pausesUs = new Map<string, number>();
-  /** Each step that has been served, with its server. */
+  /** Which servers have served which operations on which keys, as strings such as `put a n1`. */
   readonly #served = new Set<string>();
   readonly #allowsMisses: boolean;
   /** Whether a call has shown its effect, on any key. */
@@ -131,17 +131,17 @@ export class Probes {
    * Does the work once. The client may turn to other servers, but repeats nothing else. A server that has served a step before may have
    * stepped down since, so it is asked once more. If it then serves the step, its failure counts.
    */
-  async tryOnce(key: string, pace: Pace): Promise<ProbeAttempt> {
+  async tryOnce(key: string, pace: ProbePace): Promise<ProbeAttempt> {
     const series = this.#begin(key, pace);
-    const doubted: ProbeAttempt[] = [];
+    const warned: ProbeAttempt[] = [];
     for (const left = new Set<string>(); ; this.#client.waitAnew()) {
       const attempt = await this.#attempt(series);
-      const erratic = doubted.find(({ refusal }) => this.#served.has(`${refusal!.step} ${refusal!.server}`));
+      const erratic = warned.find(({ refusal }) => this.#served.has(`${refusal!.step} ${refusal!.server}`));
       if (erratic !== undefined) return erratic;
       const { hasSucceeded, refusal } = attempt;
       if (hasSucceeded || refusal === undefined || left.has(refusal.server)) return attempt;
-      if (refusal.hadServed && !doubted.some((each) => each.refusal!.server === refusal.server)) {
-        doubted.push(attempt);
+      if (refusal.hadServed && !warned.some((each) => each.refusal!.server === refusal.server)) {
+        warned.push(attempt);
         series.again = refusal;
       } else left.add(refusal.server);
     }
@@ -155,8 +155,9 @@ export class Probes {
   }
 
   /**
-   * A correct system may turn an operation down while it is finishing the one before, as between the phases of a commit. So each failure
-   * doubles the pause before operations of its kind. In the end it starts over, since the pause itself may let a lease run out.
+   * Performs an operation, after a pause if operations of its kind have failed before. A correct system may refuse an operation while it is
+   * finishing the previous one, as between the phases of a commit, so each failure doubles the pause. Past a limit, the pause goes back to
+   * 0, because a long pause may itself let a lease expire.
    */
   async #attemptAfterPause(command: ClientCommand): Promise<Reply | undefined> {
     const client = this.#client;
@@ -166,7 +167,7 @@ export class Probes {
     const reply = await client.attempt(command);
     if (reply === undefined && client.run.recorder.length > position) {
       const nextUs = Math.max(pauseUsMin, 2 * pauseUs);
-      this.#pausesUs.set(command.f, nextUs > Math.min(pauseUsMax, client.patienceUs / 8) ? 0 : nextUs);
+      this.#pausesUs.set(command.f, nextUs > Math.min(pauseUsMax, client.timeoutUs / 8) ? 0 : nextUs);
     }
     return reply;
   }
@@ -175,7 +176,7 @@ export class Probes {
   async #awaitEffect(look: () => Promise<boolean | undefined>): Promise<boolean | undefined> {
     const client = this.#client;
     const { world, staleUs } = client.run;
-    const untilUs = world.nowUs + client.patienceUs + staleUs();
+    const untilUs = world.nowUs + client.timeoutUs + staleUs();
     for (let looks = 1; ; looks += 1) {
       const isLast = world.nowUs >= untilUs;
       const hasShown = await look();
@@ -186,7 +187,7 @@ export class Probes {
     }
   }
 
-  #begin(key: string, pace?: Pace): Series {
+  #begin(key: string, pace?: ProbePace): Series {
     this.#client.waitAnew();
     const position = this.#client.run.recorder.length;
     return { key, pace, position, succeeded: new Set(), steps: new Set() };
@@ -215,7 +216,8 @@ export class Probes {
         refusal = server === undefined ? undefined : { step, server, hadServed };
         return undefined;
       }
-      // Each step has the whole bound, but repeating one that has worked before gains no time.
+      // Each new step that succeeds restarts the deadline. Repeating a step does not, or a probe that keeps failing at its last step would
+      // never time out.
       if (reply.ok !== false && !steps.has(step)) {
         steps.add(step);
         client.waitAnew();
@@ -246,7 +248,7 @@ export class Probes {
     const operations = recorder.since(from);
     const hasSucceeded = Boolean(result) && (result as Reply).ok !== false;
     const isSmooth = hasSucceeded && operations.every(({ type }) => type === 'ok');
-    // A copy that lags behind says nothing about how many operations are served.
+    // If the checks allow stale reads, an effect that has not shown yet is not a failure: the replica may just be lagging.
     this.hasMetFailure ||= !isSmooth && (lack === undefined || client.run.staleUs() === 0);
     if (isSmooth) this.smoothOperations += operations.length;
     this.#hasSeenEffect ||= hasSucceeded;

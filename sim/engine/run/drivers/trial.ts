@@ -17,7 +17,10 @@ export interface TrialInspection {
   inspect(clients: Clients, host: Host<never>): Promise<void>;
 }
 
-/** Whether a sweep would be pointless if no write could succeed. Scripts and other scenarios may be about just that. */
+/**
+ * Whether the trial requires a write to succeed before the sweep begins. Scripts, regression tests and scenarios that expect a failure are
+ * exempt, because failing writes may be exactly what they are about.
+ */
 const needsWrite = (scenario: Scenario): boolean =>
   (scenario.workload.model !== undefined || isCluster(scenario)) &&
   scenario.workload.script === undefined &&
@@ -40,7 +43,7 @@ export const trialDriver = (scenario: Scenario, inspection?: TrialInspection): D
     const { workload, world } = run;
     const { durationUs, regression } = scenario;
     world.programs.accesses.isFollowing = inspection?.readsAccesses === true;
-    world.programs.absences.trustsTasks = false;
+    world.programs.missingFeatures.trustsTasks = false;
     if (inspection !== undefined) world.programs.inspectors.push(inspection.inspector);
     const clients = new Clients(run);
     const tryOut = async () => {

@@ -19,7 +19,7 @@ export class Assertions {
     this.#violated = violated;
   }
 
-  /** A pump that checks assertions in its slices. Several runs may take turns in one process. */
+  /** A pump that checks assertions in its quanta. Several runs may take turns in one process. */
   watching(pump: Pump): Pump {
     const place = globalThis as { [monitorKey]?: unknown };
     let outer: unknown;
@@ -90,7 +90,10 @@ export function uncaughtViolation(host: string, error: unknown, atUs: number): V
 }
 
 const wordsLengthMax = 100;
-/** Keys are often single letters. After these words, `a` is an article instead, if another word follows. */
+/**
+ * `withoutValues` masks single letters, because they are often keys. After one of these words, as in "is not a function", `a` is an article
+ * and is kept.
+ */
 const beforeArticle =
   /\b(is|was|be|not|as|such|expected|expects?|receive[ds]?|got|needs?|requires?|without) $/i;
 

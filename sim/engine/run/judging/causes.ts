@@ -1,14 +1,14 @@
 /** Gives each violation of a run its cause, so that a sweep can tell its bugs apart without repeating any run. */
 import { type Cause, type FaultClass, faultClasses, type Violation } from '../../../check/index.ts';
 import { isWarning } from '../../../check/verdict.ts';
-import { declaredSeverityOf } from '../../scenario/catalogue/obligation.ts';
+import { declaredSeverityOf } from '../../scenario/catalogue/check-timing.ts';
 import type { Scenario } from '../../scenario/index.ts';
 import { progressCheck } from '../../scenario/progress-bound.ts';
 import type { Fault } from '../../world/spec.ts';
 import type { Run } from '../build.ts';
 import type { Outcome } from '../outcome.ts';
 
-/** Violations of the engine's own checks have the severity `error`, as do those of `progress`. */
+/** The engine's own checks, whose violations have the severity `error` and not `data`. `withCause` does the same for `progress`. */
 const errorChecks = ['no-uncaught-error', 'no-livelock', 'memory-bounded'];
 
 export function withCause(violation: Violation, run: Run): Violation {

@@ -1,4 +1,4 @@
-/** Shows the turns of machines to the checks of a scenario, and asks those for their results. */
+/** Lets the checks of a scenario observe each machine after it has handled an event (a *turn*), and collects their results. */
 
 import {
   failed,
@@ -9,15 +9,15 @@ import {
 } from '../../../check/index.ts';
 import { isWarning } from '../../../check/verdict.ts';
 import { type Catalogue, entryOf } from '../../scenario/catalogue/catalogue.ts';
+import { type CheckTiming, type Stage, timingOfCheck } from '../../scenario/catalogue/check-timing.ts';
 import type { Check, FinishedRun } from '../../scenario/catalogue/content.ts';
 import { type Lack, lackOf } from '../../scenario/catalogue/facts.ts';
-import { type Obligation, obligationOf, type Stage } from '../../scenario/catalogue/obligation.ts';
 import type { Scenario } from '../../scenario/index.ts';
 import { type CheckSpec, isScripted } from '../../scenario/scenario.ts';
 import { standbyChecksOf } from '../../scenario/standby-checks.ts';
-import { noSubject, undecided } from '../../verdict/ledger.ts';
 import { asViolationOf, type CheckLook, lookOf } from '../../verdict/look.ts';
 import { mayHideViolation } from '../../verdict/reason.ts';
+import { noSubject, undecided } from '../../verdict/results.ts';
 import { actingAs } from '../../world/machines/actor.ts';
 import type { FactReaders } from '../../world/machines/context.ts';
 import type { Machine } from '../../world/machines/machine.ts';
@@ -34,7 +34,7 @@ import {
 /** A check during one run. */
 export interface AppliedCheck<Kind extends Monitor = Monitor> extends CheckSpec {
   readonly check: Check;
-  readonly obligation: Obligation;
+  readonly timing: CheckTiming;
   readonly monitor: Kind;
   /** Undefined if the check observes exposed state. */
   readonly source: FactSource | undefined;
@@ -96,7 +96,7 @@ export class CheckRunner implements FactReaders {
     const check = entryOf('check', this.#catalogue.checks, name);
     const source = check.facts && this.facts.sourceOf(check.facts.reader);
     const add = <Kind extends Monitor>(monitor: Kind) => {
-      const applied = { name, options, check, obligation: obligationOf(check, options), monitor, source };
+      const applied = { name, options, check, timing: timingOfCheck(check, options), monitor, source };
       this.applied.push(applied);
       return applied;
     };
@@ -107,7 +107,10 @@ export class CheckRunner implements FactReaders {
     else add(new HistoryMonitor(check, options, source));
   }
 
-  /** The first report to a contract brings the checks that have waited for it. They have missed nothing, since they only observe facts. */
+  /**
+   * Whether any check reads the facts of this contract. The first report to a contract also activates the standby checks that wait for it.
+   * They have missed nothing by starting late, since they only observe facts.
+   */
   accepts(contract: string): boolean {
     if (!this.#contracts.has(contract)) {
       for (const spec of standbyChecksOf(contract, this.#scenario, this.#catalogue))
@@ -130,7 +133,8 @@ export class CheckRunner implements FactReaders {
       invariant.monitor.observe(observation);
       const { violation } = invariant.monitor;
       if (violation === undefined || isWarning(violation)) continue;
-      // A kind of fact that nobody reports looks like a violation. A script may be too short to wait for each kind.
+      // If a kind of fact that the invariant needs has never been reported, the violation may only be due to that, so do not end the run
+      // yet. In a script it counts at once, because a script may be too short to produce every kind of fact.
       if (this.lackOf(invariant) !== undefined && !isScripted(this.#scenario)) continue;
       endsRun = this.noteBrokenInvariant(asViolationOf(invariant.name, violation));
       this.#always = this.#always.filter((other) => other !== invariant);
@@ -186,9 +190,7 @@ export class CheckRunner implements FactReaders {
 
   /** Stops watching the invariants that are due at none of the stages which are left. */
   keepDueAt(stages: readonly Stage[]): void {
-    this.#always = this.#always.filter(({ obligation }) =>
-      stages.some((stage) => obligation.due.includes(stage)),
-    );
+    this.#always = this.#always.filter(({ timing }) => stages.some((stage) => timing.due.includes(stage)));
   }
 
   /** The result that a check would have if the run ended now. */
@@ -205,10 +207,11 @@ export class CheckRunner implements FactReaders {
         : check.kind !== 'sometimes' || isCertain;
       return isWanted ? undecided(reason) : noSubject;
     }
-    const isTimed = applied.obligation.class === 'liveness' && run.stages?.at(-1)?.name === 'quiet';
+    const isTimed = applied.timing.class === 'liveness' && run.stages?.at(-1)?.name === 'quiet';
     if (check.kind === 'finally' ? applied.source : check.kind === 'always' && isTimed) this.#observeAll();
     const look = lookOf(name, monitor.judge(run), monitor);
-    // Nobody has asked for an optional check, so it cannot keep a run from passing just because it has seen too little.
+    // An optional check applies by default, without the scenario asking for it. So if it has seen too little to decide, it is skipped
+    // instead of making the run inconclusive.
     const isIdle = look.result.is === 'undecided' && !look.isPending && !mayHideViolation(look.result.why);
     return isIdle && options.optional ? noSubject : look;
   }
@@ -240,10 +243,10 @@ export class CheckRunner implements FactReaders {
     return facts && lackOf(facts, this.facts.reported);
   }
 
-  /** Whether each coverage point was true, by name. */
+  /** Whether each sometimes assertion was true, by name. */
   sometimes(): Record<string, boolean> {
     const points = Object.fromEntries(this.#sometimes.map(({ name, monitor }) => [name, monitor.judged > 0]));
-    // A regression test need not reach the coverage points of its invariants.
+    // A regression test need not reach the sometimes assertions of its invariants.
     if (this.#scenario.regression !== undefined) return points;
     for (const { name, monitor } of this.applied) {
       if (!(monitor instanceof InvariantMonitor || monitor instanceof FinalStateMonitor)) continue;
@@ -252,7 +255,7 @@ export class CheckRunner implements FactReaders {
     return points;
   }
 
-  /** What the machines hold for good, as a check of the end sees it. */
+  /** The names of what the machines hold at the end of the run, according to this check of the kind `finally`; see `Check.learns`. */
   holdingsOf(check: string): readonly string[] {
     return this.#finally.find(({ name }) => name === check)?.monitor.watcher.holdings?.() ?? [];
   }

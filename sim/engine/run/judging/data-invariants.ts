@@ -2,15 +2,15 @@
 
 import type { Violation } from '../../../check/index.ts';
 import type { Catalogue } from '../../scenario/catalogue/catalogue.ts';
+import { onceSettled } from '../../scenario/catalogue/check-timing.ts';
 import type { Data, DataInvariant } from '../../scenario/catalogue/content.ts';
-import { onceSettled } from '../../scenario/catalogue/obligation.ts';
 import { entryNamedBy } from '../../scenario/hosts.ts';
 import type { Scenario } from '../../scenario/index.ts';
 import { postgresPrimaries } from '../../scenario/invariants.ts';
 import { machineKindOf } from '../../scenario/machines/section.ts';
 import type { InvariantSpec } from '../../scenario/scenario.ts';
-import { undecided, violated } from '../../verdict/ledger.ts';
 import type { CheckLook } from '../../verdict/look.ts';
+import { undecided, violated } from '../../verdict/results.ts';
 import { isPromise } from '../../world/machines/host.ts';
 import type { Machine } from '../../world/machines/machine.ts';
 import type { World } from '../../world/world.ts';
@@ -35,7 +35,7 @@ interface UndecidedReason {
   readonly isMistake: boolean;
 }
 
-/** Receives the machines that an evaluation asks, and its queries. */
+/** Collects the machines that one evaluation of an invariant has queried, and the queries, for the report of a violation. */
 interface Asked {
   readonly hosts: Set<string>;
   readonly queries: Set<string>;
@@ -53,8 +53,8 @@ interface Watched {
 
 export class DataInvariants {
   readonly name = check;
-  /** The work that is under way gets a minute to finish. */
-  readonly obligation = { ...onceSettled('reads', { settle: 60_000 }), mayBeVolatile: true };
+  /** Invariants that must hold after the recovery get up to a minute to do so, so that work which is under way can finish. */
+  readonly timing = { ...onceSettled('reads', { settle: 60_000 }), mayBeVolatile: true };
   readonly #scenario: Scenario;
   readonly #catalogue: Catalogue;
   readonly #world: World;
@@ -109,7 +109,7 @@ export class DataInvariants {
     });
   }
 
-  /** To be called when a stage begins. What must hold after the recovery has to hold at some moment of each stage that it is due at. */
+  /** To be called when a stage begins. Forgets that the `after-recovery` invariants have held, since they must hold again in each stage. */
   reopen(): void {
     for (const watched of this.#all) watched.hasHeld &&= watched.spec.when === 'always';
   }

@@ -11,13 +11,13 @@ import {
   type Watcher,
 } from '../../../check/index.ts';
 import { isWarning, pending } from '../../../check/verdict.ts';
+import { timingOfCheck } from '../../scenario/catalogue/check-timing.ts';
 import type { Check, FinishedRun } from '../../scenario/catalogue/content.ts';
-import { obligationOf } from '../../scenario/catalogue/obligation.ts';
 import type { FactSource } from './fact-watch.ts';
 
 export interface Monitor {
   readonly unit: 'operation' | 'state';
-  /** How many of those it has judged so far. */
+  /** How many operations or states (see `unit`) the check has judged so far. */
   readonly judged: number;
   /** The verdict at this moment. Undefined if the run lacks what the check is about. */
   judge(run: FinishedRun): Verdict | undefined;
@@ -81,7 +81,7 @@ export class CoverageMonitor implements Monitor {
     this.#watcher = check.start(options);
   }
 
-  /** Returns whether the coverage point has just become true. */
+  /** Returns whether the sometimes assertion has just become true. */
   observe(observation: Observation): boolean {
     if (this.judged > 0 || !this.#watcher.observe(observation)) return false;
     this.judged = 1;
@@ -101,7 +101,7 @@ export class InvariantMonitor implements Monitor {
   readonly watcher: Watcher;
   readonly #check: CheckOf<'always'>;
   readonly #mayBeIdle: boolean;
-  readonly #patienceUs: number;
+  readonly #timeoutUs: number;
   /** Set while it is unknown whether the invariant reads anything that the machines expose. */
   #spy: StateSpy | undefined;
 
@@ -110,7 +110,7 @@ export class InvariantMonitor implements Monitor {
     this.watcher = check.start(options);
     this.#check = check;
     this.#mayBeIdle = mayBeIdle;
-    this.#patienceUs = 1000 * (obligationOf(check, options).patienceMs ?? 0);
+    this.#timeoutUs = 1000 * (timingOfCheck(check, options).timeoutMs ?? 0);
     if (check.reads === undefined && check.facts === undefined) this.#spy = new StateSpy();
   }
 
@@ -133,14 +133,15 @@ export class InvariantMonitor implements Monitor {
     if (this.violation !== undefined) return failed(this.violation);
     const problem = this.watcher.problem?.();
     if (problem !== undefined) return inconclusive(problem);
-    // An invariant that never looks at the state may be about times or crashes.
+    // An invariant that never reads the exposed state may be about times or crashes, so count every observation as judged.
     if (this.#spy?.wasStateRead === false) this.judged = this.#spy.observations;
     if (this.judged === 0) return this.#mayBeIdle ? undefined : inconclusive(nothingSeenBy(this.#check));
     const stage = stages?.at(-1);
-    // What outlasts that wait without a violation is on a machine whose time does not count, such as a paused one.
+    // Keep the stage `quiet` going while something that began before it may still exceed the check's time limit. If it is still unfinished
+    // after that long without causing a violation, it is on a machine whose time does not count, such as a paused one.
     const isRunning =
       stage?.name === 'quiet' &&
-      faultTimeline.endUs! < stage.fromUs + this.#patienceUs &&
+      faultTimeline.endUs! < stage.fromUs + this.#timeoutUs &&
       (this.watcher.pendingSinceUs?.() ?? Infinity) <= stage.fromUs;
     return isRunning ? pending('the run ended before its time limit had expired') : passed;
   }

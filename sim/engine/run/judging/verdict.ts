@@ -1,4 +1,4 @@
-/** Gathers the results of a run's checks and the doubts about the whole run. `verdictOf` picks the worst of them. */
+/** Gathers the results of a run's checks and the reasons why the whole run is inconclusive. `verdictOf` picks the worst of them. */
 
 import { answerOf, type Operation, type Violation } from '../../../check/index.ts';
 import { isWarning } from '../../../check/verdict.ts';
@@ -8,18 +8,18 @@ import { isCluster } from '../../scenario/cluster.ts';
 import { soleProtocol } from '../../scenario/machines/spec.ts';
 import { progressCheck } from '../../scenario/progress-bound.ts';
 import { hasRandomFaults } from '../../scenario/scenario.ts';
-import { type CheckResult, verdictOf } from '../../verdict/ledger.ts';
 import type { RunReason } from '../../verdict/reason.ts';
+import { type CheckResult, verdictOf } from '../../verdict/results.ts';
 import type { Run } from '../build.ts';
 import { testCheck } from '../driver.ts';
 import type { GuardReports, Judgement } from '../outcome.ts';
 import { brokenClientIn, unreadyClientIn } from './client-programs.ts';
-import type { Referee } from './referee.ts';
+import type { RunChecker } from './run-checker.ts';
 import { lacksVariable } from './start-up.ts';
 
 export function judge(
   run: Run,
-  referee: Referee,
+  checker: RunChecker,
   stop: Stop,
   { unsupported, nondeterminismSource }: GuardReports,
 ): Judgement {
@@ -38,13 +38,14 @@ export function judge(
   const { violations, haveEndedRun } = run.checks;
   const cut = haveEndedRun ? undefined : whyCutShort(run, stop);
   if (cut !== undefined && !('type' in cut)) violations.push(cut);
-  // A stage that waits until it runs into a limit must not hide what the history already shows.
-  if (stop.reason === 'limit' && run.ending.begun.length > 1) referee.leave();
-  const entries = referee.close(cut === undefined && !haveEndedRun);
+  // If a stage after the recovery phase has run into a limit, still judge the safety checks, so that a violation in the history is not
+  // lost.
+  if (stop.reason === 'limit' && run.ending.begun.length > 1) checker.leave();
+  const entries = checker.close(cut === undefined && !haveEndedRun);
   const checks = Object.fromEntries([...entries].map(([name, { result }]) => [name, result]));
-  const doubts = cut !== undefined && 'type' in cut ? [cut] : unanswered(run, checks[progressCheck]);
+  const runReasons = cut !== undefined && 'type' in cut ? [cut] : unanswered(run, checks[progressCheck]);
   const unready = cut === undefined && !run.driver.controlsRun && unreadyClientIn(run);
-  const verdict = verdictOf(entries, unready ? [unready, ...doubts] : doubts, run.scenario);
+  const verdict = verdictOf(entries, unready ? [unready, ...runReasons] : runReasons, run.scenario);
   const isWhole = cut === undefined && !haveEndedRun && !run.ending.hasSkippedStages;
   if (verdict.verdict === 'failed' && !isWhole && !verdict.violations.every(isWarning))
     return { checks, ...verdict, hasEndedEarly: true };
@@ -55,7 +56,10 @@ export function judge(
   return { checks, ...verdictOf(entries, [empty], run.scenario) };
 }
 
-/** Why nothing in a run counts. Even a violation may be no more than the error that a guard has thrown. */
+/**
+ * The reason why the whole run is invalid, such as a use of real time. Not even its violations count then, because they may only be the
+ * result of the error that skerry's guard threw into the program.
+ */
 function whyInvalid(
   run: Run,
   { unsupported, nondeterminismSource: source }: GuardReports,
@@ -86,11 +90,14 @@ function whyCutShort({ world, storms, driving }: Run, stop: Stop): RunReason | V
   return unfinished === undefined ? undefined : { check: testCheck, message: unfinished, about: {}, atUs };
 }
 
-/** A stall keeps a run from passing even without the check `progress`. If that excuses it, the data must still have been read. */
+/**
+ * Makes a run inconclusive if its final reads or probes have stalled, even if the scenario lacks the check `progress`. If `progress` has
+ * exempted the stall, stalled probes are accepted. Stalled reads are not, since the data went unchecked, unless a lock's holder has crashed.
+ */
 function unanswered({ ending: { stall } }: Run, progress: CheckResult | undefined): RunReason[] {
   if (stall === undefined) return [];
   const isOfProbes = stall.stage === 'probes';
-  if (progress?.is === 'excused' && (isOfProbes || progress.by === 'crashed holder')) return [];
+  if (progress?.is === 'exempt' && (isOfProbes || progress.by === 'crashed holder')) return [];
   return [{ type: isOfProbes ? 'unanswered-probes' : 'unanswered-reads', text: stallText(stall) }];
 }
 
@@ -109,7 +116,8 @@ const isRecording = ({ scenario: { nemesis, seeds, faults }, seed }: Run): boole
 /** Why a run has tested nothing, if that is so. */
 function whyEmpty({ scenario, workload, seed, driver, recorder, script }: Run): RunReason | undefined {
   if (scenario.regression !== undefined) {
-    // The right answer to the few requests of a service's test may well be an error, and a fix may leave a fault without an effect.
+    // A regression test needs at least one answered operation. For an application, an error response will do, since it may well be the right
+    // answer. Faults without an effect are accepted, because the fix may have removed what they hit.
     const history = driver.controlsRun ? [] : recorder.history();
     const isAnswered = (operation: Operation) =>
       isCluster(scenario) ? operation.type === 'ok' : !['none', 'disconnected'].includes(answerOf(operation));
@@ -121,7 +129,7 @@ function whyEmpty({ scenario, workload, seed, driver, recorder, script }: Run): 
     (scenario.atLeast.operations === 0 && (driver.isScripted || !soleProtocol(scenario.machines))) ||
     // For a workload without operations, the sweep decides whether anything was tested.
     workload.operations?.length === 0 ||
-    // An exploration needs successful operations in its first run only.
+    // A seed with changed draws is a variation of an earlier run. Only that first run needs successful operations.
     seed.changes.size > 0;
   if (recorder.ok === 0 && !mayFail) return { type: 'no-operations' };
   const fault = script.idle();

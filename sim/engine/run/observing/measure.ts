@@ -21,7 +21,7 @@ export function describeRun(
   measurements: Measurements,
 ): Omit<Outcome, keyof Judgement | 'seed' | 'wallMs'> {
   const { world, recording } = run;
-  const absences = world.programs.absences.list();
+  const missingFeatures = world.programs.missingFeatures.list();
   const { unexpectedReplies = 0, steerableTo } = run.driving.report();
   const { readBack, probes } = run.ending;
   const reportedFacts = [...run.checks.facts.reported];
@@ -36,7 +36,7 @@ export function describeRun(
     ...measurements,
     ...unhealthyIn(run),
     ...messagesWithoutHandler(run),
-    ...(absences.length > 0 && { absences }),
+    ...(missingFeatures.length > 0 && { missingFeatures }),
     ...forwardedPortsIn(world),
     ...(world.observers.hasPrinted && { hasPrinted: true }),
     ...(world.usesGlobals && { usesGlobals: true }),
@@ -71,7 +71,7 @@ export function measure(run: Run, operation: string | undefined): Measurements {
   const { sent, delivered, duplicated } = world.network.counters;
   const { callsInFlight } = run.recorder;
   const { skewUs, driftPpm = 0 } = run.scenario.clocks;
-  const damage = world.disks.ledger.totals();
+  const damage = world.disks.damageAccount.totals();
   const halts = world.machines.reduce((sum, machine) => sum + machine.halts, 0);
   return {
     faults: faults.counts(),
@@ -81,7 +81,7 @@ export function measure(run: Run, operation: string | undefined): Measurements {
     ...(Object.keys(run.attacks.effective).length > 0 && { attacks: run.attacks }),
     ...(run.singleFaults.total > 0 && { singleFaults: run.singleFaults }),
     ...(callsInFlight > 1 && { callsInFlight }),
-    ...(run.timescales?.isReliable === false && { isPaceGuessed: true }),
+    ...(run.calibration?.isReliable === false && { isPaceGuessed: true }),
     ...whyUndirected(run),
     ...(run.script.hasMissedLeader && { hasMissedLeader: true }),
     ...(skewUs > 0 && { skewUs }),
@@ -133,7 +133,7 @@ function forwardedPortsIn({ network, names }: World): Pick<Outcome, 'forwardedPo
 
 function messagesWithoutHandler({ world, faults }: Run): Pick<Outcome, 'undelivered' | 'handled'> {
   const { undelivered, network } = world;
-  // A name that has come from a damaged message or file is no mistake of the program.
+  // After data may have been corrupted, a message to an unknown machine is not the program's mistake, because the name may be garbled.
   const mayBeDamaged =
     network.counters.corrupted > 0 ||
     faults.started.some(({ line: { fault } }) => fault.kind === 'byzantine' || fault.kind === 'disk');
@@ -176,7 +176,10 @@ function extentOfFaults({
   };
 }
 
-/** The scenarios of built-in protocols fix their pace on purpose, and the clients of `mutex` are directed in another way. */
+/**
+ * Why the search could not decide when clients act. Fixed settings are not reported for built-in protocols, whose scenarios fix their pace
+ * on purpose, or for the workload `mutex`, whose clients are directed in another way.
+ */
 function whyUndirected({ given, catalogue, pacing, recorder }: Run): Pick<Outcome, 'undirected'> {
   if (pacing.hasNeverWaited) return { undirected: { fixed: [] } };
   if (!isOpen(given) || recorder.ok === 0 || given.workload.type === 'mutex' || isBuiltIn(given, catalogue))

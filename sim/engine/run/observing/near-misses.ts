@@ -10,9 +10,9 @@ export interface NearMiss {
   /** Such as `commit-at-risk`, or what a program has logged. */
   readonly name: string;
   /**
-   * - `contract`: the facts show one of its dangers.
-   * - `history`: clients have seen something that is dangerous in any system.
-   * - `hint`: a logged event or a coverage point, which only means something if it is rare.
+   * - `contract`: the facts show one of its near misses.
+   * - `history`: clients have seen something that is a near miss in any system.
+   * - `hint`: a logged event or a sometimes assertion, which only means something if it is rare.
    */
   readonly source: 'contract' | 'history' | 'hint';
   /** The machine whose turn has led to it. */
@@ -38,11 +38,11 @@ export class NearMisses {
     const note = (source: NearMiss['source'], name: string, machine: Machine | undefined) => {
       if (machine !== undefined) for (const hear of this.#listeners) hear({ name, source, machine });
     };
-    this.#facts.onDanger = (name, host) => note('contract', name, world.machine(host));
+    this.#facts.onNearMiss = (name, host) => note('contract', name, world.machine(host));
     const unknownWrites = new UnknownWrites();
     world.observers.subscribe({
       log: (name, index) => note('hint', name, world.machines[index]),
-      coveragePoint: (name, index) => note('hint', name, world.machines[index]),
+      sometimesAssertion: (name, index) => note('hint', name, world.machines[index]),
       operation(client, stage, _, value) {
         if (stage === 'invoke') unknownWrites.begins(client, value);
         else if (stage === 'info') unknownWrites.givesUp(client);
@@ -66,7 +66,10 @@ class UnknownWrites {
     this.#arguments.set(client, value);
   }
 
-  /** Workloads write numbers, and put them after the key or the expected value. */
+  /**
+   * Notes the value of a write whose outcome is unknown. It is the last number in the argument, because workloads write numbers, and put
+   * them after the key or the expected value.
+   */
   givesUp(client: number): void {
     const written = [this.#arguments.get(client)]
       .flat(nestingMax)
@@ -74,12 +77,12 @@ class UnknownWrites {
     if (written !== undefined) this.#unread.add(written);
   }
 
-  /** Whether a result is the first to contain one of them. */
+  /** Whether a result contains the value of a write with an unknown outcome, which no client has read before. */
   areAmong(result: unknown): boolean {
     if (this.#unread.size === 0) return false;
     return Array.isArray(result) ? result.some((part) => this.areAmong(part)) : this.#unread.delete(result);
   }
 }
 
-/** A transaction is a list of steps, each of which is a list. */
+/** How deep to flatten an argument to find its numbers. A transaction is a list of steps, each of which is a list again. */
 const nestingMax = 3;

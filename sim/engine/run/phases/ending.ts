@@ -1,6 +1,6 @@
 /** Which stages follow the safety phase of a run, and how far it has got in them. */
 
-import type { Stage } from '../../scenario/catalogue/obligation.ts';
+import type { Stage } from '../../scenario/catalogue/check-timing.ts';
 import type { FinalStall } from '../../scenario/catalogue/stall.ts';
 import type { ProbeTiming, ReadBackKind } from '../../scenario/scenario.ts';
 
@@ -16,7 +16,10 @@ export class RunEnding {
   stall: FinalStall | undefined;
   /** The number of probes that have succeeded. */
   probed = 0;
-  /** The failures after those that have ceased in time, or that the scenario allows. */
+  /**
+   * The number of operations that failed after the probes, but were tolerated: the failures stopped in time, or the scenario allows that
+   * many.
+   */
   toleratedFailures = 0;
 
   /** Undefined in the safety phase. */
@@ -24,7 +27,7 @@ export class RunEnding {
     return this.begun.at(-1)?.name;
   }
 
-  /** The final faults that have struck so far. */
+  /** The final faults that have hit so far. */
   get lastFaults(): ReadBackKind {
     return this.begun.some(({ name }) => name === 'final-faults') ? this.readBack : 'none';
   }

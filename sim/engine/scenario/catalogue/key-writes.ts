@@ -25,7 +25,10 @@ export const finalOption = {
 export const isFinal = (f: string, final: unknown): boolean =>
   final === 'writes' ? f !== 'get' : final === 'deletes' && f === 'delete';
 
-/** A chain leaves fewer keys to read back, and has found more. */
+/**
+ * The values of the option `writes` that seeds draw. `chain` is listed twice, because it leaves fewer keys to read back and has found more
+ * bugs.
+ */
 export const preservingWrites = { option: 'writes', values: ['retire', 'chain', 'chain'] };
 
 export type KeyOperation = 'get' | 'put' | 'cas' | 'delete';
@@ -116,7 +119,8 @@ export async function probeKey(
   context: Omit<ProbeContext, 'view'>,
 ): Promise<unknown> {
   const { options, fresh, tried, succeeded, earlier, isMeasuring, awaitEffect, mayMiss, lacks } = context;
-  const isFixed = [...tried].some((f) => isFinal(f, options.final));
+  // The probe's own write counts, too: an earlier round of probes may have been the first to write this key.
+  const isFixed = [...tried, write ?? 'get'].some((f) => isFinal(f, options.final));
   const key = isFixed ? (earlier.find(({ f }) => f !== 'delete')?.key ?? `${usedKey}-${fresh()}`) : usedKey;
   const written: unknown[] = earlier.flatMap((operation) => writtenBy(operation)?.value ?? []);
   const read = () => attempt({ f: 'get', key });
@@ -135,10 +139,11 @@ export async function probeKey(
   if (awaitEffect !== undefined && write !== undefined && due.length > 0)
     return writeAndAwait(attempt, due, { usedKey, key }, context);
   for (const f of due) if (!(await steps[f]())) return false;
+  // Whether a read has returned a value that this probe wrote. A store that keeps concurrent values (siblings) returns a list of them.
   const isOwn = (reply: Reply) => written.some((value) => shows(reply, value, mayMiss));
   let reply = await read();
   if (write === undefined || isMeasuring || reply === undefined || isOwn(reply)) return reply;
-  // A write whose outcome was unknown may have come late, and have replaced ours.
+  // Write and read once more: an earlier write whose outcome was unknown may have taken effect late, and replaced the probe's value.
   reply = (await steps[write]()) && (await read());
   if (reply === undefined || isOwn(reply)) return reply;
   const hint = tried.has('delete') && !isFixed && reply.value == null ? finalDeletesHint : '';

@@ -4,8 +4,8 @@ import type { Protocol, Role } from '../../../../protocols/protocol.ts';
 import { hintFor, listed, nearest } from '../../../check/names/nearest.ts';
 import { validatePrefixes } from '../hosts.ts';
 import { readOptions, writeOption } from '../notation/options.ts';
+import { checkClasses, stages, timingOfCheck } from './check-timing.ts';
 import type { Check } from './content.ts';
-import { checkClasses, obligationOf, stages } from './obligation.ts';
 
 type Properties = Readonly<Record<string, unknown>>;
 type Shape = Readonly<Record<string, 'string' | 'number' | 'function' | 'object'>>;
@@ -47,6 +47,7 @@ export function validateProtocol(protocol: unknown): string | undefined {
   if (error !== undefined) return error;
   const { name, roles, options } = protocol as { name: string; roles: Properties; options: Properties };
   const called = `protocol "${name}"`;
+  if ('promises' in (protocol as object)) return renamed(called, 'promises', 'guarantees');
   if (Object.keys(roles).length === 0) return `${called} has no role`;
   const roleError = firstOf(Object.entries(roles), ([role, value]) => {
     const shape = { prefix: 'string', count: 'number', program: 'function' } as const;
@@ -71,7 +72,7 @@ function isProgram(source: string): boolean {
   return parameter !== '' && uses.test(source) && source.match(declarations)?.length === 1;
 }
 
-/** Rejects `program: server`. */
+/** Rejects a role that gives the program itself (`program: server`) instead of a function that returns it (`program: () => server`). */
 function validateFactory(role: string, { program }: Role): string | undefined {
   if (!isProgram(String(program))) return undefined;
   const name = ['', 'program'].includes(program.name) ? '(host) => { … }' : program.name;
@@ -103,7 +104,7 @@ function validateCheck(check: unknown): string | undefined {
   if (error !== undefined) return error;
   const { name, kind, options = {} } = check as { name: string; kind: string; options?: Properties };
   const called = `check "${name}"`;
-  const mistake = validateOptions(called, options) ?? validateObligation(called, check as Check);
+  const mistake = validateOptions(called, options) ?? validateCheckTiming(called, check as Check);
   if (mistake !== undefined) return mistake;
   switch (kind) {
     case 'always':
@@ -118,20 +119,27 @@ function validateCheck(check: unknown): string | undefined {
   }
 }
 
-function validateObligation(called: string, check: Check): string | undefined {
-  if (check.obligation === undefined) return undefined;
-  const { class: checkClass, due, patienceMs = 0, severity = 'data' } = { ...obligationOf(check) };
+/** The error for a key of an earlier version, which would otherwise be ignored. */
+const renamed = (called: string, from: string, to: string): string =>
+  `${called} has the key "${from}", which is now called "${to}"`;
+
+function validateCheckTiming(called: string, check: Check): string | undefined {
+  if ('obligation' in check) return renamed(called, 'obligation', 'timing');
+  if (check.timing === undefined) return undefined;
+  const timing = { ...timingOfCheck(check) };
+  if ('patienceMs' in timing) return renamed(called, 'patienceMs', 'timeoutMs');
+  const { class: checkClass, due, timeoutMs = 0, severity = 'data' } = timing;
   if (!checkClasses.includes(checkClass))
     return `${called} has an unknown class, "${checkClass}"; ${hintFor(String(checkClass), checkClasses)}`;
   if (severity !== 'data' && severity !== 'error')
     return `the severity of ${called} must be "data" or "error", not "${severity}"`;
   if (!Array.isArray(due) || due.every((stage) => stage === 'right-clocks'))
-    return `${called} is never due; write obligation: { class: 'liveness', due: ['reads'], patienceMs: 100_000 }, or the like`;
+    return `${called} is never due; write timing: { class: 'liveness', due: ['reads'], timeoutMs: 100_000 }, or the like`;
   const unknown = due.find((stage) => !stages.includes(stage));
   if (unknown !== undefined)
     return `${called} is due at an unknown stage, "${unknown}"; ${hintFor(String(unknown), stages)}`;
-  if (Number.isFinite(patienceMs) && patienceMs >= 0) return undefined;
-  return `the patienceMs of ${called} must be a finite number of milliseconds, not ${patienceMs}`;
+  if (Number.isFinite(timeoutMs) && timeoutMs >= 0) return undefined;
+  return `the timeoutMs of ${called} must be a finite number of milliseconds, not ${timeoutMs}`;
 }
 
 function validateOptions(called: string, options: Properties): string | undefined {

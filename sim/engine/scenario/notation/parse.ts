@@ -3,11 +3,11 @@
 import { distinctBy } from '../../../check/collections.ts';
 import { isMap } from '../../../check/plain.ts';
 import type { Catalogue } from '../catalogue/catalogue.ts';
+import { keepsGuarantees } from '../guarantees.ts';
 import { examplesFor, withCures } from '../hints/hints.ts';
 import { shortForm } from '../machines/spec.ts';
 import { variedSettings, withIncidents } from '../open.ts';
 import { type Issue, type Problem, type ProblemDetails, parsePath } from '../problem.ts';
-import { keepsPromises } from '../promises.ts';
 import type { Scenario } from '../scenario.ts';
 import { check, unknownKey } from './issues.ts';
 import { resolve } from './resolve.ts';
@@ -42,7 +42,7 @@ export function readScenario(value: unknown, options: ParseOptions): Parsed {
 
 /** The parts of a scenario that may name files with code, and the date on which databases are prepared. */
 export interface Programs extends Partial<Pick<Scenario, 'machines' | 'invariants' | 'date'>> {
-  readonly workload?: Partial<Pick<Scenario['workload'], 'type' | 'settings'>>;
+  readonly workload?: Partial<Pick<Scenario['workload'], 'type' | 'model' | 'settings'>>;
 }
 
 /** What a draft runs. Its modules must be loaded before it can be parsed. The workload's settings are not validated yet. */
@@ -52,12 +52,15 @@ export function programsOf(draft: Draft, catalogue: Catalogue, set: readonly str
   if (!isMap(source.root)) return {};
   const { protocol, workload } = source.root;
   const sections = sectionsOf(catalogue);
-  if (typeof protocol === 'string') return { machines: shortForm(protocol) };
+  const written = isMap(workload) && {
+    workload: { type: String(workload.type), model: workload.model?.toString(), settings: workload },
+  };
+  if (typeof protocol === 'string') return { machines: shortForm(protocol), ...written };
   return {
     machines: check(sections.machines, source.root.machines, []).data,
     date: check(sections.date, source.root.date, []).data,
     invariants: check(sections.invariants, source.root.invariants, []).data,
-    ...(isMap(workload) && { workload: { type: String(workload.type), settings: workload } }),
+    ...written,
   };
 }
 
@@ -82,9 +85,9 @@ export function parseDraft(draft: Draft, options: Omit<ParseOptions, 'file'>): P
   return { ok: false, problems: distinctBy(problems).sort(byLocation) };
 }
 
-const changedPromise: ProblemDetails = {
+const changedGuarantee: ProblemDetails = {
   code: 'conflict',
-  message: 'the protocol promises or assumes something else with this value',
+  message: 'the protocol guarantees or assumes something else with this value',
   hint: 'give it a scenario of its own, or list the checks that must hold for all values',
 };
 
@@ -126,8 +129,8 @@ function checkAll(
       return { scenario: undefined, issues: [{ path, code: 'invalid-path', message }] };
     const result = checkAll(other, catalogue);
     const isFair =
-      'checks' in root || !result.scenario || keepsPromises(resolved.scenario!, result.scenario, catalogue);
-    return isFair ? result : { scenario: undefined, issues: [{ path, ...changedPromise }] };
+      'checks' in root || !result.scenario || keepsGuarantees(resolved.scenario!, result.scenario, catalogue);
+    return isFair ? result : { scenario: undefined, issues: [{ path, ...changedGuarantee }] };
   });
   if (variations.issues.length > 0) return { scenario: undefined, issues: variations.issues };
   const varied = variedSettings(resolved.scenario, root, catalogue, variations.vary);

@@ -170,8 +170,7 @@ const scriptedOperation = map({
     .optional()
     .describe(
       'For requests to programs: interrupts the request after one of its steps (a statement, command, file operation or ' +
-        'call), before the program receives the result. With `model: self`, if a script has no `interrupt` and no ' +
-        '`overlaps`, all of its requests use `by: others`.',
+        'call), before the program receives the result.',
     ),
 }).transform(whenValid(({ at, ...value }): ScriptedOperation => ({ ...value, atUs: at })));
 
@@ -199,9 +198,8 @@ const workload = z
     model: text(100)
       .optional()
       .describe(
-        'What results are checked against. `self` compares them with the results that the same system gives when it runs ' +
-          'the same operations one at a time; `clients` then defaults to 3 and `keys` to 2. With `requests`, you can also ' +
-          'name a model for the `linearizable` check (see `skerry list`).',
+        'With `requests`: the model that the check `linearizable` compares results with (see `skerry list models`). A plug-in may add ' +
+          'a model that it judges itself.',
       ),
   } satisfies Record<(typeof workloadKeys)[number], z.ZodType>)
   .catchall(z.unknown())
@@ -442,7 +440,7 @@ export const scenarioFile = map({
   checks: checkList
     .optional()
     .describe(
-      'The checks to apply. Default: those that the protocol promises, or else those of the workload and of every contract whose facts are reported.',
+      'The checks to apply. Default: those that the protocol guarantees, or else those of the workload and of every contract whose facts are reported.',
     ),
   invariants: invariants.optional(),
   seeds: z
@@ -474,22 +472,22 @@ export const scenarioFile = map({
 
 /** The sections of a file, with the kinds of machines that a catalogue has, and the keys of its plug-ins. */
 export function sectionsOf(catalogue: Catalogue): typeof scenarioFile.shape {
-  const known = sectionsByKinds.get(catalogue.machineKinds);
+  const known = sectionsByPlugins.get(catalogue.plugins);
   const sections = known ?? {
     ...scenarioFile.shape,
     machines: machinesSection(catalogue).optional(),
     workload: workloadSection(catalogue).prefault({}),
     ...pluginKeys(catalogue, 'sections'),
   };
-  sectionsByKinds.set(catalogue.machineKinds, sections);
+  sectionsByPlugins.set(catalogue.plugins, sections);
   return sections;
 }
 
 const workloadSection = (catalogue: Catalogue) =>
   workload.extend(pluginKeys(catalogue, 'selfModelKeys') as Record<never, never>);
 
-/** Catalogues that were made from the same one share its `machineKinds`, and have the same plug-ins. */
-const sectionsByKinds = new WeakMap<object, typeof scenarioFile.shape>();
+/** Caches the result of `sectionsOf`. Catalogues that share their array of plug-ins also have the same kinds of machines. */
+const sectionsByPlugins = new WeakMap<object, typeof scenarioFile.shape>();
 
 /** A scenario as a file writes it, with any entries under `machines` and any keys under `workload`. */
 export type WrittenScenario = z.input<typeof scenarioFile>;

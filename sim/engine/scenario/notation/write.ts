@@ -2,22 +2,22 @@
 
 import { stringify } from 'yaml';
 import type { z } from 'zod';
+import type { Guarantees } from '../../../../protocols/guarantees.ts';
 import type { OptionValues } from '../../../../protocols/options.ts';
-import type { Promises } from '../../../../protocols/promises.ts';
 import type { ClockSpec, LinkSpec, NetworkSpec } from '../../world/spec.ts';
 import { writeAssumptions } from '../assumptions.ts';
 import type { Catalogue } from '../catalogue/catalogue.ts';
+import { timingOfCheck } from '../catalogue/check-timing.ts';
 import type { Check } from '../catalogue/content.ts';
-import { obligationOf } from '../catalogue/obligation.ts';
 import { pluginKeys, scriptFromPlugin, valuesFor } from '../catalogue/plugin.ts';
 import { writeNemesis } from '../faults/nemesis.ts';
 import { writeTimedFault } from '../faults/timed-fault.ts';
+import { configuredParts, guaranteedProgressOf, guaranteesIn, workloadDefaults } from '../guarantees.ts';
 import { writeMachines } from '../machines/section.ts';
 import { systemName, unnamed } from '../machines/spec.ts';
 import { systemOf } from '../machines/system.ts';
 import { drawableSettings, isOpen } from '../open.ts';
 import { patientProgressMs, progressCheck } from '../progress-bound.ts';
-import { configuredParts, promisedProgressOf, promisesIn, workloadDefaults } from '../promises.ts';
 import { writeSavedRun } from '../saved-run.ts';
 import {
   type CheckSpec,
@@ -44,10 +44,11 @@ type WrittenLink = Pick<
 export function writeScenario(scenario: Scenario, catalogue: Catalogue): WrittenScenario {
   const file: Record<string, unknown> = writeSections(scenario, catalogue);
   const { varied = [] } = scenario;
-  // Only a file that lists no checks gets those of the contracts to which its machines report.
+  // Leave out `checks` to keep the standby checks: only a file that lists no checks gets those of the contracts to which its machines
+  // report.
   if (scenario.standbyChecks !== undefined && scenario.regression === undefined) delete file.checks;
   for (const path of drawableSettings(scenario, catalogue)) {
-    // The study has no default, and what a scenario gives of it leaves the rest open.
+    // `study` is written as it is. It has no default to write, and giving a part of it still leaves the rest to be measured.
     if (path === 'study') continue;
     const [first = '', second] = path.split('.');
     const [section, key] = second === undefined ? [file, first] : [file[first] as typeof file, second];
@@ -57,9 +58,10 @@ export function writeScenario(scenario: Scenario, catalogue: Catalogue): Written
     else if (isOpen(scenario, path) && path !== 'nemesis.faults') delete section[key];
   }
   const nemesis = file.nemesis as typeof file;
-  // If the original had listed kinds along with `every`, they would not be open. So these are the defaults, and are left out.
+  // A file that lists both `faults` and `every` fixes the kinds of faults. They are still open here, so the original did not list them, and
+  // they must be left out again.
   if (isOpen(scenario, 'nemesis.faults') && !isOpen(scenario, 'nemesis.every')) delete nemesis.faults;
-  // The same goes for a list of kinds and the spare servers, or slow disks.
+  // Likewise, listing the kinds of faults would fix `spares` and `disk.write`. If either is open, the original did not list the kinds.
   if (isOpen(scenario, 'spares') || isOpen(scenario, 'disk.write')) delete nemesis.faults;
   if (varied.some(({ isRequested, alternatives }) => isRequested && !alternatives)) nemesis.swarm = true;
   const { incidents } = scenario.nemesis ?? {};
@@ -115,7 +117,7 @@ function writeSections(scenario: Scenario, catalogue: Catalogue): WrittenScenari
       }),
       renames: scenario.disk.renames ?? 'atomic',
     },
-    workload: writeWorkload(workload, promisesIn(scenario, catalogue), catalogue),
+    workload: writeWorkload(workload, guaranteesIn(scenario, catalogue), catalogue),
     faults: scenario.faults.map(writeTimedFault),
     ...(nemesis !== undefined && { nemesis: writeNemesis(nemesis) }),
     ...(scenario.without && { without: [...scenario.without] }),
@@ -163,14 +165,14 @@ export const formatScenario = (
 
 function writeWorkload(
   { type, clients, rate, keys, script, options, settings, ...others }: WorkloadSpec,
-  promises: Promises,
+  guarantees: Guarantees,
   catalogue: Catalogue,
 ): Written<'workload'> {
   const workload = catalogue.workloads.get(type);
   const table = workload?.options ?? {};
   const writtenOptions = writeOptions(options, table);
-  // An option that is left out would get the protocol's default, and not that of its table.
-  for (const name of Object.keys(workload ? workloadDefaults(workload, promises) : {}))
+  // Always write the options for which the protocol declares a default. If left out, they would get that default, not the workload's own.
+  for (const name of Object.keys(workload ? workloadDefaults(workload, guarantees) : {}))
     writtenOptions[name] = writeOption(table[name], options[name]!);
   // The cast is needed because the type treats the values of all unknown keys as options.
   return {
@@ -257,25 +259,28 @@ function writeCheck(
 ): Written<'checks'>[number] {
   const table = check?.options ?? {};
   const written = writeOptions(options, table);
-  const kept = keepsDefault ? [obligationOf(check!, options).scaledOption!] : [];
+  const kept = keepsDefault ? [timingOfCheck(check!, options).scaledOption!] : [];
   for (const key of [...Object.keys(implied), ...kept])
     written[key] = writeOption(table[key], options[key] ?? table[key]!.default);
   return Object.keys(written).length === 0 ? name : { [name]: written };
 }
 
-/** The check `progress`, where its bound does not default to that of its table. Undefined in all other cases. */
+/**
+ * Writes the check `progress` with an explicit `within` if leaving it out would give another default than the check's own, because the
+ * protocol guarantees a limit or `patientProgressMs` applies. Undefined in all other cases, which `writeCheck` handles.
+ */
 function writeProgress(
   { name, options }: CheckSpec,
   scenario: Scenario,
   catalogue: Catalogue,
 ): Written<'checks'>[number] | undefined {
   if (name !== progressCheck) return undefined;
-  const isPromised = configuredParts(scenario, catalogue).some(promisedProgressOf);
-  if (!isPromised && !hasPatientBound(scenario, catalogue)) return undefined;
+  const isGuaranteed = configuredParts(scenario, catalogue).some(guaranteedProgressOf);
+  if (!isGuaranteed && !hasPatientBound(scenario, catalogue)) return undefined;
   const table = catalogue.checks.get(name)!.options!;
   const { within: _, ...others } = writeOptions(options, table);
-  // Writing the bound would keep seeds from drawing the recovery phase.
-  const isImplied = !isPromised && options.within === patientProgressMs && isOpen(scenario, 'recovery');
+  // Leave out the default limit if `recovery` is open, because an explicit `within` would keep seeds from scaling the recovery phase.
+  const isImplied = !isGuaranteed && options.within === patientProgressMs && isOpen(scenario, 'recovery');
   const written = isImplied ? others : { within: writeOption(table.within, options.within!), ...others };
   return Object.keys(written).length === 0 ? name : { [name]: written };
 }

@@ -14,13 +14,11 @@ import { systemOf } from '../../scenario/machines/system.ts';
 import { isOpen } from '../../scenario/open.ts';
 import { replicatedMachinesOf } from '../../scenario/replicas/replicas.ts';
 import type { Scenario, ScriptedOperation } from '../../scenario/scenario.ts';
+import { faultTraits } from '../../world/fault-traits.ts';
 import { allowsFault, anyServer } from '../../world/faults/permissions.ts';
-import type { Fault, FaultKind, TimedFault } from '../../world/spec.ts';
+import type { Fault, TimedFault } from '../../world/spec.ts';
 
-/** These faults only stop or delay things, so one that lasts longer or overlaps another is still a fault of the same kind. */
-const movableKinds: readonly FaultKind[] = ['partition', 'packet', 'hold', 'kill', 'pause', 'slow', 'dns'];
-
-export const isMovable = ({ fault }: TimedFault): boolean => movableKinds.includes(fault.kind);
+export const isMovable = ({ fault }: TimedFault): boolean => faultTraits[fault.kind].isMovable;
 
 export class Leeway {
   /**
@@ -68,7 +66,7 @@ export class Leeway {
     });
   }
 
-  /** The sets of servers that run the same program, and that faults may strike alike. */
+  /** The sets of servers that run the same program, and that faults may hit alike. */
   alikeServers(scenario: Scenario): HostId[][] {
     const { servers } = hostsOf(systemOf(scenario, this.#catalogue), scenario);
     const members = servers.filter(({ role, isSpare }) => !isSpare && !role.isExemptFromFaults);
@@ -79,14 +77,14 @@ export class Leeway {
     const isInCore = (id: HostId) => typeof core === 'string' || core.includes(id);
     return sets.flatMap((ids) => [
       ...groupBy(
-        ids.filter((id) => this.#mayStrike(id)),
+        ids.filter((id) => this.#mayTarget(id)),
         isInCore,
       ).values(),
     ]);
   }
 
   /** Whether two clients may trade their faults. */
-  areStruckAlike(first: HostId, other: HostId): boolean {
+  areTargetedAlike(first: HostId, other: HostId): boolean {
     const isUnnamed = this.#given.nemesis?.targets.every((targets) => typeof targets === 'string');
     return isUnnamed || this.#isTarget(first) === this.#isTarget(other);
   }
@@ -102,7 +100,7 @@ export class Leeway {
     return calls.some((call) => call.client === client && (areKeysShared || call.key === key));
   }
 
-  #mayStrike(server: HostId): boolean {
+  #mayTarget(server: HostId): boolean {
     return (
       this.#given.nemesis?.targets.some((targets) => anyServer.includes(targets)) || this.#isTarget(server)
     );

@@ -4,13 +4,13 @@ import { lastEntryUs, withScript } from '../../run/plan.ts';
 import type { Catalogue } from '../../scenario/catalogue/catalogue.ts';
 import { isCluster, isClusterOfPrograms } from '../../scenario/cluster.ts';
 import { conditions } from '../../scenario/conditions.ts';
+import { keepsGuarantees } from '../../scenario/guarantees.ts';
 import { clientIds, isClient } from '../../scenario/hosts.ts';
 import { hostsIn, mentions, restrictedTo, withExistingHosts } from '../../scenario/hosts-named.ts';
 import type { Scenario } from '../../scenario/index.ts';
 import type { System } from '../../scenario/machines/system.ts';
 import { rounded } from '../../scenario/notation/units.ts';
 import { progressCheck } from '../../scenario/progress-bound.ts';
-import { keepsPromises } from '../../scenario/promises.ts';
 import { readBackKinds } from '../../scenario/scenario.ts';
 import type { Distribution, Fault, FaultOf, TimedFault } from '../../world/spec.ts';
 import { groupsBeginning } from './groups.ts';
@@ -97,7 +97,7 @@ export const fewerServers: Reduction = function* (scenario, { system, catalogue 
       if (fewer >= count) break;
       if (fewer < (system.roles[role]?.countMin ?? 1)) continue;
       const smaller = { ...scenario, nodes: { ...scenario.nodes, [role]: fewer } };
-      if (!keepsPromises(scenario, smaller, catalogue)) continue;
+      if (!keepsGuarantees(scenario, smaller, catalogue)) continue;
       const left = hostsIn(smaller, system);
       const removed = [...hostsIn(scenario, system)].filter((id) => !left.has(id));
       if (!removed.some((id) => isNeeded(scenario, id))) yield withExistingHosts(smaller, system);
@@ -107,7 +107,7 @@ export const fewerServers: Reduction = function* (scenario, { system, catalogue 
 
 /**
  * Whether a server must stay: without it, the operations would fail for another reason, or the core would not be the
- * promised one.
+ * guaranteed one.
  */
 function isNeeded({ core, workload: { script = [] } }: Scenario, id: HostId): boolean {
   if (Array.isArray(core) && core.includes(id)) return true;

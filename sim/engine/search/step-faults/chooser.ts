@@ -16,7 +16,7 @@ export interface ChosenFault {
 const firstOdds = [2, 3, 4, 6, 10];
 /** How fast those odds fall with each further step of that kind. If they did not, heartbeats would take all faults. */
 const slopes = [0, 0.25, 0.25, 1];
-/** How many kinds of faults a seed uses. With few, each can strike often (Groce et al., Swarm Testing, 2012). */
+/** How many kinds of faults a seed uses. With few, each can be injected often (Groce et al., Swarm Testing, 2012). */
 const kindCounts = [1, 2, 2, 3, Infinity];
 /** The longest is enough for a link to notice. */
 const lengthsUs = [10_000, 100_000, 300_000, 1_000_000, 3_500_000];
@@ -43,16 +43,27 @@ export class StepFaultChooser {
   /** How often each kind of step has occurred, whatever its machines are. */
   readonly #seen = new Map<unknown, number>();
 
-  /** @param allowed the kinds to choose from, as far as the nemesis has them */
-  constructor(random: RandomStream, nemesis: Nemesis, allowed: readonly FaultKind[]) {
+  /**
+   * @param allowed the kinds to choose from, as far as the nemesis has them
+   * @param choosesTargets whether the scenario leaves the targets of faults to the search
+   */
+  constructor(
+    random: RandomStream,
+    nemesis: Nemesis,
+    allowed: readonly FaultKind[],
+    choosesTargets: boolean,
+  ) {
     [this.#random, this.#nemesis] = [random, nemesis];
     [this.#odds, this.#slope, this.#kindCount] = [
       random.pick(firstOdds),
       random.pick(slopes),
       random.pick(kindCounts),
     ];
+    const { permissions } = nemesis;
+    const mayHitGroup = choosesTargets || (permissions.mayTargetAll && permissions.downMax === undefined);
     let left = stepFaultKinds.filter(
-      ({ needs: [kind, variant] }) => allowed.includes(kind) && nemesis.permissions.allows(kind, variant),
+      ({ needs: [kind, variant], hitsGroup }) =>
+        allowed.includes(kind) && permissions.allows(kind, variant) && (mayHitGroup || !hitsGroup),
     );
     while (left.length > 0) {
       this.#ranking.push(random.pick(weighted(left)));
@@ -71,7 +82,7 @@ export class StepFaultChooser {
     const kinds = this.#kindsFor(step.type);
     const victims = [step.actor, step.message?.to ?? []]
       .flat()
-      .filter((machine) => this.#nemesis.permissions.mayStrike(machine));
+      .filter((machine) => this.#nemesis.permissions.mayTarget(machine));
     if (kinds.length === 0 || victims.length === 0) return undefined;
     const seen = this.#seen.get(stepKind) ?? 0;
     this.#seen.set(stepKind, seen + 1);

@@ -1,7 +1,7 @@
 import type { Dialect } from '../dialect.ts';
 import { PostgresClient } from './client.ts';
 import { PostgresDecoder } from './decoder.ts';
-import { loadParser } from './footprint.ts';
+import { loadParser } from './read-write-set.ts';
 import { splitSql } from './script.ts';
 
 const port = 5432;
@@ -14,7 +14,7 @@ const tables = `select oid::regclass::text as name from pg_class
 
 export const postgres: Dialect = {
   port,
-  serviceUs: 400,
+  processingUs: 400,
   // 0 stands for the default of Linux.
   keepAlive: ({ settings }) => [
     1000 * (Number.parseInt(settings.tcp_keepalives_idle ?? '', 10) || 7200),

@@ -3,8 +3,8 @@
 import { failureResult, unlessItFails } from '../abi/errors.ts';
 import type { OpenFile } from '../descriptors/open-file.ts';
 import { DescriptorTable } from '../descriptors/table.ts';
-import type { Puppet, Trap } from '../puppet/puppet.ts';
-import { SavedRegisters } from '../puppet/registers.ts';
+import type { ManagedProcess, Trap } from '../managed/managed-process.ts';
+import { SavedRegisters } from '../managed/registers.ts';
 import type { KernelTimer } from '../scheduling/clock.ts';
 import type { Futexes } from '../scheduling/futexes.ts';
 import type { IntervalTimer } from '../scheduling/interval-timer.ts';
@@ -43,7 +43,7 @@ export type Termination =
   | { readonly signal: number; readonly where?: string | undefined };
 
 /** What processes need from their kernel. */
-export interface ProcessServices {
+export interface KernelFacilities {
   readonly scheduler: Scheduler;
   readonly futexes: Futexes;
   /** Carries out a system call, or deals with a fault. */
@@ -62,7 +62,7 @@ export interface ProcessServices {
 
 export class LinuxProcess {
   readonly pid: number;
-  readonly kernel: ProcessServices;
+  readonly kernel: KernelFacilities;
   parent: LinuxProcess | undefined;
   group: number;
   session: number;
@@ -93,7 +93,7 @@ export class LinuxProcess {
   readonly departure = new WaitQueue();
 
   /** A child inherits what fork(2) says. */
-  constructor(kernel: ProcessServices, pid: number, parent?: LinuxProcess) {
+  constructor(kernel: KernelFacilities, pid: number, parent?: LinuxProcess) {
     this.kernel = kernel;
     this.pid = pid;
     this.parent = parent;
@@ -165,7 +165,7 @@ export class LinuxThread implements Runnable {
   readonly process: LinuxProcess;
   readonly id: number;
   readonly space: AddressSpace;
-  readonly memory: Puppet;
+  readonly memory: ManagedProcess;
   readonly slot: number;
   /** At most 15 characters, as in /proc/self/comm. */
   name = '';
@@ -200,7 +200,7 @@ export class LinuxThread implements Runnable {
     this.process = process;
     this.id = id;
     this.space = space;
-    this.memory = space.puppet;
+    this.memory = space.managed;
     process.threads.add(this);
     this.wake();
   }

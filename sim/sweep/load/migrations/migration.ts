@@ -17,6 +17,8 @@ import {
   withoutMachineFaults,
 } from '../../../engine/scenario/machines/spec.ts';
 import type { Machine } from '../../../engine/world/machines/machine.ts';
+import { mockProgram } from '../../../http/servers/mock.ts';
+import type { MockSpec } from '../../../http/servers/notation.ts';
 import type { Image, Instance } from '../../../programs/databases/engine.ts';
 import type { ImageBuilder } from '../../../programs/databases/init.ts';
 import { type DatabasePlan, databaseProgram } from '../../../programs/databases/machine.ts';
@@ -24,8 +26,6 @@ import { LoopError } from '../../../sandbox/guards/endless-loop.ts';
 import { runGuarded } from '../../../sandbox/harness/guarded.ts';
 import { reasonOf } from '../../../sandbox/harness/watched.ts';
 import { ModuleError, near } from '../../../sandbox/modules/module-error.ts';
-import { mockProgram } from '../../../web/http/servers/mock.ts';
-import type { MockSpec } from '../../../web/http/servers/notation.ts';
 import { infrastructureRole } from '../programs.ts';
 
 /** The machine of a migration program. */
@@ -168,9 +168,9 @@ const untilExit = (
 });
 
 /** Many seed scripts log an error and exit with 0. If a command was missing only because of the simulation, the data is incomplete. */
-function swallowedIn({ absences = [] }: Outcome, machine: Machine | undefined): string | undefined {
+function swallowedIn({ missingFeatures = [] }: Outcome, machine: Machine | undefined): string | undefined {
   const logged = machine?.output.stderr.join('\n') ?? '';
-  const command = absences.find(
+  const command = missingFeatures.find(
     ({ kind, name }) =>
       kind === 'command' &&
       [`Command failed: ${name}`, `${name} ENOENT`].some((sign) => logged.includes(sign)),
