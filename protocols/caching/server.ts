@@ -225,7 +225,7 @@ class CacheServer {
   #guarantee(ttlMs: number): void {
     this.#guaranteedTtlMs = ttlMs;
     const staleMs = Math.ceil((Math.ceil(ttlMs) * 1_000_000) / (1_000_000 - driftPpmMax));
-    this.#host.report(cacheContract, { type: 'guarantees', staleMs });
+    this.#host.report(cacheContract, { type: 'promises', staleMs });
   }
 
   #invalidateAll(isConcerned: (key: string) => boolean): number {

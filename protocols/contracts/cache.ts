@@ -22,7 +22,7 @@ export type CacheFact =
   /** Everything that this cache would serve now, so without entries that have expired. */
   | { readonly type: 'caches'; readonly entries: Contents }
   /** A read that begins this long after a write has ended returns that value or a newer one. */
-  | { readonly type: 'guarantees'; readonly staleMs: number };
+  | { readonly type: 'promises'; readonly staleMs: number };
 
 const entries: Field = [
   'Map<string, unknown>',
@@ -50,7 +50,7 @@ const summaryOf = ({ type, entries }: { readonly type: string; readonly entries:
  * import type { Host } from 'skerry/host';
  *
  * export function watch(host: Host, entries: Map<string, string>) {
- *   host.report(cacheContract, { type: 'guarantees', staleMs: 10_000 });
+ *   host.report(cacheContract, { type: 'promises', staleMs: 10_000 });
  *   host.report(cacheContract, () => ({ type: 'caches', entries }));
  * }
  */
@@ -70,7 +70,7 @@ export const cacheContract: Contract<CachingClient, CacheFact> = {
       example: "entries: new Map([['a', 1]])",
       summaryOf,
     },
-    guarantees: {
+    promises: {
       about: 'Any machine reports for how long a value may still be read after it was overwritten.',
       fields: { staleMs: number },
       example: 'staleMs: 10_000',

@@ -14,9 +14,9 @@ import { cacheNearMisses } from './near-misses/cache.ts';
 import { fromFacts, latestFacts, mayBeIdle, ofType, reading } from './reading.ts';
 import { atRest, settlingTiming } from './settling.ts';
 
-type Guaranteed = Extract<CacheFact, { readonly type: 'guarantees' }>;
+type Guaranteed = Extract<CacheFact, { readonly type: 'promises' }>;
 
-const { stores, caches, guarantees } = cacheContract.facts;
+const { stores, caches, promises } = cacheContract.facts;
 const contents = reading<readonly CacheFact[]>({
   kinds: [stores, caches],
   nearMisses: cacheNearMisses,
@@ -43,7 +43,7 @@ const coherentAtRest: Check = {
 
 /** The weakest guarantee so far. A read may go to any cache, also to that of another protocol in the scenario. */
 const weakestGuarantee = reading({
-  kinds: [guarantees],
+  kinds: [promises],
   start() {
     let staleMs = 0;
     return (reports) => {
@@ -71,5 +71,5 @@ const freshAsGuaranteed: Check = {
 
 export const cacheChecks: readonly Check[] = [
   mayBeIdle(fromFacts(coherentAtRest, contents, [stores, caches])),
-  fromFacts(freshAsGuaranteed, weakestGuarantee, [guarantees]),
+  fromFacts(freshAsGuaranteed, weakestGuarantee, [promises]),
 ];

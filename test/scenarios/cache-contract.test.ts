@@ -72,8 +72,8 @@ describe('fresh-as-promised', () => {
       read(
         [
           {
-            kind: cacheContract.facts.guarantees,
-            fact: { type: 'guarantees', staleMs } as CacheFact,
+            kind: cacheContract.facts.promises,
+            fact: { type: 'promises', staleMs } as CacheFact,
             mount: '',
           },
         ],

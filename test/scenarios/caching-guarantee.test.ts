@@ -45,7 +45,7 @@ test('a cache guarantees its time to live on the slowest clock, and more for a v
     '1',
   );
   const promisesMs = record!.trace.flatMap((event) =>
-    event.type === 'fact' && event.fact.type === 'guarantees' ? [Number(event.fact.staleMs)] : [],
+    event.type === 'fact' && event.fact.type === 'promises' ? [Number(event.fact.staleMs)] : [],
   );
   expect(promisesMs[0]).toBe(51);
   expect(Math.max(...promisesMs)).toBeGreaterThan(200);

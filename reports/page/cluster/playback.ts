@@ -330,7 +330,7 @@ export class Playback {
 const isLasting = ({ fault }: FaultFacts): boolean =>
   fault.kind !== 'members' && !('skipUs' in fault) && !(fault.kind === 'packet' && fault.once === true);
 
-const factsOfSettings: readonly unknown[] = ['sizes', 'guarantees'];
+const factsOfSettings: readonly unknown[] = ['sizes', 'promises'];
 
 /** The events of the built-in protocols that say the same as a fact, with the type of that fact. */
 const restatedFacts = new Map([

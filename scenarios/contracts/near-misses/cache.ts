@@ -37,7 +37,7 @@ const whenValueChanges = (
         if (!up) held.caches.delete(host);
         let hasEntered = false;
         for (const fact of isTooLarge ? [] : facts) {
-          if (fact.type === 'guarantees') continue;
+          if (fact.type === 'promises') continue;
           const { entries, changed } = updated(held[fact.type].get(host), fact);
           held[fact.type].set(host, entries);
           isTooLarge ||= entries.size > keysMax;

@@ -40,7 +40,7 @@ function cache(host: Host<Wire>) {
   const entries = new Map<string, Versioned & { endMs: number }>();
   const isFresh = ({ endMs }: { endMs: number }) => host.clock.elapsed() < endMs;
   // The clock of a cache may be slow.
-  host.report(cacheContract, { type: 'guarantees', staleMs: 1.02 * ttlMs });
+  host.report(cacheContract, { type: 'promises', staleMs: 1.02 * ttlMs });
   host.report(cacheContract, () => ({
     type: 'caches',
     entries: [...entries].flatMap(([key, entry]) => (isFresh(entry) ? [[key, entry.value] as const] : [])),

@@ -46,7 +46,7 @@ const database =
     }
     let committed = outbox.length;
     const visible = () => (isPlanted(bug, 'invalidate-early') ? outbox.length : committed);
-    host.report(cacheContract, { type: 'guarantees', staleMs: 0 });
+    host.report(cacheContract, { type: 'promises', staleMs: 0 });
     host.report(cacheContract, () => ({ type: 'stores', entries: rows }));
 
     host.on('select', ({ key }) => ({ value: rows.get(key) ?? null }));
