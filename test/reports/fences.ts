@@ -73,9 +73,6 @@ export const shape = (text: string): string =>
     )
     .join('\n');
 
-/** Without numbers and line breaks, for sentences that a page wraps. */
-export const wording = (text: string): string => shape(text.replace(/\s+/g, ' '));
-
 /** Whether a text has the parts of a page, in order, with any lines where the page has `…`. */
 export function fits(printed: string, shown: string): boolean {
   const parts = shape(shown).split(/^…$/m);

@@ -1,7 +1,7 @@
 /** When a test passes, and what happens to a failure. */
 import { existsSync, writeFileSync } from 'node:fs';
 import * as fc from 'fast-check';
-import { describe, expect, onTestFinished, test, vi } from 'vitest';
+import { describe, expect, test, vi } from 'vitest';
 import type { Sim } from '../../../sim/testing/simulate/types.ts';
 import { calm, failure, Lab, passes } from './lab.ts';
 import { lateCopy } from './subjects.ts';
@@ -105,15 +105,15 @@ describe('a failure', () => {
 
   test('is saved before it is shrunk, and shrinking prints nothing', async () => {
     const lab = new Lab();
-    const log = vi.spyOn(console, 'log').mockImplementation(() => {});
-    onTestFinished(() => log.mockRestore());
+    // A spy on `console.log` would bypass skerry's wrapper if another test has installed that for good. Only printing calls this.
+    const format = vi.fn(() => 'a run');
     const wasSaved: boolean[] = [];
     lab.isLate = () => !wasSaved.push(existsSync(lab.file));
     const { seed } = await lab.failure(
       {},
-      additions('add', true, () => console.log('a run')),
+      additions('add', true, () => console.log('%s', { toString: format })),
     );
-    expect([wasSaved[0], log.mock.calls.length]).toEqual([true, Number(seed)]);
+    expect([wasSaved[0], format.mock.calls.length]).toEqual([true, Number(seed)]);
   });
 
   test('is reported as it is if the test is about to time out', async () => {

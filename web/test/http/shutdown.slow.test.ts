@@ -5,8 +5,8 @@ import { describe, expect, test } from 'vitest';
 
 import { firstViolation } from '../../../test/first-violation.ts';
 import { sweepOf } from '../../../test/http/servers/scenarios.ts';
-import { wording } from '../../../test/reports/fences.ts';
 import { misquoted, quotes } from '../packages/patterns-page.ts';
+import { wording } from '../wording.ts';
 
 describe('the scenario shutdown', () => {
   const scenario = (twin: string) => ({

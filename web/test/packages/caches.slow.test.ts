@@ -4,8 +4,8 @@ import { describe, expect, test } from 'vitest';
 import type { ScenarioValue } from '../../../sim/main.ts';
 import { hasPackages, withoutPackages } from '../../../test/packages/installed.ts';
 import { hasServers, withoutServers } from '../../../test/programs/databases/servers.ts';
-import { wording } from '../../../test/reports/fences.ts';
 import { runOrSweep, staleReplica, stampede } from '../races/experiments.ts';
+import { wording } from '../wording.ts';
 import { misquoted, quotes } from './patterns-page.ts';
 import { inWebPackages } from './programs.ts';
 

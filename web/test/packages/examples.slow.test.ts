@@ -8,7 +8,8 @@ import { main, oneProcessor, workplace } from '../../../test/cli/skerry.ts';
 import { hasPackages, inPackages, withoutPackages } from '../../../test/packages/installed.ts';
 import { hasServers, withoutServers } from '../../../test/programs/databases/servers.ts';
 import { isRelease } from '../../../test/release.ts';
-import { commandsOf, fencesOf, wording } from '../../../test/reports/fences.ts';
+import { commandsOf, fencesOf } from '../../../test/reports/fences.ts';
+import { wording } from '../wording.ts';
 
 const jsonIn = (file: string) => JSON.parse(readFileSync(file, 'utf8'));
 const { folder } = workplace();

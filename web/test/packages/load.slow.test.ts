@@ -6,8 +6,8 @@ import type { ScenarioValue } from '../../../sim/main.ts';
 import { loadInput } from '../../../sim/testing/input.ts';
 import { hasPackages, withoutPackages } from '../../../test/packages/installed.ts';
 import { hasServers, withoutServers } from '../../../test/programs/databases/servers.ts';
-import { wording } from '../../../test/reports/fences.ts';
 import { burst, copiesOf, endlessRefusal, heldAfter, runOrSweep, sweepOf } from '../races/experiments.ts';
+import { wording } from '../wording.ts';
 import { quotes } from './patterns-page.ts';
 import { inWebPackages } from './programs.ts';
 

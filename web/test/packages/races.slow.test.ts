@@ -11,8 +11,8 @@ import { loadInput } from '../../../sim/testing/input.ts';
 import { hasPackages, hasPrisma, withoutPackages, withoutPrisma } from '../../../test/packages/installed.ts';
 import { hasServers, withoutServers } from '../../../test/programs/databases/servers.ts';
 import { isRelease } from '../../../test/release.ts';
-import { wording } from '../../../test/reports/fences.ts';
 import { counterexampleOf } from '../counterexample.ts';
+import { wording } from '../wording.ts';
 import { misquoted, quotes } from './patterns-page.ts';
 import { inWebPackages } from './programs.ts';
 import {
