@@ -66,6 +66,6 @@ function exemptionLines(passed: readonly Measurement[]): string[] {
   const [needed, idle] = [uses.filter(({ count }) => count > 0), uses.filter(({ count }) => count === 0)];
   return [
     `  services that listed each exemption: ${needed.map(({ name, count }) => `${name} ${count}`).join(', ') || 'none'}`,
-    `  excuses that none listed: ${idle.map(({ name }) => name).join(', ') || 'none'}`,
+    `  exemptions that none listed: ${idle.map(({ name }) => name).join(', ') || 'none'}`,
   ];
 }

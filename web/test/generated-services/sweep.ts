@@ -36,7 +36,7 @@ export interface Measurement {
 
 interface Report {
   readonly results?: readonly {
-    readonly notCompared?: readonly Omission[];
+    readonly methodResults?: { readonly notCompared?: readonly Omission[] };
   }[];
   readonly findings?: readonly {
     readonly violations: readonly ReportedViolation[];
@@ -94,7 +94,11 @@ export async function sweep(
     headline:
       headlines[outcome] ?? (violation && `${violation.cause?.severity ?? 'error'}: ${violation.message}`),
     exemptions: [
-      ...new Set(results.flatMap(({ notCompared = [] }) => notCompared.map(({ reason }) => reason))),
+      ...new Set(
+        results.flatMap(({ methodResults: { notCompared = [] } = {} }) =>
+          notCompared.map(({ reason }) => reason),
+        ),
+      ),
     ],
     folder: isRight(outcome) ? undefined : folder,
   };
