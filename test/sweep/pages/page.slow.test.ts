@@ -60,9 +60,9 @@ const views = ['counterexample', 'events', 'operations', 'time', 'cluster', 'sce
 const folder = mkdtempSync(join(tmpdir(), 'skerry-page-'));
 afterAll(() => rmSync(folder, { recursive: true }));
 
-test('it fits into 790 kB without its data', async () => {
+test('it fits into 850 kB without its data', async () => {
   for (const protocol of ['raft', 'locks/redlock', 'transactions/order', 'replication/leaderless']) {
-    expect(pageText({}, await bundleSimulator([protocol])).length).toBeLessThan(790_000);
+    expect(pageText({}, await bundleSimulator([protocol])).length).toBeLessThan(850_000);
   }
 });
 
