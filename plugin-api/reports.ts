@@ -3,7 +3,6 @@
 export { counted, duration } from '../reports/numbers.ts';
 export type { Palette } from '../reports/palette.ts';
 export {
-  type Headline,
   type Remedy,
   type ReportPlugin,
   reportPlugins,
@@ -15,6 +14,7 @@ export type { AcceptedFinding, ReportedFinding, Result } from '../reports/result
 export { indented, type Style, wrapped } from '../reports/style.ts';
 export { outdatedTestAdvice, waiver } from '../reports/terminal/advice.ts';
 export { startUpLines } from '../reports/terminal/unhealthy.ts';
+export type { Headline } from '../reports/words/anomalies/headline.ts';
 export { answerText, invocationText } from '../reports/words/counterexample.ts';
 export { neglectedText, replicasIn } from '../reports/words/covered.ts';
 export { routesText } from '../reports/words/crashes.ts';

@@ -5,7 +5,8 @@ import { protocolsOf } from '../sim/engine/scenario/machines/spec.ts';
 import { conflictingLines } from './requests/table.ts';
 import { expectedIn, isNew, type ReportedFinding, type Result } from './result.ts';
 import { spoken } from './style.ts';
-import { violationsOf, violationText } from './terminal/counterexample.ts';
+import { violationsOf } from './terminal/counterexample.ts';
+import { headlineOf, violationText } from './words/anomalies/violation.ts';
 import { cureOf } from './words/leases.ts';
 import { packageRelativeText } from './words/locations.ts';
 
@@ -15,6 +16,8 @@ export interface FailureGroup {
   readonly title: string;
   /** What happened in its smallest failure. */
   readonly headline: string;
+  /** The usual name of that, if the title only names a check. */
+  readonly anomaly?: string;
   /** The usual fix, for a finding about a lock. */
   readonly cure?: string;
   readonly check: string;
@@ -122,6 +125,7 @@ export function groupOf(result: Result, finding: ReportedFinding): FailureGroup 
   return {
     title: titleOf(result, cause!, violation.check),
     headline: violationText(violation),
+    ...(cause!.name === violation.check && { anomaly: headlineOf(violation).name }),
     ...(cure !== undefined && { cure }),
     check: violation.check,
     severity: cause!.severity,

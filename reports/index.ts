@@ -50,14 +50,14 @@ export {
 } from './result.ts';
 export { type Reporter, type Style, wrapped } from './style.ts';
 export { adviceFor } from './terminal/advice.ts';
-export { violationText } from './terminal/counterexample.ts';
-export { previewLines } from './terminal/preview.ts';
 export { notShrunkLines, savedSmallerText } from './terminal/shrunk.ts';
 export { logLines, stateText } from './terminal/state.ts';
 export { type SuggestedCommand, sweepFailureText, testFailureText } from './terminal/test-failure.ts';
 export { traceLines } from './terminal/trace.ts';
+export { headlineOf, violationText } from './words/anomalies/violation.ts';
 export { coveredLines } from './words/covered.ts';
 export { causeLines, differenceText } from './words/difference.ts';
 export { factNames, reportingLine } from './words/facts.ts';
 export { caveatLines } from './words/guarantees.ts';
 export { reasonsText, reasonText } from './words/reasons.ts';
+export { shownLines } from './words/shown.ts';

@@ -11,6 +11,7 @@ import type {
 } from '../sim/engine/index.ts';
 import type { ReportedFinding, Result } from './result.ts';
 import type { Style } from './style.ts';
+import type { Headline } from './words/anomalies/headline.ts';
 
 export interface ReportPlugin {
   /** Why a sweep is inconclusive. */
@@ -47,12 +48,6 @@ export interface ReportPlugin {
   tablePartOf(violation: Violation): TablePart | undefined;
   /** The paragraphs for `RequestTable.comparison`. */
   comparisonLines(comparison: PluginData, style: Style): string[][];
-}
-
-/** What happens to which requests, and a detail. */
-export interface Headline {
-  readonly headline: string;
-  readonly detail: string;
 }
 
 /** The usual mistake behind a pattern, and its usual fix. */

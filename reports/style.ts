@@ -10,9 +10,9 @@ export interface Style {
   readonly nameWidth: number;
   /** The width for wrapping sentences. Absent for files and pipes, which are not wrapped. */
   readonly columns?: number;
-  /** Whether failures are explained in full, with a space-time diagram. */
+  /** Whether results are explained in full: a failure with a space-time diagram, and a pass with all its figures and caveats. */
   readonly isExplained?: boolean;
-  /** Whether a pass takes one line, as among many scenarios, instead of saying what it has shown. */
+  /** Whether a pass leaves out what was tried and its caveats, as it does among many scenarios. */
   readonly isBrief?: boolean;
   /** Whether diagrams may only contain ASCII characters. */
   readonly isAscii?: boolean;
@@ -39,6 +39,12 @@ export interface Reporter {
 /** Narrower output is not wrapped. */
 const COLUMNS_MIN = 40;
 
+/** Stands for a space at which `wrapped` must not break a line. */
+const noBreak = '\u{e000}';
+
+/** Words that `wrapped` keeps on one line. The result must pass through it. */
+export const unbroken = (text: string): string => text.replaceAll(' ', noBreak);
+
 /** Any space except the one between a number and its unit of time, as in `3.265 s`. */
 const breakableSpace = / (?!(?<=\d )[mµu]?s\b)/;
 
@@ -47,7 +53,7 @@ const breakableSpace = / (?!(?<=\d )[mµu]?s\b)/;
  * line are taken already.
  */
 export function wrapped(text: string, indent: number, used: number, columns: number | undefined): string {
-  if (columns === undefined || columns < COLUMNS_MIN) return text;
+  if (columns === undefined || columns < COLUMNS_MIN) return text.replaceAll(noBreak, ' ');
   const lines: string[] = [];
   let line = '';
   let room = columns - used;
@@ -61,7 +67,7 @@ export function wrapped(text: string, indent: number, used: number, columns: num
     line = word;
     room = columns - indent;
   }
-  return [...lines, line].join(`\n${' '.repeat(indent)}`);
+  return [...lines, line].join(`\n${' '.repeat(indent)}`).replaceAll(noBreak, ' ');
 }
 
 /** A sentence below the first line of a result: indented, wrapped and painted. */

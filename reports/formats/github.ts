@@ -12,8 +12,8 @@ import { plainStyle } from '../style.ts';
 import { violationsOf } from '../terminal/counterexample.ts';
 import { missingFeatureTexts, occurrenceText, renameText, standingText } from '../terminal/findings.ts';
 import { findingText, resultText } from '../terminal/text.ts';
+import { requestHeadlineOf } from '../words/anomalies/violation.ts';
 import { coveredLines } from '../words/covered.ts';
-import { headlineOf } from '../words/crashes.ts';
 import { caveatLines } from '../words/guarantees.ts';
 import { mermaidDiagram } from './mermaid.ts';
 import { runsOf } from './runs.ts';
@@ -55,9 +55,8 @@ function annotations(result: Result): string {
   const ofFindings = findings.flatMap((finding) => {
     const { title, headline, state, renamed } = groupOf(result, finding);
     const advice = renamed === undefined ? '' : `\n${renameText(renamed.from, renamed.command)}`;
-    const whole = `${sweep.scenario}, seed ${finding.outcome.seed}\n${findingText(result, finding, plainStyle)}${advice}`;
-    const [violation] = violationsOf(finding);
-    const heading = headlineOf(violation!)?.headline ?? title;
+    const whole = `${sweep.scenario}\n${findingText(result, finding, plainStyle)}${advice}`;
+    const heading = requestHeadlineOf(violationsOf(finding)[0]!) ? headline.split('; ')[0]! : title;
     return (finding.locations ?? [location])
       .slice(0, linesMax)
       .map((place, at) =>

@@ -51,7 +51,7 @@ function casesOf(result: Result): TestCase[] {
       name: `${name}: ${title}`,
       element: state === 'new' ? 'failure' : 'skipped',
       message: reason === undefined ? headline : `accepted: ${reason}`,
-      text: `seed ${finding.outcome.seed}\n${findingText(result, finding, plainStyle)}`,
+      text: findingText(result, finding, plainStyle),
     };
   });
   if (status === 'failed' && cases.some(({ element }) => element === 'failure')) return cases;
@@ -61,8 +61,9 @@ function casesOf(result: Result): TestCase[] {
     return [{ result, name, element: isTelling ? 'system-out' : undefined, text }, ...cases];
   }
   const [first = '', second = first] = text.split('\n');
+  const message = result.findings.length > 0 && status === 'failed' ? first : second;
   return [
-    { result, name, element: status === 'failed' ? 'failure' : 'error', message: second.trim(), text },
+    { result, name, element: status === 'failed' ? 'failure' : 'error', message: message.trim(), text },
     ...cases,
   ];
 }

@@ -2,12 +2,10 @@
 
 import { conflictingLines, requestTable } from '../requests/table.ts';
 import { spoken } from '../style.ts';
-import { violationText } from '../terminal/counterexample.ts';
+import { headlineOf, requestHeadlineOf, violationText } from '../words/anomalies/violation.ts';
 import { exclusionTexts } from '../words/assumptions.ts';
-import { headlineOf } from '../words/crashes.ts';
 import { faultName } from '../words/faults.ts';
 import { packageRelativeText } from '../words/locations.ts';
-import { plainViolation } from '../words/plain.ts';
 import { shrinkingCaveats } from '../words/plans.ts';
 import { reasonText } from '../words/reasons.ts';
 import { capitalized } from '../words/sentences.ts';
@@ -89,9 +87,8 @@ function Verdict({ run, hosts }: { readonly run: PageRun; readonly hosts: readon
       </section>
     );
   }
-  const plain = headlineOf(violation);
-  if (plain !== undefined || violation.cause?.kind !== undefined) {
-    const [headline, ...rest] = plain ? [plain.headline, plain.detail] : violationText(violation).split('; ');
+  if ((requestHeadlineOf(violation) ?? violation.cause?.kind) !== undefined) {
+    const [headline, ...rest] = violationText(violation).split('; ');
     const detail = rest.join('; ');
     const lines = conflictingLines(run).map(packageRelativeText);
     return (
@@ -108,10 +105,11 @@ function Verdict({ run, hosts }: { readonly run: PageRun; readonly hosts: readon
     );
   }
   const guarantee = run.counterexample?.guarantee;
+  const { name, sentence } = headlineOf(violation);
   return (
     <section class="verdict failed">
       <h1>
-        <span class="sign">✕</span> Failed: {spoken(violation.check)}
+        <span class="sign">✕</span> {name}
       </h1>
       <dl>
         {run.system !== undefined && (
@@ -123,19 +121,15 @@ function Verdict({ run, hosts }: { readonly run: PageRun; readonly hosts: readon
         {guarantee !== undefined && (
           <div>
             <dt>Its guarantee</dt>
-            <dd>{guarantee}</dd>
+            <dd>
+              {guarantee} <span class="faint">(the check “{spoken(violation.check)}”)</span>
+            </dd>
           </div>
         )}
         <div class="seen">
           <dt>What happened</dt>
           <dd>
-            <Named
-              text={capitalized(
-                guarantee === undefined ? violationText(violation) : plainViolation(violation),
-                hosts,
-              )}
-              names={hosts}
-            />
+            <Named text={capitalized(sentence, hosts)} names={hosts} />
           </dd>
         </div>
       </dl>

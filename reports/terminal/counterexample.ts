@@ -3,37 +3,23 @@
 import type { Counterexample, CounterexampleStep, Finding, Violation } from '../../sim/engine/index.ts';
 import { buildDiagram } from '../diagram.ts';
 import { counted, moment } from '../numbers.ts';
-import { reportPlugins } from '../plugin.ts';
 import { type Explainable, requestTable } from '../requests/table.ts';
 import { requestLines } from '../requests/text.ts';
 import type { ReportedFinding } from '../result.ts';
-import { indented, type Style, spoken, wrapped } from '../style.ts';
+import { indented, type Style, wrapped } from '../style.ts';
+import { requestHeadlineOf } from '../words/anomalies/violation.ts';
 import { stepText } from '../words/counterexample.ts';
-import { headlineOf } from '../words/crashes.ts';
 import { codeLinesOf, withCodeLines } from '../words/locations.ts';
-import { plainContradiction } from '../words/plain.ts';
 import { drawnSettingTexts, neededSettingTexts } from '../words/settings.ts';
 import { isWorthTelling } from '../words/slice.ts';
 import { diagramLines } from './diagram-text.ts';
-
-/** `mutual exclusion: c2 and c5 both held "orders"`. */
-export function violationText(violation: Violation): string {
-  const { check, cause, message } = violation;
-  const { headline, detail } = headlineOf(violation) ?? {};
-  if (headline !== undefined) return `${headline}; ${detail}`;
-  if (cause?.kind === undefined) return `${spoken(check)}: ${plainContradiction(violation) ?? message}`;
-  const harmful = ['lost lease', ...reportPlugins.flatMap(({ harmfulWarnings }) => harmfulWarnings)];
-  const isHarmless = cause.severity === 'warning' && !harmful.includes(cause.kind);
-  const kind = `${isHarmless ? 'harmless ' : ''}${cause.kind}`;
-  return `${kind[0]!.toUpperCase()}${kind.slice(1)}: ${message}`;
-}
 
 /** The first violation of each check in the smallest run. */
 export function violationsOf({ outcome, run }: Pick<Finding, 'outcome' | 'run'>): Violation[] {
   const { violations } = run?.outcome ?? outcome;
   const [first] = violations;
   // In a run with a race, a hang or a crash, any other violation is either a consequence or a separate finding.
-  if (first !== undefined && (first.cause?.kind ?? headlineOf(first)) !== undefined) return [first];
+  if (first !== undefined && (first.cause?.kind ?? requestHeadlineOf(first)) !== undefined) return [first];
   return violations.filter(({ check }, at) => violations.findIndex((other) => other.check === check) === at);
 }
 

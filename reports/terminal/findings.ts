@@ -11,8 +11,10 @@ const severityTexts: Readonly<Record<Severity, string>> = {
   warning: 'warning',
 };
 
-export const standingText = ({ state, severity }: FailureGroup): string =>
-  state === 'accepted' || state === 'open' ? state : severityTexts[severity];
+export const standingText = ({ state, severity, anomaly }: FailureGroup): string =>
+  state === 'accepted' || state === 'open'
+    ? state
+    : (severity !== 'warning' && anomaly?.toLowerCase()) || severityTexts[severity];
 
 /** Where and how often a bug has occurred. */
 export function occurrenceText(
@@ -55,9 +57,18 @@ const lookalikesIn = ({ results }: Report): string[] =>
       .map((finding) => groupOf(result, finding).title),
   );
 
+/** Whether the list would only repeat the one failure that the reader has just seen. */
+const isRedundant = ({ results, isMerged }: Report, [group, ...others]: readonly FailureGroup[]): boolean =>
+  results.length === 1 && !isMerged && others.length === 0 && group?.state === 'new' && !group.renamed;
+
+/** `keep it as a test: skerry keep …`. */
+export const keepLine = (file: string, { palette }: Pick<Style, 'palette'>, what = 'it'): string =>
+  `  ${palette.faint(`keep ${what} as a test:`)} ${palette.command(`skerry keep ${file}`)} ${palette.faint('(to accept it instead, add --accept "reason")')}`;
+
 /** Empty if there is nothing to list. */
 export function findingLines(report: Report, { palette, columns }: Style): string[] {
-  const groups = groupFailures(report.results);
+  const all = groupFailures(report.results);
+  const groups = isRedundant(report, all) ? [] : all;
   const lookalikes = lookalikesIn(report);
   const width = Math.max(0, ...groups.map((group) => standingText(group).length));
   const indent = width + 6;
@@ -96,11 +107,10 @@ export function findingLines(report: Report, { palette, columns }: Style): strin
   });
   const file = groups.find(({ state, renamed, example }) => state === 'new' && !renamed && example.file)
     ?.example.file;
-  const hint = `  ${palette.faint('keep it as a test:')} ${palette.command(`skerry keep ${file}`)} ${palette.faint('(to accept it instead, add --accept "reason")')}`;
   const heading = `${counted(groups.length, 'finding')}${groups.length > 1 ? ', worst first' : ''}:`;
   return [
     ...(groups.length === 0 ? [] : [`\n${palette.strong(heading)}`, ...rows]),
-    ...(file === undefined ? [] : [groups.length > 1 ? hint.replace('keep it', 'keep one') : hint]),
+    ...(file === undefined ? [] : [keepLine(file, { palette }, groups.length > 1 ? 'one' : 'it')]),
     ...missingFeatureTexts(report).map(
       (text, at) => `${at === 0 ? '\n' : ''}${palette.caution(wrapped(text, 2, 0, columns))}`,
     ),

@@ -6,13 +6,12 @@ import { counted, grouped, moment, virtual } from '../numbers.ts';
 import { indented, type Style } from '../style.ts';
 import { exclusionTexts } from '../words/assumptions.ts';
 import { relianceTexts } from '../words/facts.ts';
-import { faultName } from '../words/faults.ts';
-import { doubtfulFaultTexts, neededFaultTexts } from '../words/necessity.ts';
+import { doubtfulFaultTexts, failoverTexts, faultNamesOf, neededFaultTexts } from '../words/necessity.ts';
 import { shrinkingCaveats } from '../words/plans.ts';
 
 /** `shrunk: 9 faults → 1, 150 operations → 3, 5 servers → 3`. */
-export const shrunkLine = (shrunk: Shrunk): string =>
-  `  shrunk: ${sizes(shrunk)}${shrunk.hasGivenUp ? givenUpNote : ''}`;
+export const shrunkText = (shrunk: Shrunk): string =>
+  `shrunk: ${sizes(shrunk)}${shrunk.hasGivenUp ? givenUpNote : ''}`;
 
 /** For a smaller failure that no counterexample has shown yet. */
 export const savedSmallerText = (shrunk: Shrunk, replay: string): string =>
@@ -65,17 +64,12 @@ export const neededFaultLines = (finding: Finding, style: Style): string[] => [
 ];
 
 /** Which of the remaining faults the failure needs. */
-function necessityLines({ necessity, scenario: { readBack } }: Shrunk, style: Style): string[] {
-  const namesOf = (areNeeded: boolean) =>
-    necessity.filter(({ isNeeded }) => isNeeded === areNeeded).map(({ line }) => faultName(line));
-  const restart =
-    readBack === 'restart' || readBack === 'power-failure' ? ['the restart of all servers at the end'] : [];
+function necessityLines(shrunk: Shrunk, style: Style): string[] {
+  const { needed, doubtful } = faultNamesOf(shrunk);
   return [
-    ...neededFaultTexts([...namesOf(true), ...restart]).map((text) => indented(text, style)),
-    ...doubtfulFaultTexts(namesOf(false)).map((text) => indented(text, style, style.palette.faint)),
-    ...(readBack === 'failovers'
-      ? [indented('at the end, servers were cut off in turn to read what the others had stored', style)]
-      : []),
+    ...neededFaultTexts(needed).map((text) => indented(text, style)),
+    ...doubtfulFaultTexts(doubtful).map((text) => indented(text, style, style.palette.faint)),
+    ...failoverTexts(shrunk).map((text) => indented(text, style)),
   ];
 }
 

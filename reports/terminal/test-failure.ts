@@ -6,12 +6,11 @@ import { locationText } from '../../sim/engine/source-location.ts';
 import { printableLines } from '../printable.ts';
 import type { ReportedFinding } from '../result.ts';
 import { plainStyle } from '../style.ts';
-import { exclusionTexts } from '../words/assumptions.ts';
-import { shrinkingCaveats } from '../words/plans.ts';
+import { violationText } from '../words/anomalies/violation.ts';
 import { reasonText, undeliveredText } from '../words/reasons.ts';
 import { unsupportedText } from '../words/unsupported.ts';
-import { counterexampleLines, settingLines, violationText } from './counterexample.ts';
-import { shrunkLine } from './shrunk.ts';
+import { briefExplanationLines } from './failure.ts';
+import { shrunkText } from './shrunk.ts';
 import { unhealthyLines } from './unhealthy.ts';
 
 /** A command and what it is for. */
@@ -45,21 +44,22 @@ export function testFailureText(failure: TestFailure): string {
     ? 'is unsupported'
     : { passed: 'passed', failed: 'failed', inconclusive: 'is inconclusive' }[verdict];
   const of = seeds > 1 ? ` (one of ${seeds})` : '';
-  const lines = [
-    `${name}: seed ${outcome.seed}${of} ${source === undefined ? result : 'is not deterministic'}`,
-  ];
+  const seedText = `seed ${outcome.seed}${of} ${source === undefined ? result : 'is not deterministic'}`;
+  const [violation] = source !== undefined || unsupported !== undefined || isStated ? [] : violations;
+  const lines = [`${name}: ${violation === undefined ? seedText : violationText(violation)}`];
   if (source !== undefined) {
     const where = source.where === undefined ? '' : `, in ${locationText(source.where)}`;
     lines.push(`  ${source.host} used ${source.what}${where}: ${source.instead}`);
   } else if (unsupported !== undefined) {
     lines.push(`  ${unsupportedText(unsupported)}`, `  ${unsupported.instead}`);
   } else {
-    if (!isStated) lines.push(...new Set(violations.map((violation) => `  ${violationText(violation)}`)));
     lines.push(...(failure.values ?? []).map((value) => `  drawn: ${value}`));
-    lines.push(...settingLines(finding, plainStyle));
-    lines.push(...counterexampleLines(finding, violations[0], plainStyle));
-    lines.push(...[...exclusionTexts(finding), ...shrinkingCaveats(shrunk ?? {})].map((text) => `  ${text}`));
-    if (shrunk !== undefined && isSmaller(shrunk)) lines.push(shrunkLine(shrunk));
+    lines.push(...briefExplanationLines(finding, plainStyle));
+    const origin = [
+      ...(violation === undefined ? [] : [seedText]),
+      ...(shrunk !== undefined && isSmaller(shrunk) ? [shrunkText(shrunk)] : []),
+    ];
+    if (origin.length > 0) lines.push(`  ${origin.join('; ')}`);
     lines.push(...reasons.map((reason) => `  ${reasonText(reason)}`), ...unhealthyLines(outcome, plainStyle));
     if (verdict === 'inconclusive')
       lines.push(...neverDelivered([outcome]).map((message) => `  ${undeliveredText(message)}`));

@@ -1,4 +1,4 @@
-/** The default report: one line per scenario, and for unexpected results the explanation and the next command. */
+/** The default report: a few lines per scenario, and for unexpected results the explanation and the next command. */
 
 import type { Explored, Nondeterminism, Outcome } from '../../sim/engine/index.ts';
 import { isMaelstromNode, protocolsOf } from '../../sim/engine/scenario/machines/spec.ts';
@@ -17,108 +17,142 @@ import {
   statusTexts,
   totalsOf,
 } from '../result.ts';
-import { indented, type Reporter, type Style, spoken, wrapped } from '../style.ts';
+import { indented, type Reporter, type Style, spoken, unbroken, wrapped } from '../style.ts';
+import { violationText } from '../words/anomalies/violation.ts';
 import { noFailoverLines } from '../words/attacks.ts';
 import { coveredLines } from '../words/covered.ts';
 import { causeLines, differenceText } from '../words/difference.ts';
 import { engineLimits } from '../words/engines.ts';
 import { knownBugLines, notGuaranteedLines } from '../words/guarantees.ts';
-import { cureOf, leaseHint, leaseLines } from '../words/leases.ts';
+import { leaseLines } from '../words/leases.ts';
 import { gradingText } from '../words/maelstrom.ts';
-import { missingFeatureLines } from '../words/missing-features.ts';
+import { missingFeaturesByEffect } from '../words/missing-features.ts';
 import { outageLines } from '../words/outages.ts';
+import { caveatTexts, heldText, triedText, warningTexts } from '../words/pass.ts';
 import { idleFaultText, reasonText, undeliveredText } from '../words/reasons.ts';
-import { shownLines } from '../words/shown.ts';
+import { hasOwnAccount, shownLines } from '../words/shown.ts';
 import { fixedTimesLines, localhostLines, thinPassLines } from '../words/treatment.ts';
 import { unsupportedText } from '../words/unsupported.ts';
 import { adviceFor } from './advice.ts';
-import {
-  counterexampleLines,
-  settingLines,
-  violationsOf,
-  violationText,
-  widerViewLines,
-} from './counterexample.ts';
+import { violationsOf, widerViewLines } from './counterexample.ts';
 import { coverageLines } from './coverage.ts';
 import { explanationText, formatReplay } from './explanation.ts';
-import { findingLines } from './findings.ts';
+import { briefExplanationLines, lockAdviceTexts } from './failure.ts';
+import { findingLines, keepLine } from './findings.ts';
 import { overviewLines } from './overview.ts';
-import { neededFaultLines, shrunkLine } from './shrunk.ts';
+import { shrunkText } from './shrunk.ts';
 import { unhealthyLines } from './unhealthy.ts';
 
 export const textReporter: Reporter = {
   name: 'default',
-  about: 'one line per scenario, and a counterexample for each failure',
+  about: 'what held and what was tried, or a counterexample for each failure',
   result: resultText,
   end: endText,
 };
 
 const texts = { passed, found, failed, inconclusive, nondeterministic, unsupported };
 
-export function resultText(result: Result, style: Style): string {
+export function resultText(result: Result, given: Style): string {
   const { coverage, explored, outcomes } = result.sweep;
   // This shard got none of the scenario's seeds, so there is nothing to report.
   if (outcomes.length === 0 && result.origin?.asked.some(({ shard }) => shard !== undefined)) return '';
+  const style = result.replay === undefined ? given : { ...given, isExplained: true };
+  const { faint, caution } = style.palette;
+  const status = statusOf(result);
+  // A result without a verdict keeps every clue.
+  const isInFull = style.isExplained || !['passed', 'failed', 'found'].includes(status);
+  const { blindSpots, others } = missingFeaturesByEffect(outcomes);
+  const showsBlindSpots = isInFull || (status === 'passed' && hasOwnAccount(result));
   return lines(
-    texts[statusOf(result)](result, result.replay === undefined ? style : { ...style, isExplained: true }),
-    ...knownBugLines(result).map((text) => indented(text, style, style.palette.caution)),
-    statusOf(result) === 'failed' ? '' : replayLine(result, style),
-    ...(statusOf(result) === 'passed'
-      ? coveredLines(result).map((line, at) =>
-          indented(line, style, at > 0 ? style.palette.faint : undefined),
-        )
+    texts[status](result, style),
+    ...knownBugLines(result).map((text) => indented(text, style, caution)),
+    status === 'failed' ? '' : replayLine(result, style),
+    ...(status === 'passed'
+      ? coveredLines(result).map((line, at) => indented(line, style, at > 0 ? faint : undefined))
       : []),
-    ...(statusOf(result) === 'passed' ? leaseLines(result) : []).map((line) =>
-      indented(line, style, style.palette.faint),
-    ),
     ...reportPlugins.flatMap((plugin) => plugin.caveatLines(result, style)),
     ...outcomes.flatMap(({ idleFault }) =>
-      idleFault ? [indented(idleFaultText(idleFault), style, style.palette.faint)] : [],
+      idleFault ? [indented(idleFaultText(idleFault), style, faint)] : [],
     ),
-    ...[...localhostLines(outcomes), ...missingFeatureLines(outcomes)].map((text) =>
-      indented(text, style, style.palette.faint),
+    ...[...(isInFull ? localhostLines(outcomes) : []), ...others, ...(showsBlindSpots ? blindSpots : [])].map(
+      (text) => indented(text, style, faint),
     ),
-    ...engineLimits(result.scenario).map((text) => indented(text, style, style.palette.caution)),
+    ...engineLimits(result.scenario).map((text) => indented(text, style, caution)),
     ...(explored === undefined ? [] : [indented(exploredText(explored), style)]),
     // Lines alone are only counted for a page.
     ...(coverage === undefined || (coverage.operations.length === 0 && result.sweep.methodResults)
       ? []
       : coverageLines(coverage, style)),
-    ...(style.isBrief && statusOf(result) === 'passed'
+    ...(style.isBrief && status === 'passed'
       ? []
       : reportPlugins.flatMap((plugin) => plugin.closingLines(result, style))),
   );
 }
 
-/** `✓ raft/partition   500 seeds   1.2M events   97% succeeded   9.8s (virtual 2h46m)   partition×1204`. */
+/** `✓ raft/partition  Linearizable and no lasting stalls (500 runs, 9.8s)`, what was tried, and the warnings. */
 function passed(result: Result, style: Style): string {
   const { replay, scenario, sweep } = result;
-  // Regression tests, explorations and search methods have their own account of what they have covered.
-  const isOwnAccount =
-    scenario.regression !== undefined ||
-    sweep.explored !== undefined ||
-    reportPlugins.some((plugin) => plugin.hasAccountOf(result));
-  const shown = style.isBrief || replay !== undefined || isOwnAccount ? [] : shownLines(result);
+  const { good, caution } = style.palette;
+  const isUsual = !hasOwnAccount(result);
+  const effort = unbroken(`(${counted(sweep.outcomes.length, 'run')}, ${duration(result.wallMs)})`);
   return lines(
-    `${style.palette.good('✓')} ${summary(result, style, shown.length === 0)}`,
-    ...shown.map((line) => indented(line, style, style.palette.faint)),
-    ...(shown.length === 0 ? [] : notGuaranteedLines(sweep)).map((line) => indented(line, style)),
-    ...[
-      ...(shown.length === 0 ? [] : noFailoverLines(sweep.outcomes, scenario.study)),
-      // Even a brief ✓ must not be taken for the answer to a more general question.
-      ...(replay !== undefined || isOwnAccount ? [] : fixedTimesLines(result)),
-      ...(shown.length === 0 ? [] : thinPassLines(result)),
-    ].map((line) => indented(line, style, style.palette.caution)),
+    isUsual
+      ? headLine(good('✓'), `${heldText(result)} ${effort}`, result, style)
+      : `${good('✓')} ${summary(result, style)}`,
+    ...(style.isExplained ? longAccount(result, style) : isUsual ? shortAccount(result, style) : []),
+    ...(isUsual && !style.isBrief
+      ? [...noFailoverLines(sweep.outcomes, scenario.study), ...thinPassLines(result)]
+      : []
+    ).map((line) => indented(line, style, caution)),
+    // Even a brief ✓ must not be taken for the answer to a more general question.
+    ...(isUsual ? fixedTimesLines(result) : []).map((line) => indented(line, style, caution)),
     ...undelivered(result, style),
-    protocolsOf(result.scenario.machines).some(isMaelstromNode)
-      ? indented(gradingText(result.sweep.outcomes), style)
+    protocolsOf(scenario.machines).some(isMaelstromNode)
+      ? indented(gradingText(sweep.outcomes), style)
       : outages(result, style),
     // A replay ends without a list of findings, so its finding is shown here even if it is tolerated.
-    ...(result.replay === undefined
-      ? []
-      : result.findings.map((finding) => findingText(result, finding, style))),
+    ...(replay === undefined ? [] : result.findings.map((finding) => findingText(result, finding, style))),
     cutShort(result, style),
   );
+}
+
+/** What was tried, and the first caveat. Among many scenarios, only the warnings. */
+function shortAccount(result: Result, style: Style): string[] {
+  const { faint, caution } = style.palette;
+  const warnings = warningTexts(result).map((text) => indented(text, style, caution));
+  if (style.isBrief) return warnings;
+  const [first, ...others] = caveatTexts(result);
+  const more =
+    others.length === 0 ? '' : ` ${unbroken(`${counted(others.length, 'more caveat')}: --reporter verbose`)}`;
+  const caveats = first === undefined ? [] : [`${first}.${more}`];
+  return [...[triedText(result), ...caveats].map((text) => indented(text, style, faint)), ...warnings];
+}
+
+function longAccount(result: Result, style: Style): string[] {
+  const { faint } = style.palette;
+  const shown = shownLines(result);
+  return [
+    ...(shown.length === 0 ? [] : [`effort: ${figures(result, false).join(', ')}`]).map((line) =>
+      indented(line, style, faint),
+    ),
+    ...[...shown, ...leaseLines(result)].map((line) => indented(line, style, faint)),
+    ...(shown.length === 0 ? [] : notGuaranteedLines(result.sweep)).map((line) => indented(line, style)),
+  ];
+}
+
+/** A sign, the name of the scenario, and a sentence. */
+function headLine(
+  sign: string,
+  text: string,
+  result: Result,
+  style: Style,
+  paint = (plain: string) => plain,
+): string {
+  const used = Math.max(style.nameWidth, result.sweep.scenario.length) + 4;
+  // Among many scenarios, the sentences form a column if the terminal has room for one.
+  const indent =
+    style.isBrief && statusOf(result) === 'passed' && 2 * used <= (style.columns ?? 0) ? used : 2;
+  return `${sign} ${name(result, style)}  ${paint(wrapped(text, indent, used, style.columns))}`;
 }
 
 /** The messages that reached no handler, unless they are already the reason for the verdict. */
@@ -131,7 +165,7 @@ function undelivered({ sweep: { outcomes, reasons } }: Result, style: Style): st
 
 /** What outages did to clients. It is shown even if the scenario has no check for it. */
 function outages({ sweep: { availability } }: Result, style: Style): string {
-  const texts = style.isBrief ? [] : outageLines(availability?.outages ?? []);
+  const texts = !style.isExplained ? [] : outageLines(availability?.outages ?? []);
   return lines(...texts.map((text) => indented(text, style, style.palette.faint)));
 }
 
@@ -141,20 +175,21 @@ function found(result: Result, style: Style): string {
   const [first] = result.findings;
   const sign = palette.caution('●');
   if (first === undefined) return lines(`${sign} ${summary(result, style)}`, cutShort(result, style));
-  const [violation] = violationsOf(first);
-  const head = `${name(result, style)}  fails as expected in ${palette.strong(`seed ${first.outcome.seed}`)}: `;
-  const used = style.nameWidth + `fails as expected in seed ${first.outcome.seed}: `.length + 4;
-  const text = violation === undefined ? 'it failed' : violationText(violation);
   // The author of a scenario that fails on purpose knows what its bug is.
   const about = result.scenario.about.trim();
   return lines(
-    `${sign} ${head}${wrapped(text, 2, used, style.columns)}`,
+    headLine(sign, `Fails as expected. ${sentenceOf(first) ?? ''}`.trim(), result, style),
     about === '' ? '' : indented(`about: ${about}`, style),
-    ...counterexample(first, style),
-    ...next('replay', first.replay, style),
-    ...next('page', first.page, style),
+    ...explanationLines(first, style),
+    ...closingLines(result, first, style),
     cutShort(result, style),
   );
+}
+
+/** The anomaly and the sentence of the first violation, with a full stop. */
+function sentenceOf(finding: ReportedFinding): string | undefined {
+  const [violation] = violationsOf(finding);
+  return violation && violationText(violation).replace(/(?<=[\w)\]"])$/, '.');
 }
 
 function failed(result: Result, style: Style): string {
@@ -167,59 +202,71 @@ function failed(result: Result, style: Style): string {
   }
   const shown = findings.filter((finding) => finding.cause === undefined || isNew(result.scenario, finding));
   const blocks = shown.map((finding, index) => {
-    const { seed, verdict } = finding.outcome;
-    const mark = verdict === 'inconclusive' ? palette.caution('?') : sign;
-    const head = `${index === 0 ? '' : '\n'}${mark} ${name(result, style)}  ${palette.strong(`seed ${seed}`)}${seedNote(seed, result)}`;
+    const mark = finding.outcome.verdict === 'inconclusive' ? palette.caution('?') : sign;
+    const paint = isNew(result.scenario, finding) ? palette.bad : palette.caution;
+    const head = headLine(mark, sentenceOf(finding) ?? 'Inconclusive.', result, style, paint);
     const isAlike = shown
       .slice(0, index)
       .some((earlier) => reportPlugins.some((plugin) => plugin.isRepetition(earlier, finding)));
     return lines(
-      head,
-      findingText(result, isAlike ? { ...finding, counterexample: undefined } : finding, style),
+      `${index === 0 ? '' : '\n'}${head}`,
+      ...bodyLines(result, isAlike ? { ...finding, counterexample: undefined } : finding, style),
     );
   });
   return lines(
     ...blocks,
     ...undelivered(result, style),
-    ...others(result, style),
+    ...(style.isExplained ? others(result, style) : []),
     ...formatReasons(result, style),
     cutShort(result, style),
   );
 }
 
-/** What follows the seed in the headline of a finding. */
-function seedNote(seed: string, result: Result): string {
-  const note = askPlugins((plugin) => plugin.seedNote(seed));
-  if (note !== undefined) return ` (${note})`;
-  if (result.seedsAsked === 1 || !isCountKnown(result)) return '';
-  const of = `of ${grouped(result.seedsAsked)}`;
-  // Say "one of" if the seed exceeds the count, as it may in a range or a shard that does not start at 1.
-  return Number(seed) <= result.seedsAsked ? ` ${of}` : ` (one ${of})`;
-}
-
 /** What happened, how it came about, and how to see it again. */
 export function findingText(result: Result, finding: ReportedFinding, style: Style): string {
   const { bad, caution } = style.palette;
-  const paint = isNew(result.scenario, finding) ? bad : caution;
-  return lines(
-    ...violationsOf(finding).map((violation) => indented(violationText(violation), style, paint)),
-    ...finding.outcome.reasons.map((reason) => indented(reasonText(reason), style, caution)),
-    ...counterexample(finding, style),
-    ...lockAdvice(finding, style),
-    ...unhealthyLines(finding.run?.outcome ?? finding.outcome, style),
-    statusOf(result) === 'failed' ? replayLine(result, style) : '',
-    ...next('replay', finding.replay, style),
-    ...next('page', finding.page, style),
-    ...widerViewLines(finding, style),
-  );
+  const sentence = sentenceOf(finding);
+  const head = sentence && indented(sentence, style, isNew(result.scenario, finding) ? bad : caution);
+  return lines(head ?? '', ...bodyLines(result, finding, style));
 }
 
-function lockAdvice(finding: ReportedFinding, { palette, columns }: Style): string[] {
-  const cure = cureOf(violationsOf(finding)[0] ?? {});
-  const [label, text] = cure === undefined ? ['Lost lease?', leaseHint(finding)] : ['Usual fix:', cure];
-  return text === undefined
-    ? []
-    : [`  ${palette.strong(label)} ${wrapped(text, 2, label.length + 3, columns)}`];
+/** All that follows the headline of a finding. */
+function bodyLines(result: Result, finding: ReportedFinding, style: Style): string[] {
+  const { bad, caution } = style.palette;
+  const further = style.isExplained ? violationsOf(finding).slice(1) : [];
+  return [
+    ...further.map((violation) => indented(violationText(violation), style, bad)),
+    ...finding.outcome.reasons.map((reason) => indented(reasonText(reason), style, caution)),
+    ...explanationLines(finding, style),
+    ...unhealthyLines(finding.run?.outcome ?? finding.outcome, style),
+    statusOf(result) === 'failed' ? replayLine(result, style) : '',
+    ...closingLines(result, finding, style),
+  ];
+}
+
+const explanationLines = (finding: ReportedFinding, style: Style): string[] =>
+  style.isExplained
+    ? [explanationText(finding, style), ...lockAdviceTexts(finding).map((text) => indented(text, style))]
+    : briefExplanationLines(finding, style);
+
+/** Where a finding comes from, and the command that explains it. */
+function closingLines(result: Result, finding: ReportedFinding, style: Style): string[] {
+  const { outcome, shrunk, seeds = 1, page, replay, file } = finding;
+  const { length: runs } = result.sweep.outcomes;
+  const note = askPlugins((plugin) => plugin.seedNote(outcome.seed));
+  const origin = [
+    `seed ${outcome.seed}${note === undefined ? '' : ` (${note})`}`,
+    ...(runs > 1 ? [`found in ${grouped(seeds)} of ${counted(runs, 'run')}`] : []),
+    ...(shrunk === undefined || style.isExplained ? [] : [shrunkText(shrunk)]),
+    ...(page === undefined || style.isExplained ? [] : [unbroken(`page: ${page}`)]),
+  ];
+  const isReplayOfFile = result.replay !== undefined && file !== undefined && isNew(result.scenario, finding);
+  return [
+    indented(origin.join('; '), style, style.palette.faint),
+    ...(style.isExplained ? [...next('page', page, style), ...widerViewLines(finding, style)] : []),
+    ...next('replay', replay, style),
+    ...(isReplayOfFile && result.scenario.expect.verdict === 'passed' ? [keepLine(file, style)] : []),
+  ];
 }
 
 function inconclusive(result: Result, style: Style): string {
@@ -306,22 +353,22 @@ function exploredText({ changes, next }: Explored): string {
   return [...complete, `with ${more}: ${grouped(next.done)} of ${counted(next.runs, 'run')}`].join('; ');
 }
 
-/**
- * The line of figures.
- * @param hasFaults whether it ends with the numbers of faults
- */
-function summary(result: Result, style: Style, hasFaults = true): string {
-  const { seeds, events, virtualUs, faults: all } = totalsOf(result.sweep.outcomes);
-  const faults = hasFaults ? all : [];
-  const time = `${duration(result.wallMs)} (virtual ${virtual(virtualUs)})`;
-  const cells = [
-    counted(seeds, 'seed').padStart(9),
-    `${compact(events)} events`.padStart(11),
-    successText(result.sweep.outcomes),
-    faults.length === 0 ? time : time.padEnd(20),
-    faults.map(([kind, count]) => `${kind}×${count}`).join(' '),
-  ];
-  return `${name(result, style)}  ${cells.filter((cell) => cell !== '').join('   ')}`;
+/** The name of a scenario, and its figures. */
+const summary = (result: Result, style: Style): string =>
+  style.isExplained
+    ? `${name(result, style)}  ${figures(result, true).join('   ')}`
+    : `${name(result, style)}  ${counted(result.sweep.outcomes.length, 'run')}, ${duration(result.wallMs)}`;
+
+/** @param hasFaults whether they end with the numbers of faults */
+function figures({ sweep: { outcomes }, wallMs }: Result, hasFaults: boolean): string[] {
+  const { seeds, events, virtualUs, faults } = totalsOf(outcomes);
+  return [
+    counted(seeds, 'seed'),
+    `${compact(events)} events`,
+    successText(outcomes),
+    `${duration(wallMs)} (virtual ${virtual(virtualUs)})`,
+    hasFaults ? faults.map(([kind, count]) => `${kind}×${count}`).join(' ') : '',
+  ].filter((figure) => figure !== '');
 }
 
 /** The share of the operations that succeeded or were properly turned down, rounded down so that only everything is 100%. */
@@ -333,23 +380,11 @@ function successText(outcomes: readonly Outcome[]): string {
     turnedDown += kind.turnedDown ?? 0;
   }
   const share = Math.floor((100 * (succeeded + turnedDown)) / ended);
-  return ended === 0 ? '' : `${share}% ${turnedDown > 0 ? 'answered' : 'succeeded'}`.padStart(14);
+  return ended === 0 ? '' : `${share}% ${turnedDown > 0 ? 'answered' : 'succeeded'}`;
 }
 
 const name = ({ sweep }: Result, style: Style): string =>
   style.palette.strong(sweep.scenario.padEnd(style.nameWidth));
-
-function counterexample(finding: ReportedFinding, style: Style): string[] {
-  if (style.isExplained) return [explanationText(finding, style)];
-  const { shrunk } = finding;
-  const [shown] = violationsOf(finding);
-  return [
-    ...settingLines(finding, style),
-    counterexampleLines(finding, shown, style).join('\n'),
-    ...neededFaultLines(finding, style),
-    ...(shrunk === undefined ? [] : [style.palette.faint(shrunkLine(shrunk))]),
-  ];
-}
 
 function replayLine({ replay, sweep }: Result, style: Style): string {
   const text = replay && formatReplay(replay, sweep.outcomes[0]?.violations[0]?.check);
@@ -383,6 +418,10 @@ function cutShort(result: Result, style: Style): string {
   const { stopped, sweep, seedsAsked } = result;
   const finished = sweep.outcomes.filter(({ isCutShort }) => !isCutShort).length;
   if (stopped === undefined || finished >= seedsAsked) return '';
+  const ofPlugins = reportPlugins.flatMap((plugin) => plugin.stoppedLines(result));
+  // A finding says among how many runs it was found.
+  if (stopped === 'bail' && result.findings.length > 0 && !sweep.abandoned && ofPlugins.length === 0)
+    return '';
   const why = {
     bail: sweep.verdict === 'inconclusive' ? 'stopped' : 'stopped at the first failure',
     budget: 'the time budget ran out',
@@ -400,7 +439,7 @@ function cutShort(result: Result, style: Style): string {
         : `To see what keeps it busy, run it with --seed ${abandoned.seed} --set limits.events=20000`);
   return lines(
     indented(text + (unjudged ?? ''), style, style.palette.caution),
-    ...reportPlugins.flatMap((plugin) => plugin.stoppedLines(result)).map((line) => indented(line, style)),
+    ...ofPlugins.map((line) => indented(line, style)),
   );
 }
 
@@ -412,7 +451,7 @@ function endText(report: Report, style: Style): string {
   const { results, wallMs, isMerged, interruption } = report;
   const { palette } = style;
   if (results.every(({ replay }) => replay !== undefined)) return '';
-  const { seeds, events } = totalsOf(results.flatMap(({ sweep }) => sweep.outcomes));
+  const { seeds } = totalsOf(results.flatMap(({ sweep }) => sweep.outcomes));
   const counts = new Map<string, number>();
   for (const result of results) {
     const word = statusTexts[statusOf(result)];
@@ -427,10 +466,15 @@ function endText(report: Report, style: Style): string {
   const parts = [...counts].map(([word, count]) => (paint.get(word) ?? palette.bad)(`${count} ${word}`));
   const notRun = interruption?.notRun ?? 0;
   if (notRun > 0) parts.push(palette.caution(`${notRun} not run (interrupted)`));
-  const rate = wallMs >= 1 ? `, ${compact((events * 1000) / wallMs)} events/s` : '';
-  const figures = `${counted(seeds, 'seed')}, ${compact(events)} events in ${duration(wallMs)}${rate}`;
-  const all = `\n${counted(results.length + notRun, 'scenario')}: ${parts.join(', ')}   ${palette.faint(figures)}`;
-  return lines(...(isMerged ? overviewLines(results, style) : []), ...findingLines(report, style), all);
+  const effort = `${counted(seeds, 'run')}, ${duration(wallMs)}`;
+  const all = `\n${counted(results.length + notRun, 'scenario')}: ${parts.join(', ')}   ${palette.faint(effort)}`;
+  // The line of a single scenario has said it all.
+  const hasTotals = results.length !== 1 || isMerged || interruption !== undefined;
+  return lines(
+    ...(isMerged ? overviewLines(results, style) : []),
+    ...findingLines(report, style),
+    hasTotals ? all : '',
+  );
 }
 
 const lines = (...parts: readonly string[]): string => parts.filter((part) => part !== '').join('\n');

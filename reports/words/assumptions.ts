@@ -2,20 +2,21 @@
 import type { Assumptions, Finding, Outcome, Scenario } from '../../sim/engine/index.ts';
 import { duration } from '../numbers.ts';
 
-const needs: Readonly<Partial<Record<keyof Assumptions, string>>> = {
+/** What an assumption rules out. */
+const ruledOut: Readonly<Partial<Record<keyof Assumptions, string>>> = {
   allServers: 'a server that stays down',
-  clientsStayUp: 'a client to crash',
+  clientsStayUp: 'that a client crashes',
   sequentialClients: 'a client with several calls in flight',
-  majorityUp: 'half or more of the servers to be down at once',
+  majorityUp: 'that half or more of the servers are down at once',
   maxDrift: 'a clock that runs fast or slow',
   maxSkew: 'wall clocks that jump or disagree',
   maxOutage: 'a long outage',
 };
 
 /** What is no longer tested under an assumption. */
-const untested: typeof needs = {
-  allServers: 'the loss of a server',
-  clientsStayUp: 'crashes of clients',
+const untested: typeof ruledOut = {
+  allServers: 'that',
+  clientsStayUp: 'that',
   sequentialClients: 'overlapping calls',
   majorityUp: 'such outages',
   maxDrift: 'more drift',
@@ -26,16 +27,15 @@ const untested: typeof needs = {
 /** For each fault that a failure needs and that a system may fairly rule out, the line that does so, and its price. */
 export const exclusionTexts = ({ excludedBy = {} }: Pick<Finding, 'excludedBy'>): string[] =>
   (Object.entries(excludedBy) as [keyof Assumptions, string | boolean][]).map(([key, value]) => {
-    const cure =
-      value === true ? 'if you can rule that out, write' : 'if you can count on a bound, state it, as in';
-    return `this run needs ${needs[key]}; ${cure} assumes: { ${key}: ${value} }. That fixes nothing: skerry stops testing ${untested[key]}, and your system can still fail like this`;
+    const cure = value === true ? 'write' : 'state a bound, as in';
+    return `If you can rule out ${ruledOut[key]}, ${cure} assumes: { ${key}: ${value} }. That fixes nothing, but skerry stops testing ${untested[key]}.`;
   });
 
 /** What has limited the faults. Assumptions that the scenario breaks on purpose are left out. */
-export function assumedText(scenario: Scenario, outcomes: readonly Pick<Outcome, 'drawn'>[] = []): string {
+export function assumedTexts(scenario: Scenario, outcomes: readonly Pick<Outcome, 'drawn'>[] = []): string[] {
   const { core, nemesis, faults, workload, assumes = {} } = scenario;
   const kinds = [...(nemesis?.faults ?? []), ...faults.map(({ fault }) => fault)].map(({ kind }) => kind);
-  if (kinds.length === 0) return '';
+  if (kinds.length === 0) return [];
   // Timed faults and stated targets are not limited by any assumption.
   const isAllRandom = faults.length === 0;
   const choosesTargets = scenario.varied?.some(
@@ -54,9 +54,7 @@ export function assumedText(scenario: Scenario, outcomes: readonly Pick<Outcome,
     ...assumedOfClocks(scenario),
     isAllRandom && outageUsMax !== undefined && `no fault lasts longer than ${duration(outageUsMax / 1000)}`,
     assumes.synchrony && kinds.every((kind) => kind === 'kill') && 'the only faults are crashes',
-  ]
-    .filter(Boolean)
-    .join('; ');
+  ].filter((text) => typeof text === 'string');
 }
 
 function assumedOfClocks({ nemesis, faults, clocks, assumes = {} }: Scenario): string[] {

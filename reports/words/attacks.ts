@@ -16,8 +16,8 @@ export function attackTexts(outcomes: readonly Attacked[]): Record<string, strin
   const tried = new Set(outcomes.flatMap(({ attacks }) => attacks?.tried ?? []));
   const idle = names.filter((name) => roundsOf(name) === 0);
   return {
-    study: study ? studyText(study) : '',
-    'went through': joined([
+    measured: study ? studyText(study) : '',
+    attacks: joined([
       names
         .filter(roundsOf)
         .map((name) => `${name}×${grouped(roundsOf(name))}`)
@@ -29,8 +29,8 @@ export function attackTexts(outcomes: readonly Attacked[]): Record<string, strin
           'write',
         )} under faults`,
     ]),
-    'never took effect': idle.filter((name) => tried.has(name)).join(', '),
-    'never had a turn': idle.filter((name) => !tried.has(name)).join(', '),
+    'attacks without an effect': idle.filter((name) => tried.has(name)).join(', '),
+    'attacks that were not reached': idle.filter((name) => !tried.has(name)).join(', '),
   };
 }
 
@@ -42,11 +42,11 @@ export function noFailoverLines(outcomes: readonly Attacked[], stated?: Scenario
   const { leader = 'none' } = outcomes.find(({ study }) => study)?.study ?? {};
   if (leader === 'none' || outcomes.some(({ attacks }) => attacks?.failovers)) return [];
   if (leader === 'elected')
-    return ['no failover was forced: no attack got the leader replaced, so bugs in a failover may be missed'];
+    return ['No fault got the leader replaced, so bugs in a failover may have been missed.'];
   return leader === stated?.leader
     ? []
     : [
-        `no failover was seen: nobody took over from ${leader}. If that is intended, add study: { leader: ${leader} }`,
+        `Nobody took over from ${leader}, so no failover was tested. If that is intended, add study: { leader: ${leader} }`,
       ];
 }
 

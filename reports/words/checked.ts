@@ -1,31 +1,47 @@
-/** The line "checked:" of a pass: what each check has judged, and what was left out. */
+/** For a pass: what each check has judged, and what was left out. */
 import type { CheckTotals, Scenario, Sweep } from '../../sim/engine/index.ts';
 import { progressCheck } from '../../sim/engine/scenario/progress-bound.ts';
 import { type OmissionName, omissions } from '../../sim/engine/verdict/exemptions.ts';
 import { counted, duration } from '../numbers.ts';
 import { listed } from './faults.ts';
 
-/** Sometimes assertions that were never true are left out, and so are the checks that are merely on offer. */
 export function checkedText(scenario: Scenario, sweep: Sweep): string {
-  const { outcomes, sometimes, unusedChecks = [] } = sweep;
-  const all = Object.entries(sweep.checks).filter(
-    ([name]) => sometimes[name] !== 0 && !unusedChecks.some(({ check }) => check === name),
-  );
-  const isDecided = ({ seeds }: CheckTotals) => (seeds.held ?? seeds.exempt ?? seeds.violated) !== undefined;
-  const decided = all.flatMap(([name, totals]) => {
+  const decided = checksOf(sweep).flatMap(([name, totals]) => {
     const title = name === 'invariants' ? Object.keys(scenario.invariants ?? {}).join(', ') : name;
     const details = [...evidenceOf(name, totals, scenario, sweep), ...exceptionsOf(totals)];
     return isDecided(totals) ? `${title}${details.length === 0 ? '' : ` (${details.join(', ')})`}` : [];
   });
-  const idle = all.flatMap(([name, totals]) => (isDecided(totals) ? [] : name));
-  const empty = outcomes.filter(({ reasons }) => reasons.some((reason) => !('check' in reason))).length;
   return [
     decided.length === 0 ? 'only uncaught errors and assertions' : decided.join(', '),
-    idle.length > 0 && `${listed(idle)} had nothing to judge`,
-    empty > 0 && `too little happened in ${counted(empty, 'seed')}`,
-  ]
-    .filter(Boolean)
-    .join('; ');
+    ...idleTexts(sweep),
+  ].join('; ');
+}
+
+/** All that a pass has left unjudged, in clauses. */
+export const unjudgedTexts = (sweep: Sweep): string[] => [
+  ...checksOf(sweep).flatMap(([name, totals]) => {
+    const exceptions = isDecided(totals) ? exceptionsOf(totals) : [];
+    return exceptions.length === 0 ? [] : `${name} ${listed(exceptions)}`;
+  }),
+  ...idleTexts(sweep),
+];
+
+/** Leaves out sometimes assertions that were never true, and the checks that are merely on offer. */
+export const checksOf = ({ checks, sometimes, unusedChecks = [] }: Sweep): [string, CheckTotals][] =>
+  Object.entries(checks).filter(
+    ([name]) => sometimes[name] !== 0 && !unusedChecks.some(({ check }) => check === name),
+  );
+
+const isDecided = ({ seeds }: CheckTotals) => (seeds.held ?? seeds.exempt ?? seeds.violated) !== undefined;
+
+/** The checks that had nothing to judge, and the runs that gave them nothing. */
+function idleTexts(sweep: Sweep): string[] {
+  const idle = checksOf(sweep).flatMap(([name, totals]) => (isDecided(totals) ? [] : name));
+  const empty = sweep.outcomes.filter(({ reasons }) => reasons.some((reason) => !('check' in reason))).length;
+  return [
+    ...(idle.length > 0 ? [`${listed(idle)} had nothing to judge`] : []),
+    ...(empty > 0 ? [`too little happened in ${counted(empty, 'run')}`] : []),
+  ];
 }
 
 function evidenceOf(
@@ -59,11 +75,11 @@ const exceptionsOf = ({
 }: CheckTotals): string[] => [
   ...Object.entries(exemptions).map(
     ([by, seeds]) =>
-      `exempt because of ${/^[aeiou]/.test(by) ? 'an' : 'a'} ${by} in ${counted(seeds, 'seed')}`,
+      `was waived in ${counted(seeds, 'run')} because of ${/^[aeiou]/.test(by) ? 'an' : 'a'} ${by}`,
   ),
-  ...(violated ? [`violated in ${counted(violated, 'seed')}`] : []),
-  ...(undecided ? [`undecided in ${counted(undecided, 'seed')}`] : []),
-  ...Object.entries(unjudged).map(([reason, count]) => `not judged: ${omissionText(reason, count)}`),
+  ...(violated ? [`was violated in ${counted(violated, 'run')}`] : []),
+  ...(undecided ? [`was undecided in ${counted(undecided, 'run')}`] : []),
+  ...Object.entries(unjudged).map(([reason, count]) => `left out ${omissionText(reason, count)}`),
 ];
 
 /** A user's check brings its own reasons. */

@@ -173,7 +173,7 @@ export function operationText(operation: Operation, isOverlapping = true): strin
 
 function unknownText({ return: end, returnUs, answer }: Operation): string {
   // A checker cites a write as unknown if it has not needed its acknowledgement.
-  if (end === null && answer?.kind === 'success') return 'the check fails even if it had no effect';
+  if (end === null && answer?.kind === 'success') return 'the failure does not depend on this answer';
   return returnUs === null ? 'still running' : 'outcome unknown';
 }
 

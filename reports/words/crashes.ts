@@ -1,21 +1,11 @@
-/** Crashes and hangs in words. Each has a headline that says what happens to which requests, and a detail. */
+/** Crashes and hangs in words. Each sentence says what happens to which requests, and adds a detail after a semicolon. */
 
-import type { Violation } from '../../sim/engine/index.ts';
 import { endingText } from '../../sim/engine/verdict/fatal-errors.ts';
 import type { Crash, HangEvidence, InvolvedRequest } from '../../sim/http/evidence.ts';
 import { counted } from '../numbers.ts';
-import { askPlugins, type Headline } from '../plugin.ts';
+import type { Headline } from './anomalies/headline.ts';
 import { listed } from './faults.ts';
 import { packageRelativeText } from './locations.ts';
-
-/** Undefined for other violations. */
-export function headlineOf(violation: Violation): Headline | undefined {
-  const { evidence } = violation;
-  if (evidence?.type === 'error' && evidence.crash !== undefined)
-    return { headline: crashHeadline(evidence.crash), detail: crashDetail(evidence.crash) };
-  if (evidence?.type === 'hang') return hangHeadline(evidence);
-  return askPlugins((plugin) => plugin.headlineOf(violation));
-}
 
 const routesMax = 3;
 
@@ -39,16 +29,20 @@ const occasions: Readonly<Record<NonNullable<Crash['occasion']>, string>> = {
   mock: 'after a fault of a mock',
 };
 
-function crashHeadline({ host, request, alongside, occasion }: Crash): string {
+export const crashHeadline = (crash: Crash): Headline => ({
+  name: 'Crash',
+  sentence: `${circumstancesOf(crash)}; ${crashDetail(crash)}`,
+});
+
+function circumstancesOf({ host, request, alongside, occasion }: Crash): string {
   if (occasion !== undefined || request === undefined) {
     const during = [request ?? alongside].flat();
     const when = occasion === undefined ? 'outside of any request' : occasions[occasion];
-    return `The application on ${host} crashes ${when}${during.length > 0 ? `, during ${routesText(during)}` : ''}`;
+    return `the application on ${host} crashes ${when}${during.length > 0 ? `, during ${routesText(during)}` : ''}`;
   }
   if (alongside.length === 0)
-    return `A single ${request.route} crashes the application${request.isAnswered ? ', after its response' : ''}`;
-  const routes = routesText([request, ...alongside]);
-  return `${routes[0]!.toUpperCase()}${routes.slice(1)} at once crash the application`;
+    return `a single ${request.route} crashes the application${request.isAnswered ? ', after its response' : ''}`;
+  return `${routesText([request, ...alongside])} at once crash the application`;
 }
 
 function crashDetail({ host, error, exitStatus, lines: [line] }: Crash): string {
@@ -59,22 +53,21 @@ function crashDetail({ host, error, exitStatus, lines: [line] }: Crash): string 
   return `${host} ${what.replace(/\.$/, '')}${line === undefined ? '' : ` (${packageRelativeText(line)})`}`;
 }
 
-function hangHeadline(evidence: HangEvidence): Headline {
+export function hangHeadline(evidence: HangEvidence): Headline {
   const { waitsFor, host, peer, request, holders, alongside = [] } = evidence;
   if (waitsFor === 'second connection') {
     const requests = holders.filter(({ operation }) => operation !== undefined);
+    const who =
+      requests.length > 1 ? `${routesText(requests)} at once hang` : `a single ${request.route} hangs`;
     return {
-      headline:
-        requests.length > 1
-          ? `Pool deadlock: ${routesText(requests)} at once hang the application`
-          : `Pool deadlock: a single ${request.route} hangs the application`,
-      detail: `the pool of ${host} has ${counted(holders.length, 'connection')} to ${peer}, and ${request.route} waits for another one before it gives its own back`,
+      name: 'Pool deadlock',
+      sentence: `${who} the application; the pool of ${host} has ${counted(holders.length, 'connection')} to ${peer}, and ${request.route} waits for another one before it gives its own back`,
     };
   }
   if (waitsFor === 'each other')
     return {
-      headline: `Hang: in a burst of ${request.route}, all requests wait within ${host}`,
-      detail: 'no statement or call is under way, and none of them gets on until one times out',
+      name: 'Hang',
+      sentence: `in a burst of ${request.route}, all requests wait within ${host}; no statement or call is under way, and none of them gets on until one times out`,
     };
   const stuck = 1 + alongside.filter(({ isAnswered }) => !isAnswered).length;
   const who =
@@ -84,8 +77,8 @@ function hangHeadline(evidence: HangEvidence): Headline {
         ? `of ${routesText([request, ...alongside])} at once, ${stuck === 1 ? 'one is' : `${stuck} are`}`
         : `${request.route}, sent together with ${routesText(alongside)}, is`;
   return {
-    headline: `Hang: ${who} never answered`,
-    detail: `${alongside.length > 0 ? 'the request' : 'it'} waits for ever ${awaitedText(evidence)}`,
+    name: waitsFor === 'half-open' ? 'Hang on a half-open connection' : 'Hang',
+    sentence: `${who} never answered; ${alongside.length > 0 ? 'the request' : 'it'} waits for ever ${awaitedText(evidence)}`,
   };
 }
 

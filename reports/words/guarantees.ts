@@ -10,7 +10,7 @@ export function notGuaranteedLines({
   return Object.entries(notGuaranteed).map(([what, line]) =>
     Object.keys(checks).some((check) => line === `checks: [${check}]`)
       ? `not guaranteed: ${what}, although these runs showed no violation`
-      : `not guaranteed: ${what}; a full sweep with ${line} shows why`,
+      : `not guaranteed: ${what}; to see why, add ${line} and run all seeds`,
   );
 }
 

@@ -47,14 +47,26 @@ export function leaseHint({ counterexample }: Pick<Finding, 'counterexample'>): 
 
 const faultsShownMax = 3;
 
-/** Empty unless the scenario has the check `lease`. */
-export function leaseLines({ sweep: { outcomes }, scenario, replay }: Result): string[] {
+export function leaseLines(result: Result): string[] {
+  const { accepted, unchecked } = leaseCaveats(result);
+  return [
+    ...accepted.map((text) => `accepted: ${text}`),
+    ...(unchecked.length > 0 ? [`not checked: ${unchecked.join('; ')}`] : []),
+  ];
+}
+
+/** The lost leases that a pass has accepted, and what it has not checked. Both are empty unless the scenario has the check `lease`. */
+export function leaseCaveats({
+  sweep: { outcomes },
+  scenario,
+  replay,
+}: Result): Record<'accepted' | 'unchecked', string[]> {
   if (
     replay !== undefined ||
     scenario.regression !== undefined ||
     !scenario.checks.some(({ name }) => name === 'lease')
   )
-    return [];
+    return { accepted: [], unchecked: [] };
   const total = (name: string) => outcomes.reduce((sum, { figures }) => sum + (figures?.[name] ?? 0), 0);
   const { workload } = scenario;
   const [lost, leaseMs] = [total('lost leases'), Number(workload.options.lease)];
@@ -84,13 +96,12 @@ export function leaseLines({ sweep: { outcomes }, scenario, replay }: Result): s
       workload.settings?.run === undefined &&
       'two clients in one process (use more clients than machines)',
     total('holds with a token') === 0 && 'fencing tokens, since acquire returns no fencingToken',
-  ].filter(Boolean);
-  return [
-    ...(lost > 0 && leaseMs > 0
+  ].filter((text) => typeof text === 'string');
+  const accepted =
+    lost > 0 && leaseMs > 0
       ? [
-          `accepted: ${counted(lost, 'lost lease')}, where ${listed(shown, 'or')} gave the lock two holders. Only fencing protects your data from those${sessions}${breakdowns}`,
+          `${counted(lost, 'lost lease')}, where ${listed(shown, 'or')} gave the lock two holders. Only fencing protects your data from those${sessions}${breakdowns}`,
         ]
-      : []),
-    ...(unchecked.length > 0 ? [`not checked: ${unchecked.join('; ')}`] : []),
-  ];
+      : [];
+  return { accepted, unchecked };
 }

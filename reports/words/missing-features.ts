@@ -36,3 +36,24 @@ export function missingFeatureLines(outcomes: readonly Pick<Outcome, 'missingFea
     return names.length === 0 ? [] : `${heading}: ${names.slice(0, namesMax).join(', ')}${more}`;
   });
 }
+
+/** These only hide bugs. Every other kind changes what a program does, and so may also explain a failure. */
+const blindSpots: readonly MissingFeature['kind'][] = [
+  'power-loss',
+  'thread-switches',
+  'pre-emption',
+  'assembly',
+  'unseen-steps',
+];
+
+/** The same lines in two groups: for the kinds that only hide bugs, and for the others. */
+export function missingFeaturesByEffect(
+  outcomes: readonly Pick<Outcome, 'missingFeatures'>[],
+): Record<'blindSpots' | 'others', string[]> {
+  const all = outcomes.flatMap(({ missingFeatures = [] }) => missingFeatures);
+  const linesOf = (areBlindSpots: boolean) =>
+    missingFeatureLines([
+      { missingFeatures: all.filter(({ kind }) => blindSpots.includes(kind) === areBlindSpots) },
+    ]);
+  return { blindSpots: linesOf(true), others: linesOf(false) };
+}

@@ -1,7 +1,11 @@
-/** Which faults a shrunk failure needs. Each function takes their names, and returns one sentence at most. */
+/** Which faults and settings a shrunk failure needs. Each function returns one sentence at most. */
+
 import { groupBy } from '../../sim/check/collections.ts';
 import { fewFaults } from '../../sim/engine/explain/few-faults.ts';
-import { listed } from './faults.ts';
+import type { Finding, Shrunk } from '../../sim/engine/index.ts';
+import { faultName, listed } from './faults.ts';
+import { capitalized } from './sentences.ts';
+import { neededSettingNames, neededSettingTexts } from './settings.ts';
 
 /** More faults than this are only counted. */
 const namedMax = 6;
@@ -26,4 +30,37 @@ export function doubtfulFaultTexts(names: readonly string[]): string[] {
   return [
     `${names.length > namedMax ? `${names.length} of the faults` : listed(distinct(names))} may not be needed`,
   ];
+}
+
+/** The names of the faults that a failure needs, and of those about which shrinking is unsure. */
+export function faultNamesOf({
+  necessity,
+  scenario: { readBack },
+}: Shrunk): Record<'needed' | 'doubtful', string[]> {
+  const namesOf = (areNeeded: boolean) =>
+    necessity.filter(({ isNeeded }) => isNeeded === areNeeded).map(({ line }) => faultName(line));
+  const restart =
+    readBack === 'restart' || readBack === 'power-failure' ? ['the restart of all servers at the end'] : [];
+  return { needed: [...namesOf(true), ...restart], doubtful: namesOf(false) };
+}
+
+export const failoverTexts = ({ scenario: { readBack } }: Shrunk): string[] =>
+  readBack === 'failovers'
+    ? ['at the end, servers were cut off in turn to read what the others had stored']
+    : [];
+
+/** Faults and settings together: `This run needs the pause of c2 at 5.1 s and the option ttl = 300 ms (default: 1 s).` */
+export function needsTexts(finding: Pick<Finding, 'shrunk' | 'counterexample'>): string[] {
+  const { shrunk } = finding;
+  if (shrunk === undefined) return neededSettingTexts(finding).map((text) => `${capitalized(text)}.`);
+  const { needed, doubtful } = faultNamesOf(shrunk);
+  const faults = needed.length > namedMax ? [`${needed.length} faults`] : distinct(needed);
+  const all = [...faults, ...neededSettingNames(finding)];
+  const isFaultless = shrunk.before.faults > 0 && shrunk.after.faults === 0 && needed.length === 0;
+  const clauses = [
+    ...(all.length > 0 ? [`this run needs ${listed(all)}`] : isFaultless ? ['this run needs no fault'] : []),
+    ...doubtfulFaultTexts(doubtful),
+    ...failoverTexts(shrunk),
+  ];
+  return clauses.length === 0 ? [] : [`${capitalized(clauses.join('; '))}.`];
 }

@@ -21,12 +21,13 @@ export function neededSettingTexts({ counterexample, shrunk }: Explained): strin
   if (shrunk === undefined) return [skewText(clocks), driftText(clocks)].filter((text) => text !== undefined);
   const needed = shrunk.neededSettings ?? [];
   const options = needed.filter((setting) => setting.type === 'option');
-  const texts = options.map(({ path, kind, value, default: usual }, index) => {
-    const name = path.slice(path.indexOf('.') + 1);
-    return `${name} ${index === 0 ? 'was ' : ''}${optionText(kind, value)} (default: ${optionText(kind, usual)})`;
-  });
+  const texts = options.map((option, index) => assignmentText(option, index === 0 ? ' was ' : ' '));
   return [
-    ...needed.flatMap((setting) => (setting.type === 'option' ? [] : conditionText(setting, clocks))),
+    ...needed.flatMap((setting) => {
+      if (setting.type === 'option') return [];
+      const { what, name } = conditionOf(setting, clocks);
+      return `${what}; without ${name} (${setting.path}), the check passes`;
+    }),
     ...(texts.length === 0
       ? []
       : [
@@ -35,23 +36,38 @@ export function neededSettingTexts({ counterexample, shrunk }: Explained): strin
   ];
 }
 
+/** The same as nouns: `the skew (c2's clock was 91 ms behind c1's)`, `ttl: 300 ms (default: 1 s)`. */
+export const neededSettingNames = ({ counterexample, shrunk }: Explained): string[] =>
+  (shrunk?.neededSettings ?? []).map((setting) => {
+    if (setting.type === 'option') return `the option ${assignmentText(setting, ' = ')}`;
+    const { what, name } = conditionOf(setting, counterexample?.clocks ?? []);
+    return `${name} (${what})`;
+  });
+
+const assignmentText = (
+  { path, kind, value, default: usual }: Extract<NeededSetting, { type: 'option' }>,
+  verb: string,
+): string =>
+  `${path.slice(path.indexOf('.') + 1)}${verb}${optionText(kind, value)} (default: ${optionText(kind, usual)})`;
+
 /** `network.loss 5%`: the other settings that the seed has chosen. */
 export const drawnSettingTexts = ({ settings = [], shrunk }: Explained): string[] =>
   settings
     .filter(({ path }) => !shrunk?.neededSettings?.some((needed) => needed.path === path))
     .map(({ path, value }) => `${path} ${value}`);
 
-function conditionText(
+/** What has happened because of a setting, and a name for that. */
+function conditionOf(
   setting: Exclude<NeededSetting, { type: 'option' }>,
   clocks: readonly ClockError[],
-): string {
-  const text = (what: string, name: string) => `${what}; without ${name} (${setting.path}), the check passes`;
+): { readonly what: string; readonly name: string } {
+  const text = (what: string, name: string) => ({ what, name });
   const share = ([hits, outOf]: Ratio) => `${percent(hits / outOf)} of all messages`;
   switch (setting.type) {
     case 'skew':
-      return text(skewText(clocks) ?? 'the clocks showed different times', 'the skew');
+      return text(skewText(clocks) ?? 'the clocks showed different times', 'the clock skew');
     case 'drift':
-      return text(driftText(clocks) ?? 'the clocks ran at different rates', 'the drift');
+      return text(driftText(clocks) ?? 'the clocks ran at different rates', 'the clock drift');
     case 'loss':
       return text(`the network lost ${share(setting.odds)}`, 'the loss');
     case 'duplicate':
@@ -61,7 +77,7 @@ function conditionText(
     case 'slow sync':
       return text(`a sync to disk took about ${span(setting.medianUs)}`, 'the slow syncs');
     case 'buggify':
-      return text('programs took their rare paths', 'those paths');
+      return text('programs took their rare paths', 'buggify');
   }
 }
 

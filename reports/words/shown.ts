@@ -5,8 +5,9 @@ import type { FaultKind, Outcome, Scenario } from '../../sim/engine/index.ts';
 import { isClusterOfPrograms, whyApplication } from '../../sim/engine/scenario/cluster.ts';
 import { isBranch, nearMissOf } from '../../sim/engine/search/seed.ts';
 import { counted, duration, grouped } from '../numbers.ts';
+import { reportPlugins } from '../plugin.ts';
 import type { Result } from '../result.ts';
-import { assumedText } from './assumptions.ts';
+import { assumedTexts } from './assumptions.ts';
 import { attackTexts } from './attacks.ts';
 import { checkedText } from './checked.ts';
 import { offerLines } from './facts.ts';
@@ -15,7 +16,7 @@ import { singleFaultsText } from './single-faults.ts';
 import { applicationReasons, replicasText } from './treatment.ts';
 
 /** What happens in production, whether or not a scenario asks for it. */
-const usualKinds: readonly FaultKind[] = ['kill', 'pause', 'partition', 'packet', 'clock', 'disk'];
+export const usualKinds: readonly FaultKind[] = ['kill', 'pause', 'partition', 'packet', 'clock', 'disk'];
 const ofMachines = { kill: 'crashes', pause: 'pauses', clock: 'clock errors' } as const;
 
 interface FaultTotals {
@@ -23,15 +24,30 @@ interface FaultTotals {
   readonly longestUs: number;
 }
 
-const guessedPace =
-  'a run without faults did not show them, so faults may have been too short or too rare for this system';
+export const guessedPaceText = (outcomes: readonly Outcome[]): string =>
+  outcomes.some(({ isPaceGuessed }) => isPaceGuessed)
+    ? "a run without faults did not show the system's timeouts, so faults may have been too short or too rare"
+    : '';
 
-/** A few lines, each of which begins with a label, and then the checks that are on offer. */
+/** The kinds of fault that had an effect, and those that the scenario asks for. */
+const kindsTried = ({ scenario, sweep }: Result): FaultKind[] =>
+  distinctBy([
+    ...faultsIn(sweep.outcomes).keys(),
+    ...(scenario.nemesis?.faults ?? []).map(({ kind }) => kind),
+  ]);
+
+/** Whether a pass has an account of its own, as regression tests, explorations and search methods have, or needs none, like a replay. */
+export const hasOwnAccount = (result: Result): boolean =>
+  (result.replay ?? result.scenario.regression ?? result.sweep.explored) !== undefined ||
+  reportPlugins.some((plugin) => plugin.hasAccountOf(result));
+
+/** The long account of a pass: lines that each begin with a label, and then the checks that are on offer. Empty if it has its own. */
 export function shownLines(result: Result): string[] {
+  if (hasOwnAccount(result)) return [];
   const { scenario, sweep } = result;
   const { outcomes } = sweep;
   const faults = faultsIn(outcomes);
-  const tried = distinctBy([...faults.keys(), ...(scenario.nemesis?.faults ?? []).map(({ kind }) => kind)]);
+  const tried = kindsTried(result);
   const lines = {
     checked: checkedText(scenario, sweep),
     faults: faultsText(faults, tried),
@@ -42,23 +58,23 @@ export function shownLines(result: Result): string[] {
     'no leader': missedLeaderText(outcomes),
     'near misses': nearMissesText(outcomes),
     'weaker search': undirectedText(scenario, outcomes),
-    timeouts: outcomes.some(({ isPaceGuessed }) => isPaceGuessed) ? guessedPace : '',
-    assumed: assumedText(scenario, outcomes),
-    'never injected': absentText(scenario, outcomes, tried),
+    timeouts: guessedPaceText(outcomes),
+    assumed: assumedTexts(scenario, outcomes).join('; '),
+    'never injected': absentText(result),
     'never sent': (sweep.unsentOperations ?? []).join(', '),
   };
   const labelled = Object.entries(lines).flatMap(([label, text]) => (text === '' ? [] : `${label}: ${text}`));
   return [...labelled, ...offerLines(sweep)];
 }
 
-function missedLeaderText(outcomes: readonly Outcome[]): string {
+export function missedLeaderText(outcomes: readonly Outcome[]): string {
   const { length } = outcomes.filter(({ hasMissedLeader }) => hasMissedLeader);
   return length === 0
     ? ''
     : `in ${counted(length, 'seed')}, a fault that was meant for the leader hit a random server`;
 }
 
-function undirectedText(scenario: Scenario, outcomes: readonly Outcome[]): string {
+export function undirectedText(scenario: Scenario, outcomes: readonly Outcome[]): string {
   const all = outcomes.flatMap(({ undirected }) => undirected ?? []);
   const [first] = all;
   if (first === undefined || outcomes.length === 1) return '';
@@ -82,7 +98,7 @@ function nearMissesText(outcomes: readonly Outcome[]): string {
 }
 
 /** The faults that had an effect, the commonest kind first. */
-function faultsIn(outcomes: readonly Outcome[]): Map<FaultKind, FaultTotals> {
+export function faultsIn(outcomes: readonly Outcome[]): Map<FaultKind, FaultTotals> {
   const kinds = new Map<FaultKind, FaultTotals>();
   for (const { faults, longestFaultsUs = {} } of outcomes) {
     for (const [kind, added] of Object.entries(faults) as [FaultKind, number][]) {
@@ -96,7 +112,7 @@ function faultsIn(outcomes: readonly Outcome[]): Map<FaultKind, FaultTotals> {
 function faultsText(faults: ReadonlyMap<FaultKind, FaultTotals>, tried: readonly FaultKind[]): string {
   const injected = [...faults].map(
     ([kind, { count, longestUs }]) =>
-      `${kind}×${grouped(count)}${longestUs > 0 ? ` (up to ${duration(longestUs / 1000)})` : ''}`,
+      `${kind}×${grouped(count)}${longestUs >= 1000 ? ` (up to ${duration(longestUs / 1000)})` : ''}`,
   );
   const idle = tried.filter((kind) => !faults.has(kind));
   return [injected.join(', '), idle.length > 0 && `${listed(idle)} had no effect`].filter(Boolean).join('; ');
@@ -110,15 +126,22 @@ function treatmentOf(scenario: Scenario, outcomes: readonly Outcome[]): Record<s
   return { application: `${text}; not searched as a cluster, because ${applicationReasons[reason]}` };
 }
 
-function clusterText(outcomes: readonly Outcome[]): string {
+/** `3 servers`, `3 or 5 servers`; empty if the runs do not say. */
+export function serversText(outcomes: readonly Outcome[]): string {
   const sizes = [...new Set(outcomes.flatMap(({ servers }) => servers ?? []))].sort(
     (left, right) => left - right,
   );
-  if (sizes.length === 0) return '';
+  if (sizes.length <= 1) return sizes.map((size) => counted(size, 'server')).join('');
+  return `${listed(sizes.map(String), 'or')} servers`;
+}
+
+function clusterText(outcomes: readonly Outcome[]): string {
+  const servers = serversText(outcomes);
+  if (servers === '') return '';
   const calls = largest(outcomes, 'callsInFlight');
   const [skewUs, driftPpm] = [largest(outcomes, 'skewUs'), largest(outcomes, 'driftPpm')];
   return [
-    sizes.length === 1 ? counted(sizes[0]!, 'server') : `${listed(sizes.map(String), 'or')} servers`,
+    servers,
     calls > 0 && `up to ${calls} calls in flight per client`,
     skewUs > 0 && `clocks off by up to ${duration(skewUs / 1000)}`,
     driftPpm > 0 && `a lasting drift of up to ${driftPpm / 10_000}%`,
@@ -127,13 +150,18 @@ function clusterText(outcomes: readonly Outcome[]): string {
     .join('; ');
 }
 
-function absentText(
-  { workload }: Scenario,
-  outcomes: readonly Outcome[],
-  tried: readonly FaultKind[],
-): string {
+function absentText(result: Result): string {
+  const tried = kindsTried(result);
   if (tried.length === 0) return 'any fault';
   const untried = usualKinds.filter((kind) => !tried.includes(kind));
+  return [
+    ...(untried.length > 0 ? [`${listed(untried, 'or')} faults`] : []),
+    ...sparedSideTexts(result),
+  ].join('; ');
+}
+
+/** The faults of machines that have never hit a client, and those that have only hit clients: `client crashes or pauses`. */
+export function sparedSideTexts({ scenario: { workload }, sweep: { outcomes } }: Result): string[] {
   const injected = (side: 'clientFaults' | 'serverFaults', kind: string) =>
     outcomes.some((outcome) => outcome[side]?.includes(kind as FaultKind));
   const kinds = Object.entries(ofMachines);
@@ -146,10 +174,7 @@ function absentText(
     injected('clientFaults', kind) && !injected('serverFaults', kind) ? text : [],
   );
   return [
-    untried.length > 0 && `${listed(untried, 'or')} faults`,
     ofServers.length > 0 && `server ${listed(ofServers, 'or')}`,
     ofClients.length > 0 && workload.clients > 0 && `client ${listed(ofClients, 'or')}`,
-  ]
-    .filter(Boolean)
-    .join('; ');
+  ].filter((text) => typeof text === 'string');
 }

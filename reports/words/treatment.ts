@@ -65,7 +65,7 @@ export function fixedTimesLines({ scenario }: Pick<Result, 'scenario'>): string[
   if (faults.length === 0 || !areFixed || nemesis !== undefined || workload.script !== undefined) return [];
   const [injected, aimed] = faults.length === 1 ? ['the fault', 'it'] : ['each fault', 'them'];
   return [
-    `one moment tried: ${injected} hit at the same time in every seed, and may do harm at another. Remove "at" to let each seed aim ${aimed}`,
+    `Only one moment was tried: ${injected} hit at the same time in every seed, and may do harm at another. Remove "at" to let each seed aim ${aimed}`,
   ];
 }
 
@@ -79,11 +79,10 @@ export function thinPassLines({ scenario, sweep, wallMs, origin }: Result): stri
   if (!isClusterOfPrograms(scenario) || !gainsFromEffort(scenario) || seeds >= protocolSeeds || isPart)
     return [];
   if (scenario.nemesis === undefined && scenario.faults.length === 0)
-    return ['thin pass: this scenario has no faults. To attack the system, add nemesis: {}'];
+    return ['This proves little, since the scenario has no faults. To add them, write nemesis: {}'];
   const command = ['skerry run', sweep.file, origin?.overrides ?? [], `--seeds ${protocolSeeds}`].flat();
   const minutes = Math.ceil((wallMs * protocolSeeds) / seeds / 60_000);
   return [
-    `thin pass: ${counted(seeds, 'seed')}, where a protocol gets ${protocolSeeds} or more. ` +
-      `The same depth takes about ${duration(60_000 * minutes)}: ${command.join(' ')}`,
+    `${counted(seeds, 'run')} can miss a lot. ${protocolSeeds} would take about ${duration(60_000 * minutes)}: ${command.join(' ')}`,
   ];
 }

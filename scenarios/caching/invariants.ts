@@ -80,7 +80,7 @@ const feedApplied = alwaysOver(
         const change = replaced.get(`${key} ${value}`);
         if (change === undefined || change > feedPosition) continue;
         return {
-          message: `${host} has passed change ${change} in the feed, and still has the value ${value} of "${key}" from before it`,
+          message: `${host} still caches "${key}" = ${value}, although it has processed the change that replaced that value (number ${change} in the feed)`,
           ...shownByStates([{ host, sinceUs, shows: { key, value, feedPosition } }], { key }),
         };
       }

@@ -60,7 +60,7 @@ class Reader {
 /** `event 3 of n2, stamped "00:00:01.000250+4"`. */
 function inWords({ name, timestamp }: Pick<ClockEvent<unknown>, 'name' | 'timestamp'>): string {
   const [host, , count] = name.split('/');
-  return `event ${count} of ${host}, stamped "${timestampText(timestamp)}"`;
+  return `event ${count} of ${host} (timestamp "${timestampText(timestamp)}")`;
 }
 
 const aboutEvents = (events: readonly Pick<ClockEvent<unknown>, 'name' | 'timestamp'>[]): Subject => ({
@@ -88,8 +88,8 @@ const clockCondition = defineInvariant(
           (candidate) => candidate !== undefined && !isLess(candidate.timestamp, event.timestamp),
         );
         if (before === undefined) continue;
-        const how = before === last ? 'was before' : 'sent the message received in';
-        const message = `${inWords(before)}, ${how} ${inWords(event)}: of these stamps the former must be less`;
+        const how = before === last ? 'happened before' : 'sent the message that was received in';
+        const message = `${inWords(before)} ${how} ${inWords(event)}, but its timestamp is not smaller`;
         return { message, about: aboutEvents([before, event]) };
       }
       return undefined;

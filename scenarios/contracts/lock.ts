@@ -100,10 +100,16 @@ class Resource {
     this.#last.set(key, write);
     if (last === undefined) return undefined;
     if (last.token !== null && (token === null || token < last.token))
-      return [`token ${token} of ${owner} for "${key}" after token ${last.token} of ${last.owner}`, last];
+      return [
+        `a write to "${key}" from ${owner} with token ${token}, after one from ${last.owner} with the newer token ${last.token}`,
+        last,
+      ];
     const follower = this.#followers.get(`${key} ${owner}`);
     if (follower)
-      return [`${owner} for "${key}" again, although ${follower.owner} had used it since`, follower];
+      return [
+        `a write to "${key}" from ${owner}, after one from the next holder of the lock, ${follower.owner}`,
+        follower,
+      ];
     this.#followers.set(`${key} ${last.owner}`, write);
     return undefined;
   }

@@ -119,12 +119,15 @@ const workStops = withOptions(
     ...pendingAtMost(
       'work-stops',
       'Work under a lock stops soon after the lock is lost.',
-      'work without a lock',
+      'the work',
       { withinUs: within * 1000 },
       select(worker, ({ working, held }) =>
         working
           .filter(({ owner }) => !held.some((lock) => lock.owner === owner))
-          .map(({ key, owner }) => ({ name: `on ${key} as ${owner}`, about: { key, ids: [owner] } })),
+          .map(({ key, owner }) => ({
+            name: `on ${key} by ${owner}, which has lost its lock`,
+            about: { key, ids: [owner] },
+          })),
       ),
     ),
     reads: (state) => hasAny(worker(state)?.working),

@@ -170,6 +170,8 @@ interface ReadsEvidence {
   readonly cycle?: readonly OrderStep[];
   /** For a stale read: the number of newer versions that it missed. */
   readonly missed?: number;
+  /** For a stale read: how many versions it was allowed to miss, and how long a version may go unseen, in virtual microseconds. */
+  readonly allowed?: { readonly versions: number; readonly withinUs: number };
 }
 
 export type ReadRule =

@@ -2,7 +2,9 @@
  * What a checker can say: passed, failed or inconclusive. A check that ran out of its budget, or had nothing to judge,
  * has not passed.
  */
+
 import type { Cause } from './cause.ts';
+import type { Diagnosis } from './diagnosis.ts';
 import type { Evidence, ShownState } from './evidence.ts';
 import type { Operation } from './history.ts';
 
@@ -61,6 +63,8 @@ export interface Violation {
    * machines and ids.
    */
   readonly variant?: string;
+  /** What else the run shows about it. skerry fills this in, and leaves it out if there is nothing to add. */
+  readonly diagnoses?: readonly Diagnosis[];
 }
 
 /** The check had something to judge, and found no violation. */

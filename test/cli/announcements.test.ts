@@ -24,9 +24,9 @@ test.each([
   vi.runAllTimers();
   const said: string[] = say.mock.calls.flat();
   expect(said.filter((line) => line.includes('fails'))).toEqual([
-    'store fails with seed 1: durable: x was lost',
+    'store fails with seed 1: state lost in a crash',
   ]);
-  expect(said.at(-1)).toBe('  the full report follows; to see this run again: skerry replay store-1.json');
+  expect(said.at(-1)).toBe('  to see it without waiting: skerry replay store-1.json');
 });
 
 test('each cause is announced once, with the first seed that shows it', () => {
@@ -39,7 +39,7 @@ test('each cause is announced once, with the first seed that shows it', () => {
     announcements.failed(loaded, String(seed + 1), found);
   vi.runAllTimers();
   expect(say.mock.calls.flat().filter((line) => line.includes('fails'))).toEqual([
-    'store fails with seed 1: progress: nothing happened',
-    'store fails with seed 3: durable: x was lost',
+    'store fails with seed 1: stall',
+    'store fails with seed 3: state lost in a crash',
   ]);
 });

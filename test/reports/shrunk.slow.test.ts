@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import { plainStyle } from '../../reports/style.ts';
 import { explanationText } from '../../reports/terminal/explanation.ts';
-import { shrunkLine } from '../../reports/terminal/shrunk.ts';
+import { shrunkText } from '../../reports/terminal/shrunk.ts';
 import type { Shrunk } from '../../sim/engine/index.ts';
 import { check } from '../results.ts';
 import { forgetfulPair } from '../testing/forgetful.ts';
@@ -34,13 +34,13 @@ test('a machine that only helps the servers of a protocol is not counted among t
     scenario: { ...scenario, nodes: { node: 2, services: 1 } },
     outcome: { ...outcome, servers: 2 },
   };
-  expect(shrunkLine(withServices)).toContain('5 servers → 2');
+  expect(shrunkText(withServices)).toContain('5 servers → 2');
 });
 
 test('shrinking that has got nowhere says that it has stopped early, and does not blame the budget', async () => {
   const finding = (await lostWrite()).failure!;
   const textsOf = (shrunk: Shrunk) => [
-    shrunkLine(shrunk),
+    shrunkText(shrunk),
     explanationText({ ...finding, shrunk }, plainStyle),
   ];
   expect(textsOf(finding.shrunk!).join()).not.toContain('stopped early');

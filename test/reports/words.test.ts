@@ -2,10 +2,9 @@ import { describe, expect, test } from 'vitest';
 import { operationText, stepText } from '../../reports/words/counterexample.ts';
 import { decisionTexts } from '../../reports/words/decisions.ts';
 import { faultBegan, faultEnded, faultName } from '../../reports/words/faults.ts';
-import { plainContradiction, plainOperation } from '../../reports/words/plain.ts';
+import { plainOperation } from '../../reports/words/plain.ts';
 import { valueText } from '../../reports/words/values.ts';
 import type { Fault, Operation, TraceEvent } from '../../sim/engine/index.ts';
-import { historyOf, kv, linearizable } from '../../sim/engine/index.ts';
 import { faultKinds } from '../../sim/engine/scenario/index.ts';
 
 const never = [0, 1] as const;
@@ -178,34 +177,6 @@ test.each<[unknown, string]>([
   [[[{ log: [[7, 'a']] }]], '[[{ log: [[7, "a"]] }]]'],
 ])('the value %o', (value, text) => {
   expect(valueText(value)).toBe(text);
-});
-
-test('a contradiction names the refused write whose value was read', () => {
-  const history = historyOf([
-    { process: 1, type: 'invoke', f: 'put', key: 'x', value: 5 },
-    { process: 1, type: 'fail', f: 'put', key: 'x' },
-    { process: 2, type: 'invoke', f: 'get', key: 'x' },
-    { process: 2, type: 'ok', f: 'get', key: 'x', value: 5 },
-  ]);
-  const judged = linearizable(history, kv);
-  const texts =
-    judged.verdict === 'failed' ? judged.violations.map((found) => plainContradiction(found)) : [];
-  expect(texts).toEqual([expect.stringMatching(/got 5.*; .*tried to write 5 to "x", but was refused$/)]);
-});
-
-test('a contradiction names the write that was missed, and not one of unknown outcome', () => {
-  const history = historyOf([
-    { process: 1, type: 'invoke', f: 'put', key: 'x', value: 5 },
-    { process: 1, type: 'ok', f: 'put', key: 'x' },
-    { process: 3, type: 'invoke', f: 'cas', key: 'x', value: [5, 6] },
-    { process: 3, type: 'info', f: 'cas', key: 'x' },
-    { process: 2, type: 'invoke', f: 'get', key: 'x' },
-    { process: 2, type: 'ok', f: 'get', key: 'x', value: null },
-  ]);
-  const judged = linearizable(history, kv);
-  expect(judged.verdict === 'failed' && plainContradiction(judged.violations[0]!)).toMatch(
-    /although 5 was stored .*wrote 5/,
-  );
 });
 
 describe('steps of a counterexample', () => {

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { basename, dirname, join, relative } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { reasonText } from '../../reports/index.ts';
-import { violationText } from '../../reports/terminal/counterexample.ts';
+import { violationText } from '../../reports/words/anomalies/violation.ts';
 import { failed, kv } from '../../sim/check/index.ts';
 import { historyOf } from '../../sim/engine/index.ts';
 import { readFailure } from '../../sim/sweep/findings/failure-file.ts';

@@ -1,9 +1,11 @@
 /** The bug of every known-bad protocol is found, by the expected check. */
 
 import { describe, expect, test } from 'vitest';
+import { violationText } from '../../reports/words/anomalies/violation.ts';
 import { buildCounterexample } from '../../sim/engine/index.ts';
 import { systemName } from '../../sim/engine/scenario/machines/spec.ts';
 import type { Loaded } from '../../sim/sweep/load/load.ts';
+import { expectInGallery } from '../transcripts/gallery.ts';
 import { pinnedRun } from './pins.ts';
 import { judged, knownBad, seedsOf, seedsTo, sweepOver } from './zoo.ts';
 
@@ -44,6 +46,11 @@ function testBugOf(bad: Loaded): void {
         expect([about.operations, about.hosts, about.ids].some((some) => some?.length)).toBe(true);
       }
     }
+  });
+
+  test('has the headline that the gallery shows', async () => {
+    const { fingerprint, violations } = (await first()).outcome;
+    expectInGallery(bad.name, fingerprint, violationText(violations[0]!));
   });
 
   test('is explained in at most 40 steps, in chronological order', async () => {

@@ -88,10 +88,8 @@ function deadlockHeadline(
         ? `${routeOf(aborted).route} and another request`
         : 'requests';
   const status = cause?.severity === 'error' && aborted?.answer?.kind === 'error' && aborted.answer.label;
-  return {
-    headline: `Deadlock: ${who} wait for each other's locks`,
-    detail: status
-      ? `the database aborts one of them (SQLSTATE 40P01), and ${routeOf(aborted).route} gets ${status}`
-      : message,
-  };
+  const detail = status
+    ? `the database aborts one of them (SQLSTATE 40P01), and ${routeOf(aborted).route} gets ${status}`
+    : message;
+  return { name: 'Deadlock', sentence: `${who} wait for each other's locks; ${detail}` };
 }

@@ -3,15 +3,14 @@
 import { distinctBy } from '../../../sim/check/collections.ts';
 import type { Violation } from '../../../sim/engine/index.ts';
 import { spoken } from '../../style.ts';
+import { headlineOf, withoutOwnerIds } from '../../words/anomalies/violation.ts';
 import { listed } from '../../words/faults.ts';
-import { plainContradiction } from '../../words/plain.ts';
 import { reasonText } from '../../words/reasons.ts';
 import { capitalized } from '../../words/sentences.ts';
 import { Named } from '../text.tsx';
 import { type CheckState, checkStatesAt, cutsShort } from './check-states.ts';
 import type { ClusterScene } from './scene.ts';
 import type { PageSetup } from './setup.ts';
-import { withoutOwnerIds } from './words.ts';
 
 const looks: Readonly<Record<CheckState['status'], readonly [tone: string, sign: string]>> = {
   violated: ['violated', '✕'],
@@ -76,19 +75,22 @@ export function Checks({
   );
 }
 
-/** The checks that are violated by now, and the reason for the latest, above the stage. On a small screen, the list of checks may be out of sight. */
+/** The latest violation, and the other checks that are violated by now, above the stage. On a small screen, the list of checks may be out of sight. */
 export function ViolatedChecks({ scene: { playback, nowUs } }: { readonly scene: ClusterScene }) {
   const violations = playback.violations.filter(({ atUs }) => atUs <= nowUs);
-  if (violations.length === 0) return null;
+  const latest = violations.at(-1);
+  if (latest === undefined) return null;
+  const others = distinctBy(violations.map(({ check }) => check)).filter((check) => check !== latest.check);
   return (
     <p class="alarm">
-      <b>✕ Violated: {listed(distinctBy(violations.map(({ check }) => spoken(check))))}</b>{' '}
+      <b>✕ {headlineOf(latest).name}:</b>{' '}
       <span>
-        <Named text={sentenceOf(violations.at(-1)!)} names={[]} />
+        <Named text={sentenceOf(latest)} names={[]} />
+        {others.length > 0 && `. Also violated: ${listed(others.map(spoken))}`}
       </span>
     </p>
   );
 }
 
 const sentenceOf = (violation: Violation): string =>
-  capitalized(withoutOwnerIds(plainContradiction(violation) ?? violation.message));
+  capitalized(withoutOwnerIds(headlineOf(violation).sentence));

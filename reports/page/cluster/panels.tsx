@@ -1,12 +1,14 @@
 /** Logs, locks, transactions and rings of all machines side by side, and what has happened lately. */
+
 import { countWhile } from '../../../sim/check/collections.ts';
 import { span } from '../../numbers.ts';
+import { withoutOwnerIds } from '../../words/anomalies/violation.ts';
 import { Named, seconds } from '../text.tsx';
 import { isCrowd } from './layout.ts';
 import { hues } from './paint.ts';
 import type { MachineNow } from './playback.ts';
 import type { ClusterScene } from './scene.ts';
-import { lockChips, storyText, withoutOwnerIds } from './words.ts';
+import { lockChips, storyText } from './words.ts';
 
 const logColumns = 10;
 const transactionsMax = 3;

@@ -57,10 +57,6 @@ export function lockChips(
   });
 }
 
-/** The owners of locks are called by their machine and random letters, which tell a viewer nothing. */
-export const withoutOwnerIds = (text: string): string =>
-  text.replace(/\b([a-z]+\d+)-\w{8,}-\w+-\d+\b/g, '$1');
-
 /**
  * An event as a sentence without a full stop.
  * @param isBrief leaves out the long fields of what programs log

@@ -1,15 +1,15 @@
 /** A failure as a story on the stage: what was guaranteed, the steps that matter, and the violation. */
+
 import { useEffect, useMemo } from 'preact/hooks';
 import { spoken } from '../../style.ts';
+import { headlineOf, withoutOwnerIds } from '../../words/anomalies/violation.ts';
 import { faultName } from '../../words/faults.ts';
 import { neededFaultTexts } from '../../words/necessity.ts';
-import { plainViolation } from '../../words/plain.ts';
 import { capitalized } from '../../words/sentences.ts';
 import { neededSettingTexts } from '../../words/settings.ts';
 import type { Branch } from '../cluster/branch.ts';
 import { Cluster, usePlayback } from '../cluster/cluster.tsx';
 import { usePlayer } from '../cluster/player.ts';
-import { withoutOwnerIds } from '../cluster/words.ts';
 import type { PageRun } from '../data.ts';
 import { Named, seconds } from '../text.tsx';
 import { Progress, Turns } from './stepping.tsx';
@@ -91,8 +91,8 @@ export function StoryView({ branch, run, onPart, playgroundLink, ...props }: Sto
           )}
           {isEnd && last.type === 'violation' && (
             <>
-              <h2>✕ The check “{spoken(check)}” fails</h2>
-              {sentence(plainViolation(last.violation))}
+              <h2>✕ {headlineOf(last.violation).name}</h2>
+              {sentence(headlineOf(last.violation).sentence)}
               {guaranteeLine}
               {neededTexts(run).map(sentence)}
             </>

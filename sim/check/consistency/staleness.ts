@@ -169,7 +169,7 @@ function staleRead(
       `before it was ` +
       `called${newest === undefined ? '' : `, the last one ${named(newest)}${leadOf(newest, read)}`}${bounds.length === 0 ? '' : ` (allowed: ${bounds.join(' and ')})`}`,
     ...shownByOperations([...(source.operation === undefined ? [] : [source.operation]), ...newer, read]),
-    evidence: { type: 'reads', rule: 'stale-read', missed },
+    evidence: { type: 'reads', rule: 'stale-read', missed, allowed: { versions: versions - 1, withinUs } },
   };
 }
 

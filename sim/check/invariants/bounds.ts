@@ -85,8 +85,8 @@ export function pendingAtMost(
           backlog.open.delete(what);
           const { sinceUs, about: subject = { ids: [what] } } = beginning;
           const message =
-            `${noun} ${show(what)} has been pending at ${at} since ${showUs(sinceUs)} and still was at ` +
-            `${showUs(atUs)}; it should have ended by ${missed}`;
+            `${noun} ${show(what)} was still pending on ${at} at ${showUs(atUs)}; it began at ` +
+            `${showUs(sinceUs)}, and should have ended by ${missed}`;
           return {
             check: name,
             atUs,

@@ -81,12 +81,12 @@ export function atomicCommitment(
         const conflict = conflictOf(transaction, decision);
         decisions.set(host, decision);
         if (conflict === undefined) continue;
-        const { rule, words, others, silent = [] } = conflict;
+        const { words, others, silent = [] } = conflict;
         const states = [...others, decision].map(({ atUs: sinceUs, ...shows }): ShownState => {
           return { host: shows.host, sinceUs, shows };
         });
         return {
-          message: `transaction ${show(id)}: ${words} (${rule})`,
+          message: `in transaction ${show(id)}, ${words}`,
           ...shownByStates(states, { hosts: silent, ids: [id] }),
         };
       }
@@ -99,11 +99,10 @@ function reversal(id: string, before: Vote, after: Vote) {
   const { host, vote, atUs } = after;
   const words = `${host} voted ${vote} at ${showUs(atUs)}, having voted ${before.vote} at ${showUs(before.atUs)}`;
   const states = [before, after].map((cast) => ({ host, sinceUs: cast.atUs, shows: { vote: cast.vote } }));
-  return { message: `transaction ${show(id)}: ${words} (AC2)`, ...shownByStates(states, { ids: [id] }) };
+  return { message: `in transaction ${show(id)}, ${words}`, ...shownByStates(states, { ids: [id] }) };
 }
 
 interface Conflict {
-  readonly rule: 'AC1' | 'AC2' | 'AC3';
   readonly words: string;
   /** The votes and decisions that the decision contradicts. */
   readonly others: readonly (Vote | Decision)[];
@@ -119,20 +118,20 @@ function conflictOf(
   const previous = decisions.get(host);
   if (previous !== undefined) {
     const words = `${decided}, having decided to ${previous.decision} at ${showUs(previous.atUs)}`;
-    return { rule: 'AC2', words, others: [previous] };
+    return { words, others: [previous] };
   }
   const other = [...decisions.values()].find((entry) => entry.decision !== decision);
   if (other !== undefined) {
     const words = `${decided}, but ${other.host} had decided to ${other.decision} at ${showUs(other.atUs)}`;
-    return { rule: 'AC1', words, others: [other] };
+    return { words, others: [other] };
   }
   if (decision === 'abort') return undefined;
   const no = [...votes.values()].find(({ vote }) => vote === 'no');
   if (no !== undefined) {
     const words = `${decided}, although ${no.host} had voted no at ${showUs(no.atUs)}`;
-    return { rule: 'AC3', words, others: [no] };
+    return { words, others: [no] };
   }
   const silent = participants?.find((participant) => !votes.has(participant));
   if (silent === undefined) return undefined;
-  return { rule: 'AC3', words: `${decided}, although ${silent} had not voted`, others: [], silent: [silent] };
+  return { words: `${decided}, although ${silent} had not voted`, others: [], silent: [silent] };
 }

@@ -1,8 +1,3 @@
-/**
- * Leader completeness (Ongaro & Ousterhout, *In Search of an Understandable Consensus Algorithm*, figure 3 and
- * §5.4.3).
- */
-import { showUs } from '../plain.ts';
 import { shownByStates } from '../verdict.ts';
 import { defineInvariant, type Invariant, type Observation, perMachine } from './invariant.ts';
 import type { LogView, ReplicatedLog } from './logs.ts';
@@ -50,9 +45,8 @@ export function leaderCompleteness<View>(
       if (missing === undefined) return undefined;
       const { commit, leader } = missing;
       const message =
-        `${leader.host} became leader of term ${leader.term} (seen at ` +
-        `${showUs(leader.sinceUs)}) without some entry up to index ${commit.index}, although ${commit.host} ` +
-        `knew it to be committed in term ${commit.term} (at ${showUs(commit.atUs)})`;
+        `${leader.host} became leader of term ${leader.term} although its log lacks an entry that ${commit.host} ` +
+        `committed in term ${commit.term} (at index ${commit.index} or below)`;
       const states = [
         {
           host: commit.host,

@@ -72,7 +72,7 @@ export function mutualExclusion(
 const isOver = ({ untilUs }: Holding, atUs: number): boolean => untilUs !== undefined && untilUs <= atUs;
 
 const formatPeriod = ({ sinceUs, untilUs }: Holder): string =>
-  `since ${showUs(sinceUs)}${untilUs === undefined ? '' : `, until ${showUs(untilUs)}`}`;
+  untilUs === undefined ? `since ${showUs(sinceUs)}` : `from ${showUs(sinceUs)} until ${showUs(untilUs)}`;
 
 const stateOf = ({ host, sinceUs, ...shows }: Holder): ShownState => ({ host, sinceUs, shows });
 
@@ -95,7 +95,7 @@ export function atMostOneInFlight(name: string, about: string, loads: Selector<I
             .map(() => ({ host: at, sinceUs: atUs, shows: { loading: key } })),
         );
         if (states.length < 2) continue;
-        const places = states.map((holder) => holder.host).join(' and ');
+        const places = [...new Set(states.map((holder) => holder.host))].join(' and ');
         const message = `${states.length} loads of ${show(key)} are in flight at ${showUs(atUs)}, on ${places}`;
         return { message, ...shownByStates(states, { key }) };
       }

@@ -1,6 +1,9 @@
-/** Tells of failures on standard error while their sweep goes on and their report is being prepared: once for each cause. */
+/**
+ * Tells of failures on standard error while their sweep goes on and their report is being prepared: once for each cause.
+ * It only gives the name of the anomaly and the seed, because shrinking changes the values and times.
+ */
 
-import { previewLines, printable, violationText, withoutLineBreaks } from '../../../reports/index.ts';
+import { headlineOf, printable } from '../../../reports/index.ts';
 import { getOrCreate } from '../../check/collections.ts';
 import type { Finding, Violation } from '../../engine/index.ts';
 import { causeOf } from '../../engine/run/judging/causes.ts';
@@ -8,7 +11,6 @@ import { masked } from '../../programs/secrets/secrets.ts';
 import { symptomOf } from '../../sweep/findings/plugin.ts';
 import type { Loaded } from '../../sweep/load/load.ts';
 import { ScenarioNames } from '../../sweep/load/scenario-names.ts';
-import { seedCommand } from '../../sweep/runner/examine.ts';
 import type { Terminal } from './terminal.ts';
 
 /** A failure is announced if its report takes longer than this. */
@@ -32,25 +34,17 @@ export class Announcements {
     const timers = getOrCreate(this.#timers, loaded, () => new Map());
     const symptom = symptomIn(violation);
     if (timers.has(symptom)) return;
-    const announce = () => {
-      const { say, sayPalette } = this.#terminal;
-      this.#announce(loaded, seed, violation);
-      say(
-        sayPalette.faint(
-          `  a counterexample follows; to see this one now: ${seedCommand(loaded, seed)} --no-shrink`,
-        ),
-      );
-    };
+    const announce = () => this.#announce(loaded, seed, violation);
     timers.set(symptom, setTimeout(announce, announceAfterMs));
   }
 
-  previewed(loaded: Loaded, finding: Finding, replay: string): void {
-    const { say, sayPalette: palette, isLive, sayColumns } = this.#terminal;
-    const violation = finding.outcome.violations[0]!;
+  /** A failure whose shrinking takes long has been saved as it was found. */
+  previewed(loaded: Loaded, { outcome: { seed, violations } }: Finding, replay: string): void {
+    const { say, sayPalette } = this.#terminal;
+    const violation = violations[0]!;
     clearTimeout(this.#timers.get(loaded)?.get(symptomIn(violation)));
-    this.#announce(loaded, finding.outcome.seed, violation);
-    const style = { palette, nameWidth: 0, ...(isLive && { columns: sayColumns }) };
-    for (const line of previewLines(withoutLineBreaks(masked(finding)), replay, style)) say(line);
+    this.#announce(loaded, seed, violation);
+    say(sayPalette.faint(`  to see it without waiting: ${replay}`));
   }
 
   /** To be called when the report of a scenario is ready. */
@@ -64,10 +58,7 @@ export class Announcements {
     if (told.has(failure)) return;
     told.add(failure);
     const { say, sayPalette } = this.#terminal;
-    say(
-      sayPalette.bad(
-        printable(`${this.#names.headingOf(loaded)} fails with seed ${seed}: ${violationText(violation)}`),
-      ),
-    );
+    const anomaly = headlineOf(masked(violation)).name.toLowerCase();
+    say(sayPalette.bad(printable(`${this.#names.headingOf(loaded)} fails with seed ${seed}: ${anomaly}`)));
   }
 }

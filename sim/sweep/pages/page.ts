@@ -11,6 +11,7 @@ import {
   jsonSweep,
   type ReportedFinding,
   type Result,
+  shownLines,
   statusOf,
 } from '../../../reports/index.ts';
 import type { Guarantee, PageSetup } from '../../../reports/page/cluster/setup.ts';
@@ -88,7 +89,7 @@ export async function sweepPage(results: readonly LoadedResult[]): Promise<strin
       caveats: caveatLines(result),
       covered:
         statusOf(result) === 'passed'
-          ? [...coveredLines(result, true), ...engineLimits(result.scenario)]
+          ? [...shownLines(result), ...coveredLines(result, true), ...engineLimits(result.scenario)]
           : [],
       pace: paceOf(result.sweep),
     };

@@ -1,4 +1,4 @@
-/** Shows and saves the first failure of a scenario as it was found, if its report is a long way off. */
+/** Announces and saves the first failure of a scenario as it was found, if its report is a long way off. */
 
 import { buildFinding, type Finding, type Outcome, type Shrunk } from '../../engine/index.ts';
 import { focusedOn } from '../../engine/run/judging/causes.ts';
@@ -12,7 +12,7 @@ import { type OneRunOptions, runUntil } from './one-run.ts';
 export interface PreviewListener {
   /** A failure has been saved before it was shrunk. Without this method, there are no previews. */
   previewed?(loaded: Loaded, finding: Finding, replay: string): void;
-  /** A file has a smaller failure than the counterexample of its preview or its report. */
+  /** A file has a smaller failure than when it was announced, or than the counterexample of its report. */
   savedSmaller?(shrunk: Shrunk, replay: string): void;
 }
 

@@ -2,8 +2,7 @@
 
 import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
-import { violationText } from '../../../reports/terminal/counterexample.ts';
-import { headlineOf } from '../../../reports/words/crashes.ts';
+import { requestHeadlineOf, violationText } from '../../../reports/words/anomalies/violation.ts';
 import type { Outcome, ScenarioValue } from '../../../sim/main.ts';
 import { runFully } from '../../../sim/sweep/runner/one-run.ts';
 import { callingThread } from '../../../sim/sweep/runner/perform.ts';
@@ -105,7 +104,7 @@ describe.runIf(hasPackages && hasServers)(`races (${withoutPackages}; ${withoutS
     // A section only quotes the report of its first case.
     if (race !== cases.find(({ pattern }) => pattern === race.pattern)) return;
     expect(wordingWithCodes(quotes.get(race.pattern)!.report)).toContain(
-      wordingWithCodes(headlineOf(violation) ? violationText(violation) : violation.message),
+      wordingWithCodes(requestHeadlineOf(violation) ? violationText(violation) : violation.message),
     );
   });
 

@@ -2,7 +2,8 @@
 
 import { expect, test } from 'vitest';
 import { plainStyle } from '../../../reports/style.ts';
-import { counterexampleLines, violationText } from '../../../reports/terminal/counterexample.ts';
+import { counterexampleLines } from '../../../reports/terminal/counterexample.ts';
+import { violationText } from '../../../reports/words/anomalies/violation.ts';
 import type { Outcome } from '../../../sim/engine/index.ts';
 import type { Change } from '../../../sim/engine/world/programs/store.ts';
 import { violationOf } from '../../races/judge/violation.ts';

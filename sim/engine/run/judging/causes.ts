@@ -1,4 +1,5 @@
-/** Gives each violation of a run its cause, so that a sweep can tell its bugs apart without repeating any run. */
+/** Gives each violation of a run its cause and its diagnoses. With the causes, a sweep can tell its bugs apart without repeating any run. */
+
 import { type Cause, type FaultClass, faultClasses, type Violation } from '../../../check/index.ts';
 import { isWarning } from '../../../check/verdict.ts';
 import { declaredSeverityOf } from '../../scenario/catalogue/check-timing.ts';
@@ -7,11 +8,13 @@ import { progressCheck } from '../../scenario/progress-bound.ts';
 import type { Fault } from '../../world/spec.ts';
 import type { Run } from '../build.ts';
 import type { Outcome } from '../outcome.ts';
+import { withDiagnoses } from './diagnoses.ts';
 
 /** The engine's own checks, whose violations have the severity `error` and not `data`. `withCause` does the same for `progress`. */
 const errorChecks = ['no-uncaught-error', 'no-livelock', 'memory-bounded'];
 
-export function withCause(violation: Violation, run: Run): Violation {
+export function withCause(found: Violation, run: Run): Violation {
+  const violation = withDiagnoses(found, run);
   const { check, cause } = violation;
   const faults = faultClassesIn(run);
   if (cause !== undefined) return { ...violation, cause: { ...cause, ...(cause.faults && { faults }) } };

@@ -11,11 +11,13 @@ const variablesMax = 30;
 const escapes = /\x1b\[[\d;?]*[a-z]|\r/gi;
 const foreignFrame = /^\s+at .*(node:|node_modules|<anonymous>\)|file:\/\/)/;
 
+export const withoutEscapes = (line: string): string => line.replace(escapes, '');
+
 /** The end of an output, without colours, the stack frames of packages, and what a program repeats each time it starts. */
 function endOf(lines: readonly string[], limit: typeof limits.started): string[] {
   const plain = lines
     .slice(-1_000)
-    .flatMap((line) => line.replace(escapes, '').split('\n'))
+    .flatMap((line) => withoutEscapes(line).split('\n'))
     .filter((line) => line.trim() !== '' && !foreignFrame.test(line));
   const period = plain.findIndex(
     (_, at) => at > 0 && plain.every((line, index) => line === plain[index % at]),

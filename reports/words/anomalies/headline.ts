@@ -1,0 +1,7 @@
+/** What every report of a violation begins with. */
+export interface Headline {
+  /** The usual name of the anomaly, with a capital letter: `Stale read`. */
+  readonly name: string;
+  /** What happened, without a full stop. It only begins with a capital letter if it begins with a name. */
+  readonly sentence: string;
+}

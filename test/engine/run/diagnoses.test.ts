@@ -1,0 +1,51 @@
+import { describe, expect, test } from 'vitest';
+import { kv, linearizable } from '../../../sim/check/index.ts';
+import { isLost, panicIn } from '../../../sim/engine/run/judging/diagnoses.ts';
+import { timeline } from '../../check/timeline.ts';
+
+describe('a write that a read has missed', () => {
+  function isLostIn(script: string, times: { crashesUs?: number[]; calmUs?: number }): boolean {
+    const history = timeline(script);
+    const verdict = linearizable(history, kv);
+    if (verdict.verdict !== 'failed') throw new Error('the history is linearizable');
+    return isLost(verdict.violations[0]!, history, { crashesUs: [], calmUs: undefined, ...times });
+  }
+  const missed = 'c1: [put x 1]          [get x -> null]';
+  const betweenUs = 18_000;
+
+  test('is lost if a server has crashed in between', () => {
+    expect(isLostIn(missed, { crashesUs: [betweenUs] })).toBe(true);
+    expect(isLostIn(missed, { crashesUs: [1_000_000] })).toBe(false);
+  });
+
+  test('is lost if the faults were over before the read', () => {
+    expect(isLostIn(missed, { calmUs: betweenUs })).toBe(true);
+    expect(isLostIn(missed, {})).toBe(false);
+  });
+
+  test('is not lost if a later read finds it', () => {
+    expect(isLostIn(`${missed} [get x -> 1]`, { crashesUs: [betweenUs] })).toBe(false);
+  });
+});
+
+test.each([
+  [
+    ['ready', 'panic: assignment to entry in nil map', 'goroutine 7'],
+    'panic: assignment to entry in nil map',
+  ],
+  [
+    ['2000/01/01 http: panic serving 10.0.0.2:4000: boom'],
+    '2000/01/01 http: panic serving 10.0.0.2:4000: boom',
+  ],
+  [
+    ["thread 'worker' (7) panicked at src/main.rs:4:5:", 'no leader'],
+    "thread 'worker' (7) panicked at src/main.rs:4:5: no leader",
+  ],
+  [
+    ['Exception in thread "raft" java.lang.NullPointerException'],
+    'Exception in thread "raft" java.lang.NullPointerException',
+  ],
+  [["INFO don't panic: retrying"], undefined],
+])('the panic in %j', (stderr, line) => {
+  expect(panicIn(stderr)).toBe(line);
+});
