@@ -1,6 +1,6 @@
 /** A failure in brief: its steps, and the few lines around them. `explanation.ts` has the long form, for replays and the verbose report. */
 
-import type { Finding } from '../../sim/engine/index.ts';
+import type { Finding, Violation } from '../../sim/engine/index.ts';
 import { indented, type Style } from '../style.ts';
 import { exclusionTexts } from '../words/assumptions.ts';
 import { relianceTexts } from '../words/facts.ts';
@@ -35,3 +35,9 @@ export function lockAdviceTexts(finding: Finding): string[] {
   const [cure, hint] = [cureOf(violationsOf(finding)[0] ?? {}), leaseHint(finding)];
   return cure !== undefined ? [`Usual fix: ${cure}`] : hint !== undefined ? [`Lost lease? ${hint}`] : [];
 }
+
+/** ` failed the check linearizable`, by the name that scenarios use. Empty if the violation has a name of its own, as a race has. */
+export const failedCheckText = (violation: Violation | undefined): string =>
+  violation === undefined || violation.cause?.kind !== undefined
+    ? ''
+    : ` failed the check ${violation.check}`;

@@ -9,7 +9,7 @@ import { plainStyle } from '../style.ts';
 import { violationText } from '../words/anomalies/violation.ts';
 import { reasonText, undeliveredText } from '../words/reasons.ts';
 import { unsupportedText } from '../words/unsupported.ts';
-import { briefExplanationLines } from './failure.ts';
+import { briefExplanationLines, failedCheckText } from './failure.ts';
 import { shrunkText } from './shrunk.ts';
 import { unhealthyLines } from './unhealthy.ts';
 
@@ -56,7 +56,9 @@ export function testFailureText(failure: TestFailure): string {
     lines.push(...(failure.values ?? []).map((value) => `  drawn: ${value}`));
     lines.push(...briefExplanationLines(finding, plainStyle));
     const origin = [
-      ...(violation === undefined ? [] : [seedText]),
+      ...(violation === undefined
+        ? []
+        : [`seed ${outcome.seed}${of}${failedCheckText(violation) || ' failed'}`]),
       ...(shrunk !== undefined && isSmaller(shrunk) ? [shrunkText(shrunk)] : []),
     ];
     if (origin.length > 0) lines.push(`  ${origin.join('; ')}`);

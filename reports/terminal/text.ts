@@ -37,7 +37,7 @@ import { adviceFor } from './advice.ts';
 import { violationsOf, widerViewLines } from './counterexample.ts';
 import { coverageLines } from './coverage.ts';
 import { explanationText, formatReplay } from './explanation.ts';
-import { briefExplanationLines, lockAdviceTexts } from './failure.ts';
+import { briefExplanationLines, failedCheckText, lockAdviceTexts } from './failure.ts';
 import { findingLines, keepLine } from './findings.ts';
 import { overviewLines } from './overview.ts';
 import { shrunkText } from './shrunk.ts';
@@ -255,7 +255,7 @@ function closingLines(result: Result, finding: ReportedFinding, style: Style): s
   const { length: runs } = result.sweep.outcomes;
   const note = askPlugins((plugin) => plugin.seedNote(outcome.seed));
   const origin = [
-    `seed ${outcome.seed}${note === undefined ? '' : ` (${note})`}`,
+    `seed ${outcome.seed}${note === undefined ? '' : ` (${note})`}${failedCheckText(violationsOf(finding)[0])}`,
     ...(runs > 1 ? [`found in ${grouped(seeds)} of ${counted(runs, 'run')}`] : []),
     ...(shrunk === undefined || style.isExplained ? [] : [shrunkText(shrunk)]),
     ...(page === undefined || style.isExplained ? [] : [unbroken(`page: ${page}`)]),

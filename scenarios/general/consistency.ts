@@ -40,9 +40,14 @@ export const consistencyChecks: readonly Check[] = [...checkers.values()]
         operations.every((f) => f === 'invalidate' || Object.hasOwn(kv.vocabulary, f)),
       judge({ history, isScripted = false }, values) {
         const operations = readsAndWritesIn(history);
-        return isScripted || operations.some(hasRead)
-          ? judge(operations, values)
-          : inconclusive('no read succeeded');
+        if (!isScripted && !operations.some(hasRead)) return inconclusive('no read succeeded');
+        const verdict = judge(operations, values);
+        return verdict.verdict === 'inconclusive' && operations.some(({ f }) => f === 'delete')
+          ? {
+              ...verdict,
+              reason: `${verdict.reason}; to leave out deletions, write workload: { deletes: 0 }`,
+            }
+          : verdict;
       },
     }),
   )

@@ -210,6 +210,7 @@ function judgeOperations(run: FinishedRun, withinUs: number): Verdict {
     recoveredUs: hadFaults ? Math.max(...periods.map(recoveryUsIn)) : 0,
     ...omitted({
       'tolerated failures': run.toleratedFailures ?? 0,
+      'overruled writes': run.unverifiedWrites ?? 0,
       'made-up values': first.ended.filter((each) => hasMadeUpValues(run, each) && isBreakdown(each)).length,
     }),
   };

@@ -301,6 +301,13 @@ describe('once the probes have succeeded', () => {
     expect((await ignoringFor(Number.POSITIVE_INFINITY)).checks.progress!.is).toBe('violated');
   });
 
+  test('the writes that are not verified because a clock was far off are counted', async () => {
+    const unjudgedWith = async (skew: string) =>
+      (await runOf(healthy, { ...file, clocks: { skew } })).checks.progress!.unjudged?.['overruled writes'];
+    expect(await unjudgedWith('20m')).toBeGreaterThan(0);
+    expect(await unjudgedWith('4s')).toBeUndefined();
+  });
+
   test('some seeds, and every saved failure of progress, go on for long enough to see it die later', async () => {
     const dying: Ailment = ({ restarts, upMs }) => restarts > 0 && upMs > 20_000 && 'refuse';
     const verdicts = new Set<string>();

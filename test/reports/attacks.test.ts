@@ -9,10 +9,10 @@ test('a pass adds up what its runs went through, and tells the attacks that miss
     attacks: { effective: { cut: 2, stall: 0, pause: 0 }, tried: ['cut', 'stall'], failovers: 2 },
   };
   expect(attackTexts([attacked, attacked, { study, writesUnderFaults: 1 }])).toEqual({
-    study: 'starts in 2s; elects a leader; a failover takes 1.5s; callers retry or give up after 1s or 7s',
-    'went through': 'cut×4; 4 forced failovers; 7 writes under faults',
-    'never took effect': 'stall',
-    'never had a turn': 'pause',
+    measured: 'starts in 2s; elects a leader; a failover takes 1.5s; callers retry or give up after 1s or 7s',
+    attacks: 'cut×4; 4 forced failovers; 7 writes under faults',
+    'attacks without an effect': 'stall',
+    'attacks that were not reached': 'pause',
   });
 });
 
@@ -21,24 +21,24 @@ test.each([
   [{ leader: 'n1' }, 'n1 leads, and nobody takes over'],
   [{}, 'could not tell who leads'],
 ])('the study %j reads "%s"', (study, text) => {
-  expect(attackTexts([{ study }]).study).toContain(text);
+  expect(attackTexts([{ study }]).measured).toContain(text);
 });
 
 test('a lock has no study, but lists its attacks', () => {
   expect(
     attackTexts([{ attacks: { effective: { stop: 2, jump: 0 }, tried: ['stop', 'jump'], failovers: 0 } }]),
   ).toEqual({
-    study: '',
-    'went through': 'stop×2',
-    'never took effect': 'jump',
-    'never had a turn': '',
+    measured: '',
+    attacks: 'stop×2',
+    'attacks without an effect': 'jump',
+    'attacks that were not reached': '',
   });
 });
 
 test.each([
-  ['n1', 0, undefined, [expect.stringContaining('nobody took over from n1')]],
+  ['n1', 0, undefined, [expect.stringContaining('Nobody took over from n1')]],
   ['n1', 0, { leader: 'n1' }, []],
-  ['elected', 0, undefined, [expect.stringContaining('no failover was forced')]],
+  ['elected', 0, undefined, [expect.stringContaining('No fault got the leader replaced')]],
   ['elected', 1, undefined, []],
   ['none', 0, undefined, []],
 ])(

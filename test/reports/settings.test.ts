@@ -15,11 +15,11 @@ const counterexample = { check: 'wrong', steps: [], clocks };
 test.each<[NeededSetting, string]>([
   [
     { type: 'skew', path: 'clocks.skew' },
-    "c2's clock was 91 ms behind c1's; without the skew (clocks.skew), the check passes",
+    "c2's clock was 91 ms behind c1's; without the clock skew (clocks.skew), the check passes",
   ],
   [
     { type: 'drift', path: 'clocks.drift' },
-    "c2's clock ran 4.8% slow and c1's 200 ppm fast; without the drift",
+    "c2's clock ran 4.8% slow and c1's 200 ppm fast; without the clock drift",
   ],
   [
     { type: 'loss', path: 'network.loss', odds: [1, 20] },

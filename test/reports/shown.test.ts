@@ -50,7 +50,7 @@ test('a check comes with the seeds in which it did not hold', () => {
       { lease: { is: 'exempt', by: 'lost lease' } },
       { lease: { is: 'undecided', why: { type: 'check', check: 'lease', text: '' } } },
     ),
-  ).toBe('lease (600 operations, exempt because of a lost lease in 1 seed, undecided in 1 seed)');
+  ).toBe('lease (600 operations, was waived in 1 run because of a lost lease, was undecided in 1 run)');
 });
 
 test('a sometimes assertion that was never true does not count as checked', () => {

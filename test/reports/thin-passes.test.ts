@@ -12,7 +12,7 @@ const linesFor = (...lines: string[]) => fixedTimesLines({ scenario: scenarioOf(
 
 test('a pass with only timed faults says that one moment was tried, and how to try others', () => {
   expect(linesFor('faults: [{ at: 1s, kill: one }]')).toEqual([
-    'one moment tried: the fault hit at the same time in every seed, and may do harm at another. Remove "at" to let each seed aim it',
+    'Only one moment was tried: the fault hit at the same time in every seed, and may do harm at another. Remove "at" to let each seed aim it',
   ]);
 });
 
@@ -28,7 +28,7 @@ test('a pass does not advise a check that it has just run', () => {
   const checks = checkTotalsOf([outcome(0, { checks: { 'writes-kept': { is: 'no-subject' } } })]);
   expect(notGuaranteedLines({ notGuaranteed, checks })).toEqual([
     'not guaranteed: durability, although these runs showed no violation',
-    'not guaranteed: linearizability; a full sweep with checks: [linearizable] shows why',
+    'not guaranteed: linearizability; to see why, add checks: [linearizable] and run all seeds',
   ]);
 });
 

@@ -283,7 +283,7 @@ describe('steps of a counterexample', () => {
     [{ type: 'info', returnUs: null }, 'c1: get "a" (still running)'],
     [
       { f: 'put', type: 'info', return: null, returnUs: 2, answer: { kind: 'success', label: '204' } },
-      'c1: put "a" → status 204 (the check fails even if it had no effect)',
+      'c1: put "a" → status 204 (the failure does not depend on this answer)',
     ],
   ])('an operation: %j', (overrides, text) => {
     const operation = {

@@ -211,8 +211,8 @@ export function whyInconclusive({ ambiguous, accesses }: Registers): string | un
     const count = ambiguous.length === 1 ? '1 read was' : `${ambiguous.length} reads were`;
     return (
       `nothing wrong was found, but ${count} left out because several writes had the same value, such as ` +
-      `${namedWithKey(read)} at ${read.call}; write every value at most once per key, and never the ` +
-      `initial one`
+      `${namedWithKey(read)} at ${read.call}; it takes ` +
+      `unique values to tell writes apart, and a deletion counts as a write of the initial value`
     );
   }
   return accesses.some(({ isWrite }) => !isWrite)

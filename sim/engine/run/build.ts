@@ -327,6 +327,9 @@ export function finishedRun(run: Run): FinishedRun {
     hasProbes: ending.probes !== 'none',
     probed: ending.probed,
     toleratedFailures: ending.toleratedFailures,
+    unverifiedWrites: run.scenario.checks.some(({ name }) => name === 'linearizable')
+      ? 0
+      : ending.unverifiedWrites,
     workloadOptions: run.scenario.workload.options,
     study: run.scenario.study,
     hasDiverged: unexpectedReplies > 0,

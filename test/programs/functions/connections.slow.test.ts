@@ -26,3 +26,27 @@ test('copies need not converge while TCP is still backing off', async () => {
   const faults = [{ at: '1s', for: '27s', partition: { isolate: ['n2'] } }];
   expect(await verdictOf({}, { duration: '28s', faults }, { seed: '1' })).toBe('passed');
 });
+
+test('a stall says that its client is waiting on a half-open connection', async () => {
+  const store = fileURLToPath(new URL('fixtures/waiting-store.js', import.meta.url));
+  const scenario = {
+    machines: { n: store },
+    duration: '2s',
+    workload: {
+      type: 'kv',
+      run: store,
+      clients: 1,
+      script: [
+        { client: 'c1', at: '900ms', f: 'get', key: 'a' },
+        { client: 'c1', at: '4s', f: 'get', key: 'a' },
+      ],
+    },
+    faults: [{ at: '1s', for: '100ms', kill: { targets: 'n', storage: 'lose-unsynced' } }],
+    checks: ['progress'],
+  };
+  const { outcomes } = await check(scenario as object as ScenarioValue, { shrink: false, seed: '1' });
+  expect(outcomes[0]!.violations[0]).toMatchObject({
+    check: 'progress',
+    diagnoses: [{ type: 'half-open', host: 'c1', peer: 'n' }],
+  });
+});

@@ -145,6 +145,8 @@ async function takeSample(
     const awaitsEffects = isWaitingCheap && probes.overrulingUs !== undefined;
     const attempt = await probes.tryOnce(key, { hasTime, awaitsEffects, settlingUs });
     const { hasSucceeded, operations } = attempt;
+    if (isWaitingCheap && !awaitsEffects)
+      client.run.ending.unverifiedWrites += operations.filter(isOverwrite).length;
     // A probe may have nothing left to do, as when a stock has run out.
     sample.performed += Math.max(1, operations.length);
     if (hasSucceeded) continue;
@@ -165,3 +167,6 @@ function failuresAllowed(operations: number, { scenario }: DriverContext): numbe
   const mean = operations * (1 - served);
   return Math.ceil(mean + 2 * Math.sqrt(mean * served));
 }
+
+const isOverwrite = ({ f, type }: Operation): boolean =>
+  type === 'ok' && ['put', 'cas', 'delete'].includes(f);

@@ -21,6 +21,8 @@ export class RunEnding {
    * many.
    */
   toleratedFailures = 0;
+  /** The number of writes after the probes whose effect was not awaited, because a wrong clock may have overruled them. */
+  unverifiedWrites = 0;
 
   /** Undefined in the safety phase. */
   get stage(): Stage | undefined {

@@ -136,6 +136,8 @@ export interface FinishedRun {
    * allows them.
    */
   readonly toleratedFailures?: number;
+  /** How many writes after the probes nothing has verified, because a wrong clock may have overruled them. With `linearizable`, there are none. */
+  readonly unverifiedWrites?: number;
   /** The values of the workload's options. */
   readonly workloadOptions?: OptionValues;
   /** What experiments with a cluster of programs have measured. */

@@ -1,0 +1,83 @@
+/** The few sentences of a pass, for made-up outcomes. */
+import { expect, test } from 'vitest';
+import type { Result } from '../../reports/result.ts';
+import { plainStyle } from '../../reports/style.ts';
+import { resultText } from '../../reports/terminal/text.ts';
+import { catalogue } from '../../scenarios/catalogue.ts';
+import { judgeSweep, type Outcome, parseScenario } from '../../sim/engine/index.ts';
+import { outcome } from '../engine/search/outcomes.ts';
+
+const held = { is: 'held', judged: 600, unit: 'operation' } as const;
+
+/** The lines for a sweep of Redlock with one run for each of these changes. */
+function linesOf(changes: Partial<Outcome>[], style = plainStyle): string[] {
+  const parsed = parseScenario('schema: 1\nname: lock\nprotocol: locks/redlock', {
+    file: 'lock.yaml',
+    catalogue,
+  });
+  if (!parsed.ok) throw new Error(JSON.stringify(parsed.problems));
+  const { scenario } = parsed;
+  const usual = {
+    checks: { 'mutual-exclusion': held, 'lock-freed': held, progress: held },
+    faults: { kill: 2 },
+  };
+  const outcomes = changes.map((change) => ({ ...outcome(0), ...usual, ...change }));
+  const judged = {
+    ...judgeSweep({ scenario, catalogue }, outcomes),
+    verdict: 'passed',
+    expected: true,
+    reasons: [],
+    unusedChecks: [],
+  };
+  const sweep = { scenario: 'lock', file: 'lock.yaml', outcomes, ...judged };
+  const result = {
+    scenario,
+    sweep,
+    wallMs: 2000,
+    seedsAsked: outcomes.length,
+    findings: [],
+    nondeterministic: [],
+  };
+  return resultText(result as Result, style).split('\n');
+}
+
+test('a pass says what held, what was tried, and the first of its caveats', () => {
+  expect(linesOf([{}, { faults: { partition: 1, disk: 0 } }])).toEqual([
+    '✓ lock  One lock holder at a time and no lasting stalls; 1 more check held (2 runs, 2s)',
+    '  Tried crashes and partitions; no pauses, unreliable links, clock errors or disk faults.',
+    expect.stringMatching(
+      /^ {2}By design, it does not guarantee that a paused holder .*\. \d+ more caveats: --reporter verbose$/,
+    ),
+  ]);
+});
+
+test('the verbose report has the other caveats', () => {
+  const lines = linesOf([{}], { ...plainStyle, isExplained: true });
+  expect(lines.filter((line) => line.includes('not guaranteed'))).toHaveLength(3);
+  expect(lines).toContainEqual(expect.stringContaining('clocks do not drift'));
+});
+
+test.each([false, true])(
+  'what was left unjudged gets a line of its own (among many scenarios: %s)',
+  (isBrief) => {
+    const checks = {
+      progress: { ...held, unjudged: { 'unread keys': 2 } },
+      fencing: { is: 'no-subject' },
+    } as const;
+    expect(linesOf([{ checks }], { ...plainStyle, isBrief }).at(-1)).toBe(
+      '  Not judged: progress left out 2 keys that nobody read in the end; fencing had nothing to judge.',
+    );
+  },
+);
+
+test('a check that some run has violated is not said to have held', () => {
+  const violated = { 'mutual-exclusion': { is: 'violated' } } as unknown as Outcome['checks'];
+  expect(linesOf([{}, { checks: violated }])[0]).not.toContain('lock holder');
+});
+
+test('a narrow terminal breaks neither a word nor the figures', () => {
+  const lines = linesOf([{}], { ...plainStyle, columns: 44 });
+  expect(lines.filter((line) => line.length > 44)).toEqual([]);
+  expect(lines).toContainEqual(expect.stringContaining('(1 run, 2s)'));
+  expect(lines.join(' ').split(/ +/)).toEqual(linesOf([{}]).join(' ').split(/ +/));
+});
