@@ -100,12 +100,15 @@ function passed(result: Result, style: Style): string {
       ? headLine(good('✓'), `${heldText(result)} ${effort}`, result, style)
       : `${good('✓')} ${summary(result, style)}`,
     ...(style.isExplained ? longAccount(result, style) : isUsual ? shortAccount(result, style) : []),
-    ...(isUsual && !style.isBrief
-      ? [...noFailoverLines(sweep.outcomes, scenario.study), ...thinPassLines(result)]
+    // Even a brief ✓ must not be taken for the answer to a more general question.
+    ...(isUsual
+      ? [
+          ...noFailoverLines(sweep.outcomes, scenario.study),
+          ...thinPassLines(result),
+          ...fixedTimesLines(result),
+        ]
       : []
     ).map((line) => indented(line, style, caution)),
-    // Even a brief ✓ must not be taken for the answer to a more general question.
-    ...(isUsual ? fixedTimesLines(result) : []).map((line) => indented(line, style, caution)),
     ...undelivered(result, style),
     protocolsOf(scenario.machines).some(isMaelstromNode)
       ? indented(gradingText(sweep.outcomes), style)

@@ -96,19 +96,23 @@ export function caveatTexts(result: Result): string[] {
   const { scenario, sweep } = result;
   const { outcomes, notGuaranteed = {}, unsentOperations = [], unusedChecks = [] } = sweep;
   const offered = unusedChecks.filter(({ needs }) => needs.length > 0);
+  const contracts = [...new Set(offered.map(({ needs }) => needs[0]!.contract))];
   const replicas = replicasText(scenario, outcomes);
   const hasFaults = faultsIn(outcomes).size > 0;
   return [
     ...Object.keys(notGuaranteed).map((what) => `By design, it does not guarantee ${what}`),
     ...(unsentOperations.length > 0 ? [`No client called ${listed(unsentOperations, 'or')}`] : []),
+    ...(contracts.length === 1
+      ? [
+          `Not checked: ${listed(offered.map(({ check }) => check))}, for which machines must report facts (see skerry list ${contracts[0]})`,
+        ]
+      : []),
     ...leaseCaveats(result).unchecked.map((what) => `Not checked: ${what}`),
     ...(replicas === '' ? [] : [`Replicas: ${replicas}`]),
     ...assumedTexts(scenario, outcomes).map((what) => `Only tested on the assumption that ${what}`),
     ...(hasFaults ? sparedSideTexts(result) : []).map((what) => `No run had ${what}`),
     ...missingFeaturesByEffect(outcomes).blindSpots.map((line) => capitalized(line)),
-    ...(offered.length > 0
-      ? [`${counted(offered.length, 'more check')} would apply if machines reported their decisions`]
-      : []),
+    ...(contracts.length > 1 ? ['More checks would apply if machines reported facts'] : []),
     ...[missedLeaderText(outcomes)].filter((text) => text !== '').map((text) => capitalized(text)),
   ];
 }

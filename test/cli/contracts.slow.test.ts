@@ -10,6 +10,8 @@ import { workplace } from './skerry.ts';
 /** Removes what the line "checked:" says in parentheses. */
 const withoutDetails = (text: string) => text.replace(/ \(.*?\)/g, '');
 
+const verbose = ['--reporter', 'verbose'];
+
 const { folder, write, skerry, reported } = workplace();
 const read = (name: string) => readFileSync(join(folder, name), 'utf8');
 const inOneLine = (text: string) => text.replaceAll(/\s+/g, ' ');
@@ -34,7 +36,7 @@ describe.each(starterContracts)('the starter for %s', (contract) => {
 
   test('passes, with all checks of its contract', async () => {
     expect((await skerry('init', name, '--from', contract)).code).toBe(exitCodes.ok);
-    const { code, out } = await skerry('run', `${name}.yaml`, '--seeds', '8');
+    const { code, out } = await skerry('run', `${name}.yaml`, '--seeds', '8', ...verbose);
     const [, checked = ''] = /checked: (.*?) faults:/.exec(inOneLine(out)) ?? [];
     expect(withoutDetails(checked).split(', ')).toEqual(
       expect.arrayContaining([...contractChecks[contract]!]),
@@ -142,7 +144,7 @@ test.each([
     const name = `silent-${contract}`;
     await skerry('init', name, '--from', contract);
     write(`${name}.ts`, read(`${name}.ts`).replace(/host\.report\(.*/, ''));
-    const { code, out } = await skerry('run', `${name}.yaml`, '--seeds', '2');
+    const { code, out } = await skerry('run', `${name}.yaml`, '--seeds', '2', ...verbose);
     expect([code, inOneLine(out)]).toEqual([exitCodes.ok, expect.stringMatching(offer)]);
   },
 );
@@ -200,7 +202,7 @@ describe('a missing part', () => {
   });
 
   test('leaves the checks of clients, and a pass offers the others with their facts', async () => {
-    const { code, out } = await skerry('run', bank('silent', ''), '--seeds', '2');
+    const { code, out } = await skerry('run', bank('silent', ''), '--seeds', '2', ...verbose);
     expect(withoutDetails(inOneLine(out))).toContain(
       'checked: promises-kept, all-or-nothing, progress cluster:',
     );
@@ -211,8 +213,13 @@ describe('a missing part', () => {
     expect(code).toBe(exitCodes.ok);
   });
 
+  test('is the caveat of a pass', async () => {
+    const { out } = await skerry('run', bank('brief', ''), '--seeds', '2');
+    expect(inOneLine(out)).toContain('Not checked: atomic-commitment, transactions-end and money-conserved,');
+  });
+
   test('is all that is on offer', async () => {
-    const { out } = await skerry('run', bank('nearly', begun + voted + decided), '--seeds', '2');
+    const { out } = await skerry('run', bank('nearly', begun + voted + decided), '--seeds', '2', ...verbose);
     expect(withoutDetails(inOneLine(out))).toMatch(
       /checked: atomic-commitment, transactions-end,.* could also check: money-conserved, if/,
     );
@@ -229,7 +236,7 @@ describe('a missing part', () => {
       '--seeds',
       '2',
     );
-    expect(inOneLine(out)).toMatch(new RegExp(` 2 seeds .*atomic-commitment needs the facts? ${facts}`));
+    expect(inOneLine(out)).toMatch(new RegExp(` 2 runs, .*atomic-commitment needs the facts? ${facts}`));
     expect(inOneLine(out)).toContain(
       `host.report(commitContract, { type: ${facts.split(',')[0]}, transaction: 't7',`,
     );

@@ -37,7 +37,7 @@ test('a failure that needs skew says how the clocks differed, and so does its re
       workload,
     }),
   );
-  const sentence = /c\d's clock was \d+ ms behind c\d's; without the skew \(clocks.skew\), the check passes/;
+  const sentence = /c\d's clock was \d+ ms behind c\d's/;
   const { out } = await skerry('run', 'skew.yaml', '--seed', '1');
   expect(out).toMatch(sentence);
   expect((await skerry('replay', /skerry replay (\S+\.json)/.exec(out)![1]!)).out).toMatch(sentence);

@@ -34,14 +34,14 @@ test('the cluster of the guide gets its requests, fails linearizability, and pas
       get: 'GET /kv/{key} -> value',
     },
   });
-  expect((await run('--bail', '--no-shrink')).out).toContain('linearizable:');
+  expect((await run('--bail', '--no-shrink')).out).toContain('failed the check linearizable');
   write('skerry.yaml', read().replace('# checks:', 'checks:'));
-  const passed = await run('--seeds', '2');
+  const passed = await run('--seeds', '2', '--reporter', 'verbose');
   expect(passed.out).toMatch(
-    /^✓[\s\S]*cluster: 3 servers[\s\S]*node1 leads[\s\S]*no failover was seen[\s\S]*thin pass: 2 seeds.*\s+.*--seeds 500[\s\S]*localhost: passed on/m,
+    /^✓[\s\S]*cluster: 3 servers[\s\S]*node1 leads[\s\S]*no failover was tested[\s\S]*2 runs can miss a lot.*\s+.*--seeds 500[\s\S]*localhost: passed on/m,
   );
   write('skerry.yaml', read().replace(/^nemesis:.*(\n .*)*/m, ''));
-  expect((await run('--seeds', '2')).out).toMatch(/thin pass: this scenario has no faults/);
+  expect((await run('--seeds', '2')).out).toMatch(/proves little, since the scenario has no faults/);
 });
 
 test('followers that fail without a reason stay among the targets, since they may lead in another run', async () => {
@@ -244,7 +244,7 @@ duration: 1s`,
   const { out, error } = await run('--seed', '1');
   expect([error, out]).toEqual([
     expect.stringMatching(/warning: skerry.yaml:2:.*\{peer\}/),
-    expect.stringContaining('1 scenario'),
+    expect.stringMatching(/^[✓✗?] /),
   ]);
 });
 

@@ -12,7 +12,7 @@ const scenario = (lines: string) => write('store.yaml', `protocol: ${JSON.string
 
 test('Percolator has snapshot isolation, and a pass says so', async () => {
   const { code, out } = await skerry('run', scenario(''), '--seeds', '8');
-  expect(inOneLine(out)).toContain('transactions-isolated (snapshot-isolation, ');
+  expect(inOneLine(out)).toMatch(/snapshot isolation for all transactions/i);
   expect(code).toBe(exitCodes.ok);
 });
 

@@ -97,8 +97,8 @@ describe('a pass', () => {
   const paused = fileWith('paused', { faults: '[{ at: 1s, pause: [n1], for: 700ms }]' });
 
   test('says what it has shown, and what it has not', async () => {
-    const { code, out } = await skerry('run', paused, '--seeds', '3');
-    expect(out.split('\n').slice(1, 6)).toEqual([
+    const { code, out } = await skerry('run', paused, '--seeds', '3', '--reporter', 'verbose');
+    expect(out.split('\n').slice(2, 7)).toEqual([
       expect.stringMatching(/^ {2}checked: linearizable \(\d+ operations\)$/),
       '  faults: pause×3 (up to 700ms)',
       '  cluster: 1 server',
@@ -110,7 +110,7 @@ describe('a pass', () => {
 
   test('does not take the pause of a client for that of a server', async () => {
     const file = fileWith('client', { faults: '[{ at: 1s, pause: [c1], for: 700ms }]' });
-    const { out } = await skerry('run', file, '--seeds', '3');
+    const { out } = await skerry('run', file, '--seeds', '3', '--reporter', 'verbose');
     expect(out).toContain('; server pauses; client crashes or clock errors');
   });
 
@@ -125,6 +125,8 @@ describe('a pass', () => {
       write('idle.yaml', text.replace('faults: []\n', '')),
       '--seeds',
       '3',
+      '--reporter',
+      'verbose',
     );
     expect(out).toMatch(/^ {2}faults: pause×\d+ \(up to .*\); clock had no effect$/m);
     expect(code).toBe(exitCodes.ok);
@@ -132,7 +134,7 @@ describe('a pass', () => {
 
   test('takes one line among several scenarios, apart from a warning', async () => {
     const { out } = await skerry('run', paused, fileWith('calm'), '--seeds', '3');
-    expect(out).toMatch(/^✓ \S*paused .* pause×3\n {2}one moment tried.*\n✓ \S*calm .*\n\n/);
+    expect(out).toMatch(/^✓ \S*paused .*\n {2}Only one moment was tried.*\n✓ \S*calm .*\n\n/);
   });
 });
 

@@ -21,7 +21,7 @@ test('run writes a page for every failure, and one for all scenarios if asked', 
     'html',
   );
   expect(code).toBe(1);
-  const [, page = 'none'] = /^ {2}page: (\S+)$/m.exec(out) ?? [];
+  const [, page = 'none'] = / page: (\S+)$/m.exec(out) ?? [];
   expect(isPage(page)).toBe(true);
   expect(existsSync(join(folder, page.replace('.html', '.json')))).toBe(true);
   expect(error).toContain(join('.skerry', 'report.html'));

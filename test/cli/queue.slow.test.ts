@@ -148,7 +148,7 @@ describe.skipIf(!hasRedis)('a queue (skipped without redis-server)', { timeout: 
     const refused = await start(['cluster', 'work', url], {}, 'there').ended;
     expect(refused).toMatchObject({ code: 64, error: expect.stringContaining('here/store') });
     const worker = start(['cluster', 'work', url], {}, 'here');
-    expect((await run.ended).out).toContain('20 seeds');
+    expect((await run.ended).out).toContain('20 runs');
     worker.child.kill('SIGTERM');
     await worker.ended;
   });

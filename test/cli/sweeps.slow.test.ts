@@ -96,9 +96,9 @@ test('a failure is shown while its sweep is still running', async () => {
   child.stderr!.on('data', (text) => {
     said += text;
   });
-  await expect.poll(() => said).toMatch(/skerry replay wrong\.yaml --seed \d/);
+  await expect.poll(() => said).toMatch(/fails with seed \d/);
   child.kill('SIGKILL');
-  expect(said).toContain('linearizable');
+  expect(said).toContain('read of an unwritten value');
   expect((await ended).out).toBe('');
 });
 

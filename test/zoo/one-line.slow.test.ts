@@ -55,7 +55,7 @@ test.each([
 
 test('a pass says what the protocol does not guarantee', async () => {
   expect(await textOf('protocol: replication/multi-primary', '--seeds', '2')).toContain(
-    'not guaranteed: linearizability; a full sweep with checks: [linearizable] shows why',
+    'it does not guarantee linearizability',
   );
 });
 
@@ -64,7 +64,9 @@ test.each([
   ['replication/leaderless', true],
 ])('a pass of %s says that there was no leader to target: %s', async (protocol, isSaid) => {
   const scenario = `{ protocol: ${protocol}, duration: 2s, faults: [{ at: 1s, for: 500ms, pause: leader }] }`;
-  expect((await textOf(scenario, '--seeds', '1')).includes('no leader: in 1 seed')).toBe(isSaid);
+  expect(
+    (await textOf(scenario, '--seeds', '1', '--reporter', 'verbose')).includes('no leader: in 1 seed'),
+  ).toBe(isSaid);
 });
 
 test('asking Redlock to be fair is not reported as a bug', async () => {
@@ -112,8 +114,10 @@ export const protocol = { name: 'store', about: '', options: {}, roles: { node: 
 
   test('passes, is told what was left out, and is not offered the checks of a log', async () => {
     const text = await textOf(storeWith(''), '--seeds', '1');
-    expect(text).toMatch(/^✓.*never sent: cas, delete\n/s);
-    expect(text).not.toContain('election-safety');
+    expect(text).toMatch(/^✓.*No client called cas or delete\./s);
+    expect(await textOf(storeWith(''), '--seeds', '1', '--reporter', 'verbose')).not.toContain(
+      'election-safety',
+    );
   });
 
   test('is told what to write if it refuses every cas', async () => {

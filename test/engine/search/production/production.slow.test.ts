@@ -494,8 +494,8 @@ describe('assumes', () => {
 
   test('a finding names the line to write', () => {
     expect(exclusionTexts({ excludedBy: { clientsStayUp: true, maxDrift: '100ppm' } })).toEqual([
-      'this run needs a client to crash; if you can rule that out, write assumes: { clientsStayUp: true }. That fixes nothing: skerry stops testing crashes of clients, and your system can still fail like this',
-      'this run needs a clock that runs fast or slow; if you can count on a bound, state it, as in assumes: { maxDrift: 100ppm }. That fixes nothing: skerry stops testing more drift, and your system can still fail like this',
+      expect.stringContaining('assumes: { clientsStayUp: true }'),
+      expect.stringContaining('assumes: { maxDrift: 100ppm }'),
     ]);
   });
 });
