@@ -58,7 +58,7 @@ export interface JsonFinding
   /** The smallest known run that violates the same check. Absent for expected failures that were not shrunk. */
   readonly run?: JsonRun;
   /** What shrinking achieved. */
-  readonly shrunk?: Omit<Shrunk, 'scenario' | 'seed' | 'outcome' | 'check' | 'draws'>;
+  readonly shrunk?: Omit<Shrunk, 'scenario' | 'seed' | 'outcome' | 'check' | 'draws' | 'rareOrders'>;
 }
 
 /** A run with its record. */
@@ -228,7 +228,15 @@ export function jsonFinding(scenario: string, finding: ReportedFinding): JsonFin
   };
 }
 
-function jsonShrunk({ scenario, seed, outcome, check, draws, ...shrunk }: Shrunk): JsonFinding['shrunk'] {
+function jsonShrunk({
+  scenario,
+  seed,
+  outcome,
+  check,
+  draws,
+  rareOrders,
+  ...shrunk
+}: Shrunk): JsonFinding['shrunk'] {
   return { ...shrunk, wallMs: Math.round(shrunk.wallMs) };
 }
 

@@ -1,7 +1,10 @@
 /** The counterexample of a run next to its space-time diagram: every sentence stands at the height of what it describes. */
 import { useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks';
+import { suspectsAmong } from '../../sim/engine/explain/suspects/suspects.ts';
 import type { CounterexampleStep } from '../../sim/engine/index.ts';
+import { omissionsText } from '../words/omissions.ts';
 import { stepSentence } from '../words/sentences.ts';
+import { suspectReasons } from '../words/suspects.ts';
 import type { PageRun } from './data.ts';
 import { Glyph, Lanes } from './lanes.tsx';
 import { buildModel } from './model.ts';
@@ -25,9 +28,11 @@ export function Board({ run, onOpen }: { readonly run: PageRun; readonly onOpen:
   const [isWide, setWide] = useState(false);
   const diagram = useMemo(() => {
     if (recorded === undefined) return undefined;
-    const { steps = outlineOf(recorded), widerSteps } = counterexample ?? {};
+    const { steps = outlineOf(recorded), widerSteps, suspects = [] } = counterexample ?? {};
+    const shown = (isWide && widerSteps) || steps;
     return buildBoard(buildModel(recorded), {
-      steps: (isWide && widerSteps) || steps,
+      steps: shown,
+      suspects: suspectsAmong(shown, suspects),
       ...(widerSteps && { widerSteps }),
     });
   }, [recorded, counterexample, isWide]);
@@ -46,9 +51,24 @@ export function Board({ run, onOpen }: { readonly run: PageRun; readonly onOpen:
         </p>
       )}
       <Drawn {...{ diagram, onOpen }} sources={run.sources} hosts={recorded.hosts.map(({ host }) => host)} />
+      {suspectReasons(counterexample ?? {}).map((reason) => (
+        <p key={reason}>
+          <SuspectSign />
+          {reason}
+        </p>
+      ))}
+      {!isWide && counterexample?.omitted !== undefined && (
+        <p class="faint">{omissionsText(counterexample)}</p>
+      )}
     </>
   );
 }
+
+const SuspectSign = () => (
+  <span class="suspect-sign" role="img" aria-label="Suspect:">
+    ▶
+  </span>
+);
 
 function Drawn({
   diagram,
@@ -61,7 +81,7 @@ function Drawn({
   readonly sources: PageRun['sources'];
   readonly onOpen: (seq: number) => void;
 }) {
-  const { lanes, moments, arrows, stretches } = diagram;
+  const { lanes, moments, arrows, stretches, suspects } = diagram;
   const list = useRef<HTMLOListElement>(null);
   const [layout, setLayout] = useState<Layout>();
   useLayoutEffect(() => {
@@ -122,6 +142,7 @@ function Drawn({
                   <div key={index}>
                     <p class={`is-${step.type}`}>
                       <button type="button" onClick={() => onOpen(seq)} title="Show the events around it">
+                        {suspects.has(step) && <SuspectSign />}
                         <Named text={stepSentence(step, hosts)} names={hosts} />
                       </button>
                     </p>

@@ -154,6 +154,10 @@ const failures = { reply: '', refusal: 'refused', reset: 'reset' };
 /** How far a lost message gets. */
 const lostAt = 0.62;
 
+/** A message from a machine to itself swings out to the right of its lane. */
+const loopPath = (x: number, startY: number, endY: number): string =>
+  `M${x} ${startY}C${x + 28} ${startY} ${x + 28} ${endY} ${x + markSize} ${endY}`;
+
 function Arrow({
   arrow: { from, to, message, contents = {}, answer, fate, why },
   x,
@@ -180,13 +184,17 @@ function Arrow({
   return (
     <g class={`arrow ${fate}`}>
       <title>{title}</title>
-      <line
-        x1={startX}
-        y1={startY}
-        x2={tipX}
-        y2={tipY}
-        {...(fate === 'lost' ? {} : { 'marker-end': 'url(#head)' })}
-      />
+      {from.host === to.host && isWhole ? (
+        <path class="loop" d={loopPath(startX, startY, endY)} marker-end="url(#head)" />
+      ) : (
+        <line
+          x1={startX}
+          y1={startY}
+          x2={tipX}
+          y2={tipY}
+          {...(fate === 'lost' ? {} : { 'marker-end': 'url(#head)' })}
+        />
+      )}
       {fate === 'lost' && <path class="cross" d={`M${tipX - 4} ${tipY - 4}l8 8m0 -8l-8 8`} />}
       {isLabelled && (
         <text

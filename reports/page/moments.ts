@@ -3,6 +3,7 @@ import { getOrCreate } from '../../sim/check/collections.ts';
 import type { Counterexample, CounterexampleStep, RunRecord } from '../../sim/engine/index.ts';
 import { type Arrow, diagramOfSteps, hostsMax, type Mark } from '../diagram.ts';
 import { isWorthTelling } from '../words/slice.ts';
+import { suspectStepsOf } from '../words/suspects.ts';
 import type { RunModel } from './model.ts';
 import { type DiagramArrow, type DiagramMark, type DiagramStretch, marksOf, signOfEnd } from './trace.ts';
 
@@ -11,6 +12,7 @@ export interface Board {
   readonly moments: readonly Moment[];
   readonly arrows: readonly DiagramArrow[];
   readonly stretches: readonly DiagramStretch[];
+  readonly suspects: ReadonlySet<CounterexampleStep>;
 }
 
 interface Moment {
@@ -28,10 +30,11 @@ const serversShown = 5;
 
 export function buildBoard(
   model: RunModel,
-  counterexample: Pick<Counterexample, 'steps' | 'widerSteps'>,
+  counterexample: Pick<Counterexample, 'steps' | 'widerSteps' | 'suspects'>,
 ): Board {
   const { run, index } = model;
   const { steps } = counterexample;
+  const suspects = suspectStepsOf(counterexample);
   const { marks, arrows, lanes: involved } = diagramOfSteps(run, counterexample);
   const moments = new Map<number, { atUs: number; marks: DiagramMark[]; steps: CounterexampleStep[] }>();
   const at = (event: number, atUs: number) =>
@@ -39,7 +42,8 @@ export function buildBoard(
   for (const mark of marks) {
     const moment = at(mark.event, mark.atUs);
     moment.marks.push(...signsOf(mark));
-    if ('step' in mark && isWorthTelling(mark.step)) moment.steps.push(mark.step);
+    if ('step' in mark && (isWorthTelling(mark.step) || suspects.has(mark.step)))
+      moment.steps.push(mark.step);
   }
   for (const { sent, ended } of arrows) for (const point of [sent, ended]) at(point.event, point.atUs);
   for (const step of steps) {
@@ -66,6 +70,7 @@ export function buildBoard(
   );
   return {
     lanes,
+    suspects,
     moments: order.map((event) => {
       const { marks: momentMarks, ...moment } = moments.get(event)!;
       return { seq: index.firstOf(event)?.seq ?? 0, ...moment, marks: distinct(momentMarks) };

@@ -11,10 +11,12 @@ import { indented, type Style, spoken, wrapped } from '../style.ts';
 import { stepText } from '../words/counterexample.ts';
 import { headlineOf } from '../words/crashes.ts';
 import { codeLinesOf, withCodeLines } from '../words/locations.ts';
+import { omissionsText } from '../words/omissions.ts';
 import { plainContradiction } from '../words/plain.ts';
 import { drawnSettingTexts, neededSettingTexts } from '../words/settings.ts';
 import { isWorthTelling } from '../words/slice.ts';
-import { diagramLines } from './diagram-text.ts';
+import { suspectReasons, suspectStepsOf } from '../words/suspects.ts';
+import { diagramLines, marginOf } from './diagram-text.ts';
 
 /** `mutual exclusion: c2 and c5 both held "orders"`. */
 export function violationText(violation: Violation): string {
@@ -53,7 +55,7 @@ const isOverlapping = (step: CounterexampleStep, steps: Counterexample['steps'])
   });
 
 /**
- * The steps of a counterexample, one a line, each after its time.
+ * The steps of a counterexample, one a line, each after its time, and then its notes. A suspect has `▶` in the margin.
  * @param shown a violation that the reader has just seen: it is not repeated at the end
  */
 export function counterexampleLines(
@@ -63,16 +65,36 @@ export function counterexampleLines(
 ): string[] {
   const table = requestTable(finding);
   if (table !== undefined) return requestLines(table, style);
-  const { steps = [] } = finding.counterexample ?? {};
+  const { counterexample } = finding;
+  if (counterexample === undefined) return [];
+  const { steps } = counterexample;
+  const suspects = suspectStepsOf(counterexample);
   const last = steps.at(-1);
   const isKnown = last?.type === 'violation' && last.violation.message === shown?.message;
-  const told = (isKnown ? steps.slice(0, -1) : steps).filter(isWorthTelling);
+  const told = (isKnown ? steps.slice(0, -1) : steps).filter(
+    (step) => isWorthTelling(step) || suspects.has(step),
+  );
   const width = Math.max(0, ...told.map(({ atUs }) => moment(atUs).length));
-  return told.map((step) => {
-    const at = `  ${style.palette.faint(moment(step.atUs).padStart(width))}  `;
+  const lines = told.map((step) => {
+    const at = `${marginOf(suspects.has(step), style)}${style.palette.faint(moment(step.atUs).padStart(width))}  `;
     const text = withCodeLines(stepText(step, isOverlapping(step, steps)), codeLinesOf(step));
     return at + wrapped(text, width + 4, width + 4, style.columns);
   });
+  return lines.length === 0 ? [] : [...lines, ...noteLines(counterexample, style)];
+}
+
+/** At most this many kinds of the messages that are left out are named. */
+const omittedKindsMax = 5;
+
+/** What the steps leave out, and why some are suspects. */
+function noteLines(counterexample: Counterexample, style: Style): string[] {
+  const omissions = omissionsText(counterexample, omittedKindsMax);
+  return [
+    ...(omissions === undefined ? [] : [indented(omissions, style, style.palette.faint)]),
+    ...suspectReasons(counterexample).map(
+      (reason) => marginOf(true, style) + wrapped(reason, 2, 2, style.columns),
+    ),
+  ];
 }
 
 /** Says that the page has more steps, if it has. */
@@ -103,14 +125,12 @@ export function drawnCounterexample(finding: Finding, shown: Violation | undefin
   if (counterexample === undefined) return [];
   // Statements and requests are too long for the lanes of a diagram.
   const diagram = requestTable(finding) === undefined ? buildDiagram(finding) : undefined;
-  const drawn = diagram === undefined ? [] : diagramLines(diagram, style);
+  const drawn = diagram === undefined ? [] : diagramLines(diagram, style, suspectStepsOf(counterexample));
   if (drawn.length === 0) return counterexampleLines(finding, shown, style);
+  const violation = { check: counterexample.check, steps: counterexample.steps.slice(-1) };
   return [
     ...drawn,
-    ...counterexampleLines(
-      { counterexample: { ...counterexample, steps: counterexample.steps.slice(-1) } },
-      shown,
-      style,
-    ),
+    ...counterexampleLines({ counterexample: violation }, shown, style),
+    ...noteLines(counterexample, style),
   ];
 }

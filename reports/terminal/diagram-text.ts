@@ -1,5 +1,5 @@
 /** Draws a space-time diagram for terminals: a column for each machine, time downwards, and words at the right. */
-import type { SourceLocation } from '../../sim/engine/index.ts';
+import type { CounterexampleStep, SourceLocation } from '../../sim/engine/index.ts';
 import type { Arrow, ConditionSpan, Diagram, Mark } from '../diagram.ts';
 import { moment } from '../numbers.ts';
 import { type Style, wrapped } from '../style.ts';
@@ -34,6 +34,7 @@ const signs = {
   rule: ['┄', '.'],
   right: ['▶', '>'],
   left: ['◀', '<'],
+  loop: ['↺', '@'],
   end: ['✕', 'x'],
   event: ['●', '*'],
   start: ['○', 'o'],
@@ -61,8 +62,16 @@ function abbreviated(name: string, width: number, names: readonly string[]): str
   return isAmbiguous ? name.slice(0, Math.max(0, width - 2)) + name.slice(-2) : start;
 }
 
+/** The two columns before the time of a step. */
+export const marginOf = (isSuspect: boolean, { palette, isAscii }: Style): string =>
+  isSuspect ? `${palette.bad(signs.right[isAscii ? 1 : 0])} ` : '  ';
+
 /** The lines of the diagram, without the violation. Empty if nothing but the violation is to be seen. */
-export function diagramLines(diagram: Diagram, style: Style): string[] {
+export function diagramLines(
+  diagram: Diagram,
+  style: Style,
+  suspects: ReadonlySet<CounterexampleStep> = new Set(),
+): string[] {
   const columns = style.columns ?? columnsDefault;
   const isSlice = diagram.marks.some(({ type }) => type === 'exchange');
   const rows = isSlice ? rowsOfSlice(diagram) : rowsOf(diagram);
@@ -110,7 +119,8 @@ export function diagramLines(diagram: Diagram, style: Style): string[] {
       ...(about === undefined ? [] : painted(about, isLost ? style.palette.bad : faint)),
     ];
     const at = faint((time === before ? '' : time).padStart(timeWidth));
-    lines.push(`  ${at}  ${canvas.row(shown ? row : { ...row, arrows: [] })} ${first}`);
+    const margin = marginOf(row.exchange !== undefined && suspects.has(row.exchange), style);
+    lines.push(`${margin}${at}  ${canvas.row(shown ? row : { ...row, arrows: [] })} ${first}`);
     for (const rest of more) lines.push(`  ${' '.repeat(timeWidth)}  ${canvas.lanes(row.atUs)} ${rest}`);
     before = time;
   }
@@ -380,6 +390,7 @@ class Canvas {
   #distance = ({ from, to }: Arrow): number => Math.abs(this.#lanes.indexOf(from) - this.#lanes.indexOf(to));
 
   #draw(cells: string[], arrow: Arrow, part: Row['part']): void {
+    if (arrow.from === arrow.to) return;
     const start = this.#lanes.indexOf(arrow.from) * this.#gap;
     const end = this.#lanes.indexOf(arrow.to) * this.#gap;
     const step = end > start ? 1 : -1;
@@ -401,12 +412,14 @@ class Canvas {
 
   #tip({ from, to, lost }: Arrow): string {
     if (lost !== undefined) return this.#style.palette.bad(this.sign('end'));
+    if (from === to) return this.sign('loop');
     return this.sign(this.#lanes.indexOf(to) > this.#lanes.indexOf(from) ? 'right' : 'left');
   }
 
   /** A lost message does not touch the lane of its receiver. */
   #tipAt({ from, to, lost }: Arrow): number {
     const [start, end] = [this.#lanes.indexOf(from), this.#lanes.indexOf(to)];
+    if (start === end) return end * this.#gap + 1;
     return end * this.#gap - Math.sign(end - start) * (lost !== undefined && this.#gap > gapMin ? 2 : 1);
   }
 }

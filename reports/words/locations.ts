@@ -16,7 +16,7 @@ export function shortLocationText({ file, line }: SourceLocation): string {
   return `${short}:${line}`;
 }
 
-/** The lines of the user's code behind a step of a causal slice. A call comes before its handler. */
+/** The lines of the user's code behind a step of a causal slice. The line that sends a message comes before its handler. */
 export function codeLinesOf(step: CounterexampleStep): SourceLocation[] {
   if (step.type === 'event') return step.where === undefined ? [] : [step.where];
   if (step.type !== 'exchange') return [];

@@ -9,12 +9,14 @@ import { isFileCall, isStackFrame } from './notes.ts';
 import type { Explainer } from './plugin.ts';
 import { rowSteps } from './rows.ts';
 import { type CounterexampleOptions, isServedEarlier, Scene } from './scene.ts';
+import type { Omissions } from './slice/omissions.ts';
 import { asProtocolTrace } from './slice/program-trace.ts';
 import { type Slice, sliceOf } from './slice/slice.ts';
 import { stallSteps } from './slice/stall.ts';
 import { statementsAround } from './statements.ts';
 import { withEventsInStores } from './stores.ts';
 import { failingCalls, withFailingStatements } from './stuck.ts';
+import { type Suspect, suspectsAmong } from './suspects/suspects.ts';
 
 /** The few steps of a run that explain how a violation happened, as plain data. */
 export interface Counterexample {
@@ -36,6 +38,10 @@ export interface Counterexample {
   readonly steps: readonly CounterexampleStep[];
   /** Only for a causal slice: the steps of a wider one, which also has causes that are further from the violation. */
   readonly widerSteps?: readonly CounterexampleStep[];
+  /** Only for a causal slice: what `steps` leave out. */
+  readonly omitted?: Omissions;
+  /** Up to three of `steps`, in their order, in which a message has arrived as it seldom does in passing runs. Absent without such evidence. */
+  readonly suspects?: readonly Suspect[];
   /** The standing errors of the clocks of the machines in `steps`. Absent if all clocks were right. */
   readonly clocks?: readonly ClockError[];
 }
@@ -71,7 +77,15 @@ export function buildCounterexample(
       : sliceIfPossible(scene, processes !== undefined, explainer);
   if (slice !== undefined) {
     const steps = [...slice.steps, last];
-    return { ...about, steps, widerSteps: [...slice.wider, last], ...clocksOf(steps, record) };
+    const suspects = suspectsAmong(steps, options.rareOrders ?? []);
+    return {
+      ...about,
+      steps,
+      widerSteps: [...slice.wider, last],
+      omitted: slice.omitted,
+      ...(suspects.length > 0 && { suspects }),
+      ...clocksOf(steps, record),
+    };
   }
   const steps = stepsOfApplication(scene, explainer);
   return {
@@ -133,8 +147,8 @@ function sliceIfPossible(
     explainer?.repeatsOperation?.(event) === true ||
     isStackFrame(event) ||
     (isFileCall(event) && !scene.options.sharesDisk);
-  const { steps, wider } = sliceOf(scene, asProtocolTrace(scene, messageReader, isRoutine));
-  return { steps: withStatements(steps, scene), wider: withStatements(wider, scene) };
+  const { steps, wider, ...rest } = sliceOf(scene, asProtocolTrace(scene, messageReader, isRoutine));
+  return { ...rest, steps: withStatements(steps, scene), wider: withStatements(wider, scene) };
 }
 
 /** Adds what the programs of a cluster have asked of their databases. */

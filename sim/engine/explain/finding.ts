@@ -65,6 +65,7 @@ export function buildFinding(
     run.outcome,
     {
       ...shrunk,
+      ...(shrunk && { scriptedOperations: shrunk.after.operations }),
       isClusterOfPrograms: isClusterOfPrograms(scenario),
       sharesDisk: entriesOf(scenario.machines, 'program').some(([, { disk }]) => disk !== 'own'),
       messageReader: catalogue.messageReader,

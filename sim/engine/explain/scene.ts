@@ -4,6 +4,7 @@ import { answerOf } from '../../check/answers.ts';
 import type { Operation, Subject, Violation } from '../../check/index.ts';
 import type { Tape } from '../kernel/choices.ts';
 import type { RunRecord } from '../run/outcome.ts';
+import type { RareOrder } from '../search/shrink/rare-order.ts';
 import type { Necessity } from '../search/shrink/shrunk.ts';
 import type { TraceEvent } from '../world/events.ts';
 import type { MessageReader } from '../world/sockets/bytes.ts';
@@ -18,6 +19,10 @@ export interface CounterexampleOptions {
    * shown.
    */
   readonly draws?: Tape;
+  /** For a shrunk run: the evidence by which steps are marked as suspects. */
+  readonly rareOrders?: readonly RareOrder[];
+  /** For a shrunk run: how many operations its script has kept. The final reads and the probes come after these. */
+  readonly scriptedOperations?: number;
   /** Whether the check expects something to happen, such as an answer: then what matters is when it began to be missing. */
   readonly isMissing?: boolean;
   /** Whether the check judges the state in which the run has ended: then something may have stopped too early. */

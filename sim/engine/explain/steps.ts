@@ -34,7 +34,7 @@ export interface MessagePassage {
   readonly isUnanswered?: true;
   /** Set instead of `isUnanswered` if the answer might still have come when the run ended. */
   readonly isPending?: true;
-  /** The line of the user's code that has made the call, also for its answer. */
+  /** The line of the user's code that has sent the request, also for its answer. */
   readonly caller?: SourceLocation;
   /** For a request that has arrived: the line that has registered its handler. */
   readonly handler?: SourceLocation;

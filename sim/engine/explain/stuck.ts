@@ -98,7 +98,7 @@ export function failingCalls(scene: Scene, servers: ReadonlySet<string>, reader:
   const shown = (end: PacketEnd) =>
     passageOf(
       { end, sent: { event: end.sentIn, atUs: end.sentUs ?? end.atUs } },
-      gists.ofMessage({ end }, [], room),
+      gists.ofMessage({ end }, [], { characters: room, keepsPlainFields: true }),
     );
   return series.map((alike) => {
     const { request, answer, atUs } = alike[0]!;

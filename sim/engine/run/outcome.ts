@@ -248,7 +248,7 @@ export interface RunRecord {
   readonly steerableTo?: readonly HostId[];
   /** The source line that responded to each request, keyed by operation id. */
   readonly responseLines?: Readonly<Record<string, SourceLocation>>;
-  /** The lines of the user's code behind handlers, calls and log events. Absent if there are none. */
+  /** The lines of the user's code behind handlers, messages and log events. Absent if there are none. */
   readonly codeLines?: CodeLineTable;
   /** The final reads and the probes that were chosen, if any were. A violation may have ended the run before them. */
   readonly ending: Pick<Scenario, 'readBack' | 'probes'>;

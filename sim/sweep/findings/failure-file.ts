@@ -149,6 +149,20 @@ const StoredSmallest = z.object({
   /** `fault` is a line of the scenario's script, from 1. */
   necessity: z.array(z.object({ fault: count, isNeeded: z.boolean() })),
   neededSettings: z.array(z.looseObject({ type: word, path: word })).optional(),
+  rareOrders: z
+    .array(
+      z.object({
+        order: z.union([
+          z.object({ type: z.enum(['setback', 'older', 'restart']), message: word, field: word }),
+          z.object({ type: z.literal('overtaken'), message: word, by: word }),
+          z.object({ type: z.enum(['duplicate', 'late']), message: word }),
+        ]),
+        host: word,
+        event: count,
+        passing: z.object({ runs: count, messages: count, alike: count }),
+      }),
+    )
+    .optional(),
   /** The values of the draws, by label and ordinal. */
   draws: z.record(word, z.record(word, count)).optional(),
 });

@@ -1,5 +1,6 @@
 /** What the pool and its workers exchange. */
 
+import type { OrderCounts } from '../../engine/explain/suspects/rare-orders.ts';
 import type { Cause, Difference, Outcome, RunSettings, Scenario, Violation } from '../../engine/index.ts';
 import type { Coverage } from '../../engine/search/coverage.ts';
 import type { ShrinkBudget } from '../../engine/search/shrink/budget.ts';
@@ -34,6 +35,8 @@ export interface Job {
   readonly findsCode?: true;
   /** Also record what the services answer. */
   readonly recordsReplies?: true;
+  /** Record the run, but only report how its messages have arrived. */
+  readonly countsOrders?: true;
   /** Perform the trial before a sweep, and let a plug-in look inside its programs. See `SweepPlugin.inspectionsFor`. */
   readonly inspection?: object;
   readonly settings?: RunSettings;
@@ -70,6 +73,9 @@ export interface JobResult {
   readonly difference?: Difference;
   /** Absent if the failure could not be shrunk. */
   readonly shrunk?: Shrunk;
+  /** How many events the runs of shrinking have had in all. */
+  readonly shrinkEvents?: number;
+  readonly orderCounts?: OrderCounts;
 }
 
 const slots = { runs: 0, gains: 1, faults: 2, operations: 3, nodes: 4, isStopped: 5 } as const;

@@ -1,6 +1,7 @@
 /** Performs one job in the current thread, which may be a worker. */
 
 import { isSameCause } from '../../check/cause.ts';
+import { orderCountsIn } from '../../engine/explain/suspects/rare-orders.ts';
 import {
   type Catalogue,
   type Outcome,
@@ -46,6 +47,10 @@ export async function performJob(job: Job, program: Program, heartbeat?: Heartbe
   if (job.recordsReplies) {
     const { outcome, replies = {} } = await runs.recorded();
     return { outcome: withoutRecord(outcome), replies };
+  }
+  if (job.countsOrders) {
+    const { record, ...outcome } = await runs.simulate(scenario, seed, () => ({ record: 'full' }));
+    return { outcome, ...(record && outcome.verdict === 'passed' && { orderCounts: orderCountsIn(record) }) };
   }
   if (job.inspection !== undefined) {
     const { inspection, found } = await sweepPlugins[0]!.inspect(job.inspection);
@@ -95,11 +100,15 @@ async function shrinkJob(
     });
     if (knownCauses.some((known) => isSameCause(known, causeOf(run.violations[0]!)))) progress.stop();
   };
+  let shrinkEvents = 0;
   const shrunk = await shrink(
     scenario,
     outcome,
-    (variant, seed, record, replay) =>
-      runs.simulate(variant, seed, () => ({ record, ...(replay && { replay }) })),
+    async (variant, seed, record, replay) => {
+      const run = await runs.simulate(variant, seed, () => ({ record, ...(replay && { replay }) }));
+      shrinkEvents += run.events;
+      return run;
+    },
     {
       catalogue,
       budget,
@@ -110,7 +119,7 @@ async function shrinkJob(
       isStopped: () => progress.isStopped,
     },
   );
-  return { outcome, ...(shrunk && { shrunk }) };
+  return { outcome, ...(shrunk && { shrunk, shrinkEvents }) };
 }
 
 /** Performs the runs of one job, unless this thread remembers them. */

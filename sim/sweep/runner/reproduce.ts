@@ -268,14 +268,19 @@ async function shrunkAnew(
 
 /** The stored shrunk run with its new outcome; undefined if it no longer fails. Keeps what it is known to need if the run is identical. */
 function withOutcome(
-  { draws, necessity, neededSettings, ...kept }: KeptShrunk,
+  { draws, necessity, neededSettings, rareOrders, ...kept }: KeptShrunk,
   outcome: Outcome,
 ): Shrunk | undefined {
   const check = outcome.violations[0]?.check;
   if (check === undefined || outcome.record === undefined) return undefined;
   const { violations: _, events: __, fingerprint: ___, ...sizes } = kept;
   const learned = isSameFailedRun(kept, outcome)
-    ? { necessity, ...(neededSettings && { neededSettings }), ...(draws && { draws }) }
+    ? {
+        necessity,
+        ...(neededSettings && { neededSettings }),
+        ...(draws && { draws }),
+        ...(rareOrders && { rareOrders }),
+      }
     : {};
   return { ...sizes, check, outcome, necessity: [], ...learned };
 }

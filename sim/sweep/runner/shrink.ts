@@ -11,6 +11,7 @@ import type { Loaded } from '../load/load.ts';
 import { asInterrupted, Gains } from './gains.ts';
 import { type JobResult, SharedShrinkProgress } from './job-data.ts';
 import { type OneRunOptions, runUntil } from './one-run.ts';
+import { withRareOrders } from './rare-orders.ts';
 
 /** How many candidate runs may hang or run out of memory before shrinking gives up. */
 const abortedRunsMax = 2;
@@ -37,6 +38,8 @@ export type ShrinkResult =
 /**
  * Shrinks a seed's failure as far as the budget allows, and confirms that the result fails twice with the same
  * fingerprint. If that is not possible, the result's `reason` explains why.
+ *
+ * A protocol's failure is then compared with passing runs of the scenario, for at most about as long again. See `Shrunk.rareOrders`.
  *
  * `budget.wallMs` is in real milliseconds. To get the same result on every machine, limit the number of events instead.
  *
@@ -95,9 +98,18 @@ class Search {
         ? { shrunk: asInterrupted(latest, effort) }
         : { reason: 'no-time' };
     }
-    const { outcome, shrunk } = result;
-    if (shrunk !== undefined)
-      return (await this.#repeats(shrunk)) ? { shrunk } : { reason: 'not-deterministic' };
+    const { outcome, shrunk, shrinkEvents = 0 } = result;
+    if (shrunk !== undefined) {
+      if (!(await this.#repeats(shrunk))) return { reason: 'not-deterministic' };
+      const options = {
+        pool: this.#options.pool,
+        shrinkEvents,
+        runEvents: outcome.events,
+        isStopped: () => this.#progress.isStopped,
+        signal: this.#abandonment.signal,
+      };
+      return { shrunk: await withRareOrders(this.#loaded, shrunk, options) };
+    }
     if (outcome.isAborted) return { reason: 'lost' };
     if (this.#loaded.isRealTime) return { reason: 'real-time' };
     return { reason: outcome.verdict === 'failed' ? 'script-differs' : 'passes' };

@@ -1,22 +1,27 @@
 /** `npm run bench -- causes`. See the README of this folder. */
 import { parseArgs } from 'node:util';
 import { moment } from '../../../reports/numbers.ts';
+import { suspectReasons } from '../../../reports/words/suspects.ts';
 import { frozenNames, runFrozen } from './frozen-failure.ts';
 import { gradeOf } from './grade.ts';
 import { guiltyTurnOf } from './guilty-turn.ts';
-import { type GuiltMark, markOf, writeMarks } from './marks.ts';
+import { type GuiltMark, markOf, readMarks, writeMarks } from './marks.ts';
 import { drawingOf, gradeAll, scoreOf } from './score.ts';
+import { type Marking, markingOf, suspectsOf } from './suspects.ts';
 
 export async function causes(args: string[]): Promise<void> {
   const { values, positionals: words } = parseArgs({
     args,
     allowPositionals: true,
-    options: { mark: { type: 'boolean' } },
+    options: { mark: { type: 'boolean' }, suspects: { type: 'boolean' } },
   });
   if (values.mark) await markAll();
+  const names = frozenNames().filter(
+    (name) => words.length === 0 || words.some((word) => name.includes(word)),
+  );
+  if (values.suspects) return printSuspects(names);
   if (words.length === 0) return printScore();
-  for (const name of frozenNames())
-    if (words.some((word) => name.includes(word))) await printGuiltyTurn(name);
+  for (const name of names) await printGuiltyTurn(name);
 }
 
 async function printScore(): Promise<void> {
@@ -26,6 +31,22 @@ async function printScore(): Promise<void> {
   const { shown, linesMean } = scoreOf(graded);
   console.log(
     `${shown} of ${graded.length} show their guilty turn, in ${linesMean.toFixed(1)} lines on average.`,
+  );
+}
+
+async function printSuspects(names: readonly string[]): Promise<void> {
+  const marks = readMarks();
+  const counts: Record<Marking, number> = { guilty: 0, innocent: 0, unmarked: 0 };
+  for (const name of names) {
+    const [mark, failure] = [marks.get(name), await runFrozen(name)];
+    if (mark === undefined || failure === undefined) continue;
+    const suspects = await suspectsOf(name, failure);
+    const marking = markingOf(suspects, failure, mark);
+    counts[marking] += 1;
+    console.log([name.padEnd(48) + marking, ...suspectReasons({ suspects })].join('\n  '));
+  }
+  console.log(
+    `The guilty turn is marked in ${counts.guilty}, only innocent ones in ${counts.innocent}, and nothing in ${counts.unmarked}.`,
   );
 }
 

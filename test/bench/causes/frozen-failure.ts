@@ -3,6 +3,7 @@ import { readdirSync } from 'node:fs';
 import { basename } from 'node:path';
 import { buildCounterexample, type Counterexample, type Outcome } from '../../../sim/engine/index.ts';
 import { focusedOn } from '../../../sim/engine/run/judging/causes.ts';
+import { sizeOf } from '../../../sim/engine/search/shrink/shrunk.ts';
 import { runGuarded } from '../../../sim/sandbox/harness/guarded.ts';
 import { type Loaded, loadScenario } from '../../../sim/sweep/load/load.ts';
 
@@ -35,6 +36,7 @@ export async function runFrozen(name: string): Promise<FrozenFailure | undefined
   const necessity = scenario.faults.map((line) => ({ line, isNeeded: true }));
   const counterexample = buildCounterexample(outcome, {
     necessity,
+    scriptedOperations: sizeOf(scenario, outcome).operations,
     isMissing: isStall,
     isOfEnd: kind === 'finally',
   })!;

@@ -6,7 +6,7 @@ import { fieldsOf } from '../notes.ts';
 import { connectionOf, isSignal } from '../socket-messages.ts';
 import type { MessagePassage } from '../steps.ts';
 import { textOf } from '../values.ts';
-import { lengthOf } from './gist.ts';
+import { lengthOf, type Room } from './gist.ts';
 import type { Part, TracePlace } from './part.ts';
 import { codeOf, passageOf } from './passage.ts';
 import type { ReadableRun } from './reading.ts';
@@ -37,29 +37,44 @@ interface Row {
 }
 
 /**
+ * About how many lines the diagram of these parts has, if their messages are kept short.
+ * @param room for the contents of a message, in characters
+ */
+export function linesNeeded(parts: readonly Part[], reading: ReadableRun, room: number): number {
+  // In a stall, the point of a message is often what it lacks, and only the whole message shows that.
+  const wholeUpTo = reading.scene.options.isMissing ? weights.essential : -1;
+  const rows = arranged(parts, reading, ({ distance }) => ({
+    characters: distance <= wholeUpTo ? roomMax : room,
+    keepsPlainFields: false,
+  }));
+  return rows.reduce((sum, row) => sum + linesOf(row), 0);
+}
+
+/**
+ * The steps of these parts. Nothing tells which field of a message has decided, so each keeps all of its plain fields.
  * @param room for the contents of a message, in characters
  * @param wholeUpTo messages up to this distance get `roomMax` instead
- * @returns the steps, and about how many lines their diagram has
  */
-export function arranged(
+export function stepsOf(
   parts: readonly Part[],
   reading: ReadableRun,
   room: number,
-  // In a stall, the point of a message is often what it lacks, and only the whole message shows that.
-  wholeUpTo: number = reading.scene.options.isMissing ? weights.essential : -1,
-): { steps: CounterexampleStep[]; lines: number } {
+  wholeUpTo = -1,
+): CounterexampleStep[] {
+  return arranged(parts, reading, ({ distance }) => ({
+    characters: distance <= wholeUpTo ? roomMax : room,
+    keepsPlainFields: true,
+  })).flatMap(({ step }) => step ?? []);
+}
+
+function arranged(parts: readonly Part[], reading: ReadableRun, roomFor: (part: Part) => Room): Row[] {
   const operations = parts.filter((part) => part.type === 'operation');
-  const roomFor = ({ distance }: Part) => (distance <= wholeUpTo ? roomMax : room);
   const single = parts
     .flatMap((part) =>
       rowsOf(part, (message) => passageWithFate(message, operations, reading, roomFor(part))),
     )
     .sort(({ place: left }, { place: right }) => left.event - right.event || left.seq - right.seq);
-  const rows = [withBoots, withRounds, withAlikeSteps, withAnswers].reduce(folded, single);
-  return {
-    steps: rows.flatMap(({ step }) => step ?? []),
-    lines: rows.reduce((sum, row) => sum + linesOf(row), 0),
-  };
+  return [withBoots, withRounds, withAlikeSteps, withAnswers].reduce(folded, single);
 }
 
 type OperationPart = Extract<Part, { type: 'operation' }>;
@@ -100,7 +115,7 @@ function passageWithFate(
   message: TracedMessage,
   operations: readonly OperationPart[],
   reading: ReadableRun,
-  room: number,
+  room: Room,
 ): MessagePassage {
   const { turns, gists, scene } = reading;
   const { end, sent, lost, isCopy, request } = message;

@@ -13,7 +13,7 @@ import type { TracedMessage, Turn, Turns } from './turns.ts';
 import { weights } from './weights.ts';
 
 /** What is further away than this has nothing to do with the violation. */
-const distanceMax = 90;
+export const distanceMax = 90;
 /** The votes of a quorum are looked for among this many turns of the machine that counts them. */
 const quorumTurnsMax = 40;
 

@@ -10,16 +10,34 @@ import type { TracedMessage, Turns } from './turns.ts';
 
 /** The room for the differences of one step, in characters. */
 const differencesRoom = 64;
+/** Up to this many differences of one step may exceed that room. */
+const shownFieldsMax = 3;
 /** Longer words are mostly random identifiers, of which the ends say enough. */
 const wordMax = 20;
 /** Larger numbers are hashes, random identifiers or readings of a clock. */
-const readableMax = 1e8;
+export const readableMax = 1e8;
 /** A field that changes more often than this on one machine is bookkeeping. */
 const changesMax = 12;
+
+/** How much of a message may be shown. */
+export interface Room {
+  readonly characters: number;
+  /** Whether its numbers, flags and names are all shown, even if they take more. */
+  readonly keepsPlainFields: boolean;
+}
+
+/** A message with more plain fields than this is a table, such as a snapshot of a store. */
+const plainFieldsMax = 12;
 
 /** About as many characters as a report needs for a value. */
 export const lengthOf = (value: unknown): number =>
   textOf(value).replaceAll('"', '').replaceAll(',', ', ').length;
+
+type Fields = Readonly<Record<string, unknown>>;
+
+/** Whether a value is a number, a flag, null or a short name. */
+const isPlain = (value: unknown): boolean =>
+  typeof value === 'string' ? value.length <= wordMax : value !== undefined && !isObject(value);
 
 const count = (counts: Map<string, number>, key: string) => counts.set(key, (counts.get(key) ?? 0) + 1);
 
@@ -59,20 +77,16 @@ export class Gists {
     }
   }
 
-  /**
-   * @param known values that the reader sees anyway
-   * @param room in characters
-   */
-  ofMessage(message: Pick<TracedMessage, 'end'>, known: readonly unknown[], room: number): unknown {
-    return getOrCreate(this.#gists, `${message.end.seq} ${known.length} ${room}`, () =>
-      this.#gistOf(message, known, room),
-    );
+  /** @param known values that the reader sees anyway */
+  ofMessage(message: Pick<TracedMessage, 'end'>, known: readonly unknown[], room: Room): unknown {
+    const key = `${message.end.seq} ${known.length} ${room.characters} ${room.keepsPlainFields}`;
+    return getOrCreate(this.#gists, key, () => this.#gistOf(message, known, room));
   }
 
   #gistOf(
     { end: { body, message, role, from, content } }: Pick<TracedMessage, 'end'>,
     known: readonly unknown[],
-    room: number,
+    { characters: room, keepsPlainFields }: Room,
   ): unknown {
     if (role === 'refusal' || role === 'reset') return body;
     const texts = new Set(known.map(textOf));
@@ -102,7 +116,13 @@ export class Gists {
     // The rest of a program's response would look like all that it has said.
     const isPart = role === 'reply' && content !== undefined && news.length > 0;
     const fields = isBare || isPart ? all : news;
-    return this.#shortened(Object.fromEntries(fields), room, isConstant, isTelling);
+    const gist = this.#shortened(Object.fromEntries(fields), room, isConstant, isTelling) as Fields;
+    const plain = fields.filter(([field, value]) => isPlain(value) && !isHabit(field));
+    if (!keepsPlainFields || plain.length > plainFieldsMax) return gist;
+    const shown = { ...gist, ...Object.fromEntries(plain) };
+    const entries = fields.flatMap(([field]) => (Object.hasOwn(shown, field) ? [[field, shown[field]]] : []));
+    const isWhole = entries.length === fields.filter(([, value]) => value !== undefined).length;
+    return { ...Object.fromEntries(entries), ...(!isWhole && { '…': '…' }) };
   }
 
   /** A fact keeps its fields, but writes long identifiers as messages do. */
@@ -121,9 +141,8 @@ export class Gists {
   relevanceOf(difference: StateDifference, host: string): number {
     const bearing = this.#topic.bearingOfDifference(difference);
     if (bearing === 'other') return 0;
-    if (this.#topic.shows(difference)) return 3;
-    const isPlain = difference.type === 'set' && !isObject(difference.to);
-    const isNumber = isPlain && typeof difference.to === 'number';
+    if (this.#topic.shows(difference.path)) return 3;
+    const isNumber = difference.type === 'set' && typeof difference.to === 'number';
     const isRare = (this.#changes.get(`${host} ${difference.path}`) ?? 0) <= changesMax;
     if (isNumber && (!Number.isInteger(difference.to) || Math.abs(Number(difference.to)) > readableMax))
       return 0;
@@ -154,7 +173,8 @@ export class Gists {
           ? { ...whole, ...('from' in whole && { from: short(whole.from) }), to: short(whole.to) }
           : { ...whole, entry: short(whole.entry) };
       const length = lengthOf(Object.values(difference));
-      if (index > 0 && length > room) return [];
+      // What the violation shows is worth a longer line.
+      if (index > 0 && length > room && (index >= shownFieldsMax || !this.#topic.shows(whole.path))) return [];
       room -= length;
       return [difference];
     });

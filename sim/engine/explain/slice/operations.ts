@@ -13,7 +13,7 @@ import type { TracedMessage, Turn } from './turns.ts';
 import { weights } from './weights.ts';
 
 /** With at most this many operations, those of a shrunk run are all known to be needed. */
-const fewOperations = 20;
+export const fewOperations = 20;
 
 /** An operation, and where it is in the trace. */
 export interface TracedCall {

@@ -6,10 +6,11 @@ import { fieldsOf } from '../notes.ts';
 import { isSignal } from '../socket-messages.ts';
 import { leavesOf } from '../values.ts';
 import { noteParts, startAtNotes } from './decisions.ts';
-import { Distances, isEcho } from './distances.ts';
+import { Distances, distanceMax, isEcho } from './distances.ts';
 import { startAtErrorAnswers } from './error-answers.ts';
 import { faultParts, neededFaults, startAtFaults } from './faults.ts';
 import { gaveUpParts } from './gave-up.ts';
+import { keptCallsIn, showsKeptCall } from './kept.ts';
 import { arrearsParts, startAtInformants, startAtLastWrite, startAtReplication } from './last-writes.ts';
 import { callsOf, futileAttempts, operationPart, startAtOperation, type TracedCall } from './operations.ts';
 import { endOf, type Part, stepPart } from './part.ts';
@@ -54,6 +55,8 @@ export function partsOf(reading: ReadableRun): Part[] {
   distances.spread();
   const victims = startAtVictims(neededFaults(reading), distances, reading);
   distances.spread();
+  const kept = keptCallsIn(reading);
+  for (const { change } of kept) distances.put(change, distanceMax);
 
   const faults = faultParts(
     stops.flatMap(({ faults }) => faults),
@@ -87,7 +90,7 @@ export function partsOf(reading: ReadableRun): Part[] {
     ),
   );
   return [...rest, ...calls.map((call) => operationPart(call, single))].filter(
-    (part) => Number.isFinite(part.distance) && !isAftermath(part, reading),
+    (part) => (Number.isFinite(part.distance) || showsKeptCall(part, kept)) && !isAftermath(part, reading),
   );
 }
 

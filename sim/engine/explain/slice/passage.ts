@@ -20,7 +20,7 @@ export function codeOf(
   { record: { codeLines = {} } }: Scene,
 ): Pick<MessagePassage, 'caller' | 'handler'> {
   const { end, sent } = message.request ?? message;
-  const caller = end.role === 'call' ? codeLines[deedKey(sent.event, end.from, end.message)] : undefined;
+  const caller = codeLines[deedKey(sent.event, end.from, end.message)];
   const isHandled = message.request === undefined && message.lost === undefined;
   const handler = isHandled ? codeLines[handlerKey(end.to, end.message)] : undefined;
   return { ...(caller && { caller }), ...(handler && { handler }) };

@@ -8,7 +8,9 @@ import type { CounterexampleStep } from '../candidates.ts';
 import type { ReadEvent } from '../continuation.ts';
 import { isWarningLine, printedLine } from '../printed-lines.ts';
 import type { Scene } from '../scene.ts';
-import { arranged, roomMax } from './arrange.ts';
+import { linesNeeded, roomMax, stepsOf } from './arrange.ts';
+import { keptCallsIn, showsKeptCall } from './kept.ts';
+import { type Omissions, omissionsOf } from './omissions.ts';
 import type { Part } from './part.ts';
 import { partsOf } from './parts.ts';
 import { readRun } from './reading.ts';
@@ -24,13 +26,13 @@ interface Extent {
 
 /** The closer a cause is, the more lines a slice may take to show it. */
 const extents = {
-  suspects: { lines: 36, distance: 12, printed: 0 },
+  closest: { lines: 36, distance: 12, printed: 0 },
   core: { lines: 25, distance: 20, printed: 0 },
   usual: { lines: 22, distance: 50, printed: 4 },
   wide: { lines: 90, distance: Number.POSITIVE_INFINITY, printed: 30 },
 } satisfies Record<string, Extent>;
 
-/** However many lines the suspects take, the other close causes get this many, up to the length of the longest slice. */
+/** However many lines the closest causes take, the other close causes get this many, up to the length of the longest slice. */
 const coreLinesMin = 5;
 /** The room for the contents of a message, in characters. A short slice can afford `roomMax`. */
 const roomMin = 50;
@@ -43,6 +45,7 @@ export interface Slice {
   readonly steps: CounterexampleStep[];
   /** The same with causes that are further away. */
   readonly wider: CounterexampleStep[];
+  readonly omitted: Omissions;
 }
 
 /** @param trace that of the scene, or its translation if the machines run ordinary programs */
@@ -63,9 +66,12 @@ export function sliceOf(scene: Scene, trace: readonly ReadEvent[] = scene.trace)
       groupOf,
     ).values(),
   ];
+  const kept = keptCallsIn(reading);
+  // These come on top, so that they never take the place of a cause.
+  const required = parts.filter((part) => showsKeptCall(part, kept));
   const shown: Part[] = [];
   const waiting = new Set(groups.slice(0, groupsMax));
-  const linesOf = (some: readonly Part[], room: number) => arranged(some, reading, room).lines;
+  const linesOf = (some: readonly Part[], room: number) => linesNeeded(some, reading, room);
   const widenTo = ({ lines, distance, printed }: Extent) => {
     let distanceMax = distance;
     for (const group of waiting) {
@@ -80,24 +86,18 @@ export function sliceOf(scene: Scene, trace: readonly ReadEvent[] = scene.trace)
       waiting.delete(group);
     }
     const room = linesOf(shown, roomMax) <= lines - margin ? roomMax : roomMin;
-    // Nothing tells which field has decided, so the closest messages keep all that they can.
-    const { lines: linesMax, distance: close } = extents.suspects;
-    const hasRoom = arranged(shown, reading, room, close).lines <= Math.max(lines, linesMax);
     const output: Part[] = [];
     // Lines at the same distance are shown together or not at all.
     for (const alike of printedGroups)
       if (alike[0]!.distance <= distance && output.length + alike.length <= printed) output.push(...alike);
-    return arranged(
-      [...shown, ...output, ...warnings.slice(0, printed)],
-      reading,
-      room,
-      hasRoom ? close : undefined,
-    ).steps;
+    const all = new Set([...shown, ...required, ...output, ...warnings.slice(0, printed)]);
+    return stepsOf([...all], reading, room, extents.closest.distance);
   };
-  widenTo(extents.suspects);
-  const needed = Math.min(linesOf(shown, roomMin) + coreLinesMin, extents.suspects.lines);
+  widenTo(extents.closest);
+  const needed = Math.min(linesOf(shown, roomMin) + coreLinesMin, extents.closest.lines);
   widenTo({ ...extents.core, lines: Math.max(extents.core.lines, needed) });
-  return { steps: widenTo(extents.usual), wider: widenTo(extents.wide) };
+  const steps = widenTo(extents.usual);
+  return { steps, wider: widenTo(extents.wide), omitted: omissionsOf(steps, reading) };
 }
 
 const lineIn = (part: Part): string | undefined =>

@@ -132,7 +132,7 @@ export class Topic {
   }
 
   /** Whether the violation shows this field. */
-  shows({ path }: StateDifference): boolean {
+  shows(path: string): boolean {
     return this.#shown.some(([field]) => path === field || path.endsWith(`.${field}`));
   }
 

@@ -1,6 +1,6 @@
 /** A run as a graph: the turns of its machines, and the messages, timers and file operations that lead from one to another. */
 
-import { addTo, getOrCreate, upperMedian } from '../../../check/collections.ts';
+import { addTo, getOrCreate, groupBy, upperMedian } from '../../../check/collections.ts';
 import type { StateChange } from '../../run/outcome.ts';
 import type { TraceEvent, TraceEventOf } from '../../world/events.ts';
 import { isContinuing, type ReadEvent } from '../continuation.ts';
@@ -88,6 +88,11 @@ export class Turns {
     const arrived = this.messages
       .filter(({ lost }) => !lost)
       .sort((left, right) => left.sent.atUs - right.sent.atUs);
+    // What a machine sends to itself crosses no link, and would make all other messages look late.
+    for (const alike of groupBy(arrived, ({ end }) => end.from === end.to).values()) this.#measure(alike);
+  }
+
+  #measure(arrived: readonly TracedMessage[]): void {
     const latencies = arrived.map(({ end, sent }) => (end.dueUs ?? end.atUs) - sent.atUs);
     const medianFrom = (first: number) => {
       const start = Math.max(0, Math.min(first, arrived.length - neighbours));
@@ -160,7 +165,7 @@ export class Turns {
       const { from, to, message: kind, role, call, packet, sentIn, atUs, sentUs = atUs } = end;
       const sender = this.at(sentIn, from);
       // The kernel of a machine that is down refuses a call. The loss of that call says so already.
-      if (from === to || bounces.has(sender?.event ?? -1)) continue;
+      if (bounces.has(sender?.event ?? -1)) continue;
       const lost = end.type === 'lost' ? end.why : down.has(to) ? 'killed' : undefined;
       if (end.type === 'deliver' && lost) bounces.add(end.event);
       const link = `${from} ${to} ${kind}`;

@@ -7,6 +7,7 @@ import { serverCount } from '../../scenario/hosts.ts';
 import { idle, type Scenario } from '../../scenario/scenario.ts';
 import type { TimedFault } from '../../world/spec.ts';
 import type { NeededSetting } from './needed-settings.ts';
+import type { RareOrder } from './rare-order.ts';
 
 export interface Shrunk {
   /** The smallest failure. It pins its seed and expects to pass, so it fails as long as the bug exists. */
@@ -50,6 +51,8 @@ export interface Shrunk {
    * suffice to find them.
    */
   readonly draws?: Tape;
+  /** The arrivals of messages whose order is rare in passing runs, the rarest first. Absent if there is no such evidence. */
+  readonly rareOrders?: readonly RareOrder[];
 }
 
 export const reasonsToKeep = ['needs-load', 'plan-differs', 'generator-throws', 'large-group'] as const;

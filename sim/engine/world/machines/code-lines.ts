@@ -1,4 +1,4 @@
-/** The lines of the user's code that have registered handlers, made calls and logged events, for the steps of a counterexample. */
+/** The lines of the user's code that have registered handlers, sent messages and logged events, for the steps of a counterexample. */
 import type { SourceLocation } from '../../source-location.ts';
 
 /** Captures the current stack. The function that it returns reads the user's line from it, which takes much longer. */
@@ -9,7 +9,7 @@ export type CodeLineTable = Readonly<Record<string, SourceLocation>>;
 
 export const handlerKey = (host: string, message: string): string => `${host} handles ${message}`;
 
-/** @param name the kind of message that the machine has called in this event of the loop, or the name of what it has logged */
+/** @param name the kind of message that the machine has sent in this event of the loop, or the name of what it has logged */
 export const deedKey = (event: number, host: string, name: string): string => `${event} ${host} ${name}`;
 
 /** Of a long run, only the lines of its last deeds are kept. */

@@ -98,10 +98,12 @@ class SimulatedHost<W extends Wire> implements Host<W>, Omit<ProcessHost, keyof 
     const incarnation = this.#incarnation;
     const sent = this.#kinds.of(kind);
     if (!incarnation.effect(sent)) return;
-    const destination = incarnation.machine.world.find(to);
+    const { world } = incarnation.machine;
+    const destination = world.find(to);
+    world.observers.codeLines?.noteDeed(world.loop.event, this.id, sent.name);
     if (destination !== undefined) sendRequest(incarnation, destination, 'send', sent, request, undefined);
     else {
-      incarnation.machine.world.network.counters.dropped += 1;
+      world.network.counters.dropped += 1;
       this.#noteUnknown(to, sent);
     }
   }

@@ -29,7 +29,7 @@ function wrap(
 
 /** The name of a package, without the version that an alias may add, and the path of a file in it. */
 const packageFile =
-  /^.*\/node_modules\/(pg-pool|pg|postgres|sequelize-pool|tarn|ioredis|@redis\/client)(?:-[\d.]+)?(\/.*)/;
+  /^.*\/node_modules\/(pg-pool|pg|postgres|sequelize-pool|tarn|ioredis|redis|@redis\/client)(?:-[\d.]+)?(\/.*)/;
 
 export class ClientLibraries {
   readonly #tasks: Tasks;
@@ -62,6 +62,9 @@ export class ClientLibraries {
         break;
       case 'ioredis/built/index.js':
         this.#adaptIoredis(exports());
+        break;
+      case 'redis/index.js':
+        this.#adaptRedisCallbacks(exports().RedisClient?.prototype);
         break;
       case '@redis/client/dist/lib/client/commands-queue.js':
         this.#adaptRedisQueue(exports().default?.prototype);
@@ -177,6 +180,26 @@ export class ClientLibraries {
     wrap(Command?.prototype, 'toWritable', (encode, command, args) => {
       this.#claim(command, () => String(command.name).toLowerCase(), tasks.current.batch);
       return encode.apply(command, args);
+    });
+  }
+
+  /** Up to its version 3, node-redis takes callbacks, and calls them all from its socket. Commands also wait while it is offline. */
+  #adaptRedisCallbacks(prototype: Untyped): void {
+    const tasks = this.#tasks;
+    const known = new WeakSet<object>();
+    wrap(prototype, 'internal_send_command', (send, client, args) => {
+      const [command] = args;
+      this.#remember(command);
+      if (!known.has(command) && typeof command.callback === 'function')
+        command.callback = tasks.bind(command.callback, { task: tasks.current.task });
+      known.add(command);
+      const write = () => {
+        if (client.ready !== false && client.stream?.writable !== false)
+          this.#claim(command, () => String(command.command).toLowerCase(), this.#batchOf(client));
+        return send.apply(client, args);
+      };
+      // A pipeline is written when the caller has added its last command, so the claims must outlast this call.
+      return client.pipeline ? write() : tasks.bind(write)();
     });
   }
 

@@ -5,7 +5,7 @@ import { withSlashes } from '../../../platform/paths.ts';
 import { readSource } from '../../../sandbox/modules/whole-file.ts';
 
 /** The libraries that speak to a server, or lend its connections. Programs hand them to packages that do not depend on them. */
-const clientLibraries = /^(pg|pg-pool|pg-protocol|postgres|ioredis|@redis\/client|better-sqlite3)$/;
+const clientLibraries = /^(pg|pg-pool|pg-protocol|postgres|ioredis|redis|@redis\/client|better-sqlite3)$/;
 /** The arguments of a call may take this many lines. */
 const callLines = 4;
 /** A longer line is minified, and contains much more than one call. */

@@ -8,7 +8,9 @@ describe('a message with room for only one field', () => {
     const story = new Story();
     story.send(story.timer('n1'), 'n2', 'tell', { ...body, ...earlier });
     const { gists, turns } = story.read(shownIn([story.send(story.timer('n1'), 'n2', 'tell', body)], shows));
-    return Object.keys(gists.ofMessage(turns.messages[1]!, [], 1) as object)[0];
+    return Object.keys(
+      gists.ofMessage(turns.messages[1]!, [], { characters: 1, keepsPlainFields: false }) as object,
+    )[0];
   }
 
   test.each([
@@ -82,7 +84,7 @@ describe('a shortened message', () => {
     const story = new Story();
     story.send(story.timer('n1'), 'n2', 'tell', body, { role });
     const { gists, turns } = story.read({ about: { key: 'a', ids: [id] } });
-    return gists.ofMessage(turns.messages[0]!, known, room);
+    return gists.ofMessage(turns.messages[0]!, known, { characters: room, keepsPlainFields: false });
   }
 
   test('keeps the key and the whole identifier of the violation, even without room', () => {
@@ -115,7 +117,7 @@ test('a step has only the changes that fit, and none about another transaction',
 test('a field that the violation shows is recognized inside another one', () => {
   const story = new Story();
   const { topic } = story.read(shownIn([story.timer('n1')], { term: 2 }));
-  expect(topic.shows({ type: 'set', path: 'raft.term', to: 2 })).toBe(true);
+  expect(topic.shows('raft.term')).toBe(true);
 });
 
 test('the name of a machine is not taken for another key', () => {

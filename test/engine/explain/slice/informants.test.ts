@@ -80,7 +80,9 @@ describe('the fields of a message', () => {
   test.each([{ result: false }, { error: { code: 404 } }])('include the %j of an answer', (refusal) => {
     const turn = story.answer(story.call(story.timer('n1'), 'n2', 'vote'), { ...filler, ...refusal });
     const { gists, turns } = story.read(shownIn([turn]));
-    expect(gists.ofMessage(turns.messages[1]!, [], 20)).toMatchObject(refusal);
+    expect(
+      gists.ofMessage(turns.messages[1]!, [], { characters: 20, keepsPlainFields: false }),
+    ).toMatchObject(refusal);
   });
 
   test('do not include a structure that is always empty', () => {

@@ -2,7 +2,7 @@
 import { stepText } from '../../../../reports/words/counterexample.ts';
 import type { Explainer } from '../../../../sim/engine/explain/plugin.ts';
 import { type CounterexampleOptions, Scene } from '../../../../sim/engine/explain/scene.ts';
-import { arranged, roomMax } from '../../../../sim/engine/explain/slice/arrange.ts';
+import { roomMax, stepsOf } from '../../../../sim/engine/explain/slice/arrange.ts';
 import { partsOf } from '../../../../sim/engine/explain/slice/parts.ts';
 import { type ReadableRun, readRun } from '../../../../sim/engine/explain/slice/reading.ts';
 import {
@@ -199,7 +199,7 @@ export class Story {
   ): (text: string) => number {
     const reading = this.read(violation, options);
     const steps = partsOf(reading).map((part) => ({
-      line: stepText(arranged([part], reading, roomMax).steps[0]!, false),
+      line: stepText(stepsOf([part], reading, roomMax)[0]!, false),
       distance: part.distance,
     }));
     return (text) =>

@@ -1,0 +1,40 @@
+/** Why a step of a counterexample is a suspect, in words. */
+import { groupBy } from '../../sim/check/collections.ts';
+import type { Counterexample, CounterexampleStep, Suspect } from '../../sim/engine/index.ts';
+import { grouped } from '../numbers.ts';
+import { listed } from './faults.ts';
+import { messageName } from './messages.ts';
+
+export const suspectStepsOf = ({
+  steps,
+  suspects = [],
+}: Pick<Counterexample, 'steps' | 'suspects'>): ReadonlySet<CounterexampleStep> =>
+  new Set(suspects.flatMap(({ step }) => steps[step] ?? []));
+
+/** One sentence for each reason: `n3 acted on a duplicate copy message; in 20 passing runs, that happened with none of 139.` */
+export function suspectReasons({ suspects = [] }: Pick<Counterexample, 'suspects'>): string[] {
+  return [...groupBy(suspects, ({ order }) => JSON.stringify(order)).values()].map((same) => {
+    const { order, passing } = same[0]!;
+    const hosts = listed([...new Set(same.map(({ host }) => host))].sort());
+    const share = `${passing.alike === 0 ? 'none' : `only ${grouped(passing.alike)}`} of ${grouped(passing.messages)}`;
+    return `${orderText(order, hosts)}; in ${passing.runs} passing runs, that happened with ${share}.`;
+  });
+}
+
+function orderText(order: Suspect['order'], hosts: string): string {
+  const name = messageName(order.message, {});
+  switch (order.type) {
+    case 'setback':
+      return `This ${name} message lowered "${order.field}" on ${hosts}`;
+    case 'older':
+      return `${hosts} acted on an older ${name} message (by "${order.field}") after a newer one`;
+    case 'restart':
+      return `${hosts} restarted between two ${name} messages with the same "${order.field}"`;
+    case 'overtaken':
+      return `${hosts} acted on this ${name} message after a later ${messageName(order.by, {})} had overtaken it`;
+    case 'duplicate':
+      return `${hosts} acted on a duplicate ${name} message`;
+    case 'late':
+      return `${hosts} acted on a long-delayed ${name} message`;
+  }
+}

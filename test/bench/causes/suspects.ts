@@ -1,0 +1,40 @@
+/** Whether the steps that are marked as suspects belong to the guilty turn. */
+
+import { comparisonEventsMax, rareOrdersIn } from '../../../sim/engine/explain/suspects/rare-orders.ts';
+import { suspectsAmong } from '../../../sim/engine/explain/suspects/suspects.ts';
+import type { Suspect } from '../../../sim/engine/index.ts';
+import { loadScenario } from '../../../sim/sweep/load/load.ts';
+import { performJob } from '../../../sim/sweep/runner/perform.ts';
+import type { FrozenFailure } from './frozen-failure.ts';
+import { gradeOf } from './grade.ts';
+import type { GuiltMark } from './marks.ts';
+
+const protocols = 'test/bench/protocols/tuning';
+
+export type Marking = 'guilty' | 'innocent' | 'unmarked';
+
+/** Compares a failure with passing runs of the scenario in which it was found, as if shrinking had taken long. */
+export async function suspectsOf(
+  name: string,
+  { outcome, counterexample }: FrozenFailure,
+): Promise<Suspect[]> {
+  const protocol = readdirSync(protocols).find((folder) => name.startsWith(`bench-${folder}-`));
+  const loading = await (protocol === undefined
+    ? loadScenario(`scenarios/zoo/${name.slice('zoo-'.length)}.yaml`)
+    : loadScenario(`${protocols}/${protocol}/scenario.yaml`, {
+        set: [`options.bug=${name.slice(`bench-${protocol}-`.length)}`],
+      }));
+  if (!loading.ok) throw new Error(`${name}: ${loading.problems[0]!.message}`);
+  const count = (seed: string) => performJob({ seed, countsOrders: true }, loading.loaded);
+  return suspectsAmong(counterexample.steps, await rareOrdersIn(outcome.record!, count, comparisonEventsMax));
+}
+
+export function markingOf(
+  suspects: readonly Suspect[],
+  { outcome, counterexample }: FrozenFailure,
+  mark: GuiltMark,
+): Marking {
+  if (suspects.length === 0) return 'unmarked';
+  const steps = suspects.map(({ step }) => counterexample.steps[step]!);
+  return gradeOf(steps, outcome.record!.trace, mark) === 'absent' ? 'innocent' : 'guilty';
+}
