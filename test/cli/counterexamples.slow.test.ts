@@ -22,7 +22,7 @@ checks: [{ agrees: decided }]
   expect(out).toMatch(
     /outcome → decision commit.*p1: decided null → commit.*t1 was killed.*outcome → decision abort.*p2: decided null → abort/s,
   );
-  expect(out).not.toContain('ping');
+  expect(out.match(/ping.*/g)).toEqual([expect.stringMatching(/^ping ×\d+/)]);
 });
 
 test('a failure that needs skew says how the clocks differed, and so does its replay', slow, async () => {
@@ -60,4 +60,29 @@ export const protocol = storeWith({ onGet: (host) => host.log('asked') });`,
   );
   const { out } = await skerry('run', 'forgets.yaml', '--seed', '1', '--no-shrink');
   expect(out).toMatch(/c1 → n1: get.* \[store.ts:\d+, \d+\]\n.*n1: asked \[loud.ts:2\]/);
+});
+
+test('a message that arrives as in no passing run is marked, also in a replay', slow, async () => {
+  write(
+    'copies.ts',
+    `const server = (host) => {
+  let version = 0;
+  host.on('copy', (copy) => void (version = copy.version));
+  host.expose(() => ({ version }));
+  const send = (version) => host.send('n2', 'copy', { version });
+  for (let at = 1; host.id === 'n1' && at <= 30; at += 1) host.clock.after(20 * at, () => send(at));
+  if (host.id === 'n1' && host.random.below(20, 'bug') === 0) host.clock.after(50, () => send(-1));
+};
+export const protocol = { name: 'copies', about: 'Copies.', options: {}, roles: { node: { prefix: 'n', count: 2, program: () => server } }, clients: {} };`,
+  );
+  write(
+    'copies.yaml',
+    'protocol: ./copies.ts\nduration: 1s\nfaults: []\nchecks: [{ never-decreases: version }]',
+  );
+  const marked = /^▶ .*copy \(version -1\).*copies.ts:5.*^▶ .*passing runs/ms;
+  const { out } = await skerry('run', 'copies.yaml', '--seeds', '60');
+  expect(out).toMatch(marked);
+  expect((await skerry('replay', /skerry replay (\S+\.json)/.exec(out)![1]!)).out).toMatch(
+    /^▶ .*version -1/m,
+  );
 });

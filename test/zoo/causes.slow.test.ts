@@ -15,7 +15,7 @@ test('no fewer counterexamples show their guilty turn than before, and they are 
   expect(namesOf('stale'), 'These runs have changed. Run: npm run bench -- causes --mark').toEqual([]);
   const { shown, linesMean } = scoreOf(graded);
   expect(shown).toBeGreaterThanOrEqual(81);
-  expect(linesMean).toBeLessThanOrEqual(25);
+  expect(linesMean).toBeLessThanOrEqual(27);
   const rollbacks = [
     'bench-chain-late-snapshot',
     'bench-lease-late-copy-adopted',

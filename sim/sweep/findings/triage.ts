@@ -50,8 +50,14 @@ export interface Examiner {
   /**
    * Repeats a failed run, and explains its first violation.
    * @param knownCauses shrinking may stop at any of these, because the run then adds nothing to an earlier finding
+   * @param passedSeeds the shrunk run is compared with these
    */
-  examine(outcome: Outcome, shrinks: boolean, knownCauses?: readonly Cause[]): Promise<Finding>;
+  examine(
+    outcome: Outcome,
+    shrinks: boolean,
+    knownCauses?: readonly Cause[],
+    passedSeeds?: readonly string[],
+  ): Promise<Finding>;
   /** Writes the failure file and its page, and returns the command that repeats the run. */
   save(finding: Finding): Promise<Pick<ReportedFinding, 'replay' | 'file' | 'page' | 'sources' | 'guide'>>;
   /** The command that runs a seed which was not saved. */
@@ -71,6 +77,7 @@ const furtherRunsMax = { usually: 2, behindAccepted: 8 };
 interface Triage extends TriageOptions {
   readonly subject: FindingSubject;
   readonly examiner: Examiner;
+  readonly passedSeeds: readonly string[];
 }
 
 /** The failed runs that have one symptom. */
@@ -92,7 +99,8 @@ export async function triage(
   examiner: Examiner,
   options: TriageOptions = {},
 ): Promise<ReportedFinding[]> {
-  const context: Triage = { ...options, subject, examiner };
+  const passedSeeds = outcomes.flatMap(({ verdict, seed }) => (verdict === 'passed' ? seed : []));
+  const context: Triage = { ...options, subject, examiner, passedSeeds };
   const expectsFailure = subject.scenario.expect.verdict === 'failed';
   const findings: ReportedFinding[] = [];
   for (const runs of groupsOf(outcomes, context)) {
@@ -139,7 +147,7 @@ async function findingsIn(group: Group, context: Triage): Promise<Identified[]> 
   const first = bestExampleAmong(group.runs);
   const shrinks = group.mayShrink && examiner.isWorthShrinking(first);
   const examine = async (outcome: Outcome, knownCauses?: readonly Cause[]): Promise<Identified> => {
-    const finding = await examiner.examine(outcome, shrinks, knownCauses);
+    const finding = await examiner.examine(outcome, shrinks, knownCauses, context.passedSeeds);
     return { ...finding, ...identify(subject, finding, acceptedFindings) };
   };
 

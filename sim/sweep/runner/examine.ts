@@ -88,10 +88,10 @@ export function examinerOf(
   let previous: Finding | undefined;
   return {
     isWorthShrinking: (outcome) => isWorthShrinking(loaded, outcome, options.shrink),
-    async examine(outcome, shrinks, knownCauses = []) {
+    async examine(outcome, shrinks, knownCauses = [], passedSeeds = []) {
       // Saving is tried again for the report, which then tells what is wrong.
       if (previous !== undefined) await preview.update(previous).catch(() => {});
-      previous = await examine(loaded, outcome, shrinks ? { knownCauses } : undefined, options);
+      previous = await examine(loaded, outcome, shrinks ? { knownCauses, passedSeeds } : undefined, options);
       return previous;
     },
     save(finding) {
@@ -103,9 +103,10 @@ export function examinerOf(
   };
 }
 
-/** How far a failure is shrunk. */
+/** How far a failure is shrunk, and what it is then compared with. */
 interface Goal {
   readonly knownCauses: readonly Cause[];
+  readonly passedSeeds: readonly string[];
 }
 
 /** @param goal undefined if the failure is not shrunk */
@@ -208,7 +209,12 @@ function isTooSlowToShrink(
   return !isThorough && identify(loaded, { outcome }, acceptedFindings).accepted?.faults === undefined;
 }
 
-async function shrunkFailure(loaded: Loaded, recorded: Outcome, { knownCauses }: Goal, options: Examination) {
+async function shrunkFailure(
+  loaded: Loaded,
+  recorded: Outcome,
+  { knownCauses, passedSeeds }: Goal,
+  options: Examination,
+) {
   const { pool, signal, shrink, listener, deadline, preview, acceptedFindings } = options;
   if (signal?.aborted) return undefined;
   const [{ seed, violations }, { budget }] = [recorded, shrink];
@@ -233,6 +239,7 @@ async function shrunkFailure(loaded: Loaded, recorded: Outcome, { knownCauses }:
     onProgress: (progress) => line?.show(progress),
     interruption: signal,
     knownCauses,
+    passedSeeds,
     pool,
     ...inTime,
   }).finally(() => {

@@ -29,6 +29,8 @@ interface ShrinkFailureOptions extends Pick<OneRunOptions, 'pool'> {
   readonly interruption?: AbortSignal | undefined;
   /** Ends the search once the failure has one of these causes, with the same kinds of fault. */
   readonly knownCauses?: readonly Cause[] | undefined;
+  /** Seeds that are known to pass. The shrunk failure is compared with their runs. */
+  readonly passedSeeds?: readonly string[] | undefined;
 }
 
 export type ShrinkResult =
@@ -39,7 +41,8 @@ export type ShrinkResult =
  * Shrinks a seed's failure as far as the budget allows, and confirms that the result fails twice with the same
  * fingerprint. If that is not possible, the result's `reason` explains why.
  *
- * A protocol's failure is then compared with passing runs of the scenario, for at most about as long again. See `Shrunk.rareOrders`.
+ * A protocol's failure is then compared with passing runs, which gives `Shrunk.rareOrders`. Seeds other than `passedSeeds` take at most
+ * about as long for that as shrinking did.
  *
  * `budget.wallMs` is in real milliseconds. To get the same result on every machine, limit the number of events instead.
  *
@@ -103,6 +106,7 @@ class Search {
       if (!(await this.#repeats(shrunk))) return { reason: 'not-deterministic' };
       const options = {
         pool: this.#options.pool,
+        passedSeeds: this.#options.passedSeeds ?? [],
         shrinkEvents,
         runEvents: outcome.events,
         isStopped: () => this.#progress.isStopped,

@@ -1,6 +1,7 @@
 /** Whether the steps that are marked as suspects belong to the guilty turn. */
+import { readdirSync } from 'node:fs';
 
-import { comparisonEventsMax, rareOrdersIn } from '../../../sim/engine/explain/suspects/rare-orders.ts';
+import { rareOrdersIn } from '../../../sim/engine/explain/suspects/rare-orders.ts';
 import { suspectsAmong } from '../../../sim/engine/explain/suspects/suspects.ts';
 import type { Suspect } from '../../../sim/engine/index.ts';
 import { loadScenario } from '../../../sim/sweep/load/load.ts';
@@ -10,6 +11,7 @@ import { gradeOf } from './grade.ts';
 import type { GuiltMark } from './marks.ts';
 
 const protocols = 'test/bench/protocols/tuning';
+const budget = { passedSeeds: [], furtherEvents: Number.POSITIVE_INFINITY, runEvents: 0 };
 
 export type Marking = 'guilty' | 'innocent' | 'unmarked';
 
@@ -26,7 +28,7 @@ export async function suspectsOf(
       }));
   if (!loading.ok) throw new Error(`${name}: ${loading.problems[0]!.message}`);
   const count = (seed: string) => performJob({ seed, countsOrders: true }, loading.loaded);
-  return suspectsAmong(counterexample.steps, await rareOrdersIn(outcome.record!, count, comparisonEventsMax));
+  return suspectsAmong(counterexample.steps, await rareOrdersIn(outcome.record!, count, budget));
 }
 
 export function markingOf(

@@ -4,6 +4,7 @@ import { expect, test } from 'vitest';
 import { shortLocationText } from '../../../reports/words/locations.ts';
 import type { World } from '../../../sim/engine/world/world.ts';
 import { currentHeartbeat } from '../../../sim/sandbox/guards/pump.ts';
+import { hasServers, withoutServers } from '../databases/servers.ts';
 import { followed } from './followed.ts';
 
 const files = {
@@ -128,3 +129,54 @@ test('a program that only computes gets the benefit of the doubt if its requests
     true,
   ]);
 });
+
+/** Like node-redis up to its version 3: it queues commands until it is ready, and calls all callbacks from its socket. */
+const callbackClient = `
+  class RedisClient {
+    ready = false;
+    offline = [];
+    sent = [];
+    stream = require('net').connect(6379, 'db').on('data', (bytes) => {
+      for (const _ of String(bytes).trim().split('\\n')) this.sent.shift().callback();
+    });
+    open() {
+      this.ready = true;
+      for (const command of this.offline) this.internal_send_command(command);
+    }
+    internal_send_command(command) {
+      if (!this.ready) return this.offline.push(command);
+      this.sent.push(command);
+      this.stream.write(command.command + ' ' + command.key + '\\r\\n');
+    }
+  }
+  exports.RedisClient = RedisClient;`;
+
+test.skipIf(!hasServers)(
+  `a Redis command belongs to its request, also after a callback (${withoutServers})`,
+  async () => {
+    const run = await followed(
+      {
+        machines: { db: { service: 'redis' }, api: './api.cjs' },
+        workload: { clients: 3, rate: 50, requests: { ask: 'POST http://api/{client} {}' } },
+        checks: [],
+        duration: '200ms',
+        recovery: '100ms',
+      },
+      {
+        'node_modules/redis/index.js': callbackClient,
+        'api.cjs': `
+        const redis = new (require('redis').RedisClient)();
+        setTimeout(() => redis.open(), 150);
+        const incr = (key, callback) => redis.internal_send_command({ command: 'incr', key, callback });
+        require('http').createServer(({ url }, response) => incr(url, () => incr(url, () => response.end()))).listen(80);`,
+      },
+    );
+    const { log, world } = await run();
+    const operations = [...world.programs.accesses.answers.keys()];
+    expect(operations.length).toBeGreaterThan(2);
+    for (const id of operations) {
+      const written = log.filter(({ task }) => task.operation === id).flatMap(({ writes }) => writes);
+      expect(written).toEqual(Array(2).fill(`db//${id.slice(0, 2)}`));
+    }
+  },
+);

@@ -56,6 +56,14 @@ function failure(): Omit<Failure, 'version' | 'node'> {
       isCutShort: false,
       ranOutOfTime: false,
       necessity: [{ line, isNeeded: true }],
+      rareOrders: [
+        {
+          order: { type: 'overtaken', message: 'renew', by: 'release' },
+          host: 'n1',
+          event: 40,
+          passing: { runs: 20, messages: 300, alike: 0 },
+        },
+      ],
       draws: new Map([['c2>n1 renew loss', new Map([[3, 17]])]]),
     },
   };

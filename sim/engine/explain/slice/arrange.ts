@@ -36,36 +36,40 @@ interface Row {
   readonly round?: readonly TracedMessage[];
 }
 
-/**
- * About how many lines the diagram of these parts has, if their messages are kept short.
- * @param room for the contents of a message, in characters
- */
-export function linesNeeded(parts: readonly Part[], reading: ReadableRun, room: number): number {
-  // In a stall, the point of a message is often what it lacks, and only the whole message shows that.
-  const wholeUpTo = reading.scene.options.isMissing ? weights.essential : -1;
-  const rows = arranged(parts, reading, ({ distance }) => ({
-    characters: distance <= wholeUpTo ? roomMax : room,
-    keepsPlainFields: false,
-  }));
-  return rows.reduce((sum, row) => sum + linesOf(row), 0);
+/** How much of their contents the messages of a slice get. */
+export interface Detail {
+  /** In characters. */
+  readonly room: number;
+  /** Messages up to this distance get `roomMax` instead. */
+  readonly wholeUpTo: number;
 }
 
-/**
- * The steps of these parts. Nothing tells which field of a message has decided, so each keeps all of its plain fields.
- * @param room for the contents of a message, in characters
- * @param wholeUpTo messages up to this distance get `roomMax` instead
- */
-export function stepsOf(
-  parts: readonly Part[],
-  reading: ReadableRun,
-  room: number,
-  wholeUpTo = -1,
-): CounterexampleStep[] {
-  return arranged(parts, reading, ({ distance }) => ({
-    characters: distance <= wholeUpTo ? roomMax : room,
+/** About how many lines the diagram of these parts has, if their messages keep to their room. */
+export const linesNeeded = (parts: readonly Part[], reading: ReadableRun, detail: Detail): number =>
+  arranged(parts, reading, (part) => ({ characters: roomOf(part, detail), keepsPlainFields: false })).reduce(
+    (sum, row) => sum + linesOf(row),
+    0,
+  );
+
+/** Any plain field of a message may have decided, so the steps keep them all. A suspect keeps all that it can. */
+export function stepsOf(parts: readonly Part[], reading: ReadableRun, detail: Detail): CounterexampleStep[] {
+  const { rareOrders = [] } = reading.scene.options;
+  const isSuspect = (part: Part) =>
+    part.type === 'message' && rareOrders.some(({ event }) => event === part.message.end.event);
+  return arranged(parts, reading, (part) => ({
+    characters: isSuspect(part) ? roomMax : roomOf(part, detail),
     keepsPlainFields: true,
   })).flatMap(({ step }) => step ?? []);
 }
+
+const roomOf = ({ distance }: Part, { room, wholeUpTo }: Detail): number =>
+  distance <= wholeUpTo ? roomMax : room;
+
+/** In a stall, the point of a message is often what it lacks, and only the whole message shows that. */
+export const usualDetail = (room: number, { scene }: ReadableRun): Detail => ({
+  room,
+  wholeUpTo: scene.options.isMissing ? weights.essential : -1,
+});
 
 function arranged(parts: readonly Part[], reading: ReadableRun, roomFor: (part: Part) => Room): Row[] {
   const operations = parts.filter((part) => part.type === 'operation');

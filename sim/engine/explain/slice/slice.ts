@@ -8,7 +8,7 @@ import type { CounterexampleStep } from '../candidates.ts';
 import type { ReadEvent } from '../continuation.ts';
 import { isWarningLine, printedLine } from '../printed-lines.ts';
 import type { Scene } from '../scene.ts';
-import { linesNeeded, roomMax, stepsOf } from './arrange.ts';
+import { linesNeeded, roomMax, stepsOf, usualDetail } from './arrange.ts';
 import { keptCallsIn, showsKeptCall } from './kept.ts';
 import { type Omissions, omissionsOf } from './omissions.ts';
 import type { Part } from './part.ts';
@@ -71,7 +71,8 @@ export function sliceOf(scene: Scene, trace: readonly ReadEvent[] = scene.trace)
   const required = parts.filter((part) => showsKeptCall(part, kept));
   const shown: Part[] = [];
   const waiting = new Set(groups.slice(0, groupsMax));
-  const linesOf = (some: readonly Part[], room: number) => linesNeeded(some, reading, room);
+  const linesOf = (some: readonly Part[], room: number) =>
+    linesNeeded(some, reading, usualDetail(room, reading));
   const widenTo = ({ lines, distance, printed }: Extent) => {
     let distanceMax = distance;
     for (const group of waiting) {
@@ -86,12 +87,15 @@ export function sliceOf(scene: Scene, trace: readonly ReadEvent[] = scene.trace)
       waiting.delete(group);
     }
     const room = linesOf(shown, roomMax) <= lines - margin ? roomMax : roomMin;
+    // Nothing tells which field has decided, so the closest messages keep all that they can.
+    const { lines: linesMax, distance: close } = extents.closest;
+    const hasRoom = linesNeeded(shown, reading, { room, wholeUpTo: close }) <= Math.max(lines, linesMax);
     const output: Part[] = [];
     // Lines at the same distance are shown together or not at all.
     for (const alike of printedGroups)
       if (alike[0]!.distance <= distance && output.length + alike.length <= printed) output.push(...alike);
     const all = new Set([...shown, ...required, ...output, ...warnings.slice(0, printed)]);
-    return stepsOf([...all], reading, room, extents.closest.distance);
+    return stepsOf([...all], reading, { room, wholeUpTo: hasRoom ? close : weights.essential });
   };
   widenTo(extents.closest);
   const needed = Math.min(linesOf(shown, roomMin) + coreLinesMin, extents.closest.lines);

@@ -5,7 +5,7 @@ import type { MessageReader } from '../../world/sockets/bytes.ts';
 import type { CounterexampleStep } from '../candidates.ts';
 import type { Scene } from '../scene.ts';
 import { isPacket, withAnswers, withReadMessages } from '../socket-messages.ts';
-import { stepsOf } from './arrange.ts';
+import { stepsOf, usualDetail } from './arrange.ts';
 import { partsOfFault } from './faults.ts';
 import { readRun } from './reading.ts';
 import { mayHaveStalled, stopParts, stopsIn, unnamedRequest } from './stops.ts';
@@ -19,7 +19,7 @@ export function stallSteps(scene: Scene, reader: MessageReader): CounterexampleS
   const stops = stopsIn(reading);
   const faults = [...new Set(stops.flatMap((stop) => stop.faults))];
   const parts = [...stopParts(stops, reading), ...faults.flatMap((fault) => partsOfFault(fault, 0, reading))];
-  return stepsOf(parts, reading, room);
+  return stepsOf(parts, reading, usualDetail(room, reading));
 }
 
 /**

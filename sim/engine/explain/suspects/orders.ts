@@ -16,15 +16,20 @@ export interface Arrival {
 
 /** Numbers are only compared between messages that agree in these fields. */
 const subjectFields = ['key', 'id', 'name', 'transaction'];
+/** These fields say what sort of thing a message is, rather than what it is about. */
+const tagFields = ['type', 'kind', 'f'];
 /** A map with more entries than this holds data, whose keys mean nothing in other runs. */
 const fieldsMax = 16;
 
-export function arrivalsIn({ trace, states }: Pick<RunRecord, 'trace' | 'states'>): Arrival[] {
+export type ComparedRecord = Pick<RunRecord, 'trace' | 'states' | 'hosts'>;
+
+export function arrivalsIn({ trace, states, hosts }: ComparedRecord): Arrival[] {
   const turns = new Turns(trace, states);
+  const servers = new Set(hosts.flatMap(({ host, isServer }) => (isServer ? host : [])));
   const receivers = new Map<string, Receiver>();
   return turns.all.flatMap((turn): Arrival[] => {
     const { host, event, events, received } = turn;
-    const receiver = getOrCreate(receivers, host, () => new Receiver(turns));
+    const receiver = getOrCreate(receivers, host, () => new Receiver(turns, servers));
     if (events.some(({ type }) => type === 'boot')) receiver.boots += 1;
     if (received === undefined || received.end.role === 'refusal' || received.end.role === 'reset') return [];
     return [{ message: received.end.message, host, event, orders: receiver.take(received, turn) }];
@@ -35,6 +40,7 @@ export function arrivalsIn({ trace, states }: Pick<RunRecord, 'trace' | 'states'
 class Receiver {
   boots = 0;
   readonly #turns: Turns;
+  readonly #servers: ReadonlySet<string>;
   /** By kind of message, field and subject. */
   readonly #highest = new Map<string, number>();
   /** By sender and kind of message: the latest event in which one that has arrived was sent. */
@@ -42,19 +48,23 @@ class Receiver {
   /** By field and value: the last message that had it. */
   readonly #mentions = new Map<string, { readonly message: string; readonly boots: number }>();
 
-  constructor(turns: Turns) {
+  constructor(turns: Turns, servers: ReadonlySet<string>) {
+    this.#servers = servers;
     this.#turns = turns;
   }
 
   take(received: TracedMessage, turn: Turn): ArrivalOrder[] {
-    const { message, body } = received.end;
+    const { message, body, from } = received.end;
     const own = plainFieldsOf(body);
     // An answer is about whatever its request was about.
     const names = [...own, ...plainFieldsOf(received.request?.end.body)].filter(
-      ([, value]) => typeof value === 'string' && this.#turns.on(value).length === 0,
+      ([path, value]) =>
+        typeof value === 'string' && !tagFields.includes(nameIn(path)) && this.#turns.on(value).length === 0,
     );
+    // The numbers of clients are mostly the values of a workload, which rise only by chance.
+    const older = this.#servers.has(from) ? this.#olderFields(message, own, names) : [];
     const outOfOrder: ArrivalOrder[] = [
-      ...this.#olderFields(message, own, names).map((field) => ({ type: 'older', message, field }) as const),
+      ...older.map((field) => ({ type: 'older', message, field }) as const),
       ...this.#overtakers(received).map((by) => ({ type: 'overtaken', message, by }) as const),
       ...(received.isCopy ? [{ type: 'duplicate', message } as const] : []),
       ...(this.#turns.isLate(received) ? [{ type: 'late', message } as const] : []),

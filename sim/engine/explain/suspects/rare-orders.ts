@@ -1,7 +1,8 @@
 /** Compares the orders in which the messages of a failed run have arrived with those of passing runs. */
-import type { Outcome, RunRecord } from '../../run/outcome.ts';
+import { groupBy } from '../../../check/collections.ts';
+import type { Outcome } from '../../run/outcome.ts';
 import type { ArrivalOrder, RareOrder } from '../../search/shrink/rare-order.ts';
-import { type Arrival, arrivalsIn } from './orders.ts';
+import { type Arrival, arrivalsIn, type ComparedRecord } from './orders.ts';
 
 /** How many messages have arrived, by their kind, and how many in each order, by `keyOf`. */
 export type OrderCounts = ReadonlyMap<string, number>;
@@ -12,12 +13,15 @@ export interface CountedRun {
   readonly orderCounts?: OrderCounts | undefined;
 }
 
-/** An order is rare if a run with as many messages as the failed one would have it by chance at most this often. */
-const chanceMax = 0.1;
+/**
+ * An order is rare if a run with as many messages as the failed one would have it by chance at most this often.
+ * Shrinking crowds messages around the restarts that it keeps, so those need stronger evidence.
+ */
+const chanceMax = { restart: 0.01, other: 0.1 };
 /** Fewer passing runs are no evidence, and more add little. */
 const passingRuns = { min: 3, max: 20 };
 /** All runs together take no more events than this. */
-export const comparisonEventsMax = 100_000;
+const eventsMax = 100_000;
 /** After this many failed runs for each passing one, and as many more, the scenario hardly ever passes. */
 const failedPerPassingMax = 4;
 /** Once passing runs have had an order this often, further runs will hardly change its rate. */
@@ -28,8 +32,7 @@ const keptMax = 12;
 const keyOf = (order: ArrivalOrder): string =>
   `${order.message}\n${order.type}\n${'field' in order ? order.field : 'by' in order ? order.by : ''}`;
 
-export const orderCountsIn = (record: Pick<RunRecord, 'trace' | 'states'>): OrderCounts =>
-  countsOf(arrivalsIn(record));
+export const orderCountsIn = (record: ComparedRecord): OrderCounts => countsOf(arrivalsIn(record));
 
 function countsOf(arrivals: readonly Arrival[]): OrderCounts {
   const counts = new Map<string, number>();
@@ -38,49 +41,97 @@ function countsOf(arrivals: readonly Arrival[]): OrderCounts {
   return counts;
 }
 
+/** The runs with which a failure may be compared. */
+export interface ComparisonBudget {
+  /** The seeds that a sweep has seen pass. They come first. */
+  readonly passedSeeds: readonly string[];
+  /** How many events the further seeds 1, 2, 3 … may have in all. */
+  readonly furtherEvents: number;
+  /** How many events a run is expected to have, until one has ended. */
+  readonly runEvents: number;
+}
+
 /**
  * The arrivals of a failed run whose order is rare in passing runs, the rarest first. Empty without evidence.
- * @param count runs the scenario with the seeds 1, 2, 3 and so on. If it gives undefined, the runs so far must do
- * @param eventsMax no further run begins if it would probably take all of them together beyond this
+ * @param count runs the scenario with a seed. If it gives undefined, the runs so far must do
  */
 export async function rareOrdersIn(
-  failed: Pick<RunRecord, 'trace' | 'states'>,
+  failed: ComparedRecord,
   count: (seed: string) => Promise<CountedRun | undefined>,
-  eventsMax: number,
+  budget: ComparisonBudget,
 ): Promise<RareOrder[]> {
-  const arrivals = arrivalsIn(failed);
-  const ofFailed = countsOf(arrivals);
-  const passed: OrderCounts[] = [];
-  const totalOf = (key: string) => passed.reduce((sum, counts) => sum + (counts.get(key) ?? 0), 0);
-  const candidates = () =>
-    arrivals.flatMap(({ message, host, event, orders }) =>
+  const comparison = new Comparison(arrivalsIn(failed));
+  const known = [...budget.passedSeeds];
+  let [runs, events, furtherEvents, lastNumber] = [0, 0, 0, 0];
+  const furtherSeed = (): string => {
+    lastNumber += 1;
+    return budget.passedSeeds.includes(String(lastNumber)) ? furtherSeed() : String(lastNumber);
+  };
+  while (comparison.runs < passingRuns.max && comparison.isUndecided) {
+    const runEvents = runs === 0 ? budget.runEvents : events / runs;
+    const runsNeeded = Math.max(1, passingRuns.min - comparison.runs);
+    const isAffordable =
+      events + runsNeeded * runEvents <= eventsMax &&
+      furtherEvents + (runsNeeded - known.length) * runEvents <= budget.furtherEvents;
+    const hardlyPasses = runs - comparison.runs >= failedPerPassingMax * (comparison.runs + 1);
+    if (!isAffordable || hardlyPasses) break;
+    const isFurther = known.length === 0;
+    const { outcome, orderCounts } = (await count(known.shift() ?? furtherSeed())) ?? {};
+    if (outcome === undefined || outcome.isAborted) break;
+    runs += 1;
+    events += outcome.events;
+    if (isFurther) furtherEvents += outcome.events;
+    if (outcome.verdict === 'passed' && orderCounts !== undefined) comparison.add(orderCounts);
+  }
+  return comparison.runs < passingRuns.min ? [] : comparison.rarest.slice(0, keptMax);
+}
+
+/** The orders of a failed run, and how often the passing runs so far have had them. */
+class Comparison {
+  runs = 0;
+  readonly #arrivals: readonly Arrival[];
+  readonly #ofFailed: OrderCounts;
+  readonly #ofPassed = new Map<string, number>();
+
+  constructor(arrivals: readonly Arrival[]) {
+    this.#arrivals = arrivals;
+    this.#ofFailed = countsOf(arrivals);
+  }
+
+  add(counts: OrderCounts): void {
+    this.runs += 1;
+    for (const [key, count] of counts) this.#ofPassed.set(key, (this.#ofPassed.get(key) ?? 0) + count);
+  }
+
+  /** Whether any order is rare, or may yet turn out to be. */
+  get isUndecided(): boolean {
+    return this.#all.some((each) => this.#isRare(each) || each.passing.alike < alikeEnough);
+  }
+
+  /** The rarest order of each arrival that has a rare one. */
+  get rarest(): RareOrder[] {
+    const rare = this.#all
+      .filter((each) => this.#isRare(each))
+      .sort((left, right) => this.#chanceOf(left) - this.#chanceOf(right));
+    return [...groupBy(rare, ({ event }) => event).values()].map(([first]) => first!);
+  }
+
+  get #all(): RareOrder[] {
+    const countOf = (key: string) => this.#ofPassed.get(key) ?? 0;
+    return this.#arrivals.flatMap(({ message, host, event, orders }) =>
       orders.map((order) => {
-        const passing = { runs: passed.length, messages: totalOf(message), alike: totalOf(keyOf(order)) };
-        // The added 1 keeps an order from looking rare only because its kind of message is.
-        const chance = (ofFailed.get(message)! * (passing.alike + 1)) / (passing.messages + 1);
-        return { rare: { order, host, event, passing }, chance };
+        const passing = { runs: this.runs, messages: countOf(message), alike: countOf(keyOf(order)) };
+        return { order, host, event, passing };
       }),
     );
-  const isUndecided = () =>
-    candidates().some(({ rare, chance }) => chance <= chanceMax || rare.passing.alike < alikeEnough);
-
-  let [runs, events] = [0, 0];
-  while (passed.length < passingRuns.max && isUndecided()) {
-    const hardlyPasses = runs - passed.length >= failedPerPassingMax * (passed.length + 1);
-    const runsNeeded = Math.max(1, passingRuns.min - passed.length);
-    if (hardlyPasses || events + (runsNeeded * events) / Math.max(1, runs) > eventsMax) break;
-    runs += 1;
-    const { outcome, orderCounts } = (await count(String(runs))) ?? {};
-    if (outcome === undefined || outcome.isAborted) break;
-    events += outcome.events;
-    if (outcome.verdict === 'passed' && orderCounts !== undefined) passed.push(orderCounts);
   }
-  if (passed.length < passingRuns.min) return [];
-  const rarestFirst = candidates()
-    .filter(({ chance }) => chance <= chanceMax)
-    .sort((left, right) => left.chance - right.chance)
-    .map(({ rare }) => rare);
-  return rarestFirst
-    .filter(({ event }, at) => rarestFirst.findIndex((other) => other.event === event) === at)
-    .slice(0, keptMax);
+
+  #isRare(candidate: RareOrder): boolean {
+    return this.#chanceOf(candidate) <= chanceMax[candidate.order.type === 'restart' ? 'restart' : 'other'];
+  }
+
+  /** The added 1 keeps an order from looking rare only because its kind of message is. */
+  #chanceOf({ order, passing: { messages, alike } }: RareOrder): number {
+    return (this.#ofFailed.get(order.message)! * (alike + 1)) / (messages + 1);
+  }
 }

@@ -8,7 +8,7 @@ export type ArrivalOrder = {
   | {
       /**
        * - `setback`: it has lowered this number in the exposed state.
-       * - `older`: it has had an effect, although an earlier message of its kind and key had a higher number in this field.
+       * - `older`: it has had an effect, although an earlier message of its kind and key from a server had a higher number in this field.
        * - `restart`: the last message with its value in this field was of the same kind, and the receiver has restarted since.
        */
       readonly type: 'setback' | 'older' | 'restart';

@@ -78,7 +78,7 @@ test('a duplicate belongs to the same round as its original', () => {
   expect(copy!.round).toBe(original!.round);
 });
 
-test('a slice omits messages to oneself, refusals of machines that are down, and console output', () => {
+test('a slice shows messages to oneself, but omits refusals of machines that are down, and console output', () => {
   story.kill('n2');
   const refused = story.answer(
     story.call(story.send(story.timer('n1'), 'n1', 'wake'), 'n2', 'vote'),
@@ -86,7 +86,11 @@ test('a slice omits messages to oneself, refusals of machines that are down, and
     'refusal',
   );
   story.log('console', { text: 'oops' });
-  expect(story.lines(shownIn([refused]))).toEqual(['n2 was killed', 'n1 → n2: vote: lost (receiver down)']);
+  expect(story.lines(shownIn([refused]))).toEqual([
+    'n2 was killed',
+    'n1 → n1: wake',
+    'n1 → n2: vote: lost (receiver down)',
+  ]);
 });
 
 test('the end of a pause needs no step', () => {

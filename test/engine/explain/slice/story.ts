@@ -199,7 +199,7 @@ export class Story {
   ): (text: string) => number {
     const reading = this.read(violation, options);
     const steps = partsOf(reading).map((part) => ({
-      line: stepText(stepsOf([part], reading, roomMax)[0]!, false),
+      line: stepText(stepsOf([part], reading, { room: roomMax, wholeUpTo: 0 })[0]!, false),
       distance: part.distance,
     }));
     return (text) =>
