@@ -55,7 +55,7 @@ const isOverlapping = (step: CounterexampleStep, steps: Counterexample['steps'])
   });
 
 /**
- * The steps of a counterexample, one a line, each after its time, and then its notes. A suspect has `▶` in the margin.
+ * The steps of a counterexample, one a line, each after its time, then what they leave out, and why any are suspects. A suspect has `▶` in the margin.
  * @param shown a violation that the reader has just seen: it is not repeated at the end
  */
 export function counterexampleLines(

@@ -4,7 +4,7 @@ import { counted, grouped } from '../numbers.ts';
 import { messageName } from './messages.ts';
 
 /**
- * `Left out: 3 operations and 122 messages (vote ×2, heartbeat ×120).`. Undefined if the steps are no causal slice.
+ * `Left out: 3 operations and 122 messages (vote ×2, heartbeat ×120).` Undefined if the steps are no causal slice.
  * @param kindsMax how many kinds of messages are named. The rarest come first, since a reader can guess the routine
  */
 export function omissionsText(

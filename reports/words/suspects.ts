@@ -1,6 +1,6 @@
 /** Why a step of a counterexample is a suspect, in words. */
 import { groupBy } from '../../sim/check/collections.ts';
-import type { Counterexample, CounterexampleStep, Suspect } from '../../sim/engine/index.ts';
+import type { Counterexample, CounterexampleStep, SuspectStep } from '../../sim/engine/index.ts';
 import { grouped } from '../numbers.ts';
 import { listed } from './faults.ts';
 import { messageName } from './messages.ts';
@@ -21,7 +21,7 @@ export function suspectReasons({ suspects = [] }: Pick<Counterexample, 'suspects
   });
 }
 
-function orderText(order: Suspect['order'], hosts: string): string {
+function orderText(order: SuspectStep['order'], hosts: string): string {
   const name = messageName(order.message, {});
   switch (order.type) {
     case 'setback':

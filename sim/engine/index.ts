@@ -12,7 +12,7 @@ export {
 } from './explain/counterexample.ts';
 export * from './explain/finding.ts';
 export type * from './explain/steps.ts';
-export type { Suspect } from './explain/suspects/suspects.ts';
+export type { SuspectStep } from './explain/suspects/suspects.ts';
 export { Choices } from './kernel/choices.ts';
 export type { Outage, OutageSubject } from './run/observing/outages.ts';
 export type { Tap } from './run/observing/tap.ts';

@@ -16,7 +16,7 @@ import { stallSteps } from './slice/stall.ts';
 import { statementsAround } from './statements.ts';
 import { withEventsInStores } from './stores.ts';
 import { failingCalls, withFailingStatements } from './stuck.ts';
-import { type Suspect, suspectsAmong } from './suspects/suspects.ts';
+import { type SuspectStep, suspectsAmong } from './suspects/suspects.ts';
 
 /** The few steps of a run that explain how a violation happened, as plain data. */
 export interface Counterexample {
@@ -41,7 +41,7 @@ export interface Counterexample {
   /** Only for a causal slice: what `steps` leave out. */
   readonly omitted?: Omissions;
   /** Up to three of `steps`, in their order, in which a message has arrived as it seldom does in passing runs. Absent without such evidence. */
-  readonly suspects?: readonly Suspect[];
+  readonly suspects?: readonly SuspectStep[];
   /** The standing errors of the clocks of the machines in `steps`. Absent if all clocks were right. */
   readonly clocks?: readonly ClockError[];
 }

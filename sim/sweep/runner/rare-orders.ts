@@ -26,7 +26,9 @@ export async function withRareOrders(
   if (record === undefined || processes !== undefined || shrunk.ranOutOfTime || isStopped()) return shrunk;
   // An error in another seed must not lose this failure.
   const count = async (seed: string) =>
-    isStopped() ? undefined : runUntil(signal, loaded, { seed, countsOrders: true }, { pool }, false);
+    isStopped()
+      ? undefined
+      : runUntil(signal, loaded, { seed, countsOrders: true }, { pool }).catch(() => undefined);
   const rareOrders = await rareOrdersIn(record, count, {
     ...budget,
     furtherEvents: shrinkEvents / eventCost,

@@ -3,7 +3,7 @@ import { readdirSync } from 'node:fs';
 
 import { rareOrdersIn } from '../../../sim/engine/explain/suspects/rare-orders.ts';
 import { suspectsAmong } from '../../../sim/engine/explain/suspects/suspects.ts';
-import type { Suspect } from '../../../sim/engine/index.ts';
+import type { SuspectStep } from '../../../sim/engine/index.ts';
 import { loadScenario } from '../../../sim/sweep/load/load.ts';
 import { performJob } from '../../../sim/sweep/runner/perform.ts';
 import type { FrozenFailure } from './frozen-failure.ts';
@@ -19,7 +19,7 @@ export type Marking = 'guilty' | 'innocent' | 'unmarked';
 export async function suspectsOf(
   name: string,
   { outcome, counterexample }: FrozenFailure,
-): Promise<Suspect[]> {
+): Promise<SuspectStep[]> {
   const protocol = readdirSync(protocols).find((folder) => name.startsWith(`bench-${folder}-`));
   const loading = await (protocol === undefined
     ? loadScenario(`scenarios/zoo/${name.slice('zoo-'.length)}.yaml`)
@@ -32,7 +32,7 @@ export async function suspectsOf(
 }
 
 export function markingOf(
-  suspects: readonly Suspect[],
+  suspects: readonly SuspectStep[],
   { outcome, counterexample }: FrozenFailure,
   mark: GuiltMark,
 ): Marking {

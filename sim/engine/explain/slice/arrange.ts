@@ -6,7 +6,7 @@ import { fieldsOf } from '../notes.ts';
 import { connectionOf, isSignal } from '../socket-messages.ts';
 import type { MessagePassage } from '../steps.ts';
 import { textOf } from '../values.ts';
-import { lengthOf, type Room } from './gist.ts';
+import { type GistRoom, lengthOf } from './gist.ts';
 import type { Part, TracePlace } from './part.ts';
 import { codeOf, passageOf } from './passage.ts';
 import type { ReadableRun } from './reading.ts';
@@ -71,7 +71,7 @@ export const usualDetail = (room: number, { scene }: ReadableRun): Detail => ({
   wholeUpTo: scene.options.isMissing ? weights.essential : -1,
 });
 
-function arranged(parts: readonly Part[], reading: ReadableRun, roomFor: (part: Part) => Room): Row[] {
+function arranged(parts: readonly Part[], reading: ReadableRun, roomFor: (part: Part) => GistRoom): Row[] {
   const operations = parts.filter((part) => part.type === 'operation');
   const single = parts
     .flatMap((part) =>
@@ -119,7 +119,7 @@ function passageWithFate(
   message: TracedMessage,
   operations: readonly OperationPart[],
   reading: ReadableRun,
-  room: Room,
+  room: GistRoom,
 ): MessagePassage {
   const { turns, gists, scene } = reading;
   const { end, sent, lost, isCopy, request } = message;

@@ -20,7 +20,7 @@ export const readableMax = 1e8;
 const changesMax = 12;
 
 /** How much of a message may be shown. */
-export interface Room {
+export interface GistRoom {
   readonly characters: number;
   /** Whether its numbers, flags and names are all shown, even if they take more. */
   readonly keepsPlainFields: boolean;
@@ -78,7 +78,7 @@ export class Gists {
   }
 
   /** @param known values that the reader sees anyway */
-  ofMessage(message: Pick<TracedMessage, 'end'>, known: readonly unknown[], room: Room): unknown {
+  ofMessage(message: Pick<TracedMessage, 'end'>, known: readonly unknown[], room: GistRoom): unknown {
     const key = `${message.end.seq} ${known.length} ${room.characters} ${room.keepsPlainFields}`;
     return getOrCreate(this.#gists, key, () => this.#gistOf(message, known, room));
   }
@@ -86,7 +86,7 @@ export class Gists {
   #gistOf(
     { end: { body, message, role, from, content } }: Pick<TracedMessage, 'end'>,
     known: readonly unknown[],
-    { characters: room, keepsPlainFields }: Room,
+    { characters: room, keepsPlainFields }: GistRoom,
   ): unknown {
     if (role === 'refusal' || role === 'reset') return body;
     const texts = new Set(known.map(textOf));
@@ -174,7 +174,8 @@ export class Gists {
           : { ...whole, entry: short(whole.entry) };
       const length = lengthOf(Object.values(difference));
       // What the violation shows is worth a longer line.
-      if (index > 0 && length > room && (index >= shownFieldsMax || !this.#topic.shows(whole.path))) return [];
+      if (index > 0 && length > room && (index >= shownFieldsMax || !this.#topic.shows(whole.path)))
+        return [];
       room -= length;
       return [difference];
     });

@@ -55,14 +55,14 @@ class Receiver {
 
   take(received: TracedMessage, turn: Turn): ArrivalOrder[] {
     const { message, body, from } = received.end;
-    const own = plainFieldsOf(body);
+    const fields = plainFieldsOf(body);
     // An answer is about whatever its request was about.
-    const names = [...own, ...plainFieldsOf(received.request?.end.body)].filter(
+    const names = [...fields, ...plainFieldsOf(received.request?.end.body)].filter(
       ([path, value]) =>
         typeof value === 'string' && !tagFields.includes(nameIn(path)) && this.#turns.on(value).length === 0,
     );
     // The numbers of clients are mostly the values of a workload, which rise only by chance.
-    const older = this.#servers.has(from) ? this.#olderFields(message, own, names) : [];
+    const older = this.#servers.has(from) ? this.#olderFields(message, fields, names) : [];
     const outOfOrder: ArrivalOrder[] = [
       ...older.map((field) => ({ type: 'older', message, field }) as const),
       ...this.#overtakers(received).map((by) => ({ type: 'overtaken', message, by }) as const),

@@ -4,7 +4,7 @@ import type { CounterexampleStep } from '../candidates.ts';
 import { textOf } from '../values.ts';
 
 /** A step in which the failure may have its cause, with the evidence for that. */
-export interface Suspect extends RareOrder {
+export interface SuspectStep extends RareOrder {
   /** Its index in the steps, from 0. */
   readonly step: number;
 }
@@ -17,8 +17,8 @@ const ordersMax = 2;
 export function suspectsAmong(
   steps: readonly CounterexampleStep[],
   rareOrders: readonly RareOrder[],
-): Suspect[] {
-  const suspects: Suspect[] = [];
+): SuspectStep[] {
+  const suspects: SuspectStep[] = [];
   for (const rare of rareOrders) {
     const step = steps.findIndex((each) => showsArrival(each, rare));
     const orders = new Set([...suspects, rare].map(({ order }) => textOf(order)));
