@@ -220,7 +220,8 @@ describe('a failure whose runs are slow', () => {
   test('is not run once more after it has been shrunk', async () => {
     const run = vi.fn(callingThread.run);
     await examinerOf(loaded, { pool: { run }, shrink }).examine(await slowly(), true);
-    expect(run).toHaveBeenCalledOnce();
+    // The runs with which it is compared have other seeds.
+    expect(run.mock.calls.filter(([, { jobs }]) => !jobs[0]!.countsOrders)).toHaveLength(1);
   });
 
   test('is shown while its sweep goes on', async () => {
