@@ -12,7 +12,7 @@ import { counterexampleLines, violationsOf } from './counterexample.ts';
 
 /** The steps, what the failure needs, and the advice that matters most. */
 export function briefExplanationLines(finding: Finding, style: Style): string[] {
-  const { faint, caution } = style.palette;
+  const { caution } = style.palette;
   const { shrunk = {} } = finding;
   const { errors, ...others } = shrunk as Parameters<typeof shrinkingCaveats>[0];
   const [advice = []] = [
@@ -21,10 +21,10 @@ export function briefExplanationLines(finding: Finding, style: Style): string[] 
     shrinkingCaveats(others).slice(0, 1),
     relianceTexts(finding).map((text) => `${capitalized(text)}.`),
   ].filter(({ length }) => length > 0);
+  const sentences = [...needsTexts(finding), ...advice];
   return [
     ...counterexampleLines(finding, violationsOf(finding)[0], style),
-    ...needsTexts(finding).map((text) => indented(text, style)),
-    ...(advice.length === 0 ? [] : [indented(advice.join(' '), style, faint)]),
+    ...(sentences.length === 0 ? [] : [indented(sentences.join(' '), style)]),
     // Such errors may be bugs in skerry, so they are never left out.
     ...shrinkingCaveats({ ...(errors && { errors }) }).map((text) => indented(text, style, caution)),
   ];

@@ -23,8 +23,8 @@ class Lecturer {
     return this.page.locator(host === undefined ? '.machine' : `[data-host=${host}]`, { hasText: text });
   }
 
-  alarm(check: string): Locator {
-    return this.page.locator('.alarm', { hasText: check });
+  alarm(anomaly: string): Locator {
+    return this.page.locator('.alarm', { hasText: anomaly });
   }
 
   /** Steps through the run, so that nothing depends on the speed of this computer. */
@@ -77,7 +77,7 @@ const recipes: Readonly<Record<string, (lecturer: Lecturer) => Promise<void>>> =
     await lecturer.ask('c2', 'lock', 'lock a ✓');
     await lecturer.ask('c2', 'write', 'write a = 5 ✓');
     await lecturer.actOn('c1', 'Resume');
-    await lecturer.playUntil(lecturer.alarm('fencing'));
+    await lecturer.playUntil(lecturer.alarm('Write by a former holder'));
     await lecturer.sees(lecturer.saying('a = 2', 'r1'));
   },
 
@@ -86,7 +86,7 @@ const recipes: Readonly<Record<string, (lecturer: Lecturer) => Promise<void>>> =
     await lecturer.actOn('n2', 'Cut off from servers');
     await lecturer.ask('c1', 'write', 'write x = 2 ✓');
     await lecturer.ask('c2', 'read', '✕ read x → 1');
-    await lecturer.sees(lecturer.alarm('returned 1 although 2 was stored'));
+    await lecturer.sees(lecturer.alarm('Stale read'));
   },
 
   async raft(lecturer) {
@@ -107,7 +107,7 @@ const recipes: Readonly<Record<string, (lecturer: Lecturer) => Promise<void>>> =
     await lecturer.press('Send');
     await lecturer.playUntil(lecturer.saying('collecting votes'));
     await lecturer.actOn('t1', 'Crash');
-    await lecturer.playUntil(lecturer.alarm('in doubt'));
+    await lecturer.playUntil(lecturer.alarm('Blocked transaction'));
     await lecturer.sees(lecturer.saying('25 reserved', 'p1'));
     expect(await lecturer.saying('voted yes').count()).toBe(2);
   },
@@ -121,7 +121,7 @@ const recipes: Readonly<Record<string, (lecturer: Lecturer) => Promise<void>>> =
     await lecturer.playUntil(lecturer.page.locator('.caches', { hasText: 'x = 2' }));
     await lecturer.ask('c1', 'read', 'read x → 2');
     await lecturer.sees(lecturer.saying('2 hits 2 misses'));
-    await lecturer.sees(lecturer.alarm('bounded staleness'));
+    await lecturer.sees(lecturer.alarm('Stale read'));
   },
 };
 
