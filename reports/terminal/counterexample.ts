@@ -75,11 +75,10 @@ const omittedKindsMax = 5;
 /** What the steps leave out, and why some are suspects. */
 function noteLines(counterexample: Counterexample, style: Style): string[] {
   const omissions = omissionsText(counterexample, omittedKindsMax);
+  const reasons = suspectReasons(counterexample).join(' ');
   return [
     ...(omissions === undefined ? [] : [indented(omissions, style, style.palette.faint)]),
-    ...suspectReasons(counterexample).map(
-      (reason) => marginOf(true, style) + wrapped(reason, 2, 2, style.columns),
-    ),
+    ...(reasons === '' ? [] : [marginOf(true, style) + wrapped(reasons, 2, 2, style.columns)]),
   ];
 }
 

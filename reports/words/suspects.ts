@@ -11,13 +11,16 @@ export const suspectStepsOf = ({
 }: Pick<Counterexample, 'steps' | 'suspects'>): ReadonlySet<CounterexampleStep> =>
   new Set(suspects.flatMap(({ step }) => steps[step] ?? []));
 
-/** One sentence for each reason: `n3 acted on a duplicate copy message; in 20 passing runs, that happened with none of 139.` */
+/** One sentence for each reason: `n3 acted on a duplicate copy message; in 20 passing runs, that never happened.` */
 export function suspectReasons({ suspects = [] }: Pick<Counterexample, 'suspects'>): string[] {
   return [...groupBy(suspects, ({ order }) => JSON.stringify(order)).values()].map((same) => {
     const { order, passing } = same[0]!;
     const hosts = listed([...new Set(same.map(({ host }) => host))].sort());
-    const share = `${passing.alike === 0 ? 'none' : `only ${grouped(passing.alike)}`} of ${grouped(passing.messages)}`;
-    return `${orderText(order, hosts)}; in ${passing.runs} passing runs, that happened with ${share}.`;
+    const rarity =
+      passing.alike === 0
+        ? 'that never happened'
+        : `that only happened to ${grouped(passing.alike)} of ${grouped(passing.messages)} such messages`;
+    return `${orderText(order, hosts)}; in ${passing.runs} passing runs, ${rarity}.`;
   });
 }
 

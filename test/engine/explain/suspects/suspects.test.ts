@@ -179,7 +179,7 @@ describe('suspects', () => {
     expect(markedLines(rareAt(3), rareAt(1))).toEqual([
       expect.stringContaining('version 4'),
       expect.stringContaining('version 2'),
-      expect.stringMatching(/older copy .* 20 passing runs.* none of 200/),
+      expect.stringMatching(/older copy .* 20 passing runs, that never happened/),
     ]);
   });
 
