@@ -54,6 +54,7 @@ export { notShrunkLines, savedSmallerText } from './terminal/shrunk.ts';
 export { logLines, stateText } from './terminal/state.ts';
 export { type SuggestedCommand, sweepFailureText, testFailureText } from './terminal/test-failure.ts';
 export { traceLines } from './terminal/trace.ts';
+export { inSentence } from './words/anomalies/headline.ts';
 export { headlineOf, violationText } from './words/anomalies/violation.ts';
 export { coveredLines } from './words/covered.ts';
 export { causeLines, differenceText } from './words/difference.ts';

@@ -1,32 +1,36 @@
 /** A failure in brief: its steps, and the few lines around them. `explanation.ts` has the long form, for replays and the verbose report. */
 
-import type { Finding, Violation } from '../../sim/engine/index.ts';
+import type { Finding } from '../../sim/engine/index.ts';
 import { indented, type Style } from '../style.ts';
 import { exclusionTexts } from '../words/assumptions.ts';
 import { relianceTexts } from '../words/facts.ts';
+import { listed } from '../words/faults.ts';
 import { cureOf, leaseHint } from '../words/leases.ts';
 import { needsTexts } from '../words/necessity.ts';
 import { shrinkingCaveats } from '../words/plans.ts';
 import { capitalized } from '../words/sentences.ts';
 import { counterexampleLines, violationsOf } from './counterexample.ts';
 
-/** The steps, what the failure needs, and the advice that matters most. */
+/** The steps, and then in one line what the failure needs, what it rests on, and what to do about it. */
 export function briefExplanationLines(finding: Finding, style: Style): string[] {
-  const { caution } = style.palette;
-  const { shrunk = {} } = finding;
-  const { errors, ...others } = shrunk as Parameters<typeof shrinkingCaveats>[0];
-  const [advice = []] = [
-    exclusionTexts(finding),
-    lockAdviceTexts(finding),
-    shrinkingCaveats(others).slice(0, 1),
-    relianceTexts(finding).map((text) => `${capitalized(text)}.`),
-  ].filter(({ length }) => length > 0);
-  const sentences = [...needsTexts(finding), ...advice];
+  const { planDifference, keptOperations, errors } = finding.shrunk ?? {};
+  const exclusions = exclusionTexts(finding);
+  const sentences = [
+    ...needsTexts(finding),
+    ...relianceTexts(finding).map((text) => `${capitalized(text)}.`),
+    ...(exclusions.length > 0 ? exclusions : lockAdviceTexts(finding)),
+    ...shrinkingCaveats({
+      ...(planDifference && { planDifference }),
+      ...(keptOperations && { keptOperations }),
+    }),
+  ];
   return [
     ...counterexampleLines(finding, violationsOf(finding)[0], style),
     ...(sentences.length === 0 ? [] : [indented(sentences.join(' '), style)]),
-    // Such errors may be bugs in skerry, so they are never left out.
-    ...shrinkingCaveats({ ...(errors && { errors }) }).map((text) => indented(text, style, caution)),
+    // Such errors may be bugs in skerry, and come with a stack trace.
+    ...shrinkingCaveats({ ...(errors && { errors }) }).map((text) =>
+      indented(text, style, style.palette.caution),
+    ),
   ];
 }
 
@@ -36,8 +40,9 @@ export function lockAdviceTexts(finding: Finding): string[] {
   return cure !== undefined ? [`Usual fix: ${cure}`] : hint !== undefined ? [`Lost lease? ${hint}`] : [];
 }
 
-/** ` failed the check linearizable`, by the name that scenarios use. Empty if the violation has a name of its own, as a race has. */
-export const failedCheckText = (violation: Violation | undefined): string =>
-  violation === undefined || violation.cause?.kind !== undefined
-    ? ''
-    : ` failed the check ${violation.check}`;
+/** ` failed the check linearizable`, by the names that scenarios use. Empty if the violation has a name of its own, as a race has. */
+export function failedChecksText(finding: Pick<Finding, 'outcome' | 'run'>): string {
+  const violations = violationsOf(finding);
+  if (violations.length === 0 || violations[0]!.cause?.kind !== undefined) return '';
+  return ` failed the ${violations.length === 1 ? 'check' : 'checks'} ${listed(violations.map(({ check }) => check))}`;
+}

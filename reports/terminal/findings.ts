@@ -1,9 +1,11 @@
 /** The short list with which a report ends. */
+
 import type { Severity } from '../../sim/engine/index.ts';
 import { causeText, type FailureGroup, groupFailures, groupOf } from '../groups.ts';
 import { counted } from '../numbers.ts';
 import type { Report } from '../result.ts';
 import { type Style, wrapped } from '../style.ts';
+import { inSentence } from '../words/anomalies/headline.ts';
 
 const severityTexts: Readonly<Record<Severity, string>> = {
   data: 'wrong data',
@@ -14,7 +16,7 @@ const severityTexts: Readonly<Record<Severity, string>> = {
 export const standingText = ({ state, severity, anomaly }: FailureGroup): string =>
   state === 'accepted' || state === 'open'
     ? state
-    : (severity !== 'warning' && anomaly?.toLowerCase()) || severityTexts[severity];
+    : (severity !== 'warning' && anomaly && inSentence(anomaly)) || severityTexts[severity];
 
 /** Where and how often a bug has occurred. */
 export function occurrenceText(

@@ -9,7 +9,7 @@ import { plainStyle } from '../style.ts';
 import { violationText } from '../words/anomalies/violation.ts';
 import { reasonText, undeliveredText } from '../words/reasons.ts';
 import { unsupportedText } from '../words/unsupported.ts';
-import { briefExplanationLines, failedCheckText } from './failure.ts';
+import { briefExplanationLines, failedChecksText } from './failure.ts';
 import { shrunkText } from './shrunk.ts';
 import { unhealthyLines } from './unhealthy.ts';
 
@@ -58,7 +58,9 @@ export function testFailureText(failure: TestFailure): string {
     const origin = [
       ...(violation === undefined
         ? []
-        : [`seed ${outcome.seed}${of}${failedCheckText(violation) || ' failed'}`]),
+        : [
+            `seed ${outcome.seed}${of}${failedChecksText({ outcome: shrunk?.outcome ?? outcome }) || ' failed'}`,
+          ]),
       ...(shrunk !== undefined && isSmaller(shrunk) ? [shrunkText(shrunk)] : []),
     ];
     if (origin.length > 0) lines.push(`  ${origin.join('; ')}`);

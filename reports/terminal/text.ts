@@ -37,7 +37,7 @@ import { adviceFor } from './advice.ts';
 import { violationsOf, widerViewLines } from './counterexample.ts';
 import { coverageLines } from './coverage.ts';
 import { explanationText, formatReplay } from './explanation.ts';
-import { briefExplanationLines, failedCheckText, lockAdviceTexts } from './failure.ts';
+import { briefExplanationLines, failedChecksText, lockAdviceTexts } from './failure.ts';
 import { findingLines, keepLine } from './findings.ts';
 import { overviewLines } from './overview.ts';
 import { shrunkText } from './shrunk.ts';
@@ -62,7 +62,8 @@ export function resultText(result: Result, given: Style): string {
   // A result without a verdict keeps every clue.
   const isInFull = style.isExplained || !['passed', 'failed', 'found'].includes(status);
   const { blindSpots, others } = missingFeaturesByEffect(outcomes);
-  const showsBlindSpots = isInFull || (status === 'passed' && hasOwnAccount(result));
+  // Otherwise they are among the caveats of a pass.
+  const showsBlindSpots = isInFull || (status === 'passed' && (style.isBrief || hasOwnAccount(result)));
   return lines(
     texts[status](result, style),
     ...knownBugLines(result).map((text) => indented(text, style, caution)),
@@ -92,14 +93,18 @@ export function resultText(result: Result, given: Style): string {
 /** `✓ raft/partition  Linearizable and no lasting stalls (500 runs, 9.8s)`, what was tried, and the warnings. */
 function passed(result: Result, style: Style): string {
   const { replay, scenario, sweep } = result;
-  const { good, caution } = style.palette;
+  const { good, caution, faint } = style.palette;
   const isUsual = !hasOwnAccount(result);
   const effort = unbroken(`(${counted(sweep.outcomes.length, 'run')}, ${duration(result.wallMs)})`);
   return lines(
     isUsual
       ? headLine(good('✓'), `${heldText(result)} ${effort}`, result, style)
       : `${good('✓')} ${summary(result, style)}`,
-    ...(style.isExplained ? longAccount(result, style) : isUsual ? shortAccount(result, style) : []),
+    ...(style.isExplained
+      ? longAccount(result, style)
+      : isUsual
+        ? shortAccount(result, style)
+        : leaseLines(result).map((line) => indented(line, style, faint))),
     // Even a brief ✓ must not be taken for the answer to a more general question.
     ...(isUsual
       ? [
@@ -166,7 +171,7 @@ function undelivered({ sweep: { outcomes, reasons } }: Result, style: Style): st
   );
 }
 
-/** What outages did to clients. It is shown even if the scenario has no check for it. */
+/** What outages did to clients. The verbose report shows it even if the scenario has no check for it. */
 function outages({ sweep: { availability } }: Result, style: Style): string {
   const texts = !style.isExplained ? [] : outageLines(availability?.outages ?? []);
   return lines(...texts.map((text) => indented(text, style, style.palette.faint)));
@@ -258,7 +263,7 @@ function closingLines(result: Result, finding: ReportedFinding, style: Style): s
   const { length: runs } = result.sweep.outcomes;
   const note = askPlugins((plugin) => plugin.seedNote(outcome.seed));
   const origin = [
-    `seed ${outcome.seed}${note === undefined ? '' : ` (${note})`}${failedCheckText(violationsOf(finding)[0])}`,
+    `seed ${outcome.seed}${note === undefined ? '' : ` (${note})`}${failedChecksText(finding)}`,
     ...(runs > 1 ? [`found in ${grouped(seeds)} of ${counted(runs, 'run')}`] : []),
     ...(shrunk === undefined || style.isExplained ? [] : [shrunkText(shrunk)]),
     ...(page === undefined || style.isExplained ? [] : [unbroken(`page: ${page}`)]),

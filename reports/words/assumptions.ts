@@ -5,9 +5,9 @@ import { duration } from '../numbers.ts';
 /** What an assumption rules out. */
 const ruledOut: Readonly<Partial<Record<keyof Assumptions, string>>> = {
   allServers: 'a server that stays down',
-  clientsStayUp: 'that a client crashes',
+  clientsStayUp: 'crashes of clients',
   sequentialClients: 'a client with several calls in flight',
-  majorityUp: 'that half or more of the servers are down at once',
+  majorityUp: 'outages of half or more of the servers at once',
   maxDrift: 'a clock that runs fast or slow',
   maxSkew: 'wall clocks that jump or disagree',
   maxOutage: 'a long outage',
@@ -16,9 +16,9 @@ const ruledOut: Readonly<Partial<Record<keyof Assumptions, string>>> = {
 /** What is no longer tested under an assumption. */
 const untested: typeof ruledOut = {
   allServers: 'that',
-  clientsStayUp: 'that',
+  clientsStayUp: 'them',
   sequentialClients: 'overlapping calls',
-  majorityUp: 'such outages',
+  majorityUp: 'them',
   maxDrift: 'more drift',
   maxSkew: 'more skew',
   maxOutage: 'longer outages',

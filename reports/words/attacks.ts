@@ -14,7 +14,7 @@ export function attackTexts(outcomes: readonly Attacked[]): Record<string, strin
   const roundsOf = (name: string) => total(({ attacks }) => attacks?.effective[name]);
   const failovers = total(({ attacks }) => attacks?.failovers);
   const tried = new Set(outcomes.flatMap(({ attacks }) => attacks?.tried ?? []));
-  const idle = names.filter((name) => roundsOf(name) === 0);
+  const idle = idleAttacksIn(outcomes);
   return {
     measured: study ? studyText(study) : '',
     attacks: joined([
@@ -32,6 +32,12 @@ export function attackTexts(outcomes: readonly Attacked[]): Record<string, strin
     'attacks without an effect': idle.filter((name) => tried.has(name)).join(', '),
     'attacks that were not reached': idle.filter((name) => !tried.has(name)).join(', '),
   };
+}
+
+/** The attacks that suit a system, but had no effect in any run. */
+export function idleAttacksIn(outcomes: readonly Attacked[]): string[] {
+  const names = new Set(outcomes.flatMap(({ attacks }) => Object.keys(attacks?.effective ?? {})));
+  return [...names].filter((name) => !outcomes.some(({ attacks }) => attacks?.effective[name]));
 }
 
 /**

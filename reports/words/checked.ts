@@ -20,7 +20,8 @@ export function checkedText(scenario: Scenario, sweep: Sweep): string {
 /** All that a pass has left unjudged, in clauses. */
 export const unjudgedTexts = (sweep: Sweep): string[] => [
   ...checksOf(sweep).flatMap(([name, totals]) => {
-    const exceptions = isDecided(totals) ? exceptionsOf(totals) : [];
+    const { violated: _, ...seeds } = totals.seeds;
+    const exceptions = isDecided(totals) ? exceptionsOf({ ...totals, seeds }) : [];
     return exceptions.length === 0 ? [] : `${name} ${listed(exceptions)}`;
   }),
   ...idleTexts(sweep),

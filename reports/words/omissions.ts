@@ -25,5 +25,5 @@ export function omissionsText(
     ...(operations === 0 ? [] : [counted(operations, 'operation')]),
     ...(count === 0 ? [] : [`${counted(count, 'message')} (${kinds.join(', ')})`]),
   ];
-  return parts.length === 0 ? 'No message is left out.' : `Left out: ${parts.join(' and ')}.`;
+  return parts.length === 0 ? 'No request is left out.' : `Left out: ${parts.join(' and ')}.`;
 }

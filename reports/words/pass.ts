@@ -1,11 +1,15 @@
 /** A pass in a few plain sentences: what held, what was tried, and what it must not be taken for. `shown.ts` has the long account. */
-import type { FaultKind } from '../../sim/engine/index.ts';
+
+import { distinctBy } from '../../sim/check/collections.ts';
+import type { CheckTotals, FaultKind } from '../../sim/engine/index.ts';
+import { whyApplication } from '../../sim/engine/scenario/cluster.ts';
 import { singleFaultProgress } from '../../sim/engine/search/single-fault-phase.ts';
 import { counted, grouped } from '../numbers.ts';
 import type { Result } from '../result.ts';
 import { spoken } from '../style.ts';
 import { checkWords } from './anomalies/checks.ts';
 import { assumedTexts } from './assumptions.ts';
+import { idleAttacksIn } from './attacks.ts';
 import { checksOf, unjudgedTexts } from './checked.ts';
 import { listed } from './faults.ts';
 import { leaseCaveats } from './leases.ts';
@@ -21,41 +25,50 @@ import {
   usualKinds,
 } from './shown.ts';
 import { singleFaultsText } from './single-faults.ts';
-import { replicasText } from './treatment.ts';
+import { applicationReasons, replicasText } from './treatment.ts';
 
 /** Further checks are only counted. */
 const namedMax = 3;
 
-/** `Linearizable, one leader per term and no lasting stalls; 6 more checks held`. It leaves out every check that some run has violated. */
+/**
+ * `Linearizable, one leader per term and no lasting stalls; 6 more checks held`. It leaves out a check that some run has violated, even
+ * if that was waived, and one that was mostly undecided. The warnings tell of those.
+ */
 export function heldText({ scenario, sweep }: Result): string {
-  const held = checksOf(sweep)
-    .filter(([name, { seeds }]) => seeds.held && !seeds.violated && !(name in sweep.sometimes))
-    .map(([name]) => name);
-  const own = held.flatMap((name) => {
-    if (name === 'invariants') return Object.keys(scenario.invariants ?? {});
-    return checkWords.has(name) ? [] : name;
-  });
+  const checks = checksOf(sweep).filter(([name]) => !(name in sweep.sometimes));
+  const held = checks.flatMap(([name, totals]) => (hasHeld(totals) ? name : []));
+  const doubtful = checks.flatMap(([name, { seeds }]) => (seeds.violated ? checkWords.get(name)?.held : []));
   const level = scenario.checks.find(({ name }) => name === 'transactions-isolated')?.options.level;
-  const known = [...checkWords].filter(([name]) => held.includes(name) && name !== 'invariants');
-  const phrases = [
-    ...own.map((name) => `${JSON.stringify(name)} held`),
-    ...known.flatMap(([name, words]) =>
-      name === 'transactions-isolated' && level
+  const phrases = distinctBy(
+    [...checkWords].flatMap(([name, { held: phrase }]) => {
+      if (!held.includes(name) || phrase === undefined || doubtful.includes(phrase)) return [];
+      return name === 'transactions-isolated' && level
         ? `${spoken(String(level))} for all transactions`
-        : (words.held ?? []),
-    ),
-  ];
+        : phrase;
+    }),
+  );
+  const own = held.filter((name) => name === 'invariants' || !checkWords.has(name));
+  const ownNames = own.flatMap((name) =>
+    name === 'invariants' ? Object.keys(scenario.invariants ?? {}) : name,
+  );
+  const ofOwn =
+    own.length === 0
+      ? []
+      : [
+          `no violation of ${ownNames.length > namedMax ? `your ${ownNames.length} checks` : listed(ownNames, 'or')}`,
+        ];
+  const all = [...phrases.slice(0, 1), ...ofOwn, ...phrases.slice(1)];
   // The last phrase is about liveness if any is, and a reader wants to hear of both kinds.
-  const distinct = [...new Set(phrases)];
-  const named =
-    distinct.length > namedMax ? [...distinct.slice(0, namedMax - 1), distinct.at(-1)!] : distinct;
-  const rest = own.length + known.length - named.length;
+  const named = all.length > namedMax ? [...all.slice(0, namedMax - 1), all.at(-1)!] : all;
   if (named.length === 0)
-    return rest === 0
-      ? 'No uncaught errors'
-      : `Passed ${listed(known.map(([name]) => JSON.stringify(name)))}`;
+    return held.length === 0 ? 'Nothing new failed' : `No violation of ${listed(held, 'or')}`;
+  const rest = held.length - own.length - (named.length - ofOwn.length);
   return `${capitalized(listed(named))}${rest > 0 ? `; ${counted(rest, 'more check')} held` : ''}`;
 }
+
+/** The words for the check `lease` allow for a lease that a fault has taken. */
+const hasHeld = ({ seeds: { held = 0, violated, undecided = 0 }, exemptions = {} }: CheckTotals): boolean =>
+  held > 0 && held >= undecided && !violated && Object.keys(exemptions).every((by) => by === 'lost lease');
 
 const faultNames: Readonly<Record<FaultKind, string>> = {
   kill: 'crashes',
@@ -73,21 +86,28 @@ const faultNames: Readonly<Record<FaultKind, string>> = {
   byzantine: 'Byzantine servers',
 };
 
-/** `Tried crashes and partitions on 3 servers, and 212 of 240 single faults; no pauses or disk faults.` Only faults that had an effect count. */
-export function triedText({ sweep: { outcomes } }: Result): string {
+/** `Tried crashes and partitions, with 3 servers; no pauses or disk faults.` Only faults that had an effect count. */
+export function triedText({ scenario, sweep: { outcomes } }: Result): string {
   const faults = faultsIn(outcomes);
+  const hasHit = (side: 'clientFaults' | 'serverFaults', kind: FaultKind) =>
+    outcomes.some((outcome) => outcome[side]?.includes(kind));
+  const sideOf = (kind: FaultKind) =>
+    hasHit('clientFaults', kind) && !hasHit('serverFaults', kind) ? ' of clients' : '';
   const namesOf = (isWanted: (kind: FaultKind) => boolean) =>
-    Object.entries(faultNames).flatMap(([kind, name]) => (isWanted(kind as FaultKind) ? name : []));
+    Object.entries(faultNames).flatMap(([kind, name]) =>
+      isWanted(kind as FaultKind) ? name + sideOf(kind as FaultKind) : [],
+    );
   const tried = namesOf((kind) => (faults.get(kind)?.count ?? 0) > 0);
   const servers = serversText(outcomes);
-  const where = servers === '' ? '' : ` on ${servers}`;
-  if (tried.length === 0) return `Ran${where} without injected faults.`;
+  const where = servers === '' ? '' : `, with ${servers}`;
+  const asksForFaults = scenario.nemesis !== undefined || scenario.faults.length > 0;
+  if (tried.length === 0) return asksForFaults ? 'No fault had an effect.' : `Tried no faults${where}.`;
   const absent = namesOf((kind) => usualKinds.includes(kind) && !faults.get(kind)?.count);
   const single = singleFaultProgress(outcomes);
   const systematic =
     single === undefined
       ? ''
-      : `, including ${grouped(single.tried)} of ${grouped(single.total)} single faults at chosen steps`;
+      : `, and ${grouped(single.tried)} of ${grouped(single.total)} single faults at chosen steps`;
   return `Tried ${listed(tried)}${where}${systematic}${absent.length > 0 ? `; no ${listed(absent, 'or')}` : ''}.`;
 }
 
@@ -98,6 +118,8 @@ export function caveatTexts(result: Result): string[] {
   const offered = unusedChecks.filter(({ needs }) => needs.length > 0);
   const contracts = [...new Set(offered.map(({ needs }) => needs[0]!.contract))];
   const replicas = replicasText(scenario, outcomes);
+  const reason = whyApplication(scenario);
+  const idle = idleAttacksIn(outcomes);
   const hasFaults = faultsIn(outcomes).size > 0;
   return [
     ...Object.keys(notGuaranteed).map((what) => `By design, it does not guarantee ${what}`),
@@ -112,6 +134,10 @@ export function caveatTexts(result: Result): string[] {
     ...assumedTexts(scenario, outcomes).map((what) => `Only tested on the assumption that ${what}`),
     ...(hasFaults ? sparedSideTexts(result) : []).map((what) => `No run had ${what}`),
     ...missingFeaturesByEffect(outcomes).blindSpots.map((line) => capitalized(line)),
+    ...(reason === undefined || serversText(outcomes) === ''
+      ? []
+      : [`It was not searched as a cluster, because ${applicationReasons[reason]}`]),
+    ...(idle.length > 0 ? [`These attacks had no effect, or were not reached: ${idle.join(', ')}`] : []),
     ...(contracts.length > 1 ? ['More checks would apply if machines reported facts'] : []),
     ...[missedLeaderText(outcomes)].filter((text) => text !== '').map((text) => capitalized(text)),
   ];
@@ -121,9 +147,14 @@ export function caveatTexts(result: Result): string[] {
 export function warningTexts(result: Result): string[] {
   const { scenario, sweep } = result;
   const unjudged = unjudgedTexts(sweep);
-  const single = singleFaultProgress(sweep.outcomes) === undefined ? singleFaultsText(result) : '';
+  const isWeakened = singleFaultProgress(sweep.outcomes)?.skipped !== 0;
+  const single = isWeakened ? singleFaultsText(result) : '';
+  const tolerated = checksOf(sweep).flatMap(([name, { seeds }]) =>
+    seeds.violated ? `${name} was violated in ${counted(seeds.violated, 'run')}` : [],
+  );
   return [
     ...(unjudged.length > 0 ? [`Not judged: ${unjudged.join('; ')}`] : []),
+    ...(tolerated.length > 0 ? [`Accepted, or only a warning: ${listed(tolerated)}`] : []),
     ...leaseCaveats(result).accepted.map((text) => `Accepted ${text}`),
     ...(single === '' ? [] : [`Single faults: ${single}`]),
     ...[undirectedText(scenario, sweep.outcomes), guessedPaceText(sweep.outcomes)]

@@ -38,11 +38,13 @@ export const consistencyChecks: readonly Check[] = [...checkers.values()]
       fits: ({ name: workload, operations = [] }) =>
         workload !== 'siblings' &&
         operations.every((f) => f === 'invalidate' || Object.hasOwn(kv.vocabulary, f)),
-      judge({ history, isScripted = false }, values) {
+      judge({ history, isScripted = false, workloadOptions = {} }, values) {
         const operations = readsAndWritesIn(history);
         if (!isScripted && !operations.some(hasRead)) return inconclusive('no read succeeded');
         const verdict = judge(operations, values);
-        return verdict.verdict === 'inconclusive' && operations.some(({ f }) => f === 'delete')
+        const mayDropDeletes =
+          !isScripted && 'deletes' in workloadOptions && operations.some(({ f }) => f === 'delete');
+        return verdict.verdict === 'inconclusive' && verdict.budget === undefined && mayDropDeletes
           ? {
               ...verdict,
               reason: `${verdict.reason}; to leave out deletions, write workload: { deletes: 0 }`,

@@ -119,13 +119,13 @@ const workStops = withOptions(
     ...pendingAtMost(
       'work-stops',
       'Work under a lock stops soon after the lock is lost.',
-      'the work',
+      'work without the lock',
       { withinUs: within * 1000 },
       select(worker, ({ working, held }) =>
         working
           .filter(({ owner }) => !held.some((lock) => lock.owner === owner))
           .map(({ key, owner }) => ({
-            name: `on ${key} by ${owner}, which has lost its lock`,
+            name: `${key} of ${owner}`,
             about: { key, ids: [owner] },
           })),
       ),

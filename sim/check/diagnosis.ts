@@ -3,14 +3,14 @@
 export type Diagnosis = LostWrite | Panic | HalfOpenWait;
 
 /**
- * The write that a read has missed seems to be gone, and not merely late: no later operation has found it, and either a server has crashed
- * since it was called, or the faults were over when the read was called.
+ * The write that a read has missed seems to be gone, and not merely late. No other read has found it since, and one of these is true:
+ * every server has crashed in between, another read has missed it once the faults were over, or the read came after the time to recover.
  */
 interface LostWrite {
   readonly type: 'lost-write';
 }
 
-/** A program has printed a panic of Go or Rust, or the uncaught exception of a thread of Java or Python. It may have kept running. */
+/** Before the violation, a program has printed a panic of Go or Rust, or the uncaught exception of a thread of Java or Python. It may have kept running. */
 interface Panic {
   readonly type: 'panic';
   readonly host: string;
@@ -18,7 +18,7 @@ interface Panic {
   readonly line: string;
 }
 
-/** A machine that a stall concerns is waiting for a reply on a TCP connection that the other end has forgotten. */
+/** A stalled client is waiting for a reply on a TCP connection that the other end has forgotten. */
 interface HalfOpenWait {
   readonly type: 'half-open';
   readonly host: string;

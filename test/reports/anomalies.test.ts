@@ -37,11 +37,11 @@ describe('a history that is not linearizable', () => {
     ],
     [
       'c1: [put x 1 ?]\nc2:             [get x -> 1] [get x -> null]',
-      'Stale read: c2 found "x" empty after it had read the newer value 1',
+      'Stale read: c2 found "x" empty after it had already read 1',
     ],
     [
       'c1: [put x 1] [get x -> 9]',
-      'Read of an unwritten value: c1 read "x" = 9, which no earlier write explains',
+      'Read of an unwritten value: c1 read "x" = 9, although nobody had written 9',
     ],
     [
       'c1: [put x 1] [cas x 1 2 -> true] [cas x 1 3 -> true]',
@@ -54,7 +54,13 @@ describe('a history that is not linearizable', () => {
   test('names the refused write whose value was read', () => {
     const [put, get] = timeline('c1: [put x 5]\nc2:           [get x -> 5]');
     expect(textOf('kv', 'linearizable', [{ ...put!, type: 'fail' }, get!])).toBe(
-      `Dirty read: c2 read "x" = 5, although c1's write of that value had been refused`,
+      `Dirty read: c2 read "x" = 5, although c1's write of 5 had been refused`,
+    );
+  });
+
+  test('does not call a compare-and-set from an unwritten value a lost update', () => {
+    expect(textOf('kv', 'linearizable', timeline('c1: [put x 1] [cas x 7 8 -> true]'))).toBe(
+      'Read of an unwritten value: c1 changed "x" from 7 to 8, although nobody had written 7',
     );
   });
 
@@ -64,11 +70,31 @@ describe('a history that is not linearizable', () => {
   });
 });
 
+test.each([
+  [
+    'monotonic-reads',
+    'c1: [put x 1] [put x 2]\nc2: [get x -> 2           ] [get x -> 1]',
+    'Non-monotonic read: c2 read "x" = 1 after it had already read the newer value 2',
+  ],
+  [
+    'read-your-writes',
+    'c1: [put x 1] [get x -> null]',
+    'Own write missed: c1 found "x" empty, although its own write of 1 is newer',
+  ],
+  [
+    'causal',
+    'c1: [put x 1] [put y 2]\nc2: [get y -> 2           ] [get x -> null]',
+    `Causality violation: c2 found "x" empty, although it had already seen an effect of c1's newer write of 1`,
+  ],
+])('a violation of %s names the write of which the reader knew', (check, script, text) => {
+  expect(textOf(check, check, timeline(script))).toBe(text);
+});
+
 test('a read that is too stale is compared with its limits', () => {
   const history = timeline('c1: [put x 1] [put x 2] [put x 3]      [get x -> 1]');
   const violation = violationIn(boundedStaleness(history, { versions: 2, withinUs: 1000 }));
   expect(violationText(violation)).toMatch(
-    /^Stale read: c1 read "x" = 1 after its own write of 3 had finished \d+ ms earlier \(the limit is 1 ms\), and missed 2 versions \(the limit is 1\)$/,
+    /^Stale read: c1 read "x" = 1, \d+ ms after its own write of 3 had finished \(the limit is 1 ms\), and missed 2 versions \(the limit is 1\)$/,
   );
 });
 
@@ -82,9 +108,15 @@ describe('the sentence of a check', () => {
   const message = 'c1-hefg8dtsu9-hjbl9n-1 waited 0.000412s at 2.022586s';
 
   test('has times and names as the steps show them', () => {
-    expect(violationText({ check: 'progress', message, about: {} })).toBe(
+    expect(violationText({ check: 'progress', message, about: { ids: ['c1-hefg8dtsu9-hjbl9n-1'] } })).toBe(
       'Stall: c1 waited 0.000412s at 2.023s',
     );
+  });
+
+  test('keeps the times and ids that would then read alike', () => {
+    const ids = ['c1-hefg8dtsu9-hjbl9n-1', 'c1-hefg8dtsu9-hjbl9n-2'];
+    const close = `${ids[0]} held it until 5.0004s, and ${ids[1]} since 5.0001s`;
+    expect(violationText({ check: 'progress', message: close, about: { ids } })).toBe(`Stall: ${close}`);
   });
 
   test("stays as it is if it comes from the user's code", () => {

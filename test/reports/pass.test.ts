@@ -70,9 +70,22 @@ test.each([false, true])(
   },
 );
 
-test('a check that some run has violated is not said to have held', () => {
-  const violated = { 'mutual-exclusion': { is: 'violated' } } as unknown as Outcome['checks'];
-  expect(linesOf([{}, { checks: violated }])[0]).not.toContain('lock holder');
+test.each([
+  [{ is: 'violated' }, 'Accepted, or only a warning: mutual-exclusion was violated in 2 runs.'],
+  [
+    { is: 'exempt', by: 'damaged disk' },
+    'Not judged: mutual-exclusion was waived in 2 runs because of a damaged disk.',
+  ],
+  [{ is: 'undecided' }, 'Not judged: mutual-exclusion was undecided in 2 runs.'],
+])('a check that was %j in most runs is not said to have held', (result, warning) => {
+  const checks = { 'mutual-exclusion': result } as Outcome['checks'];
+  const lines = linesOf([{}, { checks }, { checks }]);
+  expect(lines[0]).not.toContain('lock holder');
+  expect(lines).toContain(`  ${warning}`);
+});
+
+test('faults that only hit clients are not taken for those of servers', () => {
+  expect(linesOf([{ clientFaults: ['kill'] }])[1]).toContain('Tried crashes of clients;');
 });
 
 test('a narrow terminal breaks neither a word nor the figures', () => {

@@ -5,3 +5,6 @@ export interface Headline {
   /** What happened, without a full stop. It only begins with a capital letter if it begins with a name. */
   readonly sentence: string;
 }
+
+/** A name as it stands within a sentence: `read skew (G-single)`. */
+export const inSentence = (name: string): string => `${name[0]!.toLowerCase()}${name.slice(1)}`;

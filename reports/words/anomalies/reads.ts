@@ -1,7 +1,12 @@
 /** Wrong answers to reads and writes, by their usual names and in a plain sentence. */
-import { type MissedWrite, missedWriteIn } from '../../../sim/check/consistency/missed-write.ts';
+import {
+  isAboutRegisters,
+  type MissedWrite,
+  missedWriteIn,
+  valueAfter,
+} from '../../../sim/check/consistency/missed-write.ts';
 import { readBy, writtenBy } from '../../../sim/check/consistency/registers.ts';
-import type { LinearizabilityEvidence, ReadRule } from '../../../sim/check/evidence.ts';
+import type { LinearizabilityEvidence, OrderStep, ReadRule } from '../../../sim/check/evidence.ts';
 import { formatCaller } from '../../../sim/check/wording.ts';
 import type { Operation, Violation } from '../../../sim/engine/index.ts';
 import { counted, span } from '../../numbers.ts';
@@ -30,13 +35,18 @@ export function linearizabilityHeadline(
   }
   const refused = operations.find(({ type }) => type === 'fail');
   const [only] = operations.filter((operation) => operation !== refused);
-  if (evidence.core.size === 1 && only !== undefined && isPlainRead(only)) {
+  if (
+    evidence.core.size === 1 &&
+    only !== undefined &&
+    isAboutRegisters(violation) &&
+    readBy(only) !== undefined
+  ) {
     if (refused === undefined)
       return {
         name: 'Read of an unwritten value',
-        sentence: `${readText(only)}, which no earlier write explains`,
+        sentence: `${readText(only)}, although nobody had written ${valueText(readBy(only)!.value)}`,
       };
-    const sentence = `${readText(only)}, although ${formatCaller(refused)}'s write of that value had been refused`;
+    const sentence = `${readText(only)}, although ${formatCaller(refused)}'s write of ${valueText(readBy(only)!.value)} had been refused`;
     return { name: 'Dirty read', sentence };
   }
   const [rejected] = evidence.next;
@@ -46,7 +56,10 @@ export function linearizabilityHeadline(
   // The steps show a transaction or a longer list better than a sentence can.
   const isShort = others.length > 0 && others.length <= 2 && operation.f !== 'txn';
   const context = isShort ? ` (${listed(others.map(plainOperation))})` : '';
-  const name = nameOfRejected(operation, evidence) ?? usual;
+  const name =
+    (isAboutRegisters(violation) && operation.f === 'cas' && operation.output === true
+      ? 'Lost update'
+      : nameOfRejected(operation, evidence)) ?? usual;
   if (name === 'Lost update')
     return {
       name,
@@ -61,11 +74,10 @@ function nameOfRejected(
   { model, rule }: LinearizabilityEvidence,
 ): string | undefined {
   if (rule === 'issued-twice') return 'Duplicate id';
-  if (f === 'cas' && output === true) return 'Lost update';
   if (!f.startsWith('acquire') || output === false || output === null) return undefined;
   return model === 'semaphore'
     ? 'Too many holders'
-    : model.endsWith('mutex')
+    : /mutex|read-write-lock/.test(model)
       ? 'Two lock holders'
       : undefined;
 }
@@ -80,37 +92,47 @@ const namesOfRules: Readonly<Partial<Record<ReadRule, string>>> = {
 /** For the consistency models that are weaker than linearizability. */
 export function readsHeadline(
   violation: Violation,
-  { rule, missed: versions = 1, allowed }: Extract<Violation['evidence'], { type: 'reads' }>,
+  { rule, cycle = [], missed: versions = 1, allowed }: Extract<Violation['evidence'], { type: 'reads' }>,
   usual: string,
 ): Headline {
-  const { about, message } = violation;
-  const { operations = [] } = about;
+  const { operations = [] } = violation.about;
   const name = namesOfRules[rule] ?? usual;
   const missed = missedWriteIn(violation);
-  if (missed !== undefined && allowed !== undefined) {
-    const { read, newer } = missed;
-    const ageUs = (read.callUs ?? 0) - (newer.returnUs ?? 0);
-    const excess = [
-      ...(allowed.withinUs > 0 ? [` ${span(ageUs)} earlier (the limit is ${span(allowed.withinUs)})`] : []),
-      ...(allowed.versions > 0
-        ? [`, and missed ${counted(versions, 'version')} (the limit is ${allowed.versions})`]
+  if (missed !== undefined) {
+    const { versions: versionsMax = 0, withinUs = 0 } = allowed ?? {};
+    const ageUs = (missed.read.callUs ?? 0) - (missed.newer.returnUs ?? 0);
+    const sentence = [
+      withinUs > 0 ? `${missedText(missed, ageUs)} (the limit is ${span(withinUs)})` : missedText(missed),
+      ...(versionsMax > 0
+        ? [`and missed ${counted(versions, 'version')} (the limit is ${versionsMax})`]
         : []),
     ];
-    return { name, sentence: missedText(missed) + excess.join('') };
+    return { name, sentence: sentence.join(', ') };
   }
-  // A stale read only violates the guarantee of a session by itself if the same client knew better.
-  if (missed !== undefined && (rule === 'stale-read' || missed.newer.client === missed.read.client))
-    return { name, sentence: missedText(missed) };
-  const isAboutOrder = namesOfRules[rule] === undefined && rule !== 'stale-read';
-  if (!isAboutOrder || operations.length === 0 || operations.length > operationsMax)
-    return { name, sentence: message };
-  return { name, sentence: `no order of the writes explains that ${listed(operations.map(plainOperation))}` };
+  const [shown, ...others] = cycle.filter(({ shownBy }) => shownBy !== undefined);
+  if (shown?.before && others.length === 0) return { name, sentence: knownWriteText(shown, shown.before) };
+  if (others.length === 0 || operations.length > operationsMax) return { name, sentence: violation.message };
+  const deeds = operations.map((operation) =>
+    readBy(operation) ? readText(operation) : plainOperation(operation),
+  );
+  return { name, sentence: `these operations fit no order of the writes: ${deeds.join('; ')}` };
 }
 
-const isPlainRead = (operation: Operation): boolean =>
-  operation.f !== 'cas' && readBy(operation) !== undefined;
+/** A read has returned an older value than a write of which its client knew. */
+function knownWriteText({ shownBy, reason }: OrderStep, known: Operation): string {
+  const read = shownBy!;
+  const value = valueAfter(known);
+  if (reason === 'read later')
+    return `${readText(read)} after it had already ${value === null ? 'found it deleted' : `read the newer value ${valueText(value)}`}`;
+  return formatCaller(known) === formatCaller(read)
+    ? `${readText(read)}, although its own ${writeText(known)} is newer`
+    : `${readText(read)}, although it had already seen an effect of ${formatCaller(known)}'s newer ${writeText(known)}`;
+}
 
-/** `c1 read "a" = 3`, `c1 found nothing under "a"`. */
+const writeText = (write: Operation): string =>
+  write.f === 'delete' ? 'deletion' : `write of ${valueText(valueAfter(write))}`;
+
+/** `c1 read "a" = 3`, `c1 found "a" empty`. */
 function readText(read: Operation): string {
   const { key, output = null } = read;
   const who = formatCaller(read);
@@ -121,15 +143,15 @@ function readText(read: Operation): string {
     : `${who} read ${valueText(key)} = ${valueText(output)}`;
 }
 
-/** `c1 read "a" = 3 after its write of 4 had finished`. */
-function missedText({ read, newer }: MissedWrite): string {
+/**
+ * `c1 read "a" = 3 after its own write of 4 had finished`.
+ * @param ageUs how long after, if that matters
+ */
+function missedText({ read, newer }: MissedWrite, ageUs?: number): string {
   const isOwn = formatCaller(newer) === formatCaller(read);
-  const written = writtenBy(newer);
-  if (written === undefined) {
-    const { value = null } = readBy(newer)!;
-    const seen = value === null ? 'found it deleted' : `read the newer value ${valueText(value)}`;
-    return `${readText(read)} after ${isOwn ? 'it' : formatCaller(newer)} had ${seen}`;
-  }
-  const what = newer.f === 'delete' ? 'deletion' : `write of ${valueText(written.value)}`;
-  return `${readText(read)} after ${isOwn ? 'its own' : `${formatCaller(newer)}'s`} ${what} had finished`;
+  const start = `${readText(read)}${ageUs === undefined ? '' : `, ${span(ageUs)}`} after`;
+  if (writtenBy(newer) !== undefined)
+    return `${start} ${isOwn ? 'its own' : `${formatCaller(newer)}'s`} ${writeText(newer)} had finished`;
+  const value = valueAfter(newer);
+  return `${start} ${isOwn ? 'it' : formatCaller(newer)} had already ${value === null ? 'found it deleted' : `read ${valueText(value)}`}`;
 }

@@ -1,5 +1,5 @@
-/** The anomalies of transactions and event logs by their usual names (Berenson et al., SIGMOD 1995; Adya 1999). */
-import type { Anomaly, Dependency, EventAnomaly } from '../../../sim/check/evidence.ts';
+/** The anomalies of transactions, event logs and sets by their usual names (Berenson et al., SIGMOD 1995; Adya 1999). */
+import type { Anomaly, Dependency, ElementEvidence, EventAnomaly } from '../../../sim/check/evidence.ts';
 import type { AnomalyName } from '../../../sim/check/transactions/levels.ts';
 import { formatCaller } from '../../../sim/check/wording.ts';
 import { listed } from '../faults.ts';
@@ -9,13 +9,13 @@ import type { Headline } from './headline.ts';
 type Unsuffixed = Exclude<AnomalyName, `${string}-process` | `${string}-realtime`>;
 
 const names: Readonly<Record<Unsuffixed, string>> = {
-  G0: 'Write cycle (G0)',
-  G1a: 'Aborted read (G1a)',
-  G1b: 'Intermediate read (G1b)',
-  G1c: 'Circular information flow (G1c)',
-  'G-single': 'Read skew (G-single)',
-  'G-nonadjacent': 'Long fork (G-nonadjacent)',
-  'G2-item': 'Write skew (G2-item)',
+  G0: 'Write cycle',
+  G1a: 'Aborted read',
+  G1b: 'Intermediate read',
+  G1c: 'Circular information flow',
+  'G-single': 'Read skew',
+  'G-nonadjacent': 'Long fork',
+  'G2-item': 'Write skew',
   internal: 'Inconsistent transaction',
   'future-read': 'Read from the future',
   'dirty-update': 'Dirty update',
@@ -29,7 +29,9 @@ const names: Readonly<Record<Unsuffixed, string>> = {
 
 export function transactionHeadline({ name, message, transactions, cycle }: Anomaly): Headline {
   const usual = names[name.replace(/-(process|realtime)$/, '') as Unsuffixed];
-  if (cycle === undefined) return { name: usual, sentence: message };
+  // Adya's names tell which isolation levels an anomaly rules out.
+  const code = name.startsWith('G') ? ` (${name})` : '';
+  if (cycle === undefined) return { name: usual + code, sentence: message };
   const clients = transactions.map(formatCaller);
   const nameOf = (at: number) =>
     new Set(clients).size === clients.length ? clients[at]! : `T${at + 1} (${clients[at]})`;
@@ -38,7 +40,7 @@ export function transactionHeadline({ name, message, transactions, cycle }: Anom
   const isStale =
     kinds.length === 2 && kinds.includes('rw') && (kinds.includes('process') || kinds.includes('realtime'));
   return {
-    name: isStale ? `Stale read (${name})` : usual,
+    name: (isStale ? 'Stale read' : usual) + code,
     sentence: `these ${cycle.length} transactions fit no order: ${listed(facts)}`,
   };
 }
@@ -66,4 +68,11 @@ export const eventAnomalyNames: Readonly<Record<EventAnomaly, string>> = {
   skipped: 'Skipped event',
   'polled-backwards': 'Events out of order',
   'sent-backwards': 'Events out of order',
+};
+
+export const elementAnomalyNames: Readonly<Record<ElementEvidence['fate'], string>> = {
+  lost: 'Lost write',
+  stale: 'Stale read',
+  unexpected: 'Read of an unwritten value',
+  duplicated: 'Duplicate write',
 };

@@ -8,7 +8,7 @@ import { crashHeadline, hangHeadline } from '../crashes.ts';
 import { checkWords } from './checks.ts';
 import type { Headline } from './headline.ts';
 import { linearizabilityHeadline, readsHeadline } from './reads.ts';
-import { eventAnomalyNames, transactionHeadline } from './transactions.ts';
+import { elementAnomalyNames, eventAnomalyNames, transactionHeadline } from './transactions.ts';
 
 export function headlineOf(violation: Violation): Headline {
   const headline = requestHeadlineOf(violation) ?? headlineOfCause(violation) ?? headlineOfCheck(violation);
@@ -56,22 +56,35 @@ function headlineOfCheck(violation: Violation): Headline {
         return transactionHeadline(evidence);
       case 'event':
         return { name: eventAnomalyNames[evidence.anomaly], sentence: message };
+      case 'element':
+        return { name: elementAnomalyNames[evidence.fate], sentence: message };
       default:
         return { name: usual, sentence: message };
     }
   })();
-  return { name, sentence: withRoundedTimes(withoutOwnerIds(sentence)) };
+  return { name, sentence: withRoundedTimes(withShortIds(sentence, violation.about.ids)) };
 }
 
 /** A holder of a lock has a long random id, which begins with the name of its client. */
 export const withoutOwnerIds = (text: string): string =>
   text.replace(/\b([a-z]+\d+)-\w{8,}-\w+-\d+\b/g, '$1');
 
+/** Replaces some parts of a text, unless two that differ would then read alike. */
+function shortened(text: string, parts: readonly string[], shorten: (part: string) => string): string {
+  const distinct = [...new Set(parts)].sort((left, right) => right.length - left.length);
+  if (new Set(distinct.map(shorten)).size < distinct.length) return text;
+  return distinct.reduce((result, part) => result.replaceAll(part, shorten(part)), text);
+}
+
+const withShortIds = (text: string, ids: readonly string[] = []): string =>
+  shortened(text, ids, withoutOwnerIds);
+
 /** Checkers give times in microseconds, and the steps of a counterexample in milliseconds. Less than a millisecond stays as it is. */
 const withRoundedTimes = (text: string): string =>
-  text.replace(/(?<![\w.:"])(\d+\.\d{4,6})s\b/g, (time, seconds) =>
-    Number(seconds) < 0.001 ? time : moment(Math.round(Number(seconds) * 1_000_000)),
-  );
+  shortened(text, text.match(/(?<![\w.:"])\d+\.\d{3,6}s\b/g) ?? [], (time) => {
+    const us = Math.round(Number.parseFloat(time) * 1_000_000);
+    return us < 1000 ? time : moment(us);
+  });
 
 function withDiagnosis({ name, sentence }: Headline, diagnosis: Diagnosis): Headline {
   switch (diagnosis.type) {

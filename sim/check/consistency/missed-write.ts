@@ -11,19 +11,26 @@ export interface MissedWrite {
   readonly newer: Operation;
 }
 
-const registerModels = ['kv', 'register', 'cas-register'];
-const rulesOfMissedWrites = ['stale-read', 'cycle', 'WriteCOInitRead', 'WriteCORead', 'WriteHBInitRead'];
+/** Whether a violation of linearizability is about plain reads and writes. A model of the user's may have one of these names, too. */
+export const isAboutRegisters = ({ evidence, about: { operations = [] } }: Violation): boolean =>
+  evidence?.type === 'linearizability' &&
+  ['kv', 'register', 'cas-register'].includes(evidence.model) &&
+  operations.every(isWellFormed);
+
+export const isWellFormed = ({ f, value }: Operation): boolean => f !== 'cas' || Array.isArray(value);
 
 /** The value that an operation has left behind, or found. */
 export const valueAfter = (operation: Operation): unknown =>
   (writtenBy(operation) ?? readBy(operation))?.value ?? null;
 
 /** Undefined if the violation is not about registers, or if what the read has returned is not an older value. */
-export function missedWriteIn({ evidence, about: { operations = [] } }: Violation): MissedWrite | undefined {
+export function missedWriteIn(violation: Violation): MissedWrite | undefined {
+  const { evidence, about } = violation;
+  const { operations = [] } = about;
   const read =
-    evidence?.type === 'linearizability' && registerModels.includes(evidence.model)
+    evidence?.type === 'linearizability' && isAboutRegisters(violation)
       ? evidence.next[0]?.operation
-      : evidence?.type === 'reads' && rulesOfMissedWrites.includes(evidence.rule)
+      : evidence?.type === 'reads' && evidence.rule === 'stale-read'
         ? operations.findLast((operation) => readBy(operation) !== undefined)
         : undefined;
   const found = read && readBy(read);

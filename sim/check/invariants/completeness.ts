@@ -1,3 +1,7 @@
+/**
+ * Leader completeness (Ongaro & Ousterhout, *In Search of an Understandable Consensus Algorithm*, figure 3 and
+ * §5.4.3).
+ */
 import { shownByStates } from '../verdict.ts';
 import { defineInvariant, type Invariant, type Observation, perMachine } from './invariant.ts';
 import type { LogView, ReplicatedLog } from './logs.ts';
@@ -46,7 +50,7 @@ export function leaderCompleteness<View>(
       const { commit, leader } = missing;
       const message =
         `${leader.host} became leader of term ${leader.term} although its log lacks an entry that ${commit.host} ` +
-        `committed in term ${commit.term} (at index ${commit.index} or below)`;
+        `knew to be committed in term ${commit.term} (at index ${commit.index} or below)`;
       const states = [
         {
           host: commit.host,

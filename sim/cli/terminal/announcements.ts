@@ -3,7 +3,7 @@
  * It only gives the name of the anomaly and the seed, because shrinking changes the values and times.
  */
 
-import { headlineOf, printable } from '../../../reports/index.ts';
+import { headlineOf, inSentence, printable } from '../../../reports/index.ts';
 import { getOrCreate } from '../../check/collections.ts';
 import type { Finding, Violation } from '../../engine/index.ts';
 import { causeOf } from '../../engine/run/judging/causes.ts';
@@ -58,7 +58,7 @@ export class Announcements {
     if (told.has(failure)) return;
     told.add(failure);
     const { say, sayPalette } = this.#terminal;
-    const anomaly = headlineOf(masked(violation)).name.toLowerCase();
+    const anomaly = inSentence(headlineOf(masked(violation)).name);
     say(sayPalette.bad(printable(`${this.#names.headingOf(loaded)} fails with seed ${seed}: ${anomaly}`)));
   }
 }

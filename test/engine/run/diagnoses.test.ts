@@ -1,30 +1,38 @@
 import { describe, expect, test } from 'vitest';
 import { kv, linearizable } from '../../../sim/check/index.ts';
-import { isLost, panicIn } from '../../../sim/engine/run/judging/diagnoses.ts';
+import { type FaultTimes, isLost, panicIn } from '../../../sim/engine/run/judging/diagnoses.ts';
 import { timeline } from '../../check/timeline.ts';
 
 describe('a write that a read has missed', () => {
-  function isLostIn(script: string, times: { crashesUs?: number[]; calmUs?: number }): boolean {
+  function isLostIn(script: string, times: Partial<FaultTimes>): boolean {
     const history = timeline(script);
     const verdict = linearizable(history, kv);
     if (verdict.verdict !== 'failed') throw new Error('the history is linearizable');
-    return isLost(verdict.violations[0]!, history, { crashesUs: [], calmUs: undefined, ...times });
+    return isLost(verdict.violations[0]!, history, { crashesUs: [[]], ...times });
   }
   const missed = 'c1: [put x 1]          [get x -> null]';
   const betweenUs = 18_000;
 
-  test('is lost if a server has crashed in between', () => {
-    expect(isLostIn(missed, { crashesUs: [betweenUs] })).toBe(true);
-    expect(isLostIn(missed, { crashesUs: [1_000_000] })).toBe(false);
+  test('is lost if every server has crashed in between', () => {
+    expect(isLostIn(missed, { crashesUs: [[betweenUs], [betweenUs]] })).toBe(true);
+    expect(isLostIn(missed, { crashesUs: [[betweenUs], []] })).toBe(false);
+    expect(isLostIn(missed, { crashesUs: [[1_000_000]] })).toBe(false);
   });
 
-  test('is lost if the faults were over before the read', () => {
-    expect(isLostIn(missed, { calmUs: betweenUs })).toBe(true);
-    expect(isLostIn(missed, {})).toBe(false);
+  test('is lost if the system has had its time to recover', () => {
+    expect(isLostIn(missed, { recoveryUs: betweenUs, quietUs: betweenUs })).toBe(true);
+    expect(isLostIn(missed, { recoveryUs: betweenUs })).toBe(false);
   });
 
-  test('is not lost if a later read finds it', () => {
-    expect(isLostIn(`${missed} [get x -> 1]`, { crashesUs: [betweenUs] })).toBe(false);
+  test('is lost if another read misses it after the faults', () => {
+    expect(isLostIn(`${missed} [get x -> null]`, { recoveryUs: betweenUs })).toBe(true);
+    expect(isLostIn(`${missed} [get x -> null]`, {})).toBe(false);
+  });
+
+  test('is not lost if a later or a concurrent read finds it', () => {
+    const crashed = { crashesUs: [[betweenUs]] };
+    expect(isLostIn(`${missed} [get x -> 1]`, crashed)).toBe(false);
+    expect(isLostIn(`${missed}\nc2:                  [get x -> 1             ]`, crashed)).toBe(false);
   });
 });
 

@@ -10,7 +10,7 @@ export interface SuspectStep extends RareOrder {
 }
 
 const suspectsMax = 3;
-/** Each different order takes a line of a report. */
+/** Each different order takes a sentence in a report. */
 const ordersMax = 2;
 
 /** @param rareOrders the rarest first, which are preferred. One that no step shows is left out */

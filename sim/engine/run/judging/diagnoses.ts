@@ -1,9 +1,12 @@
 /** Looks at the world in which a violation has happened for facts that its check cannot see. It only reads, so it never changes a run. */
-import { missedWriteIn, valueAfter } from '../../../check/consistency/missed-write.ts';
+
+import { isWellFormed, missedWriteIn, valueAfter } from '../../../check/consistency/missed-write.ts';
 import { readBy } from '../../../check/consistency/registers.ts';
 import type { Diagnosis } from '../../../check/diagnosis.ts';
+import { endOf, type Operation } from '../../../check/history.ts';
 import type { History, Violation } from '../../../check/index.ts';
 import { same } from '../../../check/plain.ts';
+import type { Stage } from '../../scenario/catalogue/check-timing.ts';
 import { progressCheck } from '../../scenario/progress-bound.ts';
 import { TcpSocket } from '../../world/sockets/stream-socket.ts';
 import type { Run } from '../build.ts';
@@ -19,35 +22,47 @@ export function withDiagnoses(violation: Violation, run: Run): Violation {
 }
 
 function lostWrite(violation: Violation, { recorder, faults, world, ending }: Run): Diagnosis[] {
-  const isServer = (id: string) => world.serverMachines.some((machine) => machine.id === id);
-  const crashesUs = faults.started.flatMap(({ line: { fault, atUs }, hosts }) =>
-    ['kill', 'restart'].includes(fault.kind) && hosts.some(isServer) ? (atUs ?? []) : [],
+  const crashes = faults.started.filter(({ line }) => ['kill', 'restart'].includes(line.fault.kind));
+  const crashesUs = world.serverMachines.map(({ id }) =>
+    crashes.flatMap(({ line, hosts }) => (hosts.includes(id) ? (line.atUs ?? []) : [])),
   );
-  const calmUs = ending.begun[0]?.fromUs;
-  return isLost(violation, recorder.history(), { crashesUs, calmUs }) ? [{ type: 'lost-write' }] : [];
+  const startOf = (stage: Stage) => ending.begun.find(({ name }) => name === stage)?.fromUs;
+  const times = { crashesUs, recoveryUs: startOf('recovery'), quietUs: startOf('quiet') };
+  return isLost(violation, recorder.history(), times) ? [{ type: 'lost-write' }] : [];
 }
 
 /** In virtual microseconds. */
-interface FaultTimes {
-  readonly crashesUs: readonly number[];
-  /** When the faults were over, if the run got that far. */
-  readonly calmUs: number | undefined;
+export interface FaultTimes {
+  /** For each server, when it has crashed. */
+  readonly crashesUs: readonly (readonly number[])[];
+  /** When the faults were over, and when the time to recover from them was. Absent if the run did not get that far. */
+  readonly recoveryUs?: number | undefined;
+  readonly quietUs?: number | undefined;
 }
 
-/** Whether a violation is that of a read which has missed a write, and that write is gone. See `Diagnosis`. */
-export function isLost(violation: Violation, history: History, { crashesUs, calmUs }: FaultTimes): boolean {
-  const { read, newer } = missedWriteIn(violation) ?? {};
+/** Whether a violation is that of a read which has missed a write, and that write seems to be gone. See `Diagnosis`. */
+export function isLost(violation: Violation, history: History, times: FaultTimes): boolean {
   // A cache or a replica that may lag is only late.
-  if (read === undefined || newer === undefined || violation.evidence?.type !== 'linearizability')
-    return false;
-  const isFoundLater = history.some((other) => {
-    const found = other.key === read.key && other.call > read.call ? readBy(other) : undefined;
-    return found !== undefined && same(found.value ?? null, valueAfter(newer));
-  });
+  const missed = violation.evidence?.type === 'linearizability' ? missedWriteIn(violation) : undefined;
+  if (missed === undefined) return false;
+  const { read, newer } = missed;
+  const { crashesUs, recoveryUs = Number.POSITIVE_INFINITY, quietUs = Number.POSITIVE_INFINITY } = times;
+  const ofKey = history.filter((other) => other.key === read.key && isWellFormed(other));
+  const laterReads = ofKey.filter((other) => endOf(other) >= read.call && readBy(other) !== undefined);
+  const finds = (other: Operation, value: unknown) => same(readBy(other)!.value ?? null, value);
+  if (laterReads.some((other) => finds(other, valueAfter(newer)))) return false;
+
   const [fromUs, toUs] = [newer.callUs ?? 0, read.returnUs ?? 0];
-  const hasCrashed = crashesUs.some((atUs) => fromUs <= atUs && atUs <= toUs);
-  const hasMetFaults = calmUs !== undefined && fromUs < calmUs && calmUs <= (read.callUs ?? 0);
-  return !isFoundLater && (hasCrashed || hasMetFaults);
+  const haveAllCrashed =
+    crashesUs.length > 0 &&
+    crashesUs.every((ofServer) => ofServer.some((atUs) => fromUs <= atUs && atUs <= toUs));
+  const isConfirmed = laterReads.some(
+    (other) =>
+      other.call > endOf(read) &&
+      (other.callUs ?? 0) >= recoveryUs &&
+      finds(other, readBy(read)!.value ?? null),
+  );
+  return haveAllCrashed || (fromUs < recoveryUs && (isConfirmed || (read.callUs ?? 0) >= quietUs));
 }
 
 /** How the runtimes of Go, Rust, Java and Python report a goroutine, task or thread that has died. */
@@ -63,23 +78,20 @@ export function panicIn(stderr: readonly string[]): string | undefined {
   return [lines[at], ...reason].join(' ').slice(0, panicLengthMax);
 }
 
-function panics({ evidence }: Violation, { world }: Run): Diagnosis[] {
+function panics({ evidence, atUs = Number.POSITIVE_INFINITY }: Violation, { world }: Run): Diagnosis[] {
   // The violation of a crash quotes its error already.
   if (evidence?.type === 'error') return [];
   for (const { id: host, output } of world.machines) {
-    const line = panicIn(output.stderr);
+    const line = panicIn(output.stderr.filter((_, at) => output.stderrUs[at]! <= atUs));
     if (line !== undefined) return [{ type: 'panic', host, line }];
   }
   return [];
 }
 
-function halfOpenWaits(
-  { check, about: { hosts = [], operations = [] } }: Violation,
-  { world }: Run,
-): Diagnosis[] {
+function halfOpenWaits({ check, about: { operations = [] } }: Violation, { world }: Run): Diagnosis[] {
   if (check !== progressCheck) return [];
-  const stalled = new Set([...hosts, ...operations.flatMap(({ client, answer }) => [client, answer?.by])]);
-  for (const { id: host, index } of world.machines.filter(({ id }) => stalled.has(id))) {
+  const waiting = new Set(operations.flatMap(({ client, type }) => (type === 'info' ? [client] : [])));
+  for (const { id: host, index } of world.clientMachines.filter(({ id }) => waiting.has(id))) {
     for (const socket of world.network.stackOf(index).open) {
       if (socket instanceof TcpSocket && socket.isWaitingInVain)
         return [{ type: 'half-open', host, peer: world.names[socket.to]! }];

@@ -79,8 +79,8 @@ export class TcpSocket extends Tcp implements StreamSocket {
   /** Whether the program has yet to learn that it is connected, or that the send buffer has room. */
   #awaitsConnection: boolean;
   #awaitsRoom = false;
-  /** Whether the program has read since it last wrote. */
-  #isAnswered = false;
+  /** Whether the program has written, and has read nothing since. */
+  #awaitsReply = false;
   #keepAlive: KeepAlive | undefined = undefined;
   #windowProbes: WindowProbes | undefined = undefined;
 
@@ -131,7 +131,8 @@ export class TcpSocket extends Tcp implements StreamSocket {
 
   /** Whether this end has connected and is waiting for a reply, while the connection is half-open and nothing is under way that would reveal it. */
   get isWaitingInVain(): boolean {
-    const isWaiting = this.#plan.knock !== undefined && !this.#isAnswered && this.#peerEnd === 'none';
+    const isWaiting =
+      this.#plan.knock !== undefined && this.#isHeld && this.#awaitsReply && this.#peerEnd === 'none';
     return isWaiting && this.isForgotten && !this.isBroken && !this.isSending;
   }
 
@@ -195,7 +196,7 @@ export class TcpSocket extends Tcp implements StreamSocket {
     if (bytes.length > 0) {
       context.fingerprint.add(hashOf(bytes));
       this.#kind = kind;
-      this.#isAnswered = false;
+      this.#awaitsReply = true;
       this.#unsent.add(new Uint8Array(bytes));
       if (afterMs > 0) this.earliestUs = context.nowUs + Math.round(afterMs * 1000);
       else if (this.#written === context.loop.event) this.#fillLastSegment();
@@ -421,7 +422,7 @@ export class TcpSocket extends Tcp implements StreamSocket {
     const isWhole = chunks.length === 1 && first!.length === first!.buffer.byteLength;
     const bytes = isWhole ? first! : joined(chunks);
     this.#readBytes += bytes.length;
-    this.#isAnswered = true;
+    this.#awaitsReply = false;
     invariant(bytes.length > 0, 'a program is only woken for data that it can read');
     invariant(
       this.#readBytes <= this.peer!.#sentBytes,

@@ -90,7 +90,7 @@ describe('what is left out', () => {
 
   test('may be nothing, so that a message without a step has never arrived', () => {
     const story = new Story();
-    expect(lastLine(story, [story.send(story.timer('n1'), 'n2', 'vote')])).toBe('  No message is left out.');
+    expect(lastLine(story, [story.send(story.timer('n1'), 'n2', 'vote')])).toBe('  No request is left out.');
   });
 
   test('names the rarest kinds if there are many', () => {
