@@ -78,26 +78,28 @@ export function Cluster({
       data-fingerprint={branch.isBusy ? undefined : playback?.run.fingerprint}
     >
       <div class="lead">{children}</div>
-      <div class="theatre card">
-        {scene && !summary && <ViolatedChecks scene={scene} />}
-        {scene === undefined ? (
-          <div class="stage" />
-        ) : (
-          <Stage {...{ scene, selection, onSelect, spotlight }} roles={branch.setup.roles} />
-        )}
-        {scene && <HeartbeatSwitch isOn={player.showsRoutine} onChange={player.setShowsRoutine} />}
-        {(branch.isBusy || branch.progress !== undefined) && (
-          <p class="busy">
-            Simulating…{' '}
-            {branch.progress !== undefined && <progress aria-label="Simulated" value={branch.progress} />}
-          </p>
-        )}
-        {scene && <Choices {...{ scene, onSelect }} isPlaying={player.isPlaying} />}
-        {playback && (
-          <Timeline {...{ playback, player }} actions={editing?.actions ?? []} hidesFuture={isLesson} />
-        )}
+      <div class="scenery">
+        <div class="theatre card">
+          {scene && !summary && <ViolatedChecks scene={scene} />}
+          {scene === undefined ? (
+            <div class="stage" />
+          ) : (
+            <Stage {...{ scene, selection, onSelect, spotlight }} roles={branch.setup.roles} />
+          )}
+          {scene && <HeartbeatSwitch isOn={player.showsRoutine} onChange={player.setShowsRoutine} />}
+          {(branch.isBusy || branch.progress !== undefined) && (
+            <p class="busy">
+              Simulating…{' '}
+              {branch.progress !== undefined && <progress aria-label="Simulated" value={branch.progress} />}
+            </p>
+          )}
+          {scene && <Choices {...{ scene, onSelect }} isPlaying={player.isPlaying} />}
+          {playback && (
+            <Timeline {...{ playback, player }} actions={editing?.actions ?? []} hidesFuture={isLesson} />
+          )}
+        </div>
+        {scene && hasPanels && <Panels scene={scene} />}
       </div>
-      {scene && hasPanels && <Panels scene={scene} />}
       <div class="side">
         {branch.error !== undefined && (
           <p class="card error" role="alert">
@@ -132,12 +134,16 @@ export function Cluster({
           </ByHand>
         )}
         {summary}
-        {scene && !summary && <Checks scene={scene} setup={branch.setup} />}
         {scene && editing && (
           <Shortcuts {...{ scene, selection, controls, onSelect }} isBusy={branch.isBusy} />
         )}
-        {scene && !summary && <LatestEvents scene={scene} isBrief={isLesson} onSeek={player.seek} />}
       </div>
+      {scene && !summary && (
+        <div class="watch">
+          <Checks scene={scene} setup={branch.setup} />
+          <LatestEvents scene={scene} isBrief={isLesson} onSeek={player.seek} />
+        </div>
+      )}
     </div>
   );
 }

@@ -1,5 +1,6 @@
 /** Paints what is numerous or moves: links, messages, and the dots of a crowd. */
 import { captionOf, type Flight, progressOf } from './flights.ts';
+import { type Box, placeLabels } from './labels.ts';
 import { between, type ClusterLayout, distanceToLine, isCrowd, type Place, type Point } from './layout.ts';
 import type { MachineNow } from './playback.ts';
 import {
@@ -24,8 +25,6 @@ export class Painter {
   readonly #scene: ClusterScene;
   readonly #style: CSSStyleDeclaration;
   readonly #colours = new Map<string, string>();
-  /** Where captions are already. */
-  readonly #taken: (Point & { readonly width: number })[] = [];
 
   /** Clears the canvas. */
   constructor(canvas: HTMLCanvasElement, layout: ClusterLayout, scene: ClusterScene) {
@@ -48,8 +47,11 @@ export class Painter {
     for (const link of linksOf(this.#scene)) this.#link(link, link.join() === chosen);
   }
 
-  /** Paints the messages, which lie in front of the machines. */
-  traffic(selection: Selection | undefined): void {
+  /**
+   * Paints the messages, which lie in front of the machines.
+   * @param obstacles what their labels must not hide
+   */
+  traffic(selection: Selection | undefined, obstacles: () => readonly Box[]): void {
     const { flights, machines, playback } = this.#scene;
     for (const machine of machines)
       this.#dot(machine, selection?.type === 'machine' && selection.host === machine.host);
@@ -61,7 +63,7 @@ export class Painter {
     for (const flight of flights) {
       this.#message(flight, selection?.type === 'message' && isSameFlight(selection.flight, flight));
     }
-    if (notable.length <= captionsMax) for (const flight of notable) this.#caption(flight);
+    if (notable.length > 0 && notable.length <= captionsMax) this.#captions(notable, obstacles());
   }
 
   /** An island under the machines. Two of them are joined unless a machine of another side is in the way. */
@@ -136,35 +138,30 @@ export class Painter {
     this.#circle(at, radius, isRequest ? colour : 'surface', colour);
   }
 
-  #caption(flight: Flight): void {
+  #captions(flights: readonly Flight[], obstacles: readonly Box[]): void {
     const { nowUs } = this.#scene;
-    const { em, width: stageWidth } = this.#layout;
-    const at = pointOf(flight, nowUs, this.#layout);
-    if (at === undefined || nowUs >= flight.endUs) return;
+    const { em } = this.#layout;
     const pen = this.#pen;
-    const text = captionOf(flight);
     pen.font = `600 ${0.8 * em}px ${this.#style.fontFamily}`;
-    const width = pen.measureText(text).width + 0.7 * em;
-    const x = Math.max(width / 2, Math.min(stageWidth - width / 2, at.x));
-    const isFree = (y: number) =>
-      this.#taken.every(
-        (other) => Math.abs(other.y - y) > 1.15 * em || Math.abs(other.x - x) > (other.width + width) / 2,
-      );
-    const y = [at.y - 1.25 * em, at.y + 1.25 * em].find(isFree);
-    if (y === undefined) return;
-    this.#taken.push({ x, y, width });
-    // The message fades at both ends of its way, where it would cover a machine.
-    const progress = progressOf(flight, nowUs);
-    this.#faintly(8 * Math.min(progress, 1 - progress), () => {
+    pen.textAlign = 'center';
+    pen.textBaseline = 'middle';
+    const messages = flights.flatMap((flight) => {
+      const at = pointOf(flight, nowUs, this.#layout);
+      if (at === undefined || nowUs >= flight.endUs) return [];
+      const text = captionOf(flight);
+      return { flight, at, text, width: pen.measureText(text).width + 0.7 * em };
+    });
+    for (const [index, box] of placeLabels(messages, obstacles, this.#layout).entries()) {
+      if (box === undefined) continue;
+      const { x, y, width, height } = box;
+      const { flight, text } = messages[index]!;
       pen.beginPath();
-      pen.roundRect(x - width / 2, y - 0.58 * em, width, 1.16 * em, 0.58 * em);
+      pen.roundRect(x - width / 2, y - height / 2, width, height, height / 2);
       pen.fillStyle = this.#colour('surface');
       pen.fill();
       pen.fillStyle = this.#colour(colourOf(flight, nowUs));
-      pen.textAlign = 'center';
-      pen.textBaseline = 'middle';
       pen.fillText(text, x, y);
-    });
+    }
   }
 
   /** A message in a crowd. */

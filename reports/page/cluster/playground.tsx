@@ -56,7 +56,7 @@ export function Playground({
       editing={whyNotRunnable === undefined ? { tools, actions, onChange } : undefined}
     >
       <h1>{branch.setup.name}</h1>
-      <p class="faint">{scenario.about === '' ? system : scenario.about}</p>
+      <p class="faint about">{scenario.about === '' ? system : scenario.about}</p>
       {whyNotRunnable !== undefined && (
         <p class="notice">This is a recording. The page cannot change the run: {whyNotRunnable}.</p>
       )}

@@ -4,6 +4,7 @@ import type { FaultFacts } from '../../../sim/engine/index.ts';
 import { counted, span } from '../../numbers.ts';
 import { useSize } from '../width.ts';
 import { layOutColumns } from './columns.ts';
+import type { Box } from './labels.ts';
 import { isCrowd, layOut, type Place } from './layout.ts';
 import type { LookupCounts } from './lookups.ts';
 import { hues, Painter } from './paint.ts';
@@ -36,7 +37,7 @@ export function Stage({ scene, selection, onSelect, roles, spotlight }: StagePro
   const [behind, inFront] = [useRef<HTMLCanvasElement>(null), useRef<HTMLCanvasElement>(null)];
   useLayoutEffect(() => {
     new Painter(behind.current!, layout, scene).links(selection);
-    new Painter(inFront.current!, layout, scene).traffic(selection);
+    new Painter(inFront.current!, layout, scene).traffic(selection, () => machineBoxesOn(ref.current!));
   });
   const under = ({ offsetX: x, offsetY: y }: MouseEvent) => selectionAt({ x, y }, scene, layout);
   return (
@@ -67,6 +68,15 @@ export function Stage({ scene, selection, onSelect, roles, spotlight }: StagePro
       {isCrowd(servers) && <Census scene={scene} />}
     </div>
   );
+}
+
+/** The machines and the parts of their descriptions, whose sizes only the browser knows. */
+function machineBoxesOn(stage: HTMLElement): Box[] {
+  const { left, top } = stage.getBoundingClientRect();
+  return [...stage.querySelectorAll('.machine button, .caption > *')].map((element) => {
+    const { x, y, width, height } = element.getBoundingClientRect();
+    return { x: x - left + width / 2, y: y - top + height / 2, width, height };
+  });
 }
 
 interface MachineProps {

@@ -40,8 +40,11 @@ class Lecturer {
     expect(y + height + Number(await this.page.evaluate('scrollY'))).toBeLessThan(screen.height);
   }
 
+  /** Selects a machine, which must leave the checks and the latest events in sight. */
   async select(host: string): Promise<void> {
     await this.page.locator(`[data-host=${host}] button`).click();
+    await this.sees(this.page.locator('.checks'));
+    await this.sees(this.page.locator('.story'));
   }
 
   /** Presses a button that changes the run, and waits for the new run. */
