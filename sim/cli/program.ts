@@ -7,7 +7,7 @@ import { ModuleError } from '../sandbox/modules/module-error.ts';
 import { MissingPackageError } from '../sandbox/modules/optional-packages.ts';
 import { type Command, type CommandContext, type CommandTable, ParsedArgs } from './command.ts';
 import { commands } from './commands.ts';
-import { type ExitCode, exitCodes, exitCodesHelp, worst } from './exit.ts';
+import { CannotTell, type ExitCode, exitCodes, exitCodesHelp, worst } from './exit.ts';
 import { sayInternalError } from './internal-error.ts';
 import { explainRejection, type Reached } from './rejection.ts';
 import { showBuilds } from './terminal/building.ts';
@@ -61,8 +61,9 @@ export async function main(argv: readonly string[]): Promise<void> {
   process.on('SIGINT', interrupt).on('SIGTERM', interrupt);
   process.on('uncaughtException', (error) => process.exit(reportError(error, argv, terminal)));
   process.exitCode = await program(argv, { terminal, signal: interruption.signal });
-  // A timer left behind by a user's module would keep the process alive.
-  process.stdout.write('', () => process.exit());
+  const isWritten = await terminal.flush();
+  // A timer left behind by a user's module would keep the process alive. A script must not take missing results for a pass.
+  process.exit(isWritten ? undefined : process.exitCode || exitCodes.usage);
 }
 
 /** Runs the command line. Never throws: an error becomes an explanation and an exit code. */
@@ -235,6 +236,10 @@ function reportError(error: unknown, argv: readonly string[], terminal: Terminal
     return reportError(new UsageError(error.message, `To install it: ${error.command}`), argv, terminal);
   }
   if (error instanceof ModuleError) return reportError(badScenarios(error.problems), argv, terminal);
+  if (error instanceof CannotTell) {
+    terminal.say(`${terminal.sayPalette.caution('inconclusive:')} ${error.message}`);
+    return exitCodes.inconclusive;
+  }
   if (error instanceof UsageError) {
     terminal.say(`${terminal.sayPalette.bad('error:')} ${error.message}`);
     for (const hint of error.hints) terminal.say(`  ${hint}`);

@@ -47,6 +47,8 @@ export function fileTrouble(error: unknown): string {
       return 'a part of its path is not a folder';
     case 'ENOSPC':
       return 'the disk is full';
+    case 'EDQUOT':
+      return 'the disk quota is used up';
     case 'EEXIST':
       return 'it already exists';
     default:

@@ -4,7 +4,7 @@ import { SourceMap } from 'node:module';
 import { join } from 'node:path';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { DebuggerClient } from './debugger-client.ts';
-import { scenario, workplace } from './skerry.ts';
+import { readOnlyStore, scenario, workplace } from './skerry.ts';
 
 const { folder, write, start, skerry } = workplace('built');
 
@@ -86,6 +86,18 @@ describe('replay with a debugger', { timeout: 120_000 }, () => {
     expect(await client.valueIn(await client.nextPause('Debugger.resume'), 'ticks')).toBe(5);
     client.detach();
     expect((await ended).error).toMatch(/paused at 1\.5\d\ds on app/);
+  });
+
+  test('pauses in the step of the counterexample that has the time, also if the seed must be shrunk first', async () => {
+    write('wrong.mjs', readOnlyStore('7'));
+    const workload = '{ type: kv, clients: 2, rate: 20, keys: 1, puts: 0, cas: 0, deletes: 0 }';
+    write('wrong.yaml', scenario('./wrong.mjs', { nodes: '1', workload }));
+    const { out } = await skerry('replay', 'wrong.yaml', '--seed', '1');
+    const [, time] = /^ +(\d\.\d{3}s) /m.exec(out)!;
+    const { client, ended } = await debugged('wrong.yaml', '--pause-at', time!);
+    await client.nextPause('Runtime.runIfWaitingForDebugger');
+    client.detach();
+    expect((await ended).error).toMatch(/paused at .* on n1/);
   });
 
   test('pauses at an event of the trace, where Ctrl-C ends it', async () => {

@@ -2,10 +2,10 @@
  * Every mistake of a user gives exit code 64 and one message on standard error, without a stack trace. These tests look at the
  * places and names in it; `test/transcripts/reports/commands.txt` has the sentences.
  */
-import { chmodSync, readFileSync, symlinkSync } from 'node:fs';
+import { chmodSync, existsSync, readFileSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { failureIn, fixture, scenario, trace, workplace } from './skerry.ts';
+import { failureIn, fixture, readOnlyStore, scenario, trace, workplace } from './skerry.ts';
 
 const { folder, write, skerry, reported } = workplace();
 const slow = { timeout: 60_000 };
@@ -124,6 +124,24 @@ test('a failure file with an edited scenario', slow, async () => {
   failure.scenario.value.durationUs = 'long';
   write('edited.json', JSON.stringify(failure));
   for (const command of ['replay', 'run']) await refused([command, 'edited.json'], 'edited.json: ');
+});
+
+test('after the servers were renamed, a replay cannot tell whether the failure is fixed', slow, async () => {
+  write('renamed.mjs', readOnlyStore('7'));
+  const faults = '[{ at: 1s, for: 1s, kill: [n1] }]';
+  write('renamed.yaml', scenario('./renamed.mjs', { nodes: '1', faults }));
+  const { report } = await reported('run', 'renamed.yaml', '--seed', '1', '--no-shrink');
+  write('renamed.mjs', readOnlyStore('7').replace("prefix: 'n'", "prefix: 's'"));
+  const { code, error } = await skerry('replay', failureIn(report));
+  expect(error).toMatch(/^.*\bn1\b.*\bs1\b.*\n$/);
+  expect(code).toBe(2);
+});
+
+test('a report that cannot be written does not cost the others', slow, async () => {
+  write('good.yaml', scenario('raft'));
+  const reporters = ['--reporter', 'junit:/dev/null/report.xml', '--reporter', 'json:kept.json'];
+  expect(await skerry('run', 'good.yaml', '--seed', '1', ...reporters)).toMatchObject({ code: 64 });
+  expect(existsSync(join(folder, 'kept.json'))).toBe(true);
 });
 
 test.each([

@@ -22,6 +22,7 @@ import { shrinkFailure } from '../../sweep/runner/shrink.ts';
 import { findFailingSeed } from '../../sweep/runner/sweep.ts';
 import type { JobRunner } from '../../sweep/runner/worker-pool.ts';
 import type { CommandContext } from '../command.ts';
+import { CannotTell } from '../exit.ts';
 import { oneScenario } from '../targets.ts';
 import { Announcements } from '../terminal/announcements.ts';
 import { type ShrinkCost, scenarioWords, shrinkingLine } from '../terminal/shrinking.ts';
@@ -29,6 +30,7 @@ import { type ShrinkCost, scenarioWords, shrinkingLine } from '../terminal/shrin
 /**
  * @param target a failure file or a scenario. With a seed, a failure file counts as a scenario, as it does for `skerry run`.
  * @throws UsageError the target cannot be loaded, or is a scenario and there is no seed
+ * @throws CannotTell the failure no longer fits its protocol
  */
 export async function loadSubject(
   target: string,
@@ -37,7 +39,7 @@ export async function loadSubject(
 ): Promise<NamedRun> {
   const { set = [] } = given;
   if (/\.json$/i.test(target) && given.seed === undefined && set.length === 0) {
-    const { failure, original } = await loadFailure(target).catch(asUsageError);
+    const { failure, original } = await loadFailure(target).catch(explained);
     return { loaded: original, seed: failure.seed, words: shellWord(target), failure };
   }
   const loaded = await failingRun(await oneScenario(target, set, 'replayed'), { pool, signal });
@@ -58,9 +60,11 @@ export async function loadSubject(
   return { loaded, seed, hasSeed: given.seed !== undefined, words };
 }
 
-function asUsageError(error: unknown): never {
+function explained(error: unknown): never {
   if (error instanceof ModuleError) throw badScenarios(error.problems);
   if (!(error instanceof FailureFileError)) throw error;
+  if (error.code === 'other-servers')
+    throw new CannotTell(`cannot tell whether it is fixed: ${error.message}`);
   if (error.code === 'only-in-test' || error.code === 'needs-secrets') throw new UsageError(error.message);
   throw new UsageError(
     error.message,

@@ -1,19 +1,16 @@
 /** `skerry replay --inspect`: performs one run in this thread, where a debugger can stop it. */
 import inspector from 'node:inspector';
 import { logLines, moment } from '../../../reports/index.ts';
-import type { Outcome, TraceEvent } from '../../engine/index.ts';
+import type { TraceEvent } from '../../engine/index.ts';
 import type { Moment } from '../../engine/run/observing/tap.ts';
 import { UsageError } from '../../platform/usage-error.ts';
 import { unguarded } from '../../sandbox/guards/guards.ts';
 import { runGuarded } from '../../sandbox/harness/guarded.ts';
 import { expectDebugger } from '../../sandbox/modules/source-maps.ts';
 import type { Loaded } from '../../sweep/load/load.ts';
-import { milliseconds } from '../arguments.ts';
 import type { CommandContext } from '../command.ts';
 import { pauseInUserCode } from './debugger.ts';
-
-/** Whether the run has come to the place of `--pause-at`. */
-type IsReached = (now: Moment) => boolean;
+import type { IsReached } from './pause-place.ts';
 
 /** Whether skerry must listen for a debugger, because Node does not. In either case, modules loaded from now on get source maps. */
 export function prepareForDebugger(): boolean {
@@ -27,24 +24,6 @@ function awaitDebugger(): void {
   // If the usual port is taken, use any free one.
   if (inspector.url() === undefined) inspector.open(0);
   inspector.waitForDebugger();
-}
-
-/**
- * @param text a virtual time, or the `seq` of a trace event
- * @param rehearse performs the run without a debugger
- */
-export async function placeToPause(text: string, rehearse: () => Promise<Outcome>): Promise<IsReached> {
-  if (!/^\d+$/.test(text)) {
-    const fromUs = /^0m?s$/.test(text) ? 0 : Math.round(milliseconds('pause-at', text)! * 1000);
-    return ({ atUs }) => atUs >= fromUs;
-  }
-  const trace = (await rehearse()).record?.trace ?? [];
-  const wanted = trace[Number(text)];
-  if (wanted !== undefined) return ({ event }) => event >= wanted.event;
-  throw new UsageError(
-    `--pause-at ${text}: the run has only ${trace.length} events, numbered from 0`,
-    'A time needs a unit: --pause-at 1.5s',
-  );
 }
 
 interface InspectOptions {

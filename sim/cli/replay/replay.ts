@@ -38,6 +38,7 @@ import {
   shrinkingVisibly,
   warnOfChanges,
 } from './failure.ts';
+import { type IsReached, type PausePlace, parsePausePlace, reaching } from './pause-place.ts';
 
 export const replay: Command = {
   name: 'replay',
@@ -70,7 +71,7 @@ export const replay: Command = {
     'pause-at': {
       value: 'TIME|EVENT',
       about:
-        'Like --inspect, and pause in your code at this virtual time, or at the event with this seq in the trace',
+        'Like --inspect, and pause in your code at this time of the counterexample, or at the event with this seq in the trace',
       example: '7.4s',
       conflicts: ['until', 'shrink', 'budget'],
     },
@@ -110,29 +111,51 @@ async function replayCommand(given: ParsedArgs, context: CommandContext): Promis
   const watchdogMs = milliseconds('budget event', given.text('budget event'));
   const untilMs = milliseconds('until', given.text('until'));
   const budget = parseShrinkCost(given, 'budget');
+  const place = given.flag('pause-at') ? parsePausePlace(given.text('pause-at')!) : undefined;
   if (await showIfOnlyInTest(target, context)) return exitCodes.inconclusive;
   const debugging = isInspected(given) ? await import('./inspect.ts') : undefined;
   const awaitsDebugger = debugging?.prepareForDebugger() === true;
   const subject = await whileLoading(context.terminal, () =>
     loadSubject(target, { seed: checkSeed(given.text('seed')), set: given.list('set') }, context),
   );
-  const shrunk = shrunkRunWanted(given, subject);
+  const shrunk = shrunkRunWanted(given, subject, place);
   await warnOfChanges(subject, context);
   return withWorkerPool(context.pool, async (pool) => {
     const options = { shrunk, watchdogMs, ...shrinkingVisibly(budget, pool, context) };
     if (debugging !== undefined) {
-      const stored = shrunk === 'none' ? undefined : subject.failure?.shrunk;
-      const named = { ...subject.loaded, ...(stored && { scenario: stored.scenario }) };
-      const [loaded, seed] = await withFinalTimes(named, (stored ?? subject).seed, options);
-      const place = given.text('pause-at');
-      const rehearse = () => runOnce(loaded, seed, options);
-      const isReached = place === undefined ? undefined : await debugging.placeToPause(place, rehearse);
+      const [loaded, seed, shrink] = await runToInspect(subject, options);
+      const isReached = place && (await placeInRun(place, loaded, seed, options));
       await debugging.inspectRun(loaded, seed, { awaitsDebugger, isReached }, context);
+      return showResult(subject, { ...options, shrink }, given, context);
     }
     return untilMs === undefined
       ? showResult(subject, options, given, context)
       : showState(subject, { ...options, untilUs: Math.round(untilMs * 1000) }, given, context);
   });
+}
+
+/** The run in which a debugger stops, and a way to shrink that does not repeat the work which was needed to find this run. */
+async function runToInspect(
+  subject: NamedRun,
+  options: ReproduceOptions,
+): Promise<[Loaded, seed: string, ReproduceOptions['shrink']]> {
+  const stored = options.shrunk === 'none' ? undefined : subject.failure?.shrunk;
+  const shrinksNow = options.shrunk === 'any' && stored === undefined;
+  const made = shrinksNow ? (await reproduce(subject, options)).newlyShrunk : undefined;
+  const { scenario, seed } = made ?? stored ?? { scenario: subject.loaded.scenario, seed: subject.seed };
+  return [...(await withFinalTimes({ ...subject.loaded, scenario }, seed, options)), async () => made];
+}
+
+/** Performs the run without a debugger, to learn its events and its counterexample. */
+async function placeInRun(
+  place: PausePlace,
+  loaded: Loaded,
+  seed: string,
+  options: ReproduceOptions,
+): Promise<IsReached> {
+  const outcome = await runOnce(loaded, seed, options);
+  const { counterexample } = buildFinding(loaded.scenario, outcome, loaded.catalogue);
+  return reaching(place, outcome.record?.trace ?? [], counterexample?.steps ?? []);
 }
 
 /** A saved failure first measures when its system is ready. That happens in a worker, or a debugger would stop in the wrong run. */
@@ -163,7 +186,11 @@ async function showIfOnlyInTest(target: string, { terminal }: CommandContext): P
   return true;
 }
 
-function shrunkRunWanted(given: ParsedArgs, subject: NamedRun): ReproduceOptions['shrunk'] {
+function shrunkRunWanted(
+  given: ParsedArgs,
+  subject: NamedRun,
+  place: PausePlace | undefined,
+): ReproduceOptions['shrunk'] {
   if (given.flag('no-shrink') && given.flag('budget'))
     throw new UsageError('--budget and --no-shrink cannot be used together', 'Remove one of them.');
   if (given.flag('no-shrink')) return 'none';
@@ -175,7 +202,9 @@ function shrunkRunWanted(given: ParsedArgs, subject: NamedRun): ReproduceOptions
       'To shrink it again, add --shrink.',
     );
   const looksInside = ['until', 'log', 'trace', 'history'].some((name) => given.flag(name));
-  return looksInside || isInspected(given) || isRegression(subject) ? 'stored' : 'any';
+  // A time comes from a counterexample, which shows the shrunk run.
+  const debugsAsItIs = isInspected(given) && place?.type !== 'time';
+  return looksInside || debugsAsItIs || isRegression(subject) ? 'stored' : 'any';
 }
 
 /** Regression tests are not shrunk again: that happened when they were kept. */

@@ -123,14 +123,14 @@ export class ResultPrinter {
     };
     const shown = { ...report, results: this.#shown };
     this.#tell((reporter, style) => reporter.end(reporter.isForPrograms ? report : shown, style));
+    // A file that cannot be written must not cost the others.
+    const errors: unknown[] = [];
     for (const { path, parts, reporter } of this.#files) {
-      await writeInto(
-        path,
-        reporter.lines ? printedLines(reporter.lines(report)) : `${parts.join('\n')}\n`,
-        'the report',
-      );
+      const text = reporter.lines ? printedLines(reporter.lines(report)) : `${parts.join('\n')}\n`;
+      await writeInto(path, text, 'the report').catch((error) => errors.push(error));
     }
     await this.writePage(page);
+    if (errors.length > 0) throw errors[0];
     return this.#results;
   }
 

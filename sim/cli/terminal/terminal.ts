@@ -3,6 +3,7 @@
 import { Chalk, type ChalkInstance } from 'chalk';
 import { type Palette, plainPalette } from '../../../reports/palette.ts';
 import { onOneLine, printable } from '../../../reports/printable.ts';
+import { fileTrouble } from '../../platform/usage-error.ts';
 import { masked } from '../../programs/secrets/secrets.ts';
 import { exitCodes } from '../exit.ts';
 import { detectTerminal } from './features.ts';
@@ -18,6 +19,8 @@ export interface Terminal {
   printText(text: string): void;
   /** Writes one line of anything other than results, to standard error. */
   say(line: string): void;
+  /** Waits until all results are written. False if standard output has failed, so that some went to standard error instead. */
+  flush(): Promise<boolean>;
   /** Replaces the current line on standard error, if `isLive`. An empty text removes it. */
   rewrite(line: string): void;
   /** Whether standard error is a terminal that can rewrite lines. */
@@ -51,24 +54,34 @@ export function openTerminal({
     if (isRewritten) stderr.write(clearLine);
     isRewritten = false;
   };
+  const say = (line: string): void => {
+    endRewriting();
+    stderr.write(`${rendered(onOneLine(masked(line)))}\n`);
+  };
   for (const stream of [stdout, stderr]) {
-    stream.on('error', (error: NodeJS.ErrnoException) => {
-      if (error.code !== 'EPIPE') throw error;
+    stream.on('error', ({ code }: NodeJS.ErrnoException) => {
       // The reader of the results has closed the pipe. Unless everything is done, this counts as an interrupt.
-      process.exit(process.exitCode ?? exitCodes.interrupted);
+      if (code === 'EPIPE') process.exit(process.exitCode ?? exitCodes.interrupted);
     });
   }
+  let hasOutputFailed = false;
+  const divert = (text: string, error: NodeJS.ErrnoException): void => {
+    if (error.code === 'EPIPE') return;
+    if (!hasOutputFailed)
+      say(`error: standard output cannot be written, so the results follow here: ${fileTrouble(error)}`);
+    hasOutputFailed = true;
+    stderr.write(text);
+  };
   const printText = (text: string): void => {
     endRewriting();
-    stdout.write(`${rendered(masked(text))}\n`);
+    const lines = `${rendered(masked(text))}\n`;
+    stdout.write(lines, (error) => error && divert(lines, error));
   };
   return {
     print: (line) => printText(onOneLine(masked(line))),
     printText,
-    say: (line) => {
-      endRewriting();
-      stderr.write(`${rendered(onOneLine(masked(line)))}\n`);
-    },
+    say,
+    flush: () => new Promise((resolve) => stdout.write('', () => resolve(!hasOutputFailed))),
     rewrite: (line) => {
       if (!error.isLive) return;
       if (line === '') return endRewriting();

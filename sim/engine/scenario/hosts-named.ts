@@ -1,7 +1,7 @@
 /** The machines that the sections of a scenario name. */
 import type { HostId } from '../../../protocols/host.ts';
 import type { Fault } from '../world/spec.ts';
-import { hostsOf, isClient } from './hosts.ts';
+import { hostsOf, isClient, operatorId } from './hosts.ts';
 import { holdsObjects } from './machines/objects.ts';
 import type { System } from './machines/system.ts';
 import type { Scenario } from './scenario.ts';
@@ -13,10 +13,27 @@ export function hostsIn(scenario: Scenario, system: System): ReadonlySet<HostId>
 }
 
 /** Removes the names of machines that do not exist from all sections. */
-export function withExistingHosts(scenario: Scenario, system: System): Scenario {
+export const withExistingHosts = (scenario: Scenario, system: System): Scenario =>
+  withHostsThat(scenario, existenceIn(scenario, system));
+
+/** The servers that a scenario names, although its system does not have them. */
+export function missingServersOf(scenario: Scenario, system: System): HostId[] {
+  const exists = existenceIn(scenario, system);
+  const named = new Set<HostId>();
+  withHostsThat(scenario, (id) => {
+    named.add(id);
+    return true;
+  });
+  return [...named].filter((id) => !exists(id) && !isClient(id) && id !== operatorId).sort();
+}
+
+function existenceIn(scenario: Scenario, system: System): (id: HostId) => boolean {
   const ids = hostsIn(scenario, system);
   // The servers of a test only come into being during its runs.
-  const exists = (id: HostId): boolean => ids.has(id) || (holdsObjects(scenario.machines) && !isClient(id));
+  return (id) => ids.has(id) || (holdsObjects(scenario.machines) && !isClient(id));
+}
+
+function withHostsThat(scenario: Scenario, exists: (id: HostId) => boolean): Scenario {
   const { network, faults, workload, study } = scenario;
   const core = typeof scenario.core === 'string' ? scenario.core : scenario.core.filter(exists);
   const regions = Object.entries(network.regions ?? {}).map(([name, hosts]) => [name, hosts.filter(exists)]);

@@ -85,6 +85,7 @@ export class FailureFileError extends Error {
   /**
    * `other`: the file was written by another program or command. `damaged`: edited, cut off, or not JSON.
    * `only-in-test`: it is valid, but only its test can run it. `needs-secrets`: its scenario has values from an env file that is missing.
+   * `other-servers`: it names servers that the protocol no longer has.
    */
   readonly code:
     | 'not-found'
@@ -95,7 +96,8 @@ export class FailureFileError extends Error {
     | 'newer-version'
     | 'older-version'
     | 'only-in-test'
-    | 'needs-secrets';
+    | 'needs-secrets'
+    | 'other-servers';
   /** What is wrong, without the file name. */
   readonly reason: string;
   constructor(file: string, code: FailureFileError['code'], reason: string) {
@@ -126,6 +128,20 @@ const StoredSize = z.object({
   virtualUs: z.number(),
 });
 
+const optionValue = z.union([z.number(), z.boolean(), word]);
+const StoredSetting = z.discriminatedUnion('type', [
+  z.object({ path: word, type: z.enum(['skew', 'drift', 'buggify']) }),
+  z.object({ path: word, type: z.enum(['loss', 'duplicate', 'reorder']), odds: z.tuple([count, count]) }),
+  z.object({ path: word, type: z.literal('slow sync'), medianUs: z.number() }),
+  z.object({ path: word, type: z.literal('option'), kind: word, value: optionValue, default: optionValue }),
+]);
+
+const StoredStep = z.object({ stage: word, operation: z.looseObject({ f: word }) }).optional();
+const StoredDifference = z.discriminatedUnion('type', [
+  z.object({ type: z.literal('history'), original: StoredStep, planned: StoredStep }),
+  z.object({ type: z.literal('verdict'), original: word, planned: word }),
+]);
+
 const StoredSmallest = z.object({
   scenario: z.looseObject({ schema: z.number() }),
   /** `hashOf(scenario)`. */
@@ -140,7 +156,7 @@ const StoredSmallest = z.object({
   runs: count,
   wallMs: z.number(),
   passes: z.array(z.object({ name: word, runs: count, gains: count })).default([]),
-  planDifference: z.looseObject({ type: word }).optional(),
+  planDifference: StoredDifference.optional(),
   keptOperations: z.enum(reasonsToKeep).optional(),
   errors: z.object({ count, pass: word, first: word }).optional(),
   isCutShort: z.boolean(),
@@ -148,7 +164,7 @@ const StoredSmallest = z.object({
   hasGivenUp: z.literal(true).optional(),
   /** `fault` is a line of the scenario's script, from 1. */
   necessity: z.array(z.object({ fault: count, isNeeded: z.boolean() })),
-  neededSettings: z.array(z.looseObject({ type: word, path: word })).optional(),
+  neededSettings: z.array(StoredSetting).optional(),
   /** The values of the draws, by label and ordinal. */
   draws: z.record(word, z.record(word, count)).optional(),
 });

@@ -2,6 +2,7 @@
 
 import { existsSync } from 'node:fs';
 import { basename, dirname, isAbsolute, join, resolve } from 'node:path';
+import { listed } from '../../check/names/nearest.ts';
 import {
   asRegression,
   type Catalogue,
@@ -14,13 +15,17 @@ import {
 } from '../../engine/index.ts';
 import type { RunHooks } from '../../engine/run/options.ts';
 import { missingFrom } from '../../engine/scenario/catalogue/catalogue.ts';
+import { hostsOf } from '../../engine/scenario/hosts.ts';
+import { missingServersOf } from '../../engine/scenario/hosts-named.ts';
 import { isSourcePath } from '../../engine/scenario/machines/command.ts';
 import { pathsOf } from '../../engine/scenario/machines/section.ts';
+import { systemOf } from '../../engine/scenario/machines/system.ts';
 import type { Draft } from '../../engine/scenario/notation/source.ts';
 import type { Issue } from '../../engine/scenario/problem.ts';
 import { nothingRequired } from '../../engine/scenario/regression.ts';
 import { relativePath } from '../../platform/paths.ts';
 import { ownProgramHash, sha256 } from '../../platform/program-hash.ts';
+import { shellWord } from '../../platform/shell.ts';
 import type { Servers } from '../../programs/databases/server-facts.ts';
 import { EntryError, ModuleError } from '../../sandbox/modules/module-error.ts';
 import type { Builds } from '../../sandbox/modules/modules.ts';
@@ -212,7 +217,20 @@ export async function loadFailure(file: string): Promise<{ failure: Failure; ori
     : asRecorded;
   const problems = missingFrom(original.catalogue, value).map((details): Problem => ({ file, ...details }));
   if (problems.length > 0) throw new ModuleError(problems);
+  checkServers(file, home, [value, failure.shrunk?.scenario ?? value], original.catalogue);
   return { failure: { ...failure, scenario: { ...scenario, file: home } }, original };
+}
+
+/** @throws FailureFileError the runs of a failure name servers that the protocol no longer has */
+function checkServers(file: string, home: string, runs: readonly Scenario[], catalogue: Catalogue): void {
+  for (const run of runs) {
+    const system = systemOf(run, catalogue);
+    const missing = missingServersOf(run, system);
+    if (missing.length === 0) continue;
+    const now = listed(hostsOf(system, run).servers.map(({ id }) => id));
+    const reason = `it names ${listed(missing)}, but the servers are now ${now}; to look for it again: skerry run ${shellWord(home)}`;
+    throw new FailureFileError(file, 'other-servers', reason);
+  }
 }
 
 /**

@@ -25,7 +25,7 @@ export class Journal {
     this.#isEmpty = known.size === 0;
     this.#file = openSync(path, 'a');
     // The last line of an interrupted command may lack its end.
-    if (!this.#isEmpty) writeSync(this.#file, '\n');
+    if (!this.#isEmpty) this.#append('\n');
   }
 
   /**
@@ -67,7 +67,15 @@ export class Journal {
 
   #write(key: string, result: JobResult): void {
     this.#isEmpty = false;
-    writeSync(this.#file, `${JSON.stringify([key, masked(result)])}\n`);
+    this.#append(`${JSON.stringify([key, masked(result)])}\n`);
+  }
+
+  #append(text: string): void {
+    try {
+      writeSync(this.#file, text);
+    } catch {
+      // A full disk must not end the sweep. A job that is missing here merely runs again.
+    }
   }
 
   /** @param isFinished whether the file is no longer needed */

@@ -49,6 +49,8 @@ export class SpillFile {
   readonly #properties: ReadonlyMap<string, PropertyDescriptor>;
   /** Where each block begins in the file, and where the last one ends. */
   readonly #startsAt = [0];
+  /** The blocks for which the disk had no room, by their number. */
+  readonly #unwritten = new Map<number, Buffer>();
   #file: number | undefined;
   #added = 0;
   /** The block that is not full yet. */
@@ -99,12 +101,21 @@ export class SpillFile {
   }
 
   #write(): void {
-    this.#file ??= this.#open();
     const bytes = deflateRawSync(JSON.stringify(this.#next), { level: 1 });
     const startsAt = this.#startsAt.at(-1)!;
-    writeSync(this.#file, bytes, 0, bytes.length, startsAt);
-    this.#startsAt.push(startsAt + bytes.length);
+    const isWritten = this.#tryToWrite(bytes, startsAt);
+    if (!isWritten) this.#unwritten.set(this.#startsAt.length - 1, bytes);
+    this.#startsAt.push(startsAt + (isWritten ? bytes.length : 0));
     this.#next = [];
+  }
+
+  #tryToWrite(bytes: Buffer, position: number): boolean {
+    try {
+      this.#file ??= this.#open();
+      return writeSync(this.#file, bytes, 0, bytes.length, position) === bytes.length;
+    } catch {
+      return false;
+    }
   }
 
   #open(): number {
@@ -116,13 +127,18 @@ export class SpillFile {
     return file;
   }
 
+  #readBlock(block: number): Buffer {
+    const [from, to] = [this.#startsAt[block]!, this.#startsAt[block + 1]!];
+    const bytes = Buffer.allocUnsafe(to - from);
+    readSync(this.#file!, bytes, 0, bytes.length, from);
+    return bytes;
+  }
+
   #detailsAt(index: number): Details {
     const block = Math.floor(index / blockLength);
     if (block === this.#startsAt.length - 1) return this.#next[index % blockLength]!;
     if (this.#read?.block !== block) {
-      const [from, to] = [this.#startsAt[block]!, this.#startsAt[block + 1]!];
-      const bytes = Buffer.allocUnsafe(to - from);
-      readSync(this.#file!, bytes, 0, bytes.length, from);
+      const bytes = this.#unwritten.get(block) ?? this.#readBlock(block);
       this.#read = { block, details: JSON.parse(inflateRawSync(bytes).toString()) };
     }
     return this.#read.details[index % blockLength]!;

@@ -118,6 +118,10 @@ test('other files are rejected', async () => {
     [edited((stored) => Object.assign(stored, { schema: 7, version: '9.0.0' })), 'newer-version'],
     [edited((stored) => Object.assign(stored, { schema: 5 })), 'older-version'],
     [edited((stored) => Object.assign(stored, { events: -1 })), 'damaged'],
+    [
+      edited(({ shrunk }) => Object.assign(shrunk!, { neededSettings: [{ type: 'loss', path: '' }] })),
+      'damaged',
+    ],
   ];
   const file = join(folder, 'case.json');
   for (const [text, code] of cases) {

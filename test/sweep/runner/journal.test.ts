@@ -70,3 +70,9 @@ test('a finished command leaves no journal, nor does one that ran nothing', asyn
   appendFileSync(path, 'not JSON');
   expect((await Journal.open(path)).size).toBe(0);
 });
+
+test('a journal that can no longer be written loses no result', async () => {
+  const journal = await Journal.open(join(folder, 'unwritable'));
+  journal.close(false);
+  expect(await ran(journal, ['1', '2'])).toEqual(['1', '2']);
+});
