@@ -59,7 +59,12 @@ function conditionText(
     case 'reorder':
       return text(`the network let others overtake ${share(setting.odds)}`, 'the reordering');
     case 'slow sync':
-      return text(`a sync to disk took about ${span(setting.medianUs)}`, 'the slow syncs');
+      return text(
+        setting.eachUs === undefined
+          ? 'some syncs to disk were slow'
+          : `each sync to disk took ${span(setting.eachUs)}`,
+        'the slow syncs',
+      );
     case 'buggify':
       return text('programs took their rare paths', 'those paths');
   }

@@ -32,6 +32,8 @@ export function sliceStepText(step: SliceStep): string {
       return `${step.host}: a timer fired, ${span(step.atUs - step.setUs)} after it was set`;
     case 'write':
       return `${step.host} wrote to ${step.file} (not synced yet)`;
+    case 'slow disk':
+      return `${step.host}'s ${step.operation}${step.file === undefined ? '' : ` of ${step.file}`} took ${span(step.tookUs)}`;
     case 'state':
       return `${step.host} still had ${briefFieldsText(step.fields)}`;
     case 'disconnection':

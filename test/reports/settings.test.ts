@@ -26,9 +26,10 @@ test.each<[NeededSetting, string]>([
     'the network lost 5% of all messages; without the loss',
   ],
   [
-    { type: 'slow sync', path: 'disk.sync', medianUs: 20_000 },
-    'a sync to disk took about 20 ms; without the slow syncs',
+    { type: 'slow sync', path: 'disk.sync', eachUs: 20_000 },
+    'each sync to disk took 20 ms; without the slow syncs',
   ],
+  [{ type: 'slow sync', path: 'disk.sync' }, 'some syncs to disk were slow; without the slow syncs'],
   [
     { type: 'option', path: 'options.ttl', kind: 'duration', value: 300, default: 1000 },
     'the option ttl was 300 ms (default: 1 s); with the default, the check passes',

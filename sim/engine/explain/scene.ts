@@ -4,6 +4,7 @@ import { answerOf } from '../../check/answers.ts';
 import type { Operation, Subject, Violation } from '../../check/index.ts';
 import type { Tape } from '../kernel/choices.ts';
 import type { RunRecord } from '../run/outcome.ts';
+import type { NeededSetting } from '../search/shrink/needed-settings.ts';
 import type { Necessity } from '../search/shrink/shrunk.ts';
 import type { TraceEvent } from '../world/events.ts';
 import type { MessageReader } from '../world/sockets/bytes.ts';
@@ -13,6 +14,8 @@ export interface CounterexampleOptions {
   readonly guarantee?: string;
   /** For a shrunk run: which faults are necessary. A slice of a run with many faults shows only those close to the violation. */
   readonly necessity?: readonly Necessity[];
+  /** For a shrunk run: the settings without which the check passes. */
+  readonly neededSettings?: readonly NeededSetting[];
   /**
    * For a shrunk run: the random choices that matter. Packets that they lose, duplicate or delay are likely to be
    * shown.

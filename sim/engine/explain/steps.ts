@@ -1,6 +1,7 @@
 /** The kinds of steps that only a causal slice has. */
 
 import type { SourceLocation } from '../source-location.ts';
+import type { SlowDiskOperation } from '../world/disk/disks.ts';
 import type { TraceEventOf } from '../world/events.ts';
 import type { LossReason, PacketRole } from '../world/network/packet.ts';
 
@@ -120,6 +121,7 @@ export type SliceStep = RunPoint &
         readonly failure: TraceEventOf<'reset'>['failure'];
       }
     | ({ readonly type: 'silence' } & LastingSilence)
+    | ({ readonly type: 'slow disk' } & SlowDiskOperation)
     | { readonly type: 'timer'; readonly host: string; readonly setUs: number }
     | {
         /** A write that had not been synced when the machine lost power. */

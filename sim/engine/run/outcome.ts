@@ -7,6 +7,7 @@ import type { Scenario, ScriptedOperation } from '../scenario/scenario.ts';
 import type { SourceLocation } from '../source-location.ts';
 import type { CheckResult, RunVerdict } from '../verdict/results.ts';
 import type { DamageTotals } from '../world/disk/damage-account.ts';
+import type { SlowDiskOperation } from '../world/disk/disks.ts';
 import type { FaultFacts, ScriptedFault, TraceEvent } from '../world/events.ts';
 import type { IdleFault } from '../world/faults/script.ts';
 import type { CodeLineTable } from '../world/machines/code-lines.ts';
@@ -238,6 +239,8 @@ export interface GapInRun extends ClientGap {
 export interface RunRecord {
   /** The effects of `network.loss` and `network.reorder`. Absent if they had none. */
   readonly mishaps?: readonly Mishap[];
+  /** The operations of disks that took 10 ms or longer, in the order in which they began. Absent if there were none. */
+  readonly slowDiskOperations?: readonly SlowDiskOperation[];
   /** Every event, in order. */
   readonly trace: readonly TraceEvent[];
   /** The client operations, in the format that checkers receive. */

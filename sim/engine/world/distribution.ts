@@ -24,6 +24,9 @@ export function createSampler(distribution: Distribution): Sampler {
 
 export const medianUs = (distribution: Distribution): number => createSampler(distribution).medianUs;
 
+/** Whether a delay is from the tail of a distribution with this median. */
+export const isRareDelay = (tookUs: number, usualUs: number): boolean => tookUs >= 3 * usualUs;
+
 /** Each quantile is computed when it is first needed: many faults end after a few samples. */
 class Table {
   #known: (number | undefined)[] | undefined;

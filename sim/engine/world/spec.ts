@@ -148,6 +148,9 @@ export interface DiskSpec {
  */
 export type Storage = 'keep' | 'lose-unsynced' | 'lose-all' | 'torn' | 'wipe';
 
+/** The largest `factor` of a slow disk. */
+export const diskFactorMax = 1_000;
+
 /** What a faulty disk does. Odds apply to each operation. */
 export type DiskFault =
   /** Every operation takes `factor` times as long, plus `delay`. */

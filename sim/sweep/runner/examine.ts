@@ -15,6 +15,7 @@ import { focusedOn, isTolerated } from '../../engine/run/judging/causes.ts';
 import { methodOf } from '../../engine/search/method.ts';
 import { shrinkBudgetDefault } from '../../engine/search/shrink/budget.ts';
 import { asShrunk } from '../../engine/search/shrink/shrunk.ts';
+import { isLongStall } from '../../engine/search/shrink/stalls.ts';
 import { amended, violationEntries } from '../../engine/verdict/results.ts';
 import { shellArguments, shellWord } from '../../platform/shell.ts';
 import { writeWithFolder } from '../../sandbox/modules/whole-file.ts';
@@ -204,6 +205,8 @@ function isTooSlowToShrink(
 ): boolean {
   const limitMs = Math.max(budget.wallMs ?? 0, shrinkBudgetDefault.wallMs);
   if (what !== 'unexpected' || fixedRuns * outcome.wallMs <= limitMs) return false;
+  // The runs that shrink a stall leave out most of its wait.
+  if (isLongStall(outcome)) return false;
   // An accepted finding may name the faults that its bug needs. Only shrinking finds those, so it decides what is accepted.
   return !isThorough && identify(loaded, { outcome }, acceptedFindings).accepted?.faults === undefined;
 }

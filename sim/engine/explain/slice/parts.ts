@@ -15,6 +15,7 @@ import { callsOf, futileAttempts, operationPart, startAtOperation, type TracedCa
 import { endOf, type Part, stepPart } from './part.ts';
 import type { ReadableRun } from './reading.ts';
 import { withoutRepetitions } from './repetitions.ts';
+import { slowDiskParts } from './slow-disks.ts';
 import { type Stoppage, stopParts, stopsIn } from './stops.ts';
 import { finalStateParts, firstStuckRequests } from './stuck.ts';
 import { isOnTopic } from './topic.ts';
@@ -79,6 +80,7 @@ export function partsOf(reading: ReadableRun): Part[] {
       distances,
     ),
     ...stopParts(stops, reading),
+    ...slowDiskParts(distances, reading),
     ...gaveUpParts(stops, reading),
   ];
   const single = new Map(

@@ -72,6 +72,7 @@ export class Recording {
       ...known,
       ...(Object.keys(codeLines).length > 0 && { codeLines }),
       ...(world.network.mishaps.length > 0 && { mishaps: world.network.mishaps }),
+      ...(world.disks.slowOperations.length > 0 && { slowDiskOperations: world.disks.slowOperations }),
       tape: world.choices.tape(),
       faults: started.map(({ line }) => line),
       hits: started.map(({ line, hosts, tookEffect }) => ({

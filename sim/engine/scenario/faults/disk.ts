@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import type { DiskFault, FaultOf } from '../../world/spec.ts';
+import { type DiskFault, diskFactorMax, type FaultOf } from '../../world/spec.ts';
 import { reject, whenValid } from '../notation/issues.ts';
 import { formatOdds } from '../notation/units.ts';
 import { distribution, map, nameOf, odds, targets, whole } from '../notation/values.ts';
@@ -21,7 +21,7 @@ const slow = z
   .union([
     distribution,
     map({
-      factor: whole(1, 1_000).prefault(1).describe('Multiplies the duration of each operation.'),
+      factor: whole(1, diskFactorMax).prefault(1).describe('Multiplies the duration of each operation.'),
       delay: distribution.prefault('0s').describe('Added to the duration of each operation.'),
     }),
   ])

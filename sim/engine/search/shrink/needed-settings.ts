@@ -12,7 +12,8 @@ export type NeededSetting = {
 } & (
   | { readonly type: 'skew' | 'drift' | 'buggify' }
   | { readonly type: 'loss' | 'duplicate' | 'reorder'; readonly odds: Ratio }
-  | { readonly type: 'slow sync'; readonly medianUs: number }
+  /** `eachUs`: how long every sync takes. Absent if that varies. */
+  | { readonly type: 'slow sync'; readonly eachUs?: number }
   | {
       readonly type: 'option';
       readonly kind: Option['type'];
@@ -44,7 +45,11 @@ export function* unusualSettings(
   }
   if (medianUs(disk.sync) > 2 * usualSyncUs) {
     yield [
-      { type: 'slow sync', path: 'disk.sync', medianUs: medianUs(disk.sync) },
+      {
+        type: 'slow sync',
+        path: 'disk.sync',
+        ...(disk.sync.dist === 'constant' && { eachUs: disk.sync.valueUs }),
+      },
       { ...scenario, disk: { ...disk, sync: { dist: 'constant', valueUs: usualSyncUs } } },
     ];
   }

@@ -1,9 +1,10 @@
 /** The passes of the shrinker, and the order in which they run. */
 import { scriptOf, withScript } from '../../run/plan.ts';
 import { idle, type ScriptedOperation } from '../../scenario/scenario.ts';
-import { groupsOf, only, withPartners } from './groups.ts';
+import { groupsBeginning, groupsOf, only, withPartners } from './groups.ts';
 import { minimal } from './minimal.ts';
 import { outlinesOf } from './outlines.ts';
+import { pinnedDelays } from './rare-delays.ts';
 import {
   beginsLater,
   endsEarlier,
@@ -19,6 +20,7 @@ import {
 } from './reductions.ts';
 import type { FailureTraits, Pass, Shrinker } from './shrinker.ts';
 import { withSinglePackets } from './single-packets.ts';
+import { withShorterGaps } from './stalls.ts';
 import { witnessScripts } from './witnesses.ts';
 
 /** More seeds are tried if only the operations in evidence are left, since such a run is short. */
@@ -28,6 +30,14 @@ const outlineSeeds = 30;
 const outlineEventsMax = 500_000;
 /** With more lost and late packets than this, the budget would not suffice to tell which of them matter. */
 const mishapsMax = 400;
+
+/** A script of this length is not worth another fault. */
+const fewOperations = 8;
+/** The operations that a rare delay needs are first sought from this long before it. */
+const recentUs = 500_000;
+
+/** How long the times in which nothing is done may stay, in the order in which that is tried. */
+const gapsUs = [500_000, 2_000_000, 8_000_000];
 
 const mayLighten = ({ needsLoad }: FailureTraits): boolean => !needsLoad;
 /** A costly failure is small from the start, and only gets the passes that need few runs. */
@@ -61,6 +71,12 @@ const removeFaults = (shrinker: Shrinker, otherSeeds = shrinker.otherSeeds) =>
 
 const earlierEnd = reducing('earlier end', endsEarlier, mayPolish);
 const laterStart = reducing('later start', beginsLater, mayPolish);
+/** A stall shows long after its causes, so the time of the violation does not tell what can be cut. */
+const shorterGaps = reducing(
+  'shorter gaps',
+  (plan) => gapsUs.map((gapUs) => withShorterGaps(plan, gapUs)),
+  (traits) => traits.isLiveness && traits.mayRetime && mayPolish(traits),
+);
 const servers = reducing('servers', fewerServers, mayLighten);
 const environment = reducing('environment', simplerEnvironment, mayPolish);
 const faults: Pass = { name: 'faults', run: (shrinker) => removeFaults(shrinker) };
@@ -176,6 +192,26 @@ const singlePackets: Pass = {
   },
 };
 
+/** Pins down a rare delay, if most operations can be removed then. */
+const rareDelays: Pass = {
+  name: 'rare delays',
+  applies: (traits) => mayRemoveOperations(traits) && mayPolish(traits) && !traits.isClusterOfPrograms,
+  async run(shrinker) {
+    const { best, violation, traits } = shrinker;
+    const script = scriptOf(best);
+    if (script.length <= fewOperations || shrinker.isOver) return;
+    const { record } = await shrinker.recorded();
+    const inEvidence = witnessScripts(script, violation)
+      .slice(0, 1)
+      .map((wanted) => withPartners(script, wanted, !traits.isLiveness));
+    for (const { plan, atUs } of record ? pinnedDelays(best, record, violation, !traits.isLiveness) : []) {
+      const recent = groupsBeginning(script, (dueUs) => dueUs >= atUs - recentUs);
+      for (const fewer of [...inEvidence, recent])
+        if (2 * fewer.length <= script.length && (await shrinker.trade(withScript(plan, fewer)))) return;
+    }
+  },
+};
+
 /** The budget of a cluster of programs may end just as a violation has moved forward. This run ignores it. */
 export const cutOff: Pass = {
   name: 'cut-off',
@@ -208,6 +244,7 @@ export const removals: readonly Pass[] = [
   wholeClients,
   operations,
   groupEnds,
+  shorterGaps,
 ];
 
 /** One round of what makes a failure smaller, with the largest steps first. */
@@ -216,6 +253,7 @@ export const round: readonly Pass[] = [
   laterStart,
   servers,
   environment,
+  rareDelays,
   ...removals,
   singlePackets,
   reducing('clients', fewerClients, mayLighten),

@@ -76,15 +76,17 @@ const within = (scenario: Scenario, durationUs: number): Scenario => ({
   faults: scenario.faults.filter(({ atUs = 0 }) => atUs < durationUs),
 });
 
+export const withoutRecovery = (scenario: Scenario): Scenario => withRecoveryOf(scenario, 0);
+
 /** The operations that would only begin after the end are removed, too. */
-function withoutRecovery(scenario: Scenario): Scenario {
+export function withRecoveryOf(scenario: Scenario, recoveryUs: number): Scenario {
   const {
     durationUs,
     workload: { script },
   } = scenario;
   return withScript(
-    { ...scenario, recoveryUs: 0 },
-    script && groupsBeginning(script, (atUs) => atUs <= durationUs),
+    { ...scenario, recoveryUs },
+    script && groupsBeginning(script, (atUs) => atUs <= durationUs + recoveryUs),
   );
 }
 

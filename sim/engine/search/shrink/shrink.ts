@@ -26,8 +26,9 @@ import { minimal } from './minimal.ts';
 import { decisiveDraws, neededFaults, neededSettings } from './necessity.ts';
 import { lastPasses, polish, removals, round } from './passes.ts';
 import { withSavedRun } from './saved-run.ts';
-import { type Pass, Shrinker, type ShrinkOptions, type Trial } from './shrinker.ts';
+import { type FailureTraits, type Pass, Shrinker, type ShrinkOptions, type Trial } from './shrinker.ts';
 import { asShrunk, type Shrunk, sizeOf, withError } from './shrunk.ts';
+import { isLongStall, type Opening, openingsOf, shortBoundsUs, unchanged } from './stalls.ts';
 import { walk } from './walk.ts';
 
 /** The part of the budget for the original seed. It comes first, because its run is the one that was seen. */
@@ -90,6 +91,8 @@ async function shrinkRun(
   };
   // Scripted clients would catch up after a fault, whereas those of a workload keep their pace.
   if (classOf(check, options.catalogue) === 'rate') return keeping({ keptOperations: 'needs-load' });
+  // A stall is too costly to be compared with its plan. Its search ends with a run that shows whether the plan stalls, too.
+  if (isLongStall(outcome)) return (await search(script)) ?? keeping({ keptOperations: 'plan-differs' });
   let planned: Outcome;
   try {
     planned = await trial(planOf(scenario, outcome), outcome.seed, 'full');
@@ -150,41 +153,31 @@ async function shrinkPlan(
     options,
   );
   const { traits, spending } = shrinker;
-  if (!(await shrinker.counted('plan', () => begin(shrinker)))) return undefined;
-
-  const drawnSettings: Pass = {
-    name: 'settings',
-    run: () => minimal(settings, (some) => shrinker.try(planWith(some), { drawnSettings: some.length })),
-  };
   // A rate under listed faults is a question about those faults. Milder ones may miss it too, but for another reason.
   const keepsPlan = traits.needsLoad && scenario.nemesis === undefined && scenario.faults.length > 0;
-  const reduce = async (passes: readonly Pass[]) => !keepsPlan && shrinker.run(passes);
-  shrinker.part = originalSeedPart;
-  await reduce([drawnSettings, ...removals]);
-  shrinker.part = 1;
-  // A failure needs several coincidences. In a shorter run, another seed may provide them.
-  const areRunsSlow = traits.isCostly || traits.isClusterOfPrograms;
-  const exhaust = async (passes: readonly Pass[], otherSeeds: number) => {
-    shrinker.otherSeeds = otherSeeds;
-    spending.noteProgress();
-    while (!shrinker.isOver && (await reduce(passes)));
+  let isCutShort = false;
+  /** @param opening what has been made of the plan so far. Undefined if that is too much to do it again with fewer settings */
+  const search = async (opening: Opening | undefined): Promise<boolean> => {
+    if (!(await shrinker.counted('plan', () => begin(shrinker)))) return false;
+    const drawnSettings: Pass = {
+      name: 'settings',
+      applies: () => opening !== undefined,
+      run: () =>
+        minimal(settings, (some) => shrinker.try(opening!(planWith(some)), { drawnSettings: some.length })),
+    };
+    if (!keepsPlan) await reduce(shrinker, drawnSettings);
+    isCutShort = spending.isSpent(1);
+    if (!keepsPlan) await shrinker.run(lastPasses);
+    return true;
   };
-  for (const otherSeeds of areRunsSlow ? [2] : [2, 6]) await exhaust(round, otherSeeds);
-  await reduce([walk]);
-  await exhaust(round, areRunsSlow ? 0 : 6);
-  await exhaust(polish, 0);
-  // Milder faults may leave room for another removal.
-  await exhaust(round, areRunsSlow ? 0 : 12);
-  await exhaust(polish, 0);
-  const isCutShort = spending.isSpent(1);
-  await reduce(lastPasses);
+  if (!(await (isLongStall(outcome) ? searchStall(shrinker, search) : search(unchanged)))) return undefined;
 
   const necessity = keepsPlan ? [] : await shrinker.counted('needed faults', () => neededFaults(shrinker));
   const needed = await shrinker.counted('needed settings', () => neededSettings(shrinker));
   const recorded = await shrinker.recorded();
   // The counterexample of a cluster of programs shows late and lost messages in any case, and a rate depends on all choices.
   const draws =
-    isCutShort || areRunsSlow || traits.needsLoad
+    isCutShort || areRunsSlow(traits) || traits.needsLoad
       ? undefined
       : await shrinker.counted('random choices', () => decisiveDraws(shrinker, recorded));
   const { best, seed, passes, errors } = shrinker;
@@ -208,6 +201,53 @@ async function shrinkPlan(
     ranOutOfTime,
     ...(hasGivenUp && { hasGivenUp }),
   };
+}
+
+const areRunsSlow = ({ isCostly, isClusterOfPrograms }: FailureTraits): boolean =>
+  isCostly || isClusterOfPrograms;
+
+/** Runs the passes until they gain nothing more, or the budget is spent. */
+async function reduce(shrinker: Shrinker, first: Pass): Promise<void> {
+  shrinker.otherSeeds = 0;
+  shrinker.part = originalSeedPart;
+  await shrinker.run([first, ...removals]);
+  shrinker.part = 1;
+  // A failure needs several coincidences. In a shorter run, another seed may provide them.
+  const isSlow = areRunsSlow(shrinker.traits);
+  const exhaust = async (passes: readonly Pass[], otherSeeds: number) => {
+    shrinker.otherSeeds = otherSeeds;
+    shrinker.spending.noteProgress();
+    while (!shrinker.isOver && (await shrinker.run(passes)));
+  };
+  for (const otherSeeds of isSlow ? [2] : [2, 6]) await exhaust(round, otherSeeds);
+  await shrinker.run([walk]);
+  await exhaust(round, isSlow ? 0 : 6);
+  await exhaust(polish, 0);
+  // Milder faults may leave room for another removal.
+  await exhaust(round, isSlow ? 0 : 12);
+  await exhaust(polish, 0);
+}
+
+/**
+ * Searches with short bounds for `progress` first, and only with the real one if they mistake a delay for the stall.
+ * @param search resolves with whether the smallest failure so far shows the violation
+ */
+async function searchStall(
+  shrinker: Shrinker,
+  search: (opening: Opening | undefined) => Promise<boolean>,
+): Promise<boolean> {
+  const plan = shrinker.best;
+  for (const boundUs of shortBoundsUs(plan)) {
+    const open = async (): Promise<Opening | undefined> => {
+      if (shrinker.best !== plan) return undefined;
+      for (const opening of openingsOf(boundUs, shrinker.leeway.mayRetime))
+        if (await shrinker.tryWith(opening(plan), [shrinker.seed])) return opening;
+      return unchanged;
+    };
+    if (await shrinker.hastily(boundUs, async () => search(await shrinker.counted('openings', open))))
+      return true;
+  }
+  return search(shrinker.best === plan ? unchanged : undefined);
 }
 
 /** Whether the plan shows the violation. These few runs do not depend on the budget. */

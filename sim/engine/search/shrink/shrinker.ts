@@ -10,12 +10,14 @@ import { classOf } from '../../scenario/catalogue/check-timing.ts';
 import { hasShortRuns, isClusterOfPrograms } from '../../scenario/cluster.ts';
 import type { Scenario } from '../../scenario/index.ts';
 import { systemOf } from '../../scenario/machines/system.ts';
+import { progressCheck } from '../../scenario/progress-bound.ts';
 import type { SearchPlugin } from '../method.ts';
 import { type ShrinkBudget, Spending, shrinkBudgetDefault } from './budget.ts';
 import type { Leeway } from './leeway.ts';
 import { isSmaller, type ShrinkCandidate } from './order.ts';
 import type { ReductionContext } from './reductions.ts';
 import { type PassCount, sizeOf, type TrialErrors, withError } from './shrunk.ts';
+import { withBound } from './stalls.ts';
 
 /** Runs a scenario with a seed. `replay` replaces random choices. */
 export type Trial = (
@@ -62,9 +64,16 @@ export interface FailureTraits {
   readonly hasShortRuns: boolean;
   /** The operations are listed, so that they can be removed. */
   readonly hasScript: boolean;
+  /** Faults may get other times and lengths; see `Leeway`. */
+  readonly mayRetime: boolean;
 }
 
-function traitsOf(scenario: Scenario, violation: Violation, catalogue: Catalogue): FailureTraits {
+function traitsOf(
+  scenario: Scenario,
+  violation: Violation,
+  { mayRetime }: Leeway,
+  catalogue: Catalogue,
+): FailureTraits {
   const checkClass = classOf(violation.check, catalogue);
   const plugins: readonly SearchPlugin[] = catalogue.plugins;
   return {
@@ -74,6 +83,7 @@ function traitsOf(scenario: Scenario, violation: Violation, catalogue: Catalogue
     isClusterOfPrograms: isClusterOfPrograms(scenario),
     hasShortRuns: hasShortRuns(scenario),
     hasScript: scenario.workload.script !== undefined,
+    mayRetime,
   };
 }
 
@@ -83,6 +93,12 @@ export interface Pass {
   /** Default: to every failure. */
   applies?(traits: FailureTraits): boolean;
   run(shrinker: Shrinker): Promise<unknown>;
+}
+
+/** A candidate that has become the best one, and the seed with which it has failed. */
+interface Gain {
+  readonly candidate: ShrinkCandidate;
+  readonly seed: string;
 }
 
 /** The part of the budget's `stallLimit` after which the search tries no more other seeds. */
@@ -108,11 +124,13 @@ export class Shrinker {
   readonly #trial: Trial;
   /** By operation: the time from the last one to the end of the original run. */
   readonly #quietUs: ReadonlyMap<string, number>;
-  /** Whether a candidate must pass without its faults, as the original run does. */
-  #needsFaults = false;
+  /** Whether a candidate must pass without its faults, as the original run does. Before the control run, a stall is presumed to need them. */
+  #needsFaults: boolean;
   /** The hashes of the candidates so far, each with its seed. Later rounds propose many of them again. */
   readonly #tried = new Set<number>();
   readonly #counts = new Map<string, { name: string; runs: number; gains: number }>();
+  /** Set while `progress` is held to a shorter bound. The failures found meanwhile may be mere delays. */
+  #haste: { readonly boundUs: number; readonly gains: Gain[] } | undefined;
   /** The count of the pass that is running. */
   #count = { name: '', runs: 0, gains: 0 };
 
@@ -125,7 +143,7 @@ export class Shrinker {
     options: ShrinkOptions,
   ) {
     const { catalogue, budget, nowMs, isStopped } = options;
-    this.traits = traitsOf(plan.scenario, violation!, catalogue);
+    this.traits = traitsOf(plan.scenario, violation!, leeway, catalogue);
     this.options = options;
     this.leeway = leeway;
     this.spending = new Spending({ ...shrinkBudgetDefault, ...budget }, nowMs, isStopped);
@@ -133,6 +151,7 @@ export class Shrinker {
     this.violation = this.#original = violation!;
     this.context = { violatedUs: 0, system: systemOf(plan.scenario, catalogue), catalogue };
     this.#best = plan;
+    this.#needsFaults = this.traits.isLiveness && plan.scenario.faults.length > 0;
     this.#trial = trial;
     this.#quietUs = quietUsOf(plan.scenario);
   }
@@ -168,6 +187,31 @@ export class Shrinker {
     this.#count = this.#counts.get(name) ?? { name, runs: 0, gains: 0 };
     this.#counts.set(name, this.#count);
     return task();
+  }
+
+  /**
+   * Runs a search in which `progress` has a shorter bound, and then keeps the last of its gains that also misses the real bound.
+   * @returns whether that is the last of all
+   */
+  async hastily(boundUs: number, search: () => Promise<unknown>): Promise<boolean> {
+    const { seed, violation, context } = this;
+    const [before, gains] = [this.#best, [] as Gain[]];
+    this.#haste = { boundUs, gains };
+    await search();
+    this.#haste = undefined;
+    this.#best = before;
+    Object.assign(this, { seed, violation, context });
+    // Once a stall has turned into a delay, it hardly turns back. So bisection finds the last stall, and the last gain usually is one.
+    let [kept, refuted] = [-1, gains.length];
+    for (let at = refuted - 1; at > kept; at = (kept + refuted) >> 1) {
+      const { candidate, seed } = gains[at]!;
+      const outcome = await this.counted('real bound', () => this.attempt(candidate.scenario, seed));
+      if (this.isSame(outcome)) {
+        this.#accept(candidate, seed, outcome);
+        kept = at;
+      } else refuted = at;
+    }
+    return kept >= 0 && kept === gains.length - 1;
   }
 
   /** Whether the smallest failure also happens with this seed, whatever the budget. If so, that seed is used from now on. */
@@ -235,12 +279,29 @@ export class Shrinker {
   ): boolean {
     const candidate = { scenario, drawnSettings, overlappingCalls: outcome.operations.overlapping };
     if (!isSmaller(candidate, this.#best)) return false;
+    this.#accept(candidate, seed, outcome);
+    return true;
+  }
+
+  /**
+   * Like `try` with the present seed, for a scenario that may have one more fault, but has at most half as many operations. That cannot
+   * be repeated without end either.
+   */
+  async trade(scenario: Scenario): Promise<boolean> {
+    if (this.isOver || this.isHurried(scenario)) return false;
+    const outcome = await this.attemptOnce(scenario, this.seed);
+    if (!this.isSame(outcome) || !(await this.passesControl(scenario, this.seed))) return false;
+    this.#accept({ ...this.#best, scenario }, this.seed, outcome);
+    return true;
+  }
+
+  #accept(candidate: ShrinkCandidate, seed: string, outcome: Outcome): void {
     this.#best = candidate;
     this.#count.gains += 1;
     this.#note(seed, outcome);
-    this.options.onGain?.(scenario, outcome);
+    if (this.#haste === undefined) this.options.onGain?.(candidate.scenario, outcome);
+    else this.#haste.gains.push({ candidate: this.#best, seed });
     this.#reportProgress();
-    return true;
   }
 
   /**
@@ -260,7 +321,7 @@ export class Shrinker {
 
   /** The run of the smallest failure, with its record. */
   async recorded(): Promise<Outcome> {
-    return focusedOn(await this.#trial(this.best, this.seed, 'full'), this.#original);
+    return focusedOn(await this.#trial(this.#asRun(this.best), this.seed, 'full'), this.#original);
   }
 
   /** Like `attempt`, but undefined if this candidate has been tried with this seed before. */
@@ -269,7 +330,7 @@ export class Shrinker {
     seed: string,
     drawnSettings = this.#best.drawnSettings,
   ): Promise<Outcome | undefined> {
-    const hash = hashText(JSON.stringify([scenario, seed, drawnSettings]));
+    const hash = hashText(JSON.stringify([this.#asRun(scenario), seed, drawnSettings]));
     if (this.#tried.has(hash)) return undefined;
     this.#tried.add(hash);
     return this.attempt(scenario, seed);
@@ -288,7 +349,7 @@ export class Shrinker {
     this.#reportProgress();
     if (options.abortedRuns?.includes(spending.runs)) return undefined;
     try {
-      const outcome = await this.#trial(scenario, seed, 'lean', replay);
+      const outcome = await this.#trial(this.#asRun(scenario), seed, 'lean', replay);
       spending.add(outcome);
       return focusedOn(outcome, this.#original);
     } catch (error) {
@@ -296,6 +357,10 @@ export class Shrinker {
       this.errors = withError(this.errors, error, this.#count.name);
       return undefined;
     }
+  }
+
+  #asRun(scenario: Scenario): Scenario {
+    return this.#haste === undefined ? scenario : withBound(scenario, this.#haste.boundUs);
   }
 
   #reportProgress(): void {
@@ -316,10 +381,14 @@ export class Shrinker {
     return scenario.faults.length > 0 && !this.isSame(await this.attempt({ ...scenario, faults: [] }, seed));
   }
 
-  /** Checks of the recovery phase may rely on the time that the system has after the last operation of a kind, such as a write. */
+  /**
+   * Checks of the recovery phase may rely on the time that the system has after the last operation of a kind, such as a write. Only
+   * `progress` waits by itself.
+   */
   isHurried(scenario: Scenario): boolean {
     return (
       scenario.recoveryUs > 0 &&
+      this.#original.check !== progressCheck &&
       [...quietUsOf(scenario)].some(([f, quietUs]) => quietUs < this.#quietUs.get(f)!)
     );
   }

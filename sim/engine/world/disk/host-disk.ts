@@ -6,6 +6,7 @@ import { invariant } from '../../kernel/invariant.ts';
 import { eventKind } from '../machines/context.ts';
 import { type Incarnation, neverSettles } from '../machines/incarnation.ts';
 import type { DiskOperation } from './disk-faults.ts';
+import { diskLabel, slowUsMin } from './disks.ts';
 import { ImmediateDisk } from './immediate-disk.ts';
 
 /** A file operation that has begun, and the payload of the event that ends it. */
@@ -183,12 +184,22 @@ export class SimulatedDisk implements Disk {
   }
 
   /** Draws how long an operation takes, with the faults that are in force. */
-  durationUs(operation: DiskOperation): number {
-    const { diskFaults, world, index } = this.#incarnation.machine;
+  durationUs(operation: DiskOperation, file = ''): number {
+    const { diskFaults, world, index, id: host } = this.#incarnation.machine;
     const latency = world.disks.latencies[operation];
     const drawn = this.#delaysOf(operation).below(2 ** 32);
     let delayUs = world.order?.diskLatencyUs?.(latency, drawn, index) ?? latency.sample(drawn);
     for (const fault of diskFaults) delayUs = fault.delay?.(delayUs) ?? delayUs;
+    if (delayUs >= slowUsMin && world.choices.needsLabels) {
+      const times = { atUs: world.nowUs, tookUs: delayUs, usualUs: latency.medianUs };
+      world.disks.slowOperations.push({
+        host,
+        operation,
+        ...(file && { file }),
+        event: world.loop.event,
+        ...times,
+      });
+    }
     return delayUs;
   }
 
@@ -200,14 +211,14 @@ export class SimulatedDisk implements Disk {
   #begin<T>(operation: DiskOperation, method: keyof Disk | undefined, file: string): PendingDiskOperation<T> {
     const mayFail = this.#faults.length > 0 && method !== undefined;
     const error = mayFail ? this.immediate.failure(operation, method, file) : undefined;
-    return new PendingDiskOperation(this.#incarnation, this.durationUs(operation), error);
+    return new PendingDiskOperation(this.#incarnation, this.durationUs(operation, file), error);
   }
 
   #delaysOf(operation: DiskOperation): RandomStream {
     let delays = this.#delays.get(operation);
     if (delays === undefined) {
       const { world, id } = this.#incarnation.machine;
-      delays = world.choices.stream(`${id} disk ${operation}`);
+      delays = world.choices.stream(diskLabel(id, operation));
       this.#delays.set(operation, delays);
     }
     return delays;

@@ -1,0 +1,129 @@
+/**
+ * Pins down a delay that a failure has drawn from the tail of a distribution. Such a draw is known by its number, so removing any earlier
+ * operation hands it to another sync or message, and the failure is gone. As a fault, it stays where it is.
+ */
+import type { Violation } from '../../../check/index.ts';
+import type { RunRecord } from '../../run/outcome.ts';
+import type { Scenario } from '../../scenario/index.ts';
+import type { SlowDiskOperation } from '../../world/disk/disks.ts';
+import { isRareDelay, medianUs } from '../../world/distribution.ts';
+import { diskFactorMax, type TimedFault } from '../../world/spec.ts';
+import { arrivalsIn, faultForPacket } from './single-packets.ts';
+
+/** How many delays of disks are tried, and how many of messages. */
+const triedMax = 3;
+
+/** A delay that began at `atUs` and lasted for `tookUs`. */
+interface Delay {
+  readonly atUs: number;
+  readonly tookUs: number;
+}
+
+/** The plan with one delay that no longer depends on chance, and the time at which that delay begins. */
+export interface PinnedDelay {
+  readonly plan: Scenario;
+  readonly atUs: number;
+}
+
+/**
+ * One plan for each of the longest delays before a violation, those during its operations first.
+ * @param mayLast whether a disk may be slow for the whole run. That could keep a correct system from making progress
+ */
+export function pinnedDelays(
+  plan: Scenario,
+  record: Pick<RunRecord, 'trace' | 'slowDiskOperations'>,
+  { about: { operations = [] }, atUs: seenUs = Number.POSITIVE_INFINITY }: Pick<Violation, 'about' | 'atUs'>,
+  mayLast: boolean,
+): PinnedDelay[] {
+  const isInEvidence = ({ atUs }: Delay) =>
+    operations.some(({ callUs = 0, returnUs }) => callUs <= atUs && atUs <= (returnUs ?? seenUs));
+  const suspects = <T extends Delay>(delays: readonly T[]): T[] =>
+    delays
+      .filter(({ atUs }) => atUs <= seenUs)
+      .sort(
+        (left, right) =>
+          Number(isInEvidence(right)) - Number(isInEvidence(left)) || right.tookUs - left.tookUs,
+      )
+      .slice(0, triedMax);
+
+  const onDisks = suspects(
+    (record.slowDiskOperations ?? []).filter((slow) => isRareDelay(slow.tookUs, slow.usualUs)),
+  );
+  const usualUs = medianUs(plan.network.latency);
+  const arrivals = arrivalsIn(record.trace);
+  const onLinks = suspects(
+    arrivals.flatMap(({ type, sentUs, ...packet }) =>
+      type === 'deliver' && sentUs !== undefined && isRareDelay(packet.dueUs - sentUs, usualUs)
+        ? { ...packet, atUs: sentUs, tookUs: packet.dueUs - sentUs }
+        : [],
+    ),
+  );
+  return [
+    ...onDisks.slice(0, mayLast ? 1 : 0).map(({ operation, atUs, tookUs }) => ({
+      plan: withConstant(plan, operation, roundedUp(tookUs)),
+      atUs,
+    })),
+    ...onDisks.map((slow) => ({ plan: withSlowDisk(plan, slow), atUs: slow.atUs })),
+    ...onLinks.map(({ atUs, tookUs, ...packet }) => {
+      const late = { ...packet, sentUs: atUs, dueUs: atUs + usualUs, lateUs: roundedUp(tookUs - usualUs) };
+      // In a shorter run, the packet may be sent a little earlier, so the fault begins well before it.
+      const line = faultForPacket(
+        { ...late, sentUs: Math.max(0, atUs - tookUs) },
+        arrivals,
+        `late packet at ${atUs}`,
+      );
+      return { plan: withFault(plan, line, atUs + tookUs), atUs };
+    }),
+  ];
+}
+
+/** A factor hardly affects the quicker kinds of operations, whereas a delay would be added to each. */
+function withSlowDisk(
+  plan: Scenario,
+  { host, operation, atUs, tookUs, usualUs }: SlowDiskOperation,
+): Scenario {
+  const constantUs = roundedUp(Math.max(1, usualUs));
+  const factor = Math.min(diskFactorMax, Math.ceil(tookUs / constantUs));
+  return withFault(
+    withConstant(plan, operation, constantUs),
+    {
+      atUs: Math.max(0, atUs - Math.ceil(tookUs / 2)),
+      forUs: tookUs,
+      label: `slow disk at ${atUs}`,
+      fault: {
+        kind: 'disk',
+        targets: [host],
+        shape: 'slow',
+        factor,
+        delay: { dist: 'constant', valueUs: 0 },
+      },
+    },
+    atUs + tookUs,
+  );
+}
+
+const withConstant = (
+  plan: Scenario,
+  operation: SlowDiskOperation['operation'],
+  valueUs: number,
+): Scenario => ({
+  ...plan,
+  disk: { ...plan.disk, [operation]: { dist: 'constant', valueUs } },
+});
+
+/** Faults only hit in the safety phase, so that takes time from the recovery phase if the delay was in there. */
+function withFault(plan: Scenario, line: TimedFault, untilUs: number): Scenario {
+  const durationUs = Math.max(plan.durationUs, untilUs);
+  return {
+    ...plan,
+    durationUs,
+    recoveryUs: Math.max(0, plan.durationUs + plan.recoveryUs - durationUs),
+    faults: [...plan.faults, line].sort((left, right) => (left.atUs ?? 0) - (right.atUs ?? 0)),
+  };
+}
+
+/** Rounds up to two significant digits. */
+function roundedUp(us: number): number {
+  const unit = Number(`1e${Math.max(0, String(Math.ceil(us)).length - 2)}`);
+  return Math.ceil(us / unit) * unit;
+}
