@@ -1,4 +1,7 @@
-/** What "smaller" means. Shrinking only accepts a failure that is smaller by this order, so it cannot go round in circles. */
+/**
+ * What "smaller" means. Shrinking only accepts a failure that is smaller by this order, so it cannot go round in circles. The one
+ * exception is `Shrinker.trade`.
+ */
 import { conditions } from '../../scenario/conditions.ts';
 import { serverCount } from '../../scenario/hosts.ts';
 import { probeTimings, readBackKinds, type Scenario } from '../../scenario/scenario.ts';

@@ -5,9 +5,11 @@
 import type { Violation } from '../../../check/index.ts';
 import type { RunRecord } from '../../run/outcome.ts';
 import type { Scenario } from '../../scenario/index.ts';
+import type { DiskOperation } from '../../world/disk/disk-faults.ts';
 import type { SlowDiskOperation } from '../../world/disk/disks.ts';
 import { isRareDelay, medianUs } from '../../world/distribution.ts';
-import { diskFactorMax, type TimedFault } from '../../world/spec.ts';
+import type { Mishap } from '../../world/network/network.ts';
+import { type Distribution, diskFactorMax, type TimedFault } from '../../world/spec.ts';
 import { arrivalsIn, faultForPacket } from './single-packets.ts';
 
 /** How many delays of disks are tried, and how many of messages. */
@@ -53,7 +55,10 @@ export function pinnedDelays(
   const arrivals = arrivalsIn(record.trace);
   const onLinks = suspects(
     arrivals.flatMap(({ type, sentUs, ...packet }) =>
-      type === 'deliver' && sentUs !== undefined && isRareDelay(packet.dueUs - sentUs, usualUs)
+      type === 'deliver' &&
+      sentUs !== undefined &&
+      packet.dueUs > sentUs &&
+      isRareDelay(packet.dueUs - sentUs, usualUs)
         ? { ...packet, atUs: sentUs, tookUs: packet.dueUs - sentUs }
         : [],
     ),
@@ -64,17 +69,27 @@ export function pinnedDelays(
       atUs,
     })),
     ...onDisks.map((slow) => ({ plan: withSlowDisk(plan, slow), atUs: slow.atUs })),
-    ...onLinks.map(({ atUs, tookUs, ...packet }) => {
-      const late = { ...packet, sentUs: atUs, dueUs: atUs + usualUs, lateUs: roundedUp(tookUs - usualUs) };
-      // In a shorter run, the packet may be sent a little earlier, so the fault begins well before it.
-      const line = faultForPacket(
-        { ...late, sentUs: Math.max(0, atUs - tookUs) },
-        arrivals,
-        `late packet at ${atUs}`,
-      );
-      return { plan: withFault(plan, line, atUs + tookUs), atUs };
-    }),
+    ...onLinks.map((late) => ({ plan: withLatePacket(plan, late, arrivals), atUs: late.atUs })),
   ];
+}
+
+/** All other packets take the usual time, so that no earlier one is so late that the fault hits it instead. */
+function withLatePacket(
+  plan: Scenario,
+  { atUs, tookUs, ...packet }: Delay & Pick<Mishap, 'from' | 'to' | 'message'>,
+  arrivals: ReturnType<typeof arrivalsIn>,
+): Scenario {
+  const usualUs = roundedUp(medianUs(plan.network.latency));
+  const times = {
+    sentUs: Math.max(0, atUs - tookUs),
+    dueUs: atUs + usualUs,
+    lateUs: roundedUp(tookUs - usualUs),
+  };
+  const earliest = faultForPacket({ ...packet, ...times }, arrivals, `late packet at ${atUs}`);
+  // In a shorter run, both this packet and the one before it may be sent at slightly other times, so the fault begins between them.
+  const line = { ...earliest, atUs: Math.max(earliest.atUs!, Math.floor((earliest.atUs! + atUs) / 2)) };
+  const network = { ...plan.network, latency: constant(usualUs) };
+  return withFault({ ...plan, network }, line, atUs + tookUs);
 }
 
 /** A factor hardly affects the quicker kinds of operations, whereas a delay would be added to each. */
@@ -84,31 +99,20 @@ function withSlowDisk(
 ): Scenario {
   const constantUs = roundedUp(Math.max(1, usualUs));
   const factor = Math.min(diskFactorMax, Math.ceil(tookUs / constantUs));
-  return withFault(
-    withConstant(plan, operation, constantUs),
-    {
-      atUs: Math.max(0, atUs - Math.ceil(tookUs / 2)),
-      forUs: tookUs,
-      label: `slow disk at ${atUs}`,
-      fault: {
-        kind: 'disk',
-        targets: [host],
-        shape: 'slow',
-        factor,
-        delay: { dist: 'constant', valueUs: 0 },
-      },
-    },
-    atUs + tookUs,
-  );
+  const line: TimedFault = {
+    atUs: Math.max(0, atUs - Math.ceil(tookUs / 2)),
+    forUs: tookUs,
+    label: `slow disk at ${atUs}`,
+    fault: { kind: 'disk', targets: [host], shape: 'slow', factor, delay: constant(0) },
+  };
+  return withFault(withConstant(plan, operation, constantUs), line, atUs + tookUs);
 }
 
-const withConstant = (
-  plan: Scenario,
-  operation: SlowDiskOperation['operation'],
-  valueUs: number,
-): Scenario => ({
+const constant = (valueUs: number): Distribution => ({ dist: 'constant', valueUs });
+
+const withConstant = (plan: Scenario, operation: DiskOperation, us: number): Scenario => ({
   ...plan,
-  disk: { ...plan.disk, [operation]: { dist: 'constant', valueUs } },
+  disk: { ...plan.disk, [operation]: constant(us) },
 });
 
 /** Faults only hit in the safety phase, so that takes time from the recovery phase if the delay was in there. */

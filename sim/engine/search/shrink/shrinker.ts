@@ -124,8 +124,8 @@ export class Shrinker {
   readonly #trial: Trial;
   /** By operation: the time from the last one to the end of the original run. */
   readonly #quietUs: ReadonlyMap<string, number>;
-  /** Whether a candidate must pass without its faults, as the original run does. Before the control run, a stall is presumed to need them. */
-  #needsFaults: boolean;
+  /** Whether a candidate must pass without its faults, as the original run does. Undefined until the control run has told. */
+  #needsFaults: boolean | undefined;
   /** The hashes of the candidates so far, each with its seed. Later rounds propose many of them again. */
   readonly #tried = new Set<number>();
   readonly #counts = new Map<string, { name: string; runs: number; gains: number }>();
@@ -151,7 +151,7 @@ export class Shrinker {
     this.violation = this.#original = violation!;
     this.context = { violatedUs: 0, system: systemOf(plan.scenario, catalogue), catalogue };
     this.#best = plan;
-    this.#needsFaults = this.traits.isLiveness && plan.scenario.faults.length > 0;
+    this.#needsFaults = this.traits.isLiveness ? undefined : false;
     this.#trial = trial;
     this.#quietUs = quietUsOf(plan.scenario);
   }
@@ -194,13 +194,11 @@ export class Shrinker {
    * @returns whether that is the last of all
    */
   async hastily(boundUs: number, search: () => Promise<unknown>): Promise<boolean> {
-    const { seed, violation, context } = this;
-    const [before, gains] = [this.#best, [] as Gain[]];
+    const before = [this.#best, this.seed, this.violation, this.context] as const;
+    const gains: Gain[] = [];
     this.#haste = { boundUs, gains };
     await search();
     this.#haste = undefined;
-    this.#best = before;
-    Object.assign(this, { seed, violation, context });
     // Once a stall has turned into a delay, it hardly turns back. So bisection finds the last stall, and the last gain usually is one.
     let [kept, refuted] = [-1, gains.length];
     for (let at = refuted - 1; at > kept; at = (kept + refuted) >> 1) {
@@ -211,6 +209,7 @@ export class Shrinker {
         kept = at;
       } else refuted = at;
     }
+    if (kept < 0) [this.#best, this.seed, this.violation, this.context] = before;
     return kept >= 0 && kept === gains.length - 1;
   }
 
@@ -231,7 +230,9 @@ export class Shrinker {
 
   /** Whether a scenario that fails has the same cause as the original, as far as the control run can tell. */
   async passesControl(scenario: Scenario, seed: string): Promise<boolean> {
-    return !this.#needsFaults || this.#passesWithoutFaults(scenario, seed);
+    if (this.#needsFaults === false || (await this.#passesWithoutFaults(scenario, seed))) return true;
+    if (this.#needsFaults === undefined) await this.runControl();
+    return !this.#needsFaults;
   }
 
   /** Whether a scenario is smaller, and shows the violation with some seed within the budget. If so, it becomes the best one. */
@@ -284,8 +285,7 @@ export class Shrinker {
   }
 
   /**
-   * Like `try` with the present seed, for a scenario that may have one more fault, but has at most half as many operations. That cannot
-   * be repeated without end either.
+   * Like `try` with the present seed, for a scenario that may have one more fault, but has at most half as many operations.
    */
   async trade(scenario: Scenario): Promise<boolean> {
     if (this.isOver || this.isHurried(scenario)) return false;
