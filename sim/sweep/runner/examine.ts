@@ -206,7 +206,7 @@ function isTooSlowToShrink(
   const limitMs = Math.max(budget.wallMs ?? 0, shrinkBudgetDefault.wallMs);
   if (what !== 'unexpected' || fixedRuns * outcome.wallMs <= limitMs) return false;
   // The runs that shrink a stall leave out most of its wait.
-  if (isLongStall(outcome)) return false;
+  if (isLongStall(loaded.scenario, outcome)) return false;
   // An accepted finding may name the faults that its bug needs. Only shrinking finds those, so it decides what is accepted.
   return !isThorough && identify(loaded, { outcome }, acceptedFindings).accepted?.faults === undefined;
 }

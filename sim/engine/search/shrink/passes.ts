@@ -75,7 +75,7 @@ const laterStart = reducing('later start', beginsLater, mayPolish);
 const shorterGaps = reducing(
   'shorter gaps',
   (plan) => gapsUs.map((gapUs) => withShorterGaps(plan, gapUs)),
-  (traits) => traits.isLiveness && traits.mayRetime && mayPolish(traits),
+  (traits) => traits.isLiveness && traits.hasShortRuns && traits.mayRetime && mayPolish(traits),
 );
 const servers = reducing('servers', fewerServers, mayLighten);
 const environment = reducing('environment', simplerEnvironment, mayPolish);
@@ -195,7 +195,8 @@ const singlePackets: Pass = {
 /** Pins down a rare delay, if most operations can be removed then. */
 const rareDelays: Pass = {
   name: 'rare delays',
-  applies: (traits) => mayRemoveOperations(traits) && mayPolish(traits) && !traits.isClusterOfPrograms,
+  applies: (traits) =>
+    mayRemoveOperations(traits) && mayPolish(traits) && traits.hasShortRuns && !traits.isClusterOfPrograms,
   async run(shrinker) {
     const { best, violation, traits } = shrinker;
     const script = scriptOf(best);

@@ -92,7 +92,8 @@ async function shrinkRun(
   // Scripted clients would catch up after a fault, whereas those of a workload keep their pace.
   if (classOf(check, options.catalogue) === 'rate') return keeping({ keptOperations: 'needs-load' });
   // A stall is too costly to be compared with its plan. Its search ends with a run that shows whether the plan stalls, too.
-  if (isLongStall(outcome)) return (await search(script)) ?? keeping({ keptOperations: 'plan-differs' });
+  if (isLongStall(scenario, outcome))
+    return (await search(script)) ?? keeping({ keptOperations: 'plan-differs' });
   let planned: Outcome;
   try {
     planned = await trial(planOf(scenario, outcome), outcome.seed, 'full');
@@ -170,7 +171,8 @@ async function shrinkPlan(
     if (!keepsPlan) await shrinker.run(lastPasses);
     return true;
   };
-  if (!(await (isLongStall(outcome) ? searchStall(shrinker, search) : search(unchanged)))) return undefined;
+  if (!(await (isLongStall(scenario, outcome) ? searchStall(shrinker, search) : search(unchanged))))
+    return undefined;
 
   const necessity = keepsPlan ? [] : await shrinker.counted('needed faults', () => neededFaults(shrinker));
   const needed = await shrinker.counted('needed settings', () => neededSettings(shrinker));
@@ -240,8 +242,11 @@ async function searchStall(
   for (const boundUs of shortBoundsUs(plan)) {
     const open = async (): Promise<Opening | undefined> => {
       if (shrinker.best !== plan) return undefined;
-      for (const opening of openingsOf(boundUs, shrinker.leeway.mayRetime))
+      for (const opening of openingsOf(boundUs, shrinker.leeway.mayRetime)) {
         if (await shrinker.tryWith(opening(plan), [shrinker.seed])) return opening;
+        // These few bold guesses must not make the search give up.
+        shrinker.spending.noteProgress();
+      }
       return unchanged;
     };
     if (await shrinker.hastily(boundUs, async () => search(await shrinker.counted('openings', open))))

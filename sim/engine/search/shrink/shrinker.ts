@@ -284,9 +284,7 @@ export class Shrinker {
     return true;
   }
 
-  /**
-   * Like `try` with the present seed, for a scenario that may have one more fault, but has at most half as many operations.
-   */
+  /** Like `try` with the present seed, for a scenario that may have one more fault, but has at most half as many operations. */
   async trade(scenario: Scenario): Promise<boolean> {
     if (this.isOver || this.isHurried(scenario)) return false;
     const outcome = await this.attemptOnce(scenario, this.seed);
@@ -382,13 +380,13 @@ export class Shrinker {
   }
 
   /**
-   * Checks of the recovery phase may rely on the time that the system has after the last operation of a kind, such as a write. Only
-   * `progress` waits by itself.
+   * Checks of the recovery phase may rely on the time that the system has after the last operation of a kind, such as a write. In a
+   * cluster, `progress` waits by itself.
    */
   isHurried(scenario: Scenario): boolean {
     return (
       scenario.recoveryUs > 0 &&
-      this.#original.check !== progressCheck &&
+      !(this.traits.hasShortRuns && this.#original.check === progressCheck) &&
       [...quietUsOf(scenario)].some(([f, quietUs]) => quietUs < this.#quietUs.get(f)!)
     );
   }

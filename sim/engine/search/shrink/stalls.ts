@@ -5,6 +5,7 @@
 import { isWarning } from '../../../check/verdict.ts';
 import type { Outcome } from '../../run/outcome.ts';
 import { scriptOf, withScript } from '../../run/plan.ts';
+import { hasShortRuns } from '../../scenario/cluster.ts';
 import { progressBoundUs, progressCheck } from '../../scenario/progress-bound.ts';
 import type { Scenario } from '../../scenario/scenario.ts';
 import { withoutRecovery, withRecoveryOf } from './reductions.ts';
@@ -25,8 +26,12 @@ export function shortBoundsUs({ checks, study }: Pick<Scenario, 'checks' | 'stud
   return [firstUs, growth * firstUs].filter((us) => 3 * us <= realUs);
 }
 
-/** Whether a recorded run has failed by a stall, and has had to wait long for that verdict. */
-export const isLongStall = ({ violations: [violation], record, study }: Outcome): boolean =>
+/** Whether a recorded run of a cluster has failed by a stall, and has had to wait long for that verdict. */
+export const isLongStall = (
+  scenario: Scenario,
+  { violations: [violation], record, study }: Outcome,
+): boolean =>
+  hasShortRuns(scenario) &&
   violation?.check === progressCheck &&
   !isWarning(violation) &&
   shortBoundsUs({ checks: record?.checks ?? [], ...(study && { study }) }).length > 0;
