@@ -28,7 +28,7 @@ import { lastPasses, polish, removals, round } from './passes.ts';
 import { withSavedRun } from './saved-run.ts';
 import { type FailureTraits, type Pass, Shrinker, type ShrinkOptions, type Trial } from './shrinker.ts';
 import { asShrunk, type Shrunk, sizeOf, withError } from './shrunk.ts';
-import { isLongStall, type Opening, openingsOf, shortBoundsUs, unchanged } from './stalls.ts';
+import { isLongStall, openingsOf, type StallOpening, shortBoundsUs, unchanged } from './stalls.ts';
 import { walk } from './walk.ts';
 
 /** The part of the budget for the original seed. It comes first, because its run is the one that was seen. */
@@ -158,7 +158,7 @@ async function shrinkPlan(
   const keepsPlan = traits.needsLoad && scenario.nemesis === undefined && scenario.faults.length > 0;
   let isCutShort = false;
   /** @param opening what has been made of the plan so far. Undefined if that is too much to do it again with fewer settings */
-  const search = async (opening: Opening | undefined): Promise<boolean> => {
+  const search = async (opening: StallOpening | undefined): Promise<boolean> => {
     if (!(await shrinker.counted('plan', () => begin(shrinker)))) return false;
     const drawnSettings: Pass = {
       name: 'settings',
@@ -236,11 +236,11 @@ async function reduce(shrinker: Shrinker, first: Pass): Promise<void> {
  */
 async function searchStall(
   shrinker: Shrinker,
-  search: (opening: Opening | undefined) => Promise<boolean>,
+  search: (opening: StallOpening | undefined) => Promise<boolean>,
 ): Promise<boolean> {
   const plan = shrinker.best;
   for (const boundUs of shortBoundsUs(plan)) {
-    const open = async (): Promise<Opening | undefined> => {
+    const open = async (): Promise<StallOpening | undefined> => {
       if (shrinker.best !== plan) return undefined;
       for (const opening of openingsOf(boundUs, shrinker.leeway.mayRetime)) {
         if (await shrinker.tryWith(opening(plan), [shrinker.seed])) return opening;

@@ -46,19 +46,19 @@ export const withBound = (plan: Scenario, boundUs: number): Scenario => ({
 });
 
 /** The first change to a plan. It also applies to the same plan with fewer settings. */
-export type Opening = (plan: Scenario) => Scenario;
+export type StallOpening = (plan: Scenario) => Scenario;
 
-export const unchanged: Opening = (plan) => plan;
+export const unchanged: StallOpening = (plan) => plan;
 
 /**
  * Guesses that remove most of a stall at once, the boldest first. They leave it to the probes to show the stall, rather than to the
  * clients of the recovery phase.
  * @param boundUs a short bound
  */
-export function openingsOf(boundUs: number, mayRetime: boolean): Opening[] {
+export function openingsOf(boundUs: number, mayRetime: boolean): StallOpening[] {
   const failoverUs = Math.ceil(boundUs / failoversMin);
-  const idle: Opening = (busy) => withScript(withoutRecovery(busy), busy.workload.script && []);
-  const cuts: Opening[] = [
+  const idle: StallOpening = (busy) => withScript(withoutRecovery(busy), busy.workload.script && []);
+  const cuts: StallOpening[] = [
     ...(mayRetime ? [(long: Scenario) => withShorterGaps(idle(long), failoverUs)] : []),
     idle,
     withoutRecovery,
@@ -67,7 +67,7 @@ export function openingsOf(boundUs: number, mayRetime: boolean): Opening[] {
   ];
   // The final faults may cure the stall before the probes see it. Or else they cause it.
   const calm = cuts.map(
-    (cut): Opening =>
+    (cut): StallOpening =>
       (whole) => ({ ...cut(whole), readBack: 'none' }),
   );
   return [...calm, ...cuts];
