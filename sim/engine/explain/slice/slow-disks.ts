@@ -10,21 +10,21 @@ import { weights } from './weights.ts';
 /** How many of them a slice may show. */
 const shownMax = 2;
 
-/** Those that shrinking has found to matter are suspects. Others only count if they are rare, and close to the violation. */
+/** If shrinking has left only a few that may matter, they are suspects. Otherwise, they count as much as the turns that have begun them. */
 export function slowDiskParts(distances: Distances, { scene, turns }: ReadableRun): Part[] {
   const { record, seenUs, options } = scene;
-  return (record.slowDiskOperations ?? [])
+  const begun = (record.slowDiskOperations ?? []).filter(({ atUs }) => atUs <= seenUs);
+  const needed = new Set(begun.filter((slow) => matters(slow, options)));
+  return begun
     .flatMap((slow) => {
-      const turn = slow.atUs <= seenUs ? turns.at(slow.event, slow.host) : undefined;
-      const isSuspect = matters(slow, options);
-      if (turn === undefined || !(isSuspect || isRareDelay(slow.tookUs, slow.usualUs))) return [];
+      const turn = turns.at(slow.event, slow.host);
+      if (turn === undefined) return [];
       const away = distances.of(turn);
-      return { slow, turn, away, distance: isSuspect ? weights.suspect : away + weights.related };
+      if (needed.has(slow))
+        return { slow, turn, distance: Math.max(weights.suspect, needed.size > shownMax ? away : 0) };
+      return isRareDelay(slow.tookUs, slow.usualUs) ? { slow, turn, distance: away + weights.related } : [];
     })
-    .sort(
-      (left, right) =>
-        left.distance - right.distance || right.slow.tookUs - left.slow.tookUs || left.away - right.away,
-    )
+    .sort((left, right) => left.distance - right.distance || right.slow.tookUs - left.slow.tookUs)
     .slice(0, shownMax)
     .map(({ slow, turn, distance }) =>
       stepPart({ type: 'slow disk', ...slow }, endOf(turn), [slow.host], distance),
