@@ -185,7 +185,7 @@ describe('a protocol that is a value, and fails under a partition', () => {
       const second = await search(scenario, { seeds: 100 });
       expect(first.message).toMatch(/saved in .*__skerry__/);
       expect(second.message).toContain('was the only run');
-      expect(second.message.split('\n')[1]).toBe(first.message.split('\n')[1]);
+      expect(second.message.split('\n')[0]).toBe(first.message.split('\n')[0]);
     },
   );
 

@@ -116,7 +116,7 @@ describe('with a model', () => {
   };
 
   test('a single client asks each replica', async () => {
-    expect((await reportOf(withModel(true, 'http://api'))).text).toMatch(/bounded staleness.* on api\d/is);
+    expect((await reportOf(withModel(true, 'http://api'))).text).toMatch(/Stale read.* on api\d/is);
     expect((await reportOf(withModel(false, 'http://api'))).verdict).toBe('passed');
   });
 
