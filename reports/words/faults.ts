@@ -14,7 +14,7 @@ import { span } from '../numbers.ts';
 export function faultName({ fault, atUs }: Pick<TimedFault, 'fault' | 'atUs'>): string {
   // A fault for one packet waits for that packet, which may come much later.
   const when = fault.kind === 'packet' && fault.once === true ? 'after' : 'at';
-  return `the ${noun(fault)}${atUs === undefined ? '' : ` ${when} ${Math.round(atUs / 1000) / 1000} s`}`;
+  return `the ${noun(fault)}${atUs === undefined || (atUs === 0 && when === 'after') ? '' : ` ${when} ${Math.round(atUs / 1000) / 1000} s`}`;
 }
 
 function noun(fault: Fault): string {

@@ -119,7 +119,7 @@ const workStops = withOptions(
     ...pendingAtMost(
       'work-stops',
       'Work under a lock stops soon after the lock is lost.',
-      'work without the lock',
+      'the work on',
       { withinUs: within * 1000 },
       select(worker, ({ working, held }) =>
         working

@@ -63,7 +63,7 @@ export async function main(argv: readonly string[]): Promise<void> {
   process.exitCode = await program(argv, { terminal, signal: interruption.signal });
   const isWritten = await terminal.flush();
   // A timer left behind by a user's module would keep the process alive. A script must not take missing results for a pass.
-  process.exit(isWritten ? undefined : process.exitCode || exitCodes.usage);
+  process.exit(process.exitCode || (isWritten ? exitCodes.ok : exitCodes.usage));
 }
 
 /** Runs the command line. Never throws: an error becomes an explanation and an exit code. */

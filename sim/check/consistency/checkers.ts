@@ -83,7 +83,7 @@ export const consistencyCheckers: readonly Checker[] = [
   checker({
     ...common,
     name: 'bounded-staleness',
-    about: 'No read misses k newer versions that were written long enough before it.',
+    about: 'Reads may be stale, but only by a limited time or number of versions.',
     options: {
       within: {
         type: 'duration',
