@@ -9,9 +9,9 @@ import { relianceTexts } from '../words/facts.ts';
 import { doubtfulFaultTexts, failoverTexts, faultNamesOf, neededFaultTexts } from '../words/necessity.ts';
 import { shrinkingCaveats } from '../words/plans.ts';
 
-/** `shrunk: 9 faults → 1, 150 operations → 3, 5 servers → 3`. */
+/** `shrunk: 9 faults → 1, 150 operations → 3, 5 servers → 3`, for the last line of a failure in brief. */
 export const shrunkText = (shrunk: Shrunk): string =>
-  `shrunk: ${sizes(shrunk)}${shrunk.hasGivenUp ? givenUpNote : ''}`;
+  `shrunk: ${sizes(shrunk, true)}${shrunk.hasGivenUp ? givenUpNote : ''}`;
 
 /** For a smaller failure that no counterexample has shown yet. */
 export const savedSmallerText = (shrunk: Shrunk, replay: string): string =>
@@ -35,20 +35,27 @@ export function helperCount(scenario: Scenario, outcomes: readonly Pick<Outcome,
   return isProtocol && servers > 0 ? Math.max(0, serverCount(scenario) - servers) : 0;
 }
 
-/** `9 faults → 1, 150 operations → 3`, without what did not change. */
-export function sizes({ before, after, scenario, outcome }: Shrunk): string {
+/**
+ * `9 faults → 1, 150 operations → 3`, without what did not change.
+ * @param isBrief leaves out the clients and the length of the run, which the steps do not show
+ */
+export function sizes({ before, after, scenario, outcome }: Shrunk, isBrief = false): string {
   const helpers = helperCount(scenario, [outcome]);
   const parts = [
     change(before.faults, after.faults, 'fault')?.concat(finalFaults[scenario.readBack ?? 'none']),
     change(before.operations, after.operations, 'operation'),
     change(before.nodes - helpers, after.nodes - helpers, 'server'),
+  ];
+  const details = [
     // A script may name a client that the original run has not needed.
     change(before.clients, Math.min(before.clients, after.clients), 'client'),
     before.virtualUs <= after.virtualUs * 1.01
       ? undefined
       : `${virtual(before.virtualUs)} → ${moment(after.virtualUs)}`,
-  ].filter((part) => part !== undefined);
-  return parts.length === 0 ? 'nothing was removed' : parts.join(', ');
+  ];
+  const main = parts.filter((part) => part !== undefined);
+  const all = isBrief && main.length > 0 ? main : [...main, ...details.filter((part) => part !== undefined)];
+  return all.length === 0 ? 'nothing was removed' : all.join(', ');
 }
 
 const change = (before: number, after: number, noun: string): string | undefined =>

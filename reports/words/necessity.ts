@@ -33,12 +33,14 @@ export function doubtfulFaultTexts(names: readonly string[]): string[] {
 }
 
 /** The names of the faults that a failure needs, and of those about which shrinking is unsure. */
-export function faultNamesOf({
-  necessity,
-  scenario: { readBack },
-}: Shrunk): Record<'needed' | 'doubtful', string[]> {
+export function faultNamesOf(
+  { necessity, scenario: { readBack } }: Shrunk,
+  hasTimes = true,
+): Record<'needed' | 'doubtful', string[]> {
   const namesOf = (areNeeded: boolean) =>
-    necessity.filter(({ isNeeded }) => isNeeded === areNeeded).map(({ line }) => faultName(line));
+    necessity
+      .filter(({ isNeeded }) => isNeeded === areNeeded)
+      .map(({ line }) => faultName(hasTimes ? line : { fault: line.fault }));
   const restart =
     readBack === 'restart' || readBack === 'power-failure' ? ['the restart of all servers at the end'] : [];
   return { needed: [...namesOf(true), ...restart], doubtful: namesOf(false) };
@@ -49,11 +51,12 @@ export const failoverTexts = ({ scenario: { readBack } }: Shrunk): string[] =>
     ? ['at the end, servers were cut off in turn to read what the others had stored']
     : [];
 
-/** Faults and settings together: `This run needs the pause of c2 at 5.1 s and the option ttl = 300 ms (default: 1 s).` */
+/** Faults and settings together: `This run needs the pause of c2 and the option ttl = 300 ms (default: 1 s).` */
 export function needsTexts(finding: Pick<Finding, 'shrunk' | 'counterexample'>): string[] {
   const { shrunk } = finding;
   if (shrunk === undefined) return neededSettingTexts(finding).map((text) => `${capitalized(text)}.`);
-  const { needed, doubtful } = faultNamesOf(shrunk);
+  // The steps have the moments at which the faults took effect, which may be later than those at which they began.
+  const { needed, doubtful } = faultNamesOf(shrunk, false);
   const faults = needed.length > namedMax ? [`${needed.length} faults`] : distinct(needed);
   const all = [...faults, ...neededSettingNames(finding)];
   const isFaultless = shrunk.before.faults > 0 && shrunk.after.faults === 0 && needed.length === 0;

@@ -86,7 +86,7 @@ const faultNames: Readonly<Record<FaultKind, string>> = {
   byzantine: 'Byzantine servers',
 };
 
-/** `Tried crashes and partitions, with 3 servers; no pauses or disk faults.` Only faults that had an effect count. */
+/** `Tried crashes and partitions, with 3 servers. Not tried: pauses and disk faults.` Only faults that had an effect count. */
 export function triedText({ scenario, sweep: { outcomes } }: Result): string {
   const faults = faultsIn(outcomes);
   const hasHit = (side: 'clientFaults' | 'serverFaults', kind: FaultKind) =>
@@ -108,7 +108,7 @@ export function triedText({ scenario, sweep: { outcomes } }: Result): string {
     single === undefined
       ? ''
       : `, and ${grouped(single.tried)} of ${grouped(single.total)} single faults at chosen steps`;
-  return `Tried ${listed(tried)}${where}${systematic}${absent.length > 0 ? `; no ${listed(absent, 'or')}` : ''}.`;
+  return `Tried ${listed(tried)}${where}${systematic}${absent.length > 0 ? `. Not tried: ${listed(absent)}` : ''}.`;
 }
 
 /** What limits every pass of this scenario, the most important first. */
@@ -122,11 +122,11 @@ export function caveatTexts(result: Result): string[] {
   const idle = idleAttacksIn(outcomes);
   const hasFaults = faultsIn(outcomes).size > 0;
   return [
-    ...Object.keys(notGuaranteed).map((what) => `By design, it does not guarantee ${what}`),
+    ...Object.keys(notGuaranteed).map((what) => `The protocol does not guarantee ${what}`),
     ...(unsentOperations.length > 0 ? [`No client called ${listed(unsentOperations, 'or')}`] : []),
     ...(contracts.length === 1
       ? [
-          `Not checked: ${listed(offered.map(({ check }) => check))}, for which machines must report facts (see skerry list ${contracts[0]})`,
+          `Not checked: ${listed(offered.map(({ check }) => check))}, which only ${offered.length === 1 ? 'applies' : 'apply'} if your code reports what it does (see skerry list ${contracts[0]})`,
         ]
       : []),
     ...leaseCaveats(result).unchecked.map((what) => `Not checked: ${what}`),
@@ -138,7 +138,7 @@ export function caveatTexts(result: Result): string[] {
       ? []
       : [`It was not searched as a cluster, because ${applicationReasons[reason]}`]),
     ...(idle.length > 0 ? [`These attacks had no effect, or were not reached: ${idle.join(', ')}`] : []),
-    ...(contracts.length > 1 ? ['More checks would apply if machines reported facts'] : []),
+    ...(contracts.length > 1 ? ['More checks would apply if your code reported what it does'] : []),
     ...[missedLeaderText(outcomes)].filter((text) => text !== '').map((text) => capitalized(text)),
   ];
 }

@@ -65,21 +65,21 @@ function conditionOf(
   const share = ([hits, outOf]: Ratio) => `${percent(hits / outOf)} of all messages`;
   switch (setting.type) {
     case 'skew':
-      return text(skewText(clocks) ?? 'the clocks showed different times', 'the clock skew');
+      return text(skewText(clocks) ?? 'the clocks showed different times', 'clock skew');
     case 'drift':
-      return text(driftText(clocks) ?? 'the clocks ran at different rates', 'the clock drift');
+      return text(driftText(clocks) ?? 'the clocks ran at different rates', 'clock drift');
     case 'loss':
-      return text(`the network lost ${share(setting.odds)}`, 'the loss');
+      return text(`the network lost ${share(setting.odds)}`, 'message loss');
     case 'duplicate':
-      return text(`the network duplicated ${share(setting.odds)}`, 'the duplicates');
+      return text(`the network duplicated ${share(setting.odds)}`, 'duplicates');
     case 'reorder':
-      return text(`the network let others overtake ${share(setting.odds)}`, 'the reordering');
+      return text(`the network let others overtake ${share(setting.odds)}`, 'reordering');
     case 'slow sync':
       return text(
         setting.eachUs === undefined
           ? 'some syncs to disk were slow'
           : `each sync to disk took ${span(setting.eachUs)}`,
-        'the slow syncs',
+        'slow syncs',
       );
     case 'buggify':
       return text('programs took their rare paths', 'buggify');

@@ -79,11 +79,11 @@ export function undirectedText(scenario: Scenario, outcomes: readonly Outcome[])
   const [first] = all;
   if (first === undefined || outcomes.length === 1) return '';
   const lost = isClusterOfPrograms(scenario)
-    ? 'try single faults or direct the clients'
-    : 'direct the clients';
+    ? 'try single faults or choose when clients act'
+    : 'choose when clients act';
   return first.fixed.length > 0
-    ? `skerry could not ${lost}, as many bugs require, because the scenario fixes ${listed(first.fixed)}`
-    : `skerry could not direct the clients in ${counted(all.length, 'seed')}, because their workload did not call think in time`;
+    ? `skerry could not ${lost}, which many bugs need. To allow it, remove ${listed(first.fixed)} from the scenario`
+    : `skerry could not choose when clients act in ${counted(all.length, 'seed')}, because their workload did not call think in time`;
 }
 
 const largest = (outcomes: readonly Outcome[], field: 'callsInFlight' | 'skewUs' | 'driftPpm'): number =>

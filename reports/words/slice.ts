@@ -218,13 +218,21 @@ export function briefText(value: unknown): string {
   return isName ? value : valueText(value);
 }
 
-/** `term 1 → 2, locks gained {key a}`. */
+/** `term 1 → 2, {key a} was added to locks`. */
 const differencesText = (differences: readonly StateDifference[]): string =>
   differences
     .map((difference) => {
-      if (difference.type !== 'set')
-        return `${difference.path} ${difference.type === 'added' ? 'gained' : 'lost'} ${briefText(difference.entry)}`;
+      if (difference.type !== 'set') return entryText(difference.path, difference);
       const before = 'from' in difference ? `${briefText(difference.from)} → ` : '';
       return `${difference.path} ${before}${briefText(difference.to)}`;
     })
     .join(', ');
+
+/** `{key a} was added to locks`, `a was removed from loading`. */
+export const entryText = (
+  field: string,
+  { type, entry }: { readonly type: string; readonly entry: Parameters<typeof briefText>[0] },
+): string =>
+  type === 'added'
+    ? `${briefText(entry)} was added to ${field}`
+    : `${briefText(entry)} was removed from ${field}`;

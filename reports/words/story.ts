@@ -14,7 +14,7 @@ import { packageRelativeText } from './locations.ts';
 import { messageName } from './messages.ts';
 import { plainFact } from './plain-facts.ts';
 import { capitalized, stepSentence } from './sentences.ts';
-import { briefFieldsText, briefLossTexts, briefText, type Exchange } from './slice.ts';
+import { briefFieldsText, briefLossTexts, briefText, type Exchange, entryText } from './slice.ts';
 import { briefly, outcomeText, queryText, requestText, roleNote } from './statements.ts';
 import { effectTexts } from './stores.ts';
 
@@ -140,8 +140,7 @@ const repetitionSentences = (repetition: Repetition | undefined): string[] =>
 
 function differenceText(difference: StateDifference): string {
   const field = `“${difference.path}”`;
-  if (difference.type !== 'set')
-    return `${field} ${difference.type === 'added' ? 'gained' : 'lost'} ${briefText(difference.entry)}`;
+  if (difference.type !== 'set') return entryText(field, difference);
   const { from = null, to } = difference;
   return `${field} ${from === null ? 'became' : `changed from ${briefText(from)} to`} ${briefText(to)}`;
 }

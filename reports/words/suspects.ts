@@ -11,16 +11,16 @@ export const suspectStepsOf = ({
 }: Pick<Counterexample, 'steps' | 'suspects'>): ReadonlySet<CounterexampleStep> =>
   new Set(suspects.flatMap(({ step }) => steps[step] ?? []));
 
-/** One sentence for each reason: `n3 acted on a duplicate copy message; in 20 passing runs, that never happened.` */
+/** One sentence for each reason: `Possible cause: n3 acted on a duplicate copy message; in 20 passing runs, that never happened.` */
 export function suspectReasons({ suspects = [] }: Pick<Counterexample, 'suspects'>): string[] {
-  return [...groupBy(suspects, ({ order }) => JSON.stringify(order)).values()].map((same) => {
+  return [...groupBy(suspects, ({ order }) => JSON.stringify(order)).values()].map((same, at) => {
     const { order, passing } = same[0]!;
     const hosts = listed([...new Set(same.map(({ host }) => host))].sort());
     const rarity =
       passing.alike === 0
         ? 'that never happened'
         : `that only happened to ${grouped(passing.alike)} of ${grouped(passing.messages)} such messages`;
-    return `${orderText(order, hosts)}; in ${passing.runs} passing runs, ${rarity}.`;
+    return `${at === 0 ? 'Possible cause' : 'Another'}: ${orderText(order, hosts)}; in ${passing.runs} passing runs, ${rarity}.`;
   });
 }
 
@@ -28,7 +28,7 @@ function orderText(order: SuspectStep['order'], hosts: string): string {
   const name = messageName(order.message, {});
   switch (order.type) {
     case 'setback':
-      return `This ${name} message lowered "${order.field}" on ${hosts}`;
+      return `this ${name} message lowered "${order.field}" on ${hosts}`;
     case 'older':
       return `${hosts} acted on an older ${name} message (by "${order.field}") after a newer one`;
     case 'restart':

@@ -125,7 +125,7 @@ const workStops = withOptions(
         working
           .filter(({ owner }) => !held.some((lock) => lock.owner === owner))
           .map(({ key, owner }) => ({
-            name: `${key} of ${owner}`,
+            name: `${key} by ${owner}`,
             about: { key, ids: [owner] },
           })),
       ),

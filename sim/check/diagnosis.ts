@@ -4,7 +4,7 @@ export type Diagnosis = LostWrite | Panic | HalfOpenWait;
 
 /**
  * The write that a read has missed seems to be gone, and not merely late. No other read has found it since, and one of these is true:
- * every server has crashed in between, another read has missed it once the faults were over, or the read came after the time to recover.
+ * every server has crashed in between, another read has missed it once the faults were over, or they had been over for a second.
  */
 interface LostWrite {
   readonly type: 'lost-write';

@@ -44,9 +44,9 @@ function linesOf(changes: Partial<Outcome>[], style = plainStyle): string[] {
 test('a pass says what held, what was tried, and the first of its caveats', () => {
   expect(linesOf([{}, { faults: { partition: 1, disk: 0 } }])).toEqual([
     '✓ lock  One lock holder at a time and no lasting stalls; 1 more check held (2 runs, 2s)',
-    '  Tried crashes and partitions; no pauses, unreliable links, clock errors or disk faults.',
+    '  Tried crashes and partitions. Not tried: pauses, unreliable links, clock errors and disk faults.',
     expect.stringMatching(
-      /^ {2}By design, it does not guarantee that a paused holder .*\. \d+ more caveats: --reporter verbose$/,
+      /^ {2}The protocol does not guarantee that a paused holder .*\. \d+ more caveats: --reporter verbose$/,
     ),
   ]);
 });
@@ -85,7 +85,7 @@ test.each([
 });
 
 test('faults that only hit clients are not taken for those of servers', () => {
-  expect(linesOf([{ clientFaults: ['kill'] }])[1]).toContain('Tried crashes of clients;');
+  expect(linesOf([{ clientFaults: ['kill'] }])[1]).toContain('Tried crashes of clients.');
 });
 
 test('a narrow terminal breaks neither a word nor the figures', () => {

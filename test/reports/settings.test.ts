@@ -15,21 +15,21 @@ const counterexample = { check: 'wrong', steps: [], clocks };
 test.each<[NeededSetting, string]>([
   [
     { type: 'skew', path: 'clocks.skew' },
-    "c2's clock was 91 ms behind c1's; without the clock skew (clocks.skew), the check passes",
+    "c2's clock was 91 ms behind c1's; without clock skew (clocks.skew), the check passes",
   ],
   [
     { type: 'drift', path: 'clocks.drift' },
-    "c2's clock ran 4.8% slow and c1's 200 ppm fast; without the clock drift",
+    "c2's clock ran 4.8% slow and c1's 200 ppm fast; without clock drift",
   ],
   [
     { type: 'loss', path: 'network.loss', odds: [1, 20] },
-    'the network lost 5% of all messages; without the loss',
+    'the network lost 5% of all messages; without message loss',
   ],
   [
     { type: 'slow sync', path: 'disk.sync', eachUs: 20_000 },
-    'each sync to disk took 20 ms; without the slow syncs',
+    'each sync to disk took 20 ms; without slow syncs',
   ],
-  [{ type: 'slow sync', path: 'disk.sync' }, 'some syncs to disk were slow; without the slow syncs'],
+  [{ type: 'slow sync', path: 'disk.sync' }, 'some syncs to disk were slow; without slow syncs'],
   [
     { type: 'option', path: 'options.ttl', kind: 'duration', value: 300, default: 1000 },
     'the option ttl was 300 ms (default: 1 s); with the default, the check passes',

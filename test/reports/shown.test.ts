@@ -122,6 +122,6 @@ test('a pass says if the timeouts could not be learnt, and how many near misses 
 test('a pass says why the clients could not be directed', () => {
   const lineWith = (...fixed: string[]) => lineOf('weaker search', '', [{ undirected: { fixed } }, {}]);
   expect(lineOf('weaker search', '')).toBeUndefined();
-  expect(lineWith('duration', 'workload.rate')).toContain('fixes duration and workload.rate');
+  expect(lineWith('duration', 'workload.rate')).toContain('remove duration and workload.rate');
   expect(lineWith()).toContain('in 1 seed, because their workload did not call think');
 });

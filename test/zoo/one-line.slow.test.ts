@@ -55,7 +55,7 @@ test.each([
 
 test('a pass says what the protocol does not guarantee', async () => {
   expect(await textOf('protocol: replication/multi-primary', '--seeds', '2')).toContain(
-    'it does not guarantee linearizability',
+    'does not guarantee linearizability',
   );
 });
 

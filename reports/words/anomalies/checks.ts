@@ -18,7 +18,7 @@ const table: Readonly<Record<string, readonly [anomaly: string, held?: string]>>
   'transactions-whole': ['Partial commit', 'no unreported partial commits'],
   'all-or-nothing': ['Partial write', 'no partial writes'],
   'sagas-end': ['Unfinished saga', 'every saga completed or compensated'],
-  'saga-order': ['Saga step out of order', 'saga steps in order'],
+  'saga-order': ['Wrong saga step or compensation', 'saga steps in order'],
   'election-safety': ['Two leaders', 'one leader per term'],
   'state-machine-safety': ['Diverged replicas', 'replicas that apply the same entries'],
   'cache-coherent': ['Stale cache entry', 'no stale cache entry in the end'],

@@ -1,4 +1,5 @@
 /** Wrong answers to reads and writes, by their usual names and in a plain sentence. */
+
 import {
   isAboutRegisters,
   type MissedWrite,
@@ -6,7 +7,8 @@ import {
   valueAfter,
 } from '../../../sim/check/consistency/missed-write.ts';
 import { readBy, writtenBy } from '../../../sim/check/consistency/registers.ts';
-import type { LinearizabilityEvidence, OrderStep, ReadRule } from '../../../sim/check/evidence.ts';
+import type { LinearizabilityEvidence, OrderReason, ReadRule } from '../../../sim/check/evidence.ts';
+import { same } from '../../../sim/check/plain.ts';
 import { formatCaller } from '../../../sim/check/wording.ts';
 import type { Operation, Violation } from '../../../sim/engine/index.ts';
 import { counted, span } from '../../numbers.ts';
@@ -109,8 +111,19 @@ export function readsHeadline(
     ];
     return { name, sentence: sentence.join(', ') };
   }
+  const reads = operations.filter((operation) => readBy(operation) !== undefined);
+  if (rule === 'disagreement' && reads.length === 2)
+    return { name, sentence: `${listed(reads.map(readText))}, long after the writes had stopped` };
   const [shown, ...others] = cycle.filter(({ shownBy }) => shownBy !== undefined);
-  if (shown?.before && others.length === 0) return { name, sentence: knownWriteText(shown, shown.before) };
+  if (shown?.before && others.length === 0)
+    return { name, sentence: knownWriteText(shown.shownBy!, shown.before, shown.reason) };
+  const last = reads.at(-1);
+  const [known, ...further] = operations.filter(
+    (write) =>
+      last && write.key === last.key && writtenBy(write) && !same(valueAfter(write), valueAfter(last)),
+  );
+  if (['WriteCOInitRead', 'WriteCORead'].includes(rule) && last && known && further.length === 0)
+    return { name, sentence: knownWriteText(last, known, 'overwritten') };
   if (others.length === 0 || operations.length > operationsMax) return { name, sentence: violation.message };
   const deeds = operations.map((operation) =>
     readBy(operation) ? readText(operation) : plainOperation(operation),
@@ -119,8 +132,7 @@ export function readsHeadline(
 }
 
 /** A read has returned an older value than a write of which its client knew. */
-function knownWriteText({ shownBy, reason }: OrderStep, known: Operation): string {
-  const read = shownBy!;
+function knownWriteText(read: Operation, known: Operation, reason: OrderReason): string {
   const value = valueAfter(known);
   if (reason === 'read later')
     return `${readText(read)} after it had already ${value === null ? 'found it deleted' : `read the newer value ${valueText(value)}`}`;

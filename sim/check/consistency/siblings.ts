@@ -108,8 +108,8 @@ function judgeGet(get: Operation, writes: readonly Write[]): Violation | undefin
   const lost = acknowledged.find((write) => !write.isDelete && !accounted.has(write));
   if (lost === undefined) return undefined;
   const message =
-    `${answer}, but ${nameOf(lost)}, acknowledged at ${returnedAt(lost.operation)}, is lost: neither it ` +
-    `nor any write that overwrote it is there`;
+    `${answer}, which includes neither ${nameOf(lost)} (acknowledged at ${returnedAt(lost.operation)}) ` +
+    `nor a write that replaced it`;
   return violation('lost-write', message, lost);
 }
 

@@ -48,9 +48,11 @@ export function leaderCompleteness<View>(
       const missing = watch.observe(observation);
       if (missing === undefined) return undefined;
       const { commit, leader } = missing;
+      const entry = `one of the log entries up to index ${commit.index}`;
       const message =
-        `${leader.host} became leader of term ${leader.term} although its log lacks an entry that ${commit.host} ` +
-        `knew to be committed in term ${commit.term} (at index ${commit.index} or below)`;
+        commit.atUs <= leader.sinceUs
+          ? `${leader.host} became leader of term ${leader.term} without ${entry}, which ${commit.host} knew to be committed in term ${commit.term}`
+          : `${leader.host} had become leader of term ${leader.term} without ${entry}, which ${commit.host} later took for committed in the older term ${commit.term}`;
       const states = [
         {
           host: commit.host,

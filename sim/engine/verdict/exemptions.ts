@@ -112,7 +112,10 @@ export const omissions = {
    * The clocks are not corrected again after the probes, so a check could not tell an effect that a wrong clock delays from one that is
    * lost.
    */
-  'wrong clocks': ['round of probes under a wrong clock', 'rounds of probes under a wrong clock'],
+  'wrong clocks': [
+    'final round of operations, because a clock was wrong',
+    'final rounds of operations, because a clock was wrong',
+  ],
   /**
    * A clock has been wrong, or the probe has just deleted the key, so a replica may rightly ignore the probe's write because its timestamp
    * looks older than that of the stored value.

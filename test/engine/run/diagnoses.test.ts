@@ -8,7 +8,7 @@ describe('a write that a read has missed', () => {
     const history = timeline(script);
     const verdict = linearizable(history, kv);
     if (verdict.verdict !== 'failed') throw new Error('the history is linearizable');
-    return isLost(verdict.violations[0]!, history, { crashesUs: [[]], ...times });
+    return isLost(verdict.violations[0]!, history, { crashesUs: [[]], calmUs: 0, ...times });
   }
   const missed = 'c1: [put x 1]          [get x -> null]';
   const betweenUs = 18_000;
@@ -19,13 +19,15 @@ describe('a write that a read has missed', () => {
     expect(isLostIn(missed, { crashesUs: [[1_000_000]] })).toBe(false);
   });
 
-  test('is lost if the system has had its time to recover', () => {
-    expect(isLostIn(missed, { recoveryUs: betweenUs, quietUs: betweenUs })).toBe(true);
-    expect(isLostIn(missed, { recoveryUs: betweenUs })).toBe(false);
+  test('is lost if the faults have been over for a second', () => {
+    const late = `c1: [put x 1]${' '.repeat(1100)}[get x -> null]`;
+    expect(isLostIn(late, { calmUs: betweenUs })).toBe(true);
+    expect(isLostIn(missed, { calmUs: betweenUs })).toBe(false);
+    expect(isLostIn(late, {})).toBe(false);
   });
 
   test('is lost if another read misses it after the faults', () => {
-    expect(isLostIn(`${missed} [get x -> null]`, { recoveryUs: betweenUs })).toBe(true);
+    expect(isLostIn(`${missed} [get x -> null]`, { calmUs: betweenUs })).toBe(true);
     expect(isLostIn(`${missed} [get x -> null]`, {})).toBe(false);
   });
 

@@ -52,7 +52,7 @@ export class Assertions {
       this.sometimes[name] = isTrue || this.sometimes[name] === true;
       if (isTrue) this.#world.observers.reach(name, this.#world.indexOf(host));
     } else if (!isTrue) {
-      const message = `${host} found "${name}" to be false`;
+      const message = `"${name}" was false on ${host}`;
       // Include the machines that share this one's disk, since they may be the cause.
       const others = this.#world.machines.filter((machine) => machine.id !== host && machine.files === files);
       const hosts = [host, ...others.map(({ id }) => id)];

@@ -6,7 +6,6 @@ import type { Diagnosis } from '../../../check/diagnosis.ts';
 import { endOf, type Operation } from '../../../check/history.ts';
 import type { History, Violation } from '../../../check/index.ts';
 import { same } from '../../../check/plain.ts';
-import type { Stage } from '../../scenario/catalogue/check-timing.ts';
 import { progressCheck } from '../../scenario/progress-bound.ts';
 import { TcpSocket } from '../../world/sockets/stream-socket.ts';
 import type { Run } from '../build.ts';
@@ -26,8 +25,9 @@ function lostWrite(violation: Violation, { recorder, faults, world, ending }: Ru
   const crashesUs = world.serverMachines.map(({ id }) =>
     crashes.flatMap(({ line, hosts }) => (hosts.includes(id) ? (line.atUs ?? []) : [])),
   );
-  const startOf = (stage: Stage) => ending.begun.find(({ name }) => name === stage)?.fromUs;
-  const times = { crashesUs, recoveryUs: startOf('recovery'), quietUs: startOf('quiet') };
+  const recoveryUs = ending.begun[0]?.fromUs ?? Number.POSITIVE_INFINITY;
+  const endsUs = faults.started.map(({ endedUs = recoveryUs }) => Math.min(endedUs, recoveryUs));
+  const times = { crashesUs, calmUs: Math.max(0, ...endsUs) };
   return isLost(violation, recorder.history(), times) ? [{ type: 'lost-write' }] : [];
 }
 
@@ -35,10 +35,12 @@ function lostWrite(violation: Violation, { recorder, faults, world, ending }: Ru
 export interface FaultTimes {
   /** For each server, when it has crashed. */
   readonly crashesUs: readonly (readonly number[])[];
-  /** When the faults were over, and when the time to recover from them was. Absent if the run did not get that far. */
-  readonly recoveryUs?: number | undefined;
-  readonly quietUs?: number | undefined;
+  /** When the last fault before the recovery phase ended. */
+  readonly calmUs: number;
 }
+
+/** A replica that still misses a write this long after the faults is not merely catching up. */
+const catchUpUs = 1_000_000;
 
 /** Whether a violation is that of a read which has missed a write, and that write seems to be gone. See `Diagnosis`. */
 export function isLost(violation: Violation, history: History, times: FaultTimes): boolean {
@@ -46,7 +48,7 @@ export function isLost(violation: Violation, history: History, times: FaultTimes
   const missed = violation.evidence?.type === 'linearizability' ? missedWriteIn(violation) : undefined;
   if (missed === undefined) return false;
   const { read, newer } = missed;
-  const { crashesUs, recoveryUs = Number.POSITIVE_INFINITY, quietUs = Number.POSITIVE_INFINITY } = times;
+  const { crashesUs, calmUs } = times;
   const ofKey = history.filter((other) => other.key === read.key && isWellFormed(other));
   const laterReads = ofKey.filter((other) => endOf(other) >= read.call && readBy(other) !== undefined);
   const finds = (other: Operation, value: unknown) => same(readBy(other)!.value ?? null, value);
@@ -58,11 +60,9 @@ export function isLost(violation: Violation, history: History, times: FaultTimes
     crashesUs.every((ofServer) => ofServer.some((atUs) => fromUs <= atUs && atUs <= toUs));
   const isConfirmed = laterReads.some(
     (other) =>
-      other.call > endOf(read) &&
-      (other.callUs ?? 0) >= recoveryUs &&
-      finds(other, readBy(read)!.value ?? null),
+      other.call > endOf(read) && (other.callUs ?? 0) >= calmUs && finds(other, readBy(read)!.value ?? null),
   );
-  return haveAllCrashed || (fromUs < recoveryUs && (isConfirmed || (read.callUs ?? 0) >= quietUs));
+  return haveAllCrashed || (fromUs < calmUs && (isConfirmed || (read.callUs ?? 0) >= calmUs + catchUpUs));
 }
 
 /** How the runtimes of Go, Rust, Java and Python report a goroutine, task or thread that has died. */

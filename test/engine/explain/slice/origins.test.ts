@@ -179,7 +179,10 @@ describe('a wrong read leads to', () => {
     story.expose({ data: { a: 7 } });
     story.send(story.timer('n2'), 'n1', 'sweep');
     story.expose({ data: {} });
-    expect(linesOfRead(story, null).slice(0, 2)).toEqual(['n2 → n1: sweep', 'n1: data lost {a 7}']);
+    expect(linesOfRead(story, null).slice(0, 2)).toEqual([
+      'n2 → n1: sweep',
+      'n1: {a 7} was removed from data',
+    ]);
   });
 
   test('the last decision of the machine that has answered it', () => {

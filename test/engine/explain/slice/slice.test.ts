@@ -288,7 +288,7 @@ test('an entry that a list gets for the second time is a change', () => {
   story.expose({ applied: ['a'] });
   const again = story.timer('n1');
   story.expose({ applied: ['a', 'a'] });
-  expect(story.lines(shownIn([again], { applied: 2 }))).toEqual(['n1: applied gained a']);
+  expect(story.lines(shownIn([again], { applied: 2 }))).toEqual(['n1: a was added to applied']);
 });
 
 test('a message that a fault has delayed beyond the violation is shown', () => {
