@@ -8,7 +8,7 @@ import { faultName } from '../words/faults.ts';
 import { packageRelativeText } from '../words/locations.ts';
 import { shrinkingCaveats } from '../words/plans.ts';
 import { reasonText } from '../words/reasons.ts';
-import { capitalized } from '../words/sentences.ts';
+import { capitalized, withFullStop } from '../words/sentences.ts';
 import { drawnSettingTexts, neededSettingTexts } from '../words/settings.ts';
 import { Board } from './board.tsx';
 import type { PageRun } from './data.ts';
@@ -129,7 +129,7 @@ function Verdict({ run, hosts }: { readonly run: PageRun; readonly hosts: readon
         <div class="seen">
           <dt>What happened</dt>
           <dd>
-            <Named text={capitalized(sentence, hosts)} names={hosts} />
+            <Named text={withFullStop(capitalized(sentence, hosts))} names={hosts} />
           </dd>
         </div>
       </dl>

@@ -30,6 +30,7 @@ import { missingFeaturesByEffect } from '../words/missing-features.ts';
 import { outageLines } from '../words/outages.ts';
 import { caveatTexts, heldText, triedText, warningTexts } from '../words/pass.ts';
 import { idleFaultText, reasonText, undeliveredText } from '../words/reasons.ts';
+import { withFullStop } from '../words/sentences.ts';
 import { hasOwnAccount, shownLines } from '../words/shown.ts';
 import { fixedTimesLines, localhostLines, thinPassLines } from '../words/treatment.ts';
 import { unsupportedText } from '../words/unsupported.ts';
@@ -197,7 +198,7 @@ function found(result: Result, style: Style): string {
 /** The anomaly and the sentence of the first violation, with a full stop. */
 function sentenceOf(finding: ReportedFinding): string | undefined {
   const [violation] = violationsOf(finding);
-  return violation && violationText(violation).replace(/(?<=[\w)\]"])$/, '.');
+  return violation && withFullStop(violationText(violation));
 }
 
 function failed(result: Result, style: Style): string {

@@ -80,7 +80,7 @@ const exceptionsOf = ({
   ),
   ...(violated ? [`was violated in ${counted(violated, 'run')}`] : []),
   ...(undecided ? [`was undecided in ${counted(undecided, 'run')}`] : []),
-  ...Object.entries(unjudged).map(([reason, count]) => `left out ${omissionText(reason, count)}`),
+  ...Object.entries(unjudged).map(([reason, count]) => `skipped ${omissionText(reason, count)}`),
 ];
 
 /** A user's check brings its own reasons. */

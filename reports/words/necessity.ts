@@ -28,7 +28,7 @@ const distinct = (names: readonly string[]): string[] =>
 export function doubtfulFaultTexts(names: readonly string[]): string[] {
   if (names.length === 0) return [];
   return [
-    `${names.length > namedMax ? `${names.length} of the faults` : listed(distinct(names))} may not be needed`,
+    `shrinking could not tell whether the failure needs ${names.length > namedMax ? `${names.length} of the faults` : listed(distinct(names))}`,
   ];
 }
 

@@ -47,22 +47,19 @@ export function heldText({ scenario, sweep }: Result): string {
         : phrase;
     }),
   );
-  const own = held.filter((name) => name === 'invariants' || !checkWords.has(name));
-  const ownNames = own.flatMap((name) =>
+  const ownChecks = held.filter((name) => name === 'invariants' || !checkWords.has(name));
+  const ownNames = ownChecks.flatMap((name) =>
     name === 'invariants' ? Object.keys(scenario.invariants ?? {}) : name,
   );
-  const ofOwn =
-    own.length === 0
-      ? []
-      : [
-          `no violation of ${ownNames.length > namedMax ? `your ${ownNames.length} checks` : listed(ownNames, 'or')}`,
-        ];
+  const quoted = ownNames.map((name) => `"${name}"`);
+  const subject = quoted.length > namedMax ? `your ${quoted.length} checks` : listed(quoted, 'or');
+  const ofOwn = ownChecks.length === 0 ? [] : [`no violation of ${subject}`];
   const all = [...phrases.slice(0, 1), ...ofOwn, ...phrases.slice(1)];
   // The last phrase is about liveness if any is, and a reader wants to hear of both kinds.
   const named = all.length > namedMax ? [...all.slice(0, namedMax - 1), all.at(-1)!] : all;
   if (named.length === 0)
     return held.length === 0 ? 'Nothing new failed' : `No violation of ${listed(held, 'or')}`;
-  const rest = held.length - own.length - (named.length - ofOwn.length);
+  const rest = held.length - ownChecks.length - (named.length - ofOwn.length);
   return `${capitalized(listed(named))}${rest > 0 ? `; ${counted(rest, 'more check')} held` : ''}`;
 }
 

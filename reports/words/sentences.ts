@@ -28,3 +28,6 @@ export function stepSentence(step: CounterexampleStep, names: readonly string[])
   const text = plainOperation(step.operation);
   return capitalized(by === undefined || text.includes(` on ${by}`) ? text : `${text} (on ${by})`, names);
 }
+
+/** Ends a sentence, unless it ends with punctuation of its own, or with something that a full stop would seem to be part of. */
+export const withFullStop = (text: string): string => text.replace(/(?<=[\w)\]"])$/, '.');

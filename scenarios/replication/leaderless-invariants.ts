@@ -60,7 +60,7 @@ const replicasAgree: FinalInvariant = atTheEnd(
           for (const [key, version] of versions) {
             for (const [lacking, { stores, versions: others }] of deleted.has(key) ? [] : views) {
               if (others.has(key) || !stores(key)) continue;
-              return differ(`${lacking} stores nothing of "${key}", and ${host} does,`, key, [lacking, host]);
+              return differ(`${host} stores "${key}", but ${lacking} still lacks it`, key, [lacking, host]);
             }
             const other = first.get(key);
             if (other === undefined) {

@@ -1,6 +1,6 @@
 /** What a simulated run shows about a violation beyond what its check can see. Reports put it into their headline. */
 
-export type Diagnosis = LostWrite | Panic | HalfOpenWait;
+export type ViolationDiagnosis = LostWrite | Panic | HalfOpenWait;
 
 /**
  * The write that a read has missed seems to be gone, and not merely late. No other read has found it since, and one of these is true:

@@ -4,7 +4,7 @@
  */
 
 import type { Cause } from './cause.ts';
-import type { Diagnosis } from './diagnosis.ts';
+import type { ViolationDiagnosis } from './diagnosis.ts';
 import type { Evidence, ShownState } from './evidence.ts';
 import type { Operation } from './history.ts';
 
@@ -64,7 +64,7 @@ export interface Violation {
    */
   readonly variant?: string;
   /** What else the run shows about it. skerry fills this in, and leaves it out if there is nothing to add. */
-  readonly diagnoses?: readonly Diagnosis[];
+  readonly diagnoses?: readonly ViolationDiagnosis[];
 }
 
 /** The check had something to judge, and found no violation. */

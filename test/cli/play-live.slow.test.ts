@@ -36,7 +36,7 @@ describe.skipIf(browserPath === undefined)('in a browser (skipped without Chromi
     const { page, complaints, lecturer } = await played('cluster.yaml');
     const runs = runsOf(page);
     const shown = await lecturer.causeStaleRead();
-    expect(shown).toMatch(/linearizable.*although 77 was stored/s);
+    expect(shown).toMatch(/linearizable.*write of 77 had finished/s);
     expect(runs.size).toBe(1);
     expect(await accessibilityProblems(page)).toEqual([]);
     expect(complaints).toEqual([]);
@@ -48,12 +48,12 @@ describe.skipIf(browserPath === undefined)('in a browser (skipped without Chromi
     write('unexpected.yaml', saved.replace(/^expect:.*\n( .*\n)*/m, ''));
     const { report } = await reported('run', 'unexpected.yaml', '--no-shrink');
     const [read] = report.findings[0]!.violations[0]!.about.operations!.filter(({ f }) => f === 'get');
-    expect(shown).toContain(`returned ${read!.output} although`);
+    expect(shown).toContain(`= ${read!.output} after`);
     expect(Math.abs(read!.returnUs! - (await lecturer.nowUs()))).toBeLessThan(1_000_000);
 
     await lecturer.send('put', await lecturer.leader(), 500);
     expect((await page.locator('.checks .violated').allInnerTexts()).join()).toMatch(
-      /^(?=.*blown up)(?=.*although 77 was stored)/s,
+      /^(?=.*blown up)(?=.*write of 77 had finished)/s,
     );
 
     const failure = await played(failureIn(report));

@@ -26,8 +26,8 @@ export interface Ended {
 }
 
 const saidIfSlow = [
-  /^.* fails with seed \S+: .*\n(.*a counterexample follows.*\n)?/gm,
-  /^ {2}seed .*, as it was found:\n(.*\n)*?.*the full report follows.*\n/gm,
+  /^.* fails with seed \S+: .*\n/gm,
+  /^ {2}to see it without waiting: .*\n/gm,
   /^ {2}saved a smaller failure .*\n/gm,
   /^.* {3}\S+ of \S+ seeds? {3}.*\n/gm,
   /^(recording|replaying|shrinking|reading|judging) .* {3}.*\n/gm,

@@ -64,6 +64,13 @@ describe('a history that is not linearizable', () => {
     );
   });
 
+  test('names no state if an answer is wrong in all of them', () => {
+    const history = timeline('c1: [add 1] [add 1] [read -> 9]');
+    expect(textOf('counter', 'linearizable', history)).toBe(
+      "Not linearizable: c1's read returned 9, which no order of the other operations explains",
+    );
+  });
+
   test('does not call a read stale if its value was only written later', () => {
     const history = timeline('c1: [put x 1] [get x -> 2] [put x 2]');
     expect(textOf('kv', 'linearizable', history)).not.toContain('Stale');
@@ -122,7 +129,7 @@ describe('the sentence of a check', () => {
   test("stays as it is if it comes from the user's code", () => {
     expect(violationText({ check: 'assertions', message, about: {} })).toBe(`Failed assertion: ${message}`);
     expect(violationText({ check: 'seats-unique', message, about: {} })).toBe(
-      `Violation of seats unique: ${message}`,
+      `Violation of "seats-unique": ${message}`,
     );
   });
 });

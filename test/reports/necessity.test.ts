@@ -14,7 +14,9 @@ test.each([
 });
 
 test('so do the faults that may not be needed', () => {
-  expect(doubtfulFaultTexts(kills(2))).toEqual(['the kill of n1 and the kill of n2 may not be needed']);
+  expect(doubtfulFaultTexts(kills(2))).toEqual([
+    'shrinking could not tell whether the failure needs the kill of n1 and the kill of n2',
+  ]);
 });
 
 test('faults with the same name are named once', () => {

@@ -65,7 +65,7 @@ test.each([false, true])(
       fencing: { is: 'no-subject' },
     } as const;
     expect(linesOf([{ checks }], { ...plainStyle, isBrief }).at(-1)).toBe(
-      '  Not judged: progress left out 2 keys that nobody read in the end; fencing had nothing to judge.',
+      '  Not judged: progress skipped 2 keys that nobody read in the end; fencing had nothing to judge.',
     );
   },
 );

@@ -54,6 +54,13 @@ export function linearizabilityHeadline(
   const [rejected] = evidence.next;
   if (rejected === undefined) return { name: usual, sentence: message };
   const { operation, why } = rejected;
+  const subject = `${formatCaller(operation)}'s ${operation.f === 'txn' ? 'transaction' : invocationText(operation)}`;
+  // The model's reason is about its initial state, but this answer is wrong in every state that the other operations could lead to.
+  if (evidence.core.size === 1 && evidence.core.others > 0)
+    return {
+      name: usual,
+      sentence: `${subject} returned ${valueText(operation.output)}, which no order of the other operations explains`,
+    };
   const others = operations.filter(({ call, type }) => call !== operation.call && type !== 'fail');
   // The steps show a transaction or a longer list better than a sentence can.
   const isShort = others.length > 0 && others.length <= 2 && operation.f !== 'txn';
@@ -67,8 +74,7 @@ export function linearizabilityHeadline(
       name,
       sentence: `${plainOperation(operation)}, although it was ${valueText(evidence.prefix.state)} by then${context}`,
     };
-  const subject = operation.f === 'txn' ? 'transaction' : invocationText(operation);
-  return { name, sentence: `${formatCaller(operation)}'s ${subject} ${why}${context}` };
+  return { name, sentence: `${subject} ${why}${context}` };
 }
 
 function nameOfRejected(

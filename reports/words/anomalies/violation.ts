@@ -1,9 +1,8 @@
 /** Gives every violation the usual name of its anomaly and one plain sentence. The terminal, test runners and pages all use them. */
-import type { Diagnosis } from '../../../sim/check/diagnosis.ts';
+import type { ViolationDiagnosis } from '../../../sim/check/diagnosis.ts';
 import type { Violation } from '../../../sim/engine/index.ts';
 import { moment } from '../../numbers.ts';
 import { askPlugins, reportPlugins } from '../../plugin.ts';
-import { spoken } from '../../style.ts';
 import { crashHeadline, hangHeadline } from '../crashes.ts';
 import { checkWords } from './checks.ts';
 import type { Headline } from './headline.ts';
@@ -45,7 +44,7 @@ function headlineOfCheck(violation: Violation): Headline {
   const { check, evidence, message } = violation;
   const usual = checkWords.get(check)?.anomaly;
   if (usual === undefined || quotingChecks.includes(check))
-    return { name: usual ?? `Violation of ${spoken(check)}`, sentence: message };
+    return { name: usual ?? `Violation of "${check}"`, sentence: message };
   const { name, sentence } = ((): Headline => {
     switch (evidence?.type) {
       case 'linearizability':
@@ -86,7 +85,7 @@ const withRoundedTimes = (text: string): string =>
     return us < 1000 ? time : moment(us);
   });
 
-function withDiagnosis({ name, sentence }: Headline, diagnosis: Diagnosis): Headline {
+function withDiagnosis({ name, sentence }: Headline, diagnosis: ViolationDiagnosis): Headline {
   switch (diagnosis.type) {
     case 'panic':
       return {

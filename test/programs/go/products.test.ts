@@ -52,10 +52,10 @@ describe('played by hand', () => {
   test('the example shows a stale read, and the saved scenario repeats it', { timeout }, async () => {
     const { address } = await serving(start(['play', 'skerry.yaml'], {}, 'raft-in-go'));
     const lecturer = new Lecturer((await open(address)).page);
-    expect(await lecturer.causeStaleRead()).toContain('although 77 was stored');
+    expect(await lecturer.causeStaleRead()).toContain('write of 77 had finished');
     write('raft-in-go/by-hand.yaml', await lecturer.saved());
     const { out } = await skerry('raft-in-go', 'replay', 'by-hand.yaml', '--no-shrink');
-    expect(out).toContain('although 77 was stored');
+    expect(out).toContain('write of 77 had finished');
   });
 });
 
@@ -66,7 +66,8 @@ test('NATS loses an acknowledged write, unless it always syncs', { timeout }, as
   const shown = commands.find(({ line }) => line.includes('examples/nats'))!;
   const { out: printed } = await skerry('.', ...(parse(shown.line).slice(2) as string[]));
   // Which seed fails depends on the binary.
-  for (const text of [printed, shown.output]) expect(text).toMatch(/^✗.*linearizable: .*power failure/s);
+  for (const text of [printed, shown.output])
+    expect(text).toMatch(/^✗.*(Lost write|Stale read): .*power failure/s);
   const { code, out } = await skerry(
     'examples/nats',
     'run',

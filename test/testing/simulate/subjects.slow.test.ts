@@ -17,7 +17,7 @@ function testsOf(load: () => Promise<Subject>): void {
 
   test('the faulty one fails, and does so again from its file', async () => {
     const [{ options, body }, lab] = [await load(), new Lab()];
-    expect((await lab.failure(options, body(true))).message).toMatch(/simulate: seed \S+ failed\n/);
+    expect((await lab.failure(options, body(true))).message).toMatch(/seed \S+ failed/);
     expect((await lab.failure(options, body(true))).message).toContain('was the only run');
   });
 

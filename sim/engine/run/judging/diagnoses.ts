@@ -2,7 +2,7 @@
 
 import { isWellFormed, missedWriteIn, valueAfter } from '../../../check/consistency/missed-write.ts';
 import { readBy } from '../../../check/consistency/registers.ts';
-import type { Diagnosis } from '../../../check/diagnosis.ts';
+import type { ViolationDiagnosis } from '../../../check/diagnosis.ts';
 import { endOf, type Operation } from '../../../check/history.ts';
 import type { History, Violation } from '../../../check/index.ts';
 import { same } from '../../../check/plain.ts';
@@ -20,7 +20,7 @@ export function withDiagnoses(violation: Violation, run: Run): Violation {
   return diagnoses.length === 0 ? violation : { ...violation, diagnoses };
 }
 
-function lostWrite(violation: Violation, { recorder, faults, world, ending }: Run): Diagnosis[] {
+function lostWrite(violation: Violation, { recorder, faults, world, ending }: Run): ViolationDiagnosis[] {
   const crashes = faults.started.filter(({ line }) => ['kill', 'restart'].includes(line.fault.kind));
   const crashesUs = world.serverMachines.map(({ id }) =>
     crashes.flatMap(({ line, hosts }) => (hosts.includes(id) ? (line.atUs ?? []) : [])),
@@ -42,7 +42,7 @@ export interface FaultTimes {
 /** A replica that still misses a write this long after the faults is not merely catching up. */
 const catchUpUs = 1_000_000;
 
-/** Whether a violation is that of a read which has missed a write, and that write seems to be gone. See `Diagnosis`. */
+/** Whether a violation is that of a read which has missed a write, and that write seems to be gone. See `ViolationDiagnosis`. */
 export function isLost(violation: Violation, history: History, times: FaultTimes): boolean {
   // A cache or a replica that may lag is only late.
   const missed = violation.evidence?.type === 'linearizability' ? missedWriteIn(violation) : undefined;
@@ -78,7 +78,10 @@ export function panicIn(stderr: readonly string[]): string | undefined {
   return [lines[at], ...reason].join(' ').slice(0, panicLengthMax);
 }
 
-function panics({ evidence, atUs = Number.POSITIVE_INFINITY }: Violation, { world }: Run): Diagnosis[] {
+function panics(
+  { evidence, atUs = Number.POSITIVE_INFINITY }: Violation,
+  { world }: Run,
+): ViolationDiagnosis[] {
   // The violation of a crash quotes its error already.
   if (evidence?.type === 'error') return [];
   for (const { id: host, output } of world.machines) {
@@ -88,7 +91,10 @@ function panics({ evidence, atUs = Number.POSITIVE_INFINITY }: Violation, { worl
   return [];
 }
 
-function halfOpenWaits({ check, about: { operations = [] } }: Violation, { world }: Run): Diagnosis[] {
+function halfOpenWaits(
+  { check, about: { operations = [] } }: Violation,
+  { world }: Run,
+): ViolationDiagnosis[] {
   if (check !== progressCheck) return [];
   const waiting = new Set(operations.flatMap(({ client, type }) => (type === 'info' ? [client] : [])));
   for (const { id: host, index } of world.clientMachines.filter(({ id }) => waiting.has(id))) {
