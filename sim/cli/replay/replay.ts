@@ -1,7 +1,7 @@
 /** `skerry replay`: repeats one run, from a failure file or by its seed, and explains its failure. */
 
 import { logLines, printable, type ReportedFinding, stateText, statusOf } from '../../../reports/index.ts';
-import { buildFinding, judgeSweep, operationLine, type Sweep } from '../../engine/index.ts';
+import { buildFinding, judgeSweep, operationLine, type Shrunk, type Sweep } from '../../engine/index.ts';
 import { effortDefault } from '../../engine/search/effort.ts';
 import { fileTrouble, UsageError } from '../../platform/usage-error.ts';
 import { masked } from '../../programs/secrets/secrets.ts';
@@ -71,9 +71,9 @@ export const replay: Command = {
     'pause-at': {
       value: 'TIME|EVENT',
       about:
-        'Like --inspect, and pause in your code at this time of the counterexample, or at the event with this seq in the trace',
+        'Like --inspect, and pause in your code at this time of the shrunk run, or at the event with this seq in the trace',
       example: '7.4s',
-      conflicts: ['until', 'shrink', 'budget'],
+      conflicts: ['until', 'shrink'],
     },
     trace: { value: 'PATH', about: 'Write all events, one JSON object per line', example: 'trace.ndjson' },
     history: {
@@ -123,8 +123,8 @@ async function replayCommand(given: ParsedArgs, context: CommandContext): Promis
   return withWorkerPool(context.pool, async (pool) => {
     const options = { shrunk, watchdogMs, ...shrinkingVisibly(budget, pool, context) };
     if (debugging !== undefined) {
-      const [loaded, seed, shrink] = await runToInspect(subject, options);
-      const isReached = place && (await placeInRun(place, loaded, seed, options));
+      const [loaded, seed, shrink, facts] = await runToInspect(subject, options);
+      const isReached = place && (await placeInRun(place, loaded, seed, facts, options));
       await debugging.inspectRun(loaded, seed, { awaitsDebugger, isReached }, context);
       return showResult(subject, { ...options, shrink }, given, context);
     }
@@ -134,16 +134,23 @@ async function replayCommand(given: ParsedArgs, context: CommandContext): Promis
   });
 }
 
-/** The run in which a debugger stops, and a way to shrink that does not repeat the work which was needed to find this run. */
+/** What shrinking has found out. It decides which steps a counterexample shows. */
+type ShrunkFacts = Omit<Shrunk, 'outcome'>;
+
+/** The run in which a debugger stops, a way to shrink that does not repeat the work which was needed to find this run, and what that has found. */
 async function runToInspect(
   subject: NamedRun,
   options: ReproduceOptions,
-): Promise<[Loaded, seed: string, ReproduceOptions['shrink']]> {
+): Promise<[Loaded, seed: string, ReproduceOptions['shrink'], ShrunkFacts | undefined]> {
   const stored = options.shrunk === 'none' ? undefined : subject.failure?.shrunk;
   const shrinksNow = options.shrunk === 'any' && stored === undefined;
   const made = shrinksNow ? (await reproduce(subject, options)).newlyShrunk : undefined;
   const { scenario, seed } = made ?? stored ?? { scenario: subject.loaded.scenario, seed: subject.seed };
-  return [...(await withFinalTimes({ ...subject.loaded, scenario }, seed, options)), async () => made];
+  return [
+    ...(await withFinalTimes({ ...subject.loaded, scenario }, seed, options)),
+    async () => made,
+    made ?? stored,
+  ];
 }
 
 /** Performs the run without a debugger, to learn its events and its counterexample. */
@@ -151,10 +158,16 @@ async function placeInRun(
   place: PausePlace,
   loaded: Loaded,
   seed: string,
+  facts: ShrunkFacts | undefined,
   options: ReproduceOptions,
 ): Promise<IsReached> {
   const outcome = await runOnce(loaded, seed, options);
-  const { counterexample } = buildFinding(loaded.scenario, outcome, loaded.catalogue);
+  const { counterexample } = buildFinding(
+    loaded.scenario,
+    outcome,
+    loaded.catalogue,
+    facts && { ...facts, outcome },
+  );
   return reaching(place, outcome.record?.trace ?? [], counterexample?.steps ?? []);
 }
 
@@ -203,8 +216,8 @@ function shrunkRunWanted(
     );
   const looksInside = ['until', 'log', 'trace', 'history'].some((name) => given.flag(name));
   // A time comes from a counterexample, which shows the shrunk run.
-  const debugsAsItIs = isInspected(given) && place?.type !== 'time';
-  return looksInside || debugsAsItIs || isRegression(subject) ? 'stored' : 'any';
+  const takesRunAsItIs = place?.type !== 'time' && (looksInside || isInspected(given));
+  return takesRunAsItIs || isRegression(subject) ? 'stored' : 'any';
 }
 
 /** Regression tests are not shrunk again: that happened when they were kept. */

@@ -129,8 +129,9 @@ export class ResultPrinter {
       const text = reporter.lines ? printedLines(reporter.lines(report)) : `${parts.join('\n')}\n`;
       await writeInto(path, text, 'the report').catch((error) => errors.push(error));
     }
-    await this.writePage(page);
-    if (errors.length > 0) throw errors[0];
+    await this.writePage(page).catch((error) => errors.push(error));
+    for (const error of errors.slice(0, -1)) this.#terminal.say(`error: ${(error as Error).message}`);
+    if (errors.length > 0) throw errors.at(-1);
     return this.#results;
   }
 

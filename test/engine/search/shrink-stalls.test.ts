@@ -1,8 +1,10 @@
 /** How the runs of a stall are kept short. The trials only compute their verdicts. */
+
 import { expect, test } from 'vitest';
 import { catalogue } from '../../../scenarios/catalogue.ts';
 import { type Outcome, type Scenario, shrink, type Trial } from '../../../sim/engine/index.ts';
 import { progressBoundUs } from '../../../sim/engine/scenario/progress-bound.ts';
+import { pinnedDelays } from '../../../sim/engine/search/shrink/rare-delays.ts';
 import { withBound, withShorterGaps } from '../../../sim/engine/search/shrink/stalls.ts';
 import type { TimedFault } from '../../../sim/engine/world/spec.ts';
 import { loadedNamed, outcomeOf } from '../../determinism/runs.ts';
@@ -59,6 +61,26 @@ test('a slow recovery does not take the place of the stall', async () => {
       : paused.length * 60 * second * Number(paused.includes('n1')),
   );
   expect(faults).toMatchObject([{ targets: ['n1'] }, { targets: ['n2'] }]);
+});
+
+test('a system that is slow without any fault still needs its fault', async () => {
+  const { faults } = await shrunkIf((paused) => (paused.includes('n2') ? Infinity : 60 * second));
+  expect(faults).toMatchObject([{ targets: ['n2'] }]);
+});
+
+test('only a delay that a disk has drawn is pinned down, and not one that a fault has caused', () => {
+  const sync = {
+    host: 'n1',
+    operation: 'sync',
+    event: 1,
+    atUs: 1000,
+    tookUs: 200_000,
+    usualUs: 2000,
+  } as const;
+  const pinnedWith = (drawnUs: number) =>
+    pinnedDelays(scenario, { trace: [], slowDiskOperations: [{ ...sync, drawnUs }] }, { about: {} }, true);
+  expect(pinnedWith(200_000)).toHaveLength(2);
+  expect(pinnedWith(2000)).toEqual([]);
 });
 
 test('long gaps between the entries of a plan are shortened, and their order stays', () => {

@@ -28,7 +28,8 @@ export interface PinnedDelay {
 }
 
 /**
- * One plan for each of the longest delays before a violation, those during its operations first.
+ * One plan for each of the longest delays before a violation, those during its operations first. Only delays that the scenario's own
+ * distributions have drawn count, so a pinned one is no longer than the system must tolerate anyway.
  * @param mayLast whether a disk may be slow for the whole run. That could keep a correct system from making progress
  */
 export function pinnedDelays(
@@ -39,9 +40,11 @@ export function pinnedDelays(
 ): PinnedDelay[] {
   const isInEvidence = ({ atUs }: Delay) =>
     operations.some(({ callUs = 0, returnUs }) => callUs <= atUs && atUs <= (returnUs ?? seenUs));
+  // A longer safety phase would prolong other faults, and shorten the time to recover.
+  const mayExtend = mayLast && plan.faults.length === 0;
   const suspects = <T extends Delay>(delays: readonly T[]): T[] =>
     delays
-      .filter(({ atUs }) => atUs <= seenUs)
+      .filter(({ atUs, tookUs }) => atUs <= seenUs && (mayExtend || atUs + tookUs <= plan.durationUs))
       .sort(
         (left, right) =>
           Number(isInEvidence(right)) - Number(isInEvidence(left)) || right.tookUs - left.tookUs,
@@ -49,10 +52,12 @@ export function pinnedDelays(
       .slice(0, triedMax);
 
   const onDisks = suspects(
-    (record.slowDiskOperations ?? []).filter((slow) => isRareDelay(slow.tookUs, slow.usualUs)),
+    (record.slowDiskOperations ?? []).filter(
+      ({ tookUs, drawnUs, usualUs }) => tookUs === drawnUs && isRareDelay(drawnUs, usualUs),
+    ),
   );
   const usualUs = medianUs(plan.network.latency);
-  const arrivals = arrivalsIn(record.trace);
+  const arrivals = hasOtherDelays(plan) ? [] : arrivalsIn(record.trace);
   const onLinks = suspects(
     arrivals.flatMap(({ type, sentUs, ...packet }) =>
       type === 'deliver' &&
@@ -68,10 +73,19 @@ export function pinnedDelays(
       plan: withConstant(plan, operation, roundedUp(tookUs)),
       atUs,
     })),
-    ...onDisks.map((slow) => ({ plan: withSlowDisk(plan, slow), atUs: slow.atUs })),
+    // A slow disk also slows its other operations, which a synchronous system need not tolerate.
+    ...(plan.assumes?.synchrony ? [] : onDisks).map((slow) => ({
+      plan: withSlowDisk(plan, slow),
+      atUs: slow.atUs,
+    })),
     ...onLinks.map((late) => ({ plan: withLatePacket(plan, late, arrivals), atUs: late.atUs })),
   ];
 }
+
+/** Whether something other than the network's one distribution of latencies can make a packet late. */
+const hasOtherDelays = ({ network, faults }: Scenario): boolean =>
+  network.links.length + (network.between?.length ?? 0) > 0 ||
+  faults.some(({ fault }) => ['packet', 'hold', 'bandwidth'].includes(fault.kind));
 
 /** All other packets take the usual time, so that no earlier one is so late that the fault hits it instead. */
 function withLatePacket(

@@ -91,11 +91,11 @@ async function shrinkRun(
   };
   // Scripted clients would catch up after a fault, whereas those of a workload keep their pace.
   if (classOf(check, options.catalogue) === 'rate') return keeping({ keptOperations: 'needs-load' });
-  // A stall is too costly to be compared with its plan. Its search ends with a run that shows whether the plan stalls, too.
-  if (isLongStall(scenario, outcome))
-    return (await search(script)) ?? keeping({ keptOperations: 'plan-differs' });
   let planned: Outcome;
   try {
+    // A stall is too costly to be compared with its plan. Whatever its search keeps has stalled for the real bound.
+    if (isLongStall(scenario, outcome))
+      return (await search(script)) ?? keeping({ keptOperations: 'plan-differs' });
     planned = await trial(planOf(scenario, outcome), outcome.seed, 'full');
   } catch (error) {
     return keeping({ keptOperations: 'plan-differs', errors: withError(undefined, error, 'plan') });
@@ -251,15 +251,18 @@ async function searchStall(
     };
     if (await shrinker.hastily(boundUs, async () => search(await shrinker.counted('openings', open))))
       return true;
+    // Only a confirmed stall takes the place of the plan.
+    if (shrinker.isOver && shrinker.best !== plan) return true;
   }
   return search(shrinker.best === plan ? unchanged : undefined);
 }
 
 /** Whether the plan shows the violation. These few runs do not depend on the budget. */
 async function begin(shrinker: Shrinker): Promise<boolean> {
+  const errorsBefore = shrinker.errors?.count;
   if (!(await shrinker.failsWith(shrinker.seed))) {
     // If even the plan throws, there is no smaller failure with which the error could be reported.
-    if (shrinker.errors !== undefined)
+    if (shrinker.errors !== undefined && shrinker.errors.count !== errorsBefore)
       throw new Error(`the plan of the run has thrown ${shrinker.errors.first}`);
     return false;
   }

@@ -226,6 +226,12 @@ export class Shrinker {
    */
   async runControl(): Promise<void> {
     this.#needsFaults = await this.#passesWithoutFaults(this.best, this.seed);
+    if (this.#needsFaults || this.#haste === undefined) return;
+    // A system that is merely slow misses the shorter bound without faults, but meets the real one.
+    const haste = this.#haste;
+    this.#haste = undefined;
+    this.#needsFaults = await this.#passesWithoutFaults(this.best, this.seed);
+    this.#haste = haste;
   }
 
   /** Whether a scenario that fails has the same cause as the original, as far as the control run can tell. */

@@ -24,6 +24,8 @@ export interface SlowDiskOperation {
   readonly atUs: number;
   /** Its whole length, even if the run or its program ended before it did. */
   readonly tookUs: number;
+  /** What it would have taken without faults. */
+  readonly drawnUs: number;
   /** The median length of such operations, without faults. */
   readonly usualUs: number;
 }

@@ -188,10 +188,11 @@ export class SimulatedDisk implements Disk {
     const { diskFaults, world, index, id: host } = this.#incarnation.machine;
     const latency = world.disks.latencies[operation];
     const drawn = this.#delaysOf(operation).below(2 ** 32);
-    let delayUs = world.order?.diskLatencyUs?.(latency, drawn, index) ?? latency.sample(drawn);
+    const drawnUs = world.order?.diskLatencyUs?.(latency, drawn, index) ?? latency.sample(drawn);
+    let delayUs = drawnUs;
     for (const fault of diskFaults) delayUs = fault.delay?.(delayUs) ?? delayUs;
     if (delayUs >= slowUsMin && world.choices.needsLabels) {
-      const times = { atUs: world.nowUs, tookUs: delayUs, usualUs: latency.medianUs };
+      const times = { atUs: world.nowUs, tookUs: delayUs, drawnUs, usualUs: latency.medianUs };
       world.disks.slowOperations.push({
         host,
         operation,
