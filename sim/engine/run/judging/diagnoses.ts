@@ -84,8 +84,8 @@ function panics(
 ): ViolationDiagnosis[] {
   // The violation of a crash quotes its error already.
   if (evidence?.type === 'error') return [];
-  for (const { id: host, output } of world.machines) {
-    const line = panicIn(output.stderr.filter((_, at) => output.stderrUs[at]! <= atUs));
+  for (const { id: host, output, stderrUs } of world.machines) {
+    const line = panicIn(output.stderr.filter((_, at) => stderrUs[at]! <= atUs));
     if (line !== undefined) return [{ type: 'panic', host, line }];
   }
   return [];

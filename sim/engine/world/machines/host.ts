@@ -265,7 +265,7 @@ class SimulatedHost<W extends Wire> implements Host<W>, Omit<ProcessHost, keyof 
     const { alive, machine } = this.#incarnation;
     if (!alive) return;
     machine.output[stream].push(line);
-    if (stream === 'stderr') machine.output.stderrUs.push(this.run.nowUs);
+    if (stream === 'stderr') machine.stderrUs.push(this.run.nowUs);
     this.printedUs[stream] = this.run.nowUs;
     const plain = line.replace(colour, '');
     this.log(stream, { line: plain.length > lineMax ? `${plain.slice(0, lineMax)}…` : plain });

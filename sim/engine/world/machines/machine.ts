@@ -62,7 +62,9 @@ export class Machine implements MachineContext {
   readonly world: WorldContext;
   readonly clock: MachineClock;
   readonly files: StoredFiles;
-  readonly output: ProgramOutput = { stdout: [], stderr: [], stderrUs: [] };
+  readonly output: ProgramOutput = { stdout: [], stderr: [] };
+  /** When each line of its standard error was printed, in virtual microseconds. */
+  readonly stderrUs: number[] = [];
   /** Where the machine's programs have listened since the start of the run, each place once. */
   readonly listened: ListeningPlace[] = [];
   /** Whether one of its programs has bound a UDP socket. */

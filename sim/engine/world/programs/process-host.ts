@@ -63,8 +63,6 @@ export type OutputStream = 'stdout' | 'stderr';
 
 /** What the programs on a machine have printed since the start of the run, as whole lines. */
 export interface ProgramOutput extends Readonly<Record<OutputStream, string[]>> {
-  /** When each line of `stderr` was printed, in virtual microseconds. */
-  readonly stderrUs: number[];
   /**
    * The status with which a program last ended by itself, or 128 plus the number of the signal that ended it. Undefined
    * if no program has ended.

@@ -106,7 +106,7 @@ export class MemoryMachine {
   readonly index: number;
   staysDown = false;
   /** Has an element while it listens. */
-  readonly output = { stdout: [], stderr: [], stderrUs: [] };
+  readonly output = { stdout: [], stderr: [] };
   listened: readonly number[] = [];
   process: Process | undefined;
   /** Are called if it is killed. */
