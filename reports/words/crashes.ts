@@ -41,7 +41,7 @@ function circumstancesOf({ host, request, alongside, occasion }: Crash): string 
     return `the application on ${host} crashes ${when}${during.length > 0 ? `, during ${routesText(during)}` : ''}`;
   }
   if (alongside.length === 0)
-    return `a single ${request.route} crashes the application${request.isAnswered ? ', after its response' : ''}`;
+    return `${request.route} crashes the application${request.isAnswered ? ' after its response' : ''}, with no other request under way`;
   return `${routesText([request, ...alongside])} at once crash the application`;
 }
 

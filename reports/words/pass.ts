@@ -127,10 +127,10 @@ export function caveatTexts(result: Result): string[] {
         ]
       : []),
     ...leaseCaveats(result).unchecked.map((what) => `Not checked: ${what}`),
+    ...missingFeaturesByEffect(outcomes).blindSpots.map((line) => capitalized(line)),
     ...(replicas === '' ? [] : [`Replicas: ${replicas}`]),
     ...assumedTexts(scenario, outcomes).map((what) => `Only tested on the assumption that ${what}`),
     ...(hasFaults ? sparedSideTexts(result) : []).map((what) => `No run had ${what}`),
-    ...missingFeaturesByEffect(outcomes).blindSpots.map((line) => capitalized(line)),
     ...(reason === undefined || serversText(outcomes) === ''
       ? []
       : [`It was not searched as a cluster, because ${applicationReasons[reason]}`]),

@@ -10,7 +10,7 @@ interface LostWrite {
   readonly type: 'lost-write';
 }
 
-/** Before the violation, a program has printed a panic of Go or Rust, or the uncaught exception of a thread of Java or Python. It may have kept running. */
+/** Between the first success, if any, and the violation, a program has printed a panic of Go or Rust, or the uncaught exception of a thread of Java or Python. It may have kept running. */
 interface Panic {
   readonly type: 'panic';
   readonly host: string;

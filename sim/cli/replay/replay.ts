@@ -250,7 +250,7 @@ async function showResult(
   const kept = finding.shrunk === undefined && outcome.verdict === 'passed' && subject.failure?.shrunk;
   const shown =
     options.shrunk !== 'none' && kept ? buildFinding(kept.scenario, shrunkRun!, loaded.catalogue) : finding;
-  await lookInside(shown, given, context);
+  lookInside(shown, given, context);
 
   // `expect` is a statement about a sweep. A replay says whether the bug is there.
   const scenario = { ...loaded.scenario, expect: { verdict: 'passed' } } as const;
@@ -272,6 +272,7 @@ async function showResult(
   };
   output.result(result);
   await output.end({}, () => pageOf(loaded, { ...shown, replay: finding.replay }));
+  await writeRunFiles(shown, given);
   return codeOf(statusOf(result));
 }
 
@@ -295,10 +296,11 @@ async function showState(
   const outcome = await runOnce({ ...loaded, scenario }, seed, { ...options, untilUs });
   const replay = `skerry replay ${words}${shrunk ? '' : ' --no-shrink'}`;
   const finding = { ...buildFinding(scenario, outcome, loaded.catalogue), replay };
-  await lookInside(finding, given, context);
+  lookInside(finding, given, context);
   await new ResultPrinter(given, context.terminal, []).writePage(() => pageOf(loaded, finding));
   const name = shrunk ? `${loaded.name}, shrunk` : loaded.name;
   context.terminal.printText(stateText(name, masked(outcome), { ...context.terminal, nameWidth: 0 }));
+  await writeRunFiles(finding, given);
   return exitCodes.ok;
 }
 
@@ -335,25 +337,40 @@ async function wordsToRepeat(
 const pageOf = async (loaded: Loaded, finding: ReportedFinding): Promise<string> =>
   (await import('../../sweep/pages/page.ts')).findingPage(loaded, finding);
 
-/** Prints the logs, and writes the files, that the options ask for. */
-async function lookInside(
+/** Prints the logs that the options ask for. */
+function lookInside(
   finding: Pick<ReportedFinding, 'outcome' | 'run'>,
   given: ParsedArgs,
   { terminal }: CommandContext,
-): Promise<void> {
+): void {
   if (finding.outcome.isAborted) {
     const asked = ['log', 'trace', 'history'].find((name) => given.flag(name));
     const warning = `warning: --${asked} has nothing to show, because the run had to be stopped in the middle of an event; end it earlier with --until`;
     if (asked !== undefined) terminal.say(terminal.sayPalette.caution(warning));
     return;
   }
-  const { history = [], trace = [], hosts = [] } = masked(finding.run?.outcome.record) ?? {};
+  const { trace = [], hosts = [] } = masked(finding.run?.outcome.record) ?? {};
   const machines = hosts.map(({ host }) => host);
   const missing = given.list('log').find((name) => !machines.includes(name));
   if (missing !== undefined) {
     const hint = `Machines: ${machines.join(', ')}.`;
     throw new UsageError(`--log ${missing}: there is no such machine in this run`, hint);
   }
+  if (given.flag('log')) for (const line of logLines(trace, given.list('log'))) terminal.print(line);
+  else if (finding.run !== undefined && !isInspected(given)) {
+    // The output of other reporters may be read by a program.
+    const write = given.flag('reporter') ? terminal.say : terminal.print;
+    for (const line of printedLines(masked(finding.run.outcome))) write(line);
+  }
+}
+
+/** Writes the history and the trace if the options ask for them. That comes last, so that a full disk does not cost the result. */
+async function writeRunFiles(
+  finding: Pick<ReportedFinding, 'outcome' | 'run'>,
+  given: ParsedArgs,
+): Promise<void> {
+  if (finding.outcome.isAborted || !(given.flag('history') || given.flag('trace'))) return;
+  const { history = [], trace = [] } = masked(finding.run?.outcome.record) ?? {};
   const write = async (what: string, path: string | undefined, text: () => string[]) => {
     if (path !== undefined) await writeInto(path, text(), `the ${what}`);
   };
@@ -361,10 +378,4 @@ async function lookInside(
     history.map((operation) => `${operationLine(operation)}\n`),
   );
   await write('trace', given.text('trace'), () => trace.map((event) => `${JSON.stringify(event)}\n`));
-  if (given.flag('log')) for (const line of logLines(trace, given.list('log'))) terminal.print(line);
-  else if (finding.run !== undefined && !isInspected(given)) {
-    // The output of other reporters may be read by a program.
-    const write = given.flag('reporter') ? terminal.say : terminal.print;
-    for (const line of printedLines(masked(finding.run.outcome))) write(line);
-  }
 }

@@ -205,6 +205,8 @@ const Stored = z.object({
   }),
   envFiles: z.record(word, word).optional(),
   seed: word,
+  /** See `hashOfSeeds`. */
+  seedsHash: word.optional(),
   verdict: z.enum(['passed', 'failed', 'inconclusive']),
   violations: z.array(StoredViolation),
   fingerprint,
@@ -264,6 +266,7 @@ export async function writeFailure(
     tool: 'skerry',
     version: version(),
     node: process.versions.node,
+    seedsHash: hashOfSeeds(masked({ seed: rest.seed, shrunk: shrunk && { seed: shrunk.seed } })),
     ...masked({ ...rest, ...(shrunk !== undefined && { shrunk: packShrunk(shrunk) }) }),
     ...(services && { services: withReplies(services, masked) }),
   };
@@ -408,6 +411,24 @@ export async function readFailure(file: string): Promise<Failure> {
   return parseFailure(text, file);
 }
 
+/** With another seed, the run would differ from the recorded one, and its program would be taken for not deterministic. */
+const hashOfSeeds = ({
+  seed,
+  shrunk,
+}: {
+  readonly seed: string;
+  readonly shrunk?: { readonly seed: string } | undefined;
+}): string => hashOf([seed, shrunk?.seed]).slice(0, 16);
+
+/** How the fields of a file contradict each other, if they do. */
+function editIn(stored: z.infer<typeof Stored>): string | undefined {
+  if (stored.verdict === 'failed' && stored.violations.length === 0)
+    return 'it has failed, but has no violation';
+  if (stored.seedsHash !== undefined && stored.seedsHash !== hashOfSeeds(stored))
+    return 'a seed was changed; to try another one, pass --seed';
+  return undefined;
+}
+
 function parseFailure(text: string, file: string): Failure {
   const raw = parse(text, file);
   if (typeof raw !== 'object' || raw === null || (raw as { tool?: unknown }).tool !== 'skerry') {
@@ -433,9 +454,19 @@ function parseFailure(text: string, file: string): Failure {
     const { path, message } = parsed.error.issues[0]!;
     throw new FailureFileError(file, 'damaged', `it was edited or damaged: ${path.join('.')}: ${message}`);
   }
+  const edit = editIn(parsed.data);
+  if (edit !== undefined) throw new FailureFileError(file, 'damaged', `it was edited or damaged: ${edit}`);
   // The folder of the project is the one that has `.skerry`.
   const folder = /^(.*)[/\\]\.skerry[/\\]/.exec(resolve(file))?.[1] ?? '.';
-  const { scenario, shrunk, services, tool: _, schema: __, ...rest } = unmasked(parsed.data, folder);
+  const {
+    scenario,
+    shrunk,
+    services,
+    tool: _,
+    schema: __,
+    seedsHash: ___,
+    ...rest
+  } = unmasked(parsed.data, folder);
   const scenarios = (of: Pick<z.infer<typeof Stored>, 'scenario' | 'shrunk'>) => [
     of.scenario.value,
     of.shrunk?.scenario,

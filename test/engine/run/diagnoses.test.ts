@@ -55,6 +55,15 @@ test.each([
     ['Exception in thread "raft" java.lang.NullPointerException'],
     'Exception in thread "raft" java.lang.NullPointerException',
   ],
+  [
+    [
+      'Exception in thread writer:',
+      'Traceback (most recent call last):',
+      '  File "a.py", line 3',
+      "KeyError: 'a'",
+    ],
+    "Exception in thread writer: KeyError: 'a'",
+  ],
   [["INFO don't panic: retrying"], undefined],
 ])('the panic in %j', (stderr, line) => {
   expect(panicIn(stderr)).toBe(line);

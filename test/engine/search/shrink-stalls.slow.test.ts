@@ -121,3 +121,24 @@ test('a rare late message becomes a fault', { timeout: 120_000 }, async () => {
   expect(shrunk.after.operations).toBe(2);
   expect(shrunk.scenario.faults).toMatchObject([{ fault: { kind: 'packet', message: 'store', once: true } }]);
 });
+
+test('an error that a partition causes does not shrink to one that a missing server causes', {
+  timeout: 120_000,
+}, async () => {
+  const { node } = impatientStore.roles;
+  const program = () => (host: Host<Wire>) => {
+    host.on('get', () => null);
+    host.on('store', () => null);
+    host.on('put', (write) =>
+      host.call('n2', 'store', write, { timeoutMs: 200 }).catch(() => {
+        throw new Error('the backup is away');
+      }),
+    );
+  };
+  const { shrunk } = await shrunkWith(
+    { ...impatientStore, roles: { node: { ...node!, countMin: 1, program } } },
+    `nodes: 2\nduration: 3s\nnemesis: { faults: [partition] }\nchecks: [no-uncaught-error]
+workload: { type: kv, clients: 2, rate: 20, gets: 0, cas: 0, deletes: 0 }`,
+  );
+  expect([shrunk.after.nodes, shrunk.after.faults]).toEqual([2, 1]);
+});

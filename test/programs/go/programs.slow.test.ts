@@ -30,7 +30,7 @@ describe.skipIf(!hasGo)(`Go (${withoutGo})`, () => {
 
   test('a loop that polls lets time pass, one that works takes little, and the pass mentions the missing pre-emption', async () => {
     const { code, out } = await skerry('run', habit('polls'), '--seeds', '2');
-    expect([code, out]).toEqual([0, expect.stringContaining('no pre-emption')]);
+    expect([code, out]).toEqual([0, expect.stringMatching(/no pre-emption/i)]);
   });
 
   test('loops that poll for ever react at once, take few turns, and are named', async () => {
@@ -144,7 +144,7 @@ describe.skipIf(!hasGo)(`Go (${withoutGo})`, () => {
       '1',
       '--no-shrink',
     );
-    expect(states.out).toMatch(/converges: .*a1.*a2/s);
+    expect(states.out).toMatch(/Diverged replicas: .*a1.*a2/s);
     const facts = await skerry(
       'run',
       habit('leads', 'faults: []\nchecks: [election-safety]', 2),
@@ -152,7 +152,7 @@ describe.skipIf(!hasGo)(`Go (${withoutGo})`, () => {
       '1',
       '--no-shrink',
     );
-    expect(facts.out).toMatch(/election safety: .*elected \(term 1\)/s);
+    expect(facts.out).toMatch(/Two leaders: .*elected \(term 1\)/s);
   });
 
   test('init finds a cluster in a Procfile, whose failure replays in another process and notices a new binary', async () => {
@@ -187,7 +187,7 @@ describe.skipIf(!hasGo)(`Go (${withoutGo})`, () => {
     const words =
       'maelstrom test -w echo --bin . --node-count 2 --time-limit 2 --seeds 5 --check-determinism';
     const { code, out } = await start(words.split(' '), {}, 'echo').ended;
-    expect([code, out]).toEqual([0, expect.stringContaining('no pre-emption')]);
+    expect([code, out]).toEqual([0, expect.stringMatching(/no pre-emption/i)]);
     // The machine of Maelstrom's services is none of them.
     expect(out).toContain('2 servers');
   });

@@ -43,7 +43,7 @@ test.each([
     {},
     /two POST \/checkout at once crash the application.*A: POST \/checkout +. B: POST.*fails here.*> +8 \| +cart = /s,
   ],
-  ['report', ['c1'], {}, /a single POST \/report crashes the application, after its response.*> +10 \| /s],
+  ['report', ['c1'], {}, /POST \/report crashes the application after its response.*> +10 \| /s],
   ['report', ['c1'], { LOG: 1 }, /api exited with status 3 after Error: no template.*> +10 \| /s],
   [
     'refresh',

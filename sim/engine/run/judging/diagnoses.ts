@@ -69,23 +69,26 @@ export function isLost(violation: Violation, history: History, times: FaultTimes
 const panicLine = /^panic: |\bpanic serving |^thread '.*'.* panicked at |^Exception in thread /;
 const panicLengthMax = 200;
 
-/** The first panic in a program's standard error. Rust prints the reason on a line of its own. */
+/** The first panic in a program's standard error. Rust prints the reason on the next line, and Python after the traceback. */
 export function panicIn(stderr: readonly string[]): string | undefined {
   const lines = stderr.flatMap((line) => withoutEscapes(line).split('\n'));
   const at = lines.findIndex((line) => panicLine.test(line));
   if (at < 0) return undefined;
-  const reason = /panicked at .*:$/.test(lines[at]!) ? lines.slice(at + 1, at + 2) : [];
+  const rest = lines[at]!.endsWith(':') ? lines.slice(at + 1) : [];
+  const reason = rest.filter((line) => !/^(\s|Traceback )/.test(line)).slice(0, 1);
   return [lines[at], ...reason].join(' ').slice(0, panicLengthMax);
 }
 
 function panics(
   { evidence, atUs = Number.POSITIVE_INFINITY }: Violation,
-  { world }: Run,
+  { world, recorder }: Run,
 ): ViolationDiagnosis[] {
   // The violation of a crash quotes its error already.
   if (evidence?.type === 'error') return [];
+  // A panic before the first success has not kept the system from working.
+  const fromUs = recorder.history().find(({ type }) => type === 'ok')?.callUs ?? 0;
   for (const { id: host, output, stderrUs } of world.machines) {
-    const line = panicIn(output.stderr.filter((_, at) => stderrUs[at]! <= atUs));
+    const line = panicIn(output.stderr.filter((_, at) => fromUs <= stderrUs[at]! && stderrUs[at]! <= atUs));
     if (line !== undefined) return [{ type: 'panic', host, line }];
   }
   return [];

@@ -1,7 +1,7 @@
 /** A final read or a probe that the system has not served in time, or only in part. */
 import type { Operation } from '../../../check/index.ts';
-import { counted, showUs } from '../../../check/plain.ts';
-import { namedWithKey, wayOf } from '../../../check/wording.ts';
+import { counted, show, showUs } from '../../../check/plain.ts';
+import { wayOf } from '../../../check/wording.ts';
 import type { ReadBackKind } from '../scenario.ts';
 import type { Stage } from './check-timing.ts';
 
@@ -54,8 +54,10 @@ export function stallText(stall: FinalStall): string {
     const how = symptom.text ?? [...new Set(failures.map(wayOf))].slice(0, 3).join(', ');
     return `${failures.length} of ${counted(symptom.performed, 'operation')} ${period} were not served (${how}), ${although}`;
   }
-  const subject =
-    last === undefined ? (stage === 'probes' ? 'a probe' : 'the final reads') : namedWithKey(last);
+  // Each attempt is an operation of its own, with another value, and perhaps from another client.
+  const attempts =
+    last && `repeated attempts to call ${last.f}${last.key === undefined ? '' : ` on key ${show(last.key)}`}`;
+  const subject = attempts ?? (stage === 'probes' ? 'a probe' : 'the final reads');
   const label = last?.answer?.label ?? (last?.type === 'fail' ? 'refused' : undefined);
   return `${subject} did not succeed ${period}${label === undefined ? '' : ` (last answer: ${label})`}, ${although}`;
 }

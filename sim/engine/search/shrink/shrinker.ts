@@ -236,6 +236,7 @@ export class Shrinker {
 
   /** Whether a scenario that fails has the same cause as the original, as far as the control run can tell. */
   async passesControl(scenario: Scenario, seed: string): Promise<boolean> {
+    if (this.#mayMissServer(scenario) && !(await this.#passesWithoutFaults(scenario, seed))) return false;
     if (this.#needsFaults === false || (await this.#passesWithoutFaults(scenario, seed))) return true;
     if (this.#needsFaults === undefined) await this.runControl();
     return !this.#needsFaults;
@@ -379,6 +380,16 @@ export class Shrinker {
     this.seed = seed;
     this.violation = violation!;
     this.context = { ...this.context, violatedUs: Math.min(virtualUs, violation!.atUs ?? virtualUs) };
+  }
+
+  /** Whether a program may throw merely because a server that it counts on is gone, where so far a fault has made that unreachable. */
+  #mayMissServer(scenario: Scenario): boolean {
+    const serversIn = (plan: Scenario) => sizeOf(plan, { virtualUs: 0 }).nodes;
+    return (
+      this.#original.evidence?.type === 'error' &&
+      this.best.faults.length > 0 &&
+      serversIn(scenario) < serversIn(this.best)
+    );
   }
 
   async #passesWithoutFaults(scenario: Scenario, seed: string): Promise<boolean> {

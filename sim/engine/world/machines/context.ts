@@ -84,6 +84,8 @@ export interface MachineContext {
   readonly files: StoredFiles;
   readonly sharesDisk: boolean;
   readonly output: ProgramOutput;
+  /** When each line of its standard error was printed, in virtual microseconds. */
+  readonly stderrUs: number[];
   readonly unsetVariables: Map<string, boolean>;
   hasDatagramSocket: boolean;
   readonly listened: ListeningPlace[];

@@ -63,7 +63,6 @@ export class Machine implements MachineContext {
   readonly clock: MachineClock;
   readonly files: StoredFiles;
   readonly output: ProgramOutput = { stdout: [], stderr: [] };
-  /** When each line of its standard error was printed, in virtual microseconds. */
   readonly stderrUs: number[] = [];
   /** Where the machine's programs have listened since the start of the run, each place once. */
   readonly listened: ListeningPlace[] = [];
