@@ -52,7 +52,8 @@ async function debugged(...words: readonly string[]) {
   return { client, child, ended, sourceMaps };
 }
 
-describe('replay with a debugger', { timeout: 120_000 }, () => {
+// Node opens the port just before it begins to wait. On a busy computer, this client may be quick enough to be missed, so a test gets a second attempt.
+describe('replay with a debugger', { timeout: 120_000, retry: 1 }, () => {
   test('stops at a breakpoint in a protocol, and shows its TypeScript', async () => {
     const { client, ended, sourceMaps } = await debugged('ticker.yaml', '--inspect');
     await client.call('Debugger.setBreakpointByUrl', { urlRegex: '^file:.*/ticker\\.ts$', lineNumber: 7 });

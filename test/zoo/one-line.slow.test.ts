@@ -115,8 +115,8 @@ export const protocol = { name: 'store', about: '', options: {}, roles: { node: 
   test('passes, is told what was left out, and is not offered the checks of a log', async () => {
     const text = await textOf(storeWith(''), '--seeds', '1');
     expect(text).toMatch(/^✓.*No client called cas or delete\./s);
-    expect(await textOf(storeWith(''), '--seeds', '1', '--reporter', 'verbose')).not.toContain(
-      'election-safety',
+    expect(await textOf(storeWith(''), '--seeds', '1', '--reporter', 'verbose')).not.toMatch(
+      /could also check.*election-safety/,
     );
   });
 

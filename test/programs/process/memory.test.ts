@@ -21,6 +21,8 @@ test('a run does not keep killed processes through their sockets and timers', as
   const globals: WeakRef<object>[] = [];
   const { world } = await run({
     prepare(world) {
+      // A run may start again, and only its last attempt counts.
+      globals.length = 0;
       const app = world.machine('app');
       world.programs.inspectors.push({
         started: ({ global }) => void globals.push(unguarded(() => new WeakRef(global))),

@@ -353,7 +353,7 @@ describe('assumes', () => {
       const [outcome] = await script.runs('random', 1);
       const { scenario, catalogue } = script;
       const necessity = scenario.faults.map((line) => ({ line, isNeeded }));
-      const shrunk = { scenario, outcome, necessity } as unknown as Shrunk;
+      const shrunk = { scenario, outcome, necessity, after: { operations: 0 } } as unknown as Shrunk;
       const { excludedBy = {} } = buildFinding(subject(raft, '').scenario, outcome!, catalogue, shrunk);
       expect(Object.keys(excludedBy)).toEqual(names);
     },
