@@ -144,7 +144,7 @@ ${more}`,
 
   test('gets the same faults with an invariant in place of a model, and its failure replays', async () => {
     const { code, out } = await run(scenario('ATTEMPTS: 1', '', drains), '--bail');
-    expect(out).toMatch(/seed recovery.*\n.*"the queue drains" does not hold/);
+    expect(out).toMatch(/"the queue drains" does not hold.*seed recovery/s);
     expect(out).toContain('fault: a new connection from worker to redis');
     expect([code, (await skerry('replay', /skerry replay (\S+json)/.exec(out)![1]!)).code]).toEqual([1, 1]);
   });
