@@ -21,7 +21,7 @@ test('a program that waits for its clock to catch up fails, and is told which li
   const { verdict, text } = await checked('paces');
   expect(verdict).toBe('failed');
   expect(text).toMatch(
-    /progress.*the wall clocks stayed wrong.*jumped back by 6 h.*the clocks stayed wrong.*maxSkew/s,
+    /Stall.*the wall clocks stayed wrong.*jumped back by 6 h.*the clocks stayed wrong.*maxSkew/s,
   );
   expect((await checked('paces by the monotonic clock')).verdict).toBe('passed');
 });

@@ -30,5 +30,5 @@ test('figure 3: what it guarantees holds under whatever schedule of faults', asy
 test('figure 2: entries that are not stored before they are acknowledged get lost in a crash', async () => {
   const protocol = raftWith({ persistEntries: () => Promise.resolve() });
   const { text } = await check({ extends: 'raft/power', protocol }, { seeds: 10, bail: true });
-  expect(text).toMatch(/entries stay: .*shrunk: /s);
+  expect(text).toMatch(/entries-stay; shrunk: /);
 });

@@ -8,6 +8,7 @@ import { afterAll, describe, expect, test } from 'vitest';
 import { diagramOfSteps } from '../../../reports/diagram.ts';
 import type { CheckReport, Result } from '../../../reports/index.ts';
 import type { PageData, PageRun } from '../../../reports/page/data.ts';
+import { headlineOf } from '../../../reports/words/anomalies/violation.ts';
 import { isImplied } from '../../../reports/words/slice.ts';
 import {
   buildFinding,
@@ -107,7 +108,7 @@ describe.skipIf(browserPath === undefined)('in a browser (skipped without Chromi
     const { page, complaints } = await open(address);
     const shown = await page.locator('main').innerText();
     expect(shown).toContain(finding.counterexample!.guarantee);
-    expect(shown).toContain(outcome.violations[0]!.message);
+    expect(shown).toContain(headlineOf(outcome.violations[0]!).sentence);
     expect(shown).toContain('skerry replay it');
     expect(complaints).toEqual([]);
   });
@@ -299,7 +300,7 @@ describe.skipIf(browserPath === undefined)('in a browser (skipped without Chromi
     expect(await page.evaluate('document.documentElement.scrollWidth')).toBe(400);
     await page.locator('.seeds a').click();
     await page.locator('.board').waitFor();
-    expect(await page.locator('main').innerText()).toContain(outcome.violations[0]!.message);
+    expect(await page.locator('main').innerText()).toContain(headlineOf(outcome.violations[0]!).sentence);
     expect(complaints).toEqual([]);
   });
 
