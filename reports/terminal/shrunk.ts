@@ -6,13 +6,12 @@ import { counted, grouped, moment, virtual } from '../numbers.ts';
 import { indented, type Style } from '../style.ts';
 import { exclusionTexts } from '../words/assumptions.ts';
 import { relianceTexts } from '../words/facts.ts';
-import { faultName } from '../words/faults.ts';
-import { doubtfulFaultTexts, neededFaultTexts } from '../words/necessity.ts';
+import { doubtfulFaultTexts, failoverTexts, faultNamesOf, neededFaultTexts } from '../words/necessity.ts';
 import { shrinkingCaveats } from '../words/plans.ts';
 
-/** `shrunk: 9 faults → 1, 150 operations → 3, 5 servers → 3`. */
-export const shrunkLine = (shrunk: Shrunk): string =>
-  `  shrunk: ${sizes(shrunk)}${shrunk.hasGivenUp ? givenUpNote : ''}`;
+/** `shrunk: 9 faults → 1, 150 operations → 3, 5 servers → 3`, for the last line of a failure in brief. */
+export const shrunkText = (shrunk: Shrunk): string =>
+  `shrunk: ${sizes(shrunk, true)}${shrunk.hasGivenUp ? givenUpNote : ''}`;
 
 /** For a smaller failure that no counterexample has shown yet. */
 export const savedSmallerText = (shrunk: Shrunk, replay: string): string =>
@@ -36,20 +35,27 @@ export function helperCount(scenario: Scenario, outcomes: readonly Pick<Outcome,
   return isProtocol && servers > 0 ? Math.max(0, serverCount(scenario) - servers) : 0;
 }
 
-/** `9 faults → 1, 150 operations → 3`, without what did not change. */
-export function sizes({ before, after, scenario, outcome }: Shrunk): string {
+/**
+ * `9 faults → 1, 150 operations → 3`, without what did not change.
+ * @param isBrief leaves out the clients and the length of the run, which the steps do not show
+ */
+export function sizes({ before, after, scenario, outcome }: Shrunk, isBrief = false): string {
   const helpers = helperCount(scenario, [outcome]);
   const parts = [
     change(before.faults, after.faults, 'fault')?.concat(finalFaults[scenario.readBack ?? 'none']),
     change(before.operations, after.operations, 'operation'),
     change(before.nodes - helpers, after.nodes - helpers, 'server'),
+  ];
+  const details = [
     // A script may name a client that the original run has not needed.
     change(before.clients, Math.min(before.clients, after.clients), 'client'),
     before.virtualUs <= after.virtualUs * 1.01
       ? undefined
       : `${virtual(before.virtualUs)} → ${moment(after.virtualUs)}`,
-  ].filter((part) => part !== undefined);
-  return parts.length === 0 ? 'nothing was removed' : parts.join(', ');
+  ];
+  const main = parts.filter((part) => part !== undefined);
+  const all = isBrief && main.length > 0 ? main : [...main, ...details.filter((part) => part !== undefined)];
+  return all.length === 0 ? 'nothing was removed' : all.join(', ');
 }
 
 const change = (before: number, after: number, noun: string): string | undefined =>
@@ -65,17 +71,12 @@ export const neededFaultLines = (finding: Finding, style: Style): string[] => [
 ];
 
 /** Which of the remaining faults the failure needs. */
-function necessityLines({ necessity, scenario: { readBack } }: Shrunk, style: Style): string[] {
-  const namesOf = (areNeeded: boolean) =>
-    necessity.filter(({ isNeeded }) => isNeeded === areNeeded).map(({ line }) => faultName(line));
-  const restart =
-    readBack === 'restart' || readBack === 'power-failure' ? ['the restart of all servers at the end'] : [];
+function necessityLines(shrunk: Shrunk, style: Style): string[] {
+  const { needed, doubtful } = faultNamesOf(shrunk);
   return [
-    ...neededFaultTexts([...namesOf(true), ...restart]).map((text) => indented(text, style)),
-    ...doubtfulFaultTexts(namesOf(false)).map((text) => indented(text, style, style.palette.faint)),
-    ...(readBack === 'failovers'
-      ? [indented('at the end, servers were cut off in turn to read what the others had stored', style)]
-      : []),
+    ...neededFaultTexts(needed).map((text) => indented(text, style)),
+    ...doubtfulFaultTexts(doubtful).map((text) => indented(text, style, style.palette.faint)),
+    ...failoverTexts(shrunk).map((text) => indented(text, style)),
   ];
 }
 

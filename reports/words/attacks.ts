@@ -14,10 +14,10 @@ export function attackTexts(outcomes: readonly Attacked[]): Record<string, strin
   const roundsOf = (name: string) => total(({ attacks }) => attacks?.effective[name]);
   const failovers = total(({ attacks }) => attacks?.failovers);
   const tried = new Set(outcomes.flatMap(({ attacks }) => attacks?.tried ?? []));
-  const idle = names.filter((name) => roundsOf(name) === 0);
+  const idle = idleAttacksIn(outcomes);
   return {
-    study: study ? studyText(study) : '',
-    'went through': joined([
+    measured: study ? studyText(study) : '',
+    attacks: joined([
       names
         .filter(roundsOf)
         .map((name) => `${name}×${grouped(roundsOf(name))}`)
@@ -29,9 +29,15 @@ export function attackTexts(outcomes: readonly Attacked[]): Record<string, strin
           'write',
         )} under faults`,
     ]),
-    'never took effect': idle.filter((name) => tried.has(name)).join(', '),
-    'never had a turn': idle.filter((name) => !tried.has(name)).join(', '),
+    'attacks without an effect': idle.filter((name) => tried.has(name)).join(', '),
+    'attacks that were not reached': idle.filter((name) => !tried.has(name)).join(', '),
   };
+}
+
+/** The attacks that suit a system, but had no effect in any run. */
+export function idleAttacksIn(outcomes: readonly Attacked[]): string[] {
+  const names = new Set(outcomes.flatMap(({ attacks }) => Object.keys(attacks?.effective ?? {})));
+  return [...names].filter((name) => !outcomes.some(({ attacks }) => attacks?.effective[name]));
 }
 
 /**
@@ -42,11 +48,11 @@ export function noFailoverLines(outcomes: readonly Attacked[], stated?: Scenario
   const { leader = 'none' } = outcomes.find(({ study }) => study)?.study ?? {};
   if (leader === 'none' || outcomes.some(({ attacks }) => attacks?.failovers)) return [];
   if (leader === 'elected')
-    return ['no failover was forced: no attack got the leader replaced, so bugs in a failover may be missed'];
+    return ['No fault got the leader replaced, so bugs in a failover may have been missed.'];
   return leader === stated?.leader
     ? []
     : [
-        `no failover was seen: nobody took over from ${leader}. If that is intended, add study: { leader: ${leader} }`,
+        `Nobody took over from ${leader}, so no failover was tested. If that is intended, add study: { leader: ${leader} }`,
       ];
 }
 

@@ -119,12 +119,15 @@ const workStops = withOptions(
     ...pendingAtMost(
       'work-stops',
       'Work under a lock stops soon after the lock is lost.',
-      'work without a lock',
+      'the work on',
       { withinUs: within * 1000 },
       select(worker, ({ working, held }) =>
         working
           .filter(({ owner }) => !held.some((lock) => lock.owner === owner))
-          .map(({ key, owner }) => ({ name: `on ${key} as ${owner}`, about: { key, ids: [owner] } })),
+          .map(({ key, owner }) => ({
+            name: `${key} by ${owner}`,
+            about: { key, ids: [owner] },
+          })),
       ),
     ),
     reads: (state) => hasAny(worker(state)?.working),

@@ -2,7 +2,6 @@
  * Leader completeness (Ongaro & Ousterhout, *In Search of an Understandable Consensus Algorithm*, figure 3 and
  * §5.4.3).
  */
-import { showUs } from '../plain.ts';
 import { shownByStates } from '../verdict.ts';
 import { defineInvariant, type Invariant, type Observation, perMachine } from './invariant.ts';
 import type { LogView, ReplicatedLog } from './logs.ts';
@@ -49,10 +48,11 @@ export function leaderCompleteness<View>(
       const missing = watch.observe(observation);
       if (missing === undefined) return undefined;
       const { commit, leader } = missing;
+      const entry = `one of the log entries up to index ${commit.index}`;
       const message =
-        `${leader.host} became leader of term ${leader.term} (seen at ` +
-        `${showUs(leader.sinceUs)}) without some entry up to index ${commit.index}, although ${commit.host} ` +
-        `knew it to be committed in term ${commit.term} (at ${showUs(commit.atUs)})`;
+        commit.atUs <= leader.sinceUs
+          ? `${leader.host} became leader of term ${leader.term} without ${entry}, which ${commit.host} knew to be committed in term ${commit.term}`
+          : `${leader.host} had become leader of term ${leader.term} without ${entry}, which ${commit.host} later took for committed in the older term ${commit.term}`;
       const states = [
         {
           host: commit.host,

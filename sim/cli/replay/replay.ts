@@ -1,7 +1,7 @@
 /** `skerry replay`: repeats one run, from a failure file or by its seed, and explains its failure. */
 
 import { logLines, printable, type ReportedFinding, stateText, statusOf } from '../../../reports/index.ts';
-import { buildFinding, judgeSweep, operationLine, type Sweep } from '../../engine/index.ts';
+import { buildFinding, judgeSweep, operationLine, type Shrunk, type Sweep } from '../../engine/index.ts';
 import { effortDefault } from '../../engine/search/effort.ts';
 import { fileTrouble, UsageError } from '../../platform/usage-error.ts';
 import { masked } from '../../programs/secrets/secrets.ts';
@@ -38,6 +38,7 @@ import {
   shrinkingVisibly,
   warnOfChanges,
 } from './failure.ts';
+import { type IsReached, type PausePlace, parsePausePlace, reaching } from './pause-place.ts';
 
 export const replay: Command = {
   name: 'replay',
@@ -70,9 +71,9 @@ export const replay: Command = {
     'pause-at': {
       value: 'TIME|EVENT',
       about:
-        'Like --inspect, and pause in your code at this virtual time, or at the event with this seq in the trace',
+        'Like --inspect, and pause in your code at this time of the shrunk run, or at the event with this seq in the trace',
       example: '7.4s',
-      conflicts: ['until', 'shrink', 'budget'],
+      conflicts: ['until', 'shrink'],
     },
     trace: { value: 'PATH', about: 'Write all events, one JSON object per line', example: 'trace.ndjson' },
     history: {
@@ -110,29 +111,64 @@ async function replayCommand(given: ParsedArgs, context: CommandContext): Promis
   const watchdogMs = milliseconds('budget event', given.text('budget event'));
   const untilMs = milliseconds('until', given.text('until'));
   const budget = parseShrinkCost(given, 'budget');
+  const place = given.flag('pause-at') ? parsePausePlace(given.text('pause-at')!) : undefined;
   if (await showIfOnlyInTest(target, context)) return exitCodes.inconclusive;
   const debugging = isInspected(given) ? await import('./inspect.ts') : undefined;
   const awaitsDebugger = debugging?.prepareForDebugger() === true;
   const subject = await whileLoading(context.terminal, () =>
     loadSubject(target, { seed: checkSeed(given.text('seed')), set: given.list('set') }, context),
   );
-  const shrunk = shrunkRunWanted(given, subject);
+  const shrunk = shrunkRunWanted(given, subject, place);
   await warnOfChanges(subject, context);
   return withWorkerPool(context.pool, async (pool) => {
     const options = { shrunk, watchdogMs, ...shrinkingVisibly(budget, pool, context) };
     if (debugging !== undefined) {
-      const stored = shrunk === 'none' ? undefined : subject.failure?.shrunk;
-      const named = { ...subject.loaded, ...(stored && { scenario: stored.scenario }) };
-      const [loaded, seed] = await withFinalTimes(named, (stored ?? subject).seed, options);
-      const place = given.text('pause-at');
-      const rehearse = () => runOnce(loaded, seed, options);
-      const isReached = place === undefined ? undefined : await debugging.placeToPause(place, rehearse);
+      const [loaded, seed, shrink, facts] = await runToInspect(subject, options);
+      const isReached = place && (await placeInRun(place, loaded, seed, facts, options));
       await debugging.inspectRun(loaded, seed, { awaitsDebugger, isReached }, context);
+      return showResult(subject, { ...options, shrink }, given, context);
     }
     return untilMs === undefined
       ? showResult(subject, options, given, context)
       : showState(subject, { ...options, untilUs: Math.round(untilMs * 1000) }, given, context);
   });
+}
+
+/** What shrinking has found out. It decides which steps a counterexample shows. */
+type ShrunkFacts = Omit<Shrunk, 'outcome'>;
+
+/** The run in which a debugger stops, a way to shrink that does not repeat the work which was needed to find this run, and what that has found. */
+async function runToInspect(
+  subject: NamedRun,
+  options: ReproduceOptions,
+): Promise<[Loaded, seed: string, ReproduceOptions['shrink'], ShrunkFacts | undefined]> {
+  const stored = options.shrunk === 'none' ? undefined : subject.failure?.shrunk;
+  const shrinksNow = options.shrunk === 'any' && stored === undefined;
+  const made = shrinksNow ? (await reproduce(subject, options)).newlyShrunk : undefined;
+  const { scenario, seed } = made ?? stored ?? { scenario: subject.loaded.scenario, seed: subject.seed };
+  return [
+    ...(await withFinalTimes({ ...subject.loaded, scenario }, seed, options)),
+    async () => made,
+    made ?? stored,
+  ];
+}
+
+/** Performs the run without a debugger, to learn its events and its counterexample. */
+async function placeInRun(
+  place: PausePlace,
+  loaded: Loaded,
+  seed: string,
+  facts: ShrunkFacts | undefined,
+  options: ReproduceOptions,
+): Promise<IsReached> {
+  const outcome = await runOnce(loaded, seed, options);
+  const { counterexample } = buildFinding(
+    loaded.scenario,
+    outcome,
+    loaded.catalogue,
+    facts && { ...facts, outcome },
+  );
+  return reaching(place, outcome.record?.trace ?? [], counterexample?.steps ?? []);
 }
 
 /** A saved failure first measures when its system is ready. That happens in a worker, or a debugger would stop in the wrong run. */
@@ -163,7 +199,11 @@ async function showIfOnlyInTest(target: string, { terminal }: CommandContext): P
   return true;
 }
 
-function shrunkRunWanted(given: ParsedArgs, subject: NamedRun): ReproduceOptions['shrunk'] {
+function shrunkRunWanted(
+  given: ParsedArgs,
+  subject: NamedRun,
+  place: PausePlace | undefined,
+): ReproduceOptions['shrunk'] {
   if (given.flag('no-shrink') && given.flag('budget'))
     throw new UsageError('--budget and --no-shrink cannot be used together', 'Remove one of them.');
   if (given.flag('no-shrink')) return 'none';
@@ -175,7 +215,9 @@ function shrunkRunWanted(given: ParsedArgs, subject: NamedRun): ReproduceOptions
       'To shrink it again, add --shrink.',
     );
   const looksInside = ['until', 'log', 'trace', 'history'].some((name) => given.flag(name));
-  return looksInside || isInspected(given) || isRegression(subject) ? 'stored' : 'any';
+  // A time comes from a counterexample, which shows the shrunk run.
+  const takesRunAsItIs = place?.type !== 'time' && (looksInside || isInspected(given));
+  return takesRunAsItIs || isRegression(subject) ? 'stored' : 'any';
 }
 
 /** Regression tests are not shrunk again: that happened when they were kept. */
@@ -208,7 +250,7 @@ async function showResult(
   const kept = finding.shrunk === undefined && outcome.verdict === 'passed' && subject.failure?.shrunk;
   const shown =
     options.shrunk !== 'none' && kept ? buildFinding(kept.scenario, shrunkRun!, loaded.catalogue) : finding;
-  await lookInside(shown, given, context);
+  lookInside(shown, given, context);
 
   // `expect` is a statement about a sweep. A replay says whether the bug is there.
   const scenario = { ...loaded.scenario, expect: { verdict: 'passed' } } as const;
@@ -230,6 +272,7 @@ async function showResult(
   };
   output.result(result);
   await output.end({}, () => pageOf(loaded, { ...shown, replay: finding.replay }));
+  await writeRunFiles(shown, given);
   return codeOf(statusOf(result));
 }
 
@@ -253,10 +296,11 @@ async function showState(
   const outcome = await runOnce({ ...loaded, scenario }, seed, { ...options, untilUs });
   const replay = `skerry replay ${words}${shrunk ? '' : ' --no-shrink'}`;
   const finding = { ...buildFinding(scenario, outcome, loaded.catalogue), replay };
-  await lookInside(finding, given, context);
+  lookInside(finding, given, context);
   await new ResultPrinter(given, context.terminal, []).writePage(() => pageOf(loaded, finding));
   const name = shrunk ? `${loaded.name}, shrunk` : loaded.name;
   context.terminal.printText(stateText(name, masked(outcome), { ...context.terminal, nameWidth: 0 }));
+  await writeRunFiles(finding, given);
   return exitCodes.ok;
 }
 
@@ -293,25 +337,40 @@ async function wordsToRepeat(
 const pageOf = async (loaded: Loaded, finding: ReportedFinding): Promise<string> =>
   (await import('../../sweep/pages/page.ts')).findingPage(loaded, finding);
 
-/** Prints the logs, and writes the files, that the options ask for. */
-async function lookInside(
+/** Prints the logs that the options ask for. */
+function lookInside(
   finding: Pick<ReportedFinding, 'outcome' | 'run'>,
   given: ParsedArgs,
   { terminal }: CommandContext,
-): Promise<void> {
+): void {
   if (finding.outcome.isAborted) {
     const asked = ['log', 'trace', 'history'].find((name) => given.flag(name));
     const warning = `warning: --${asked} has nothing to show, because the run had to be stopped in the middle of an event; end it earlier with --until`;
     if (asked !== undefined) terminal.say(terminal.sayPalette.caution(warning));
     return;
   }
-  const { history = [], trace = [], hosts = [] } = masked(finding.run?.outcome.record) ?? {};
+  const { trace = [], hosts = [] } = masked(finding.run?.outcome.record) ?? {};
   const machines = hosts.map(({ host }) => host);
   const missing = given.list('log').find((name) => !machines.includes(name));
   if (missing !== undefined) {
     const hint = `Machines: ${machines.join(', ')}.`;
     throw new UsageError(`--log ${missing}: there is no such machine in this run`, hint);
   }
+  if (given.flag('log')) for (const line of logLines(trace, given.list('log'))) terminal.print(line);
+  else if (finding.run !== undefined && !isInspected(given)) {
+    // The output of other reporters may be read by a program.
+    const write = given.flag('reporter') ? terminal.say : terminal.print;
+    for (const line of printedLines(masked(finding.run.outcome))) write(line);
+  }
+}
+
+/** Writes the history and the trace if the options ask for them. That comes last, so that a full disk does not cost the result. */
+async function writeRunFiles(
+  finding: Pick<ReportedFinding, 'outcome' | 'run'>,
+  given: ParsedArgs,
+): Promise<void> {
+  if (finding.outcome.isAborted || !(given.flag('history') || given.flag('trace'))) return;
+  const { history = [], trace = [] } = masked(finding.run?.outcome.record) ?? {};
   const write = async (what: string, path: string | undefined, text: () => string[]) => {
     if (path !== undefined) await writeInto(path, text(), `the ${what}`);
   };
@@ -319,10 +378,4 @@ async function lookInside(
     history.map((operation) => `${operationLine(operation)}\n`),
   );
   await write('trace', given.text('trace'), () => trace.map((event) => `${JSON.stringify(event)}\n`));
-  if (given.flag('log')) for (const line of logLines(trace, given.list('log'))) terminal.print(line);
-  else if (finding.run !== undefined && !isInspected(given)) {
-    // The output of other reporters may be read by a program.
-    const write = given.flag('reporter') ? terminal.say : terminal.print;
-    for (const line of printedLines(masked(finding.run.outcome))) write(line);
-  }
 }

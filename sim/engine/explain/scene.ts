@@ -4,6 +4,8 @@ import { answerOf } from '../../check/answers.ts';
 import type { Operation, Subject, Violation } from '../../check/index.ts';
 import type { Tape } from '../kernel/choices.ts';
 import type { RunRecord } from '../run/outcome.ts';
+import type { NeededSetting } from '../search/shrink/needed-settings.ts';
+import type { RareOrder } from '../search/shrink/rare-order.ts';
 import type { Necessity } from '../search/shrink/shrunk.ts';
 import type { TraceEvent } from '../world/events.ts';
 import type { MessageReader } from '../world/sockets/bytes.ts';
@@ -13,11 +15,17 @@ export interface CounterexampleOptions {
   readonly guarantee?: string;
   /** For a shrunk run: which faults are necessary. A slice of a run with many faults shows only those close to the violation. */
   readonly necessity?: readonly Necessity[];
+  /** For a shrunk run: the settings without which the check passes. */
+  readonly neededSettings?: readonly NeededSetting[];
   /**
    * For a shrunk run: the random choices that matter. Packets that they lose, duplicate or delay are likely to be
    * shown.
    */
   readonly draws?: Tape;
+  /** For a shrunk run: the evidence by which steps are marked as suspects. */
+  readonly rareOrders?: readonly RareOrder[];
+  /** For a shrunk run: how many operations its script has kept. The final reads and the probes come after these. */
+  readonly scriptedOperations?: number;
   /** Whether the check expects something to happen, such as an answer: then what matters is when it began to be missing. */
   readonly isMissing?: boolean;
   /** Whether the check judges the state in which the run has ended: then something may have stopped too early. */

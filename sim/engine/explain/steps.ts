@@ -1,6 +1,7 @@
 /** The kinds of steps that only a causal slice has. */
 
 import type { SourceLocation } from '../source-location.ts';
+import type { SlowDiskOperation } from '../world/disk/disks.ts';
 import type { TraceEventOf } from '../world/events.ts';
 import type { LossReason, PacketRole } from '../world/network/packet.ts';
 
@@ -34,7 +35,7 @@ export interface MessagePassage {
   readonly isUnanswered?: true;
   /** Set instead of `isUnanswered` if the answer might still have come when the run ended. */
   readonly isPending?: true;
-  /** The line of the user's code that has made the call, also for its answer. */
+  /** The line of the user's code that has sent the request, also for its answer. */
   readonly caller?: SourceLocation;
   /** For a request that has arrived: the line that has registered its handler. */
   readonly handler?: SourceLocation;
@@ -120,6 +121,7 @@ export type SliceStep = RunPoint &
         readonly failure: TraceEventOf<'reset'>['failure'];
       }
     | ({ readonly type: 'silence' } & LastingSilence)
+    | ({ readonly type: 'slow disk' } & SlowDiskOperation)
     | { readonly type: 'timer'; readonly host: string; readonly setUs: number }
     | {
         /** A write that had not been synced when the machine lost power. */

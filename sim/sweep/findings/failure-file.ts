@@ -85,6 +85,7 @@ export class FailureFileError extends Error {
   /**
    * `other`: the file was written by another program or command. `damaged`: edited, cut off, or not JSON.
    * `only-in-test`: it is valid, but only its test can run it. `needs-secrets`: its scenario has values from an env file that is missing.
+   * `other-servers`: it names servers that the protocol no longer has.
    */
   readonly code:
     | 'not-found'
@@ -95,7 +96,8 @@ export class FailureFileError extends Error {
     | 'newer-version'
     | 'older-version'
     | 'only-in-test'
-    | 'needs-secrets';
+    | 'needs-secrets'
+    | 'other-servers';
   /** What is wrong, without the file name. */
   readonly reason: string;
   constructor(file: string, code: FailureFileError['code'], reason: string) {
@@ -126,6 +128,20 @@ const StoredSize = z.object({
   virtualUs: z.number(),
 });
 
+const optionValue = z.union([z.number(), z.boolean(), word]);
+const StoredSetting = z.discriminatedUnion('type', [
+  z.object({ path: word, type: z.enum(['skew', 'drift', 'buggify']) }),
+  z.object({ path: word, type: z.enum(['loss', 'duplicate', 'reorder']), odds: z.tuple([count, count]) }),
+  z.object({ path: word, type: z.literal('slow sync'), eachUs: z.number().optional() }),
+  z.object({ path: word, type: z.literal('option'), kind: word, value: optionValue, default: optionValue }),
+]);
+
+const StoredStep = z.object({ stage: word, operation: z.looseObject({ f: word }) }).optional();
+const StoredDifference = z.discriminatedUnion('type', [
+  z.object({ type: z.literal('history'), original: StoredStep, planned: StoredStep }),
+  z.object({ type: z.literal('verdict'), original: word, planned: word }),
+]);
+
 const StoredSmallest = z.object({
   scenario: z.looseObject({ schema: z.number() }),
   /** `hashOf(scenario)`. */
@@ -140,7 +156,7 @@ const StoredSmallest = z.object({
   runs: count,
   wallMs: z.number(),
   passes: z.array(z.object({ name: word, runs: count, gains: count })).default([]),
-  planDifference: z.looseObject({ type: word }).optional(),
+  planDifference: StoredDifference.optional(),
   keptOperations: z.enum(reasonsToKeep).optional(),
   errors: z.object({ count, pass: word, first: word }).optional(),
   isCutShort: z.boolean(),
@@ -148,7 +164,21 @@ const StoredSmallest = z.object({
   hasGivenUp: z.literal(true).optional(),
   /** `fault` is a line of the scenario's script, from 1. */
   necessity: z.array(z.object({ fault: count, isNeeded: z.boolean() })),
-  neededSettings: z.array(z.looseObject({ type: word, path: word })).optional(),
+  neededSettings: z.array(StoredSetting).optional(),
+  rareOrders: z
+    .array(
+      z.object({
+        order: z.union([
+          z.object({ type: z.enum(['setback', 'older', 'restart']), message: word, field: word }),
+          z.object({ type: z.literal('overtaken'), message: word, by: word }),
+          z.object({ type: z.enum(['duplicate', 'late']), message: word }),
+        ]),
+        host: word,
+        event: count,
+        passing: z.object({ runs: count, messages: count, alike: count }),
+      }),
+    )
+    .optional(),
   /** The values of the draws, by label and ordinal. */
   draws: z.record(word, z.record(word, count)).optional(),
 });
@@ -175,6 +205,8 @@ const Stored = z.object({
   }),
   envFiles: z.record(word, word).optional(),
   seed: word,
+  /** See `hashOfSeeds`. */
+  seedsHash: word.optional(),
   verdict: z.enum(['passed', 'failed', 'inconclusive']),
   violations: z.array(StoredViolation),
   fingerprint,
@@ -234,6 +266,7 @@ export async function writeFailure(
     tool: 'skerry',
     version: version(),
     node: process.versions.node,
+    seedsHash: hashOfSeeds(masked({ seed: rest.seed, shrunk: shrunk && { seed: shrunk.seed } })),
     ...masked({ ...rest, ...(shrunk !== undefined && { shrunk: packShrunk(shrunk) }) }),
     ...(services && { services: withReplies(services, masked) }),
   };
@@ -378,6 +411,24 @@ export async function readFailure(file: string): Promise<Failure> {
   return parseFailure(text, file);
 }
 
+/** With another seed, the run would differ from the recorded one, and its program would be taken for not deterministic. */
+const hashOfSeeds = ({
+  seed,
+  shrunk,
+}: {
+  readonly seed: string;
+  readonly shrunk?: { readonly seed: string } | undefined;
+}): string => hashOf([seed, shrunk?.seed]).slice(0, 16);
+
+/** How the fields of a file contradict each other, if they do. */
+function editIn(stored: z.infer<typeof Stored>): string | undefined {
+  if (stored.verdict === 'failed' && stored.violations.length === 0)
+    return 'it has failed, but has no violation';
+  if (stored.seedsHash !== undefined && stored.seedsHash !== hashOfSeeds(stored))
+    return 'a seed was changed; to try another one, pass --seed';
+  return undefined;
+}
+
 function parseFailure(text: string, file: string): Failure {
   const raw = parse(text, file);
   if (typeof raw !== 'object' || raw === null || (raw as { tool?: unknown }).tool !== 'skerry') {
@@ -403,9 +454,19 @@ function parseFailure(text: string, file: string): Failure {
     const { path, message } = parsed.error.issues[0]!;
     throw new FailureFileError(file, 'damaged', `it was edited or damaged: ${path.join('.')}: ${message}`);
   }
+  const edit = editIn(parsed.data);
+  if (edit !== undefined) throw new FailureFileError(file, 'damaged', `it was edited or damaged: ${edit}`);
   // The folder of the project is the one that has `.skerry`.
   const folder = /^(.*)[/\\]\.skerry[/\\]/.exec(resolve(file))?.[1] ?? '.';
-  const { scenario, shrunk, services, tool: _, schema: __, ...rest } = unmasked(parsed.data, folder);
+  const {
+    scenario,
+    shrunk,
+    services,
+    tool: _,
+    schema: __,
+    seedsHash: ___,
+    ...rest
+  } = unmasked(parsed.data, folder);
   const scenarios = (of: Pick<z.infer<typeof Stored>, 'scenario' | 'shrunk'>) => [
     of.scenario.value,
     of.shrunk?.scenario,

@@ -15,6 +15,7 @@ import { focusedOn, isTolerated } from '../../engine/run/judging/causes.ts';
 import { methodOf } from '../../engine/search/method.ts';
 import { shrinkBudgetDefault } from '../../engine/search/shrink/budget.ts';
 import { asShrunk } from '../../engine/search/shrink/shrunk.ts';
+import { isLongStall } from '../../engine/search/shrink/stalls.ts';
 import { amended, violationEntries } from '../../engine/verdict/results.ts';
 import { shellArguments, shellWord } from '../../platform/shell.ts';
 import { writeWithFolder } from '../../sandbox/modules/whole-file.ts';
@@ -88,10 +89,10 @@ export function examinerOf(
   let previous: Finding | undefined;
   return {
     isWorthShrinking: (outcome) => isWorthShrinking(loaded, outcome, options.shrink),
-    async examine(outcome, shrinks, knownCauses = []) {
+    async examine(outcome, shrinks, knownCauses = [], passedSeeds = []) {
       // Saving is tried again for the report, which then tells what is wrong.
       if (previous !== undefined) await preview.update(previous).catch(() => {});
-      previous = await examine(loaded, outcome, shrinks ? { knownCauses } : undefined, options);
+      previous = await examine(loaded, outcome, shrinks ? { knownCauses, passedSeeds } : undefined, options);
       return previous;
     },
     save(finding) {
@@ -103,9 +104,10 @@ export function examinerOf(
   };
 }
 
-/** How far a failure is shrunk. */
+/** How far a failure is shrunk, and what it is then compared with. */
 interface Goal {
   readonly knownCauses: readonly Cause[];
+  readonly passedSeeds: readonly string[];
 }
 
 /** @param goal undefined if the failure is not shrunk */
@@ -204,11 +206,18 @@ function isTooSlowToShrink(
 ): boolean {
   const limitMs = Math.max(budget.wallMs ?? 0, shrinkBudgetDefault.wallMs);
   if (what !== 'unexpected' || fixedRuns * outcome.wallMs <= limitMs) return false;
+  // The runs that shrink a stall leave out most of its wait.
+  if (isLongStall(loaded.scenario, outcome)) return false;
   // An accepted finding may name the faults that its bug needs. Only shrinking finds those, so it decides what is accepted.
   return !isThorough && identify(loaded, { outcome }, acceptedFindings).accepted?.faults === undefined;
 }
 
-async function shrunkFailure(loaded: Loaded, recorded: Outcome, { knownCauses }: Goal, options: Examination) {
+async function shrunkFailure(
+  loaded: Loaded,
+  recorded: Outcome,
+  { knownCauses, passedSeeds }: Goal,
+  options: Examination,
+) {
   const { pool, signal, shrink, listener, deadline, preview, acceptedFindings } = options;
   if (signal?.aborted) return undefined;
   const [{ seed, violations }, { budget }] = [recorded, shrink];
@@ -233,6 +242,7 @@ async function shrunkFailure(loaded: Loaded, recorded: Outcome, { knownCauses }:
     onProgress: (progress) => line?.show(progress),
     interruption: signal,
     knownCauses,
+    passedSeeds,
     pool,
     ...inTime,
   }).finally(() => {

@@ -11,6 +11,7 @@ import type { Loaded } from '../load/load.ts';
 import { asInterrupted, Gains } from './gains.ts';
 import { type JobResult, SharedShrinkProgress } from './job-data.ts';
 import { type OneRunOptions, runUntil } from './one-run.ts';
+import { withRareOrders } from './rare-orders.ts';
 
 /** How many candidate runs may hang or run out of memory before shrinking gives up. */
 const abortedRunsMax = 2;
@@ -28,6 +29,8 @@ interface ShrinkFailureOptions extends Pick<OneRunOptions, 'pool'> {
   readonly interruption?: AbortSignal | undefined;
   /** Ends the search once the failure has one of these causes, with the same kinds of fault. */
   readonly knownCauses?: readonly Cause[] | undefined;
+  /** Seeds that are known to pass. The shrunk failure is compared with their runs. */
+  readonly passedSeeds?: readonly string[] | undefined;
 }
 
 export type ShrinkResult =
@@ -37,6 +40,9 @@ export type ShrinkResult =
 /**
  * Shrinks a seed's failure as far as the budget allows, and confirms that the result fails twice with the same
  * fingerprint. If that is not possible, the result's `reason` explains why.
+ *
+ * A protocol's failure is then compared with passing runs, which gives `Shrunk.rareOrders`. Seeds other than `passedSeeds` take at most
+ * about as long for that as shrinking did.
  *
  * `budget.wallMs` is in real milliseconds. To get the same result on every machine, limit the number of events instead.
  *
@@ -95,9 +101,19 @@ class Search {
         ? { shrunk: asInterrupted(latest, effort) }
         : { reason: 'no-time' };
     }
-    const { outcome, shrunk } = result;
-    if (shrunk !== undefined)
-      return (await this.#repeats(shrunk)) ? { shrunk } : { reason: 'not-deterministic' };
+    const { outcome, shrunk, shrinkEvents = 0 } = result;
+    if (shrunk !== undefined) {
+      if (!(await this.#repeats(shrunk))) return { reason: 'not-deterministic' };
+      const options = {
+        pool: this.#options.pool,
+        passedSeeds: this.#options.passedSeeds ?? [],
+        shrinkEvents,
+        runEvents: outcome.events,
+        isStopped: () => this.#progress.isStopped,
+        signal: this.#abandonment.signal,
+      };
+      return { shrunk: await withRareOrders(this.#loaded, shrunk, options) };
+    }
     if (outcome.isAborted) return { reason: 'lost' };
     if (this.#loaded.isRealTime) return { reason: 'real-time' };
     return { reason: outcome.verdict === 'failed' ? 'script-differs' : 'passes' };

@@ -56,6 +56,14 @@ function failure(): Omit<Failure, 'version' | 'node'> {
       isCutShort: false,
       ranOutOfTime: false,
       necessity: [{ line, isNeeded: true }],
+      rareOrders: [
+        {
+          order: { type: 'overtaken', message: 'renew', by: 'release' },
+          host: 'n1',
+          event: 40,
+          passing: { runs: 20, messages: 300, alike: 0 },
+        },
+      ],
       draws: new Map([['c2>n1 renew loss', new Map([[3, 17]])]]),
     },
   };
@@ -118,6 +126,12 @@ test('other files are rejected', async () => {
     [edited((stored) => Object.assign(stored, { schema: 7, version: '9.0.0' })), 'newer-version'],
     [edited((stored) => Object.assign(stored, { schema: 5 })), 'older-version'],
     [edited((stored) => Object.assign(stored, { events: -1 })), 'damaged'],
+    [edited((stored) => Object.assign(stored, { violations: [] })), 'damaged'],
+    [edited((stored) => Object.assign(stored, { seed: 'another' })), 'damaged'],
+    [
+      edited(({ shrunk }) => Object.assign(shrunk!, { neededSettings: [{ type: 'loss', path: '' }] })),
+      'damaged',
+    ],
   ];
   const file = join(folder, 'case.json');
   for (const [text, code] of cases) {

@@ -6,7 +6,7 @@ import { fieldsOf } from '../notes.ts';
 import { connectionOf, isSignal } from '../socket-messages.ts';
 import type { MessagePassage } from '../steps.ts';
 import { textOf } from '../values.ts';
-import { lengthOf } from './gist.ts';
+import { type GistRoom, lengthOf } from './gist.ts';
 import type { Part, TracePlace } from './part.ts';
 import { codeOf, passageOf } from './passage.ts';
 import type { ReadableRun } from './reading.ts';
@@ -36,30 +36,49 @@ interface Row {
   readonly round?: readonly TracedMessage[];
 }
 
-/**
- * @param room for the contents of a message, in characters
- * @param wholeUpTo messages up to this distance get `roomMax` instead
- * @returns the steps, and about how many lines their diagram has
- */
-export function arranged(
-  parts: readonly Part[],
-  reading: ReadableRun,
-  room: number,
-  // In a stall, the point of a message is often what it lacks, and only the whole message shows that.
-  wholeUpTo: number = reading.scene.options.isMissing ? weights.essential : -1,
-): { steps: CounterexampleStep[]; lines: number } {
+/** How much of their contents the messages of a slice get. */
+export interface Detail {
+  /** In characters. */
+  readonly room: number;
+  /** Messages up to this distance get `roomMax` instead. */
+  readonly wholeUpTo: number;
+}
+
+/** About how many lines the diagram of these parts has, if their messages keep to their room. */
+export const linesNeeded = (parts: readonly Part[], reading: ReadableRun, detail: Detail): number =>
+  arranged(parts, reading, (part) => ({ characters: roomOf(part, detail), keepsPlainFields: false })).reduce(
+    (sum, row) => sum + linesOf(row),
+    0,
+  );
+
+/** Any plain field of a message may have decided, so the steps keep them all. A suspect keeps all that it can. */
+export function stepsOf(parts: readonly Part[], reading: ReadableRun, detail: Detail): CounterexampleStep[] {
+  const { rareOrders = [] } = reading.scene.options;
+  const isSuspect = (part: Part) =>
+    part.type === 'message' && rareOrders.some(({ event }) => event === part.message.end.event);
+  return arranged(parts, reading, (part) => ({
+    characters: isSuspect(part) ? roomMax : roomOf(part, detail),
+    keepsPlainFields: true,
+  })).flatMap(({ step }) => step ?? []);
+}
+
+const roomOf = ({ distance }: Part, { room, wholeUpTo }: Detail): number =>
+  distance <= wholeUpTo ? roomMax : room;
+
+/** In a stall, the point of a message is often what it lacks, and only the whole message shows that. */
+export const usualDetail = (room: number, { scene }: ReadableRun): Detail => ({
+  room,
+  wholeUpTo: scene.options.isMissing ? weights.essential : -1,
+});
+
+function arranged(parts: readonly Part[], reading: ReadableRun, roomFor: (part: Part) => GistRoom): Row[] {
   const operations = parts.filter((part) => part.type === 'operation');
-  const roomFor = ({ distance }: Part) => (distance <= wholeUpTo ? roomMax : room);
   const single = parts
     .flatMap((part) =>
       rowsOf(part, (message) => passageWithFate(message, operations, reading, roomFor(part))),
     )
     .sort(({ place: left }, { place: right }) => left.event - right.event || left.seq - right.seq);
-  const rows = [withBoots, withRounds, withAlikeSteps, withAnswers].reduce(folded, single);
-  return {
-    steps: rows.flatMap(({ step }) => step ?? []),
-    lines: rows.reduce((sum, row) => sum + linesOf(row), 0),
-  };
+  return [withBoots, withRounds, withAlikeSteps, withAnswers].reduce(folded, single);
 }
 
 type OperationPart = Extract<Part, { type: 'operation' }>;
@@ -100,7 +119,7 @@ function passageWithFate(
   message: TracedMessage,
   operations: readonly OperationPart[],
   reading: ReadableRun,
-  room: number,
+  room: GistRoom,
 ): MessagePassage {
   const { turns, gists, scene } = reading;
   const { end, sent, lost, isCopy, request } = message;
