@@ -3,6 +3,7 @@
 import { expect, test } from 'vitest';
 import { catalogue } from '../../../scenarios/catalogue.ts';
 import { type Outcome, type Scenario, shrink, type Trial } from '../../../sim/engine/index.ts';
+import { serverCount } from '../../../sim/engine/scenario/hosts.ts';
 import { progressBoundUs } from '../../../sim/engine/scenario/progress-bound.ts';
 import { pinnedDelays } from '../../../sim/engine/search/shrink/rare-delays.ts';
 import { withBound, withShorterGaps } from '../../../sim/engine/search/shrink/stalls.ts';
@@ -34,13 +35,17 @@ const stalled: Outcome = {
   violations: [{ check: 'progress', message: 'stalled', about: {} }],
 };
 
-/** @param waitUs for how long clients wait after these machines have been paused */
-async function shrunkIf(waitUs: (paused: readonly unknown[]) => number) {
+/** @param waitUs for how long clients wait after these machines have been paused, in a cluster of that many servers */
+async function shrunkIf(waitUs: (paused: readonly unknown[], servers: number) => number) {
   let fullWaits = 0;
-  const trial: Trial = async ({ faults, checks }) => {
+  const trial: Trial = async (plan) => {
+    const { faults, checks } = plan;
     const boundUs = progressBoundUs(checks)!;
     const hasFailed =
-      waitUs(faults.flatMap(({ fault }) => (fault.kind === 'pause' ? fault.targets : []))) > boundUs;
+      waitUs(
+        faults.flatMap(({ fault }) => (fault.kind === 'pause' ? fault.targets : [])),
+        serverCount(plan),
+      ) > boundUs;
     if (hasFailed && boundUs === 160 * second) fullWaits += 1;
     return { ...(hasFailed ? stalled : { ...sample, verdict: 'passed', violations: [] }), events: 1 };
   };
@@ -63,8 +68,10 @@ test('a slow recovery does not take the place of the stall', async () => {
   expect(faults).toMatchObject([{ targets: ['n1'] }, { targets: ['n2'] }]);
 });
 
-test('a system that is slow without any fault still needs its fault', async () => {
-  const { faults } = await shrunkIf((paused) => (paused.includes('n2') ? Infinity : 60 * second));
+test('a stall of a slow system does not shrink to a cluster that is too small to work', async () => {
+  const { faults } = await shrunkIf((paused, servers) =>
+    paused.includes('n2') || servers < serverCount(scenario) ? Infinity : 60 * second,
+  );
   expect(faults).toMatchObject([{ targets: ['n2'] }]);
 });
 

@@ -67,7 +67,7 @@ test('NATS loses an acknowledged write, unless it always syncs', { timeout }, as
   const { out: printed } = await skerry('.', ...(parse(shown.line).slice(2) as string[]));
   // Which seed fails depends on the binary.
   for (const text of [printed, shown.output])
-    expect(text).toMatch(/^✗.*(Lost write|Stale read): .*power failure/s);
+    expect(text).toMatch(/^✗.*had (finished|already).*power failure/s);
   const { code, out } = await skerry(
     'examples/nats',
     'run',
