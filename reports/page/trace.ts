@@ -209,6 +209,8 @@ function faultStretches({ fault, hosts, seq: fromSeq }: TraceEventOf<'fault'>): 
     case 'pause':
     case 'restart':
     case 'members':
+    case 'chore':
+    case 'client':
       return [];
     case 'partition': {
       const sides =

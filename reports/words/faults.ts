@@ -51,6 +51,10 @@ function noun(fault: Fault): string {
       const servers = 'servers' in fault ? fault.servers : fault.targets;
       return `request to ${changeText(fault, servers === 'one-spare' ? 'a spare server' : targetsText(servers))}`;
     }
+    case 'chore':
+      return `${fault.name ?? 'chore'} on ${targetsText(fault.targets)}`;
+    case 'client':
+      return `${fault.action === 'cancel' ? 'cancelled call' : 'replacement'} of ${targetsText(fault.targets)}`;
   }
 }
 
@@ -119,6 +123,12 @@ export function faultBegan({ fault, hosts, forUs }: FaultFacts): string {
       return `${names} could not resolve ${fault.odds[0] < fault.odds[1] ? 'some' : 'any'} names`;
     case 'members':
       return `the operator began to ${changeText(fault, names)}`;
+    case 'chore':
+      return `the operator asked for ${fault.name ?? 'a chore'} on ${names}`;
+    case 'client':
+      return fault.action === 'cancel'
+        ? `${names} cancelled ${hosts.length === 1 ? 'its call' : 'their calls'}`
+        : `${names} ${was} told to close, and to start afresh`;
   }
 }
 
@@ -158,6 +168,9 @@ export function faultEnded({ fault, hosts }: FaultFacts): string {
       return `${names} could resolve all names again`;
     case 'members':
       return `the operator stopped changing the members`;
+    case 'chore':
+    case 'client':
+      return `the ${noun(fault)} was over`;
   }
 }
 

@@ -80,6 +80,8 @@ const faultNames: Readonly<Record<FaultKind, string>> = {
   clock: 'clock errors',
   disk: 'disk faults',
   members: 'membership changes',
+  chore: "the operator's chores",
+  client: 'clients that cancel or close',
   byzantine: 'Byzantine servers',
 };
 

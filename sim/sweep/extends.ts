@@ -9,6 +9,7 @@ import { withRunPath } from '../engine/scenario/machines/command.ts';
 import { withPaths } from '../engine/scenario/machines/section.ts';
 import { withModulePath } from '../engine/scenario/module-path.ts';
 import type { DataMap, Draft, SourceData } from '../engine/scenario/notation/source.ts';
+import { requestIn } from '../engine/scenario/operator.ts';
 
 /** These keys describe the results of one particular scenario, and would be wrong for any other. */
 const notInherited = ['seeds', 'expect', 'regression', 'saved', 'premise'];
@@ -81,10 +82,13 @@ export function mergePatch(inherited: SourceData | undefined, changes: SourceDat
 
 /** Changes the path of each file that a scenario names, in the scenario itself. */
 export function relocatePrograms(scenario: DataMap, relocate: (path: string) => string): void {
-  const { protocol, machines, workload, invariants } = scenario;
+  const { protocol, machines, workload, invariants, operator } = scenario;
   if (typeof protocol === 'string') scenario.protocol = withModulePath(protocol, relocate);
   for (const program of isMap(workload) ? [workload, workload.setup] : [])
     if (isMap(program) && typeof program.run === 'string') program.run = withRunPath(program.run, relocate);
+  for (const [name, task] of Object.entries(isMap(operator) ? operator : {}))
+    if (typeof task === 'string' && requestIn(task) === undefined)
+      (operator as DataMap)[name] = withRunPath(task, relocate);
   for (const [name, written] of Object.entries(isMap(invariants) ? invariants : {})) {
     const short = typeof written === 'string' && isFunctionPath(written) ? 'run' : 'sql';
     const invariant = typeof written === 'string' ? { [short]: written } : written;

@@ -2,6 +2,7 @@
 
 import { countWhile, getOrCreate } from '../../../sim/check/collections.ts';
 import type { FaultFacts, Operation, TraceEvent, Violation } from '../../../sim/engine/index.ts';
+import { isRequest } from '../../../sim/engine/world/fault-traits.ts';
 import type { PageRun } from '../data.ts';
 import type { TimedAction } from './actions.ts';
 import { type Duty, dutiesIn } from './duties.ts';
@@ -328,7 +329,7 @@ export class Playback {
 }
 
 const isLasting = ({ fault }: FaultFacts): boolean =>
-  fault.kind !== 'members' && !('skipUs' in fault) && !(fault.kind === 'packet' && fault.once === true);
+  !isRequest(fault.kind) && !('skipUs' in fault) && !(fault.kind === 'packet' && fault.once === true);
 
 const factsOfSettings: readonly unknown[] = ['sizes', 'promises'];
 
@@ -356,9 +357,7 @@ function isTold(event: TraceEvent): boolean {
   if (event.type === 'fault' || event.type === 'heal') {
     const { kind } = event.fault;
     return (
-      kind !== 'kill' &&
-      kind !== 'pause' &&
-      (isLasting(event) || (kind === 'members' && event.type === 'fault'))
+      kind !== 'kill' && kind !== 'pause' && (isLasting(event) || (isRequest(kind) && event.type === 'fault'))
     );
   }
   return !quiet.includes(event.type);

@@ -240,6 +240,8 @@ function troubleText({ fault }: FaultFacts): string[] {
     case 'pause':
     case 'restart':
     case 'members':
+    case 'chore':
+    case 'client':
       return [];
   }
 }

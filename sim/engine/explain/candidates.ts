@@ -5,7 +5,7 @@ import type { Operation, Violation } from '../../check/index.ts';
 import type { Tape } from '../kernel/choices.ts';
 import type { SourceLocation } from '../source-location.ts';
 import type { NamedValue, TraceEvent, TraceEventOf } from '../world/events.ts';
-import { faultTraits } from '../world/fault-traits.ts';
+import { faultTraits, isRequest } from '../world/fault-traits.ts';
 import type { FaultKind, TimedFault } from '../world/spec.ts';
 import { isOfEpoch, isPrintedWarning, nameOf } from './notes.ts';
 import type { Scene } from './scene.ts';
@@ -144,7 +144,7 @@ function isCounterexampleEvent(event: TraceEvent): event is TraceEventOf<Counter
       // A kill is shown when the machine dies, which may be later than the fault.
       return event.fault.kind !== 'kill';
     case 'heal':
-      return event.fault.kind !== 'kill' && event.fault.kind !== 'members';
+      return event.fault.kind !== 'kill' && !isRequest(event.fault.kind);
     case 'kill':
     case 'halt':
     case 'log':

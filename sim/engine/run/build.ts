@@ -33,6 +33,7 @@ import { Nemesis } from '../world/faults/nemesis.ts';
 import { FaultScript } from '../world/faults/script.ts';
 import { HandlerSites } from '../world/machines/handler-sites.ts';
 import { Membership } from '../world/machines/membership.ts';
+import type { ProcessHost } from '../world/programs/process-host.ts';
 import { World, type WorldMachine, type WorldObserver, type WorldSpec } from '../world/world.ts';
 import type { ActiveDriver, Driver, DriverContext } from './driver.ts';
 import { Pacing } from './drivers/pacing.ts';
@@ -49,6 +50,7 @@ import { NearMisses } from './observing/near-misses.ts';
 import { Recorder } from './observing/recorder.ts';
 import { Recording } from './observing/recording.ts';
 import { StormWatch } from './observing/storm.ts';
+import { addOperator } from './operator.ts';
 import { RunEnding } from './phases/ending.ts';
 import { Phases } from './phases/phases.ts';
 import { Recovery } from './phases/recovery.ts';
@@ -157,7 +159,7 @@ export function buildRun(given: Scenario, seed: Seed, catalogue: Catalogue, opti
 
   let driving: ActiveDriver | undefined;
   const { machines, membership } = createMachines(scenario, system, driver, (host: Host<never>) =>
-    driving!.boot(host),
+    host.id === operatorId ? world.operator!.boot(host as ProcessHost) : driving!.boot(host),
   );
   const world: World = World.build(
     worldSpec(scenario, catalogue, driver),
@@ -177,6 +179,7 @@ export function buildRun(given: Scenario, seed: Seed, catalogue: Catalogue, opti
   // For a user's cluster, assume that it elects a leader. A built-in protocol needs no such guess, because it says which server leads.
   const leadership = isCluster(scenario) && !isBuiltIn(scenario, catalogue) ? 'elected' : 'none';
   const faults = new Faults(world, new Set(scenario.without), scenario.study?.leader ?? leadership);
+  addOperator(world, faults, scenario, catalogue);
   // V8 creates a function in the old generation if it is assigned to a property right away, and there it would keep the whole run alive.
   const disturbedUntilUs = (): number => (faults.areHeld ? 0 : plannedDurationUs(context));
   world.programs.missingFeatures.explainsRequests = () =>
@@ -317,7 +320,7 @@ export function finishedRun(run: Run): FinishedRun {
     orphanedLocks: orphanedLocksOf(run),
     workload,
     model: model === undefined ? undefined : catalogue.models.get(model),
-    ...(core && { healed: new Set(core.map(({ id }) => id)) }),
+    ...(core && { healed: new Set(core.flatMap(({ id }) => (run.world.operator?.isOutside(id) ? [] : id))) }),
     recoveryUs: phaseUs && { from: phaseUs.from, to: ending.begun[1]?.fromUs ?? run.world.nowUs },
     stages: ending.begun,
     readBack: ending.readBack,
@@ -375,7 +378,7 @@ const createRecorder = (world: () => World, granted: (f: string) => void): Recor
     },
   });
 
-/** The servers, the clients, the machine of the driver, and the operator that changes the members. */
+/** The servers, the clients, the machine of the driver, and the operator. */
 function createMachines(
   scenario: Scenario,
   system: System,
@@ -404,6 +407,8 @@ function createMachines(
     ...(hasMachine ? [{ id: testHostId, program: driven, role: 'operator' as const }] : []),
     ...all.filter(({ role }) => role === 'operator'),
   ];
+  if (scenario.operator)
+    return { machines: [...machines, { id: operatorId, program: driven, role: 'operator' }] };
   if (!changesMembers(scenario)) return { machines };
   const connect = system.clients.learners ?? system.clients.members;
   if (connect === undefined) throw new TypeError(`${system.name} does not support membership changes`);

@@ -9,7 +9,7 @@ import type { Scenario } from './scenario.ts';
 /** All servers and clients. */
 export function hostsIn(scenario: Scenario, system: System): ReadonlySet<HostId> {
   const { servers, clients } = hostsOf(system, { ...scenario, clients: scenario.workload.clients });
-  return new Set([...servers.map(({ id }) => id), ...clients]);
+  return new Set([...servers.map(({ id }) => id), ...clients, ...(scenario.operator ? [operatorId] : [])]);
 }
 
 /** Removes the names of machines that do not exist from all sections. */

@@ -20,10 +20,10 @@ const clientPrefix = 'c';
 
 // Unlike the names of clients, `operator` and `test` do not end in a number, so they cannot clash with the numbered names of servers.
 
-/** Adds and removes servers, in scenarios whose members change. */
+/** Adds and removes servers, and does the chores of a cluster of programs. */
 export const operatorId: HostId = 'operator';
 
-/** Whether the scenario has an operator. */
+/** Whether faults add or remove servers. */
 export const changesMembers = ({ faults, nemesis }: Pick<Scenario, 'faults' | 'nemesis'>): boolean =>
   faults.some(({ fault }) => fault.kind === 'members') ||
   (nemesis?.faults ?? []).some(({ kind }) => kind === 'members');

@@ -16,6 +16,7 @@ import type {
 import type { AssumedSpec } from './assumptions.ts';
 import type { Interruption } from './interruption.ts';
 import type { Machines } from './machines/spec.ts';
+import type { OperatorTasks } from './operator.ts';
 import type { ReplicaSets } from './replicas/sets.ts';
 import type { SavedRun } from './saved-run.ts';
 import type { ClusterStudy } from './study.ts';
@@ -32,6 +33,7 @@ export interface Scenario {
    * observing a fault-free run.
    */
   readonly replicas?: ReplicaSets;
+  readonly operator?: OperatorTasks;
   /** The number of servers, by role. */
   readonly nodes: Readonly<Record<string, number>>;
   /** Additional servers of the first role that are not members at the start. Default: 0. */

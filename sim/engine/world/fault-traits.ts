@@ -25,4 +25,10 @@ export const faultTraits: Readonly<Record<FaultKind, FaultTraits>> = {
   clock: { isOfLinks: false, slowsLinks: false, isMovable: false },
   byzantine: { isOfLinks: false, slowsLinks: false, isMovable: false },
   members: { isOfLinks: false, slowsLinks: false, isMovable: false },
+  chore: { isOfLinks: false, slowsLinks: false, isMovable: false },
+  client: { isOfLinks: false, slowsLinks: false, isMovable: false },
 };
+
+/** Whether faults of this kind only ask the operator or a client to do something. They break nothing, and have no end. */
+export const isRequest = (kind: FaultKind): boolean =>
+  kind === 'members' || kind === 'chore' || kind === 'client';

@@ -341,7 +341,14 @@ export type Fault =
       readonly change: 'remove' | 'replace';
       readonly targets: Targets;
       readonly abandon?: true;
-    };
+    }
+  /** Has the operator of a cluster of programs do a chore on each of the targets. Default for `name`: a random one. */
+  | { readonly kind: 'chore'; readonly name?: string; readonly targets: Targets }
+  /**
+   * `cancel`: the targets, which are clients, give up on the calls that they wait for. `close`: they finish their operations and close,
+   * and fresh ones with empty disks take their places.
+   */
+  | { readonly kind: 'client'; readonly action: 'cancel' | 'close'; readonly targets: Targets };
 
 export type FaultKind = Fault['kind'];
 export type FaultOf<K extends FaultKind> = Extract<Fault, { readonly kind: K }>;

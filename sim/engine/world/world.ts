@@ -20,6 +20,7 @@ import { HandlerSites } from './machines/handler-sites.ts';
 import type { Incarnation } from './machines/incarnation.ts';
 import { Machine } from './machines/machine.ts';
 import type { Membership } from './machines/membership.ts';
+import type { Operator } from './machines/operator.ts';
 import { TimeService } from './machines/time-service.ts';
 import { Undelivered } from './machines/undelivered.ts';
 import { Links } from './network/link.ts';
@@ -104,8 +105,10 @@ export class World implements WorldContext, NetworkContext {
   readonly serverMachines: Machine[];
   readonly machinesMax: number;
   readonly clientMachines: readonly Machine[];
-  /** The members of the cluster, if they can change. */
+  /** The members of a protocol's cluster, if they can change. */
   readonly membership: Membership | undefined;
+  /** Set before the run if the servers are programs, and the scenario says how to operate them. */
+  operator: Operator | undefined;
   readonly hasRandomTies: boolean;
   readonly hasReplicas: boolean;
   readonly messageReader: WorldSpec['messageReader'];

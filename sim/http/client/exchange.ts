@@ -4,6 +4,7 @@ import type { ProgramClient } from '../../../protocols/clients.ts';
 import { type Host, isRefused, isTimedOut, Refused, TimedOut } from '../../../protocols/host.ts';
 import { type Answer, isServerFailure } from '../../check/index.ts';
 import type { ServerChoice } from '../../engine/scenario/catalogue/server-choice.ts';
+import type { ProcessHost } from '../../engine/world/programs/process-host.ts';
 import { type Outgoing, parsed, type Received } from '../messages.ts';
 import { find } from '../responses/captures.ts';
 import { classify } from '../responses/classify.ts';
@@ -153,14 +154,24 @@ function send(sender: Sender, request: Outgoing, abortAfterMs?: number): Promise
   const controller = new AbortController();
   let isLate = false;
   return new Promise((resolve, reject) => {
-    const timer = clock.after(abortAfterMs ?? sender.timeoutMs, () => {
+    const giveUp = (why: string, hangsUp: boolean) => {
       isLate = true;
-      reject(new TimedOut('no response in time'));
-      if (abortAfterMs !== undefined || random.below(4, 'hangs up') === 3) controller.abort();
-    });
+      stopWaiting();
+      reject(new TimedOut(why));
+      if (hangsUp) controller.abort();
+    };
+    const timer = clock.after(abortAfterMs ?? sender.timeoutMs, () =>
+      giveUp('no response in time', abortAfterMs !== undefined || random.below(4, 'hangs up') === 3),
+    );
+    const host = sender.host as ProcessHost;
+    const forget = host.run?.cancellableCalls.add(host, () => giveUp('cancelled', true));
+    const stopWaiting = () => {
+      timer.cancel();
+      forget?.();
+    };
     follow(sender, request, controller.signal, () => isLate)
       .then(resolve, reject)
-      .finally(() => timer.cancel());
+      .finally(stopWaiting);
   });
 }
 

@@ -48,8 +48,9 @@ function contentOf(
   }
   if (body === undefined) return {};
   const text = fillText(body, values);
-  return {
-    body: text,
-    type: /^[[{]/.test(text) ? 'application/json' : /^[^\s=]+=/.test(text) ? formType : 'text/plain',
-  };
+  return { body: text, type: typeOfBody(text) };
 }
+
+/** The media type of a body that is written on the line of its request. */
+export const typeOfBody = (text: string): string =>
+  /^[[{]/.test(text) ? 'application/json' : /^[^\s=]+=/.test(text) ? formType : 'text/plain';

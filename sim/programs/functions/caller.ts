@@ -27,6 +27,21 @@ export interface Returned {
 /** Calls a function that a program exports. */
 export type FunctionCall = (name: string, ...args: unknown[]) => Promise<Returned>;
 
+type Task = (...args: unknown[]) => unknown;
+
+interface Call {
+  readonly name: string;
+  /** Undefined if the process has no such function. */
+  readonly task: Task | undefined;
+  readonly args: readonly unknown[];
+  /** Is called first, in the same turn. */
+  readonly steer?: () => unknown;
+}
+
+/** The calls that are never cancelled, because nothing else would free what they give back. */
+const cleanUps = ['release', 'abort', 'leave', 'close'];
+/** How long a client may take to close. */
+const closeMs = 10_000;
 const labelLengthMax = 60;
 /** The function through which a client file can be told which server to ask next. */
 const serverSetter = 'useServer';
@@ -165,45 +180,61 @@ export class FunctionCaller {
   /** Tells the client file which server to ask, and calls it in the same turn, before a concurrent call can choose another. */
   #callVia(server: HostId, name: string, args: readonly unknown[], timeoutMs?: number): Promise<Returned> {
     const process = this.#processOn(this.host.id)!;
-    const task = process.isRunning ? process.find(name) : undefined;
-    const steered = () => {
-      const switching = process.find(serverSetter)!(server);
-      return switching === undefined ? task!(...args) : Promise.resolve(switching).then(() => task!(...args));
-    };
-    return this.#run(process, this.host.id, task && steered, timeoutMs);
+    const steer = () => process.find(serverSetter)!(server);
+    return this.#run(process, this.host.id, { name, task: process.find(name), args, steer }, timeoutMs);
   }
 
   /** Like `call`, on a given machine. */
   callOn(machine: HostId, name: string, args: readonly unknown[], timeoutMs?: number): Promise<Returned> {
     const process = this.#processOn(machine)!;
-    const task = process.isRunning ? process.find(name) : undefined;
-    return this.#run(process, machine, task && (() => task(...args)), timeoutMs);
+    return this.#run(process, machine, { name, task: process.find(name), args }, timeoutMs);
   }
 
-  /** Like `call`, for a task in the process that has returned something, such as a method of that result. */
-  async callBeside({ process, answer }: Returned, task: () => unknown): Promise<unknown> {
-    const machine = answer.by ?? this.host.id;
-    return (await this.#run(process, machine, process.isRunning ? task : undefined, this.timeoutMs)).result;
+  /** Like `call`, for a method of what a function has returned. */
+  async callMethod(
+    { process, answer, result }: Returned,
+    name: string,
+    args: readonly unknown[],
+  ): Promise<unknown> {
+    const task = (result as Record<string, Task>)[name]!.bind(result);
+    return (await this.#run(process, answer.by ?? this.host.id, { name, task, args }, this.timeoutMs)).result;
   }
 
-  /** @param task undefined if the process has ended */
-  async #run(
-    process: Exporter,
-    machine: HostId,
-    task: (() => unknown) | undefined,
-    timeoutMs?: number,
-  ): Promise<Returned> {
+  /**
+   * Calls `close`, if the client has a program of its own with such a function. Without one, the program gets some time to finish what it
+   * does in the background.
+   * @throws a programming error of that function
+   */
+  async close(): Promise<void> {
+    const { id, clock } = this.host;
+    if (!this.#machines.includes(id)) return;
+    if (this.exporters('close').length === 0) return clock.sleep(closeMs);
+    await this.callOn(id, 'close', [], closeMs).catch((error) => {
+      if (programmingErrorIn(error) !== undefined) throw error;
+    });
+  }
+
+  async #run(process: Exporter, machine: HostId, call: Call, timeoutMs?: number): Promise<Returned> {
     const { host } = this;
+    const { name, task, args, steer } = call;
     const place = machine === host.id ? {} : { by: machine };
-    if (task === undefined)
+    if (task === undefined || !process.isRunning)
       throw Object.assign(new Refused(), { answer: { kind: 'unavailable', label: 'not running', ...place } });
+    const isCancellable = !cleanUps.includes(name) && process.takesSignal(task, args.length);
+    const controller = isCancellable ? new AbortController() : undefined;
     let begunUs = 0;
     const returned = process.run(host, () => {
       begunUs = host.run.nowUs;
-      return task();
+      const begin = () => task(...args, ...(controller ? [controller.signal] : []));
+      const switching = steer?.();
+      return switching === undefined ? begin() : Promise.resolve(switching).then(begin);
     });
+    const onGiveUp = () => {
+      void process.run(host, () => controller!.abort()).catch(() => {});
+      if (name === 'acquire') this.#releaseIfGranted(returned, process, machine, args[0]);
+    };
     try {
-      const result = await (timeoutMs === undefined ? returned : this.within(timeoutMs, returned));
+      const result = await this.within(timeoutMs, returned, controller && onGiveUp);
       return { result, answer: { kind: 'success', ...place }, process, begunUs };
     } catch (error) {
       // The session reports it, with its line.
@@ -225,11 +256,40 @@ export class FunctionCaller {
     return Number(this.#context.options.timeout);
   }
 
-  /** @throws TimedOut */
-  within<T>(ms: number, promise: Promise<T>): Promise<T> {
+  /** A call of `acquire` may succeed although it has been cancelled. Like any careful caller, the client then gives the lock back. */
+  #releaseIfGranted(returned: Promise<unknown>, process: Exporter, machine: HostId, key: unknown): void {
+    const release = async (lock: unknown) => {
+      if (lock === false || lock === null) return;
+      await this.#run(process, machine, {
+        name: 'release',
+        task: process.find('release'),
+        args: [key, lock],
+      });
+    };
+    returned.then(release).catch(() => {});
+  }
+
+  /**
+   * @param ms undefined for no limit
+   * @param onGiveUp is called if the client stops waiting. If this is given, a fault may also make it do so.
+   * @throws TimedOut
+   */
+  within<T>(ms: number | undefined, promise: Promise<T>, onGiveUp?: () => void): Promise<T> {
+    if (ms === undefined && onGiveUp === undefined) return promise;
+    const { clock, run } = this.host;
     return new Promise((resolve, reject) => {
-      const timer = this.host.clock.after(ms, () => reject(new TimedOut()));
-      promise.then(resolve, reject).finally(() => timer.cancel());
+      const giveUp = (error: TimedOut) => {
+        stopWaiting();
+        reject(error);
+        onGiveUp?.();
+      };
+      const timer = ms === undefined ? undefined : clock.after(ms, () => giveUp(new TimedOut()));
+      const forget = onGiveUp && run.cancellableCalls.add(this.host, () => giveUp(new TimedOut('cancelled')));
+      const stopWaiting = () => {
+        timer?.cancel();
+        forget?.();
+      };
+      promise.then(resolve, reject).finally(stopWaiting);
     });
   }
 

@@ -1,4 +1,4 @@
-/** The programs that run on the machines of clients. Their failures say nothing about the system, so they are never violations. */
+/** The programs that run on the machines of clients, and on that of the operator. Their failures say nothing about the system, so they are never violations. */
 
 import { unreadyText } from '../../engine/scenario/called-functions.ts';
 import type { SetUpFailure } from '../../engine/scenario/catalogue/workload.ts';
@@ -38,7 +38,9 @@ export function startClientProgram(start: StartCommand, host: ProcessHost): void
       // A module calls its library directly, so an error that nothing catches is that library's bug.
       const isFinding = end.error !== undefined && exported.byMachine.has(host.id) && !lines.isReady;
       const isIdle = end.status === 0 && !exported.byMachine.has(host.id);
-      if (!isFinding)
+      // A program may answer `close` by exiting.
+      const hasClosed = end.status === 0 && host.run.clientLives.get(host.id)?.isClosing;
+      if (!isFinding && !hasClosed)
         host.run.giveUpOnClient(host.id, isIdle ? `${unreadyText}, and has exited` : endText(end));
       return !isFinding;
     },
@@ -49,29 +51,45 @@ export function startClientProgram(start: StartCommand, host: ProcessHost): void
 const [pauseMsMin, pauseMsMax, setUpMsMax] = [250, 4000, 60_000];
 const outputLinesMax = 8;
 
+/** Returns a function that gives the last lines which programs have printed on this machine from now on, as a report quotes them. */
+function outputFromNow({ output }: ProcessHost): () => string[] {
+  const printed = { stdout: output.stdout.length, stderr: output.stderr.length };
+  return () =>
+    [...output.stdout.slice(printed.stdout), ...output.stderr.slice(printed.stderr)]
+      .slice(-outputLinesMax)
+      .map((line) => `  │ ${line}`);
+}
+
+/** Runs a command once. Unless that exits with status 0, it resolves with the end of a sentence about the command, and its output. */
+export async function runCommand(start: StartCommand, host: ProcessHost): Promise<string | undefined> {
+  const lastLines = outputFromNow(host);
+  const end = await runOnce(start, host);
+  if (end?.status === 0) return undefined;
+  return [end ? endText(end) : 'did not end', ...lastLines()].join('\n');
+}
+
 /** Runs the program of `workload.setup` until it exits with status 0. Resolves with a failure if it never does. */
 export async function runSetUpProgram(
   start: StartCommand,
   host: ProcessHost,
 ): Promise<SetUpFailure | undefined> {
-  const { clock, output } = host;
+  const { clock } = host;
   const untilMs = clock.elapsed() + setUpMsMax;
   for (let pauseMs = pauseMsMin; ; pauseMs = Math.min(2 * pauseMs, pauseMsMax)) {
-    const printed = { stdout: output.stdout.length, stderr: output.stderr.length };
+    const lastLines = outputFromNow(host);
     const end = await runOnce(start, host);
     if (end?.status === 0) return undefined;
     if (end !== undefined && clock.elapsed() + pauseMs < untilMs) {
       await clock.sleep(pauseMs);
       continue;
     }
-    const lines = [...output.stdout.slice(printed.stdout), ...output.stderr.slice(printed.stderr)];
     return {
       path: ['workload', 'setup', 'run'],
       message: end
         ? `the program of the set-up has not succeeded in ${setUpMsMax / 1000} s, and last ${endText(end)}`
         : `the program of the set-up was still running after ${setUpMsMax / 1000} s`,
       hint: 'it must exit with status 0 once the cluster is ready',
-      notes: lines.slice(-outputLinesMax).map((line) => `  │ ${line}`),
+      notes: lastLines(),
     };
   }
 }

@@ -29,6 +29,8 @@ export class BadLine extends Error {}
 const kinds = ['ready', 'ok', 'refused', 'unknown', 'lost'];
 /** The methods without which a transaction or a consumer still works. */
 const optionalMethods = ['abort', 'leave'];
+/** The calls that any client may take, whatever its workload is. */
+const generalCalls = ['cancel', 'close'];
 
 export class LineClient implements Exporter {
   readonly isRunning = true;
@@ -82,10 +84,10 @@ export class LineClient implements Exporter {
     if (this.isReady) throw new BadLine('it was ready already');
     if (!Array.isArray(calls))
       throw new BadLine('"calls" must list the calls that it takes, as in "calls": ["get", "put"]');
-    const stranger = calls.find((name) => !Object.hasOwn(signatures, name));
+    const stranger = calls.find((name) => !Object.hasOwn(signatures, name) && !generalCalls.includes(name));
     if (stranger !== undefined) throw new BadLine(`no workload has a call ${quoted(stranger)}`);
     for (const name of calls) {
-      const { methods = [] } = signatures[name]!;
+      const { methods = [] } = signatures[name] ?? {};
       const lacking = methods.filter((method) => ![...calls, ...optionalMethods].includes(method));
       if (lacking.length > 0) throw new BadLine(`${quoted(name)} also needs ${listed(lacking.map(quoted))}`);
     }
@@ -106,7 +108,7 @@ export class LineClient implements Exporter {
   #takeOutcome({ skerry: outcome, id, value, error }: Fields): void {
     const call = this.#open.get(id as number);
     if (call === undefined) throw new BadLine('"id" must be that of a call which has no answer yet');
-    const { result } = signatures[call.name]!;
+    const { result } = signatures[call.name] ?? {};
     if (outcome === 'ok' && result?.fits(value) === false)
       throw new BadLine(`the "value" of ${call.name} must be ${result.text}`);
     this.#open.delete(id as number);
@@ -123,10 +125,14 @@ export class LineClient implements Exporter {
         this.#server = server as HostId;
       };
     if (!this.#offer?.calls.includes(name)) return undefined;
-    if (name === 'acquire') return (key, onLoss) => this.#acquire(key, onLoss as () => void);
+    if (name === 'acquire') return (key, onLoss, signal) => this.#acquire(key, onLoss as () => void, signal);
     if (name === 'release') return (key, lock) => this.#call(name, [key], (lock as Fields).origin as Origin);
-    if (signatures[name]!.methods) return (...args) => this.#openObject(name, args);
+    if (signatures[name]?.methods) return (...args) => this.#openObject(name, args);
     return (...args) => this.#call(name, args);
+  }
+
+  takesSignal(): boolean {
+    return this.#offer?.calls.includes('cancel') ?? false;
   }
 
   exported(name: string): unknown {
@@ -142,10 +148,10 @@ export class LineClient implements Exporter {
     return this.#host.clock.sleep(ms);
   }
 
-  async #acquire(key: unknown, onLoss: () => void): Promise<unknown> {
+  async #acquire(key: unknown, onLoss: () => void, signal: unknown): Promise<unknown> {
     const origin = this.#nextOrigin();
     this.#lossListeners.set(origin.of, onLoss);
-    const grant = await this.#call('acquire', [key]);
+    const grant = await this.#call('acquire', [key, signal]);
     return grant !== false && { origin, ...(grant !== true && { fencingToken: grant }) };
   }
 
@@ -162,11 +168,17 @@ export class LineClient implements Exporter {
     return { of: this.#lastId + 1, server: this.#server };
   }
 
+  /** @param args may end with an `AbortSignal` */
   #call(name: string, args: readonly unknown[], origin?: Origin): Promise<unknown> {
     this.#lastId += 1;
     const id = this.#lastId;
-    const named = Object.fromEntries(signatures[name]!.parameters.map((each, at) => [each, args[at]]));
-    this.#writeLine(JSON.stringify({ id, call: name, server: this.#server, ...origin, ...named }));
+    const { parameters = [] } = signatures[name] ?? {};
+    const named = Object.fromEntries(parameters.map((each, at) => [each, args[at]]));
+    const server = origin?.server ?? this.#server;
+    this.#writeLine(JSON.stringify({ id, call: name, server, ...origin, ...named }));
+    // A client may answer `cancel` like any other call, but need not.
+    const cancel = () => this.#open.has(id) && this.#call('cancel', [], { of: id, server }).catch(() => {});
+    (args[parameters.length] as AbortSignal | undefined)?.addEventListener('abort', cancel);
     return new Promise((resolve, reject) => this.#open.set(id, { name, resolve, reject }));
   }
 }

@@ -12,7 +12,7 @@ import type { FunctionCall, FunctionCaller, Returned } from './caller.ts';
 function methodsOf(caller: FunctionCaller, origin: string, owner: Returned, optional: string) {
   return async (name: string, ...args: unknown[]): Promise<unknown> => {
     const method = (owner.result as Readonly<Record<string, unknown>> | undefined)?.[name];
-    if (typeof method === 'function') return caller.callBeside(owner, () => method.apply(owner.result, args));
+    if (typeof method === 'function') return caller.callMethod(owner, name, args);
     if (name === optional) return undefined;
     throw new TypeError(`${origin} must return an object with the method ${name}`);
   };

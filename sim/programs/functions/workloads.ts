@@ -61,7 +61,10 @@ const isWrite = ({ f, value }: Operation): boolean =>
     ? (value as [string][]).some(([step]) => step !== 'r')
     : ['put', 'cas', 'acquire', 'transfer', 'book', 'send'].includes(f);
 
-function forPrograms(workload: Omit<ConfiguredWorkload, 'needs'>): Workload {
+function forPrograms(
+  startClient: StartClient | undefined,
+  workload: Omit<ConfiguredWorkload, 'needs'>,
+): Workload {
   const listed: Workload = defineWorkload({
     ...workload,
     needs: programClients,
@@ -72,6 +75,8 @@ function forPrograms(workload: Omit<ConfiguredWorkload, 'needs'>): Workload {
   const configure = ({ options: { hold = 0, lease = 0, notice = 0 } }: WorkloadSpec) => ({
     ...listed,
     isWrite,
+    close: (context: WorkloadContext, host: Host<never>) =>
+      new FunctionCaller(context, host, startClient).close(),
     checkOptions: { progress: { within: patientProgressMs + Number(hold) + Number(lease) + Number(notice) } },
   });
   return { ...listed, notation: { keys, check: issuesOf, configure } };
@@ -94,7 +99,7 @@ function createKvWorkload(kv: Workload, startClient?: StartClient): Workload {
     new FunctionCaller(context, host, startClient);
   // Clients leave out what is not exported, instead of refusing to start.
   const { uses: _, ...rest } = kv;
-  return forPrograms({
+  return forPrograms(startClient, {
     ...rest,
     tryOut: (context, host) => callerOn(context, host).tryOut([['get'], ['put', 'cas']]),
     tryReads: (context, host, { key }) => tryUnwrittenKey(callerOn(context, host), key!),
@@ -126,7 +131,7 @@ function createContractWorkload(workload: Workload, startClient?: StartClient): 
       });
       return Object.defineProperties({}, Object.fromEntries(properties));
     });
-  return forPrograms({
+  return forPrograms(startClient, {
     ...rest,
     async tryOut(context, host) {
       const caller = callerOn(context, host);
@@ -163,7 +168,7 @@ function createSessionWorkload(
   };
   const contextOf = (context: HandlerContext, caller: FunctionCaller) =>
     withClient(context, caller, (call) => clientOf(call, caller));
-  return forPrograms({
+  return forPrograms(startClient, {
     ...workload,
     tryOut: (context, host) => callerOn(context, host).tryOut(neededIn(context), neededIn(context)),
     async handlers(context) {
@@ -221,7 +226,7 @@ export function createMutexWorkload(startClient?: StartClient): Workload {
     const home = Math.max(0, clientIds(context.clients).indexOf(host.id));
     return new FunctionCaller(context, host, startClient, home);
   };
-  return forPrograms({
+  return forPrograms(startClient, {
     name: 'mutex',
     about: 'acquiring a lock through the functions of a program, holding it, and releasing it',
     options: {

@@ -15,6 +15,7 @@ export function offerExports(host: ProcessHost, loop: EventLoop, exports: Export
     (owner) => typeof owner === 'object' && owner !== null,
   ) as Exports[];
   const ownerOf = (name: string) => owners.find((owner) => typeof owner[name] === 'function');
+  const exported = (name: string) => owners.find((owner) => owner[name] !== undefined)?.[name];
   const isServer = host.peers.includes(host.id);
   // A client's machine may also run the program of the set-up, or one that has chosen to take its calls as lines.
   if (!isServer && !host.run.exported.unreadyClients.includes(host.id)) return;
@@ -31,8 +32,10 @@ export function offerExports(host: ProcessHost, loop: EventLoop, exports: Export
       return loop.isRunning;
     },
     // The length of a function leaves out default and rest parameters.
-    reportsLoss: ((ownerOf('acquire')?.acquire as (() => unknown) | undefined)?.length ?? 0) > 1,
-    exported: (name) => owners.find((owner) => owner[name] !== undefined)?.[name],
+    reportsLoss:
+      exported('reportsLoss') !== false && ((exported('acquire') as () => unknown)?.length ?? 0) > 1,
+    takesSignal: (task, parameters) => task.length === parameters + 1,
+    exported,
     find(name) {
       const owner = ownerOf(name);
       return owner && (owner[name] as () => unknown).bind(owner);

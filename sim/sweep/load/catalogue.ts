@@ -17,7 +17,7 @@ export type { Resolved };
  * @throws ModuleError if a module is missing, or does not contain what the scenario expects of it
  */
 export async function loadCatalogue(
-  { machines, workload, invariants, date }: Programs,
+  { machines, workload, operator, invariants, date }: Programs,
   options: CatalogueOptions = {},
 ): Promise<Resolved> {
   const builtIn = await import('../../../scenarios/catalogue.ts');
@@ -51,6 +51,10 @@ export async function loadCatalogue(
   if (isMap(setup)) {
     const { withSetUpProgram } = await import('./set-up-program.ts');
     loaded = { ...loaded, ...(await withSetUpProgram(loaded, setup)) };
+  }
+  if (operator !== undefined) {
+    const { withOperator } = await import('./operator.ts');
+    loaded = { ...loaded, ...(await withOperator(loaded, operator, machines)) };
   }
   const isOurs = !runsProcesses(machines) && !protocolsOf(machines).some(isModulePath);
   return isOurs ? loaded : withContractChecks(loaded);

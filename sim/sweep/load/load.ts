@@ -120,7 +120,9 @@ export async function loadScenario(
     }).catch((error) => {
       if (!(error instanceof EntryError)) throw error;
       // A value that `--set` has replaced is not the one in the file.
-      const isSet = set.some((text) => /^machines(\.[\w-]+)?(=|\.(run|init|upgrade))/.test(text));
+      const isSet = set.some((text) =>
+        /^operator|^machines(\.[\w-]+)?(=|\.(run|init|upgrade|rejoin))/.test(text),
+      );
       throw isSet ? error : new ModuleError([draft.source.locate(error.issue)]);
     });
     const parsed = parseDraft(draft, { catalogue: resolved.catalogue, set });

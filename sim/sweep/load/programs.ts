@@ -4,7 +4,7 @@ import { dirname } from 'node:path';
 import type { Host } from '../../../protocols/host.ts';
 import type { Role } from '../../../protocols/protocol.ts';
 import { copiesOf } from '../../engine/scenario/machines/placeholders.ts';
-import type { Machines, ProgramSpec } from '../../engine/scenario/machines/spec.ts';
+import type { Machines, ProgramSpec, variantKeys } from '../../engine/scenario/machines/spec.ts';
 import type { Path } from '../../engine/scenario/problem.ts';
 import type { MissingFeature } from '../../engine/world/programs/missing-features.ts';
 import type { ProcessHost } from '../../engine/world/programs/process-host.ts';
@@ -58,15 +58,23 @@ export async function loadCopies(
 
 type Versions = Awaited<ReturnType<typeof loadVersions>>;
 
-/** Loads the program of one machine, and the version that it is upgraded to. */
+/** Loads the program of one machine, the version that it is upgraded to, and the one with which it rejoins its cluster. */
 async function loadVersions(name: string, spec: ProgramSpec, setting: CommandSetting) {
   const current = await loadCommand(spec, setting, ['machines', name, 'run']);
-  const upgraded = spec.upgrade && { ...spec, ...spec.upgrade, env: { ...spec.env, ...spec.upgrade.env } };
-  const next = upgraded && (await loadCommand(upgraded, setting, ['machines', name, 'upgrade', 'run']));
+  const load = (key: (typeof variantKeys)[number], variant = spec[key]) =>
+    variant &&
+    loadCommand({ ...spec, ...variant, env: { ...spec.env, ...variant.env } }, setting, [
+      'machines',
+      name,
+      key,
+      'run',
+    ]);
+  const [next, rejoining] = [await load('upgrade'), await load('rejoin')];
   return {
     current: current.start,
     next: next?.start,
-    modules: [...current.modules, ...(next?.modules ?? [])],
+    rejoining: rejoining?.start,
+    modules: [current, next, rejoining].flatMap((each) => each?.modules ?? []),
   };
 }
 
@@ -182,6 +190,7 @@ export const roleOf = (
   versionsOn: (machine: string) => {
     readonly current: StartCommand;
     readonly next?: StartCommand | undefined;
+    readonly rejoining?: StartCommand | undefined;
   },
 ): Role => ({
   prefix: name,
@@ -191,8 +200,9 @@ export const roleOf = (
   program() {
     let hasStopped = false;
     return (host: Host<never>) => {
-      const { current, next } = versionsOn(host.id);
-      const start = (hasStopped && next) || current;
+      const { current, next, rejoining } = versionsOn(host.id);
+      const hasRejoined = (host as ProcessHost).run.rejoined.has(host.id);
+      const start = (hasRejoined && rejoining) || (hasStopped && next) || current;
       if (start === next) host.log('runs the new version');
       start(host as ProcessHost, {
         onStop() {

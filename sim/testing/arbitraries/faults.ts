@@ -9,8 +9,8 @@ export type FaultLine = NonNullable<WrittenScenario['faults']>[number];
 /** A fault without its time. */
 type Breakage = Omit<FaultLine, 'at' | 'for' | 'every' | 'when' | 'after' | 'times'>;
 
-/** The kinds of fault that can be generated. Membership changes are excluded because they need spare servers. */
-export type DrawnKind = Exclude<FaultKind, 'members'>;
+/** The kinds of fault that can be generated. The others need spare servers, or a cluster of programs. */
+export type DrawnKind = Exclude<FaultKind, 'members' | 'chore' | 'client'>;
 
 /** The machines that faults may affect. */
 export interface Ground {

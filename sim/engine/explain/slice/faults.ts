@@ -2,6 +2,7 @@ import { groupBy } from '../../../check/collections.ts';
 import { isFinalFault } from '../../run/phases/final-faults.ts';
 import { writtenBackUntilUs } from '../../world/disk/write-back.ts';
 import type { TraceEvent } from '../../world/events.ts';
+import { isRequest } from '../../world/fault-traits.ts';
 import { decisivePackets, unhealedAt } from '../candidates.ts';
 import { packetHitBy, packetStep } from '../fault-effects.ts';
 import { fewFaults } from '../few-faults.ts';
@@ -159,9 +160,9 @@ function erasures({ scene, faults }: ReadableRun): TracedFault[] {
   });
 }
 
-/** The step of a pause says how long it lasts, and a change of the members has no end. */
+/** The step of a pause says how long it lasts, and a request to the operator or to a client has no end. */
 const hidesEnd = ({ begin }: TracedFault): boolean =>
-  begin.type === 'fault' && ['pause', 'members', 'restart'].includes(begin.fault.kind);
+  begin.type === 'fault' && (['pause', 'restart'].includes(begin.fault.kind) || isRequest(begin.fault.kind));
 
 /** One step for the beginning of a fault and its end. */
 function briefPartOf(fault: TracedFault, distance: number): Part {

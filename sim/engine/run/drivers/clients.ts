@@ -4,14 +4,21 @@ import type { SteerableClient } from '../../../../protocols/clients.ts';
 import type { AnyProgram, Host, HostId } from '../../../../protocols/host.ts';
 import { getOrCreate } from '../../../check/collections.ts';
 import { keyNames } from '../../scenario/catalogue/key-writes.ts';
-import type { FinalServers, SetUpFailure, WorkloadContext } from '../../scenario/catalogue/workload.ts';
+import type {
+  FinalServers,
+  Perform,
+  SetUpFailure,
+  WorkloadContext,
+} from '../../scenario/catalogue/workload.ts';
 import { isCluster } from '../../scenario/cluster.ts';
 import { clientIds, hostsOf, replicasAmong } from '../../scenario/hosts.ts';
 import { holdsObjects } from '../../scenario/machines/objects.ts';
 import { isNeededBy } from '../../scenario/standby-checks.ts';
 import { isUntimed } from '../../world/faults/script.ts';
-import type { Incarnation } from '../../world/machines/incarnation.ts';
+import { type Incarnation, neverSettles } from '../../world/machines/incarnation.ts';
 import { alarm } from '../../world/machines/timers.ts';
+import { ClientLife } from '../../world/programs/client-lives.ts';
+import type { ProcessHost } from '../../world/programs/process-host.ts';
 import type { DriverContext } from '../driver.ts';
 import { Generators, type StartedClient, startClient } from './generators.ts';
 import { Interruptions } from './interruptions.ts';
@@ -66,7 +73,16 @@ export class Clients {
   async start(host: Host<never>): Promise<StartedClient> {
     const { workload, world } = this.run;
     const incarnation = world.machine(host.id).incarnation!;
-    const client = await startClient(workload, this.context, host);
+    const ready = await startClient(workload, this.context, host);
+    const life = new ClientLife(host as ProcessHost, async () => workload.close?.(this.context, host));
+    const perform: Perform = (command, gate) => {
+      if (life.isClosing) return neverSettles();
+      const operation = ready.perform(command, gate);
+      life.awaits(operation);
+      return operation;
+    };
+    const client = { ...ready, perform };
+    world.programs.clientLives.set(host.id, life);
     this.started.set(incarnation, client);
     return client;
   }
@@ -159,6 +175,7 @@ export class Clients {
       servers,
       clients,
       replicas: replicasAmong(world),
+      isRemoved: (server) => world.operator?.isOutside(server) ?? false,
       finalServers: this.finalServers,
       takeWantedServer: (client, otherwise) => {
         const { server, onChoice } = this.#wantedServers.get(client) ?? {};

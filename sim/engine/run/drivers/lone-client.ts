@@ -242,7 +242,9 @@ export class LoneClient {
   }
 
   #isIdle(machine: Machine): boolean {
-    return this.#started(machine) !== undefined && !this.run.recorder.isWaiting(machine.id);
+    const { recorder, world } = this.run;
+    if (this.#started(machine) === undefined || recorder.isWaiting(machine.id)) return false;
+    return !world.programs.clientLives.get(machine.id)!.isLeaving;
   }
 }
 

@@ -1,4 +1,5 @@
 /** The driver of the trial before a sweep. */
+
 import type { Host } from '../../../../protocols/host.ts';
 import type { SetUpFailure } from '../../scenario/catalogue/workload.ts';
 import { isCluster } from '../../scenario/cluster.ts';
@@ -7,6 +8,7 @@ import type { ProgramInspector } from '../../world/programs/inspector.ts';
 import type { Driver } from '../driver.ts';
 import { Clients, slowSetUp } from './clients.ts';
 import { awaitFirstWrite } from './first-write.ts';
+import { tryOperator } from './operator-trial.ts';
 
 /** Looks inside the programs of a trial. */
 export interface TrialInspection {
@@ -32,7 +34,10 @@ async function tryToWrite(clients: Clients): Promise<SetUpFailure | undefined> {
   const { isWrite, tryReads } = clients.run.workload;
   const first = isWrite && (await awaitFirstWrite(clients, isWrite));
   if (first === undefined || 'failure' in first) return first?.failure;
-  return clients.on('c1', (host) => tryReads?.(clients.context, host, first.write));
+  const failure = await clients.on('c1', (host) => tryReads?.(clients.context, host, first.write));
+  const { operator } = clients.run.world;
+  if (operator === undefined || (failure !== undefined && !failure.isWarning)) return failure;
+  return (await tryOperator(clients, operator)) ?? failure;
 }
 
 /** Lets the workload look for mistakes in a scenario. They become the run's `setUpFailure`. */

@@ -1,7 +1,9 @@
 /** How well clients were served in a run. */
+
 import { availabilityIn, Measurement } from '../../../check/availability.ts';
 import type { FaultPeriod, FaultTimeline, History } from '../../../check/index.ts';
 import { effectOf } from '../../../check/outages.ts';
+import { isRequest } from '../../world/fault-traits.ts';
 import { factsOf, type StartedFault } from '../../world/faults/faults.ts';
 import { killUsMax } from '../../world/faults/kill.ts';
 import type { FaultKind } from '../../world/spec.ts';
@@ -20,8 +22,7 @@ export function createFaultTimeline(
   endUs: number,
 ): Omit<FaultTimeline, 'faults'> & { readonly faults: readonly StartedPeriod[] } {
   const faults = started
-    // Membership changes are permanent, and break nothing.
-    .filter(({ line }) => line.fault.kind !== 'members')
+    .filter(({ line }) => !isRequest(line.fault.kind))
     .map((fault) => periodOf(fault, endUs));
   return { faults, endUs };
 }

@@ -2,7 +2,7 @@
 import type { RecoveryUs } from '../../../check/index.ts';
 import type { Scenario } from '../../scenario/index.ts';
 import { flawlessSettings, recoverySettings } from '../../scenario/temporary.ts';
-import { chooseCore } from '../../world/faults/core.ts';
+import { chooseCore, hasMajorityOfMembers } from '../../world/faults/core.ts';
 import type { Faults } from '../../world/faults/faults.ts';
 import type { Machine } from '../../world/machines/machine.ts';
 import type { Core } from '../../world/spec.ts';
@@ -26,7 +26,7 @@ const wholePhaseOdds = 5;
 export class Recovery {
   /** Undefined until it is chosen, at the end of the safety phase. */
   core: readonly Machine[] | undefined;
-  /** How the core is chosen: as the scenario says, unless a strategy has lost servers for good. */
+  /** How the core is chosen: as the scenario says, unless a strategy has lost servers for good, or removals have left too few. */
   plannedCore: Core;
   /** The planned time of the phase. Undefined until it begins, and if the scenario has none. */
   phaseUs: RecoveryUs | undefined;
@@ -60,7 +60,7 @@ export class Recovery {
   }
 
   get hasLostServers(): boolean {
-    return this.plannedCore !== this.#scenario.core;
+    return this.plannedCore !== this.#scenario.core && this.plannedCore !== 'all';
   }
 
   /** Whether the phase is longer than usual, because the system may have long timeouts. */
@@ -105,6 +105,7 @@ export class Recovery {
     }
     if (lastsUs > 0) this.phaseUs = { from: world.nowUs, to: world.nowUs + lastsUs };
     if (this.#savesRequests) this.#slowDownOnceServed();
+    world.operator?.stop();
     const core = this.chooseCore();
     world.membership?.end(this.plannedCore === 'all');
     if (this.plannedCore === 'all') this.#faults.endAll();
@@ -143,6 +144,9 @@ export class Recovery {
 
   chooseCore(): readonly Machine[] {
     this.core ??= chooseCore(this.#world, this.plannedCore);
+    if (hasMajorityOfMembers(this.#world, this.core)) return this.core;
+    this.plannedCore = 'all';
+    this.core = chooseCore(this.#world, 'all');
     return this.core;
   }
 }

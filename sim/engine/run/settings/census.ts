@@ -13,9 +13,14 @@ import type { HostId } from '../../../../protocols/host.ts';
  */
 export type ClientActivity = 'rest' | 'write' | 'read' | 'cold read' | 'many writes' | 'contended write';
 
+/** What the operator is doing when a step occurs, such as `operator: remove the leader`. Clients are at rest then. */
+export type OperatorActivity = `operator: ${string}`;
+
+export type CensusActivity = ClientActivity | OperatorActivity;
+
 /** Something that a machine does. The same step of two replicas in the same role has one name. */
 export interface DistinctStep {
-  readonly activity: ClientActivity;
+  readonly activity: CensusActivity;
   /** Such as `the leader sends udp/append to a follower #2`. It is unique within the activity. */
   readonly name: string;
   /** `idle` stands for a machine that has nothing to do, and `crossing` for a write that spans two sectors of the disk. */
@@ -26,6 +31,8 @@ export interface DistinctStep {
   readonly receiver?: string | undefined;
   /** Whether the machine has already sent a message at the same instant. Only a crash can come between the two. */
   readonly followsMessage: boolean;
+  /** Whether the client whose operation is watched waits for a call that it can cancel. */
+  readonly isCancellable: boolean;
 }
 
 export interface Census {

@@ -7,6 +7,7 @@ import type { Clients } from '../../../../protocols/clients.ts';
 import type { Protocol, Role } from '../../../../protocols/protocol.ts';
 import type { Model } from '../../../check/index.ts';
 import { hintFor, listed, withSuggestion } from '../../../check/names/nearest.ts';
+import type { MakeAttempt } from '../../world/machines/operator.ts';
 import type { MessageReader } from '../../world/sockets/bytes.ts';
 import type { MachineKind } from '../machines/kind.ts';
 import { type MachineSpec, type Machines, protocolsOf, soleProtocol } from '../machines/spec.ts';
@@ -37,6 +38,8 @@ export interface Catalogue {
   readonly roles?: ReadonlyMap<string, (spec: MachineSpec) => Role>;
   /** The client libraries that reach those machines. */
   readonly clients?: Clients;
+  /** Sends the requests and runs the commands of the scenario's `operator`. */
+  readonly makeAttempt?: MakeAttempt;
   /** Makes sense of what those machines send to each other. */
   readonly messageReader?: MessageReader;
   /**

@@ -49,7 +49,9 @@ export class ServerChoice {
       this.#context.finalServers!.again = undefined;
       return again!;
     }
-    const reachable = candidates.filter(({ machine = '' }) => !cutOff?.includes(machine));
+    // Clients only learn in the recovery phase that a server has been removed.
+    const isGone = (machine: HostId) => this.#context.isRecovering && this.#context.isRemoved?.(machine);
+    const reachable = candidates.filter(({ machine = '' }) => !cutOff?.includes(machine) && !isGone(machine));
     const servers = (reachable.length > 0 ? reachable : candidates).map(({ id }) => id);
     const wanted = position === undefined ? undefined : servers[position % servers.length];
     if (wanted !== undefined && !this.#failedSince.has(wanted)) return wanted;

@@ -308,6 +308,8 @@ export interface ConfiguredWorkload<Client = unknown> extends Workload<Client> {
     host: Host<never>,
     waitedMs: number,
   ): Promise<SetUpFailure | undefined>;
+  /** Closes a client that has no operation under way, before its process ends. It must settle, whatever the system does. */
+  close?(context: WorkloadContext<Client>, host: Host<never>): Promise<void>;
   /** Looks for mistakes in the scenario that only the system's answers show. It is called once before a sweep, on the first client. */
   tryOut?(context: WorkloadContext<Client>, host: Host<never>): Promise<SetUpFailure | undefined>;
   /** Whether an operation would change the state. If this is defined, a sweep only begins once such an operation has succeeded without faults. */
@@ -371,6 +373,8 @@ export interface WorkloadContext<Client = unknown> {
   haveStopped?(): boolean;
   /** The largest group of servers that run the same program. Available only in simulations. */
   readonly replicas?: readonly HostId[];
+  /** Whether the operator has removed a server from the cluster, or may have. Available only in simulations. */
+  isRemoved?(server: HostId): boolean;
   /** Available only in simulations. */
   readonly finalServers?: FinalServers;
   /**

@@ -1,8 +1,11 @@
 /** All kinds of faults as scenario files write them, in the order in which help lists them. */
+
 import type { FaultKind } from '../../world/spec.ts';
 import { nameOf } from '../notation/values.ts';
 import { bandwidth } from './bandwidth.ts';
 import { byzantine } from './byzantine.ts';
+import { chore } from './chore.ts';
+import { client } from './client.ts';
 import { clock } from './clock.ts';
 import { disk } from './disk.ts';
 import { dns } from './dns.ts';
@@ -29,6 +32,8 @@ export const faultNotations = {
   clock,
   byzantine,
   members,
+  chore,
+  client,
   dns,
 } as const satisfies {
   readonly [K in FaultKind]: { readonly kind: K };

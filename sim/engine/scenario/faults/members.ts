@@ -15,7 +15,8 @@ export const members = notation({
     "are added as members; a nemesis never adds learners. The operator uses the protocol's client library, changes " +
     'one server at a time, and retries until the change succeeds or the recovery phase begins. The changes are ' +
     'permanent. A nemesis whose budget keeps a majority up never makes the cluster smaller than it was at the start. ' +
-    'The core of the recovery phase is a majority of the members at that time.',
+    'The core of the recovery phase is a majority of the members at that time. Among programs, which need `operator`, one member ' +
+    'at a time is removed, and only that one can be added.',
   examples: [
     '{ at: 2s, members: { add: one-spare } }',
     '{ at: 2s, members: { add: [n4, n5] } }',

@@ -6,6 +6,11 @@ import type { OptionTable } from '../../../../protocols/options.ts';
 import { faultPages } from '../faults/kinds.ts';
 import { writeOption } from '../notation/options.ts';
 
+const faultExamples = (isWanted: (kind: string) => boolean): string[] =>
+  [...faultPages].flatMap(([kind, { examples }]) =>
+    isWanted(kind) ? examples.map((fault) => `faults: [${fault}]`) : [],
+  );
+
 /** Each of these is valid in a scenario for Raft with two spare servers. */
 export const generalExamples: readonly string[] = [
   'protocol: raft',
@@ -69,7 +74,7 @@ export const generalExamples: readonly string[] = [
   'expect: { verdict: failed, by: linearizable, within: 100 }',
   'limits: { events: 1000000, instantEvents: 10000 }',
   'atLeast: { operations: 100, overlapping: 10%, faults: 1 }',
-  ...[...faultPages.values()].flatMap(({ examples }) => examples.map((fault) => `faults: [${fault}]`)),
+  ...faultExamples((kind) => kind !== 'chore'),
 ];
 
 /** For scenarios with ordinary programs. Plug-ins have more. */
@@ -79,6 +84,8 @@ export const programExamples: readonly string[] = [
   'machines: { <api>: { run: ./server.js, modules: { <stripe>: ./fake-stripe.js } } }',
   'machines: { <db>: { service: postgres, init: ./schema.sql } }',
   'machines: { <locks>: { protocol: locks/raft, count: 3 } }',
+  "operator: { <snapshot>: 'POST http://{machine}:8080/snapshot' }",
+  ...faultExamples((kind) => kind === 'chore'),
   'replicas: [[alpha, beta, gamma]]',
   'invariants: { <no-debts>: select * from accounts where balance < 0 } # built-in ones go under checks',
   'date: 2026-11-03',

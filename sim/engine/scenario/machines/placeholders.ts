@@ -5,7 +5,7 @@
 import { editDistance } from '../../../check/names/nearest.ts';
 import { numbered, sharedNameOf, splitNumber } from '../hosts.ts';
 import type { Issue } from '../problem.ts';
-import { entriesOf, type Machines, type ProgramSpec } from './spec.ts';
+import { entriesOf, type Machines, mapVariants, type ProgramSpec, type ProgramVariant } from './spec.ts';
 import { writeVariables } from './variables.ts';
 
 /** One of the machines of an entry, or of the entries whose names only differ in their numbers. */
@@ -51,26 +51,52 @@ export const literalVariables = (env: ProgramSpec['env']): ProgramSpec['env'] =>
 const namesOf = (entry: string, { count }: ProgramSpec): string[] =>
   count === 1 ? [entry] : numbered(entry, count);
 
-/** What each machine of an entry runs, by its name. */
-export function copiesOf(entry: string, spec: ProgramSpec, machines: Machines): Map<string, ProgramSpec> {
-  const names = entriesOf(machines, 'program').flatMap(([other, otherSpec]) =>
+/** The machines of an entry, and of the entries whose names only differ from its own in their numbers. */
+const namesAlongside = (entry: string, spec: ProgramSpec, machines: Machines): string[] =>
+  entriesOf(machines, 'program').flatMap(([other, otherSpec]) =>
     other === entry ||
     (spec.count === 1 && otherSpec.count === 1 && sharedNameOf(other) === sharedNameOf(entry))
       ? namesOf(other, otherSpec)
       : [],
   );
+
+/** What each machine of an entry runs, by its name. */
+export function copiesOf(entry: string, spec: ProgramSpec, machines: Machines): Map<string, ProgramSpec> {
+  const names = namesAlongside(entry, spec, machines);
   return new Map(
     namesOf(entry, spec).map((name) => {
-      const index = names.indexOf(name);
-      const filled = (text: string) => fill(text, { names, index });
-      const variables = (env: ProgramSpec['env']) =>
-        Object.fromEntries(Object.entries(env).map(([variable, value]) => [variable, filled(value)]));
-      const { run, env } = spec.upgrade ?? {};
-      const upgrade = { ...(run && { run: filled(run) }), ...(env && { env: variables(env) }) };
-      const settings = { run: filled(spec.run), args: spec.args.map(filled), env: variables(spec.env) };
-      return [name, { ...spec, ...settings, ...(spec.upgrade && { upgrade }) }];
+      const filled = (text: string) => fill(text, { names, index: names.indexOf(name) });
+      const variantOf = ({ run, args, env }: ProgramVariant): ProgramVariant => ({
+        ...(run && { run: filled(run) }),
+        ...(args && { args: args.map(filled) }),
+        ...(env && {
+          env: Object.fromEntries(Object.entries(env).map(([key, value]) => [key, filled(value)])),
+        }),
+      });
+      return [name, { ...spec, ...variantOf(spec), ...mapVariants(spec, variantOf) }];
     }),
   );
+}
+
+const leaderPlaceholder = new RegExp(String.raw`(?<![\\$])\{leader(?: (${pattern}))?\}`, 'g');
+
+/**
+ * The task of an operator, for each machine that it may concern, and each that may be asked. Besides the usual placeholders, it may have
+ * `{leader}`, with a pattern like that of a list.
+ */
+export function variantsOfTask(task: string, machines: Machines) {
+  const copies = entriesOf(machines, 'program').flatMap(([entry, spec]) => {
+    const names = namesAlongside(entry, spec, machines);
+    return namesOf(entry, spec).map((name) => ({ name, names, index: names.indexOf(name) }));
+  });
+  return copies.flatMap((leader) => {
+    const addressed = task.replace(leaderPlaceholder, (_, item = '{machine}') => fill(item, leader));
+    return copies.map((server) => ({
+      server: server.name,
+      leader: leader.name,
+      text: fill(addressed, server),
+    }));
+  });
 }
 
 /** What a name in braces was probably meant to be. Undefined if it resembles no placeholder. */

@@ -4,13 +4,16 @@ import { whenValid } from '../notation/issues.ts';
 import { formatDuration } from '../notation/units.ts';
 import { map, positiveDuration, text, whole } from '../notation/values.ts';
 import type { MachineKind } from './kind.ts';
-import type { ProgramSpec } from './spec.ts';
+import { mapVariants, type ProgramSpec } from './spec.ts';
 import { readVariables, variables, writeVariables } from './variables.ts';
 
-const version = map({
-  run: text(1_000).optional().describe('The new version of the program. Default: the current program.'),
+const differences = map({
+  run: text(1_000).optional().describe('The program or the command. Default: that of the entry.'),
+  args: z.array(z.string()).optional().describe('The arguments. Default: those of the entry.'),
   env: variables.optional().describe('The environment variables that are new or different.'),
 }).transform(whenValid(({ env, ...value }) => ({ ...value, ...(env && { env: readVariables(env) }) })));
+
+const variant = z.union([text(1_000).transform((run) => ({ run })), differences]);
 
 const output = map({
   stdout: z.string().prefault('').describe('What the command writes to standard output.'),
@@ -80,11 +83,15 @@ export const programSchema = map({
       'How long the program may take to exit after `SIGTERM`. If you set this, the program must finish its in-flight ' +
         'requests even if it has no handler for the signal. Default: 30 s.',
     ),
-  upgrade: z
-    .union([text(1_000).transform((run) => ({ run })), version])
+  upgrade: variant
     .optional()
     .describe(
       'The next version of the program. Each machine switches to it after a `restart` fault has stopped the machine gracefully.',
+    ),
+  rejoin: variant
+    .optional()
+    .describe(
+      'How a machine joins with an empty disk, after the `operator` has removed it. By default, it is added again as it is.',
     ),
 }).transform(
   whenValid(
@@ -102,12 +109,13 @@ export const programSchema = map({
 export const programKind: MachineKind<ProgramSpec> = {
   name: 'program',
   schema: programSchema,
-  write: ({ kind: _, restartUs, graceUs, ...rest }) => ({
+  write: ({ kind, restartUs, graceUs, ...rest }) => ({
     ...structuredClone(rest),
     env: writeVariables(rest.env),
-    ...(rest.upgrade?.env && {
-      upgrade: { ...structuredClone(rest.upgrade), env: writeVariables(rest.upgrade.env) },
-    }),
+    ...mapVariants({ kind, ...rest }, ({ env, ...others }) => ({
+      ...structuredClone(others),
+      ...(env && { env: writeVariables(env) }),
+    })),
     ...(restartUs !== undefined && { restart: formatDuration(restartUs) }),
     ...(graceUs !== undefined && { grace: formatDuration(graceUs) }),
   }),

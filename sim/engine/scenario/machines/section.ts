@@ -12,7 +12,7 @@ import type { MachineKind } from './kind.ts';
 import { copiesOf } from './placeholders.ts';
 import { programKind, programSchema } from './program.ts';
 import { protocolKind, type protocolSchema } from './protocol.ts';
-import type { MachineSpec, Machines } from './spec.ts';
+import { type MachineSpec, type Machines, variantKeys } from './spec.ts';
 
 type Kinds = Pick<Catalogue, 'machineKinds'>;
 
@@ -86,10 +86,13 @@ export const writeMachines = (machines: Machines, kinds: Kinds) =>
 
 /** An entry, as written or as read, with another path for each file that it names. */
 export function withPaths<Entry extends object>(entry: Entry, change: (path: string) => string): Entry {
-  const { upgrade, ...rest } = entry as Readonly<Record<string, unknown>>;
-  const next = typeof upgrade === 'string' ? { run: upgrade } : upgrade;
-  if (typeof next === 'object' && next !== null)
-    return { ...(withPaths(rest, change) as Entry), upgrade: withPaths(next, change) };
+  const rest = entry as Readonly<Record<string, unknown>>;
+  for (const key of variantKeys) {
+    const { [key]: written, ...others } = rest;
+    const variant = typeof written === 'string' ? { run: written } : written;
+    if (typeof variant === 'object' && variant !== null)
+      return { ...(withPaths(others, change) as Entry), [key]: withPaths(variant, change) };
+  }
   const { modules, ...others } = rest;
   if (typeof modules === 'object' && modules !== null && !Array.isArray(modules)) {
     const changed = Object.entries(modules).map(([name, path]) => [

@@ -44,10 +44,24 @@ export interface ProgramSpec {
   /** How long it may take to exit after SIGTERM. */
   readonly graceUs?: number;
   /**
-   * The next version of the program, to which each machine switches after its first graceful stop. Its `env` is added to the entry's `env`.
+   * The next version of the program, to which each machine switches after its first graceful stop.
    */
-  readonly upgrade?: Partial<Pick<ProgramSpec, 'run' | 'env'>>;
+  readonly upgrade?: ProgramVariant;
+  /** How a machine starts once the operator has removed it from its cluster, emptied its disk, and added it again. */
+  readonly rejoin?: ProgramVariant;
 }
+
+/** Another way to start the machines of an entry. Its `env` is added to that of the entry. */
+export type ProgramVariant = Partial<Pick<ProgramSpec, 'run' | 'args' | 'env'>>;
+
+/** The keys of an entry whose values are such variants. */
+export const variantKeys = ['upgrade', 'rejoin'] as const;
+
+/** Changes each of the variants that an entry has. The result only has their keys. */
+export const mapVariants = <T>(spec: ProgramSpec, change: (variant: ProgramVariant) => T) =>
+  Object.fromEntries(variantKeys.flatMap((key) => (spec[key] ? [[key, change(spec[key])]] : []))) as Partial<
+    Record<(typeof variantKeys)[number], T>
+  >;
 
 /** A machine that runs a real database server. */
 export interface DatabaseSpec {

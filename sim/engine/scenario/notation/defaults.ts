@@ -12,6 +12,7 @@ import { assumptionsOf, guaranteesOf } from '../guarantees.ts';
 import { serverCount } from '../hosts.ts';
 import { isMaelstromNode, soleProtocol } from '../machines/spec.ts';
 import { sparesDefault } from '../open.ts';
+import { withOperatorFaults } from '../operator.ts';
 import { nothingRequired } from '../regression.ts';
 import type { SystemDescription } from '../replicas/replicas.ts';
 import type { Scenario } from '../scenario.ts';
@@ -46,11 +47,17 @@ export function withDefaults(
     ...(declared.length > 0 && { assumes: { ...strictestOf(declared), ...given.assumes } }),
     ...(isFaultTolerant && !describesRun(written) && { nemesis: nemesisSection.parse({}) }),
   };
-  if (protocol === undefined) return withAssumptions(forAnySystem(sections, written, catalogue), written);
+  if (protocol === undefined)
+    return withOperator(withAssumptions(forAnySystem(sections, written, catalogue), written));
   // With several roles, all servers recover by default, because a majority of all servers might not include any machine of some role.
   const roles = Object.keys(catalogue.protocols.get(protocol)?.roles ?? {});
   return withAssumptions(withToleratedFaults(sections, written, parts[0]), written, roles.length > 1);
 }
+
+const withOperator = (sections: Sections): Sections =>
+  sections.nemesis && sections.operator
+    ? { ...sections, nemesis: withOperatorFaults(sections.nemesis, sections.operator) }
+    : sections;
 
 /** Gives the nemesis the kinds of faults that a protocol claims to survive, unless the file lists its own. */
 function withToleratedFaults(sections: Sections, written: DataMap, part: Part | undefined): Sections {

@@ -5,7 +5,7 @@ import { didYouMean, listed } from '../../../check/names/nearest.ts';
 import { isMap } from '../../../check/plain.ts';
 import { notationOf } from '../faults/kinds.ts';
 import { among, type Mention, mentionsOf } from '../faults/notation.ts';
-import type { Hosts } from '../hosts.ts';
+import { type Hosts, operatorId } from '../hosts.ts';
 import type { Issue } from '../problem.ts';
 import { unknownName } from './issues.ts';
 import type { Sections } from './schema.ts';
@@ -51,7 +51,7 @@ export function hostIssues(
     ),
   ];
   const ids = servers.map(({ id }) => id);
-  const known = new Set([...ids, ...clients]);
+  const known = new Set([...ids, ...clients, ...(sections.operator ? [operatorId] : [])]);
   const roles = [...new Set(servers.map(({ role }) => role))];
   const ranges = [...roles.map((role) => ids.filter((_, at) => servers[at]!.role === role)), clients]
     .filter(({ length }) => length > 0)

@@ -41,7 +41,7 @@ export function readScenario(value: unknown, options: ParseOptions): Parsed {
 }
 
 /** The parts of a scenario that may name files with code, and the date on which databases are prepared. */
-export interface Programs extends Partial<Pick<Scenario, 'machines' | 'invariants' | 'date'>> {
+export interface Programs extends Partial<Pick<Scenario, 'machines' | 'operator' | 'invariants' | 'date'>> {
   readonly workload?: Partial<Pick<Scenario['workload'], 'type' | 'model' | 'settings'>>;
 }
 
@@ -58,6 +58,7 @@ export function programsOf(draft: Draft, catalogue: Catalogue, set: readonly str
   if (typeof protocol === 'string') return { machines: shortForm(protocol), ...written };
   return {
     machines: check(sections.machines, source.root.machines, []).data,
+    operator: check(sections.operator, source.root.operator, []).data,
     date: check(sections.date, source.root.date, []).data,
     invariants: check(sections.invariants, source.root.invariants, []).data,
     ...written,

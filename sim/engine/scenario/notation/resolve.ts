@@ -12,12 +12,14 @@ import { faultInjectors } from '../../world/faults/injectors.ts';
 import { type Catalogue, lookUp, workloadKeysOf } from '../catalogue/catalogue.ts';
 import { pluginKeys, scriptFromPlugin, valuesFor } from '../catalogue/plugin.ts';
 import type { Workload } from '../catalogue/workload.ts';
+import { isClusterOfPrograms } from '../cluster.ts';
 import { guaranteesOf, guarantorFor, ownWorkloadOf, workloadDefaults } from '../guarantees.ts';
 import { countsFor, hostsOf, serverCount } from '../hosts.ts';
 import { invariantIssues } from '../invariants.ts';
-import { type MachineSpec, runsProcesses, unnamed } from '../machines/spec.ts';
+import { entriesOf, type MachineSpec, runsProcesses, unnamed } from '../machines/spec.ts';
 import { type System, systemOf } from '../machines/system.ts';
 import { isModulePath } from '../module-path.ts';
+import { operatorIssues } from '../operator.ts';
 import type { Issue, Path, ProblemDetails } from '../problem.ts';
 import { replicaIssues } from '../replicas/notation.ts';
 import { type CheckSpec, idle, type Scenario, type WorkloadSpec } from '../scenario.ts';
@@ -138,7 +140,7 @@ class Resolver {
     readonly standbyChecks: readonly CheckSpec[];
   }): Scenario | undefined {
     const { nodes, options, workload, checks, standbyChecks } = resolved;
-    const { schema, name, about, machines, replicas, duration, recovery, network, clocks, disk } =
+    const { schema, name, about, machines, replicas, operator, duration, recovery, network, clocks, disk } =
       this.#sections;
     const { faults, nemesis, seeds, expect, limits, ties, atLeast, core, buggify, without, spares, saved } =
       this.#sections;
@@ -160,6 +162,7 @@ class Resolver {
       about,
       machines,
       ...(replicas && { replicas }),
+      ...(operator && { operator }),
       nodes,
       ...(spares !== undefined && spares > 0 && { spares }),
       options,
@@ -409,10 +412,13 @@ class Resolver {
     }
   }
 
-  /** Faults of the kind `members` need support by the protocol, and spare servers to add. */
+  /** Faults of the kind `members` need an operator, or else support by the protocol and spare servers to add. */
   #checkMembers(system: System | undefined): void {
-    const { faults = [], nemesis, spares = 0 } = this.#sections;
+    const { faults = [], nemesis, spares = 0, operator, machines = {} } = this.#sections;
     if (system === undefined) return;
+    const isOfPrograms = entriesOf(machines, 'program').length > 0 && isClusterOfPrograms(this.#sections);
+    this.issues.push(...operatorIssues(operator, faults, nemesis, isOfPrograms));
+    if (isOfPrograms) return;
     const places: { readonly path: Path; readonly adds: boolean; readonly learns?: boolean }[] = [
       ...faults.flatMap(({ fault }, index) =>
         fault.kind === 'members'

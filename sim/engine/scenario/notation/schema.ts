@@ -13,6 +13,7 @@ import { nemesis } from '../faults/nemesis.ts';
 import { timedFault } from '../faults/timed-fault.ts';
 import { invariants } from '../invariants.ts';
 import { machinesSection } from '../machines/section.ts';
+import { operator } from '../operator.ts';
 import { replicas } from '../replicas/notation.ts';
 import { savedRun } from '../saved-run.ts';
 import {
@@ -402,6 +403,7 @@ export const scenarioFile = map({
         'partition the servers, most seeds use `failovers` instead.',
     ),
   replicas: replicas.optional(),
+  operator: operator.optional(),
   study: study.optional(),
   omitted: z
     .record(z.string(), z.string())

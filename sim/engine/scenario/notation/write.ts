@@ -93,6 +93,7 @@ function writeSections(scenario: Scenario, catalogue: Catalogue): WrittenScenari
       ? { protocol: systemName(machines) }
       : { machines: writeMachines(machines, catalogue) }),
     ...(scenario.replicas && { replicas: scenario.replicas.map((set) => [...set]) }),
+    ...(scenario.operator && { operator: { ...scenario.operator } }),
     nodes: { ...scenario.nodes },
     ...(scenario.spares !== undefined && { spares: scenario.spares }),
     options: writeOptions(scenario.options, systemOf(scenario, catalogue).options),

@@ -104,14 +104,26 @@ export class FaultContext {
   withinBudget(chosen: Machine[]): Machine[] {
     const { downMax } = this.options;
     if (downMax === undefined) return chosen;
-    const { down } = this.shared;
+    const down = new Set(this.shared.down);
+    const planned = this.world.operator?.planned ?? [];
     let room = downMax - [...down].filter((machine) => this.servers.includes(machine)).length;
     return chosen.filter((machine) => {
       if (!this.servers.includes(machine)) return true;
       if (down.has(machine) || room <= 0) return false;
+      const keepsMajority = (members: readonly Machine[]) =>
+        !members.includes(machine) || this.keepsMajorityOf(members, new Set([...down, machine]));
+      if (!planned.every(keepsMajority)) return false;
+      down.add(machine);
       room -= 1;
       return true;
     });
+  }
+
+  /** Whether a cluster with these members is within the budget while these machines are down. */
+  keepsMajorityOf(members: readonly Machine[], down: ReadonlySet<Machine>): boolean {
+    const { downMax = Infinity } = this.options;
+    const isLimited = downMax < this.servers.length;
+    return !isLimited || 2 * members.filter((member) => down.has(member)).length < members.length;
   }
 
   /**

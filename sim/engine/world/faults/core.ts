@@ -37,3 +37,11 @@ function chooseServers(world: World, servers: readonly Machine[], core: Core): r
   }
   return servers.filter(({ id }) => chosen.has(id));
 }
+
+/** Whether these servers are a majority of the members of a cluster of programs, whatever has become of a change that is under way. */
+export const hasMajorityOfMembers = ({ operator }: World, core: readonly Machine[]): boolean =>
+  operator === undefined ||
+  operator.isComplete ||
+  operator.possible.every(
+    (members) => 2 * members.filter((each) => core.includes(each)).length > members.length,
+  );

@@ -1,7 +1,10 @@
 /** All kinds of faults. */
+
 import type { FaultKind } from '../spec.ts';
 import { bandwidth } from './bandwidth.ts';
 import { byzantine } from './byzantine.ts';
+import { chore } from './chore.ts';
+import { client } from './client.ts';
 import { clock } from './clock.ts';
 import { disk } from './disk.ts';
 import { dns } from './dns.ts';
@@ -28,6 +31,8 @@ export const faultInjectors: { readonly [K in FaultKind]: FaultInjector<K> } = {
   clock,
   byzantine,
   members,
+  chore,
+  client,
   dns,
 };
 

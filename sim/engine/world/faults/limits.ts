@@ -14,6 +14,11 @@ export function withinLimits(
 ): Fault | undefined {
   if (!allowsFault(spec, fault.kind)) return undefined;
   if (fault.kind === 'clock') return withinClockLimits(fault, spec, isWallSteady);
+  if (fault.kind === 'client')
+    return allowsFault(spec, 'client', fault.action) &&
+      !(fault.action === 'close' && spec.clients === 'stay up')
+      ? fault
+      : undefined;
   if (spec.clients !== 'stay up' || (fault.kind !== 'kill' && fault.kind !== 'restart')) return fault;
   const { targets } = fault;
   const crashesClient =

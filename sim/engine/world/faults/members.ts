@@ -1,15 +1,18 @@
 /** Adds servers to the cluster and removes them. */
+
 import type { HostId } from '../../../../protocols/host.ts';
 import type { Membership, MembershipChange } from '../machines/membership.ts';
 import type { FaultOf, Targets } from '../spec.ts';
 import type { FaultContext } from './context.ts';
 import type { FaultInjector } from './injector.ts';
+import { changeMembersOfPrograms } from './program-members.ts';
 
 type Change = Pick<MembershipChange, 'change' | 'server'>;
 
 export const members: FaultInjector<'members'> = {
   inject(fault, context) {
-    const { membership } = context.world;
+    const { membership, operator } = context.world;
+    if (operator !== undefined) return changeMembersOfPrograms(fault, context, operator);
     if (membership === undefined) return undefined;
     const changes = changesOf(fault, context, membership);
     if (changes.length === 0) return undefined;

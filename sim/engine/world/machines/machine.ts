@@ -234,9 +234,16 @@ export class Machine implements MachineContext {
   /** Ends the program because its process has exited. See `ProcessHost`. */
   exit(status: number, restartMs?: number): void {
     if (this.incarnation === undefined) return;
-    this.output.exitStatus = status;
+    if (!this.world.programs.mayExit(this.id)) this.output.exitStatus = status;
     this.#recordShutdown(this.incarnation, false);
     this.#endedBecause(status, restartMs === undefined ? undefined : Math.round(restartMs * 1000));
+  }
+
+  /** Ends the program as if it had exited, and empties the disk. Unlike a wipe, this is no fault: nobody counts on that data any more. */
+  decommission(): void {
+    this.#cancelRestart();
+    if (this.incarnation !== undefined) this.#endedBecause(0, undefined);
+    if (!this.sharesDisk) this.files.losePower(() => 0, 'wipe');
   }
 
   #endedBecause(code: DiskErrorCode | number, restartUs: number | undefined): void {

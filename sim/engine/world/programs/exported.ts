@@ -9,6 +9,11 @@ export interface Exporter {
   readonly reportsLoss: boolean;
   /** Undefined unless the module, or the object that is its default export, has such a function. */
   find(name: string): ((...args: unknown[]) => unknown) | undefined;
+  /**
+   * Whether a call of one of its functions can be cancelled. The function then takes an `AbortSignal` as its last argument.
+   * @param parameters the number of the other arguments
+   */
+  takesSignal(task: (...args: unknown[]) => unknown, parameters: number): boolean;
   /** What the module, or the object that is its default export, has under a name. */
   exported(name: string): unknown;
   /**

@@ -5,6 +5,7 @@ import type { HostEventFields, StatementFacts } from '../events.ts';
 import type { Observers } from '../observers.ts';
 import { Accesses } from './accesses.ts';
 import { Attempts } from './attempts.ts';
+import { CancellableCalls, type ClientLife } from './client-lives.ts';
 import { Coins } from './coins.ts';
 import type { DatabaseServer } from './database-server.ts';
 import { Disturbances } from './disturbances.ts';
@@ -50,6 +51,13 @@ export class SharedRunState {
   readonly coins = new Coins();
   readonly missingFeatures = new MissingFeatures();
   readonly exported = new ExportedFunctions();
+  readonly cancellableCalls = new CancellableCalls();
+  /** The latest process of each client that has started. */
+  readonly clientLives = new Map<HostId, ClientLife>();
+  /** Whether the program of a server may end in any way, because it is not a member of its cluster. */
+  mayExit = (_server: HostId): boolean => false;
+  /** The servers that have been added to their cluster again, with an empty disk. */
+  readonly rejoined = new Set<HostId>();
   readonly sqlite = new SqliteDatabases();
   /** The Postgres databases that are no replicas, by name. */
   readonly postgres = new Map<string, DatabaseServer>();

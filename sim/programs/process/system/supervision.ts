@@ -144,7 +144,8 @@ export class Supervision implements Ending {
   /** A step that prepares the start may fail if its command goes on without it. A server may not. */
   get #mayCrash(): boolean {
     const { mayCrash = false, nextAfterFailure } = this.#options;
-    if (this.#host.run.disturbances.disturbedStarts.has(this.#host.id)) return true;
+    const { id, run } = this.#host;
+    if (run.disturbances.disturbedStarts.has(id) || run.mayExit(id)) return true;
     return mayCrash || (nextAfterFailure !== undefined && !this.#host.hasListened);
   }
 

@@ -145,6 +145,14 @@ export class Attacker {
     return (yield* clients.askUntilServed('write', replicas, unitUs / 5, isTimeUp)) && (yield* this.write(1));
   }
 
+  /** Waits until the operator has carried out all orders, or `until` holds. Returns false if it is still at work. */
+  *awaitOperator(until = () => false): Coroutine<boolean> {
+    const operator = this.run.world.operator!;
+    const isTimeUp = this.deadline(startUsMax, 2 * waitEventsMax);
+    if (!operator.isIdle) yield { us: startUsMax, until: () => operator.isIdle || until() || isTimeUp() };
+    return operator.isIdle;
+  }
+
   /** Returns how many replicas have answered. */
   readEverywhere(): Coroutine<number> {
     return this.clients.askEach('read', this.replicas, this.unitUs / 4);

@@ -132,6 +132,23 @@ export class AttackFaults {
     return started;
   }
 
+  /** Has a client cancel the calls that it waits for, or close. */
+  tell(client: Machine, action: 'cancel' | 'close'): AttemptedFault {
+    return this.#request({ kind: 'client', action, targets: [client.id] });
+  }
+
+  /** Has the operator add or remove a server, or do a chore on it. */
+  order(task: string, { id }: Machine): AttemptedFault {
+    if (task === 'add') return this.#request({ kind: 'members', change: task, servers: [id] });
+    if (task === 'remove') return this.#request({ kind: 'members', change: task, targets: [id] });
+    return this.#request({ kind: 'chore', name: task, targets: [id] });
+  }
+
+  #request(fault: Fault): AttemptedFault {
+    const draft = this.#nemesis.draftOf(fault.kind);
+    return draft && this.#nemesis.inject(fault, { label: draft.label });
+  }
+
   /** Adds `delayUs` to each file operation that begins within `forUs`. The last of them ends within all limits on the length of a fault. */
   slowDisk(server: Machine, delayUs: number, forUs: number): AttemptedFault {
     const { nowUs } = this.#run.world;

@@ -1,15 +1,17 @@
 /** Lists the distinct steps of a system in a calm run. It has a fixed seed, so the result depends on nothing but the scenario and its programs. */
+
 import { getOrCreate } from '../../../../check/collections.ts';
-import type { Census, ClientActivity, DistinctStep } from '../../../run/settings/census.ts';
+import type { Census, CensusActivity, DistinctStep } from '../../../run/settings/census.ts';
 import type { Scenario } from '../../../scenario/scenario.ts';
 import type { Attacker } from '../attacks/attacker.ts';
 import type { Coroutine } from '../attacks/waits.ts';
 import { countDispensable } from './dispensable.ts';
+import { isOfOperator } from './operator-round.ts';
 import { perform, type RoundKind } from './round.ts';
 import { isOfLocks, RoundSession } from './session.ts';
 import { idleServers, isOfClient, isOpaque, type Occurrence } from './steps.ts';
 
-/** How often each activity is performed. A step that occurs only once is taken for an accident. */
+/** How often each activity is performed. A step that occurs only once is taken for an accident. The operator's tasks are slow, and get the least. */
 const [repetitions, occurrencesMin] = [6, 2];
 /** How often an idle system is watched at most, until it shows no new steps. The first ones may belong to its start. */
 const settlingMax = 4;
@@ -36,8 +38,9 @@ export function* takeCensus(
   note({ steps });
 
   const backgroundKinds = new Set(background.map(({ kind }) => kind));
-  for (const activity of round.activities) {
-    const found = yield* recurringIn(session, round, activity, repetitions, occurrencesMin);
+  function* addStepsOf(activity: CensusActivity): Coroutine {
+    const times = isOfOperator(activity) ? occurrencesMin : repetitions;
+    const found = yield* recurringIn(session, round, activity, times, occurrencesMin);
     // A heartbeat may look like a message that carries data, so only its repetitions are dropped.
     const isBackground = (each: Occurrence) =>
       backgroundKinds.has(each.kind) && !each.step.name.endsWith('#1') && !isOpaque(each);
@@ -45,12 +48,15 @@ export function* takeCensus(
       ...found.filter((each) => !isBackground(each) && !isKnown(each.step, steps)).map(({ step }) => step),
     );
   }
+  for (const activity of round.activities) if (!isOfOperator(activity)) yield* addStepsOf(activity);
   const mayTear = attacker.run.nemesis!.permissions.allowsStorage('torn') && !isOfLocks(given);
   if (mayTear && steps.some(({ type }) => type === 'change')) {
     const found = yield* recurringIn(session, round, 'many writes', 1, 1);
     steps.push(...found.map(({ step }) => step).filter(({ type }) => type === 'crossing'));
   }
   note({ dispensable: yield* countDispensable(session, round, given) });
+  // These come last, since the cluster may not get all of its members back.
+  for (const activity of round.activities.filter(isOfOperator)) yield* addStepsOf(activity);
 }
 
 const idleStep = (actor: string): DistinctStep => ({
@@ -59,6 +65,7 @@ const idleStep = (actor: string): DistinctStep => ({
   type: 'idle',
   actor,
   followsMessage: false,
+  isCancellable: false,
 });
 
 /** Whether a step adds nothing to those that are listed: a cold read may be like any other read, and a read may use files as a write does. */
@@ -86,7 +93,7 @@ function* watchAtRest(session: RoundSession, round: RoundKind): Coroutine<Occurr
 function* recurringIn(
   session: RoundSession,
   round: RoundKind,
-  activity: ClientActivity,
+  activity: CensusActivity,
   times: number,
   least: number,
 ): Coroutine<Occurrence[]> {

@@ -2,9 +2,18 @@
  * The round of every workload that reads and writes: stores, caches, logs, commits and sagas. It reads before it writes, because a write
  * would hide a wrong value. Each of its reads and writes has a planted bug in `test/engine/search/single-faults` that is missed without it.
  */
-import type { ClientActivity } from '../../../run/settings/census.ts';
+
+import type { CensusActivity } from '../../../run/settings/census.ts';
+import { runsClientCode } from '../../../scenario/cluster.ts';
 import type { Coroutine } from '../attacks/waits.ts';
-import { endOfFault, type Performance, type RoundFault, type RoundKind, type RoundMove } from './round.ts';
+import {
+  callsOfVictim,
+  endOfFault,
+  type Performance,
+  type RoundFault,
+  type RoundKind,
+  type RoundMove,
+} from './round.ts';
 import type { Reader, RoundSession } from './session.ts';
 import { clientRoles } from './steps.ts';
 import type { FaultLength } from './table.ts';
@@ -22,7 +31,7 @@ const writesMax = { count: 600, events: 12_000 };
 interface Preparation {
   readonly name: string;
   /** Returns false if the system does not work. */
-  play(session: RoundSession, activity: ClientActivity): Coroutine<boolean>;
+  play(session: RoundSession, activity: CensusActivity): Coroutine<boolean>;
 }
 
 export const preparations: readonly Preparation[] = [
@@ -79,6 +88,7 @@ const moves: readonly RoundMove[] = [
       if (interrupted.isServed) yield* session.readEverywhere();
     },
   },
+  callsOfVictim,
   {
     name: 'write that the victim misses',
     after: ['instant', 'one write', ...lasting],
@@ -89,6 +99,20 @@ const moves: readonly RoundMove[] = [
     name: 'reads after that write',
     after: ['instant', ...lasting],
     play: (session) => session.readEverywhere(session.bystanders.slice(0, 1)),
+  },
+  {
+    // The other clients still know what they learned before the fault, such as who the members are.
+    name: 'fresh client during the fault',
+    after: ['long'],
+    *play(session, { pair, victim }) {
+      const { attacker, readers, longestUs } = session;
+      const { client } = readers.at(-1)!;
+      if (pair.step.type !== 'idle' || victim === client || !runsClientCode(attacker.run.scenario)) return;
+      const closing = attacker.faults.tell(client, 'close');
+      if (closing === undefined) return;
+      yield { us: longestUs, until: () => closing.tookEffect() };
+      yield* session.useClient(client);
+    },
   },
   {
     // A copy may only expire once it is no longer read.
@@ -170,7 +194,7 @@ function* readWhenHeard(session: RoundSession, { victim }: RoundFault): Coroutin
   }
 }
 
-function begin(session: RoundSession, activity: ClientActivity, reader: Reader): Performance {
+function begin(session: RoundSession, activity: CensusActivity, reader: Reader): Performance {
   const { attacker } = session;
   const access = activity === 'read' || activity === 'cold read' ? 'read' : 'write';
   let call = session.ask(access, reader);

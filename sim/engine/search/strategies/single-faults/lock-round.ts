@@ -3,7 +3,7 @@ import type { LockHold } from '../../../../check/index.ts';
 import type { Machine } from '../../../world/machines/machine.ts';
 import type { DirectedCall } from '../attacks/clients.ts';
 import type { Coroutine } from '../attacks/waits.ts';
-import { endOfFault, type RoundFault, type RoundKind, type RoundMove } from './round.ts';
+import { callsOfVictim, endOfFault, type RoundFault, type RoundKind, type RoundMove } from './round.ts';
 import type { RoundSession } from './session.ts';
 import { clientRoles } from './steps.ts';
 
@@ -56,6 +56,7 @@ function* compete(session: RoundSession, { victim, atUs }: RoundFault, isOver: (
 }
 
 const moves: readonly RoundMove[] = [
+  callsOfVictim,
   {
     name: 'requests during the fault',
     after: ['instant', 'one write', 'long', 'for good'],

@@ -1,14 +1,16 @@
 /** Crosses the steps of a system with the single faults, and divides the pairs among seeds. */
+
 import { maxBy } from '../../../../check/collections.ts';
 import type { Census, DistinctStep } from '../../../run/settings/census.ts';
-import { runsClientCode } from '../../../scenario/cluster.ts';
+import { callsFunctions, runsClientCode } from '../../../scenario/cluster.ts';
 import { serverCount } from '../../../scenario/hosts.ts';
 import type { Scenario } from '../../../scenario/scenario.ts';
 import { allowsFault } from '../../../world/faults/permissions.ts';
 import { withSlowDisks } from '../attacks/strategy.ts';
 import { crashes } from '../crashes.ts';
-import { isClientRole } from './steps.ts';
-import { longWait, lossForGood, type SingleFault, singleFaultTable } from './table.ts';
+import { isOfLocks } from './session.ts';
+import { isClientRole, operatorRoles } from './steps.ts';
+import { lastFaults, longWait, type SingleFault, singleFaultTable } from './table.ts';
 
 /** A fault, and the step at which it hits. */
 export interface Pair {
@@ -23,12 +25,25 @@ export const nameOf = ({ fault, step }: Pair): string => `${fault.name} at ${ste
 
 /** The role that a fault hits, or the two ends of its link. */
 function victimsOf({ fault: { target }, step: { actor, receiver = '' } }: Pair): string[] {
-  return { actor: [actor], receiver: [receiver], link: [actor, receiver], all: [] }[target];
+  return { actor: [actor], receiver: [receiver], link: [actor, receiver], all: [], caller: [] }[target];
+}
+
+/** What the clients of a scenario may do besides their operations. */
+export function clientActionsIn(given: Scenario): string[] {
+  const { assumes = {}, without = [] } = given;
+  // A client that calls functions inside the servers has nothing of its own to close.
+  const mayClose = !assumes.clientsStayUp && (runsClientCode(given) || !callsFunctions(given));
+  const actions = [...(assumes.sequentialClients ? [] : ['cancel']), ...(mayClose ? ['close'] : [])];
+  const isListed = allowsFault(given.nemesis!, 'client');
+  if (without.includes('client')) return [];
+  return actions.filter((action) => !isListed || allowsFault(given.nemesis!, 'client', action));
 }
 
 function isAllowed(pair: Pair, given: Scenario): boolean {
   const { needs, target } = pair.fault;
   if (needs === undefined) return true;
+  if (needs[0] === 'client') return clientActionsIn(given).includes(needs[1]!);
+  if (given.without?.includes(needs[0]) || victimsOf(pair).includes(operatorRoles.operator)) return false;
   const isAdded = needs[0] === 'disk' && withSlowDisks(given).length > 0;
   if (!isAdded && !allowsFault(given.nemesis!, ...needs)) return false;
   if (target === 'all') return serverCount(given) > 1 && crashes.appliesTo(given);
@@ -37,7 +52,7 @@ function isAllowed(pair: Pair, given: Scenario): boolean {
   return runsClientCode(given) && !(needs[0] === 'kill' && given.assumes?.clientsStayUp);
 }
 
-/** All pairs that the scenario allows, except losses for good. */
+/** All pairs that the scenario allows, except those that end a run. */
 function pairsOf({ steps }: Census, given: Scenario): Pair[] {
   const firstIdle = steps.find(({ type }) => type === 'idle');
   // If a fault has no victim of its own, it makes no difference which machine is idle.
@@ -45,7 +60,7 @@ function pairsOf({ steps }: Census, given: Scenario): Pair[] {
     fault.target === 'all' && step.type === 'idle' && step !== firstIdle;
   return steps
     .flatMap((step) => singleFaultTable.map((fault) => ({ fault, step })))
-    .filter((pair) => pair.fault !== lossForGood && pair.fault.suits(pair.step))
+    .filter((pair) => pair.fault.lasts !== 'for good' && pair.fault.suits(pair.step))
     .filter((pair) => isAllowed(pair, given) && !isRedundant(pair));
 }
 
@@ -77,15 +92,39 @@ function mostVariedFirst(pairs: readonly Pair[]): Pair[] {
   return ordered;
 }
 
+/** The pairs that end a run. Only the first seeds are sure to be played, so each fault comes once before any comes twice. */
+function lastPairsOf(
+  { steps, dispensable }: Census,
+  given: Scenario,
+  isReplica: (role: string) => boolean,
+): Pair[] {
+  const { lossForGood, lossAfterCatchUp, removalForGood } = lastFaults;
+  const idle = steps.filter(({ type, actor }) => type === 'idle' && isReplica(actor));
+  const pairsWith = (fault: SingleFault, some = idle) =>
+    some.map((step) => ({ fault, step })).filter((pair) => fault.suits(pair.step) && isAllowed(pair, given));
+  const losses = dispensable > 0 ? pairsWith(lossForGood) : [];
+  const hasLog =
+    dispensable > 0 &&
+    !isOfLocks(given) &&
+    steps.some(({ actor, receiver }) => isReplica(actor) && isReplica(receiver ?? ''));
+  // The leader is listed first.
+  const removals = pairsWith(removalForGood, idle.slice(0, 2).reverse());
+  return [
+    ...losses.slice(0, 1),
+    ...removals.slice(0, 1),
+    ...(hasLog ? pairsWith(lossAfterCatchUp, idle.slice(-1)) : []),
+    ...losses.slice(1),
+    ...removals.slice(1),
+  ];
+}
+
 /**
- * The pairs of the whole phase, with one list for each seed. Nothing can follow a loss for good, so each of those ends a list.
+ * The pairs of the whole phase, with one list for each seed. Nothing can follow a fault that lasts for good, so each of those ends a list.
  * @param isReplica whether the machines with a role belong to the group that `census.dispensable` is about
  */
 export function partsOf(census: Census, given: Scenario, isReplica: (role: string) => boolean): Pair[][] {
   const pairs = mostVariedFirst(pairsOf(census, given));
-  const losses = census.steps
-    .filter((step) => census.dispensable > 0 && lossForGood.suits(step) && isReplica(step.actor))
-    .map((step) => ({ fault: lossForGood, step }));
+  const losses = lastPairsOf(census, given, isReplica);
   const length = Math.max(losses.length, Math.ceil(pairs.length / pairsPerPart));
   return Array.from({ length }, (_, at) => [
     ...pairs.slice(at * pairsPerPart, (at + 1) * pairsPerPart),

@@ -1,5 +1,5 @@
 /** Plays one round: prepares a key, injects a fault at a step, and has clients find out what the fault has done. */
-import type { ClientActivity } from '../../../run/settings/census.ts';
+import type { CensusActivity } from '../../../run/settings/census.ts';
 import type { TurnPoint } from '../../../world/faults/context.ts';
 import type { Machine } from '../../../world/machines/machine.ts';
 import type { DirectedCall } from '../attacks/clients.ts';
@@ -45,6 +45,15 @@ export const endOfFault: RoundMove = {
   },
 };
 
+/** A client must still work after it has cancelled a call. One that has just started has no state, and must work all the same. */
+export const callsOfVictim: RoundMove = {
+  name: 'calls of the same client',
+  after: ['instant'],
+  *play(session, { victim }) {
+    if (session.attacker.run.world.clientMachines.includes(victim!)) yield* session.useClient(victim!);
+  },
+};
+
 /** An activity that has begun. */
 export interface Performance extends WatchedCaller {
   /** The latest operation of the activity. Absent at rest. */
@@ -56,16 +65,16 @@ export interface Performance extends WatchedCaller {
 /** How the rounds of a kind of workload go. */
 export interface RoundKind {
   /** What the census watches, besides `rest`. */
-  readonly activities: readonly ClientActivity[];
+  readonly activities: readonly CensusActivity[];
   /**
    * Brings a fresh key into the state in which an activity begins.
    * @returns the clients that then have a role, by its name; undefined if the system does not work
    */
   prepare(
     session: RoundSession,
-    activity: ClientActivity,
+    activity: CensusActivity,
   ): Coroutine<ReadonlyMap<string, Machine> | undefined>;
-  begin(session: RoundSession, activity: ClientActivity, reader: Reader): Performance;
+  begin(session: RoundSession, activity: CensusActivity, reader: Reader): Performance;
   readonly moves: readonly RoundMove[];
 }
 
@@ -79,7 +88,7 @@ const idleMax = { us: 12_000_000, events: 300 };
 export function* perform(
   session: RoundSession,
   round: RoundKind,
-  activity: ClientActivity,
+  activity: CensusActivity,
   attempt: number,
   listener: StepListener,
   until = () => false,
@@ -115,7 +124,7 @@ export function* playRound(session: RoundSession, round: RoundKind, pair: Pair):
     if (clients === undefined) return 'skipped';
     const injected =
       pair.step.type === 'idle'
-        ? injectWhenIdle(session, pair, clients)
+        ? yield* injectWhenIdle(session, pair, clients)
         : yield* injectAtStep(session, round, pair, first + attempt);
     if (injected === undefined) continue;
     if (injected.fault === undefined && pair.fault !== longWait) return 'missed';
@@ -127,19 +136,28 @@ export function* playRound(session: RoundSession, round: RoundKind, pair: Pair):
   return 'missed';
 }
 
-function* endAtOnce({ attacker, operationUs }: RoundSession, { fault }: RoundFault): Coroutine {
-  yield { us: 2 * operationUs, until: () => fault!.tookEffect() };
+function* endAtOnce(
+  { attacker, operationUs, longestUs }: RoundSession,
+  { pair, fault }: RoundFault,
+): Coroutine {
+  // A client takes its time to close.
+  yield {
+    us: pair.fault.needs?.[1] === 'close' ? longestUs : 2 * operationUs,
+    until: () => fault!.tookEffect(),
+  };
   attacker.faults.end(fault);
   yield { us: 1 };
 }
 
-function injectWhenIdle(
+function* injectWhenIdle(
   session: RoundSession,
   pair: Pair,
   clients: ReadonlyMap<string, Machine>,
-): RoundFault | undefined {
-  const actor = clients.get(pair.step.actor) ?? idleServers(session.attacker).get(pair.step.actor);
-  return actor && start(session, pair, { actor });
+): Coroutine<RoundFault | undefined> {
+  const { fault, step } = pair;
+  const idle = clients.get(step.actor) ?? idleServers(session.attacker).get(step.actor);
+  const actor = idle && fault.prelude ? yield* fault.prelude(session, idle) : idle;
+  return actor && start(session, pair, { actor, caller: undefined });
 }
 
 /** Performs the activity of a pair, and starts its fault right after its step. Undefined if that does not occur. */
@@ -175,14 +193,20 @@ function* injectAtStep(
 function start(
   { attacker, longUs }: RoundSession,
   pair: Pair,
-  occurrence: Pick<Occurrence, 'actor' | 'message'>,
+  occurrence: Pick<Occurrence, 'actor' | 'caller' | 'message'>,
   point?: TurnPoint,
 ): RoundFault {
-  const { actor, message } = occurrence;
+  const { actor, message, caller = actor } = occurrence;
   const { world } = attacker.run;
   // Of the two ends of a link, the one that misses a message is behind. But a client that gets no answer has a spare to stand in for it.
   const isAnswer = message !== undefined && world.clientMachines.includes(message.to);
-  const victims = { actor, receiver: message?.to, link: isAnswer ? actor : message?.to, all: undefined };
+  const victims = {
+    actor,
+    receiver: message?.to,
+    link: isAnswer ? actor : message?.to,
+    all: undefined,
+    caller,
+  };
   const fault = pair.fault.start({ attacker, point, longUs, ...occurrence });
   return { pair, victim: victims[pair.fault.target], fault, atUs: world.nowUs };
 }

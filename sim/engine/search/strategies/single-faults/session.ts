@@ -140,6 +140,19 @@ export class RoundSession {
     return false;
   }
 
+  /** Has one client read and write by turns, as soon as it is free. */
+  *useClient(client: Machine): Coroutine {
+    const { clients, run, unitUs } = this.attacker;
+    const { server } = this.readers.find((reader) => reader.client === client) ?? this.readers[0]!;
+    const isFree = () => run.pacing.waiting.some((generator) => generator.client === client);
+    for (const access of ['read', 'write', 'read', 'write', 'read'] as const) {
+      yield { us: 2 * (unitUs + this.holdUs), until: isFree };
+      const leader = access === 'write' && this.attacker.electsLeader ? this.attacker.leader() : undefined;
+      clients.ask(access, leader ?? server, (other) => other === client);
+    }
+    yield { us: 2 * (unitUs + this.holdUs), until: isFree };
+  }
+
   /** Lets time pass until `untilUs`, or until that has taken so many events. */
   *waitUntil(untilUs: number, events = waitEventsMax): Coroutine {
     const us = untilUs - this.attacker.run.world.nowUs;

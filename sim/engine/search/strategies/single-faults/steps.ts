@@ -1,5 +1,7 @@
 /** Names what machines do, so that a step of one run can be recognised in another, whatever language its program is written in. */
-import type { ClientActivity, DistinctStep } from '../../../run/settings/census.ts';
+
+import type { CensusActivity, DistinctStep } from '../../../run/settings/census.ts';
+import { operatorId } from '../../../scenario/hosts.ts';
 import type { TurnPoint } from '../../../world/faults/context.ts';
 import type { Machine } from '../../../world/machines/machine.ts';
 import type { Attacker } from '../attacks/attacker.ts';
@@ -14,6 +16,8 @@ export const clientRoles = {
   waiter: 'a waiter',
 };
 export const replicaRoles = { leader: 'the leader', follower: 'a follower' };
+/** The roles of the operator, and of the server that its task concerns. */
+export const operatorRoles = { operator: 'the operator', subject: "the operator's target" };
 
 export const isClientRole = (role: string | undefined): boolean => Object.values(clientRoles).includes(role!);
 
@@ -26,6 +30,8 @@ export interface Occurrence {
   /** The name of the step without its number. */
   readonly kind: string;
   readonly actor: Machine;
+  /** The client whose operation is watched. */
+  readonly caller: Machine | undefined;
   readonly message?: PeerMessage;
 }
 
@@ -38,6 +44,8 @@ export interface StepListener {
 /** The client whose operation is watched, and how far that has got. */
 export interface WatchedCaller {
   readonly client: Machine | undefined;
+  /** The server that a task of the operator concerns, if that is watched instead. */
+  readonly subject?: Machine;
   /** Begins the names of steps, if an operation has several stages. */
   stage(): string;
 }
@@ -78,13 +86,15 @@ export function idleServers(attacker: Attacker): Map<string, Machine> {
 /** Tells the listener about each step from now on. Returns a function that stops that. */
 export function watchSteps(
   attacker: Attacker,
-  activity: ClientActivity,
+  activity: CensusActivity,
   caller: WatchedCaller,
   listener: StepListener,
 ): () => void {
   const { world } = attacker.run;
   const roleOfServer = serverRoles(attacker);
   const roleOf = (machine: Machine) => {
+    if (machine.id === operatorId) return operatorRoles.operator;
+    if (machine === caller.subject) return operatorRoles.subject;
     if (!world.clientMachines.includes(machine)) return roleOfServer(machine);
     return machine === caller.client ? clientRoles.caller : clientRoles.other;
   };
@@ -111,9 +121,10 @@ export function watchSteps(
       actor,
       receiver,
       followsMessage: lastSentUs.get(machine) === world.nowUs,
+      isCancellable: caller.client !== undefined && world.programs.cancellableCalls.has(caller.client.id),
     };
     if (message) lastSentUs.set(machine, world.nowUs);
-    const occurrence = { step, kind, actor: machine, ...(message && { message }) };
+    const occurrence = { step, kind, actor: machine, caller: caller.client, ...(message && { message }) };
     const isRepetition = activity === 'rest' || type === 'crossing';
     if (ordinal <= (isRepetition ? 1 : ordinalsMax[isOpaque(occurrence) ? 'opaque' : 'named']))
       listener.step(occurrence);

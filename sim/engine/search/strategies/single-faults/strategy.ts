@@ -2,15 +2,17 @@
  * The strategy of the phase of single faults. The seed `N+single-faults` plays the N-th part of the phase, which begins again after its last
  * part. The seed `N+single-faults~pair~0~P` only plays the pair at place P of the whole phase.
  */
+
 import { hashText } from '../../../kernel/choices.ts';
 import type { Census } from '../../../run/settings/census.ts';
-import { createSetting } from '../../../run/settings/chosen.ts';
+import { type ChosenSetting, createSetting, replacing, withSettings } from '../../../run/settings/chosen.ts';
 import { stopAfter } from '../../../run/settings/slow.ts';
 import type { SearchSubject, Strategy } from '../../../run/strategy.ts';
 import { merged } from '../../../scenario/changes.ts';
 import { isCluster } from '../../../scenario/cluster.ts';
 import { formatDuration, rounded } from '../../../scenario/notation/units.ts';
 import { fixedPaceOf, isOpen } from '../../../scenario/open.ts';
+import type { Scenario } from '../../../scenario/scenario.ts';
 import { Attacker, unitUsOf } from '../attacks/attacker.ts';
 import { withSlowDisks } from '../attacks/strategy.ts';
 import { laboratoryFor, seedFor } from '../attacks/study.ts';
@@ -21,7 +23,8 @@ import { mayGoOn } from '../steps/steps.ts';
 import { takeCensus } from './census.ts';
 import { dataRound } from './data-round.ts';
 import { lockRound } from './lock-round.ts';
-import { nameOf, type Pair, pairsPerPart, partsOf } from './pairs.ts';
+import { withOperatorTasks } from './operator-round.ts';
+import { clientActionsIn, nameOf, type Pair, pairsPerPart, partsOf } from './pairs.ts';
 import { playRound, type RoundKind, type RoundResult } from './round.ts';
 import { isOfLocks, RoundSession, waitsOf } from './session.ts';
 import { replicaRoles } from './steps.ts';
@@ -35,7 +38,18 @@ const keysMax = 8 * pairsPerPart;
 /** The label with which a seed names the only pair that it plays. */
 export const pairLabel = 'pair';
 
-const roundFor = (subject: SearchSubject): RoundKind => (isOfLocks(subject) ? lockRound : dataRound);
+const roundFor = (scenario: Scenario): RoundKind =>
+  withOperatorTasks(isOfLocks(scenario) ? lockRound : dataRound, scenario.operator);
+
+/** Cancelling and closing are part of every client's life, so the scenario need not list them among its faults. */
+function withClientActions(given: Scenario, others: readonly ChosenSetting[]): ChosenSetting[] {
+  const { faults } = withSettings(given, others).nemesis!;
+  const variants = clientActionsIn(given);
+  if (variants.length === 0 || faults.some(({ kind }) => kind === 'client')) return [...others];
+  const all = [...faults, { kind: 'client', weight: 0, variants } as const];
+  const kinds = all.map(({ kind }) => kind);
+  return replacing(others, [createSetting('nemesis.faults', kinds, { nemesis: { faults: all } })]);
+}
 
 /** Some clients wait for a server that is silent, while others keep asking the rest. */
 const clientsFor = (subject: SearchSubject): number => (isOfLocks(subject) ? 5 : 10);
@@ -96,7 +110,7 @@ export const singleFaults: Strategy = {
       ...(isOfLocks(given) ? [] : [timeout]),
       ...crashes.settings!({ given, scenario, choices, calibration }),
       ...includingClients(scenario),
-      ...withSlowDisks(given),
+      ...withClientActions(given, withSlowDisks(given)),
     ];
   },
   install(run) {

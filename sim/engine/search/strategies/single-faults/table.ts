@@ -1,12 +1,17 @@
 /** The single faults. None of them knows anything about a product, a family of systems or a bug. */
+
 import type { DistinctStep } from '../../../run/settings/census.ts';
 import { callsFunctions, runsClientCode } from '../../../scenario/cluster.ts';
 import type { TurnPoint } from '../../../world/faults/context.ts';
+import type { Machine } from '../../../world/machines/machine.ts';
 import type { FaultKind } from '../../../world/spec.ts';
 import type { Attacker } from '../attacks/attacker.ts';
 import type { AttemptedFault } from '../attacks/faults.ts';
+import type { Coroutine } from '../attacks/waits.ts';
 import { lostWith } from './lost-replicas.ts';
-import { isClientRole, isOfClient, type Occurrence } from './steps.ts';
+import { catchUpFromFarBehind, removeWhileCutOff } from './preludes.ts';
+import type { RoundSession } from './session.ts';
+import { clientRoles, isClientRole, isOfClient, type Occurrence } from './steps.ts';
 
 /**
  * - `instant`: it is over at once, like a reboot.
@@ -17,7 +22,7 @@ import { isClientRole, isOfClient, type Occurrence } from './steps.ts';
 export type FaultLength = 'instant' | 'one write' | 'long' | 'for good';
 
 /** What a fault is started with. */
-interface Aim extends Pick<Occurrence, 'actor' | 'message'> {
+interface Aim extends Pick<Occurrence, 'actor' | 'caller' | 'message'> {
   readonly attacker: Attacker;
   /** Where a crash interrupts the turn of the actor. */
   readonly point: TurnPoint | undefined;
@@ -30,11 +35,13 @@ export interface SingleFault {
   readonly lasts: FaultLength;
   /** The kind of fault that the scenario must allow, and its variant. Absent if nothing fails. */
   readonly needs?: readonly [kind: FaultKind, variant?: string];
-  /** Whom it hits: the machine that takes the step, the receiver of a message, the link between the two, or all servers. */
-  readonly target: 'actor' | 'receiver' | 'link' | 'all';
+  /** Whom it hits: the machine that takes the step, the receiver of a message, the link between the two, all servers, or the client that waits. */
+  readonly target: 'actor' | 'receiver' | 'link' | 'all' | 'caller';
   /** How many rounds it gets, if chance decides how much harm it does. Default: 1. */
   readonly rounds?: number;
   suits(step: DistinctStep): boolean;
+  /** What comes before a fault at an idle step. Returns the machine that the fault then hits, or undefined if it cannot go ahead. */
+  prelude?(session: RoundSession, actor: Machine): Coroutine<Machine | undefined>;
   start(aim: Aim): AttemptedFault;
 }
 
@@ -49,6 +56,9 @@ const isOrdinary = ({ type }: DistinctStep): boolean => type !== 'crossing';
 /** A fault that only begins after a turn would be the same for all messages of that turn. */
 const isFirstOfTurn = (step: DistinctStep): boolean => isOrdinary(step) && !step.followsMessage;
 
+const isFirstAnswer = ({ activity, receiver, name }: DistinctStep): boolean =>
+  activity === 'write' && receiver === clientRoles.caller && name.endsWith('#1');
+
 export const longWait: SingleFault = {
   name: 'long wait',
   lasts: 'long',
@@ -57,7 +67,7 @@ export const longWait: SingleFault = {
   start: () => undefined,
 };
 
-export const lossForGood: SingleFault = {
+const lossForGood: SingleFault = {
   name: 'loss for good',
   lasts: 'for good',
   target: 'actor',
@@ -72,6 +82,27 @@ export const lossForGood: SingleFault = {
     );
   },
 };
+
+/** The faults that end a run, since nothing can follow them. */
+export const lastFaults = {
+  lossForGood,
+  lossAfterCatchUp: {
+    ...lossForGood,
+    name: 'loss for good, after a catch-up from far behind',
+    prelude: catchUpFromFarBehind,
+  },
+  removalForGood: {
+    name: 'removal for good, while cut off',
+    lasts: 'for good',
+    needs: ['members'],
+    target: 'actor',
+    suits: isIdle,
+    prelude: removeWhileCutOff,
+    // The removal has happened already, and is in force.
+    start: ({ attacker }) =>
+      attacker.run.faults.started.findLast(({ line }) => line.fault.kind === 'members'),
+  },
+} satisfies Record<string, SingleFault>;
 
 export const singleFaultTable: readonly SingleFault[] = [
   longWait,
@@ -216,5 +247,30 @@ export const singleFaultTable: readonly SingleFault[] = [
     suits: (step) => isMessage(step) && !(isOfClient(step) && step.activity === 'rest'),
     start: ({ attacker, message }) => attacker.faults.hold(message!),
   },
-  lossForGood,
+  {
+    name: 'cancelled call',
+    lasts: 'instant',
+    needs: ['client', 'cancel'],
+    target: 'caller',
+    suits: (step) => step.isCancellable && isFirstOfTurn(step) && step.type !== 'change',
+    start: ({ attacker, caller }) => attacker.faults.tell(caller!, 'cancel'),
+  },
+  {
+    name: 'closed client',
+    lasts: 'instant',
+    needs: ['client', 'close'],
+    target: 'caller',
+    // It closes once its operation has ended, so the last step of that is as good as any.
+    suits: (step) => (isIdle(step) ? isClientRole(step.actor) : isFirstAnswer(step)),
+    start: ({ attacker, actor, caller = actor }) => attacker.faults.tell(caller, 'close'),
+  },
+  {
+    name: 'removal',
+    lasts: 'long',
+    needs: ['members'],
+    target: 'actor',
+    suits: (step) => isIdle(step) && !isClientRole(step.actor),
+    start: ({ attacker, actor }) => attacker.faults.order('remove', actor),
+  },
+  ...Object.values(lastFaults),
 ];

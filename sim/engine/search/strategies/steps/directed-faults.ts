@@ -2,10 +2,12 @@
  * What happens to a machine that is hit at a chosen moment. A replica stays cut off until a later fault takes its place, so the others
  * must go on with whatever the interrupted step has left them.
  */
+
 import type { HostId } from '../../../../../protocols/host.ts';
 import type { RandomStream } from '../../../kernel/choices.ts';
 import type { RunContext } from '../../../run/strategy.ts';
 import { replicasAmong } from '../../../scenario/hosts.ts';
+import { isRequest } from '../../../world/fault-traits.ts';
 import type { StartedFault } from '../../../world/faults/faults.ts';
 import type { Nemesis } from '../../../world/faults/nemesis.ts';
 import type { Machine } from '../../../world/machines/machine.ts';
@@ -78,7 +80,7 @@ export class DirectedFaults {
     this.#clientQuarters = random.pick([0, 0, 0, 2]);
     this.#distortsTime = random.below(3) === 0;
     const earlier = run.faults.started.filter(
-      ({ endedUs, line }) => endedUs === undefined && line.fault.kind !== 'members',
+      ({ endedUs, line }) => endedUs === undefined && !isRequest(line.fault.kind),
     );
     this.#inForce = earlier.length > 0 ? [earlier] : [];
   }

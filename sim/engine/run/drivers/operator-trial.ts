@@ -1,0 +1,60 @@
+/** In the trial run before a sweep, has the operator do each of its tasks. One that fails without any fault is a mistake in the scenario. */
+import type { SetUpFailure } from '../../scenario/catalogue/workload.ts';
+import type { Machine } from '../../world/machines/machine.ts';
+import type { Operator, Order } from '../../world/machines/operator.ts';
+import type { Clients } from './clients.ts';
+
+const [stepUs, taskUsMax] = [100_000, 60_000_000];
+/** A server that has been added again must still be running after this time. It outlasts the operator's patience with an early start. */
+const stayUs = 15_000_000;
+const outputLinesMax = 6;
+
+export async function tryOperator(clients: Clients, operator: Operator): Promise<SetUpFailure | undefined> {
+  const { world, faults } = clients.run;
+  async function perform(task: string, { id }: Machine): Promise<Order> {
+    const [order, untilUs] = [operator.order(task, id), world.nowUs + taskUsMax];
+    while (!operator.isIdle && world.nowUs < untilUs) await clients.sleep(stepUs);
+    return order;
+  }
+
+  for (const chore of operator.chores) {
+    // A chore such as a handover may only suit some of the servers.
+    let order: Order | undefined;
+    for (const server of operator.replicas) if (!order?.isDone) order = await perform(chore, server);
+    if (order?.isDone === false) return failureOf(order);
+  }
+  if (!operator.canChangeMembers) return undefined;
+  const server = operator.replicas.findLast((each) => each !== faults.leader.among(operator.replicas));
+  if (server === undefined || operator.replicas.length < 2)
+    return {
+      path: ['operator', 'remove'],
+      message: 'no member can be removed, because no two machines are replicas of each other',
+      hint: 'if they are, say so, as in replicas: [[a, b, c]]',
+    };
+  // The scenario is more likely to blame than the program, and this function has the better message for that.
+  world.programs.mayExit = (id) => id === server.id;
+  for (const task of ['remove', 'add']) {
+    const order = await perform(task, server);
+    if (!order.isDone) return failureOf(order);
+  }
+  await clients.sleep(stayUs);
+  return server.up ? undefined : exitOf(server, world.programs.rejoined.has(server.id));
+}
+
+const failureOf = ({ task, server, failure }: Order): SetUpFailure => ({
+  path: ['operator', task],
+  message: `${task} has not succeeded for ${server}, although nothing was wrong`,
+  hint: 'a request must get a status from 200 to 299, and a command must exit with status 0',
+  notes: failure === undefined ? [] : `The last attempt: ${failure}`.split('\n'),
+});
+
+const exitOf = ({ id, entry, output }: Machine, hasRejoined: boolean): SetUpFailure => ({
+  path: hasRejoined ? ['machines', entry, 'rejoin'] : ['operator', 'add'],
+  message: `${id} has been removed and added again, but its program does not stay up`,
+  hint: hasRejoined
+    ? 'rejoin must start a machine that has an empty disk, and joins a running cluster'
+    : `say how it joins with an empty disk: give ${entry} a key such as rejoin: { args: [--join] }`,
+  notes: (output.stderr.length > 0 ? output.stderr : output.stdout)
+    .slice(-outputLinesMax)
+    .map((line) => `  │ ${line}`),
+});

@@ -1,0 +1,62 @@
+/** What leads up to some of the faults that end a run. */
+import type { Machine } from '../../../world/machines/machine.ts';
+import { isInForce } from '../attacks/faults.ts';
+import type { Coroutine } from '../attacks/waits.ts';
+import { lostWith } from './lost-replicas.ts';
+import type { RoundSession } from './session.ts';
+
+/** Nobody knows after how many writes a system discards its log, so there are as many as these limits allow. */
+const writesMax = { count: 600, events: 12_000 };
+
+/**
+ * Keeps a follower down until the others have discarded the log that it needs. Once it is back, a write is accepted that some of the
+ * others miss. Returns the replica whose loss then leaves the follower as the only one with all the data, or as part of every majority.
+ */
+export function* catchUpFromFarBehind(
+  session: RoundSession,
+  follower: Machine,
+): Coroutine<Machine | undefined> {
+  const { attacker, longUs, longestUs } = session;
+  const { faults, run, calibration } = attacker;
+  // After a partition, TCP would deliver the whole log after all.
+  const absence = faults.kill(follower, 'keep') ?? faults.silence(follower);
+  const others = attacker.besides(follower);
+  if (absence === undefined || !(yield* session.persist('write', attacker.deadline(longestUs), follower)))
+    return undefined;
+  // That write stays, and can only reach the follower in a snapshot.
+  session.takeNextKey();
+  const isTooCostly = attacker.deadline(Infinity, writesMax.events);
+  for (let left = writesMax.count; left > 0 && isInForce(absence) && !isTooCostly(); left -= 1)
+    if (!(yield* attacker.write(1, [attacker.leader(others)])) && !(yield* attacker.write(1, others))) break;
+  for (const chore of run.world.operator?.chores ?? [])
+    for (const other of others) faults.order(chore, other);
+  if (run.world.operator !== undefined) yield* attacker.awaitOperator();
+  yield* session.waitUntil(run.world.nowUs + longUs);
+  yield* attacker.heal(2);
+  yield* session.readEverywhere();
+
+  session.takeNextKey();
+  const lostAfter = (first: Machine) => lostWith(attacker, first, calibration.census!.dispensable);
+  const candidates = others.filter((other) => !lostAfter(other).includes(follower));
+  const leader = attacker.leader();
+  const lost = candidates.find((other) => lostAfter(other).includes(leader)) ?? candidates[0]!;
+  const unaware = others.filter((other) => !lostAfter(lost).includes(other));
+  for (const other of unaware.slice(0, lostAfter(lost).length)) faults.silence(other);
+  const isServed = yield* attacker.write(1, [...lostAfter(lost), follower]);
+  faults.endAll();
+  // A system that has not done without the others must not lose the only replica that has this write.
+  if (!isServed || !attacker.electsLeader) yield* attacker.heal(2);
+  return lost;
+}
+
+/** A member that is removed while it is cut off does not learn of that, and comes back as if it still belonged to the cluster. */
+export function* removeWhileCutOff(session: RoundSession, member: Machine): Coroutine<Machine | undefined> {
+  const { attacker, longUs } = session;
+  attacker.faults.silence(member);
+  const removal = attacker.faults.order('remove', member);
+  if (removal === undefined) return undefined;
+  yield* attacker.awaitOperator();
+  yield* session.waitUntil(removal.line.atUs + longUs);
+  yield* attacker.heal(1);
+  return member;
+}

@@ -1,0 +1,226 @@
+/**
+ * The operator of a cluster of programs. It carries out one order after another, with the requests and commands that the scenario names:
+ * it removes a member, adds it again, or does a chore such as a snapshot. It also knows who the members are, as far as anybody can.
+ */
+import type { HostId } from '../../../../protocols/host.ts';
+import type { ProcessHost } from '../programs/process-host.ts';
+import type { Machine } from './machine.ts';
+
+/** One attempt at an order. */
+export interface Attempt {
+  /** `add`, `remove`, or the name of a chore. */
+  readonly task: string;
+  readonly server: HostId;
+  /** The member that is asked, unless the task has to go to `server`. */
+  readonly leader: HostId;
+}
+
+/** Makes an attempt on the operator's machine. Resolves with what has gone wrong, or with undefined if it has succeeded. */
+export type MakeAttempt = (host: ProcessHost, attempt: Attempt) => Promise<string | undefined>;
+
+export interface Order extends Omit<Attempt, 'leader'> {
+  attempts: number;
+  isDone: boolean;
+  /** What went wrong in the latest attempt that has failed. */
+  failure?: string;
+}
+
+export interface OperatorSetting {
+  /** The members at the start. */
+  readonly replicas: readonly Machine[];
+  readonly tasks: readonly string[];
+  readonly makeAttempt: MakeAttempt;
+  /** Whether the scenario says how a server starts with an empty disk. Otherwise it is added again as it is. */
+  rejoinsEmpty(server: Machine): boolean;
+  guessLeader(among: readonly Machine[]): Machine | undefined;
+  /** Boots a server, unless a fault keeps it down. */
+  start(server: Machine): void;
+  /** Whether the faults that began before this time have all ended. */
+  haveFaultsEnded(beforeUs: number): boolean;
+}
+
+export const isChangeOfMembers = (task: string): boolean => task === 'add' || task === 'remove';
+
+/** The pause before a failed attempt is repeated. It doubles each time, up to a limit. */
+const [pauseMsMin, pauseMsMax] = [100, 4000];
+const attemptMsMax = 30_000;
+/** Some clusters must know of a member before it starts, and others only confirm it once it runs. So it starts this long into an attempt. */
+const joinMs = 1000;
+/** A process that has started too early may still exit because of that for so long after it has been added. It is then started again. */
+const joinedUs = 10_000_000;
+
+export class Operator {
+  /** The names of the tasks that change no members. */
+  readonly chores: readonly string[];
+  readonly replicas: readonly Machine[];
+  readonly canChangeMembers: boolean;
+  readonly #setting: OperatorSetting;
+  /** The members that the cluster has confirmed. */
+  #members: readonly Machine[];
+  /** The first of these may be under way. */
+  #orders: Order[] = [];
+  #host: ProcessHost | undefined;
+  #isBusy = false;
+  /** When the latest removal was confirmed, if an attempt at it had failed. That request may still be on its way. */
+  #doubtfulRemovalUs: number | undefined;
+  /** The server that was added last, if it was running by then: with the number of that boot, and the end of `joinedUs`. */
+  #earlyStart: { readonly server: HostId; readonly boots: number; readonly untilUs: number } | undefined;
+
+  constructor(setting: OperatorSetting) {
+    this.#setting = setting;
+    this.replicas = this.#members = setting.replicas;
+    this.chores = setting.tasks.filter((task) => !isChangeOfMembers(task));
+    this.canChangeMembers = setting.tasks.some(isChangeOfMembers);
+  }
+
+  /** Every set of members that may be in force: two while the outcome of a change is unknown. */
+  get possible(): readonly (readonly Machine[])[] {
+    const [first] = this.#orders;
+    const isChanging = first !== undefined && first.attempts > 0 && isChangeOfMembers(first.task);
+    return isChanging ? [this.#members, this.#after(this.#members, first)] : [this.#members];
+  }
+
+  /** The members now, and after each of the orders. */
+  get planned(): readonly (readonly Machine[])[] {
+    const all = [this.#members];
+    for (const order of this.#orders) all.push(this.#after(all.at(-1)!, order));
+    return all;
+  }
+
+  /** Whether all replicas are members, and no order will change that. */
+  get isComplete(): boolean {
+    return this.planned.every(({ length }) => length === this.replicas.length);
+  }
+
+  /** Whether a server has been removed, or may have been. */
+  isOutside(server: HostId): boolean {
+    const isAmong = (machines: readonly Machine[]) => machines.some(({ id }) => id === server);
+    return isAmong(this.replicas) && !this.possible.every(isAmong);
+  }
+
+  /** Whether it is no bug if the program of this server ends now. */
+  mayExit(server: HostId): boolean {
+    const early = this.#earlyStart;
+    const machine = early?.server === server ? this.#machineOf(server) : undefined;
+    return (
+      this.isOutside(server) ||
+      (machine !== undefined && machine.boots === early!.boots && machine.world.nowUs <= early!.untilUs)
+    );
+  }
+
+  /** A change of the members is repeated until it succeeds. A chore is given up once each member has been asked. */
+  order(task: string, server: HostId): Order {
+    const order = { task, server, attempts: 0, isDone: false };
+    this.#orders.push(order);
+    // The host must only be used in a turn of the operator.
+    this.#host?.clock.after(0, () => void this.#work());
+    return order;
+  }
+
+  get isIdle(): boolean {
+    return this.#orders.length === 0;
+  }
+
+  /** Drops the orders that it has not begun. */
+  stop(): void {
+    this.#orders = this.#orders.filter(({ attempts }) => attempts > 0);
+  }
+
+  /** The program of its machine. */
+  boot(host: ProcessHost): void {
+    this.#host = host;
+    this.#isBusy = false;
+    void this.#work();
+  }
+
+  async #work(): Promise<void> {
+    if (this.#isBusy) return;
+    this.#isBusy = true;
+    const { clock } = this.#host!;
+    for (let order = this.#orders[0]; order !== undefined; order = this.#orders[0]) {
+      const isHopeless = !isChangeOfMembers(order.task) && order.attempts >= this.#members.length;
+      if (isHopeless) this.#orders.shift();
+      else if (order.task === 'add' && !this.#hasRemovalSettled()) await clock.sleep(joinMs);
+      else if (await this.#attempt(order)) this.#confirm(order);
+      else await clock.sleep(Math.min(pauseMsMax, pauseMsMin * (1 << Math.min(order.attempts - 1, 8))));
+    }
+    this.#isBusy = false;
+  }
+
+  /** An old request that arrived after the server had been added again would remove it behind the operator's back. */
+  #hasRemovalSettled(): boolean {
+    const [removedUs, { world }] = [this.#doubtfulRemovalUs, this.replicas[0]!];
+    if (removedUs === undefined) return true;
+    const senders = [world.find(this.#host!.id)!, ...this.#members.map(({ index }) => index)];
+    // One more pause follows, in which such a request can arrive.
+    if (this.#setting.haveFaultsEnded(removedUs) && world.network.retransmitsAtUs(senders) === undefined)
+      this.#doubtfulRemovalUs = undefined;
+    return false;
+  }
+
+  async #attempt(order: Order): Promise<boolean> {
+    const [host, { task, server }] = [this.#host!, order];
+    const machine = this.#machineOf(server);
+    if (task === 'add' && order.attempts === 0 && this.#setting.rejoinsEmpty(machine)) {
+      host.log('empties the disk of', { server });
+      host.run.rejoined.add(server);
+      machine.world.at(machine.world.nowUs, () => machine.decommission());
+    }
+    const leader = this.#memberToAsk(order);
+    order.attempts += 1;
+    const timers = [
+      // Ending the operator's program is the only way to end a command that hangs.
+      host.clock.after(attemptMsMax, () => {
+        order.failure = `it was still running after ${attemptMsMax / 1000} s`;
+        host.exit(0, pauseMsMin);
+      }),
+      host.clock.after(joinMs, () => task === 'add' && this.#start(machine)),
+    ];
+    const failure = await this.#setting.makeAttempt(host, { task, server, leader });
+    for (const timer of timers) timer.cancel();
+    if (task === 'add') this.#start(machine);
+    if (failure !== undefined) order.failure = failure;
+    host.log(failure === undefined ? `${task} has succeeded` : `${task} has failed`, { server });
+    return failure === undefined;
+  }
+
+  /** The member that seems to lead, and after each failure the next one. */
+  #memberToAsk({ attempts }: Order): HostId {
+    const members = this.#members;
+    const first = Math.max(0, members.indexOf(this.#setting.guessLeader(members)!));
+    return members[(first + attempts) % members.length]!.id;
+  }
+
+  #confirm(order: Order): void {
+    const machine = this.#machineOf(order.server);
+    const { world, boots } = machine;
+    this.#members = this.#after(this.#members, order);
+    this.#orders.shift();
+    order.isDone = true;
+    if (order.task === 'remove' && order.attempts > 1) this.#doubtfulRemovalUs = world.nowUs;
+    if (order.task !== 'add' || !machine.up) return;
+    const untilUs = world.nowUs + joinedUs;
+    this.#earlyStart = { server: order.server, boots, untilUs };
+    const watch = () => {
+      if (machine.boots !== boots || this.isOutside(machine.id)) return;
+      this.#start(machine);
+      if (world.nowUs <= untilUs) world.at(world.nowUs + 1000 * joinMs, watch);
+    };
+    watch();
+  }
+
+  #start(server: Machine): void {
+    const { world } = server;
+    if (!server.up) world.at(world.nowUs + 1, () => this.#setting.start(server));
+  }
+
+  #after(members: readonly Machine[], { task, server }: Order): readonly Machine[] {
+    const isMember = (each: Machine) =>
+      each.id === server && isChangeOfMembers(task) ? task === 'add' : members.includes(each);
+    return this.replicas.filter(isMember);
+  }
+
+  #machineOf(server: HostId): Machine {
+    return this.replicas.find(({ id }) => id === server)!;
+  }
+}
