@@ -283,7 +283,10 @@ export class FunctionCaller {
         reject(error);
         onGiveUp?.();
       };
-      const timer = ms === undefined ? undefined : clock.after(ms, () => giveUp(new TimedOut()));
+      const timer =
+        ms === undefined
+          ? undefined
+          : clock.after(ms, () => giveUp(new TimedOut(onGiveUp && 'timed out, and was cancelled')));
       const forget = onGiveUp && run.cancellableCalls.add(this.host, () => giveUp(new TimedOut('cancelled')));
       const stopWaiting = () => {
         timer?.cancel();

@@ -22,6 +22,13 @@ export const store = (BUG = 'none') => ({
   readBack: 'reads',
 });
 
+/** One server, and a client file that can cancel and close. Neither is made to survive a crash. */
+export const sessions = (BUG = 'none') => ({
+  machines: { store: { run: fixture('session-server'), env: { BUG } } },
+  workload: { type: 'kv', run: fixture('session-client'), env: { BUG } },
+  nemesis: { faults: ['partition'] },
+});
+
 /** Leaves only the faults with these names in the table, until the mocks are restored. */
 export function onlyFaults(...names: string[]): void {
   for (const fault of singleFaultTable)

@@ -5,7 +5,7 @@ import {
   preparations,
 } from '../../../../sim/engine/search/strategies/single-faults/data-round.ts';
 import { lockRound } from '../../../../sim/engine/search/strategies/single-faults/lock-round.ts';
-import { fixture, onlyFaults, resultOf, store } from './phase.ts';
+import { fixture, onlyFaults, resultOf, sessions, store } from './phase.ts';
 
 afterEach(() => vi.restoreAllMocks());
 
@@ -55,6 +55,18 @@ test.each(ofStores)('without the %s, no %s shows a store that %s', async (name, 
   expect(await resultOf(system)).toBe('passed');
 });
 
+const ofClients = [
+  ['calls of the same client', 'closed client', 'names a new session after its machine'],
+  ['fresh client during the fault', 'isolation', 'starts out empty if no server answers'],
+] as const;
+
+test.each(ofClients)('without the %s, no %s shows a client that %s', async (name, fault, bug) => {
+  onlyFaults(fault);
+  expect(await resultOf(sessions(bug))).toBe('linearizable');
+  leaveOut(name);
+  expect(await resultOf(sessions(bug))).toBe('passed');
+});
+
 const locks = (BUG = 'none') => ({
   machines: { locks: { run: fixture('lock-server'), env: { BUG } } },
   workload: { type: 'mutex', run: fixture('lock-client'), lease: '2s', hold: '1s' },
@@ -75,12 +87,13 @@ test.each(ofLocks)('without the %s, no %s shows a lock server that %s', async (n
 
 test('every part of a round has such a bug', () => {
   const names = parts.map(({ name }) => name).filter((name) => name !== 'end of the fault');
-  expect([...ofStores, ...ofLocks].map(([name]) => name)).toEqual(names);
+  expect(new Set([...ofStores, ...ofClients, ...ofLocks].map(([name]) => name))).toEqual(new Set(names));
 });
 
 test.each([
   ['store', store()],
   ['lock server', locks()],
+  ['store with sessions', sessions()],
 ])('the %s without a bug passes the whole phase', async (_, system) => {
   expect(await resultOf(system)).toBe('passed');
 });
