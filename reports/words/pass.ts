@@ -24,7 +24,7 @@ import {
   undirectedText,
   usualKinds,
 } from './shown.ts';
-import { singleFaultsText } from './single-faults.ts';
+import { singleFaultsText, uncancelledText } from './single-faults.ts';
 import { applicationReasons, replicasText } from './treatment.ts';
 
 /** Further checks are only counted. */
@@ -133,6 +133,7 @@ export function caveatTexts(result: Result): string[] {
     ...(replicas === '' ? [] : [`Replicas: ${replicas}`]),
     ...assumedTexts(scenario, outcomes).map((what) => `Only tested on the assumption that ${what}`),
     ...(hasFaults ? sparedSideTexts(result) : []).map((what) => `No run had ${what}`),
+    ...[uncancelledText(outcomes)].filter((text) => text !== '').map((text) => capitalized(text)),
     ...(reason === undefined || serversText(outcomes) === ''
       ? []
       : [`It was not searched as a cluster, because ${applicationReasons[reason]}`]),

@@ -12,7 +12,7 @@ import { attackTexts } from './attacks.ts';
 import { checkedText } from './checked.ts';
 import { offerLines } from './facts.ts';
 import { listed } from './faults.ts';
-import { singleFaultsText } from './single-faults.ts';
+import { singleFaultsText, uncancelledText } from './single-faults.ts';
 import { applicationReasons, replicasText } from './treatment.ts';
 
 /** What happens in production, whether or not a scenario asks for it. */
@@ -55,6 +55,7 @@ export function shownLines(result: Result): string[] {
     ...treatmentOf(scenario, outcomes),
     replicas: replicasText(scenario, outcomes),
     ...attackTexts(outcomes),
+    'not cancelled': uncancelledText(outcomes),
     'no leader': missedLeaderText(outcomes),
     'near misses': nearMissesText(outcomes),
     'weaker search': undirectedText(scenario, outcomes),

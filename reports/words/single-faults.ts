@@ -1,4 +1,5 @@
 /** How many single faults a sweep has tried. That is all it says: a system may fail under one of them with another timing, or other data. */
+import type { Outcome } from '../../sim/engine/index.ts';
 import { isOfSingleFaults } from '../../sim/engine/search/seed.ts';
 import { singleFaultProgress } from '../../sim/engine/search/single-fault-phase.ts';
 import { grouped } from '../numbers.ts';
@@ -27,3 +28,9 @@ export function singleFaultsText({ sweep, origin }: Pick<Result, 'sweep' | 'orig
     .filter(Boolean)
     .join('; ');
 }
+
+/** Empty unless clients could not be made to cancel their calls. */
+export const uncancelledText = (outcomes: readonly Pick<Outcome, 'singleFaults'>[]): string =>
+  outcomes.some(({ singleFaults }) => singleFaults?.cannotCancel)
+    ? 'no call was cancelled: give your functions an AbortSignal as their last parameter, or let your client program take the call "cancel"'
+    : '';

@@ -76,8 +76,8 @@ test('priorities change at the same times, although a warm-up has made the run l
   await expectLaw(await loaded(scenario), ['3+priorities']);
 });
 
-// Raft reads no wall clock and resolves no names, so those faults would have no effect.
-test.each(faultKinds.filter((kind) => kind !== 'clock' && kind !== 'dns'))(
+// Raft reads no wall clock, resolves no names and has no chores, so those faults would have no effect.
+test.each(faultKinds.filter((kind) => !['clock', 'dns', 'chore'].includes(kind)))(
   'a fault of the kind %s without a time',
   async (kind) => {
     const { at: _, ...fault } = parse(faultPages.get(kind)!.examples[0]!);

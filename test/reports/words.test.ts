@@ -134,6 +134,18 @@ const faults: readonly (readonly [Fault, readonly string[], string, string])[] =
     'n1 restarted',
   ],
   [
+    { kind: 'chore', name: 'snapshot', targets: ['n1'] },
+    ['n1'],
+    'the operator asked for snapshot on n1',
+    'the snapshot on n1 was over',
+  ],
+  [
+    { kind: 'client', action: 'cancel', targets: ['c1'] },
+    ['c1'],
+    'c1 cancelled its call',
+    'the cancelled call of c1 was over',
+  ],
+  [
     { kind: 'dns', targets: ['n1', 'n2'], odds: [1, 2] },
     ['n1', 'n2'],
     'n1 and n2 could not resolve some names',

@@ -5,8 +5,8 @@ import { loadedNamed } from '../determinism/runs.ts';
 import { seedsOf, seedsTo, sweepOver } from './zoo.ts';
 
 const seeds = seedsOf(5_000, 16);
-/** Raft does not tolerate Byzantine servers, and does not look up names. */
-const tolerated = faultKinds.filter((kind) => kind !== 'byzantine' && kind !== 'dns');
+/** Raft does not tolerate Byzantine servers, and the other three kinds are meant for programs. */
+const tolerated = faultKinds.filter((kind) => !['byzantine', 'dns', 'chore', 'client'].includes(kind));
 const swarm = await loadedNamed('raft/swarm');
 
 test('every kind of fault can occur', () => {

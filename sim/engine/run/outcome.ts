@@ -430,6 +430,8 @@ export interface SingleFaultTally {
    */
   total: number;
   parts: number;
+  /** Set if clients call functions that cannot be cancelled. */
+  cannotCancel?: true;
   /** The pairs in which this run's fault has met its step and had an effect, such as `freeze at write: the leader sends udp/append to a follower #1`. */
   readonly tried: string[];
   /** The pairs whose step has not occurred, or whose fault has had no effect. */

@@ -229,13 +229,18 @@ export class FunctionCaller {
       const switching = steer?.();
       return switching === undefined ? begin() : Promise.resolve(switching).then(begin);
     });
+    const success = (result: unknown): Returned => ({
+      result,
+      answer: { kind: 'success', ...place },
+      process,
+      begunUs,
+    });
     const onGiveUp = () => {
       void process.run(host, () => controller!.abort()).catch(() => {});
-      if (name === 'acquire') this.#releaseIfGranted(returned, process, machine, args[0]);
+      returned.then((result) => this.#giveBack(call, success(result))).catch(() => {});
     };
     try {
-      const result = await this.within(timeoutMs, returned, controller && onGiveUp);
-      return { result, answer: { kind: 'success', ...place }, process, begunUs };
+      return success(await this.within(timeoutMs, returned, controller && onGiveUp));
     } catch (error) {
       // The session reports it, with its line.
       if (programmingErrorIn(error) !== undefined) throw error;
@@ -256,17 +261,14 @@ export class FunctionCaller {
     return Number(this.#context.options.timeout);
   }
 
-  /** A call of `acquire` may succeed although it has been cancelled. Like any careful caller, the client then gives the lock back. */
-  #releaseIfGranted(returned: Promise<unknown>, process: Exporter, machine: HostId, key: unknown): void {
-    const release = async (lock: unknown) => {
-      if (lock === false || lock === null) return;
-      await this.#run(process, machine, {
-        name: 'release',
-        task: process.find('release'),
-        args: [key, lock],
-      });
-    };
-    returned.then(release).catch(() => {});
+  /** A call may succeed although it has been cancelled. Like any careful caller, the client then gives back what it has been granted. */
+  async #giveBack({ name, args: [key] }: Call, returned: Returned): Promise<unknown> {
+    const { result, process, answer } = returned;
+    if (result === false || result === null) return undefined;
+    const release = { name: 'release', task: process.find('release'), args: [key, result] };
+    if (name === 'acquire') return this.#run(process, answer.by ?? this.host.id, release);
+    const ending = signatures[name]?.methods?.find((method) => cleanUps.includes(method));
+    return ending && this.callMethod(returned, ending, []);
   }
 
   /**

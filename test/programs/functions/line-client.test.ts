@@ -104,3 +104,16 @@ test.each([
 ])('a client cannot be ready for %s', (calls, message) => {
   expect(() => readyClient(calls)).toThrow(message);
 });
+
+test('a client that can cancel is told which call to cancel, unless it has answered that', () => {
+  const { client, call, print, sent } = readyClient('get cancel');
+  const [first, second] = [new AbortController(), new AbortController()];
+  call('get', 'a', first.signal);
+  call('get', 'b', second.signal);
+  print('ok', { id: 2, value: null });
+  call('useServer', 'n1');
+  first.abort();
+  second.abort();
+  expect(sent.slice(2)).toEqual([{ id: 3, call: 'cancel', server: 'n2', of: 1 }]);
+  expect([client.takesSignal(), readyClient('get').client.takesSignal()]).toEqual([true, false]);
+});

@@ -94,7 +94,9 @@ export function faultParts(
   reading: ReadableRun,
 ): Part[] {
   const { scene, turns, faults } = reading;
-  const sure = new Set(showsAll(scene) ? neededFaults(reading) : [...certain, ...erasures(reading)]);
+  const sure = new Set(
+    showsAll(scene) ? neededFaults(reading) : [...certain, ...erasures(reading), ...lastRemoval(reading)],
+  );
   const close = turns.all.filter((turn) => Number.isFinite(distances.of(turn)));
   const losses = turns.messages.filter((message) => message.lost && Number.isFinite(distances.of(message)));
   /** A fault matters to the turns during it, and less and less to those after it. */
@@ -133,6 +135,17 @@ export function faultParts(
       ),
     ...recoveryParts(scene),
   ];
+}
+
+/** Among programs, at most one server is outside the cluster. Nothing that follows makes sense to a reader who does not know that. */
+function lastRemoval({ scene, faults }: ReadableRun): TracedFault[] {
+  const changes = faults.flatMap((each) =>
+    each.begin.type === 'fault' && each.begin.fault.kind === 'members' && each.begin.atUs <= scene.seenUs
+      ? { each, change: each.begin.fault.change }
+      : [],
+  );
+  const last = changes.at(-1);
+  return scene.options.isClusterOfPrograms && last?.change === 'remove' ? [last.each] : [];
 }
 
 /** Whether a fault was in force when the last of the operations in evidence ended, or else when the violation was seen. */

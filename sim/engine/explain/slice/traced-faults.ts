@@ -29,6 +29,8 @@ export function tracedFaultsIn(trace: readonly TraceEvent[]): TracedFault[] {
     // A kill counts from the death of the machine, and a fault for one packet only through what became of that packet.
     if (event.type !== 'fault' || event.fault.kind === 'kill' || isForOnePacket(event.fault)) return [];
     const hosts = event.fault.kind === 'partition' ? [] : event.hosts;
+    if (event.fault.kind === 'chore' || event.fault.kind === 'client')
+      return { begin: event, end: undefined, hosts, untilUs: event.atUs };
     return fault(event, hosts, (end) => end.type === 'heal' && end.label === event.label);
   });
 }

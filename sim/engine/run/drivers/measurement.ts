@@ -116,11 +116,12 @@ function hasOutage({ run, timeoutUs }: LoneClient, fromUs: number, untilUs: numb
 
 /**
  * Whether this run spreads its work over time. A regression test for `progress` always does, or it could pass just because another seed
- * happens to skip the pauses.
+ * happens to skip the pauses. So does a run that has removed a member, which may only disturb the others now and then.
  */
 function drawsSpread({ scenario, world }: DriverContext): boolean {
   const odds = world.servers.length > 1 ? spreadOdds.withPeers : spreadOdds.alone;
-  return scenario.regression === progressCheck || world.choices.chance([1, odds], 'spread work');
+  const isCertain = scenario.regression === progressCheck || world.operator?.isComplete === false;
+  return isCertain || world.choices.chance([1, odds], 'spread work');
 }
 
 /**

@@ -41,9 +41,10 @@ export function* takeCensus(
   function* addStepsOf(activity: CensusActivity): Coroutine {
     const times = isOfOperator(activity) ? occurrencesMin : repetitions;
     const found = yield* recurringIn(session, round, activity, times, occurrencesMin);
-    // A heartbeat may look like a message that carries data, so only its repetitions are dropped.
+    // A heartbeat may look like a message that carries data, so only its repetitions are dropped. A task of the operator lasts for many heartbeats.
     const isBackground = (each: Occurrence) =>
-      backgroundKinds.has(each.kind) && !each.step.name.endsWith('#1') && !isOpaque(each);
+      (isOfOperator(activity) || (backgroundKinds.has(each.kind) && !isOpaque(each))) &&
+      !each.step.name.endsWith('#1');
     steps.push(
       ...found.filter((each) => !isBackground(each) && !isKnown(each.step, steps)).map(({ step }) => step),
     );

@@ -8,6 +8,7 @@ import type { Scenario } from '../../../scenario/scenario.ts';
 import { allowsFault } from '../../../world/faults/permissions.ts';
 import { withSlowDisks } from '../attacks/strategy.ts';
 import { crashes } from '../crashes.ts';
+import { isOfOperator } from './operator-round.ts';
 import { isOfLocks } from './session.ts';
 import { isClientRole, operatorRoles } from './steps.ts';
 import { lastFaults, longWait, type SingleFault, singleFaultTable } from './table.ts';
@@ -20,6 +21,8 @@ export interface Pair {
 
 /** Starting a system costs as much as several rounds, but a run with many rounds is slow to shrink. */
 export const pairsPerPart = 10;
+
+const faultsDuringTasks = ['reboot', 'isolation', 'late message'];
 
 export const nameOf = ({ fault, step }: Pair): string => `${fault.name} at ${step.activity}: ${step.name}`;
 
@@ -58,15 +61,18 @@ function pairsOf({ steps }: Census, given: Scenario): Pair[] {
   // If a fault has no victim of its own, it makes no difference which machine is idle.
   const isRedundant = ({ fault, step }: Pair) =>
     fault.target === 'all' && step.type === 'idle' && step !== firstIdle;
+  // A task of the operator takes many steps, so only the faults that differ most are tried at each.
+  const isMinor = ({ fault, step }: Pair) =>
+    isOfOperator(step.activity) && !faultsDuringTasks.includes(fault.name);
   return steps
     .flatMap((step) => singleFaultTable.map((fault) => ({ fault, step })))
     .filter((pair) => pair.fault.lasts !== 'for good' && pair.fault.suits(pair.step))
-    .filter((pair) => isAllowed(pair, given) && !isRedundant(pair));
+    .filter((pair) => isAllowed(pair, given) && !isRedundant(pair) && !isMinor(pair));
 }
 
 /**
  * Orders pairs so that any number of first ones is as varied as it can be. The long wait and the faults of idle machines come first. After
- * those, the next pair is always the one whose fault, victim and step have been used least.
+ * those, the next pair is always the one whose fault, victim and step have been used least. The operator gets at most every other turn.
  */
 function mostVariedFirst(pairs: readonly Pair[]): Pair[] {
   const uses = new Map<string, number>();
@@ -74,6 +80,7 @@ function mostVariedFirst(pairs: readonly Pair[]): Pair[] {
     const { fault, step } = pair;
     const traits = [
       { name: fault.name, weight: 1 },
+      { name: isOfOperator(step.activity) ? 'the operator' : 'the clients', weight: 4 },
       { name: `${step.activity}: ${step.name}`, weight: 2 },
       { name: `${fault.name} of ${victimsOf(pair).join(' and ')} at ${step.activity}`, weight: 4 },
     ];

@@ -123,6 +123,11 @@ export const singleFaults: Strategy = {
     const parts = partsOf(census, given, (role) => replicas.includes(role));
     const all = parts.flat();
     Object.assign(run.singleFaults, { total: all.length, parts: parts.length });
+    if (
+      census.steps.some(({ receiver }) => receiver) &&
+      !census.steps.some(({ isCancellable }) => isCancellable)
+    )
+      run.singleFaults.cannotCancel = true;
     const number = /^[1-9]\d{0,14}$/.test(seed.base) ? Number(seed.base) - 1 : hashText(seed.base) >>> 0;
     const only = seed.changes.get(pairLabel)?.get(0);
     const pairs =
