@@ -32,5 +32,5 @@ export function singleFaultsText({ sweep, origin }: Pick<Result, 'sweep' | 'orig
 /** Empty unless clients could not be made to cancel their calls. */
 export const uncancelledText = (outcomes: readonly Pick<Outcome, 'singleFaults'>[]): string =>
   outcomes.some(({ singleFaults }) => singleFaults?.cannotCancel)
-    ? 'no call was cancelled: give your functions an AbortSignal as their last parameter, or let your client program take the call "cancel"'
+    ? 'no call was cancelled: give your functions a parameter called signal, or let your client program take the call "cancel"'
     : '';

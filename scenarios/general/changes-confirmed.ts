@@ -14,7 +14,7 @@ export const changesConfirmed: FinalInvariant = atTheEnd(
   'The cluster confirms each change of its members that an operator has begun, once the faults are over.',
   () => {
     let unconfirmed: OperatorView['unconfirmed'] | undefined;
-    let host = '';
+    let [host, startsServers] = ['', false];
     /** Machines that are down, or have not finished booting. */
     const absent = new Set<string>();
     return {
@@ -22,7 +22,8 @@ export const changesConfirmed: FinalInvariant = atTheEnd(
         if (observed.up && observed.state !== undefined) absent.delete(observed.host);
         else absent.add(observed.host);
         const view = operatorView.of(observed.state);
-        if (view !== undefined) [host, unconfirmed] = [observed.host, view.unconfirmed];
+        if (view !== undefined)
+          [host, unconfirmed, startsServers] = [observed.host, view.unconfirmed, view.startsServers === true];
       },
       judge(nowUs) {
         if (unconfirmed === undefined) return inconclusive('no operator changes the members');
@@ -31,7 +32,7 @@ export const changesConfirmed: FinalInvariant = atTheEnd(
         if (unconfirmed.length === 0) return passed;
         // Its disk may be damaged for good, and then the cluster is right to refuse.
         const dead = unconfirmed.find(({ change, server }) => change !== 'remove' && absent.has(server));
-        if (dead !== undefined)
+        if (dead !== undefined && !startsServers)
           return inconclusive(`the operator wants to add ${dead.server}, which does not boot`);
         const wanted = unconfirmed.map(({ change, server }) => `${change} ${server}`).join(' and ');
         const message = `at the end the cluster still had not confirmed the request of the ${host} to ${wanted}`;

@@ -46,6 +46,7 @@ export { judgeSweep } from './search/sweep.ts';
 export type * from './search/sweep-result.ts';
 export type { RunReason } from './verdict/reason.ts';
 export type { FaultFacts, SourceLocation, TraceEvent, TraceEventOf } from './world/events.ts';
+export { isRequest } from './world/fault-traits.ts';
 export { epochUs } from './world/machines/clock.ts';
 export type { ReportedFact } from './world/machines/reports.ts';
 export type { UndeliveredMessage } from './world/machines/undelivered.ts';

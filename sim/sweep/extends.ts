@@ -9,7 +9,7 @@ import { withRunPath } from '../engine/scenario/machines/command.ts';
 import { withPaths } from '../engine/scenario/machines/section.ts';
 import { withModulePath } from '../engine/scenario/module-path.ts';
 import type { DataMap, Draft, SourceData } from '../engine/scenario/notation/source.ts';
-import { requestIn } from '../engine/scenario/operator.ts';
+import { looksLikeRequest, requestIn } from '../http/requests/operator-task.ts';
 
 /** These keys describe the results of one particular scenario, and would be wrong for any other. */
 const notInherited = ['seeds', 'expect', 'regression', 'saved', 'premise'];
@@ -87,7 +87,7 @@ export function relocatePrograms(scenario: DataMap, relocate: (path: string) => 
   for (const program of isMap(workload) ? [workload, workload.setup] : [])
     if (isMap(program) && typeof program.run === 'string') program.run = withRunPath(program.run, relocate);
   for (const [name, task] of Object.entries(isMap(operator) ? operator : {}))
-    if (typeof task === 'string' && requestIn(task) === undefined)
+    if (typeof task === 'string' && requestIn(task) === undefined && !looksLikeRequest(task))
       (operator as DataMap)[name] = withRunPath(task, relocate);
   for (const [name, written] of Object.entries(isMap(invariants) ? invariants : {})) {
     const short = typeof written === 'string' && isFunctionPath(written) ? 'run' : 'sql';

@@ -2,7 +2,6 @@
 import type { Catalogue } from '../scenario/catalogue/catalogue.ts';
 import { replicasAmong } from '../scenario/hosts.ts';
 import type { Scenario } from '../scenario/index.ts';
-import { isRequest } from '../world/fault-traits.ts';
 import type { Faults } from '../world/faults/faults.ts';
 import { Operator } from '../world/machines/operator.ts';
 import type { World } from '../world/world.ts';
@@ -21,10 +20,7 @@ export function addOperator(world: World, faults: Faults, scenario: Scenario, ca
     start(server) {
       if (!faults.killed.has(server)) world.restart(server);
     },
-    haveFaultsEnded: (beforeUs) =>
-      faults.started.every(
-        ({ line, endedUs }) => endedUs !== undefined || line.atUs > beforeUs || isRequest(line.fault.kind),
-      ),
+    haveFaultsEnded: (untilUs) => faults.haveEnded(untilUs),
   });
   world.operator = operator;
   world.programs.mayExit = (server) => operator.mayExit(server);

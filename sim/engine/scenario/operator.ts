@@ -10,21 +10,9 @@ import type { Issue, ProblemDetails } from './problem.ts';
 /** A request or a command for each task, by its name. */
 export type OperatorTasks = Readonly<Record<string, string>>;
 
-/** The parts of a task that is an HTTP request. Undefined for a command. */
-export function requestIn(task: string) {
-  const [, method, url, body] =
-    /^([A-Z]+) (https?:\/\/(?:\{(?:[^{}]|\{[^{}]*\})*\}|[^\s{])+)(?: (.+))?$/s.exec(task) ?? [];
-  return method === undefined ? undefined : { method, url: url!, body };
-}
-
 export const operator = z
   .record(z.string(), text(10_000))
   .superRefine((tasks, context) => {
-    for (const [name, task] of Object.entries(tasks)) {
-      if (!/^(GET|PUT|POST|PATCH|DELETE) /.test(task) || requestIn(task) !== undefined) continue;
-      const hint = `write the whole URL, as in ${task.split(' ')[0]} http://{leader}:8080/members/{machine}`;
-      report(context, { code: 'syntax', message: 'this request does not say where it goes', hint }, [name]);
-    }
     const [given, missing] = 'add' in tasks ? ['add', 'remove'] : ['remove', 'add'];
     if (!(given in tasks) || missing in tasks) return;
     const hint = `skerry removes a member and adds it again, so write ${missing}: with a request or a command`;

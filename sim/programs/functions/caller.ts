@@ -34,20 +34,26 @@ interface Call {
   /** Undefined if the process has no such function. */
   readonly task: Task | undefined;
   readonly args: readonly unknown[];
+  /** The object whose method it is. */
+  readonly owner?: object;
   /** Is called first, in the same turn. */
   readonly steer?: () => unknown;
 }
 
 /** The calls that are never cancelled, because nothing else would free what they give back. */
 const cleanUps = ['release', 'abort', 'leave', 'close'];
-/** How long a client may take to close. */
-const closeMs = 10_000;
+/** How long a client may take to close, or to finish a call that has been cancelled. */
+const cleanUpMs = 10_000;
 const labelLengthMax = 60;
 /** The function through which a client file can be told which server to ask next. */
 const serverSetter = 'useServer';
 
 /** The name of an export, or several of which one is enough. */
 type Wanted = string | readonly string[];
+
+function withSignal(args: readonly unknown[], place: number, signal: AbortSignal): unknown[] {
+  return [...(place === Infinity ? args : Array.from({ length: place }, (_, at) => args[at])), signal];
+}
 
 const createStarted = () => new Set<Host<never>>();
 
@@ -57,6 +63,8 @@ export class FunctionCaller {
   /** The machines on which it may find the functions. */
   readonly #machines: readonly HostId[];
   readonly #choice: ServerChoice;
+  /** Resolves once the latest `acquire` that was cancelled has ended, and has left no lock behind. */
+  #cancelledAcquire: Promise<unknown> | undefined;
 
   /**
    * @param startClient if given, the client calls a program of its own instead of those of the servers
@@ -153,6 +161,10 @@ export class FunctionCaller {
    * @throws Refused if it had no effect; a programming error as it is; any other error, with an `answer`, if its outcome is unknown
    */
   async call(name: string, args: readonly unknown[], timeoutMs?: number): Promise<Returned> {
+    const cancelled = this.#cancelledAcquire;
+    this.#cancelledAcquire = undefined;
+    // If a lock belongs to the client rather than to the call, giving back the old one would release the new one.
+    if (cancelled !== undefined) await this.within(cleanUpMs, cancelled).catch(() => {});
     const { id: client } = this.host;
     const { servers, replicas } = this.#context;
     const isSteerable = this.exporters(serverSetter).includes(client);
@@ -197,7 +209,14 @@ export class FunctionCaller {
     args: readonly unknown[],
   ): Promise<unknown> {
     const task = (result as Record<string, Task>)[name]!.bind(result);
-    return (await this.#run(process, answer.by ?? this.host.id, { name, task, args }, this.timeoutMs)).result;
+    return (
+      await this.#run(
+        process,
+        answer.by ?? this.host.id,
+        { name, task, args, owner: result as object },
+        this.timeoutMs,
+      )
+    ).result;
   }
 
   /**
@@ -208,8 +227,8 @@ export class FunctionCaller {
   async close(): Promise<void> {
     const { id, clock } = this.host;
     if (!this.#machines.includes(id)) return;
-    if (this.exporters('close').length === 0) return clock.sleep(closeMs);
-    await this.callOn(id, 'close', [], closeMs).catch((error) => {
+    if (this.exporters('close').length === 0) return clock.sleep(cleanUpMs);
+    await this.callOn(id, 'close', [], cleanUpMs).catch((error) => {
       if (programmingErrorIn(error) !== undefined) throw error;
     });
   }
@@ -220,12 +239,12 @@ export class FunctionCaller {
     const place = machine === host.id ? {} : { by: machine };
     if (task === undefined || !process.isRunning)
       throw Object.assign(new Refused(), { answer: { kind: 'unavailable', label: 'not running', ...place } });
-    const isCancellable = !cleanUps.includes(name) && process.takesSignal(task, args.length);
-    const controller = isCancellable ? new AbortController() : undefined;
+    const signalPlace = this.#mayCancel(name) ? process.signalPlaceOf(name, call.owner) : undefined;
+    const controller = signalPlace === undefined ? undefined : new AbortController();
     let begunUs = 0;
     const returned = process.run(host, () => {
       begunUs = host.run.nowUs;
-      const begin = () => task(...args, ...(controller ? [controller.signal] : []));
+      const begin = () => task(...(controller ? withSignal(args, signalPlace!, controller.signal) : args));
       const switching = steer?.();
       return switching === undefined ? begin() : Promise.resolve(switching).then(begin);
     });
@@ -237,7 +256,8 @@ export class FunctionCaller {
     });
     const onGiveUp = () => {
       void process.run(host, () => controller!.abort()).catch(() => {});
-      returned.then((result) => this.#giveBack(call, success(result))).catch(() => {});
+      const givingBack = returned.then((result) => this.#giveBack(call, success(result))).catch(() => {});
+      if (name === 'acquire') this.#cancelledAcquire = givingBack;
     };
     try {
       return success(await this.within(timeoutMs, returned, controller && onGiveUp));
@@ -252,6 +272,7 @@ export class FunctionCaller {
       throw Object.assign(isRefused(error) ? new Refused() : new Error(), {
         answer: { kind, label, ...place },
         output,
+        isCancelled: controller !== undefined && error instanceof TimedOut,
       });
     }
   }
@@ -259,6 +280,11 @@ export class FunctionCaller {
   /** How long it waits for a function that should return soon. */
   get timeoutMs(): number {
     return Number(this.#context.options.timeout);
+  }
+
+  /** A lock that is granted to a cancelled request may never reach its client, and must then expire. */
+  #mayCancel(name: string): boolean {
+    return !cleanUps.includes(name) && !(name === 'acquire' && this.#context.options.expires === false);
   }
 
   /** A call may succeed although it has been cancelled. Like any careful caller, the client then gives back what it has been granted. */

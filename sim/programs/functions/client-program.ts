@@ -39,8 +39,9 @@ export function startClientProgram(start: StartCommand, host: ProcessHost): void
       const isFinding = end.error !== undefined && exported.byMachine.has(host.id) && !lines.isReady;
       const isIdle = end.status === 0 && !exported.byMachine.has(host.id);
       // A program may answer `close` by exiting.
-      const hasClosed = end.status === 0 && host.run.clientLives.get(host.id)?.isClosing;
-      if (!isFinding && !hasClosed)
+      const life = host.run.clientLives.get(host.id);
+      if (end.status === 0 && life?.isClosing) host.clock.after(0, () => life.endClosing());
+      else if (!isFinding)
         host.run.giveUpOnClient(host.id, isIdle ? `${unreadyText}, and has exited` : endText(end));
       return !isFinding;
     },

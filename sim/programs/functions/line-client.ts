@@ -131,8 +131,8 @@ export class LineClient implements Exporter {
     return (...args) => this.#call(name, args);
   }
 
-  takesSignal(): boolean {
-    return this.#offer?.calls.includes('cancel') ?? false;
+  signalPlaceOf(): number | undefined {
+    return this.#offer?.calls.includes('cancel') ? Number.POSITIVE_INFINITY : undefined;
   }
 
   exported(name: string): unknown {
@@ -178,7 +178,7 @@ export class LineClient implements Exporter {
     this.#writeLine(JSON.stringify({ id, call: name, server, ...origin, ...named }));
     // A client may answer `cancel` like any other call, but need not.
     const cancel = () => this.#open.has(id) && this.#call('cancel', [], { of: id, server }).catch(() => {});
-    (args[parameters.length] as AbortSignal | undefined)?.addEventListener('abort', cancel);
+    args.find((each) => each instanceof AbortSignal)?.addEventListener('abort', cancel);
     return new Promise((resolve, reject) => this.#open.set(id, { name, resolve, reject }));
   }
 }

@@ -60,7 +60,11 @@ export function eventLogClientOf(call: FunctionCall, caller: FunctionCaller): Ev
     async function method(name: string, ...args: unknown[]): Promise<unknown> {
       const methods = current ?? methodsOf(caller, 'consumer', await call('consumer', topic, group), 'leave');
       current = undefined;
-      const result = await methods(name, ...args);
+      const result = await methods(name, ...args).catch((error) => {
+        // The consumer is still alive, and would keep its partitions.
+        if (error?.isCancelled) void methods('leave').catch(() => {});
+        throw error;
+      });
       current = methods;
       return result;
     }

@@ -178,8 +178,7 @@ class RunningCommand {
     const isExempt =
       mayCrash ||
       host.run.disturbances.disturbedStarts.has(host.id) ||
-      host.run.mayExit(host.id) ||
-      (restartMs !== undefined && !hasCrashed(culprit));
+      ((restartMs !== undefined || host.run.mayExit(host.id)) && !hasCrashed(culprit));
     this.#finish(culprit, isExempt ? undefined : errorOf(culprit));
   }
 

@@ -85,8 +85,7 @@ export function exporterOf(running: RunningObject, { objects, members }: Offer):
       return incarnation.alive;
     },
     reportsLoss: ((exported('acquire') as (() => unknown) | undefined)?.length ?? 0) > 1,
-    // A further parameter of somebody's own class is more likely to mean something else.
-    takesSignal: () => false,
+    signalPlaceOf: () => undefined,
     exported,
     find: (name) =>
       typeof exported(name) === 'function'

@@ -8,6 +8,17 @@ import type { EventLoop } from './loop/event-loop.ts';
 
 type Exports = Readonly<Record<string, unknown>>;
 
+/** The position of the parameter that is called `signal`. The name decides, because a further parameter may mean anything, such as a time to live. */
+export function signalPlaceIn(task: unknown): number | undefined {
+  const [, parameters = ''] = /^[^(=]*\(([^)]*)\)/.exec(typeof task === 'function' ? String(task) : '') ?? [];
+  const names = parameters
+    .replace(/\/\*.*?\*\/|\/\/.*/g, '')
+    .replace(/\{[^}]*\}|\[[^\]]*\]/g, '_')
+    .split(',');
+  const place = names.findIndex((name) => /^\s*_?signal\b/.test(name));
+  return place < 0 ? undefined : place;
+}
+
 /** To be called when the main module has been loaded. A process without such functions is left to itself. */
 export function offerExports(host: ProcessHost, loop: EventLoop, exports: Exports): void {
   // The methods of an object need their `this`.
@@ -33,8 +44,8 @@ export function offerExports(host: ProcessHost, loop: EventLoop, exports: Export
     },
     // The length of a function leaves out default and rest parameters.
     reportsLoss:
-      exported('reportsLoss') !== false && ((exported('acquire') as () => unknown)?.length ?? 0) > 1,
-    takesSignal: (task, parameters) => task.length === parameters + 1,
+      ((exported('acquire') as () => unknown)?.length ?? 0) > 1 && signalPlaceIn(exported('acquire')) !== 1,
+    signalPlaceOf: (name, owner = ownerOf(name)) => signalPlaceIn((owner as Exports | undefined)?.[name]),
     exported,
     find(name) {
       const owner = ownerOf(name);

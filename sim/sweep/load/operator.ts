@@ -1,9 +1,10 @@
 /** Loads the requests and commands that a scenario names under `operator`. */
+
 import type { ProgramClient } from '../../../protocols/clients.ts';
 import { variantsOfTask } from '../../engine/scenario/machines/placeholders.ts';
 import { programSchema } from '../../engine/scenario/machines/program.ts';
 import type { Machines } from '../../engine/scenario/machines/spec.ts';
-import { type OperatorTasks, requestIn } from '../../engine/scenario/operator.ts';
+import type { OperatorTasks } from '../../engine/scenario/operator.ts';
 import type { MakeAttempt } from '../../engine/world/machines/operator.ts';
 import type { ProcessHost } from '../../engine/world/programs/process-host.ts';
 import { CookieJar } from '../../http/client/cookies.ts';
@@ -11,7 +12,9 @@ import { deliver } from '../../http/client/exchange.ts';
 import { clientOn } from '../../http/client/on-machine.ts';
 import { excerptOf } from '../../http/messages.ts';
 import { typeOfBody } from '../../http/requests/fill.ts';
+import { looksLikeRequest, requestIn } from '../../http/requests/operator-task.ts';
 import { runCommand } from '../../programs/functions/client-program.ts';
+import { EntryError } from '../../sandbox/modules/module-error.ts';
 import { joinModules, type WithMachines } from './machines.ts';
 import { loadCommand } from './programs.ts';
 
@@ -30,6 +33,11 @@ export async function withOperator(
   async function load(task: string, text: string): Promise<Perform> {
     const request = requestIn(text);
     if (request !== undefined) return (host) => send(request, host);
+    if (looksLikeRequest(text)) {
+      const hint = `write the whole URL, as in ${text.split(' ')[0]} http://{leader}:8080/members/{machine}`;
+      const message = 'this request does not say where it goes';
+      throw new EntryError(text, { path: ['operator', task], code: 'syntax', message, hint });
+    }
     const setting = { folder: module.file, sleeps: true };
     const { start, modules } = await loadCommand(programSchema.parse({ run: text }), setting, [
       'operator',

@@ -4,7 +4,12 @@ import { dirname } from 'node:path';
 import type { Host } from '../../../protocols/host.ts';
 import type { Role } from '../../../protocols/protocol.ts';
 import { copiesOf } from '../../engine/scenario/machines/placeholders.ts';
-import type { Machines, ProgramSpec, variantKeys } from '../../engine/scenario/machines/spec.ts';
+import type {
+  Machines,
+  ProgramSpec,
+  ProgramVariant,
+  variantKeys,
+} from '../../engine/scenario/machines/spec.ts';
 import type { Path } from '../../engine/scenario/problem.ts';
 import type { MissingFeature } from '../../engine/world/programs/missing-features.ts';
 import type { ProcessHost } from '../../engine/world/programs/process-host.ts';
@@ -61,22 +66,30 @@ type Versions = Awaited<ReturnType<typeof loadVersions>>;
 /** Loads the program of one machine, the version that it is upgraded to, and the one with which it rejoins its cluster. */
 async function loadVersions(name: string, spec: ProgramSpec, setting: CommandSetting) {
   const current = await loadCommand(spec, setting, ['machines', name, 'run']);
-  const load = (key: (typeof variantKeys)[number], variant = spec[key]) =>
-    variant &&
-    loadCommand({ ...spec, ...variant, env: { ...spec.env, ...variant.env } }, setting, [
-      'machines',
-      name,
-      key,
-      'run',
-    ]);
-  const [next, rejoining] = [await load('upgrade'), await load('rejoin')];
+  const load = async (...keys: (typeof variantKeys)[number][]) => {
+    if (!keys.every((key) => key in spec)) return undefined;
+    const varied = keys.reduce((base, key) => withVariant(base, spec[key]!), spec);
+    return loadCommand(varied, setting, ['machines', name, keys.at(-1)!, 'run']);
+  };
+  const [next, rejoining, nextRejoining] = [
+    await load('upgrade'),
+    await load('rejoin'),
+    await load('upgrade', 'rejoin'),
+  ];
   return {
     current: current.start,
     next: next?.start,
-    rejoining: rejoining?.start,
+    rejoining: rejoining && { current: rejoining.start, next: nextRejoining?.start },
     modules: [current, next, rejoining].flatMap((each) => each?.modules ?? []),
   };
 }
+
+const withVariant = (spec: ProgramSpec, { run = spec.run, args = [], env }: ProgramVariant): ProgramSpec => ({
+  ...spec,
+  run,
+  args: [...spec.args, ...args],
+  env: { ...spec.env, ...env },
+});
 
 /**
  * Loads the programs of a file or a command. They run one after the other, and the last one gets the `args` of the entry.
@@ -183,15 +196,16 @@ export function asEntryError(error: unknown, value: string, path: Path): unknown
   });
 }
 
+interface Starts {
+  readonly current: StartCommand;
+  readonly next?: StartCommand | undefined;
+}
+
 /** Each machine runs the next version, if there is one, after its first orderly stop. */
 export const roleOf = (
   name: string,
   spec: ProgramSpec,
-  versionsOn: (machine: string) => {
-    readonly current: StartCommand;
-    readonly next?: StartCommand | undefined;
-    readonly rejoining?: StartCommand | undefined;
-  },
+  versionsOn: (machine: string) => Starts & { readonly rejoining?: Starts | undefined },
 ): Role => ({
   prefix: name,
   isNamed: true,
@@ -200,9 +214,10 @@ export const roleOf = (
   program() {
     let hasStopped = false;
     return (host: Host<never>) => {
-      const { current, next, rejoining } = versionsOn(host.id);
+      const versions = versionsOn(host.id);
       const hasRejoined = (host as ProcessHost).run.rejoined.has(host.id);
-      const start = (hasRejoined && rejoining) || (hasStopped && next) || current;
+      const { current, next } = (hasRejoined && versions.rejoining) || versions;
+      const start = (hasStopped && next) || current;
       if (start === next) host.log('runs the new version');
       start(host as ProcessHost, {
         onStop() {

@@ -1,9 +1,11 @@
 /** The section `operator`, as data. */
+
 import { expect, test } from 'vitest';
 import { variantsOfTask } from '../../../sim/engine/scenario/machines/placeholders.ts';
 import { programSchema } from '../../../sim/engine/scenario/machines/program.ts';
-import { operator, operatorIssues, requestIn } from '../../../sim/engine/scenario/operator.ts';
+import { operator, operatorIssues } from '../../../sim/engine/scenario/operator.ts';
 import type { Fault } from '../../../sim/engine/world/spec.ts';
+import { requestIn } from '../../../sim/http/requests/operator-task.ts';
 
 test('a task names the server that it concerns, and the member that is asked', () => {
   const machines = { n: programSchema.parse({ run: './node.js', count: 2 }) };
@@ -22,11 +24,9 @@ test('a request may have a body, and spaces in its placeholders', () => {
   expect(requestIn('./ctl join http://n1')).toBeUndefined();
 });
 
-test.each([
-  [{ remove: './ctl remove' }, 'remove also needs add'],
-  [{ snapshot: 'POST /snapshot' }, 'this request does not say where it goes'],
-])('%j is rejected', (tasks, message) => {
-  expect(operator.safeParse(tasks).error?.issues.map((issue) => issue.message)).toEqual([message]);
+test('a member that can be removed must be added again', () => {
+  const { error } = operator.safeParse({ remove: './ctl remove' });
+  expect(error?.issues.map(({ message }) => message)).toEqual(['remove also needs add']);
 });
 
 test.each<[Fault, string | undefined]>([

@@ -115,5 +115,5 @@ test('a client that can cancel is told which call to cancel, unless it has answe
   first.abort();
   second.abort();
   expect(sent.slice(2)).toEqual([{ id: 3, call: 'cancel', server: 'n2', of: 1 }]);
-  expect([client.takesSignal(), readyClient('get').client.takesSignal()]).toEqual([true, false]);
+  expect([client.signalPlaceOf(), readyClient('get').client.signalPlaceOf()]).toEqual([Infinity, undefined]);
 });

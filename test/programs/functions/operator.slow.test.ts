@@ -15,7 +15,7 @@ async function run(given: object, options = {}) {
 test('a lock that is granted although its request was cancelled is given back', async () => {
   const { verdict, faults } = await run({
     machines: { locks: fixture('fixtures/lavish-lock') },
-    workload: { type: 'mutex', expires: false, hold: '10ms', clients: 2, keys: 1 },
+    workload: { type: 'mutex', lease: '1h', hold: '10ms', clients: 2, keys: 1 },
     duration: '2s',
     faults: [{ every: '90ms', client: { cancel: ['c1'] } }],
   });
@@ -55,7 +55,7 @@ describe('a majority follows the members', () => {
 
   test('in the budget of the nemesis, which takes neither of two members down', async () => {
     const nemesis = { faults: [{ kind: 'pause', weight: 1000 }], every: '200ms', lasts: '100ms' };
-    const { record } = await run({ ...raft(), faults: [removal], nemesis });
+    const { record } = await run({ ...raft({ env: { ALL: '{all}' } }), faults: [removal], nemesis });
     const paused = (isWanted: (atUs: number) => boolean) =>
       new Set(
         record!.faults.flatMap(({ atUs, fault }) =>
@@ -78,8 +78,17 @@ test('a server that is replaced starts with an empty disk, and may exit only whi
   });
   expect(violations[0]).toMatchObject({
     check: 'no-uncaught-error',
-    message: expect.stringContaining('has the files []'),
+    message: expect.stringContaining('status 3'),
   });
+});
+
+test('a change that the cluster never confirms is a finding', async () => {
+  const operator = { ...tasks, add: 'PUT http://{leader}:81/members/{machine}' };
+  const { violations } = await run({
+    ...raft(undefined, operator),
+    faults: [{ at: '4s', members: { replace: ['n3'] } }],
+  });
+  expect(violations.map(({ check }) => check)).toEqual(['changes-confirmed']);
 });
 
 describe('the trial', () => {
@@ -96,10 +105,24 @@ describe('the trial', () => {
 
   test.each([
     ['POST http://{machine}:81/snapshot', 'POST http://n3:81/snapshot got no response: ECONNREFUSED'],
+    [fixture('fixtures/hanging-chore'), 'it was still running after 30 s'],
     [fixture('fixtures/failing-chore'), 'exited with status 2\n  │ no such table'],
   ])('shows the last attempt at a task that never succeeds: %#', async (snapshot, text) => {
     const { path, notes } = (await failureOf(raft(undefined, { snapshot })))!;
     expect([path, notes!.join('\n')]).toEqual([['operator', 'snapshot'], expect.stringContaining(text)]);
+  });
+
+  test('rejects a change that fails if it is repeated', async () => {
+    const remove = fixture('fixtures/chore-that-works-once');
+    expect(await failureOf(raft(undefined, { ...tasks, remove }))).toMatchObject({
+      message: 'remove has worked once, but fails if it is repeated',
+    });
+  });
+
+  test('is not needed to reject a request without a host', async () => {
+    await expect(run(raft(undefined, { snapshot: 'POST /snapshot' }))).rejects.toThrow(
+      'does not say where it goes',
+    );
   });
 
   test('blames the scenario if a server does not stay up after it has been added again', async () => {

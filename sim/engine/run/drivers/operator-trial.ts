@@ -1,7 +1,7 @@
 /** In the trial run before a sweep, has the operator do each of its tasks. One that fails without any fault is a mistake in the scenario. */
 import type { SetUpFailure } from '../../scenario/catalogue/workload.ts';
 import type { Machine } from '../../world/machines/machine.ts';
-import type { Operator, Order } from '../../world/machines/operator.ts';
+import type { Operator, OperatorOrder } from '../../world/machines/operator.ts';
 import type { Clients } from './clients.ts';
 
 const [stepUs, taskUsMax] = [100_000, 60_000_000];
@@ -11,7 +11,7 @@ const outputLinesMax = 6;
 
 export async function tryOperator(clients: Clients, operator: Operator): Promise<SetUpFailure | undefined> {
   const { world, faults } = clients.run;
-  async function perform(task: string, { id }: Machine): Promise<Order> {
+  async function perform(task: string, { id }: Machine): Promise<OperatorOrder> {
     const [order, untilUs] = [operator.order(task, id), world.nowUs + taskUsMax];
     while (!operator.isIdle && world.nowUs < untilUs) await clients.sleep(stepUs);
     return order;
@@ -19,8 +19,9 @@ export async function tryOperator(clients: Clients, operator: Operator): Promise
 
   for (const chore of operator.chores) {
     // A chore such as a handover may only suit some of the servers.
-    let order: Order | undefined;
-    for (const server of operator.replicas) if (!order?.isDone) order = await perform(chore, server);
+    let order: OperatorOrder | undefined;
+    for (const server of operator.replicas)
+      if (!order?.isDone && operator.isIdle) order = await perform(chore, server);
     if (order?.isDone === false) return failureOf(order);
   }
   if (!operator.canChangeMembers) return undefined;
@@ -36,16 +37,24 @@ export async function tryOperator(clients: Clients, operator: Operator): Promise
   for (const task of ['remove', 'add']) {
     const order = await perform(task, server);
     if (!order.isDone) return failureOf(order);
+    if (task === 'add') await clients.sleep(stayUs);
+    if (task === 'add' && !server.up) return exitOf(server, world.programs.rejoined.has(server.id));
+    const repeated = await perform(task, server);
+    if (!repeated.isDone) return { ...failureOf(repeated), ...unrepeatable(task) };
   }
-  await clients.sleep(stayUs);
-  return server.up ? undefined : exitOf(server, world.programs.rejoined.has(server.id));
+  return undefined;
 }
 
-const failureOf = ({ task, server, failure }: Order): SetUpFailure => ({
+const failureOf = ({ task, server, failure }: OperatorOrder): SetUpFailure => ({
   path: ['operator', task],
   message: `${task} has not succeeded for ${server}, although nothing was wrong`,
   hint: 'a request must get a status from 200 to 299, and a command must exit with status 0',
   notes: failure === undefined ? [] : `The last attempt: ${failure}`.split('\n'),
+});
+
+const unrepeatable = (task: string) => ({
+  message: `${task} has worked once, but fails if it is repeated`,
+  hint: 'skerry repeats it when an answer is lost, so write a command that also succeeds if nothing is left to do',
 });
 
 const exitOf = ({ id, entry, output }: Machine, hasRejoined: boolean): SetUpFailure => ({

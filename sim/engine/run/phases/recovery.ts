@@ -105,8 +105,8 @@ export class Recovery {
     }
     if (lastsUs > 0) this.phaseUs = { from: world.nowUs, to: world.nowUs + lastsUs };
     if (this.#savesRequests) this.#slowDownOnceServed();
-    world.operator?.stop();
     const core = this.chooseCore();
+    world.operator?.stop(this.plannedCore === 'all');
     world.membership?.end(this.plannedCore === 'all');
     if (this.plannedCore === 'all') this.#faults.endAll();
     else {

@@ -14,7 +14,7 @@ import type { HostId } from '../../../../protocols/host.ts';
 export type ClientActivity = 'rest' | 'write' | 'read' | 'cold read' | 'many writes' | 'contended write';
 
 /** What the operator is doing when a step occurs, such as `operator: remove the leader`. Clients are at rest then. */
-export type OperatorActivity = `operator: ${string}`;
+type OperatorActivity = `operator: ${string}`;
 
 export type CensusActivity = ClientActivity | OperatorActivity;
 
@@ -44,3 +44,6 @@ export interface Census {
   /** How many replicas the system has shown that it can do without. */
   readonly dispensable: number;
 }
+
+export const isOfOperator = (activity: CensusActivity): activity is OperatorActivity =>
+  activity.startsWith('operator: ');

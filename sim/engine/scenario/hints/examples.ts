@@ -84,7 +84,7 @@ export const programExamples: readonly string[] = [
   'machines: { <api>: { run: ./server.js, modules: { <stripe>: ./fake-stripe.js } } }',
   'machines: { <db>: { service: postgres, init: ./schema.sql } }',
   'machines: { <locks>: { protocol: locks/raft, count: 3 } }',
-  "operator: { <snapshot>: 'POST http://{machine}:8080/snapshot' }",
+  "operator: { <snapshot>: './ctl snapshot {machine}' }",
   ...faultExamples((kind) => kind === 'chore'),
   'replicas: [[alpha, beta, gamma]]',
   'invariants: { <no-debts>: select * from accounts where balance < 0 } # built-in ones go under checks',

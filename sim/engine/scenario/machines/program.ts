@@ -9,7 +9,7 @@ import { readVariables, variables, writeVariables } from './variables.ts';
 
 const differences = map({
   run: text(1_000).optional().describe('The program or the command. Default: that of the entry.'),
-  args: z.array(z.string()).optional().describe('The arguments. Default: those of the entry.'),
+  args: z.array(z.string()).optional().describe('Arguments that follow those of the entry.'),
   env: variables.optional().describe('The environment variables that are new or different.'),
 }).transform(whenValid(({ env, ...value }) => ({ ...value, ...(env && { env: readVariables(env) }) })));
 

@@ -51,7 +51,7 @@ export interface ProgramSpec {
   readonly rejoin?: ProgramVariant;
 }
 
-/** Another way to start the machines of an entry. Its `env` is added to that of the entry. */
+/** Another way to start the machines of an entry. Its `args` and `env` are added to those of the entry. */
 export type ProgramVariant = Partial<Pick<ProgramSpec, 'run' | 'args' | 'env'>>;
 
 /** The keys of an entry whose values are such variants. */

@@ -69,7 +69,9 @@ class CheckResolver {
 
   #checks(workload: Workload | undefined, guaranteedProgress: OptionValues = {}): CheckSpec[] | undefined {
     const written = this.#sections.checks;
-    if (written === undefined) return workload && this.#defaultChecks(workload.checks, workload);
+    const ofOperator = 'add' in (this.#sections.operator ?? {}) ? ['changes-confirmed'] : [];
+    if (written === undefined)
+      return workload && this.#defaultChecks([...workload.checks, ...ofOperator], workload);
     for (const [index, { name }] of written.entries()) {
       if (written.findIndex((check) => check.name === name) === index) continue;
       const message = `check "${name}" is listed twice`;

@@ -66,6 +66,8 @@ export interface SharedFaultState {
   readonly paused: ReferenceCounts;
   readonly wrongClocks: ReferenceCounts;
   readonly leader: LeaderGuess;
+  /** Whether the faults that began until this time have all ended. */
+  haveEnded(untilUs: number): boolean;
   /** Returns 0, 1, … `size - 1`, 0, … */
   nextInRing(size: number): number;
 }
@@ -87,7 +89,9 @@ export class FaultContext {
   }
 
   get damage(): DamageBudget {
-    return this.options.damage ?? 'any';
+    const { damage = 'any' } = this.options;
+    // The server that has been removed is the minority whose data is gone.
+    return damage === 'recoverable' && this.world.operator?.isComplete === false ? 'none' : damage;
   }
 
   /** Chooses targets for a fault that leaves them able to work. */
@@ -110,9 +114,9 @@ export class FaultContext {
     return chosen.filter((machine) => {
       if (!this.servers.includes(machine)) return true;
       if (down.has(machine) || room <= 0) return false;
-      const keepsMajority = (members: readonly Machine[]) =>
-        !members.includes(machine) || this.keepsMajorityOf(members, new Set([...down, machine]));
-      if (!planned.every(keepsMajority)) return false;
+      const hasRoom = (members: readonly Machine[]) =>
+        !members.includes(machine) || this.isWithinBudget(members, new Set([...down, machine]));
+      if (!planned.every(hasRoom)) return false;
       down.add(machine);
       room -= 1;
       return true;
@@ -120,7 +124,7 @@ export class FaultContext {
   }
 
   /** Whether a cluster with these members is within the budget while these machines are down. */
-  keepsMajorityOf(members: readonly Machine[], down: ReadonlySet<Machine>): boolean {
+  isWithinBudget(members: readonly Machine[], down: ReadonlySet<Machine>): boolean {
     const { downMax = Infinity } = this.options;
     const isLimited = downMax < this.servers.length;
     return !isLimited || 2 * members.filter((member) => down.has(member)).length < members.length;

@@ -24,7 +24,7 @@ function chooseServers(world: World, servers: readonly Machine[], core: Core): r
     ...order.filter(({ id }) => damaged.has(id)),
   ];
   // A majority of every configuration that may be in force.
-  const configurations = world.membership?.possible ?? [world.servers];
+  const configurations = world.membership?.possible ?? membersOfPrograms(world) ?? [world.servers];
   const missing = configurations.map((members) => ({
     members: new Set(members),
     count: Math.floor(members.length / 2) + 1,
@@ -37,6 +37,11 @@ function chooseServers(world: World, servers: readonly Machine[], core: Core): r
   }
   return servers.filter(({ id }) => chosen.has(id));
 }
+
+const membersOfPrograms = ({ operator }: World) =>
+  operator?.isComplete === false
+    ? operator.possible.map((members) => members.map(({ id }) => id))
+    : undefined;
 
 /** Whether these servers are a majority of the members of a cluster of programs, whatever has become of a change that is under way. */
 export const hasMajorityOfMembers = ({ operator }: World, core: readonly Machine[]): boolean =>

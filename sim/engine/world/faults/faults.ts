@@ -3,6 +3,7 @@
 import type { HostId } from '../../../../protocols/host.ts';
 import { invariant } from '../../kernel/invariant.ts';
 import type { FaultFacts, ScriptedFault } from '../events.ts';
+import { isRequest } from '../fault-traits.ts';
 import type { Machine } from '../machines/machine.ts';
 import type { Fault, FaultKind } from '../spec.ts';
 import type { World } from '../world.ts';
@@ -69,6 +70,10 @@ export class Faults implements SharedFaultState {
     for (const machine of machines)
       if (machine.isHalted || damageAccount.damaged.has(machine.id)) down.add(machine);
     return down;
+  }
+
+  haveEnded(untilUs: number): boolean {
+    return [...this.#inForce.keys()].every(({ line }) => line.atUs > untilUs || isRequest(line.fault.kind));
   }
 
   nextInRing(size: number): number {

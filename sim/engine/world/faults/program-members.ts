@@ -40,8 +40,9 @@ function toRemove(
   { replicas, planned }: Operator,
 ): Machine | undefined {
   if (replicas.length < 2 || planned.at(-1)!.length < replicas.length) return undefined;
+  if (context.world.disks.damageAccount.damaged.size > 0 && context.damage !== 'any') return undefined;
   const leavesMajority = (server: Machine) =>
-    context.keepsMajorityOf(
+    context.isWithinBudget(
       replicas.filter((other) => other !== server),
       context.shared.down,
     );

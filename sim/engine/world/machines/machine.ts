@@ -243,7 +243,10 @@ export class Machine implements MachineContext {
   decommission(): void {
     this.#cancelRestart();
     if (this.incarnation !== undefined) this.#endedBecause(0, undefined);
-    if (!this.sharesDisk) this.files.losePower(() => 0, 'wipe');
+    if (this.sharesDisk) return;
+    if (this.files.listWritten().length > 0)
+      this.world.programs.traceDisturbance(this.id, 'gets an empty disk', {});
+    this.files.losePower(() => 0, 'wipe');
   }
 
   #endedBecause(code: DiskErrorCode | number, restartUs: number | undefined): void {

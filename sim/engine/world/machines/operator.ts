@@ -1,13 +1,15 @@
 /**
  * The operator of a cluster of programs. It carries out one order after another, with the requests and commands that the scenario names:
- * it removes a member, adds it again, or does a chore such as a snapshot. It also knows who the members are, as far as anybody can.
+ * it removes a member, adds it again, or does a chore such as a snapshot. It also keeps track of who the members are.
  */
+
 import type { HostId } from '../../../../protocols/host.ts';
 import type { ProcessHost } from '../programs/process-host.ts';
 import type { Machine } from './machine.ts';
+import { type OperatorView, operatorView } from './operator-view.ts';
 
 /** One attempt at an order. */
-export interface Attempt {
+export interface TaskAttempt {
   /** `add`, `remove`, or the name of a chore. */
   readonly task: string;
   readonly server: HostId;
@@ -16,9 +18,9 @@ export interface Attempt {
 }
 
 /** Makes an attempt on the operator's machine. Resolves with what has gone wrong, or with undefined if it has succeeded. */
-export type MakeAttempt = (host: ProcessHost, attempt: Attempt) => Promise<string | undefined>;
+export type MakeAttempt = (host: ProcessHost, attempt: TaskAttempt) => Promise<string | undefined>;
 
-export interface Order extends Omit<Attempt, 'leader'> {
+export interface OperatorOrder extends Omit<TaskAttempt, 'leader'> {
   attempts: number;
   isDone: boolean;
   /** What went wrong in the latest attempt that has failed. */
@@ -35,8 +37,8 @@ export interface OperatorSetting {
   guessLeader(among: readonly Machine[]): Machine | undefined;
   /** Boots a server, unless a fault keeps it down. */
   start(server: Machine): void;
-  /** Whether the faults that began before this time have all ended. */
-  haveFaultsEnded(beforeUs: number): boolean;
+  /** Whether the faults that began until this time have all ended. */
+  haveFaultsEnded(untilUs: number): boolean;
 }
 
 export const isChangeOfMembers = (task: string): boolean => task === 'add' || task === 'remove';
@@ -58,9 +60,10 @@ export class Operator {
   /** The members that the cluster has confirmed. */
   #members: readonly Machine[];
   /** The first of these may be under way. */
-  #orders: Order[] = [];
+  #orders: OperatorOrder[] = [];
   #host: ProcessHost | undefined;
   #isBusy = false;
+  #mayFail = false;
   /** When the latest removal was confirmed, if an attempt at it had failed. That request may still be on its way. */
   #doubtfulRemovalUs: number | undefined;
   /** The server that was added last, if it was running by then: with the number of that boot, and the end of `joinedUs`. */
@@ -98,7 +101,7 @@ export class Operator {
     return isAmong(this.replicas) && !this.possible.every(isAmong);
   }
 
-  /** Whether it is no bug if the program of this server ends now. */
+  /** Whether it is no bug if the program of this server exits with an error now. A crash always is one. */
   mayExit(server: HostId): boolean {
     const early = this.#earlyStart;
     const machine = early?.server === server ? this.#machineOf(server) : undefined;
@@ -109,7 +112,7 @@ export class Operator {
   }
 
   /** A change of the members is repeated until it succeeds. A chore is given up once each member has been asked. */
-  order(task: string, server: HostId): Order {
+  order(task: string, server: HostId): OperatorOrder {
     const order = { task, server, attempts: 0, isDone: false };
     this.#orders.push(order);
     // The host must only be used in a turn of the operator.
@@ -121,8 +124,14 @@ export class Operator {
     return this.#orders.length === 0;
   }
 
-  /** Drops the orders that it has not begun. */
-  stop(): void {
+  /**
+   * Drops the orders that it has not begun.
+   * @param isAllHealed whether the change that it has begun must succeed
+   */
+  stop(isAllHealed: boolean): void {
+    this.#mayFail = !isAllHealed;
+    // Checks only see what it exposes in one of its turns.
+    if (!this.isIdle) this.#host?.clock.after(0, () => {});
     this.#orders = this.#orders.filter(({ attempts }) => attempts > 0);
   }
 
@@ -130,7 +139,15 @@ export class Operator {
   boot(host: ProcessHost): void {
     this.#host = host;
     this.#isBusy = false;
+    if (this.canChangeMembers) host.expose(() => operatorView.mark(this.#view));
     void this.#work();
+  }
+
+  get #view(): OperatorView {
+    const { task: change, server } = this.#orders[0] ?? {};
+    const isChanging = this.possible.length > 1;
+    if (isChanging && this.#mayFail) return { unconfirmed: null };
+    return { unconfirmed: isChanging ? [{ change: change!, server: server! }] : [], startsServers: true };
   }
 
   async #work(): Promise<void> {
@@ -158,11 +175,11 @@ export class Operator {
     return false;
   }
 
-  async #attempt(order: Order): Promise<boolean> {
+  async #attempt(order: OperatorOrder): Promise<boolean> {
     const [host, { task, server }] = [this.#host!, order];
     const machine = this.#machineOf(server);
-    if (task === 'add' && order.attempts === 0 && this.#setting.rejoinsEmpty(machine)) {
-      host.log('empties the disk of', { server });
+    const isNew = task === 'add' && order.attempts === 0 && !this.#members.includes(machine);
+    if (isNew && this.#setting.rejoinsEmpty(machine)) {
       host.run.rejoined.add(server);
       machine.world.at(machine.world.nowUs, () => machine.decommission());
     }
@@ -185,13 +202,13 @@ export class Operator {
   }
 
   /** The member that seems to lead, and after each failure the next one. */
-  #memberToAsk({ attempts }: Order): HostId {
+  #memberToAsk({ attempts }: OperatorOrder): HostId {
     const members = this.#members;
     const first = Math.max(0, members.indexOf(this.#setting.guessLeader(members)!));
     return members[(first + attempts) % members.length]!.id;
   }
 
-  #confirm(order: Order): void {
+  #confirm(order: OperatorOrder): void {
     const machine = this.#machineOf(order.server);
     const { world, boots } = machine;
     this.#members = this.#after(this.#members, order);
@@ -214,7 +231,7 @@ export class Operator {
     if (!server.up) world.at(world.nowUs + 1, () => this.#setting.start(server));
   }
 
-  #after(members: readonly Machine[], { task, server }: Order): readonly Machine[] {
+  #after(members: readonly Machine[], { task, server }: OperatorOrder): readonly Machine[] {
     const isMember = (each: Machine) =>
       each.id === server && isChangeOfMembers(task) ? task === 'add' : members.includes(each);
     return this.replicas.filter(isMember);

@@ -41,6 +41,8 @@ export class CancellableCalls {
 
 /** A client that closes finishes its operations first, and begins no others from then on. */
 export class ClientLife {
+  /** Whether its latest operation has not succeeded. */
+  hasFailedLast = false;
   #hasBegunToClose = false;
   readonly #process: ClientProcess;
   readonly #close: () => Promise<unknown>;
@@ -65,11 +67,12 @@ export class ClientLife {
   /** Keeps the client from closing until the operation has ended. */
   awaits(operation: unknown): void {
     this.#operations += 1;
-    const end = () => {
+    const end = (reply?: unknown) => {
+      this.hasFailedLast = reply === undefined;
       this.#operations -= 1;
       this.#closeIfIdle();
     };
-    Promise.resolve(operation).then(end, end);
+    Promise.resolve(operation).then(end, () => end());
   }
 
   /** Returns false, and never calls `onClosed`, if the client has ended or has been asked before. */
@@ -83,6 +86,11 @@ export class ClientLife {
   #closeIfIdle(): void {
     if (!this.isLeaving || this.#operations > 0 || this.#hasBegunToClose) return;
     this.#hasBegunToClose = true;
-    void this.#close().then(() => this.#process.isRunning && this.#onClosed!());
+    void this.#close().then(() => this.endClosing());
+  }
+
+  /** To be called when a client that is closing has nothing left to do. */
+  endClosing(): void {
+    if (this.isClosing) this.#onClosed!();
   }
 }

@@ -10,10 +10,10 @@ export interface Exporter {
   /** Undefined unless the module, or the object that is its default export, has such a function. */
   find(name: string): ((...args: unknown[]) => unknown) | undefined;
   /**
-   * Whether a call of one of its functions can be cancelled. The function then takes an `AbortSignal` as its last argument.
-   * @param parameters the number of the other arguments
+   * The position of the `AbortSignal` among the arguments of a function, or infinity for the last one. Undefined if it takes none.
+   * @param owner the object whose method it is, unless the function is exported
    */
-  takesSignal(task: (...args: unknown[]) => unknown, parameters: number): boolean;
+  signalPlaceOf(name: string, owner?: object): number | undefined;
   /** What the module, or the object that is its default export, has under a name. */
   exported(name: string): unknown;
   /**

@@ -54,7 +54,7 @@ export class SharedRunState {
   readonly cancellableCalls = new CancellableCalls();
   /** The latest process of each client that has started. */
   readonly clientLives = new Map<HostId, ClientLife>();
-  /** Whether the program of a server may end in any way, because it is not a member of its cluster. */
+  /** Whether the program of a server may exit with an error, because it is not a member of its cluster. */
   mayExit = (_server: HostId): boolean => false;
   /** The servers that have been added to their cluster again, with an empty disk. */
   readonly rejoined = new Set<HostId>();

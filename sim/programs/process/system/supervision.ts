@@ -144,15 +144,15 @@ export class Supervision implements Ending {
   /** A step that prepares the start may fail if its command goes on without it. A server may not. */
   get #mayCrash(): boolean {
     const { mayCrash = false, nextAfterFailure } = this.#options;
-    const { id, run } = this.#host;
-    if (run.disturbances.disturbedStarts.has(id) || run.mayExit(id)) return true;
+    if (this.#host.run.disturbances.disturbedStarts.has(this.#host.id)) return true;
     return mayCrash || (nextAfterFailure !== undefined && !this.#host.hasListened);
   }
 
   exited(status: number, decision: Error, uncaught?: unknown): void {
     const { restartMs } = this.#options;
-    const isFailure = status !== 0 && restartMs === undefined && !this.#mayCrash && !this.#isStopping;
     const { id, run, output, printedUs } = this.#host;
+    const mayExit = restartMs !== undefined || this.#mayCrash || this.#isStopping || run.mayExit(id);
+    const isFailure = status !== 0 && !mayExit;
     const sinceUs = Math.max(...Object.values(printedUs)) - lastWordsUs;
     const streams = (['stdout', 'stderr'] as const).filter((stream) => printedUs[stream]! >= sinceUs);
     if (status !== 0 && !this.#isStopping)

@@ -2,16 +2,16 @@
 
 import { getOrCreate } from '../../../../check/collections.ts';
 import type { Census, CensusActivity, DistinctStep } from '../../../run/settings/census.ts';
+import { isOfOperator } from '../../../run/settings/census.ts';
 import type { Scenario } from '../../../scenario/scenario.ts';
 import type { Attacker } from '../attacks/attacker.ts';
 import type { Coroutine } from '../attacks/waits.ts';
 import { countDispensable } from './dispensable.ts';
-import { isOfOperator } from './operator-round.ts';
 import { perform, type RoundKind } from './round.ts';
 import { isOfLocks, RoundSession } from './session.ts';
 import { idleServers, isOfClient, isOpaque, type Occurrence } from './steps.ts';
 
-/** How often each activity is performed. A step that occurs only once is taken for an accident. The operator's tasks are slow, and get the least. */
+/** How often each activity is performed. A step that occurs only once is taken for an accident. The operator's tasks are slow, so each is only done twice. */
 const [repetitions, occurrencesMin] = [6, 2];
 /** How often an idle system is watched at most, until it shows no new steps. The first ones may belong to its start. */
 const settlingMax = 4;

@@ -14,7 +14,7 @@ import {
   type RoundKind,
   type RoundMove,
 } from './round.ts';
-import type { Reader, RoundSession } from './session.ts';
+import { type Reader, type RoundSession, writesMax } from './session.ts';
 import { clientRoles } from './steps.ts';
 import type { FaultLength } from './table.ts';
 
@@ -24,8 +24,6 @@ const extraEventsMax = { unserved: 1000, atStep: 300, whileIdle: 5000, untilHear
 const recoveryMax = { us: 80_000_000, events: 6000 };
 /** How often all readers read within the bound of a check. */
 const steadyReads = 6;
-/** The limits of the activity `many writes`. */
-const writesMax = { count: 600, events: 12_000 };
 
 /** What happens to a fresh key before the activity of a round begins. */
 interface Preparation {

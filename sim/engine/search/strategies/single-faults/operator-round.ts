@@ -1,14 +1,11 @@
 /** Adds the tasks of the operator to the activities of a round, so that faults meet their steps like any others. */
-import type { CensusActivity, OperatorActivity } from '../../../run/settings/census.ts';
+import type { CensusActivity } from '../../../run/settings/census.ts';
 import type { OperatorTasks } from '../../../scenario/operator.ts';
 import type { Machine } from '../../../world/machines/machine.ts';
 import type { Attacker } from '../attacks/attacker.ts';
 import type { Coroutine } from '../attacks/waits.ts';
 import type { RoundKind } from './round.ts';
 import { replicaRoles } from './steps.ts';
-
-export const isOfOperator = (activity: CensusActivity): activity is OperatorActivity =>
-  activity.startsWith('operator: ');
 
 /** The task of each activity, and whether it concerns the leader. A server that is added never leads. */
 const activitiesOf = (tasks: OperatorTasks) =>

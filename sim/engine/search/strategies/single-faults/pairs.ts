@@ -2,13 +2,13 @@
 
 import { maxBy } from '../../../../check/collections.ts';
 import type { Census, DistinctStep } from '../../../run/settings/census.ts';
+import { isOfOperator } from '../../../run/settings/census.ts';
 import { callsFunctions, runsClientCode } from '../../../scenario/cluster.ts';
 import { serverCount } from '../../../scenario/hosts.ts';
 import type { Scenario } from '../../../scenario/scenario.ts';
 import { allowsFault } from '../../../world/faults/permissions.ts';
 import { withSlowDisks } from '../attacks/strategy.ts';
 import { crashes } from '../crashes.ts';
-import { isOfOperator } from './operator-round.ts';
 import { isOfLocks } from './session.ts';
 import { isClientRole, operatorRoles } from './steps.ts';
 import { lastFaults, longWait, type SingleFault, singleFaultTable } from './table.ts';

@@ -3,10 +3,7 @@ import type { Machine } from '../../../world/machines/machine.ts';
 import { isInForce } from '../attacks/faults.ts';
 import type { Coroutine } from '../attacks/waits.ts';
 import { lostWith } from './lost-replicas.ts';
-import type { RoundSession } from './session.ts';
-
-/** Nobody knows after how many writes a system discards its log, so there are as many as these limits allow. */
-const writesMax = { count: 600, events: 12_000 };
+import { type RoundSession, writesMax } from './session.ts';
 
 /**
  * Keeps a follower down until the others have discarded the log that it needs. Once it is back, a write is accepted that some of the
@@ -25,6 +22,7 @@ export function* catchUpFromFarBehind(
     return undefined;
   // That write stays, and can only reach the follower in a snapshot.
   session.takeNextKey();
+  // Nobody knows after how many writes a system discards its log.
   const isTooCostly = attacker.deadline(Infinity, writesMax.events);
   for (let left = writesMax.count; left > 0 && isInForce(absence) && !isTooCostly(); left -= 1)
     if (!(yield* attacker.write(1, [attacker.leader(others)])) && !(yield* attacker.write(1, others))) break;

@@ -26,6 +26,9 @@ const waitEventsMax = 40_000;
 const margin = 1.25;
 const [readersMax, bystanderCount] = [5, 2];
 
+/** The limits of a long series of writes. */
+export const writesMax = { count: 600, events: 12_000 };
+
 export const isOfLocks = ({ workload }: SearchSubject): boolean => workload?.type === 'mutex';
 
 const usOf = (ms: unknown): number => 1000 * (Number(ms) || 0);

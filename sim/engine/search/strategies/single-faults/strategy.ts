@@ -9,7 +9,8 @@ import { type ChosenSetting, createSetting, replacing, withSettings } from '../.
 import { stopAfter } from '../../../run/settings/slow.ts';
 import type { SearchSubject, Strategy } from '../../../run/strategy.ts';
 import { merged } from '../../../scenario/changes.ts';
-import { isCluster } from '../../../scenario/cluster.ts';
+import { callsFunctions, isCluster } from '../../../scenario/cluster.ts';
+import { holdsObjects } from '../../../scenario/machines/objects.ts';
 import { formatDuration, rounded } from '../../../scenario/notation/units.ts';
 import { fixedPaceOf, isOpen } from '../../../scenario/open.ts';
 import type { Scenario } from '../../../scenario/scenario.ts';
@@ -123,11 +124,7 @@ export const singleFaults: Strategy = {
     const parts = partsOf(census, given, (role) => replicas.includes(role));
     const all = parts.flat();
     Object.assign(run.singleFaults, { total: all.length, parts: parts.length });
-    if (
-      census.steps.some(({ receiver }) => receiver) &&
-      !census.steps.some(({ isCancellable }) => isCancellable)
-    )
-      run.singleFaults.cannotCancel = true;
+    if (lacksCancellation(census, given)) run.singleFaults.cannotCancel = true;
     const number = /^[1-9]\d{0,14}$/.test(seed.base) ? Number(seed.base) - 1 : hashText(seed.base) >>> 0;
     const only = seed.changes.get(pairLabel)?.get(0);
     const pairs =
@@ -144,6 +141,15 @@ export const singleFaults: Strategy = {
     follow(playPart(session, roundFor(given), pairs, all), world, nemesis);
   },
 };
+
+/** Whether only the user's functions keep the phase from cancelling calls. */
+const lacksCancellation = ({ steps }: Census, given: Scenario): boolean =>
+  callsFunctions(given) &&
+  !holdsObjects(given.machines) &&
+  given.workload.options.expires !== false &&
+  clientActionsIn(given).includes('cancel') &&
+  steps.some(({ receiver }) => receiver !== undefined) &&
+  !steps.some(({ isCancellable }) => isCancellable);
 
 const repeated = (pair: Pair): Pair[] => Array(pair.fault.rounds ?? 1).fill(pair);
 
