@@ -1,3 +1,4 @@
+import { duration } from '../../protocols/options.ts';
 import {
   atTheEnd,
   type FinalInvariant,
@@ -6,10 +7,11 @@ import {
   passed,
   shownByStates,
 } from '../../sim/check/index.ts';
+import { usualCheckTimings } from '../../sim/engine/scenario/catalogue/check-timing.ts';
+import { withOptions } from '../../sim/engine/scenario/catalogue/with-options.ts';
 import { type OperatorView, operatorView } from '../../sim/engine/world/machines/operator-view.ts';
 
-/** Operators must be able to replace servers, also after one has failed in the middle of a change. */
-export const changesConfirmed: FinalInvariant = atTheEnd(
+const invariant: FinalInvariant = atTheEnd(
   'changes-confirmed',
   'The cluster confirms each change of its members that an operator has begun, once the faults are over.',
   () => {
@@ -37,8 +39,20 @@ export const changesConfirmed: FinalInvariant = atTheEnd(
         const wanted = unconfirmed.map(({ change, server }) => `${change} ${server}`).join(' and ');
         const message = `at the end the cluster still had not confirmed the request of the ${host} to ${wanted}`;
         const shown = shownByStates([{ host, sinceUs: nowUs, shows: { unconfirmed } }]);
-        return failed({ check: changesConfirmed.name, message, atUs: nowUs, ...shown });
+        return failed({ check: invariant.name, message, atUs: nowUs, ...shown });
       },
     };
   },
+);
+
+/** Operators must be able to replace servers, also after one has failed in the middle of a change. */
+export const changesConfirmed = withOptions(
+  {
+    within: duration(
+      0,
+      'How long the run waits for that when its recovery phase ends. Programs get two minutes.',
+    ),
+  },
+  () => invariant,
+  ({ within }) => ({ ...usualCheckTimings.finally, timeoutMs: Number(within) }),
 );

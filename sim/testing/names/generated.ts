@@ -757,7 +757,7 @@ export interface OptionsByCheck {
   'writes-follow-reads': { session?: 'session' | 'process' | 'client' };
   'bounded-staleness': { within?: string; k?: number; misses?: boolean };
   convergence: { settle?: string };
-  'changes-confirmed': None;
+  'changes-confirmed': { within?: string };
   outdated: None;
   'writes-kept': { settle?: string };
   'fresh-at-rest': { settle?: string };

@@ -51,3 +51,9 @@ test('etcd passes, and each of its seeds repeats', { timeout }, async () => {
   );
   expect(code, out).toBe(0);
 });
+
+test('etcd passes while its members change', { timeout }, async () => {
+  copy('test/programs/linux/products/etcd-members', 'etcd-members');
+  const { code, out } = await skerry('etcd-members', 'run', '--seeds', '6', '--no-shrink');
+  expect([code, out], out).toEqual([0, expect.stringContaining('membership changes')]);
+});

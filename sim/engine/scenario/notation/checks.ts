@@ -42,8 +42,16 @@ export function resolveChecks(
   guarantor: Part | undefined,
   catalogue: Catalogue,
 ): ResolvedChecks {
-  return new CheckResolver(sections, workloadOptions, catalogue).resolve(written, workload, guarantor);
+  const judged = workload && 'add' in (sections.operator ?? {}) ? withChangesConfirmed(workload) : workload;
+  return new CheckResolver(sections, workloadOptions, catalogue).resolve(written, judged, guarantor);
 }
+
+/** The operator of programs gets time for several attempts, of which the first may hang. */
+const withChangesConfirmed = (workload: Workload): Workload => ({
+  ...workload,
+  checks: [...workload.checks, 'changes-confirmed'],
+  checkOptions: { ...workload.checkOptions, 'changes-confirmed': { within: 120_000 } },
+});
 
 class CheckResolver {
   readonly #issues: Issue[] = [];
@@ -69,9 +77,7 @@ class CheckResolver {
 
   #checks(workload: Workload | undefined, guaranteedProgress: OptionValues = {}): CheckSpec[] | undefined {
     const written = this.#sections.checks;
-    const ofOperator = 'add' in (this.#sections.operator ?? {}) ? ['changes-confirmed'] : [];
-    if (written === undefined)
-      return workload && this.#defaultChecks([...workload.checks, ...ofOperator], workload);
+    if (written === undefined) return workload && this.#defaultChecks(workload.checks, workload);
     for (const [index, { name }] of written.entries()) {
       if (written.findIndex((check) => check.name === name) === index) continue;
       const message = `check "${name}" is listed twice`;
