@@ -11,7 +11,7 @@ import { usualCheckTimings } from '../../sim/engine/scenario/catalogue/check-tim
 import { withOptions } from '../../sim/engine/scenario/catalogue/with-options.ts';
 import { type OperatorView, operatorView } from '../../sim/engine/world/machines/operator-view.ts';
 
-const invariant: FinalInvariant = atTheEnd(
+export const allConfirmed: FinalInvariant = atTheEnd(
   'changes-confirmed',
   'The cluster confirms each change of its members that an operator has begun, once the faults are over.',
   () => {
@@ -39,7 +39,7 @@ const invariant: FinalInvariant = atTheEnd(
         const wanted = unconfirmed.map(({ change, server }) => `${change} ${server}`).join(' and ');
         const message = `at the end the cluster still had not confirmed the request of the ${host} to ${wanted}`;
         const shown = shownByStates([{ host, sinceUs: nowUs, shows: { unconfirmed } }]);
-        return failed({ check: invariant.name, message, atUs: nowUs, ...shown });
+        return failed({ check: allConfirmed.name, message, atUs: nowUs, ...shown });
       },
     };
   },
@@ -53,6 +53,6 @@ export const changesConfirmed = withOptions(
       'How long the run waits for that when its recovery phase ends. Programs get two minutes.',
     ),
   },
-  () => invariant,
+  () => allConfirmed,
   ({ within }) => ({ ...usualCheckTimings.finally, timeoutMs: Number(within) }),
 );

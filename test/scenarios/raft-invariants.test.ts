@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { raftView } from '../../protocols/raft/view.ts';
 import { replicaChecks } from '../../scenarios/building-blocks/replicas.ts';
-import { changesConfirmed } from '../../scenarios/general/changes-confirmed.ts';
+import { allConfirmed } from '../../scenarios/general/changes-confirmed.ts';
 import { operatorView } from '../../sim/engine/world/machines/operator-view.ts';
 import { alwaysNamed, endOf, hostsIn } from '../check/watched.ts';
 import { partialView } from './partial-view.ts';
@@ -361,7 +361,7 @@ describe('entries-stay: a server never loses entries that it has committed or ac
 });
 
 test('changes-confirmed: the operator still waits at the end of the run', () => {
-  const confirmed = changesConfirmed;
+  const confirmed = allConfirmed;
   const waiting = partialView(operatorView, { unconfirmed: [{ change: 'add', server: 'n4' }] });
   expect(
     endOf(confirmed, ['operator', waiting], ['operator', partialView(operatorView, { unconfirmed: [] })]),
