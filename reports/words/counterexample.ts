@@ -32,7 +32,7 @@ export function stepText(step: CounterexampleStep, isOverlapping = true): string
 function eventText(step: Extract<CounterexampleStep, { type: 'event' }>): string {
   const { event, boot, copies, missed, lastedUs, others = [] } = step;
   const hosts = [...others, event.host ?? ''].sort();
-  const back = boot && backText(boot.atUs - step.atUs);
+  const back = boot && backText(boot, boot.atUs - step.atUs);
   switch (event.type) {
     case 'fault':
       return lastedUs === undefined ? faultBegan(event) : `${faultBegan(event)} (for ${span(lastedUs)})`;
@@ -43,7 +43,7 @@ function eventText(step: Extract<CounterexampleStep, { type: 'event' }>): string
     case 'halt':
       return `${listed(hosts)} ${exitText(event)}${back === undefined ? '' : `, and ${back}`}`;
     case 'boot':
-      return `${listed(hosts)} restarted`;
+      return `${listed(hosts)} ${event.isReboot ? 'rebooted' : 'restarted'}`;
     case 'statement':
       return [`${sessionText(event)}: ${statementText(briefly(event))}`, ...effectTexts(event, missed)].join(
         '; ',
@@ -82,8 +82,8 @@ export const exitText = ({ code }: Pick<TraceEventOf<'halt'>, 'code'>): string =
   typeof code === 'number' ? `exited with status ${code}` : `exited because of a disk error (${code})`;
 
 /** A machine that restarts at once was never seen to be down. */
-const backText = (afterUs: number): string =>
-  `restarted ${afterUs < 1000 ? 'at once' : `${span(Math.round(afterUs / 1000) * 1000)} later`}`;
+const backText = ({ isReboot }: TraceEventOf<'boot'>, afterUs: number): string =>
+  `${isReboot ? 'rebooted' : 'restarted'} ${afterUs < 1000 ? 'at once' : `${span(Math.round(afterUs / 1000) * 1000)} later`}`;
 
 /** `the recovery phase began; n4 stayed down, n5 stayed partitioned`. */
 function recoveryText({ unhealed }: Extract<CounterexampleStep, { type: 'recovery' }>): string {

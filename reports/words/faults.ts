@@ -63,6 +63,7 @@ const onePacketFate = ({ loss, duplicate, held }: FaultOf<'packet'>) =>
 const diskNouns = {
   slow: 'slow disk',
   'io-error': 'disk errors',
+  'failed-sync': 'failed syncs',
   full: 'full disk',
   corrupt: 'corrupt reads',
   misdirect: 'misdirected writes',
@@ -239,6 +240,7 @@ function restartText(names: string, { how, cycles }: FaultOf<'restart'>, isOne: 
 const diskTexts = {
   slow: 'became slow',
   'io-error': 'began to return errors',
+  'failed-sync': 'began to fail syncs',
   full: 'became full',
   corrupt: 'began to return corrupt data',
   misdirect: 'began to write to the wrong place',

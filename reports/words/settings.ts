@@ -83,6 +83,17 @@ function conditionOf(
       );
     case 'buggify':
       return text('programs took their rare paths', 'buggify');
+    case 'unsortedDirectories':
+      return text(
+        'directories listed their names in no particular order, as on ext4',
+        'unsorted directories',
+      );
+    case 'timeWait':
+      return text('a closed connection still held a port that was bound without SO_REUSEADDR', 'TIME_WAIT');
+    case 'acceptQueueLimit':
+      return text('a listener with a full backlog ignored new connections', 'full accept queues');
+    case 'vanishingNames':
+      return text('the name of a machine did not resolve while it was down, as in Docker', 'vanishing names');
   }
 }
 

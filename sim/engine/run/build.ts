@@ -58,6 +58,7 @@ import { type Calibration, needsCalibration } from './settings/calibration.ts';
 import { type ChosenSetting, createSetting, replacing, withSettings } from './settings/chosen.ts';
 import { drawSettings } from './settings/draw.ts';
 import { drawIncident } from './settings/incidents.ts';
+import { drawLinuxChoices } from './settings/linux.ts';
 import { laterStop, withTimeToRecover } from './settings/time-to-recover.ts';
 import type { Seed } from './strategy.ts';
 
@@ -101,6 +102,7 @@ export function buildRun(given: Scenario, seed: Seed, catalogue: Catalogue, opti
   const driver = afterSetUp(setUp, options.driver ?? driverOf(given));
   const choices = createChoices(seed, { record: record === 'full', ...(replay && { replay }) });
   const chosen = settingsOf(given, seed, catalogue, options, choices);
+  if (options.driver === undefined) chosen.push(...drawLinuxChoices(given, choices, chosen));
   const system = systemOf(given, catalogue);
   const drawn = withSettings(given, chosen);
   const patient = options.calibration
@@ -418,7 +420,7 @@ const sitesByMachines = new WeakMap<Machines, HandlerSites>();
 const testMachinesMax = 50;
 
 function worldSpec(scenario: Scenario, { messageReader }: Catalogue, { hasMachine }: Driver): WorldSpec {
-  const { machines, network, clocks, date, disk, ties, buggify, limits, assumes } = scenario;
+  const { machines, network, clocks, date, disk, linux, ties, buggify, limits, assumes } = scenario;
   const handlerSites = sitesByMachines.get(machines) ?? new HandlerSites();
   sitesByMachines.set(machines, handlerSites);
   const hasReplicas = isClusterOfPrograms(scenario);
@@ -427,6 +429,7 @@ function worldSpec(scenario: Scenario, { messageReader }: Catalogue, { hasMachin
     clocks: assumes?.skewUsMax === undefined ? clocks : { ...clocks, isWallSteady: true },
     date,
     disk,
+    linux,
     ties,
     handlerSites,
     hasReplicas,

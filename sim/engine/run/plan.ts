@@ -7,6 +7,7 @@ import type { History, Operation } from '../../check/index.ts';
 import { same } from '../../check/plain.ts';
 import { invariant } from '../kernel/invariant.ts';
 import type { Scenario, ScriptedOperation } from '../scenario/index.ts';
+import { withFixedLinux } from '../scenario/linux.ts';
 import { drawsReadBack } from '../scenario/scenario.ts';
 import { interruptionLabel } from './drivers/interruptions.ts';
 import type { Outcome, RunRecord } from './outcome.ts';
@@ -57,9 +58,11 @@ export function faultPlanOf(
   };
 }
 
-/** The scenario with these operations, or as it is if there are none to give. */
+/** The scenario with these operations, if there are any to give. Either way, its seed makes no more choices about Linux. */
 export const withScript = (scenario: Scenario, script: RunRecord['script']): Scenario =>
-  script === undefined ? scenario : { ...scenario, workload: { ...scenario.workload, script } };
+  script === undefined
+    ? withFixedLinux(scenario)
+    : { ...scenario, workload: { ...scenario.workload, script } };
 
 export const scriptOf = ({ workload }: Scenario): readonly ScriptedOperation[] => workload.script ?? [];
 

@@ -1,7 +1,10 @@
 /** Conditions that make a run harder without being faults, and how to remove them. */
+
 import type { Ratio } from '../../../protocols/host.ts';
+import { linuxChoiceNames } from '../world/programs/linux-choices.ts';
 import type { LinkSpec } from '../world/spec.ts';
 import type { Scenario } from './index.ts';
+import { linuxPathOf } from './linux.ts';
 import { withoutMachineFaults } from './machines/spec.ts';
 
 interface Condition {
@@ -57,6 +60,11 @@ export const conditions: readonly Condition[] = [
     path: 'buggify',
     remove: ({ buggify, ...scenario }) => (buggify === undefined ? undefined : scenario),
   },
+  ...linuxChoiceNames.map((name) =>
+    condition(name, linuxPathOf(name), (scenario) =>
+      scenario.linux?.[name] ? { ...scenario, linux: { ...scenario.linux, [name]: false } } : undefined,
+    ),
+  ),
   {
     name: 'faults of mocks',
     remove(scenario) {

@@ -3,6 +3,7 @@
 import type { HostId, Ratio } from '../../../protocols/host.ts';
 import type { OptionValues } from '../../../protocols/options.ts';
 import { isUntimed } from '../world/faults/script.ts';
+import type { LinuxSpec } from '../world/programs/linux-choices.ts';
 import type {
   BuggifySpec,
   ClockSpec,
@@ -73,6 +74,7 @@ export interface Scenario {
   readonly network: NetworkSpec;
   readonly clocks: ClockSpec;
   readonly disk: DiskSpec;
+  readonly linux?: LinuxSpec;
   readonly workload: WorkloadSpec;
   /** In the order of the file, which may differ from that of time. */
   readonly faults: readonly TimedFault[];
@@ -174,6 +176,7 @@ export const variedSections = [
   'network',
   'clocks',
   'disk',
+  'linux',
   'workload',
   'nemesis',
 ] as const;
@@ -186,6 +189,7 @@ export interface Changes {
   readonly network?: Partial<NetworkSpec>;
   readonly clocks?: Partial<ClockSpec>;
   readonly disk?: Partial<DiskSpec>;
+  readonly linux?: LinuxSpec;
   readonly workload?: Partial<WorkloadSpec>;
   readonly nemesis?: Partial<NemesisSpec>;
   readonly durationUs?: number;

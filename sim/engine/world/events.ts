@@ -119,7 +119,8 @@ export interface LostWrites {
 /** What happened on one machine, by type. */
 interface HostEvents {
   /** The program started. `incarnation` counts from 1. */
-  readonly boot: { readonly incarnation: number };
+  /** `isReboot`: a sync had failed, so the machine has also emptied its page cache. */
+  readonly boot: { readonly incarnation: number; readonly isReboot?: true };
   /** The program was killed. `changesLost`: unsynced changes that its disk lost. `namesLost`: those of them that concern names; `writesLost`: the others, by file. */
   readonly kill: {
     readonly incarnation: number;

@@ -134,6 +134,11 @@ export interface DiskSpec {
    * guarantees: the old name or the new one. `torn`: also both names, no target, or an empty target.
    */
   readonly renames?: 'atomic' | 'torn';
+  /**
+   * How an ordinary program starts again after one of its syncs has failed. `reboot`, the default, empties the page cache, so that the
+   * program reads only what is durable. After a `restart`, it also reads the writes that the sync has dropped.
+   */
+  readonly afterFailedSync?: 'reboot' | 'restart' | undefined;
 }
 
 /**
@@ -160,6 +165,11 @@ export type DiskFault =
    * writes that it should have made durable, but they are lost with the next power loss, even if a later sync succeeds.
    */
   | { readonly shape: 'io-error'; readonly odds: Ratio; readonly on: 'read' | 'write' | 'sync' | 'all' }
+  /**
+   * Each sync of an ordinary program fails if its file has changed. That lasts until the program ends. One that has met the error and still
+   * runs at the end of the fault is started again then, since it may rightly refuse all further writes. See `DiskSpec.afterFailedSync`.
+   */
+  | { readonly shape: 'failed-sync' }
   /** No file can grow: such operations fail with the `DiskError` `full`. */
   | { readonly shape: 'full' }
   /**
@@ -415,6 +425,8 @@ export interface NemesisSpec {
    * three times.
    */
   readonly storage?: readonly Storage[];
+  /** Whether syncs of ordinary programs may fail, although `faults` has no disk faults. Set if the file leaves the kinds to their default. */
+  readonly failsSyncs?: true;
   /** Whether seeds may draw an incident, and whether it may make the safety phase longer. */
   readonly incidents?: 'any length' | 'within the duration';
   /** The incident that the seed has drawn. */

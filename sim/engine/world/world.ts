@@ -27,6 +27,7 @@ import { Network } from './network/network.ts';
 import type { NetworkContext } from './network/wire.ts';
 import { Observers, type RunObserver } from './observers.ts';
 import type { DatabaseServer } from './programs/database-server.ts';
+import { LinuxChoices, type LinuxSpec } from './programs/linux-choices.ts';
 import { SharedRunState } from './programs/run-state.ts';
 import type { MessageReader } from './sockets/bytes.ts';
 import type { BuggifySpec, ClockSpec, DiskSpec, NetworkSpec } from './spec.ts';
@@ -37,6 +38,7 @@ export interface WorldSpec {
   /** See `Scenario.date`. */
   readonly date?: string | undefined;
   readonly disk: DiskSpec;
+  readonly linux?: LinuxSpec | undefined;
   /** The order of machines with events at the same instant. */
   readonly ties: 'random' | 'fifo';
   readonly buggify?: BuggifySpec;
@@ -133,7 +135,11 @@ export class World implements WorldContext, NetworkContext {
     membership: Membership | undefined,
   ) {
     this.observers = new Observers<Machine>(this, observer);
-    this.programs = new SharedRunState(this, startUsOf(spec.date));
+    this.programs = new SharedRunState(
+      this,
+      startUsOf(spec.date),
+      new LinuxChoices(spec.linux ?? {}, choices),
+    );
     this.membership = membership;
     this.choices = choices;
     this.names = machines.map(({ id }) => id);

@@ -1,7 +1,9 @@
 /** Finds out which process is behind the failure of a command, and whether the simulation has caused that failure. */
+
 import { existsSync } from 'node:fs';
 import { posix } from 'node:path';
 import { processEndName } from '../../engine/verdict/fatal-errors.ts';
+import type { ProcessHost } from '../../engine/world/programs/process-host.ts';
 import type { Refusal } from '../../sandbox/guards/unsupported.ts';
 import { diskErrorText, givingUpMs } from '../process/system/supervision.ts';
 import { programNameIn } from './command/names.ts';
@@ -72,6 +74,10 @@ export function diskErrorBehind(
   const abortsBecauseOfIt = statusOf(process) === 128 + SIGABRT && diskErrorText.test(lastWords);
   return !hasCrashed(process) || abortsBecauseOfIt ? diskError.error : undefined;
 }
+
+/** See `ProcessHost.reasonToGiveUp`. `abort` is a deliberate end, but a bad pointer is not. */
+export const reasonToGiveUp = (process: LinuxProcess, host: ProcessHost): unknown =>
+  !hasCrashed(process) || statusOf(process) === 128 + SIGABRT ? host.reasonToGiveUp(givingUpMs) : undefined;
 
 /** A command or a file that a process has not found, although that is no fault of its own. */
 export function missingBehind(

@@ -1,4 +1,5 @@
 /** The Linux of one machine, from one boot to its end: its processes, files and sockets, and what happens when a thread traps. */
+
 import { readFileSync, writeSync } from 'node:fs';
 import { posix } from 'node:path';
 import { debuglog } from 'node:util';
@@ -21,10 +22,11 @@ import { type InitialFiles, Volume } from './files/volume.ts';
 import { pollsClock, spinSeconds } from './managed/layout.ts';
 import type { Trap } from './managed/managed-process.ts';
 import { Zygote } from './managed/zygote.ts';
-import type { IpStack } from './network/tcp.ts';
+import { type IpStack, LinuxTcpSocket } from './network/tcp.ts';
 import type { UnixDomain } from './network/unix.ts';
 import { ElfFile } from './processes/elf.ts';
 import { type KernelFacilities, LinuxProcess, type LinuxThread } from './processes/process.ts';
+import { SharedMemory } from './processes/shared-memory.ts';
 import {
   SA_NOCLDSTOP,
   SA_NOCLDWAIT,
@@ -80,6 +82,7 @@ export class LinuxKernel implements KernelFacilities {
   readonly processes = new Map<number, LinuxProcess>();
   readonly files: FileSystem;
   readonly futexes = new Futexes();
+  readonly sharedMemory = new SharedMemory(this.zygote, this.processes);
   readonly locks = { whole: new LockTable(), ranges: new LockTable() };
   readonly ip: IpStack;
   readonly unix: UnixDomain;
@@ -144,8 +147,10 @@ export class LinuxKernel implements KernelFacilities {
         // The world closes the sockets of a machine that has gone down, and knows whether it still had power.
         if (this.host.isRunning && !this.#isRunOver)
           for (const fd of descriptors.files.keys()) descriptors.close(fd);
+        else for (const file of descriptors.files.values()) if (file instanceof LinuxTcpSocket) file.linger();
       }
       this.files.volume.close();
+      this.sharedMemory.close();
     });
   }
 

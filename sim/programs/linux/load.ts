@@ -13,7 +13,7 @@ import { commandsIn, splitLine } from '../process/children/shell.ts';
 import type { LoadedProgram } from '../process/process.ts';
 import { buildWithCargo } from './command/cargo.ts';
 import { imageFor } from './command/image.ts';
-import type { LinuxLaunch } from './command/launch.ts';
+import { type LinuxLaunch, requireLinux } from './command/launch.ts';
 import { programNameIn } from './command/names.ts';
 import { isInside, Mentions, shellWords } from './command/search.ts';
 import { machineFacts } from './files/system-files.ts';
@@ -30,6 +30,18 @@ const fixedEnvironment = {
   PYTHONUNBUFFERED: '1',
 };
 const systemLinker = '/lib64/ld-linux-x86-64.so.2';
+
+/** Whether this computer can run executables on the simulated Linux. */
+export function isLinuxAvailable(): boolean {
+  try {
+    requireLinux('');
+    Zygote.ofThread();
+    return true;
+  } catch (error) {
+    if (error instanceof CommandError) return false;
+    throw error;
+  }
+}
 
 /**
  * Builds and prepares a command, without running it.

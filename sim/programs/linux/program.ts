@@ -18,6 +18,7 @@ import {
   hasCrashed,
   missingBehind,
   nameOf,
+  reasonToGiveUp,
   statusOf,
 } from './failures.ts';
 import { LinuxKernel, type MachineImage } from './kernel.ts';
@@ -152,8 +153,13 @@ class RunningCommand {
     const hasFailed = statusOf(process) !== 0 && (!this.#isStopping || hasCrashed(process));
     const culprit = hasFailed ? this.#trail.culpritFor(process, run.nowUs) : undefined;
     const isLast = [...this.#kernel.processes.values()].every(({ termination }) => termination !== undefined);
-    if (culprit !== undefined && (process === this.#main || failsMachine(process, isLast)))
-      this.#fail(culprit);
+    const isFatal = culprit !== undefined && (process === this.#main || failsMachine(process, isLast));
+    const mayGiveUp = (isFatal || isLast) && !this.#isStopping && this.#options.takesEnd === undefined;
+    const reason = mayGiveUp ? reasonToGiveUp(culprit ?? process, this.#host) : undefined;
+    if (reason !== undefined) {
+      for (const writer of this.#writers) writer.flush();
+      this.#host.uncaught(reason);
+    } else if (isFatal) this.#fail(culprit);
     else if (isLast) this.#finish(this.#main);
     else if (hasFailed && (process.hasListened || hasCrashed(process)))
       run.missingFeatures.note({ kind: 'process', name: nameOf(process), host: id });

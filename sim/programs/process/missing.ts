@@ -30,8 +30,16 @@ export function noteMissingCommand({ host, loop }: Asker, name: string): void {
   host.run.missingFeatures.note({ kind: 'command', name, host: host.id, refusal, signs, task });
 }
 
+/** What a lookup of a name finds at this moment. A name that no machine has is noted, unlike one whose machine is only down. */
+export function currentAddressesOf(asker: Pick<Asker, 'host'> & Partial<Asker>, name: string): string[] {
+  const { sockets } = asker.host;
+  const addresses = sockets.addressesOf(name);
+  if (addresses.length === 0) noteUnknownName(asker, name);
+  return addresses.filter((address) => !sockets.hasVanished(address));
+}
+
 /** A name without a domain was meant for a machine, so it is a mistake in the scenario or the program. */
-export function noteUnknownName({ host, loop }: Pick<Asker, 'host'> & Partial<Asker>, given: string): void {
+function noteUnknownName({ host, loop }: Pick<Asker, 'host'> & Partial<Asker>, given: string): void {
   const name = given.toLowerCase().replace(/\.$/, '');
   for (const inspector of host.run.inspectors) inspector.unreached?.(host.id, { host: name });
   if (!/^([\w-]+\.)+[a-z][\w-]*$/.test(name)) return;

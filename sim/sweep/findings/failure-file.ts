@@ -12,6 +12,7 @@ import type { Outcome } from '../../engine/run/outcome.ts';
 import { runsProcesses } from '../../engine/scenario/machines/spec.ts';
 import type { Scenario } from '../../engine/scenario/scenario.ts';
 import { reasonsToKeep, type Shrunk } from '../../engine/search/shrink/shrunk.ts';
+import { linuxChoiceNames } from '../../engine/world/programs/linux-choices.ts';
 import { version } from '../../platform/installation.ts';
 import { joinPath } from '../../platform/paths.ts';
 import { sha256 } from '../../platform/program-hash.ts';
@@ -130,7 +131,7 @@ const StoredSize = z.object({
 
 const optionValue = z.union([z.number(), z.boolean(), word]);
 const StoredSetting = z.discriminatedUnion('type', [
-  z.object({ path: word, type: z.enum(['skew', 'drift', 'buggify']) }),
+  z.object({ path: word, type: z.enum(['skew', 'drift', 'buggify', ...linuxChoiceNames]) }),
   z.object({ path: word, type: z.enum(['loss', 'duplicate', 'reorder']), odds: z.tuple([count, count]) }),
   z.object({ path: word, type: z.literal('slow sync'), eachUs: z.number().optional() }),
   z.object({ path: word, type: z.literal('option'), kind: word, value: optionValue, default: optionValue }),

@@ -1,6 +1,6 @@
 /** Adds the protocols in modules of users to a catalogue. The compiler for such modules is imported on first use. */
 import { readFile } from 'node:fs/promises';
-import { resolve } from 'node:path';
+import { basename, dirname, resolve } from 'node:path';
 import { type Catalogue, withModule } from '../../engine/scenario/catalogue/catalogue.ts';
 import { isMaelstromNode } from '../../engine/scenario/machines/spec.ts';
 import { isModulePath, splitModulePath } from '../../engine/scenario/module-path.ts';
@@ -99,10 +99,25 @@ async function nodeProgram(
   }
   if (!(await isScript(resolve(from, path)))) {
     const { loadExecutable } = await import('../../programs/process/real-time.ts');
-    return loadExecutable(path, from);
+    const asChildProcess = await loadExecutable(path, from);
+    return (await onSimulatedLinux(asChildProcess.module.file, path)) ?? asChildProcess;
   }
   const { loadOnTestedNode } = await import('./self-test.ts');
   return loadOnTestedNode(path, from);
+}
+
+/** Undefined if the simulated Linux is not available: on this computer, or for a script that starts Node or Go. */
+async function onSimulatedLinux(file: string, path: string): Promise<LoadedProgram | undefined> {
+  const { isLinuxAvailable, loadLinuxProgram } = await import('../../programs/linux/load.ts');
+  const { linuxLaunchOf } = await import('../../programs/linux/command/launch.ts');
+  const { asEntryError } = await import('./programs.ts');
+  const launch = linuxLaunchOf(`./${basename(file)}`, dirname(file));
+  if (launch === undefined || !isLinuxAvailable()) return undefined;
+  const program = await loadLinuxProgram(launch, { env: {}, args: [] }).catch((error) =>
+    Promise.reject(asEntryError(error, path, ['protocol'])),
+  );
+  // Workers and replays find the program again by this path.
+  return { ...program, module: { ...program.module, file } };
 }
 
 /** Whether Node runs the file: because a script says so in its first line, or else because of its name. */

@@ -11,6 +11,7 @@ import type { World } from '../../world/world.ts';
 import { finishedRun, type Run } from '../build.ts';
 import { unhealthyIn } from '../judging/unhealthy.ts';
 import type { Judgement, Measurements, Outcome } from '../outcome.ts';
+import { withoutIdleChoices } from '../settings/linux.ts';
 import { createFaultTimeline, measureRunAvailability } from './availability.ts';
 import { exercisedIn } from './exercised.ts';
 import { numbersIn } from './exposed.ts';
@@ -45,7 +46,7 @@ export function describeRun(
         history: run.recorder.history(),
         ...(run.driving.script && { script: run.driving.script() }),
         ...(steerableTo && { steerableTo }),
-        settings: run.settings,
+        settings: withoutIdleChoices(run.settings, world.programs.linux),
         checks: run.checks.applied.map(({ name, options }) => ({ name, options })),
         core: run.recovery.plannedCore,
         phases: run.phases.lengths,
@@ -88,7 +89,9 @@ export function measure(run: Run, operation: string | undefined): Measurements {
     ...(driftPpm > 0 && { driftPpm }),
     servers: world.servers.length,
     drawn: Object.assign(
-      Object.fromEntries(run.settings.map(({ path, value }) => [path, value])),
+      Object.fromEntries(
+        withoutIdleChoices(run.settings, world.programs.linux).map(({ path, value }) => [path, value]),
+      ),
       run.recovery.drawn,
       world.buggify?.drawn,
     ),

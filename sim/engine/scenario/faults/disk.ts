@@ -6,7 +6,7 @@ import { distribution, map, nameOf, odds, targets, whole } from '../notation/val
 import { writeDistribution } from '../notation/write-values.ts';
 import { exactlyOne, notation, oneOf, writeTargets } from './notation.ts';
 
-const shapes = ['slow', 'io-error', 'full', 'corrupt', 'misdirect', 'lie'] as const;
+const shapes = ['slow', 'io-error', 'failed-sync', 'full', 'corrupt', 'misdirect', 'lie'] as const;
 const operations = ['read', 'write', 'sync', 'all'] as const;
 const rots = ['transient', 'stored'] as const;
 
@@ -87,6 +87,7 @@ export const disk = notation({
     '{ at: 2s, for: 3s, disk: { targets: leader, slow: 100ms } }',
     '{ at: 2s, for: 3s, disk: { targets: one, slow: { factor: 20, delay: { dist: exponential, mean: 5ms } } } }',
     '{ at: 2s, for: 3s, disk: { targets: minority, io-error: { odds: 10%, on: sync } } }',
+    '{ at: 2s, for: 3s, disk: { targets: one, failed-sync: true } }',
     '{ at: 2s, for: 3s, disk: { targets: one, full: true } }',
     '{ at: 2s, for: 3s, disk: { targets: [n1], corrupt: { odds: 5%, rot: stored } } }',
     '{ at: 2s, for: 3s, disk: { targets: [n1], misdirect: 5% } }',
@@ -96,6 +97,12 @@ export const disk = notation({
     targets,
     slow: slow.optional(),
     'io-error': ioError.optional(),
+    'failed-sync': z
+      .literal(true)
+      .optional()
+      .describe(
+        'Syncs of changed files fail until the program ends. If it has not by the end of the fault, it is restarted.',
+      ),
     full: z.literal(true).optional().describe('Operations that would make a file longer fail.'),
     corrupt: corrupt.optional(),
     misdirect: positiveOdds.optional().describe('Probability that a write goes to the wrong place.'),
@@ -107,7 +114,8 @@ export const disk = notation({
         const shape = exactlyOne(value, shapes, 'kind of disk fault', context);
         if (shape === undefined) return z.NEVER;
         const { targets } = value;
-        if (shape === 'full' || shape === 'lie') return { kind: 'disk', targets, shape };
+        if (shape === 'failed-sync' || shape === 'full' || shape === 'lie')
+          return { kind: 'disk', targets, shape };
         if (shape === 'misdirect') return { kind: 'disk', targets, shape, odds: value.misdirect! };
         return { kind: 'disk', targets, ...value[shape]! };
       }),
@@ -122,6 +130,8 @@ function written(fault: DiskFault) {
       return { slow: { factor: fault.factor, delay: writeDistribution(fault.delay) } };
     case 'io-error':
       return { 'io-error': { odds: formatOdds(fault.odds), on: fault.on } };
+    case 'failed-sync':
+      return { 'failed-sync': true as const };
     case 'full':
       return { full: true as const };
     case 'corrupt':

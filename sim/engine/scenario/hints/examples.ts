@@ -43,6 +43,8 @@ export const generalExamples: readonly string[] = [
   'clocks: { uncertainty: 7ms, service: { every: 8s, error: 1ms } }',
   'disk: { read: 1ms, write: 1ms, sync: 10ms }',
   'disk: { capacity: 10MB, renames: torn }',
+  'disk: { afterFailedSync: restart }',
+  'linux: { unsortedDirectories: true, timeWait: true, acceptQueueLimit: true, vanishingNames: false }',
   'workload: { type: kv, clients: 3 }',
   'workload: { rate: 50, keys: 2 }',
   'workload: { script: [{ client: c1, at: 1s, f: put, key: x, value: 1 }] }',

@@ -10,6 +10,7 @@ import { callsFunctions, hasMajority, isCluster } from '../cluster.ts';
 import { faultList, nemesis as nemesisSection } from '../faults/nemesis.ts';
 import { assumptionsOf, guaranteesOf } from '../guarantees.ts';
 import { serverCount } from '../hosts.ts';
+import { runsPrograms } from '../linux.ts';
 import { isMaelstromNode, soleProtocol } from '../machines/spec.ts';
 import { sparesDefault } from '../open.ts';
 import { nothingRequired } from '../regression.ts';
@@ -46,7 +47,8 @@ export function withDefaults(
     ...(declared.length > 0 && { assumes: { ...strictestOf(declared), ...given.assumes } }),
     ...(isFaultTolerant && !describesRun(written) && { nemesis: nemesisSection.parse({}) }),
   };
-  if (protocol === undefined) return withAssumptions(forAnySystem(sections, written, catalogue), written);
+  if (protocol === undefined)
+    return withAssumptions(withFailedSyncs(forAnySystem(sections, written, catalogue), written), written);
   // With several roles, all servers recover by default, because a majority of all servers might not include any machine of some role.
   const roles = Object.keys(catalogue.protocols.get(protocol)?.roles ?? {});
   return withAssumptions(withToleratedFaults(sections, written, parts[0]), written, roles.length > 1);
@@ -90,6 +92,16 @@ function forAnySystem(sections: Sections, written: DataMap, { workloads }: Catal
     ...(core && !('core' in written) && { core: 'all' }),
     ...(nemesis && !isLimited && !hasMajority(sections) && { nemesis: { ...nemesis, down: 'none' } }),
   };
+}
+
+/** Lets syncs of programs fail, unless the file chooses the kinds of faults. Like a torn power failure, that can leave a hole in a file. */
+function withFailedSyncs(sections: Sections, written: DataMap): Sections {
+  const { nemesis, machines = {}, assumes: assumed } = sections;
+  const given = isMap(written.nemesis) ? written.nemesis : {};
+  const isDefault = !('faults' in given) && given.swarm !== false && !assumed?.synchrony;
+  const mayTear = nemesis?.storage?.includes('torn') ?? true;
+  if (nemesis === undefined || !isDefault || !mayTear || !runsPrograms(machines)) return sections;
+  return { ...sections, nemesis: { ...nemesis, failsSyncs: true } };
 }
 
 /** @param needsAll the default of `allServers` */

@@ -9,6 +9,7 @@ import type { Protocol } from '../../../../protocols/protocol.ts';
 import { didYouMean, listed, nearest } from '../../../check/names/nearest.ts';
 import { isMap } from '../../../check/plain.ts';
 import { faultInjectors } from '../../world/faults/injectors.ts';
+import type { LinuxSpec } from '../../world/programs/linux-choices.ts';
 import { type Catalogue, lookUp, workloadKeysOf } from '../catalogue/catalogue.ts';
 import { pluginKeys, scriptFromPlugin, valuesFor } from '../catalogue/plugin.ts';
 import type { Workload } from '../catalogue/workload.ts';
@@ -138,7 +139,7 @@ class Resolver {
     readonly standbyChecks: readonly CheckSpec[];
   }): Scenario | undefined {
     const { nodes, options, workload, checks, standbyChecks } = resolved;
-    const { schema, name, about, machines, replicas, duration, recovery, network, clocks, disk } =
+    const { schema, name, about, machines, replicas, duration, recovery, network, clocks, disk, linux } =
       this.#sections;
     const { faults, nemesis, seeds, expect, limits, ties, atLeast, core, buggify, without, spares, saved } =
       this.#sections;
@@ -176,6 +177,7 @@ class Resolver {
       network,
       clocks,
       disk,
+      ...(linux && { linux: linux as LinuxSpec }),
       workload,
       faults,
       ...(nemesis && { nemesis }),

@@ -12,6 +12,7 @@ import { faultKind } from '../faults/kinds.ts';
 import { nemesis } from '../faults/nemesis.ts';
 import { timedFault } from '../faults/timed-fault.ts';
 import { invariants } from '../invariants.ts';
+import { linux } from '../linux.ts';
 import { machinesSection } from '../machines/section.ts';
 import { replicas } from '../replicas/notation.ts';
 import { savedRun } from '../saved-run.ts';
@@ -121,6 +122,11 @@ const disk = map({
     .prefault('atomic')
     .describe(
       'With `torn`, a power failure after an unsynced rename may leave both names, or a target that is empty or missing.',
+    ),
+  afterFailedSync: nameOf('remedy', ['reboot', 'restart'])
+    .optional()
+    .describe(
+      'How a program starts again after a failed sync. With `reboot`, the default, it reads only what is durable. With `restart`, it also reads the writes that were dropped.',
     ),
 })
   .transform(
@@ -420,6 +426,7 @@ export const scenarioFile = map({
   network: network.prefault({}),
   clocks: clocks.prefault({}),
   disk: disk.prefault({}),
+  linux: linux.optional(),
   workload: workload.prefault({}),
   faults: z.array(timedFault).prefault([]).describe('Particular faults, with or without a time.'),
   nemesis: nemesis.optional(),

@@ -63,6 +63,8 @@ export function writeScenario(scenario: Scenario, catalogue: Catalogue): Written
   if (isOpen(scenario, 'nemesis.faults') && !isOpen(scenario, 'nemesis.every')) delete nemesis.faults;
   // Likewise, listing the kinds of faults would fix `spares` and `disk.write`. If either is open, the original did not list the kinds.
   if (isOpen(scenario, 'spares') || isOpen(scenario, 'disk.write')) delete nemesis.faults;
+  // Only the default kinds include failed syncs.
+  if (scenario.nemesis?.failsSyncs) delete nemesis.faults;
   if (varied.some(({ isRequested, alternatives }) => isRequested && !alternatives)) nemesis.swarm = true;
   const { incidents } = scenario.nemesis ?? {};
   if (incidents !== undefined) for (const key of ['every', 'lasts']) delete nemesis[key];
@@ -116,7 +118,9 @@ function writeSections(scenario: Scenario, catalogue: Catalogue): WrittenScenari
         capacity: formatSize(scenario.disk.capacityBytes),
       }),
       renames: scenario.disk.renames ?? 'atomic',
+      ...(scenario.disk.afterFailedSync && { afterFailedSync: scenario.disk.afterFailedSync }),
     },
+    ...(scenario.linux && { linux: { ...scenario.linux } }),
     workload: writeWorkload(workload, guaranteesIn(scenario, catalogue), catalogue),
     faults: scenario.faults.map(writeTimedFault),
     ...(nemesis !== undefined && { nemesis: writeNemesis(nemesis) }),

@@ -1,16 +1,19 @@
 /** The settings that a failure may depend on as much as on a fault, and the scenario without each of them. */
+
 import type { Ratio } from '../../../../protocols/host.ts';
 import type { Option, OptionTable } from '../../../../protocols/options.ts';
 import { conditions } from '../../scenario/conditions.ts';
 import type { Scenario } from '../../scenario/index.ts';
+import { linuxPathOf } from '../../scenario/linux.ts';
 import { medianUs } from '../../world/distribution.ts';
+import { type LinuxChoice, linuxChoiceNames } from '../../world/programs/linux-choices.ts';
 
 /** A setting without which the check passes. It makes no difference whether the seed has drawn it or the file states it. */
 export type NeededSetting = {
   /** As for `--set`: `clocks.skew`. */
   readonly path: string;
 } & (
-  | { readonly type: 'skew' | 'drift' | 'buggify' }
+  | { readonly type: 'skew' | 'drift' | 'buggify' | LinuxChoice }
   | { readonly type: 'loss' | 'duplicate' | 'reorder'; readonly odds: Ratio }
   /** `eachUs`: how long every sync takes. Absent if that varies. */
   | { readonly type: 'slow sync'; readonly eachUs?: number }
@@ -38,6 +41,7 @@ export function* unusualSettings(
     { type: 'duplicate', path: 'network.duplicate', odds: network.duplicate },
     { type: 'reorder', path: 'network.reorder', odds: network.reorder.odds },
     { type: 'buggify', path: 'buggify' },
+    ...linuxChoiceNames.map((type) => ({ type, path: linuxPathOf(type) })),
   ];
   for (const setting of standing) {
     const without = conditions.find(({ path }) => path === setting.path)?.remove(scenario);

@@ -8,6 +8,8 @@ export interface DiskFaultHooks {
   delay?(delayUs: number): number;
   /** Whether an operation fails. */
   fails?(operation: DiskOperation): boolean;
+  /** Whether a sync of an ordinary program fails. Only asked if its file has changes to write. */
+  failsToWriteBack?(): boolean;
   /**
    * Whether a sync succeeds without making anything durable.
    *

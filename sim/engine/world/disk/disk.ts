@@ -6,7 +6,7 @@ import type { Storage } from '../spec.ts';
 import { Directory, type Draw, type LostName } from './directory.ts';
 import { type ContentChange, FileContent } from './file-content.ts';
 import { crossesSectors, type FileLoss, losePower } from './power-loss.ts';
-import type { StoredFile, SyncOutcome } from './stored-file.ts';
+import type { ByteRange, StoredFile, SyncOutcome } from './stored-file.ts';
 import { WriteBack } from './write-back.ts';
 
 /** The properties of a disk. `DiskSpec` explains them. */
@@ -22,6 +22,8 @@ export class StoredFiles {
   /** Called for each file that `install` adds. */
   onInstall: ((name: string, file: StoredFile) => void) | undefined;
   readonly writeBack = new WriteBack(() => this.#beginSyncOfAll());
+  /** The folders that are in memory, as with tmpfs. Each name ends in `/`. */
+  memoryFolders: readonly string[] = [];
   readonly #directory = new Directory();
 
   constructor(traits = traitsDefault) {
@@ -78,8 +80,8 @@ export class StoredFiles {
   }
 
   /** Starts a sync of the current content of a file. The returned function ends it, honestly by default. */
-  beginSync(name: string): (outcome?: SyncOutcome) => void {
-    const end = this.#directory.get(name)?.beginSync();
+  beginSync(name: string, range?: ByteRange): (outcome?: SyncOutcome) => void {
+    const end = this.#directory.get(name)?.beginSync(range);
     return (outcome = 'honest') => end?.(outcome);
   }
 
@@ -116,13 +118,19 @@ export class StoredFiles {
   /** The length of all files together. */
   usedBytes(): number {
     let used = 0;
-    for (const file of new Set(this.#directory.files().map(([, file]) => file))) used += file.current.length;
+    const onDisk = this.#directory.files().filter(([name]) => !this.isInMemory(name));
+    for (const file of new Set(onDisk.map(([, file]) => file))) used += file.current.length;
     return used;
   }
 
   /** The file itself, for faults that damage it. */
   file(name: string): StoredFile | undefined {
     return this.#directory.get(name);
+  }
+
+  /** Whether a name is that of one of `memoryFolders`, or below one. */
+  isInMemory(name: string): boolean {
+    return this.memoryFolders.some((folder) => name.startsWith(folder));
   }
 
   /** Whether the file has changes that are not durable. */
@@ -163,7 +171,30 @@ export class StoredFiles {
     lost: (loss: FileLoss, name: string) => void = () => {},
   ): number {
     const { atomicRenames } = this.traits;
-    return losePower(this.#directory, { storage, draw, atomicRenames, lost });
+    const lostInMemory = this.#emptyMemory(lost);
+    const lostOnDisk = losePower(this.#directory, { storage, draw, atomicRenames, lost });
+    // The power loss may have undone a removal.
+    this.#emptyMemory(() => {});
+    return lostInMemory + lostOnDisk;
+  }
+
+  /** An orderly reboot writes all changes first. It only loses what is in memory, and the writes that failed syncs have dropped. */
+  reboot(): void {
+    this.losePower(() => 0);
+  }
+
+  /** Returns how many changes were lost. */
+  #emptyMemory(lost: (loss: FileLoss, name: string) => void): number {
+    let changesLost = 0;
+    for (const [name, file] of this.memoryFolders.length > 0 ? this.#directory.files() : []) {
+      if (!this.isInMemory(name) || this.memoryFolders.includes(name)) continue;
+      this.#directory.restoreName(name, undefined);
+      if (file.current.length === 0) continue;
+      const unsyncedChanges = Math.max(1, file.unsynced.length);
+      changesLost += unsyncedChanges;
+      lost({ unsyncedChanges, syncedBytes: 0 }, name);
+    }
+    return changesLost;
   }
 
   #beginSyncOfAll(): () => void {

@@ -42,12 +42,17 @@ export class Disks {
   latencies: ReturnType<typeof createLatencies>;
   readonly traits: DiskTraits;
   readonly damageAccount: DamageAccount;
+  /** See `DiskSpec.afterFailedSync`. */
+  readonly rebootsAfterFailedSync: boolean;
+  /** The machines on which ordinary programs have synced changes to a file. */
+  readonly syncingHosts = new Set<HostId>();
   /** How often programs have forced data to disk. */
   syncs = 0;
 
   constructor(spec: DiskSpec, servers: readonly HostId[], choices: Choices) {
     const { capacityBytes = Number.POSITIVE_INFINITY, renames } = spec;
     this.latencies = createLatencies(spec);
+    this.rebootsAfterFailedSync = spec.afterFailedSync !== 'restart';
     this.traits = { capacityBytes, atomicRenames: renames !== 'torn' };
     this.damageAccount = new DamageAccount(servers, choices);
   }

@@ -2,10 +2,12 @@
  * File operations that take effect at once, with the disk faults of their machine. `SimulatedDisk` adds the time that they take;
  * the `fs` module of ordinary programs, which also has synchronous functions, is built on them directly.
  */
+
 import { DiskError } from '../../../../protocols/host.ts';
 import type { Incarnation } from '../machines/incarnation.ts';
 import type { StoredFiles } from './disk.ts';
 import type { DiskOperation } from './disk-faults.ts';
+import type { ByteRange } from './stored-file.ts';
 
 export class ImmediateDisk {
   readonly #incarnation: Incarnation;
@@ -53,17 +55,30 @@ export class ImmediateDisk {
     return file?.current.view(offset, length) ?? this.read(name, offset, length);
   }
 
-  /** @throws DiskError `full`, after writing as much as fits, like POSIX `write` */
+  /** @throws DiskError `full`, after writing as much as fits */
   write(name: string, offset: number, bytes: Uint8Array): void {
-    this.#incarnation.machine.world.fingerprint.addBytes(bytes);
+    if (this.writeSome(name, offset, bytes) < bytes.length) throw diskFull('write', name);
+  }
+
+  /**
+   * Writes as much as fits, and returns how many bytes that is, like write(2).
+   * @throws DiskError `full`: nothing fits
+   */
+  writeSome(name: string, offset: number, bytes: Uint8Array): number {
+    const { world } = this.#incarnation.machine;
+    world.fingerprint.addBytes(bytes);
     const room = this.#lengthMax(name, offset + bytes.length) - offset;
     if (room < bytes.length) {
-      if (room > 0) this.files.write(name, offset, bytes.subarray(0, room));
-      throw diskFull('write', name);
+      const error = diskFull('write', name);
+      if (room <= 0) throw error;
+      this.files.write(name, offset, bytes.subarray(0, room));
+      this.#incarnation.shortWrite = { error, atUs: world.nowUs };
+      return room;
     }
     if (!this.#faults.some((fault) => fault.misdirect?.(name, offset, bytes))) {
       this.files.write(name, offset, bytes);
     }
+    return bytes.length;
   }
 
   /** @throws DiskError `full` */
@@ -80,25 +95,45 @@ export class ImmediateDisk {
     this.beginSync(name)();
   }
 
-  /** Like `sync`, which the returned function ends. What is written in between does not become durable. */
-  beginSync(name: string): () => void {
-    this.#incarnation.machine.world.disks.syncs += 1;
+  /**
+   * Like `sync`, which the returned function ends. What is written in between does not become durable.
+   * @param range the part of the file that must become durable. Default: all of it
+   */
+  beginSync(name: string, range?: ByteRange): () => void {
     const { files } = this;
-    const isDirty = files.isDirty(name) || !files.namesAreDurable;
-    const ends = [files.beginSync(name), files.beginSyncNames()];
+    if (files.isInMemory(name)) return () => {};
+    const { machine } = this.#incarnation;
+    const { disks } = machine.world;
+    const hasChanges = files.isDirty(name);
+    const isDirty = hasChanges || !files.namesAreDurable;
+    disks.syncs += 1;
+    if (hasChanges && !machine.sharesDisk) disks.syncingHosts.add(machine.id);
+    const ends = [files.beginSync(name, range), files.beginSyncNames()];
     return () => {
-      const error = this.failure('sync', 'sync', name);
+      const error =
+        hasChanges && this.#faults.some((fault) => fault.failsToWriteBack?.())
+          ? this.#ioError('sync', name)
+          : this.failure('sync', 'sync', name);
       const lies = error === undefined && this.#faults.some((fault) => fault.lies?.(isDirty));
       for (const end of ends) end(error !== undefined ? 'fails' : lies ? 'lies' : 'honest');
-      if (error !== undefined) throw error;
+      if (error !== undefined) {
+        this.#incarnation.failedSync ??= error;
+        // Other machines go on using a shared disk, so its cache stays.
+        machine.needsReboot = disks.rebootsAfterFailedSync && !machine.sharesDisk;
+        throw error;
+      }
       for (const fault of this.#faults) fault.afterSync?.();
     };
   }
 
   /** The error of an operation that a fault makes fail. */
   failure(operation: DiskOperation, method: string, name: string): DiskError | undefined {
+    const fails = this.#faults.some((fault) => !this.files.isInMemory(name) && fault.fails?.(operation));
+    return fails ? this.#ioError(method, name) : undefined;
+  }
+
+  #ioError(method: string, name: string): DiskError {
     const { machine } = this.#incarnation;
-    if (!this.#faults.some((fault) => fault.fails?.(operation))) return undefined;
     machine.world.observers.trace('disk error', machine.index, () => ({ operation: method, file: name }));
     return new DiskError('io', `${method}('${name}'): input/output error`);
   }
@@ -110,7 +145,7 @@ export class ImmediateDisk {
     const { capacityBytes } = files.traits;
     if (faults.length === 0 && capacityBytes === Number.POSITIVE_INFINITY) return length;
     const size = files.size(name);
-    if (length <= size) return length;
+    if (length <= size || files.isInMemory(name)) return length;
     if (faults.some((fault) => fault.isFull?.())) return size;
     return Math.min(length, size + Math.max(0, capacityBytes - files.usedBytes()));
   }

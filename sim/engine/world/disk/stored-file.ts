@@ -12,6 +12,15 @@ import { type ContentChange, FileContent } from './file-content.ts';
 /** What a sync does in the end. `lies`: it reports success, but makes nothing durable. */
 export type SyncOutcome = 'honest' | 'lies' | 'fails';
 
+/** `to` is exclusive. */
+export interface ByteRange {
+  readonly from: number;
+  readonly to: number;
+}
+
+/** Linux writes files back in whole pages. */
+const pageBytes = 4096;
+
 export class StoredFile {
   durable = new FileContent();
   /** The content as readers see it, whether or not it is durable. */
@@ -27,6 +36,8 @@ export class StoredFile {
 
   /** The last change that a lying sync claimed. */
   #claimed: ContentChange | undefined;
+  /** The changes in `unsynced` that a sync of a range has made safe. They stay there until all earlier changes are settled, to keep their order. */
+  #safe: WeakSet<ContentChange> | undefined;
   /** Whether readers see writes that a failed sync has dropped. */
   #hasDropped = false;
   /** The range of the writes that the last sync made durable. */
@@ -59,10 +70,20 @@ export class StoredFile {
     this.unsynced.push(change);
   }
 
-  /** Starts a sync of the current content. The returned function ends it. */
-  beginSync(): (outcome: SyncOutcome) => void {
+  /** Whether a change in `unsynced` survives a power loss all the same. */
+  isSafe(change: ContentChange): boolean {
+    return this.#safe?.has(change) === true;
+  }
+
+  /**
+   * Starts a sync of the current content. The returned function ends it.
+   * @param range if given, only the length of the file and the pages of this range become durable, as with `msync` and `O_DSYNC`
+   */
+  beginSync(range?: ByteRange): (outcome: SyncOutcome) => void {
     const last = this.unsynced.at(-1);
+    const covered = range && this.unsynced.filter((change) => touchesPages(change, range));
     return (outcome) => {
+      if (covered !== undefined && outcome === 'honest') return this.#makeSafe(covered);
       // A sync that overlapped this one may have taken some or all of the changes.
       const count = last === undefined ? 0 : this.unsynced.indexOf(last) + 1;
       if (count === 0) return;
@@ -128,6 +149,16 @@ export class StoredFile {
     this.version = copy.version;
     this.modifiedMs = copy.modifiedMs;
     this.#hasDropped = copy.#hasDropped;
+    this.#safe = copy.#safe && new WeakSet(copy.unsynced.filter((change) => copy.isSafe(change)));
+  }
+
+  #makeSafe(changes: readonly ContentChange[]): void {
+    this.#safe ??= new WeakSet();
+    for (const change of changes) this.#safe.add(change);
+    const firstAtRisk = this.unsynced.findIndex((change) => !this.isSafe(change));
+    const count = firstAtRisk < 0 ? this.unsynced.length : firstAtRisk;
+    if (this.#claimedCount() <= count) this.#claimed = undefined;
+    this.#persist(this.unsynced.splice(0, count));
   }
 
   #persist(synced: readonly ContentChange[]): void {
@@ -148,9 +179,9 @@ export class StoredFile {
   }
 
   #drop(changes: readonly ContentChange[]): void {
-    const truncations = changes.filter((change) => 'length' in change);
-    this.unsynced.unshift(...truncations);
-    if (truncations.length < changes.length) this.#hasDropped = true;
+    const kept = changes.filter((change) => 'length' in change || this.isSafe(change));
+    this.unsynced.unshift(...kept);
+    if (kept.length < changes.length) this.#hasDropped = true;
   }
 
   #truncated(length: number): void {
@@ -176,6 +207,12 @@ export class StoredFile {
 }
 
 const sizeOf = (change: ContentChange): number => ('bytes' in change ? change.bytes.length : 0);
+
+function touchesPages(change: ContentChange, { from, to }: ByteRange): boolean {
+  if ('length' in change) return true;
+  const [start, end] = [from - (from % pageBytes), Math.ceil(to / pageBytes) * pageBytes];
+  return change.offset < end && change.offset + change.bytes.length > start;
+}
 
 function isPart(part: ContentChange, whole: ContentChange): boolean {
   if (part === whole) return true;

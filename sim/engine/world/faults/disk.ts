@@ -4,7 +4,7 @@ import type { RandomStream } from '../../kernel/choices.ts';
 import type { DiskFaultHooks } from '../disk/disk-faults.ts';
 import { createSampler } from '../distribution.ts';
 import type { Machine } from '../machines/machine.ts';
-import type { Fault, FaultOf } from '../spec.ts';
+import type { Fault, FaultOf, NemesisKind } from '../spec.ts';
 import type { FaultContext } from './context.ts';
 import { addTo, type FaultInjector, onEach } from './injector.ts';
 import { misdirectWrites } from './misdirection.ts';
@@ -29,6 +29,9 @@ const corruptOddsChoices: readonly Ratio[] = [
   [1, 1],
 ];
 
+/** What a nemesis with `failsSyncs` draws besides its listed kinds. */
+export const failedSyncs: NemesisKind = { kind: 'disk', weight: 0 };
+
 export const disk: FaultInjector<'disk'> = {
   inject(fault, context) {
     const targets = targetsOf(fault, context);
@@ -45,15 +48,21 @@ export const disk: FaultInjector<'disk'> = {
       ]),
     );
     return {
-      ...onEach(fault, targets, (machine) => ends.get(machine)!()),
+      ...onEach(fault, targets, (machine) => {
+        ends.get(machine)!();
+        if (fault.shape !== 'failed-sync' || machine.incarnation?.failedSync === undefined) return;
+        machine.kill('keep');
+        context.world.restart(machine);
+      }),
       // Damage that has been done counts anyway (see `Faults.down`).
       down: canEndProgram(fault) && !isLatent(fault) ? targets : [],
       tookEffect: () => affected > 0,
     };
   },
 
-  draw(random, targets) {
+  draw(random, targets, _, drawn) {
     const kind = 'disk';
+    if (drawn === failedSyncs) return { kind, targets, shape: 'failed-sync' };
     const shape = random.pick(['slow', 'io-error', 'full', 'corrupt', 'misdirect', 'lie'] as const);
     switch (shape) {
       case 'slow': {
@@ -123,6 +132,15 @@ function createHooks(
         fails: (operation) =>
           (fault.on === 'all' || fault.on === operation) && count(random.chance(fault.odds)),
       };
+    case 'failed-sync': {
+      let failingBoot: number | undefined;
+      return {
+        failsToWriteBack() {
+          failingBoot ??= machine.boots;
+          return count(machine.boots === failingBoot);
+        },
+      };
+    }
     case 'full':
       return { isFull: () => count(true) };
     case 'lie':

@@ -1,10 +1,11 @@
 /** Starts random faults at random times until the safety phase ends. A search strategy can decide when each one begins. */
+import type { HostId } from '../../../../protocols/host.ts';
 import { createSampler, type Sampler } from '../distribution.ts';
 import type { Machine } from '../machines/machine.ts';
 import type { Fault, FaultKind, Incident, NemesisKind, NemesisSpec } from '../spec.ts';
 import type { World } from '../world.ts';
 import type { TurnPoint } from './context.ts';
-import { isLatent } from './disk.ts';
+import { failedSyncs, isLatent } from './disk.ts';
 import type { FaultOptions, Faults, StartedFault } from './faults.ts';
 import { injectorOf } from './injectors.ts';
 import { clockLimitsOf, withinLimits } from './limits.ts';
@@ -30,6 +31,8 @@ interface SharedState {
   count: number;
   readonly warmUp: WarmUp;
 }
+
+const failedSyncOdds = [1, 8] as const;
 
 export class Nemesis {
   isStarted = false;
@@ -124,14 +127,27 @@ export class Nemesis {
   /** Draws the kind of the next fault. */
   draft(): FaultDraft {
     const label = this.#nextLabel();
-    const { faults } = this.spec;
+    const { faults, failsSyncs } = this.spec;
+    const { choices } = this.#world;
+    // Programs that never sync keep all their faults for the other kinds.
+    if (
+      failsSyncs &&
+      this.#syncingTargets().length > 0 &&
+      choices.chance(failedSyncOdds, `${label} fails syncs`)
+    )
+      return { label, kind: failedSyncs };
     const total = faults.reduce((sum, { weight }) => sum + weight, 0);
-    let random = this.#world.choices.below(total, `${label} kind`);
+    let random = choices.below(total, `${label} kind`);
     for (const kind of faults) {
       if (random < kind.weight) return { label, kind };
       random -= kind.weight;
     }
     throw new Error('a nemesis needs a kind of fault with a positive weight');
+  }
+
+  /** Like `draft`, for failed syncs. Undefined if the nemesis may not cause any. */
+  draftOfFailedSyncs(): FaultDraft | undefined {
+    return this.spec.failsSyncs && { label: this.#nextLabel(), kind: failedSyncs };
   }
 
   /** Like `draft`, for a given kind. Undefined if the nemesis does not have it. */
@@ -153,7 +169,16 @@ export class Nemesis {
 
   drawFault({ label, kind }: FaultDraft): Fault {
     const random = this.#world.choices.stream(`${label} how`);
-    return injectorOf(kind.kind).draw(random, random.pick(this.spec.targets), this.spec, kind);
+    const targets =
+      kind === failedSyncs ? [random.pick(this.#syncingTargets())] : random.pick(this.spec.targets);
+    return injectorOf(kind.kind).draw(random, targets, this.spec, kind);
+  }
+
+  /** The machines whose programs have synced a file, as far as faults may be aimed at them. */
+  #syncingTargets(): HostId[] {
+    return [...this.#world.disks.syncingHosts].filter((id) =>
+      this.permissions.mayTarget(this.#world.machine(id)),
+    );
   }
 
   /**

@@ -69,6 +69,8 @@ export interface WorldContext extends HasActor {
   readonly order: EventOrder | undefined;
   /** The index of a machine; undefined if there is no such machine. */
   find(id: HostId): number | undefined;
+  /** Whether a machine is a server, rather than a client or an operator. */
+  isServer(index: number): boolean;
   /** Runs a task of the simulator at a virtual time. */
   at(atUs: number, task: () => void): void;
 }
@@ -77,6 +79,8 @@ export interface WorldContext extends HasActor {
 export interface MachineContext {
   hasHandlers: boolean;
   wasAsked: boolean;
+  /** Whether the machine reboots before its program starts again. */
+  needsReboot: boolean;
   readonly world: WorldContext;
   readonly index: number;
   readonly id: HostId;

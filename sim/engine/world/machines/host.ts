@@ -8,6 +8,7 @@ import {
   type Clock,
   type ClockInterval,
   type Disk,
+  type DiskError,
   type Host,
   type HostId,
   isRefused,
@@ -210,6 +211,14 @@ class SimulatedHost<W extends Wire> implements Host<W>, Omit<ProcessHost, keyof 
 
   onUncaught(handler: (error: unknown, isRejection: boolean) => boolean): void {
     this.#incarnation.onUncaught = handler;
+  }
+
+  reasonToGiveUp(withinMs: number): DiskError | undefined {
+    const { failedSync, shortWrite } = this.#incarnation;
+    return (
+      failedSync ??
+      (shortWrite && this.run.nowUs < shortWrite.atUs + 1000 * withinMs ? shortWrite.error : undefined)
+    );
   }
 
   setShutdown(policy: ShutdownPolicy): void {

@@ -1,6 +1,6 @@
 /** One life of a program, from boot to crash or stop. */
 
-import type { Clock, HostId, Shape } from '../../../../protocols/host.ts';
+import type { Clock, DiskError, HostId, Shape } from '../../../../protocols/host.ts';
 import type { Packet } from '../network/packet.ts';
 import type { ListeningPlace } from '../programs/process-host.ts';
 import type { Sockets } from '../sockets/api.ts';
@@ -32,6 +32,10 @@ export class Incarnation {
   readonly bootedUs: number;
   alive = true;
   hasListened = false;
+  /** The error of the first sync of an ordinary program that has failed. */
+  failedSync: DiskError | undefined = undefined;
+  /** The error behind the latest write of an ordinary program that a full disk has cut short. */
+  shortWrite: { readonly error: DiskError; readonly atUs: number } | undefined = undefined;
   /** False for an ordinary process, which has a realm of its own. */
   mayUseGlobals = true;
   /** Undefined until the program uses them. */
@@ -98,7 +102,11 @@ export class Incarnation {
 
   get sockets(): Sockets {
     const { world, index, lookupFaults } = this.machine;
-    this.#sockets ??= world.network.socketsFor(index, this, () => lookupFaults.some((fails) => fails()));
+    this.#sockets ??= world.network.socketsFor(index, this, {
+      faults: lookupFaults,
+      // Clients stand for users outside the network of the servers.
+      namesVanish: () => world.isServer(index) && world.programs.linux.applies('vanishingNames'),
+    });
     return this.#sockets;
   }
 

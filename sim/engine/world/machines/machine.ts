@@ -80,6 +80,7 @@ export class Machine implements MachineContext {
   paused = false;
   /** While this is set, the machine does not boot. */
   staysDown = false;
+  needsReboot = false;
   /** How often the machine was booted, was killed, and ended because of a disk error. */
   boots = 0;
   kills = 0;
@@ -170,11 +171,20 @@ export class Machine implements MachineContext {
   boot(): void {
     if (this.incarnation !== undefined || this.staysDown) return;
     this.#cancelRestart();
+    const isReboot = this.needsReboot;
+    if (isReboot) {
+      this.needsReboot = false;
+      this.world.network.stackOf(this.index).losePower();
+      this.files.reboot();
+    }
     this.boots += 1;
     const incarnation = new Incarnation(this, this.boots);
     this.incarnation = incarnation;
     this.world.network.stackOf(this.index).boot();
-    this.world.observers.trace('boot', this.index, () => ({ incarnation: incarnation.number }));
+    this.world.observers.trace('boot', this.index, () => ({
+      incarnation: incarnation.number,
+      ...(isReboot && { isReboot }),
+    }));
     this.world.actor = incarnation;
     startProgram(incarnation, this.#program);
   }
@@ -192,6 +202,7 @@ export class Machine implements MachineContext {
     this.kills += 1;
     this.lastCrash = storage;
     if (wanted !== 'keep') this.world.network.stackOf(this.index).losePower();
+    if (storage !== 'keep') this.needsReboot = false;
     this.#end();
     const writesLost: LostWrites[] = [];
     const lost = storage === 'keep' ? 0 : this.#losePower(storage, writesLost);

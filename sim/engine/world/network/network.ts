@@ -9,7 +9,7 @@ import type { Sockets } from '../sockets/api.ts';
 import { LinkEnds } from '../sockets/link-ends.ts';
 import { Localhost } from '../sockets/localhost.ts';
 import { MessageTransport } from '../sockets/messages.ts';
-import { Ports, type PortsContext } from '../sockets/ports.ts';
+import { type LookupConditions, Ports, type PortsContext } from '../sockets/ports.ts';
 import { Refusals } from '../sockets/refusals.ts';
 import { SegmentPath, type SocketTransport } from '../sockets/segment-path.ts';
 import { NetworkStack, type SocketOwner } from '../sockets/stack.ts';
@@ -101,7 +101,7 @@ export class Network {
   }
 
   /** The sockets of a new incarnation. */
-  socketsFor(machine: number, owner: SocketOwner, lookupFails: () => boolean): Sockets {
+  socketsFor(machine: number, owner: SocketOwner, lookups: LookupConditions): Sockets {
     const context: PortsContext = {
       path: this.#segments,
       aliases: this.aliases,
@@ -111,7 +111,7 @@ export class Network {
       portsOn: (other) => this.#ports.get(other),
       socketsOn: (other) => this.#ports.get(other)?.datagramSockets ?? [],
     };
-    const ports = new Ports(context, this.stackOf(machine), owner, lookupFails);
+    const ports = new Ports(context, this.stackOf(machine), owner, lookups);
     if (owner.alive) this.#ports.set(machine, ports);
     return ports;
   }

@@ -1,6 +1,6 @@
 /** What a simulated operating system process needs besides a `Host`: it ends by itself, and has sockets and an output. */
 
-import type { Host } from '../../../../protocols/host.ts';
+import type { DiskError, Host } from '../../../../protocols/host.ts';
 import type { ShutdownPolicy } from '../machines/shutdown.ts';
 import type { Ready } from '../machines/stall-order.ts';
 import type { Sockets } from '../sockets/api.ts';
@@ -34,6 +34,11 @@ export interface ProcessHost extends Host<never> {
    * @param isRejection a promise was rejected, or a microtask failed
    */
   onUncaught(handler: (error: unknown, isRejection: boolean) => boolean): void;
+  /**
+   * The trouble with its disk for which the program may end in any deliberate way, without printing why: a sync that has failed since it
+   * started, or a write that was cut short within the last `withinMs`. To report such an end, pass this to `uncaught`.
+   */
+  reasonToGiveUp(withinMs: number): DiskError | undefined;
   /** Gives an orderly stop a time limit of its own, and has it recorded. */
   setShutdown(policy: ShutdownPolicy): void;
   /** Reports an error that the program has not caught. */

@@ -10,6 +10,7 @@ import type { DatabaseServer } from './database-server.ts';
 import { Disturbances } from './disturbances.ts';
 import { ExportedFunctions } from './exported.ts';
 import type { ProgramInspector } from './inspector.ts';
+import type { LinuxChoices } from './linux-choices.ts';
 import { MissingFeatures } from './missing-features.ts';
 import { ProcessIds } from './process-ids.ts';
 import { SetUp } from './set-up.ts';
@@ -60,10 +61,12 @@ export class SharedRunState {
   readonly isTraced: boolean;
   /** The true wall-clock time at the start of the run, in microseconds since 1970. */
   readonly startUs: number;
+  readonly linux: LinuxChoices;
   readonly #world: ProgramWorld;
   readonly #instances = new Map<unknown, unknown>();
 
-  constructor(world: ProgramWorld, startUs: number) {
+  constructor(world: ProgramWorld, startUs: number, linux: LinuxChoices) {
+    this.linux = linux;
     this.startUs = startUs;
     this.#world = world;
     this.isTraced = world.observers.isTraced;

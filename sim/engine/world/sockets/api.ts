@@ -48,6 +48,8 @@ export interface BindOptions {
 export interface ListenOptions extends BindOptions {
   /** While more connections than this wait for the program, further attempts get no answer. Default: 511. */
   readonly backlog?: number;
+  /** Takes the place of `backlog`, for a program that has a queue of its own. It gets the number of connections that it has yet to see. */
+  readonly isFull?: (waiting: number) => boolean;
   /**
    * Whether other machines reach the socket at 127.0.0.1, too, like the published port of a container, unless that is
    * ambiguous.
@@ -77,6 +79,10 @@ export interface Sockets {
   ownerOf(port: number): string | undefined;
   /** Whether a fault makes the lookup of a name fail at this moment. */
   lookupFails(): boolean;
+  /** Whether a lookup leaves this address out, because its machine is down. See `vanishingNames` in `linux-choices.ts`. */
+  hasVanished(address: string): boolean;
+  /** The other machines that /etc/hosts may list without hiding a fault, each with the address that a lookup of its name would give. */
+  otherHosts(): { readonly name: string; readonly address: string }[];
   /**
    * Where a socket would be if it were bound to this endpoint. Port 0 stands for a free port.
    * @throws SocketError EADDRNOTAVAIL: the address belongs to another machine
@@ -118,6 +124,8 @@ export interface StreamSocket extends NotedSocket {
   readonly remote: Endpoint;
   /** How many bytes fit into the send buffer. */
   readonly roomBytes: number;
+  /** Whether this end has sent its FIN first, or will, and its machine still remembers that. It is then in FIN-WAIT or TIME-WAIT. */
+  readonly isLingering: boolean;
   /**
    * Copies all the bytes into the send buffer, also before the connection is open. Returns false if the buffer is now full; `drained`
    * follows when it has room again.

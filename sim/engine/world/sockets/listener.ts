@@ -42,7 +42,8 @@ export class TcpListener implements ListeningSocket, BoundSocket, Waiter {
 
   /** Answers a SYN from the machine with the index `from`. */
   answer(from: number, local: Endpoint, remote: Endpoint): ConnectAnswer {
-    if (this.#queue.length > (this.options.backlog ?? backlogDefault)) return 'ignore';
+    const { backlog = backlogDefault, isFull } = this.options;
+    if (isFull?.(this.#queue.length) ?? this.#queue.length > backlog) return 'ignore';
     const machines = [this.#stack.index, from] as const;
     const opened = (socket: TcpSocket) => this.#enqueue(socket);
     return new TcpSocket(this.#path, { owner: this.#owner, machines, local, remote, opened });

@@ -46,9 +46,17 @@ export interface PortsContext extends DatagramRoutes {
   portsOn(machine: number): Ports | undefined;
 }
 
+/** What can keep a machine from resolving the name of another. */
+export interface LookupConditions {
+  /** The DNS faults in force. Each decides whether a lookup fails. */
+  readonly faults: readonly (() => boolean)[];
+  /** Asked when a lookup meets a machine that is down. */
+  namesVanish(): boolean;
+}
+
 export class Ports implements Sockets {
   readonly address: string;
-  readonly lookupFails: () => boolean;
+  readonly #lookups: LookupConditions;
   readonly #context: PortsContext;
   readonly #stack: NetworkStack;
   readonly #owner: SocketOwner;
@@ -57,12 +65,12 @@ export class Ports implements Sockets {
   /** The last ephemeral port that was handed out, counted from `portsMin`. */
   #lastPort: number | undefined;
 
-  constructor(context: PortsContext, stack: NetworkStack, owner: SocketOwner, lookupFails: () => boolean) {
+  constructor(context: PortsContext, stack: NetworkStack, owner: SocketOwner, lookups: LookupConditions) {
     this.#context = context;
     this.#stack = stack;
     this.#owner = owner;
     this.address = addressOf(stack.index);
-    this.lookupFails = lookupFails;
+    this.#lookups = lookups;
   }
 
   get datagramSockets(): readonly UdpSocket[] {
@@ -80,6 +88,23 @@ export class Ports implements Sockets {
     const addresses = addressesOf(aliases.get(name.toLowerCase()) ?? name, path.context.machines);
     if (addresses.length === 0) this.#context.refusals.note(this.#name, name, 'unknown');
     return addresses;
+  }
+
+  lookupFails(): boolean {
+    return this.#lookups.faults.some((fails) => fails());
+  }
+
+  hasVanished(address: string): boolean {
+    const { stacks } = this.#context.path;
+    return stacks[machineAt(address, stacks.length) ?? -1]?.isDown === true && this.#lookups.namesVanish();
+  }
+
+  otherHosts(): { name: string; address: string }[] {
+    if (this.#lookups.faults.length > 0) return [];
+    return this.#context.path.context.names
+      .filter((name) => name !== this.#name)
+      .flatMap((name) => this.addressesOf(name).map((address) => ({ name, address })))
+      .filter(({ address }) => !this.hasVanished(address));
   }
 
   ownPorts(settings: string): void {

@@ -19,6 +19,8 @@ export class NetworkStack {
   readonly index: number;
   hasPower = true;
   hasProgram = false;
+  /** Whether a program has ended, and the next one has not started. */
+  isDown = false;
   /** Counts the losses of power. Nothing is remembered of a connection from an earlier epoch. */
   epoch = 0;
   /** What the program has opened and not closed. */
@@ -31,11 +33,13 @@ export class NetworkStack {
   boot(): void {
     this.hasPower = true;
     this.hasProgram = true;
+    this.isDown = false;
   }
 
   /** Closes the sockets of a program that has ended. */
   endProgram(): void {
     this.hasProgram = false;
+    this.isDown = true;
     for (const socket of this.open) socket.close();
   }
 

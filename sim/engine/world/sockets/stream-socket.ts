@@ -26,6 +26,8 @@ const readBytesMax = 65_536;
 const receiveBufferBytes = 256 * 1024;
 /** Linux sizes the buffer by the route. */
 const sendBufferBytes = { remote: 512 * 1024, local: 2560 * 1024 };
+/** `TCP_TIMEWAIT_LEN`. */
+const timeWaitUs = 60_000_000;
 
 const codes: Readonly<Record<TcpFailure, SocketErrorCode>> = {
   refused: 'ECONNREFUSED',
@@ -70,6 +72,8 @@ export class TcpSocket extends Tcp implements StreamSocket {
   #end: 'none' | 'due' | 'sent' = 'none';
   /** The state of the other end's FIN. */
   #peerEnd: 'none' | 'arrived' | 'read' = 'none';
+  /** When this end was closed, if that was before the other end's FIN had arrived. */
+  #closedFirstUs: number | undefined = undefined;
   /** Set if a driver wants the attempt to connect to fail. */
   #failsAt: 'handshake' | 'first bytes' | undefined = undefined;
   #error: SocketErrorCode | undefined = undefined;
@@ -113,6 +117,11 @@ export class TcpSocket extends Tcp implements StreamSocket {
 
   get roomBytes(): number {
     return Math.max(0, this.#sendBufferBytes - this.#unsent.length - this.unacknowledged.bytes);
+  }
+
+  get isLingering(): boolean {
+    const sinceUs = this.#closedFirstUs;
+    return sinceUs !== undefined && !this.isGone && this.path.context.nowUs < sinceUs + timeWaitUs;
   }
 
   get peerNotes(): SocketNotes {
@@ -288,6 +297,7 @@ export class TcpSocket extends Tcp implements StreamSocket {
   }
 
   #finish(): void {
+    if (this.#end === 'none' && this.#peerEnd === 'none') this.#closedFirstUs = this.path.context.nowUs;
     if (this.#end === 'none') this.#end = 'due';
     if (this.#unsent.length === 0) this.#written = this.path.context.loop.event;
     this.flush();

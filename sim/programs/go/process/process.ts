@@ -43,9 +43,9 @@ const crashStatus = 2;
 const notImplemented = 'not implemented on js';
 /** The second is the error of `exec.LookPath`. */
 const missingSigns = [notImplemented, 'executable file not found'];
-/** The functions of `fs` that Go's port calls with a callback, besides `read`. */
+/** The functions of `fs` that Go's port calls with a callback, besides `read` and `readdir`. */
 const fileCalls =
-  'open close write fsync stat lstat fstat readdir mkdir rmdir unlink rename link symlink readlink truncate ftruncate chmod fchmod chown fchown lchown utimes'.split(
+  'open close write fsync stat lstat fstat mkdir rmdir unlink rename link symlink readlink truncate ftruncate chmod fchmod chown fchown lchown utimes'.split(
     ' ',
   );
 /** Programs often try a missing call and go on. One that gives up within this time is taken to have needed it, whatever it says. */
@@ -150,6 +150,13 @@ class GoProcess {
       });
     const fs = {
       ...Object.fromEntries(fileCalls.map((name) => [name, (...args: unknown[]) => call(name, args)])),
+      // Node sorts the names, which Go leaves to the functions of package os that promise it.
+      readdir: (path: string, done: (error: Error | null, names?: string[]) => void) =>
+        call('readdir', [
+          path,
+          (error: Error | null, names?: string[]) =>
+            done(error, names && this.#host.run.linux.inDirectoryOrder(this.#host.diskName, names, String)),
+        ]),
       constants: files.constants,
       fstatSync: files.fstatSync,
       writeSync: (_: number, bytes: Uint8Array) => streams.printFromRuntime(bytes),

@@ -13,6 +13,8 @@ const [mustWait, hasFailed] = [-1, -2];
 /** How much a connection takes from its machine before the program has read it, and how much it gives to it at once. */
 const chunkBytesMax = 65_536;
 const datagramBytesMax = 65_507;
+/** Go asks for the most that Linux allows, which is `net.core.somaxconn`. */
+const backlog = 4096;
 /** The default of Go. */
 const keepAliveMs = 15_000;
 
@@ -73,7 +75,7 @@ class Listener extends Waitable {
         this.changed();
       })
       .on('error', this.failed)
-      .listen(port < 0 ? { path: host } : { port, ...(host && { host }) }, this.opened);
+      .listen(port < 0 ? { path: host } : { port, backlog, ...(host && { host }) }, this.opened);
   }
 
   place(): Place {

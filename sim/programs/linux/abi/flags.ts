@@ -22,3 +22,5 @@ export const [MAP_SHARED, MAP_PRIVATE, MAP_FIXED, MAP_ANONYMOUS] = [1, 2, 0x10, 
 
 /** The user and the group of every process. Some servers refuse to run as root. */
 export const userId = 1000;
+
+export const O_DIRECT = 0o40000;

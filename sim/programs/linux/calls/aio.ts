@@ -44,13 +44,14 @@ export function aioCalls(kernel: LinuxKernel): CallTable {
     const buffers =
       kind >= PREADV ? UserBuffers.listed(thread, at, length) : UserBuffers.single(thread, at, length);
     const isRead = kind === PREAD || kind === PREADV;
-    const count = isRead ? buffers.scatter(file.readAt(offset, buffers.length)) : buffers.length;
-    if (!isRead) file.writeAt(file.flags & O_APPEND ? file.size : offset, buffers.gather());
+    const from = !isRead && file.flags & O_APPEND ? file.size : offset;
+    const count = isRead
+      ? buffers.scatter(file.readAt(from, buffers.length))
+      : file.writeAt(from, buffers.gather());
+    const isSync = kind === FSYNC || kind === FDSYNC;
     const syncs =
-      kind === FSYNC ||
-      kind === FDSYNC ||
-      (!isRead && (file.syncsWrites || request.readInt32LE(12) & (RWF_DSYNC | RWF_SYNC)));
-    const endSync = syncs ? file.beginSync() : undefined;
+      isSync || (!isRead && (file.syncsWrites || request.readInt32LE(12) & (RWF_DSYNC | RWF_SYNC)));
+    const endSync = syncs ? file.beginSync(isSync ? undefined : { from, to: from + count }) : undefined;
     return () => {
       endSync?.();
       return count;

@@ -1,9 +1,11 @@
 /** The system calls that create, copy, control and lock descriptors. */
+
 import { fail } from '../abi/errors.ts';
 import {
   descriptorFlags,
   O_APPEND,
   O_CLOEXEC,
+  O_DIRECT,
   O_NONBLOCK,
   O_RDONLY,
   O_WRONLY,
@@ -29,7 +31,7 @@ const [F_OFD_GETLK, F_OFD_SETLK, F_OFD_SETLKW, F_DUPFD_CLOEXEC, F_SETPIPE_SZ, F_
 const [FIONREAD, FIONBIO, FIONCLEX, FIOCLEX, FICLONE, FICLONERANGE] = [
   0x541b, 0x5421, 0x5450, 0x5451, 0x40049409, 0x4020940d,
 ];
-const [O_ASYNC, O_DIRECT, O_LARGEFILE, O_NOATIME] = [0o20000, 0o40000, 0o100000, 0o1000000];
+const [O_ASYNC, O_LARGEFILE, O_NOATIME] = [0o20000, 0o100000, 0o1000000];
 /** The flags of `open` that only matter at that moment. */
 const creationFlags = 0o1700 | O_CLOEXEC;
 const [EFD_SEMAPHORE, LOCK_NB, CLOSE_RANGE_UNSHARE, CLOSE_RANGE_CLOEXEC] = [1, 4, 2, 4];

@@ -98,15 +98,20 @@ export function storageCalls(kernel: LinuxKernel): CallTable {
       // Without MS_SYNC, the real call only checks its arguments.
       const failure = memory.call('msync', at, size, flags & ~MS_SYNC);
       if (failure < 0) return failure;
-      const { owner, flags: sharing = 0, file } = space.regionAt(at) ?? {};
-      if (!(owner instanceof Inode) || (sharing & MAP_SHARED) === 0 || (flags & MS_SYNC) === 0 || size === 0)
-        return 0;
+      const region = space.regionAt(at);
+      if (!(region?.owner instanceof Inode) || (region.flags & MAP_SHARED) === 0) return 0;
+      if ((flags & MS_SYNC) === 0 || size === 0) return 0;
+      const { owner, file } = region;
       const open = new DiskFile(
         volume,
         { path: volume.tree.locate(owner, file!.path)?.path ?? '', inode: owner },
         O_RDONLY,
       ).hold();
-      return Object.assign(open.sync(), { finish: () => open.release() });
+      const from = region.offset + at - region.at;
+      // Neighbouring mappings may show any parts of the file.
+      const isOneMapping = space.regionAt(at + size - 1) === region;
+      const sync = open.sync(0, isOneMapping ? { from, to: from + size } : undefined);
+      return Object.assign(sync, { finish: () => open.release() });
     },
     madvise({ memory }, at, size, advice) {
       if (advice < 0 || advice > adviceMax) fail('EINVAL');

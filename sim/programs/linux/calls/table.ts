@@ -7,6 +7,7 @@ import { machineCalls } from './machine.ts';
 import { pathCalls } from './paths.ts';
 import { pollingCalls } from './polling.ts';
 import { processCalls } from './processes.ts';
+import { sharedMemoryCalls } from './shared-memory.ts';
 import { signalCalls } from './signals.ts';
 import { socketCalls } from './sockets.ts';
 import { storageCalls } from './storage.ts';
@@ -20,6 +21,7 @@ const families = [
   pollingCalls,
   pathCalls,
   storageCalls,
+  sharedMemoryCalls,
   watchingCalls,
   aioCalls,
   socketCalls,

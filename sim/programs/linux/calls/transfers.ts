@@ -118,14 +118,21 @@ function write(
   if (offset === undefined && !(file instanceof SeekableFile))
     return writeAll(thread, { file, bytes, send: (rest) => file.write(rest) });
   const target = seekable(file);
-  if (offset === undefined) target.write(bytes);
   // On Linux, O_APPEND also overrides an explicit offset.
-  else target.writeAt(target.flags & O_APPEND ? target.size : offset, bytes);
-  return afterWrite(file, bytes.length, syncs);
+  const from = target.flags & O_APPEND ? target.size : (offset ?? target.position);
+  return afterWrite(
+    file,
+    from,
+    offset === undefined ? target.write(bytes) : target.writeAt(from, bytes),
+    syncs,
+  );
 }
 
-const afterWrite = (file: OpenFile, count: number, syncs = false): CallResult =>
-  file instanceof DiskFile && (syncs || file.syncsWrites) ? file.sync(count) : count;
+/** A write with O_DSYNC only makes its own range durable. */
+const afterWrite = (file: OpenFile, from: number, count: number, syncs = false): CallResult =>
+  file instanceof DiskFile && (syncs || file.syncsWrites)
+    ? file.sync(count, { from, to: from + count })
+    : count;
 
 /** The offset of a call that either has a pointer to one, or uses the position of the file. */
 function cursorOf({ memory }: LinuxThread, file: SeekableFile, at: number) {
@@ -191,7 +198,7 @@ export function transferCalls({ unsupportedCalls }: LinuxKernel): CallTable {
       const bytes = Buffer.from(
         from.readAt(offset, length < 0 ? fail('EINVAL') : Math.min(length, transferBytesMax)),
       );
-      if (to instanceof SeekableFile) return afterWrite(to, advance(to.write(bytes)));
+      if (to instanceof SeekableFile) return afterWrite(to, to.position, advance(to.write(bytes)));
       const send = (rest: Buffer) => {
         const count = to.write(rest);
         if (count !== undefined) advance(bytes.length - rest.length + count);
@@ -213,8 +220,7 @@ export function transferCalls({ unsupportedCalls }: LinuxKernel): CallTable {
       );
       const isOneFile = from instanceof DiskFile && to instanceof DiskFile && from.inode === to.inode;
       if (isOneFile && Math.abs(source.offset - target.offset) < bytes.length) fail('EINVAL');
-      to.writeAt(target.offset, bytes);
-      return afterWrite(to, target.advance(source.advance(bytes.length)));
+      return afterWrite(to, target.offset, target.advance(source.advance(to.writeAt(target.offset, bytes))));
     },
 
     // Programs take this error to mean that they must copy the bytes themselves.

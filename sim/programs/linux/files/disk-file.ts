@@ -1,11 +1,21 @@
 /** The files and folders on the simulated disk. */
 
 import { getOrCreate } from '../../../check/collections.ts';
-import { StoredFile } from '../../../engine/world/disk/stored-file.ts';
+import { type ByteRange, StoredFile } from '../../../engine/world/disk/stored-file.ts';
 import { Inode } from '../../process/files/inodes.ts';
 import type { ExistingPath } from '../../process/files/tree.ts';
 import { fail } from '../abi/errors.ts';
-import { O_DSYNC, O_PATH, O_RDWR, O_TRUNC, S_IFIFO, S_IFREG, S_IFSOCK, userId } from '../abi/flags.ts';
+import {
+  O_DIRECT,
+  O_DSYNC,
+  O_PATH,
+  O_RDWR,
+  O_TRUNC,
+  S_IFIFO,
+  S_IFREG,
+  S_IFSOCK,
+  userId,
+} from '../abi/flags.ts';
 import { IN_CLOSE_WRITE, IN_MODIFY } from '../descriptors/inotify.ts';
 import type { FileStatus, OpenFile } from '../descriptors/open-file.ts';
 import { PipeBuffer, PipeEnd } from '../descriptors/pipe.ts';
@@ -14,6 +24,8 @@ import { type FileNode, isOfType, SeekableFile } from './node.ts';
 import type { Volume } from './volume.ts';
 
 const [diskDevice, memoryDevice] = [2049, 24];
+/** With O_DIRECT, ext4 only writes whole sectors. */
+const sectorBytes = 512;
 
 /** The buffers of the named pipes of each kernel. */
 const namedPipes = new WeakMap<Volume, Map<Inode, PipeBuffer>>();
@@ -22,7 +34,7 @@ function statusOf(volume: Volume, entry: ExistingPath): FileStatus {
   const { number, mode, size, accessedMs, modifiedMs, changedMs } = entry.inode;
   const links = entry.path === '' ? 0 : volume.tree.stat(entry)[2]!;
   // Databases compare the device of their files with that of /dev/shm, and skip syncs if it is the same.
-  const device = /^\/dev(\/|$)/.test(entry.path) ? memoryDevice : diskDevice;
+  const device = entry.path === '/dev' || volume.tree.isInMemory(entry.path) ? memoryDevice : diskDevice;
   return { device, inode: number, mode, links, owner: userId, size, accessedMs, modifiedMs, changedMs };
 }
 
@@ -126,18 +138,20 @@ export class DiskFile extends SeekableFile {
     return volume.descriptors.read(this.#fd, length, offset);
   }
 
-  override writeAt(offset: number, bytes: Buffer): void {
+  override writeAt(offset: number, bytes: Buffer): number {
+    if (bytes.length === 0) return 0;
+    const isDirect = (this.flags & O_DIRECT) !== 0 && !this.#volume.tree.isInMemory(this.path);
+    if (isDirect && (offset % sectorBytes !== 0 || bytes.length % sectorBytes !== 0)) fail('EINVAL');
+    return this.#store(offset, bytes);
+  }
+
+  #store(offset: number, bytes: Buffer): number {
     const [volume, inode] = [this.#volume, this.inode];
-    if (bytes.length === 0) return;
     volume.attempt('write', 'write', this.path);
-    try {
-      volume.descriptors.write(this.#fd, bytes, offset);
-      volume.watchers.changed(this, IN_MODIFY);
-    } finally {
-      // A full disk may have taken a part.
-      if (inode.size > offset)
-        volume.cacheOf(inode)?.apply({ offset, bytes: bytes.subarray(0, inode.size - offset) });
-    }
+    const count = volume.descriptors.write(this.#fd, bytes, offset).to - offset;
+    volume.watchers.changed(this, IN_MODIFY);
+    volume.cacheOf(inode)?.apply({ offset, bytes: bytes.subarray(0, count) });
+    return count;
   }
 
   truncate(length: number): void {
@@ -153,19 +167,19 @@ export class DiskFile extends SeekableFile {
     const ranges = this.inode.file.current
       .storedParts()
       .map(({ offset, bytes }) => [Math.max(from, offset), Math.min(to, offset + bytes.length)] as const);
-    for (const [start, end] of ranges) if (start < end) this.writeAt(start, Buffer.alloc(end - start));
+    for (const [start, end] of ranges) if (start < end) this.#store(start, Buffer.alloc(end - start));
   }
 
-  /** Starts a sync, which the returned function ends. */
-  beginSync(): () => void {
-    this.#volume.collect(this.inode);
-    return this.#volume.descriptors.beginSync(this.#fd);
+  /** Starts a sync of a range, or of the whole file. The returned function ends it. */
+  beginSync(range?: ByteRange): () => void {
+    this.#volume.collect(this.inode, range?.from, range?.to);
+    return this.#volume.descriptors.beginSync(this.#fd, range);
   }
 
   /** @param result that of the system call, if the sync succeeds */
-  sync(result = 0): CallWait {
+  sync(result = 0, range?: ByteRange): CallWait {
     return this.#volume.sync(this.path, () => {
-      const end = this.beginSync();
+      const end = this.beginSync(range);
       return () => {
         end();
         return result;

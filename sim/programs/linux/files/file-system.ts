@@ -27,7 +27,7 @@ import { DiskNode } from './disk-file.ts';
 import type { InstalledSoftware } from './installed.ts';
 import { type MadeUpFiles, MadeUpNode, madeUpNamesIn } from './made-up.ts';
 import { type FileNode, isOfType } from './node.ts';
-import { processFiles } from './system-files.ts';
+import { processFiles, statusFiles } from './system-files.ts';
 import type { Volume } from './volume.ts';
 
 const [nameBytesMax, pathBytesMax, linksFollowedMax] = [255, 4095, 40];
@@ -163,17 +163,21 @@ export class FileSystem {
     return node.open(flags);
   }
 
-  /** The sorted names in a folder. */
+  /** The names in a folder, in the order of `getdents64`. */
   namesIn(folder: FileNode): string[] {
     const { software, madeUp, processes } = this.#sources;
     this.#report(folder.path, { operation: 'read', syscall: 'scandir' });
     const mounted = software.mounts.flatMap(({ path }) =>
       posix.dirname(path) === folder.path ? posix.basename(path) : [],
     );
+    // The node of a process only knows the files that are cheap to make.
+    const subject = processes.get(Number(/^\/proc\/(\d+)$/.exec(folder.path)?.[1]));
+    const files = subject === undefined ? madeUp : processFiles(subject);
     const pids = folder.path === '/proc' ? ['self', ...[...processes.keys()].map(String)] : [];
-    return [
-      ...new Set([...folder.names(), ...madeUpNamesIn(madeUp, folder.path), ...mounted, ...pids]),
+    const names = [
+      ...new Set([...folder.names(), ...madeUpNamesIn(files, folder.path), ...mounted, ...pids]),
     ].sort();
+    return folder instanceof DiskNode ? this.volume.inDirectoryOrder(names) : names;
   }
 
   /** @param path absolute, and without symbolic links. Its folder must exist */
@@ -202,7 +206,8 @@ export class FileSystem {
     if (path === '/proc/self') return { [path]: { link: String(process.pid) } };
     if (path === '/proc/thread-self') return { [path]: { link: `${process.pid}/task/${id}` } };
     const subject = this.#sources.processes.get(Number(/^\/proc\/(\d+)/.exec(path)?.[1]));
-    return subject === undefined ? this.#sources.madeUp : processFiles(subject);
+    if (subject === undefined) return this.#sources.madeUp;
+    return /^\/proc\/\d+(\/stat|\/status)?$/.test(path) ? statusFiles(subject) : processFiles(subject);
   }
 
   readonly #numberOf = (key: string): number =>

@@ -45,8 +45,9 @@ export abstract class SeekableFile extends OpenFile {
     return Math.max(0, this.size - this.position);
   }
 
-  writeAt(_offset: number, _bytes: Buffer): void {
-    fail('EBADF');
+  /** Returns how many bytes it has written. They are fewer than given if they have filled the disk. */
+  writeAt(_offset: number, _bytes: Buffer): number {
+    return fail('EBADF');
   }
 
   /** @param isShared whether changes on either side must show on the other */
@@ -62,9 +63,9 @@ export abstract class SeekableFile extends OpenFile {
 
   override write(bytes: Buffer): number {
     const offset = this.flags & O_APPEND ? this.size : this.position;
-    this.writeAt(offset, bytes);
-    if (bytes.length > 0) this.position = offset + bytes.length;
-    return bytes.length;
+    const count = this.writeAt(offset, bytes);
+    if (count > 0) this.position = offset + count;
+    return count;
   }
 }
 

@@ -1,4 +1,5 @@
 /** What programs read about their machine and themselves in /proc, /sys, /dev and /etc. None of it depends on the real machine. */
+
 import type { ProcessHost } from '../../../engine/world/programs/process-host.ts';
 import { PROT_EXEC, PROT_WRITE, userId } from '../abi/flags.ts';
 import { noBytes, pageEnd } from '../abi/structs.ts';
@@ -8,6 +9,7 @@ import { nameServer } from '../network/name-server.ts';
 import type { LinuxProcess, LinuxThread } from '../processes/process.ts';
 import type { Scheduler } from '../scheduling/scheduler.ts';
 import type { MadeUpEntry, MadeUpFiles } from './made-up.ts';
+import { memoryFolders } from './volume.ts';
 
 export const machineFacts = {
   release: '6.1.0',
@@ -73,7 +75,14 @@ export function machineFiles(host: ProcessHost, scheduler: Scheduler, processor:
     '/etc/localtime': { link: '/usr/share/zoneinfo/Etc/UTC' },
     ...texts({
       '/etc/hostname': host.id,
-      '/etc/hosts': () => lines('127.0.0.1 localhost', '::1 localhost', `${host.sockets.address} ${host.id}`),
+      // Asking the name server for another machine would take a dozen system calls.
+      '/etc/hosts': () =>
+        lines(
+          '127.0.0.1 localhost',
+          '::1 localhost',
+          `${host.sockets.address} ${host.id}`,
+          ...host.sockets.otherHosts().map(({ address, name }) => `${address} ${name}`),
+        ),
       '/etc/host.conf': 'multi on',
       '/etc/gai.conf': '',
       '/etc/ld.so.preload': '',
@@ -105,7 +114,7 @@ export function machineFiles(host: ProcessHost, scheduler: Scheduler, processor:
       '/proc/uptime': () => lines(`${uptime().toFixed(2)} ${uptime().toFixed(2)}`),
       '/proc/loadavg': '0.00 0.00 0.00 1/1 1',
       '/proc/version': `Linux version ${release}`,
-      '/proc/filesystems': '\text4',
+      '/proc/filesystems': 'nodev\ttmpfs\n\text4',
       '/proc/diskstats': () => '',
       '/proc/net/dev': () =>
         lines(
@@ -139,6 +148,10 @@ export function machineFiles(host: ProcessHost, scheduler: Scheduler, processor:
   };
 }
 
+/** The part of `processFiles` that programs poll. It is far cheaper to make than all of them. */
+export const statusFiles = (process: LinuxProcess): MadeUpFiles =>
+  texts(threadFiles(process, [...process.threads][0], `/proc/${process.pid}/`));
+
 /** The folder of a process in /proc, with that of each thread. */
 export function processFiles(process: LinuxProcess): MadeUpFiles {
   const { pid, command, descriptors } = process;
@@ -171,8 +184,13 @@ export function processFiles(process: LinuxProcess): MadeUpFiles {
       statm: `${pages} ${pages} 0 0 0 ${pages} 0`,
       maps: () => (main === undefined ? '' : mapsOf(main)),
       cgroup: '0::/',
-      mounts: '/dev/sda1 / ext4 rw 0 0',
-      mountinfo: '1 0 8:1 / / rw - ext4 /dev/sda1 rw',
+      mounts: () =>
+        lines('/dev/sda1 / ext4 rw 0 0', ...memoryFolders.map((path) => `tmpfs ${path} tmpfs rw 0 0`)),
+      mountinfo: () =>
+        lines(
+          '1 0 8:1 / / rw - ext4 /dev/sda1 rw',
+          ...memoryFolders.map((path, at) => `${at + 2} 1 0:24 / ${path} rw - tmpfs tmpfs rw`),
+        ),
       io: () =>
         lines(
           ...['rchar', 'wchar', 'syscr', 'syscw', 'read_bytes', 'write_bytes', 'cancelled_write_bytes'].map(

@@ -27,6 +27,9 @@ export interface InitialFiles {
   realPathOf(path: string): string;
 }
 
+/** These are in memory, as with tmpfs, so a power failure empties them. On real machines, the last is a link to the one before it. */
+export const memoryFolders = ['/dev/shm', '/run', '/var/run'];
+
 /** How often the changes in mapped pages are collected, so that they too are written back in time. */
 const collectionNs = 5e9;
 
@@ -62,6 +65,7 @@ export class Volume {
     this.#zygote = zygote;
     this.isShared = host.diskName !== host.id;
     const { files } = this.#disk.immediate;
+    files.memoryFolders = memoryFolders.map((path) => `${path}/`);
     const caller = {
       nowMs: () => host.clock.now(),
       startMs: host.run.startUs / 1000,
@@ -101,6 +105,11 @@ export class Volume {
 
   namesIn(folder: ExistingPath): string[] {
     return this.tree.list(folder).map(({ path }) => posix.basename(path));
+  }
+
+  /** @param sorted the names in a folder */
+  inDirectoryOrder(sorted: string[]): string[] {
+    return this.#host.run.linux.inDirectoryOrder(this.#host.diskName, sorted, String);
   }
 
   /** The real file of the project that still has the same content, if there is one. */

@@ -3,7 +3,7 @@ import { createRequire } from 'node:module';
 import type { Answer, Question } from 'dns-packet';
 import { unlessFailed } from '../../../check/plain.ts';
 import type { ProcessHost } from '../../../engine/world/programs/process-host.ts';
-import { noteUnknownName } from '../../process/missing.ts';
+import { currentAddressesOf } from '../../process/missing.ts';
 
 export const nameServer = { address: '10.0.255.254', port: 53 };
 
@@ -35,11 +35,8 @@ function recordsFor(host: ProcessHost, { name, type }: Question): Answer[] | num
     const data = host.sockets.nameOf(name.split('.').slice(0, 4).reverse().join('.'));
     return data === undefined ? NXDOMAIN : [{ name, type, ttl, data }];
   }
-  const addresses = host.sockets.addressesOf(name).filter((address) => !address.includes(':'));
-  if (addresses.length === 0) {
-    noteUnknownName({ host }, name);
-    return NXDOMAIN;
-  }
+  const addresses = currentAddressesOf({ host }, name).filter((address) => !address.includes(':'));
+  if (addresses.length === 0) return NXDOMAIN;
   if (type !== 'A') return [];
   const first = addresses.length > 1 ? host.random.below(addresses.length, 'address') : 0;
   return [...addresses.slice(first), ...addresses.slice(0, first)].map((data) => ({ name, type, ttl, data }));

@@ -15,6 +15,7 @@ import type { StepFollower } from '../tasks/follower.ts';
 import { AF_UNSPEC, decodeEndpoint, encodeEndpoint, familyOf, wildcardOf } from './addresses.ts';
 import type { SocketOptionName } from './options.ts';
 import { LinuxSocket, SHUT_RD, SHUT_WR, type SocketKind } from './socket.ts';
+import { isHeldByTimeWait, noteClosed, type PortClaim } from './time-wait.ts';
 
 /** What the IP sockets of one kernel share. */
 export interface IpStack {
@@ -38,6 +39,8 @@ export class LinuxTcpSocket extends LinuxSocket {
   #watcher: ConnectionWatcher | undefined;
   #listener: ListeningSocket | undefined;
   readonly #accepted: LinuxTcpSocket[] = [];
+  #backlog = 0;
+  #wasAccepted = false;
   #isFull = false;
   #hasPeerEnded = false;
   /** Whether it has stopped receiving, and sending. */
@@ -63,21 +66,36 @@ export class LinuxTcpSocket extends LinuxSocket {
   bind(address: Buffer): void {
     const { host, bound } = this.#stack;
     if (this.#local !== undefined || this.#state !== 'new') fail('EINVAL');
-    const options = {
-      ipv6Only: this.optionValue('IPV6_V6ONLY') !== 0,
-      reusePort: this.optionValue('SO_REUSEPORT') !== 0,
-    };
-    const wanted = { local: host.sockets.localEndpoint(decodeEndpoint(address, this.family)), options };
+    const at = decodeEndpoint(address, this.family);
+    const wanted = this.#claimTo(host.sockets.localEndpoint(at));
     const reuses = (socket: LinuxSocket) =>
       socket.getOption('SO_REUSEADDR').equals(ints(1)) && !socket.isListening;
     for (const [socket, other] of bound)
       if (collide(wanted, other) && !(reuses(this) && reuses(socket))) fail('EADDRINUSE');
+    if (at.port !== 0 && isHeldByTimeWait(host, wanted)) fail('EADDRINUSE');
     bound.set(this, wanted);
+  }
+
+  #claimTo(local: Endpoint): PortClaim {
+    const isOn = (name: SocketOptionName) => this.optionValue(name) !== 0;
+    const options = { ipv6Only: isOn('IPV6_V6ONLY'), reusePort: isOn('SO_REUSEPORT') };
+    return { local, options, reusesAddress: isOn('SO_REUSEADDR') };
+  }
+
+  /** Lets a connection that was accepted go on holding its port. To be called when it is closed, or its process ends. */
+  linger(): void {
+    if (!this.#wasAccepted || this.#stream === undefined || this.#resetsOnClose) return;
+    noteClosed(this.#stack.host, { stream: this.#stream, ...this.#claimTo(this.#stream.local) });
+  }
+
+  get #resetsOnClose(): boolean {
+    return this.inbox.length > 0 || this.options.get('SO_LINGER')?.equals(ints(1, 0)) === true;
   }
 
   override listen(backlog: number, { process }: LinuxThread): void {
     const { host, scheduler, bound } = this.#stack;
     if (this.#state !== 'new') fail('EINVAL');
+    this.#backlog = backlog < 0 ? backlogMax : Math.min(backlog, backlogMax);
     if (this.isListening) return;
     if (this.#local === undefined) this.bind(this.localAddress());
     const { local, options } = bound.get(this)!;
@@ -99,13 +117,17 @@ export class LinuxTcpSocket extends LinuxSocket {
     };
     this.#listener = host.sockets.listen(at, accept, {
       ...options,
-      backlog: backlog < 0 ? backlogMax : Math.min(backlog, backlogMax),
+      isFull: (waiting) =>
+        waiting > this.#backlog ||
+        (waiting + this.#accepted.length > this.#backlog && host.run.linux.applies('acceptQueueLimit')),
     });
     process.hasListened = true;
   }
 
   override accept(): LinuxSocket | undefined {
-    return this.isListening ? this.#accepted.shift() : fail('EINVAL');
+    const socket = this.isListening ? this.#accepted.shift() : fail('EINVAL');
+    if (socket !== undefined) socket.#wasAccepted = true;
+    return socket;
   }
 
   connect(address: Buffer): number | CallWait {
@@ -210,8 +232,9 @@ export class LinuxTcpSocket extends LinuxSocket {
     this.#stack.bound.delete(this);
     this.#watcher?.closed();
     this.#stopListening();
-    if (this.inbox.length > 0 || this.options.get('SO_LINGER')?.equals(ints(1, 0))) this.#stream?.reset();
+    if (this.#resetsOnClose) this.#stream?.reset();
     else this.#stream?.close();
+    this.linger();
   }
 
   #attach(stream: StreamSocket, state: 'connecting' | 'open'): void {

@@ -26,7 +26,7 @@ export interface MappableFile {
   readonly realPath: string;
   /** Whether shared mappings may change that file. */
   readonly isWritable: boolean;
-  /** Absent unless it is on the simulated disk. */
+  /** Absent unless it is on the simulated disk, or a segment of shared memory. */
   readonly inode?: object;
 }
 
@@ -93,6 +93,11 @@ export class AddressSpace {
     if (start > 0 && (file !== undefined || flags & MAP_SHARED))
       this.regions = [...this.regions, { ...request, at: start, file, owner: file?.inode ?? {} }];
     return start;
+  }
+
+  unmap(region: MemoryRegion): void {
+    this.managed.call('munmap', region.at, region.size);
+    this.regions = this.regions.filter((other) => other !== region);
   }
 
   /** Returns the raw result of `mremap`. */

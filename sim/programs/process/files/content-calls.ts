@@ -33,9 +33,15 @@ export function contentCalls(tree: FileTree, descriptors: Descriptors) {
   const close = (fd: number) => on(fd, 'read', 'close', () => descriptors.close(fd));
 
   function* write(fd: number, bytes: Uint8Array, position: unknown): Steps<number> {
-    yield* on(fd, 'write', 'write', () => descriptors.write(fd, bytes, positionOf(position)));
-    if (descriptors.syncsWrites(fd)) yield* on(fd, 'sync', 'write', () => descriptors.sync(fd));
-    return bytes.length;
+    const range = yield* on(fd, 'write', 'write', () => descriptors.write(fd, bytes, positionOf(position)));
+    if (descriptors.syncsWrites(fd)) yield* on(fd, 'sync', 'write', () => descriptors.sync(fd, range));
+    return range.to - range.from;
+  }
+
+  /** Goes on after a short write, and so meets the error behind it. */
+  function* writeAll(fd: number, bytes: Uint8Array): Steps<void> {
+    const count = yield* write(fd, bytes, null);
+    if (count < bytes.length) yield* writeAll(fd, bytes.subarray(count));
   }
 
   const readBuffers = (fd: number, buffers: readonly ArrayBufferView[], position: unknown) =>
@@ -86,9 +92,14 @@ export function contentCalls(tree: FileTree, descriptors: Descriptors) {
       }
       descriptors.entry(fds[1]!).inode.mode = inode.mode;
     };
+    const copy = () => {
+      const bytes = readRest(fds[0]!);
+      for (let done = 0; done < bytes.length; )
+        done = descriptors.write(fds[1]!, bytes.subarray(done), done).to;
+    };
     try {
       yield* step('write', call, start);
-      if (fds.length > 1) yield* step('write', call, () => descriptors.write(fds[1]!, readRest(fds[0]!), 0));
+      if (fds.length > 1) yield* step('write', call, copy);
     } finally {
       for (const fd of fds) descriptors.close(fd);
     }
@@ -115,7 +126,7 @@ export function contentCalls(tree: FileTree, descriptors: Descriptors) {
     },
     writeFileUtf8: (file: PathArgument | number, text: string, flags: number, mode: number) =>
       opened(file, flags, mode, function* (fd) {
-        yield* write(fd, bytesOf(Buffer.from(text)), null);
+        yield* writeAll(fd, bytesOf(Buffer.from(text)));
       }),
     /** Reads a small file. Any other stays open, and Node's JavaScript gets its descriptor and size. */
     *readWhole(path: PathArgument, flags: number, bytesMax: number) {
@@ -130,7 +141,7 @@ export function contentCalls(tree: FileTree, descriptors: Descriptors) {
     },
     writeWhole: (path: PathArgument, flags: number, mode: number, data: ArrayBufferView) =>
       opened(path, flags, mode, function* (fd) {
-        yield* write(fd, bytesOf(data), null);
+        yield* writeAll(fd, bytesOf(data));
         return [];
       }),
     fstat: (fd: number, isBig: unknown) =>

@@ -1,7 +1,7 @@
 /** The open files of a process. A descriptor refers to an inode, so it follows renames, and survives the last name of its file. */
 
 import type { ImmediateDisk } from '../../../engine/world/disk/immediate-disk.ts';
-import type { StoredFile } from '../../../engine/world/disk/stored-file.ts';
+import type { ByteRange, StoredFile } from '../../../engine/world/disk/stored-file.ts';
 import { fileConstants } from '../system/linux.ts';
 import { errno } from './errors.ts';
 import { Inode, statFields } from './inodes.ts';
@@ -128,21 +128,25 @@ export class Descriptors {
     return bytes;
   }
 
-  /** @param at null: where the last read or write ended. With O_APPEND it is ignored, as on Linux. */
-  write(fd: number, bytes: Uint8Array, at: number | null): void {
+  /**
+   * Returns the range that it has written. That is shorter than the bytes if they have filled the disk.
+   * @param at null: where the last read or write ended. With O_APPEND it is ignored, as on Linux.
+   */
+  write(fd: number, bytes: Uint8Array, at: number | null): ByteRange {
     const open = this.entry(fd);
     if ((open.flags & accessMode) === O_RDONLY) throw errno('EBADF');
-    if (bytes.length === 0) return;
+    if (bytes.length === 0) return { from: 0, to: 0 };
     if (open.device !== undefined) {
       open.device.write?.(bytes);
-      return;
+      return { from: 0, to: bytes.length };
     }
     const offset = (open.flags & O_APPEND) !== 0 ? open.inode.size : (at ?? open.position);
     if (offset + bytes.length > fileBytesMax) throw errno('EFBIG');
     if (open.path === '') open.inode.file.change({ offset, bytes: new Uint8Array(bytes) });
-    else this.#disk.write(open.path, offset, bytes);
-    if (at === null) open.position = offset + bytes.length;
+    const count = open.path === '' ? bytes.length : this.#disk.writeSome(open.path, offset, bytes);
+    if (at === null) open.position = offset + count;
     this.#modified(open);
+    return { from: offset, to: offset + count };
   }
 
   truncate(fd: number, length: number): void {
@@ -154,15 +158,15 @@ export class Descriptors {
     this.#modified(open);
   }
 
-  sync(fd: number): void {
-    this.beginSync(fd)();
+  sync(fd: number, range?: ByteRange): void {
+    this.beginSync(fd, range)();
   }
 
-  /** Starts a sync, which the returned function ends. */
-  beginSync(fd: number): () => void {
+  /** Starts a sync of a range, or of the whole file. The returned function ends it. */
+  beginSync(fd: number, range?: ByteRange): () => void {
     const open = this.entry(fd);
     if (open.device !== undefined) throw errno('EINVAL');
-    const end = this.#disk.beginSync(open.path === '' ? '' : storedName(open));
+    const end = this.#disk.beginSync(open.path === '' ? '' : storedName(open), range);
     return () => {
       end();
       if (open.path !== '') this.#caller.log({ syscall: 'fsync', path: open.path });

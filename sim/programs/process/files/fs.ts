@@ -52,6 +52,8 @@ function createBindings(user: FileUser, host: ProcessHost, project: Pick<Project
   const { library, loop } = user;
   const disk = host.disk as SimulatedDisk;
   const { files } = disk.immediate;
+  // The project is at the root, so /run may be one of its own folders.
+  if (files.memoryFolders.length === 0) files.memoryFolders = ['/dev/shm/'];
   const caller = callerOf(host, user);
   const tree = new FileTree(files, project, caller);
   const descriptors = new Descriptors(tree, disk.immediate, devicesOf(host, user), caller);
@@ -90,7 +92,11 @@ function createBindings(user: FileUser, host: ProcessHost, project: Pick<Project
     statValues: new Float64Array(36),
     StatWatcher: createStatWatcher(tree, tools),
   };
-  return { fs, folders: folderBinding(tree, requests), events: { FSEvent: createFSEvent(tree, tools) } };
+  return {
+    fs,
+    folders: folderBinding(tree, requests, host),
+    events: { FSEvent: createFSEvent(tree, tools) },
+  };
 }
 
 const callerOf = (host: ProcessHost, { process, loop }: FileUser): Caller => ({

@@ -1,7 +1,9 @@
 /** The functions of Node's bindings `fs` and `fs_dir` that list, create, change and remove names. */
+
 import { constants } from 'node:fs';
 import { posix } from 'node:path';
 import type { Random } from '../../../../protocols/host.ts';
+import type { ProcessHost } from '../../../engine/world/programs/process-host.ts';
 import { decodePath, encoded, type PathArgument } from './arguments.ts';
 import { Errno, errno } from './errors.ts';
 import { type Requests, type Steps, step } from './requests.ts';
@@ -114,11 +116,12 @@ export function nameCalls(tree: FileTree, random: Random) {
   };
 }
 
-/** The binding `fs_dir`. An open folder lists what was in it when it was opened. */
-export function folderBinding(tree: FileTree, requests: Requests): object {
+/** The binding `fs_dir`. An open folder lists what was in it when it was opened. Unlike `readdir`, it does not sort. */
+export function folderBinding(tree: FileTree, requests: Requests, { run, diskName }: ProcessHost): object {
   const opendir = (path: PathArgument) =>
     look('opendir', path, (given) => {
-      const entries = tree.list(tree.existing(given));
+      const sorted = tree.list(tree.existing(given));
+      const entries = run.linux.inDirectoryOrder(diskName, sorted, (entry) => posix.basename(entry.path));
       const next = (encoding: unknown, count: number) =>
         entries.splice(0, count).flatMap((entry) => [nameOf(entry, encoding), typeOf(entry)]);
       return requests.offerAll({

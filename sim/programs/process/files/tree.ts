@@ -15,6 +15,7 @@ import { type Inode, InodeTable, statFields } from './inodes.ts';
 
 const { S_IFDIR, S_IFLNK, S_IFMT } = constants;
 const [nameBytesMax, pathBytesMax, linksFollowedMax] = [255, 4095, 40];
+const emptyFolders = [homeFolder, '/dev', '/dev/shm'];
 
 /** What a path leads to. The folder that contains it exists. */
 export interface ResolvedPath {
@@ -135,6 +136,7 @@ export class FileTree {
     const from = this.existing(existing, false);
     const to = this.resolve(given, false);
     if (to.inode !== undefined) throw errno('EEXIST');
+    this.#checkSameDevice(from, to);
     if (from.inode.isFolder) throw errno('EPERM');
     this.#files.link(from.path, to.path);
     from.inode.isLinked = true;
@@ -173,6 +175,7 @@ export class FileTree {
   rename(oldPath: string, newPath: string): void {
     const [from, to] = [this.resolve(oldPath, false), this.resolve(newPath, false)];
     const { inode } = from;
+    this.#checkSameDevice(from, to);
     if (inode === undefined) throw errno('ENOENT');
     if (inode === to.inode) return;
     if (inode.isFolder && to.path.startsWith(folderNamed(from.path))) throw errno('EINVAL');
@@ -205,6 +208,16 @@ export class FileTree {
     const file = this.#files.file(path);
     const found = file ?? this.#files.file(folderNamed(path));
     return { path, inode: found && this.#table.get(found, file === undefined || path === '/') };
+  }
+
+  /** Whether a file or folder is in memory instead of on the disk, like those in /dev/shm. */
+  isInMemory(path: string): boolean {
+    return this.#files.isInMemory(folderNamed(path));
+  }
+
+  #checkSameDevice(from: ResolvedPath, to: ResolvedPath): void {
+    const [source, target] = [from, to].map(({ path }) => this.isInMemory(parentOf(path)));
+    if (source !== target) throw errno('EXDEV');
   }
 
   #moveFolder(from: string, to: string): void {
@@ -243,7 +256,7 @@ export class FileTree {
     const { consulted } = this.#table;
     if (consulted.has(path)) return;
     consulted.add(path);
-    const found = this.#project.find(path) ?? (path === homeFolder ? [] : undefined);
+    const found = this.#project.find(path) ?? (emptyFolders.includes(path) ? [] : undefined);
     if (found === undefined || (this.#files.file(path) ?? this.#files.file(`${path}/`)) !== undefined) return;
     if (Array.isArray(found)) this.#files.install(`${path}/`, new Uint8Array(0));
     else this.#files.install(path, found as Uint8Array);

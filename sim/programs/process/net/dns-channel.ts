@@ -2,7 +2,7 @@
  * The handle of a `dns.Resolver`. A DNS server outside the world knows the names and addresses of the machines, and nothing else. One
  * that is a program on a machine is really asked.
  */
-import { noteUnknownName } from '../missing.ts';
+import { currentAddressesOf } from '../missing.ts';
 import { type DnsAnswer, type DnsRecord, type RecordType, recordTypes } from './dns-message.ts';
 import { askServers, type QuerySettings } from './dns-query.ts';
 import { canonical, isIPv6, type SocketProcess, statusOf, type UvRequest, type UvStatus } from './system.ts';
@@ -16,8 +16,7 @@ const timeoutsMs = { usual: 2000, min: 250, max: 5000 };
 /** The addresses of a name, starting with a random one if several machines have it. Undefined if a fault makes the lookup fail. */
 export function lookUp(system: SocketProcess, name: string): string[] | undefined {
   const { host } = system;
-  const addresses = host.sockets.addressesOf(name);
-  if (addresses.length === 0) noteUnknownName(system, name);
+  const addresses = currentAddressesOf(system, name);
   if (addresses.includes('127.0.0.1')) return addresses;
   if (host.sockets.lookupFails() || host.buggify('DNS lookup fails')) return undefined;
   const first = addresses.length > 1 ? host.random.below(addresses.length, 'address') : 0;

@@ -149,6 +149,7 @@ export class Supervision implements Ending {
   }
 
   exited(status: number, decision: Error, uncaught?: unknown): void {
+    if (this.#givesUpOnDisk()) return;
     const { restartMs } = this.#options;
     const isFailure = status !== 0 && restartMs === undefined && !this.#mayCrash && !this.#isStopping;
     const { id, run, output, printedUs } = this.#host;
@@ -169,6 +170,7 @@ export class Supervision implements Ending {
   }
 
   crashed(status: number, error: unknown): void {
+    if (this.#givesUpOnDisk()) return;
     const mayCrash = this.#mayCrash;
     this.#isCrash = true;
     this.#host.run.missingFeatures.crashed(this.#host.id, error);
@@ -185,6 +187,16 @@ export class Supervision implements Ending {
     this.#host.onUncaught(() => mayCrash);
     this.#host.uncaught(error);
     this.#exit(status);
+  }
+
+  /** Leaves it to the world to start the program again, if its disk has given it a reason to end. Returns whether it has. */
+  #givesUpOnDisk(): boolean {
+    const { parent, takesEnd } = this.#options;
+    const reason = this.#host.reasonToGiveUp(givingUpMs);
+    if (reason === undefined || this.#isStopping || (parent ?? takesEnd) !== undefined) return false;
+    for (const task of this.#cleanUps) task();
+    this.#host.uncaught(reason);
+    return true;
   }
 
   #noteEnding(error: unknown, exit?: { readonly exitStatus: number; readonly decision: Error }): void {

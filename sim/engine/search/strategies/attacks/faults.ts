@@ -144,6 +144,15 @@ export class AttackFaults {
     return started;
   }
 
+  /** Makes the syncs of an ordinary program fail. It has started again by the end of the fault. */
+  failSyncs(server: Machine): AttemptedFault {
+    const draft = this.#mayTarget(server) ? this.#nemesis.draftOfFailedSyncs() : undefined;
+    const fault = { kind: 'disk', targets: [server.id], shape: 'failed-sync' } as const;
+    const started = draft && this.#nemesis.begin({ ...draft, fault, lastsUs: Number.POSITIVE_INFINITY });
+    if (started !== undefined) this.#started.push(started);
+    return started;
+  }
+
   /** When the last file operation that a fault has slowed down will have ended. */
   get disksBusyUntilUs(): number {
     return Math.max(0, ...this.#stalls.map(({ fault, untilUs }) => (fault.tookEffect() ? untilUs : 0)));

@@ -8,7 +8,7 @@ import { allowsFault } from '../../../world/faults/permissions.ts';
 import { withSlowDisks } from '../attacks/strategy.ts';
 import { crashes } from '../crashes.ts';
 import { isClientRole } from './steps.ts';
-import { longWait, lossForGood, type SingleFault, singleFaultTable } from './table.ts';
+import { failedSync, longWait, lossForGood, type SingleFault, singleFaultTable } from './table.ts';
 
 /** A fault, and the step at which it hits. */
 export interface Pair {
@@ -30,7 +30,9 @@ function isAllowed(pair: Pair, given: Scenario): boolean {
   const { needs, target } = pair.fault;
   if (needs === undefined) return true;
   const isAdded = needs[0] === 'disk' && withSlowDisks(given).length > 0;
-  if (!isAdded && !allowsFault(given.nemesis!, ...needs)) return false;
+  const hasFault =
+    pair.fault === failedSync ? given.nemesis!.failsSyncs : isAdded || allowsFault(given.nemesis!, ...needs);
+  if (!hasFault) return false;
   if (target === 'all') return serverCount(given) > 1 && crashes.appliesTo(given);
   // A client that runs no code of the system only stands for a user.
   if (!victimsOf(pair).some(isClientRole)) return true;

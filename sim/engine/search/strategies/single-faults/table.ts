@@ -73,6 +73,15 @@ export const lossForGood: SingleFault = {
   },
 };
 
+export const failedSync: SingleFault = {
+  name: 'failed sync',
+  lasts: 'one write',
+  needs: ['disk', 'failed-sync'],
+  target: 'actor',
+  suits: ({ type, activity }) => type === 'sync' && activity !== 'rest',
+  start: ({ attacker, actor }) => attacker.faults.failSyncs(actor),
+};
+
 export const singleFaultTable: readonly SingleFault[] = [
   longWait,
   {
@@ -144,6 +153,7 @@ export const singleFaultTable: readonly SingleFault[] = [
     suits: ({ type }) => type === 'sync',
     start: ({ attacker, actor, longUs }) => attacker.faults.slowDisk(actor, longUs, longUs / 8),
   },
+  failedSync,
   {
     name: 'cut link',
     lasts: 'long',

@@ -1,0 +1,39 @@
+/** The section `linux`, which fixes choices that seeds would otherwise make. */
+import { z } from 'zod';
+import { type LinuxChoice, linuxChoiceNames } from '../world/programs/linux-choices.ts';
+import { entriesOf, isMaelstromNode, type Machines, protocolsOf } from './machines/spec.ts';
+import { map } from './notation/values.ts';
+import type { Scenario } from './scenario.ts';
+
+const choice = (about: string) => z.boolean().optional().describe(about);
+
+export const linux = map({
+  unsortedDirectories: choice('Whether directories list their names in the order of a hash.'),
+  timeWait: choice('Whether closed connections block `bind` without `SO_REUSEADDR` for a minute.'),
+  acceptQueueLimit: choice('Whether an executable with a full backlog ignores new connections.'),
+  vanishingNames: choice('Whether servers cannot resolve the name of a machine while it is down.'),
+} satisfies Record<LinuxChoice, z.ZodType>).describe(
+  'What differs between real machines. Each seed chooses what you leave out. With a script, that is `false`.',
+);
+
+export const linuxPathOf = (name: LinuxChoice): string => `linux.${name}`;
+
+/** Whether some machine runs a program that sees an operating system. */
+export const runsPrograms = (machines: Machines): boolean =>
+  entriesOf(machines, 'program').length > 0 || protocolsOf(machines).some(isMaelstromNode);
+
+/** The choices that are up to the seed. */
+export const openLinuxChoices = ({ linux = {}, machines, workload }: Scenario): LinuxChoice[] =>
+  workload.script === undefined && runsPrograms(machines)
+    ? linuxChoiceNames.filter((name) => linux[name] === undefined)
+    : [];
+
+/** The scenario in which the choices that were up to the seed are off. */
+export function withFixedLinux(scenario: Scenario): Scenario {
+  const open = openLinuxChoices(scenario);
+  if (open.length === 0) return scenario;
+  return {
+    ...scenario,
+    linux: { ...Object.fromEntries(open.map((name) => [name, false])), ...scenario.linux },
+  };
+}
