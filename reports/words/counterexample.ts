@@ -117,15 +117,18 @@ function diskLossTexts({ storage, changesLost, namesLost = [], writesLost }: Tra
   if (storage === 'wipe') return ['lost its disk'];
   // The last rename says most: programs commit their data with it.
   const name = namesLost.findLast(({ kind }) => kind === 'rename') ?? namesLost.at(-1);
-  const known = writesLost?.reduce((sum, { count }) => sum + count, 0);
+  const onDisk = writesLost?.filter(({ wasInMemory }) => !wasInMemory);
+  const inMemory = writesLost?.filter(({ wasInMemory }) => wasInMemory) ?? [];
+  const known = onDisk?.reduce((sum, { count }) => sum + count, 0);
   const writes = known ?? (name === undefined ? changesLost : 0);
-  const files = (writesLost ?? []).map(({ file }) => file);
-  const place = files.length > filesMax ? counted(files.length, 'file') : listed(files);
+  const named = (lost: readonly { readonly file: string }[]) =>
+    lost.length > filesMax ? counted(lost.length, 'file') : listed(lost.map(({ file }) => file));
   return [
     ...(name === undefined ? [] : [`lost the unsynced ${nameChangeText(name)}`]),
     ...(writes === 0
       ? []
-      : [`lost ${counted(writes, 'unsynced write')}${files.length === 0 ? '' : ` to ${place}`}`]),
+      : [`lost ${counted(writes, 'unsynced write')}${onDisk?.length ? ` to ${named(onDisk)}` : ''}`]),
+    ...(inMemory.length === 0 ? [] : [`lost ${named(inMemory)} (kept only in memory, on tmpfs)`]),
   ];
 }
 

@@ -26,7 +26,7 @@ export const maelstromTest: Command = {
     bin: {
       value: 'PROGRAM',
       about:
-        'The program of each node. JavaScript, TypeScript and a Go package are simulated; others run as child processes',
+        'The program of each node. JavaScript, TypeScript and a Go package are simulated anywhere, and executables on Linux for x86-64',
       example: 'node.js',
     },
     'node-count': { value: 'N', about: 'The number of nodes. Default: 5', example: '5' },

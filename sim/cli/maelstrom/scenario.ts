@@ -136,7 +136,7 @@ function checksOf(type: string, timeoutMs: number, given: ParsedArgs): string[] 
   const checks = catalogue.workloads
     .get(type)!
     .checks.filter((name) => !unchecked.includes(name) && catalogue.checks.get(name)!.facts === undefined)
-    // A program in another language waits in real time.
+    // A program that cannot be simulated waits in real time.
     .map((name) => (name === 'events-delivered' ? `{ ${name}: { settle: 12s } }` : name));
   if (availability !== undefined) {
     const share = availability === 'total' ? 1 : Number(availability);

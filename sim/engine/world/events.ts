@@ -114,6 +114,8 @@ export interface PushFacts {
 export interface LostWrites {
   readonly file: string;
   readonly count: number;
+  /** Set if the whole file is gone, because it was in a folder such as /dev/shm. */
+  readonly wasInMemory?: true;
 }
 
 /** What happened on one machine, by type. */

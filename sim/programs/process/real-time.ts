@@ -1,5 +1,5 @@
 /**
- * Runs programs in any language on simulated machines. Network, faults and clients remain simulated, but virtual time passes as
+ * Runs programs for Maelstrom where the simulated Linux is not available. Network, faults and clients remain simulated, but virtual time passes as
  * slowly as real time, and no run can be repeated.
  */
 

@@ -1,19 +1,28 @@
 /** What the faults of the simulated world do to executables. */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from 'vitest';
 import type { ScenarioSim } from '../../../sim/testing/simulate/types.ts';
-import { assertBody } from '../../results.ts';
-import { canRunExecutables, compileText, temporaryFolder, withoutExecutables } from './executables.ts';
+import { assertBody, type BodyOptions } from '../../results.ts';
+import {
+  canRunExecutables,
+  compile,
+  compileText,
+  runForReal,
+  temporaryFolder,
+  withoutExecutables,
+} from './executables.ts';
 
 /** Runs a body on machines with these commands, and returns what each has printed. */
 async function outputsOf(
   commands: Readonly<Record<string, string>>,
   body: (sim: ScenarioSim) => Promise<void>,
+  options: Partial<BodyOptions> = {},
 ) {
   const machines = Object.fromEntries(Object.entries(commands).map(([name, run]) => [name, { run }]));
   let outputs: Record<string, readonly string[]> = {};
-  await assertBody({ machines, seeds: ['1'], twice: false }, async (sim) => {
+  await assertBody({ machines, seeds: ['1'], twice: false, ...options }, async (sim) => {
     await body(sim);
     outputs = Object.fromEntries(Object.keys(commands).map((name) => [name, [...sim.outputOf(name).stdout]]));
   });
@@ -40,9 +49,8 @@ int main(void) {
   char *pages = mmap(0, size, PROT_READ | PROT_WRITE, MAP_SHARED, fd, 0);
   printf("synced %d, unsynced %d\\n", pages[0], pages[size - 1]);
   fflush(stdout);
-  pages[0] = 1;
+  pages[0] = pages[size - 1] = 1;
   msync(pages, 4096, MS_SYNC);
-  pages[size - 1] = 1;
   pause();
 }`;
 
@@ -88,6 +96,80 @@ describe.skipIf(!canRunExecutables)(`an executable (${withoutExecutables})`, () 
       },
     );
     expect(n).toEqual(['10.0.0.2', 'none']);
+  });
+
+  test('finds a machine that is down neither in /etc/hosts nor in the DNS, if names vanish', async () => {
+    const run = script(
+      'look.sh',
+      'while sleep 1; do echo $(grep -c other /etc/hosts) $(getent hosts other | wc -l); done',
+    );
+    const body = async (sim: ScenarioSim) => {
+      await sim.sleep('1500ms');
+      sim.kill('other');
+      await sim.sleep('1s');
+    };
+    const { n } = await outputsOf({ n: run, other: 'sleep 1000' }, body, { linux: { vanishingNames: true } });
+    expect(n).toEqual(['1 1', '0 0']);
+  });
+
+  test('meets TIME_WAIT and a full accept queue as on real Linux, if these choices are on', async () => {
+    const n = compile(fileURLToPath(new URL('choices.c', import.meta.url)));
+    const printedWith = async (isOn: boolean) =>
+      (
+        await outputsOf({ n }, (sim) => sim.sleep('10s'), {
+          linux: { timeWait: isOn, acceptQueueLimit: isOn },
+        })
+      ).n;
+    expect(await printedWith(true)).toEqual((await runForReal(n)).stdout);
+    expect((await printedWith(false))!.join('\n')).toMatch(/^closed first = 0\n.*connected = 4/s);
+  });
+
+  test('loses /run and its closed connections in a power failure, but not in a crash', async () => {
+    const run = script(
+      'server.py',
+      `import socket, time
+with open("/run/boots", "a+") as boots: boots.write("x"); boots.seek(0); print(boots.read())
+listener = socket.socket()
+try:
+    listener.bind(("", 7000)); listener.listen()
+    client = socket.create_connection(("127.0.0.1", 7000))
+    listener.accept()[0].close()
+except OSError as error: print(error.strerror)
+time.sleep(1000)`,
+    );
+    const body = async (sim: ScenarioSim) => {
+      for (const storage of ['keep', 'lose-unsynced'] as const) {
+        await sim.sleep('40s');
+        sim.kill('n', { storage });
+        sim.restart('n');
+      }
+      await sim.sleep('1s');
+    };
+    const { n } = await outputsOf({ n: run }, body, { linux: { timeWait: true } });
+    expect(n).toEqual(['x', 'xx', 'Address already in use', 'x']);
+  });
+
+  test('gets unsorted directories, short writes and failed syncs, and may abort after the last', async () => {
+    const run = script(
+      'disk.py',
+      `import os, time
+for name in "abcdefgh": open("/data/" + name, "a").close()
+fd = os.open("/data/a", os.O_WRONLY)
+print(os.listdir("/data") == sorted(os.listdir("/data")), os.fstat(fd).st_size)
+time.sleep(2)
+print(0 < os.write(fd, bytes(20000)) < 20000)
+try: os.fsync(fd)
+except OSError: os.abort()`,
+    );
+    const body = async (sim: ScenarioSim) => {
+      sim.fault({ disk: { targets: ['n'], 'failed-sync': true } });
+      await sim.sleep('4s');
+    };
+    const { n } = await outputsOf({ n: run }, body, {
+      linux: { unsortedDirectories: true },
+      disk: { capacity: '10KB' },
+    });
+    expect(n).toEqual(['False 0', 'True', 'False 0']);
   });
 
   test('reaches a Node program at localhost, until the network is partitioned', async () => {

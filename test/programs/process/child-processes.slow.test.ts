@@ -1,4 +1,5 @@
-/** Programs in other languages run as child processes, on simulated hosts. */
+/** Executables for Maelstrom. Those that the simulated Linux cannot run, such as a script that starts Node, run as child processes. */
+
 import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -6,11 +7,13 @@ import { fileURLToPath } from 'node:url';
 import { afterAll, describe, expect, test } from 'vitest';
 import { loadScenario } from '../../../sim/sweep/load/load.ts';
 import { sweep } from '../../../sim/sweep/runner/sweep.ts';
+import { canRunExecutables } from '../linux/executables.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'skerry-children-'));
 afterAll(() => rmSync(folder, { recursive: true }));
 const echo = fileURLToPath(new URL('fixtures/echo.cjs', import.meta.url));
 const answers = `exec "${process.execPath}" "${echo}"`;
+const needsNode = `"${process.execPath}" --version >/dev/null\n`;
 
 function loading(name: string, script: string, more = '', mode = 0o755) {
   const program = `${name}.sh`;
@@ -32,6 +35,18 @@ async function outcomeOf(...program: Parameters<typeof loading>) {
   return outcomes[0]!;
 }
 
+test.skipIf(!canRunExecutables)(
+  'an executable runs on the simulated Linux, with the same run for the same seed',
+  async () => {
+    const reply =
+      's/"src":("[^"]*"),"dest":("[^"]*")/"src":\\2,"dest":\\1/; s/"type":"([a-z]*)"/"type":"\\1_ok"/; s/"msg_id"/"in_reply_to"/';
+    const program = `exec sed -uE '${reply}'`;
+    const [first, second] = [await outcomeOf('simulated', program), await outcomeOf('simulated', program)];
+    expect(first).toMatchObject({ verdict: 'passed', fingerprint: second.fingerprint });
+    expect(first.missingFeatures).toContainEqual(expect.objectContaining({ kind: 'thread-switches' }));
+  },
+);
+
 describe.skipIf(process.platform === 'win32')('a child process', () => {
   test('answers in real time', async () => {
     const { verdict, operations, wallMs } = await outcomeOf('answers', answers);
@@ -52,13 +67,13 @@ describe.skipIf(process.platform === 'win32')('a child process', () => {
   });
 
   test('that exits breaks the run with its last words', async () => {
-    const { violations } = await outcomeOf('exits', 'echo "no such module" >&2; exit 3');
+    const { violations } = await outcomeOf('exits', `${needsNode}echo "no such module" >&2; exit 3`);
     expect(violations).toMatchObject([{ check: 'no-uncaught-error', about: { hosts: ['n0'] } }]);
     expect(violations[0]!.message).toMatch(/exits\.sh .*3.*no such module/);
   });
 
   test('that floods its output with anything but messages breaks the run', async () => {
-    const { violations } = await outcomeOf('floods', 'yes words >&2 & yes garbage');
+    const { violations } = await outcomeOf('floods', `${needsNode}yes words >&2 & yes garbage`);
     expect(violations).toMatchObject([{ check: 'no-uncaught-error' }]);
     expect(violations[0]!.message).toContain('garbage');
   });

@@ -204,7 +204,9 @@ function lostWrites(
   turns: Turns,
 ): { turn: Turn; file: string }[] {
   if (death.type !== 'kill') return [];
-  return (death.writesLost ?? []).flatMap(({ file }) => {
+  return (death.writesLost ?? []).flatMap(({ file, wasInMemory }) => {
+    // No sync would have saved it.
+    if (wasInMemory) return [];
     const changes = record.states.filter(
       ({ host, event, fields, files }) =>
         host === death.host &&

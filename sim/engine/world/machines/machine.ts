@@ -413,7 +413,9 @@ export class Machine implements MachineContext {
     this.files.writeBack.beforePowerLoss(this.world.loop.nowUs);
     return this.files.losePower(draw, storage, (loss, file) => {
       disks.damageAccount.lost(this.id, loss);
-      if (loss.unsyncedChanges > 0) writesLost.push({ file, count: loss.unsyncedChanges });
+      const wasInMemory = this.files.isInMemory(file);
+      if (loss.unsyncedChanges > 0)
+        writesLost.push({ file, count: loss.unsyncedChanges, ...(wasInMemory && { wasInMemory }) });
     });
   }
 

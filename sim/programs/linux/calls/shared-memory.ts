@@ -81,7 +81,7 @@ export function sharedMemoryCalls({ sharedMemory, host, unsupportedCalls }: Linu
       if (command === IPC_INFO || (command > SHM_UNLOCK && command <= SHM_STAT_ANY))
         unsupportedCalls.reject(`the command ${command} of shmctl`, 'EINVAL');
       const segment = segmentAt(id);
-      if (command === IPC_STAT) return give(thread, at, statusOf(segment));
+      if (command === IPC_STAT) return give(thread, at || fail('EFAULT'), statusOf(segment));
       if (command === IPC_RMID) [segment.key, segment.isRemoved] = [IPC_PRIVATE, true];
       else if (command === IPC_SET) {
         segment.permissions = thread.memory.read(at, statusBytes).readInt32LE(modeAt) & 0o777;

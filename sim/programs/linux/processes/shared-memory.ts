@@ -24,6 +24,7 @@ export interface SharedSegment extends SegmentRequest {
   isRemoved: boolean;
   lastPid: number;
   attachedS: number;
+  /** Only `shmdt` counts, and not the end of a process. */
   detachedS: number;
 }
 

@@ -273,3 +273,48 @@ describe('damage that can be detected', () => {
     expect(files.file('a')!.detectableBefore).toBe(0);
   });
 });
+
+describe('a sync of a range', () => {
+  const pagesOf = (files: StoredFiles) =>
+    [0, 1, 2].map((page) => files.read('a', page * sector + 9, 1)[0] ?? 0);
+
+  /** Three pages have been written, and one byte of the second is synced. */
+  function partlySynced(): StoredFiles {
+    const files = synced(['a']);
+    for (const page of [0, 1, 2]) files.write('a', page * sector, block('x', 1));
+    files.beginSync('a', { from: sector, to: sector + 1 })();
+    return files;
+  }
+
+  test.each(['lose-all', 'lose-unsynced', 'torn'] as const)('saves only its pages from %s', (storage) => {
+    const files = partlySynced();
+    expect(files.losePower(loseAll, storage)).toBe(2);
+    expect(pagesOf(files)).toEqual([0, 120, 0]);
+  });
+
+  test('is not undone by a later sync that fails', () => {
+    const files = partlySynced();
+    files.beginSync('a')('fails');
+    files.losePower(loseAll, 'lose-all');
+    expect(pagesOf(files)).toEqual([0, 120, 0]);
+  });
+
+  test('takes nothing away from a sync of the whole file that overlaps it', () => {
+    const files = synced(['a']);
+    for (const page of [0, 1]) files.write('a', page * sector, block('x', 1));
+    const end = files.beginSync('a');
+    files.beginSync('a', { from: sector, to: 2 * sector })();
+    end();
+    files.losePower(loseAll, 'lose-all');
+    expect(pagesOf(files)).toEqual([120, 120, 0]);
+  });
+});
+
+test('a reboot loses the files in memory and the writes of a failed sync, but no other unsynced ones', () => {
+  const files = synced(['/run/', '/run/pid', 'dropped', 'unsynced']);
+  files.memoryFolders = ['/run/'];
+  for (const name of ['dropped', 'unsynced']) files.write(name, 0, bytes('new'));
+  files.beginSync('dropped')('fails');
+  files.reboot();
+  expect(view(files)).toEqual({ '/run/': 'old /run/', dropped: 'old dropped', unsynced: 'new unsynced' });
+});

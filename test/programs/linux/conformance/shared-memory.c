@@ -4,8 +4,8 @@
 static void describe(int id) {
   struct shmid_ds status;
   if (SHOW(shmctl(id, IPC_STAT, &status)) < 0) return;
-  printf("%zu bytes, mode %o, %lu attached, private %d, ours %d %d, times %d %d %d\n", status.shm_segsz, status.shm_perm.mode, status.shm_nattch,
-         status.shm_perm.__key == IPC_PRIVATE, status.shm_cpid == getpid(), status.shm_perm.uid == getuid(), status.shm_atime > 0, status.shm_dtime > 0,
+  printf("%zu bytes, mode %o, %lu attached, private %d, ours %d %d, times %d %d\n", status.shm_segsz, status.shm_perm.mode, status.shm_nattch,
+         status.shm_perm.__key == IPC_PRIVATE, status.shm_cpid == getpid(), status.shm_perm.uid == getuid(), status.shm_atime > 0,
          status.shm_ctime > 0);
 }
 
