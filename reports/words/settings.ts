@@ -93,7 +93,10 @@ function conditionOf(
     case 'acceptQueueLimit':
       return text('a listener with a full backlog ignored new connections', 'full accept queues');
     case 'vanishingNames':
-      return text('the name of a machine did not resolve while it was down, as in Docker', 'vanishing names');
+      return text(
+        'the name of a machine did not resolve while it was down, as in Docker; linux: { vanishingNames: false } rules that out',
+        'vanishing names',
+      );
   }
 }
 

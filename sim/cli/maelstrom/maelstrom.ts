@@ -124,7 +124,7 @@ async function testCommand(given: ParsedArgs, context: CommandContext): Promise<
   if (bin === undefined)
     throw new UsageError('--bin is missing', 'Specify the program that each node runs: --bin node.js');
   if (!existsSync(bin)) throw new UsageError(`there is no program ${bin}`);
-  if (isGoBinary(bin))
+  if (isGoBinary(bin) && !(await import('../../programs/linux/load.ts')).isLinuxAvailable())
     context.terminal.say(
       `${bin} will run in real time. To simulate it, name its Go package instead, as in --bin ./cmd/echo`,
     );

@@ -8,12 +8,12 @@ import type { Scenario } from './scenario.ts';
 const choice = (about: string) => z.boolean().optional().describe(about);
 
 export const linux = map({
-  unsortedDirectories: choice('Whether directories list their names in the order of a hash.'),
-  timeWait: choice('Whether closed connections block `bind` without `SO_REUSEADDR` for a minute.'),
-  acceptQueueLimit: choice('Whether an executable with a full backlog ignores new connections.'),
-  vanishingNames: choice('Whether servers cannot resolve the name of a machine while it is down.'),
+  unsortedDirectories: choice('Directories list names in any order.'),
+  timeWait: choice('Closed connections block `bind` without `SO_REUSEADDR`.'),
+  acceptQueueLimit: choice('A full backlog ignores new connections.'),
+  vanishingNames: choice('Servers cannot resolve machines that are down.'),
 } satisfies Record<LinuxChoice, z.ZodType>).describe(
-  'What differs between real machines. Each seed chooses what you leave out. With a script, that is `false`.',
+  'Seeds choose what you leave out, except with a script.',
 );
 
 export const linuxPathOf = (name: LinuxChoice): string => `linux.${name}`;

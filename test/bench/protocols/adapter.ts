@@ -95,6 +95,8 @@ interface Envelope {
 }
 
 const socket = createSocket('udp4').bind(7000);
+// The name of a machine that is down may not resolve.
+socket.on('error', () => {});
 const post = (to: string, envelope: Omit<Envelope, 'from'>) =>
   socket.send(JSON.stringify({ ...envelope, from: id }), 7000, machineOf(to));
 const handlers = new Map<string, (body: unknown, from: string) => unknown>();

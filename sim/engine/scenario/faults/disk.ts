@@ -76,13 +76,9 @@ export const disk = notation({
   kind: 'disk',
   about: 'disks that are slow, full or unreliable',
   text:
-    'With `slow`, operations take longer. With `io-error`, operations fail. The writes that a failed sync should ' +
-    'have made durable remain readable, but are lost in a power failure even if later syncs succeed, as on Linux. ' +
-    'With `full`, files cannot grow. With `corrupt`, reads return wrong bytes. With `misdirect`, writes go to the ' +
-    'wrong place. With `lie`, syncs succeed without making anything durable. A program that does not catch a disk ' +
-    'error exits, and restarts a second later. A nemesis damages synced data only if its budget allows it. `damage: ' +
-    'recoverable` allows only damage that a reader can detect, on a minority of the servers. `lie` requires `damage: ' +
-    'any`.',
+    'The writes that a failed sync should have made durable remain readable, but are lost in a power failure even if later ' +
+    'syncs succeed, as on Linux. A program that does not catch a disk error exits, and restarts a second later. A nemesis ' +
+    'damages synced data only if its budget allows it, and `lie` requires `damage: any`.',
   examples: [
     '{ at: 2s, for: 3s, disk: { targets: leader, slow: 100ms } }',
     '{ at: 2s, for: 3s, disk: { targets: one, slow: { factor: 20, delay: { dist: exponential, mean: 5ms } } } }',
@@ -100,9 +96,7 @@ export const disk = notation({
     'failed-sync': z
       .literal(true)
       .optional()
-      .describe(
-        'Syncs of changed files fail until the program ends. If it has not by the end of the fault, it is restarted.',
-      ),
+      .describe('A program’s syncs fail until it exits, or the fault’s end restarts it.'),
     full: z.literal(true).optional().describe('Operations that would make a file longer fail.'),
     corrupt: corrupt.optional(),
     misdirect: positiveOdds.optional().describe('Probability that a write goes to the wrong place.'),

@@ -109,7 +109,7 @@ export const nemesis = map({
   faults: faultList
     .prefault([...kindsDefault])
     .describe(
-      'The kinds of faults to choose from. For programs, the default includes `failed-sync`. It excludes any faults that `assumes` rules out.',
+      'The kinds of faults to choose from. The default respects `assumes`, and adds `failed-sync` for programs.',
     ),
   every: distribution
     .prefault({ dist: 'exponential', mean: '2s' })

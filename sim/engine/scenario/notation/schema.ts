@@ -125,9 +125,7 @@ const disk = map({
     ),
   afterFailedSync: nameOf('remedy', ['reboot', 'restart'])
     .optional()
-    .describe(
-      'How a program starts again after a failed sync. With `reboot`, the default, it reads only what is durable. With `restart`, it also reads the writes that were dropped.',
-    ),
+    .describe('Default: `reboot`, after which a program reads only what is durable.'),
 })
   .transform(
     whenValid(

@@ -116,6 +116,16 @@ test('a client writes until an append crosses a sector, and the power fails duri
   expect(await resultOf(log('none'))).toBe('passed');
 });
 
+test('a failed sync shows a store that ignores it, and spares one that exits', async () => {
+  onlyFaults('failed sync');
+  const log = (BUG: string) => ({
+    machines: { n: { run: fixture('log-store'), env: { BUG } } },
+    workload: { type: 'kv' },
+    readBack: 'reads',
+  });
+  expect([await resultOf(log('ignores')), await resultOf(log('none'))]).toEqual(['linearizable', 'passed']);
+});
+
 test.each([
   [{ type: 'transfer' }, 'all-or-nothing'],
   [{ type: 'book' }, 'all-or-nothing'],
