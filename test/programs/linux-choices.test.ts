@@ -85,7 +85,7 @@ describe('unsorted directories', () => {
     const shrunk = await shrink(
       scenario,
       failed,
-      (other, seed, more) => runGuarded(other, seed, catalogue, more),
+      (other, seed, record) => runGuarded(other, seed, catalogue, { record }),
       { catalogue, nowMs: () => 0 },
     );
     expect(neededSettingNames({ shrunk })).toEqual([expect.stringMatching(/^unsorted directories/)]);
