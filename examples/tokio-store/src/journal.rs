@@ -36,8 +36,8 @@ impl Journal {
         file.sync_all().await?;
         let bytes = fs::read(path).await?;
         let mut entries = HashMap::new();
-        // A record that was cut off lacks its full stop.
-        for record in String::from_utf8_lossy(&bytes).lines().filter_map(|line| line.strip_suffix('.')) {
+        // A record that was cut off lacks its full stop. One whose sync has failed leaves zeros behind.
+        for record in String::from_utf8_lossy(&bytes).lines().filter_map(|line| line.trim_end_matches('\0').strip_suffix('.')) {
             if let Some((key, Some(entry))) = record.split_once(' ').map(|(key, rest)| (key, Entry::parse(rest))) {
                 entries.insert(key.to_owned(), entry);
             }

@@ -1,4 +1,5 @@
 /** Go's standard library behaves in a simulation as it does natively. */
+
 import { execFileSync } from 'node:child_process';
 import { expect, test } from 'vitest';
 import type { Host } from '../../../protocols/host.ts';
@@ -9,6 +10,8 @@ import type { ProcessHost } from '../../../sim/engine/world/programs/process-hos
 import { goLaunchAt } from '../../../sim/programs/commands/go.ts';
 import { loadGoProgram } from '../../../sim/programs/go/load.ts';
 import { runGuarded } from '../../../sim/sandbox/harness/guarded.ts';
+import { assertBody } from '../../results.ts';
+import { projectOf } from '../process/projects.ts';
 import { goFixture, hasGo, withoutGo } from './installed.ts';
 
 const [argv, env, input] = [
@@ -65,5 +68,29 @@ test.skipIf(!hasGo || process.platform !== 'linux')(
   async () => {
     const folder = goFixture('space');
     expect(await simulatedOutputs(folder, ['1'])).toEqual([nativeOutput(folder).trim()]);
+  },
+);
+
+test.skipIf(!hasGo)(
+  `only os.ReadDir sorts a directory that Linux leaves unsorted (${withoutGo})`,
+  async () => {
+    const main = `package main
+import ("fmt"; "os"; "slices")
+func main() {
+	os.Mkdir("data", 0o777)
+	for _, name := range "abcdefgh" { os.WriteFile("data/"+string(name), nil, 0o666) }
+	folder, _ := os.Open("data")
+	names, _ := folder.Readdirnames(0)
+	entries, _ := os.ReadDir("data")
+	fmt.Println(len(names), slices.IsSorted(names), entries[0].Name())
+}`;
+    const n = projectOf({ 'go.mod': 'module lister\n\ngo 1.21\n', 'main.go': main });
+    await assertBody(
+      { machines: { n }, linux: { unsortedDirectories: true }, seeds: ['1'], twice: false },
+      async (sim) => {
+        await sim.sleep('1s');
+        expect(sim.outputOf('n').stdout).toEqual(['8 false a']);
+      },
+    );
   },
 );

@@ -1,5 +1,5 @@
 /** What the faults of the simulated world do to executables. */
-import { writeFileSync } from 'node:fs';
+import { existsSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from 'vitest';
@@ -53,6 +53,30 @@ int main(void) {
   msync(pages, 4096, MS_SYNC);
   pause();
 }`;
+
+const postgresFolder = '/usr/lib/postgresql';
+
+test.skipIf(!canRunExecutables || !existsSync(postgresFolder))(
+  "Postgres keeps a committed row through a power failure (needs Debian's package)",
+  async () => {
+    const bin = join(postgresFolder, readdirSync(postgresFolder).at(-1)!, 'bin');
+    const run = script(
+      'start.sh',
+      `[ -d /data/pg ] || ${bin}/initdb -D /data/pg -U postgres -A trust --locale=C --wal-segsize=1 >/dev/null
+      ${bin}/postgres -D /data/pg -c shared_buffers=8MB -k /tmp &
+      sleep 2
+      ${bin}/psql -h /tmp -U postgres -qAtc 'create table if not exists boots (); insert into boots default values; select count(*) from boots'
+      wait`,
+    );
+    const { n } = await outputsOf({ n: run }, async (sim) => {
+      await sim.sleep('10s');
+      sim.kill('n', { storage: 'lose-all' });
+      sim.restart('n');
+      await sim.sleep('5s');
+    });
+    expect(n).toEqual(['1', '2']);
+  },
+);
 
 describe.skipIf(!canRunExecutables)(`an executable (${withoutExecutables})`, () => {
   test.each([
