@@ -26,7 +26,7 @@ export const maelstromTest: Command = {
     bin: {
       value: 'PROGRAM',
       about:
-        'The program of each node. JavaScript, TypeScript and a Go package are simulated; others run as child processes',
+        'The program of each node. JavaScript, TypeScript and a Go package are simulated anywhere, and executables on Linux for x86-64',
       example: 'node.js',
     },
     'node-count': { value: 'N', about: 'The number of nodes. Default: 5', example: '5' },
@@ -124,7 +124,7 @@ async function testCommand(given: ParsedArgs, context: CommandContext): Promise<
   if (bin === undefined)
     throw new UsageError('--bin is missing', 'Specify the program that each node runs: --bin node.js');
   if (!existsSync(bin)) throw new UsageError(`there is no program ${bin}`);
-  if (isGoBinary(bin))
+  if (isGoBinary(bin) && !(await import('../../programs/linux/load.ts')).isLinuxAvailable())
     context.terminal.say(
       `${bin} will run in real time. To simulate it, name its Go package instead, as in --bin ./cmd/echo`,
     );

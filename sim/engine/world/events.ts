@@ -114,12 +114,15 @@ export interface PushFacts {
 export interface LostWrites {
   readonly file: string;
   readonly count: number;
+  /** Set if the whole file is gone, because it was in a folder such as /dev/shm. */
+  readonly wasInMemory?: true;
 }
 
 /** What happened on one machine, by type. */
 interface HostEvents {
   /** The program started. `incarnation` counts from 1. */
-  readonly boot: { readonly incarnation: number };
+  /** `isReboot`: a sync had failed, so the machine has also emptied its page cache. */
+  readonly boot: { readonly incarnation: number; readonly isReboot?: true };
   /** The program was killed. `changesLost`: unsynced changes that its disk lost. `namesLost`: those of them that concern names; `writesLost`: the others, by file. */
   readonly kill: {
     readonly incarnation: number;

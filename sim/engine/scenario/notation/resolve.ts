@@ -9,6 +9,7 @@ import type { Protocol } from '../../../../protocols/protocol.ts';
 import { didYouMean, listed, nearest } from '../../../check/names/nearest.ts';
 import { isMap } from '../../../check/plain.ts';
 import { faultInjectors } from '../../world/faults/injectors.ts';
+import type { LinuxSpec } from '../../world/programs/linux-choices.ts';
 import { type Catalogue, lookUp, workloadKeysOf } from '../catalogue/catalogue.ts';
 import { pluginKeys, scriptFromPlugin, valuesFor } from '../catalogue/plugin.ts';
 import type { Workload } from '../catalogue/workload.ts';
@@ -140,8 +141,20 @@ class Resolver {
     readonly standbyChecks: readonly CheckSpec[];
   }): Scenario | undefined {
     const { nodes, options, workload, checks, standbyChecks } = resolved;
-    const { schema, name, about, machines, replicas, operator, duration, recovery, network, clocks, disk } =
-      this.#sections;
+    const {
+      schema,
+      name,
+      about,
+      machines,
+      replicas,
+      operator,
+      duration,
+      recovery,
+      network,
+      clocks,
+      disk,
+      linux,
+    } = this.#sections;
     const { faults, nemesis, seeds, expect, limits, ties, atLeast, core, buggify, without, spares, saved } =
       this.#sections;
     const { regression, invariants, readBack, probes, temporary, warnings, date, assumes, study, omitted } =
@@ -179,6 +192,7 @@ class Resolver {
       network,
       clocks,
       disk,
+      ...(linux && { linux: linux as LinuxSpec }),
       workload,
       faults,
       ...(nemesis && { nemesis }),

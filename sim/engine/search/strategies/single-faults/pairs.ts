@@ -11,7 +11,7 @@ import { withSlowDisks } from '../attacks/strategy.ts';
 import { crashes } from '../crashes.ts';
 import { isOfLocks } from './session.ts';
 import { isClientRole, operatorRoles } from './steps.ts';
-import { lastFaults, longWait, type SingleFault, singleFaultTable } from './table.ts';
+import { failedSync, lastFaults, longWait, type SingleFault, singleFaultTable } from './table.ts';
 
 /** A fault, and the step at which it hits. */
 export interface Pair {
@@ -48,7 +48,9 @@ function isAllowed(pair: Pair, given: Scenario): boolean {
   if (needs[0] === 'client') return clientActionsIn(given).includes(needs[1]!);
   if (given.without?.includes(needs[0]) || victimsOf(pair).includes(operatorRoles.operator)) return false;
   const isAdded = needs[0] === 'disk' && withSlowDisks(given).length > 0;
-  if (!isAdded && !allowsFault(given.nemesis!, ...needs)) return false;
+  const hasFault =
+    pair.fault === failedSync ? given.nemesis!.failsSyncs : isAdded || allowsFault(given.nemesis!, ...needs);
+  if (!hasFault) return false;
   if (target === 'all') return serverCount(given) > 1 && crashes.appliesTo(given);
   // A client that runs no code of the system only stands for a user.
   if (!victimsOf(pair).some(isClientRole)) return true;
