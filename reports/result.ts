@@ -83,6 +83,8 @@ export interface Origin {
     readonly hash: string;
     /** The source files of a user's protocol. */
     readonly modules: readonly string[];
+    /** The real files and folders that the runs have read, each with a hash or with what was there. */
+    readonly files?: Readonly<Record<'contents' | 'listings' | 'lookups', Readonly<Record<string, string>>>>;
   };
   /** The `--set` options with which the command has changed values of the file, quoted for a shell. */
   readonly overrides?: string;

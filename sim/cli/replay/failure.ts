@@ -1,11 +1,13 @@
 /** The failure that a command names, as a failure file or as a scenario and a seed. */
+
 import { existsSync } from 'node:fs';
 import { notShrunkLines } from '../../../reports/index.ts';
+import { pathsText } from '../../platform/files-read.ts';
 import { version } from '../../platform/installation.ts';
 import { shellArguments, shellWord } from '../../platform/shell.ts';
 import { badScenarios, UsageError } from '../../platform/usage-error.ts';
 import { ModuleError, near } from '../../sandbox/modules/module-error.ts';
-import { FailureFileError } from '../../sweep/findings/failure-file.ts';
+import { FailureFileError, hasSameProgram } from '../../sweep/findings/failure-file.ts';
 import { engineOverride } from '../../sweep/load/engine-override.ts';
 import { expectsFailure, loadFailure, loadScenario } from '../../sweep/load/load.ts';
 import { blamed } from '../../sweep/runner/blame.ts';
@@ -136,6 +138,10 @@ export async function warnOfChanges(
     );
   } else if (failure.program.hash !== loaded.programHash && rebuilt.length === 0) {
     warn('the program has changed since the failure was recorded, so the run may differ');
+  } else if (failure.changedFiles?.length && rebuilt.length === 0) {
+    warn(
+      `the program has changed since the failure was recorded (${pathsText(failure.changedFiles)}), so the run may differ`,
+    );
   }
 }
 
@@ -184,7 +190,7 @@ export function previewing(
   { terminal }: CommandContext,
 ): ReproduceOptions {
   // With the same program, the run has been shown before, and its file must keep its shrunk form.
-  if (subject.failure?.program.hash === subject.loaded.programHash) return options;
+  if (hasSameProgram(subject.failure, subject.loaded)) return options;
   const announcements = new Announcements(terminal);
   const listener = { previewed: announcements.previewed.bind(announcements) };
   return {

@@ -1,5 +1,7 @@
 /** `skerry merge`: combines several reports into one. */
+
 import { type ReportedFinding, type Result, statusOf } from '../../../reports/index.ts';
+import { FileLog } from '../../platform/files-read.ts';
 import { badScenarios, UsageError } from '../../platform/usage-error.ts';
 import { ModuleError } from '../../sandbox/modules/module-error.ts';
 import { saveFailure } from '../../sweep/findings/failure-file.ts';
@@ -74,7 +76,9 @@ async function keptHere(
   )
     return finding;
   const { hash, program } = origin!;
-  const source = { name: sweep.scenario, file: sweep.file, hash, scenario };
+  const filesRead = new FileLog();
+  filesRead.add(program.files);
+  const source = { name: sweep.scenario, file: sweep.file, hash, scenario, filesRead };
   try {
     const file = await saveFailure(
       { ...source, programHash: program.hash, modules: program.modules },

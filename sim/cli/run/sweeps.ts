@@ -83,7 +83,9 @@ export async function* sweeps(
 function createTarget(loaded: Loaded, plan: CommandPlan): Target {
   const asked = requestFor(loaded, plan);
   const seeds = seedsOf(asked.seeds, loaded.scenario, asked.shard);
-  return { loaded, asked, seeds, hasDefaultSeeds: !plan.hasSeeds };
+  // Chosen seeds and shards must give the same result on every computer, whatever it has saved.
+  const triesSavedFailures = !plan.hasSeeds && asked.shard === undefined;
+  return { loaded, asked, seeds, hasDefaultSeeds: !plan.hasSeeds, triesSavedFailures };
 }
 
 /** Shards must agree on their seeds without knowing each other's runs. */

@@ -1,9 +1,9 @@
 /** The Linux of one machine, from one boot to its end: its processes, files and sockets, and what happens when a thread traps. */
-import { readFileSync, writeSync } from 'node:fs';
+
+import { writeSync } from 'node:fs';
 import { posix } from 'node:path';
 import { debuglog } from 'node:util';
 import { isDiskError } from '../../../protocols/host.ts';
-import { unlessFailed } from '../../check/plain.ts';
 import type { ProcessHost } from '../../engine/world/programs/process-host.ts';
 import { SocketError } from '../../engine/world/sockets/api.ts';
 import { unguarded } from '../../sandbox/guards/guards.ts';
@@ -23,7 +23,7 @@ import type { Trap } from './managed/managed-process.ts';
 import { Zygote } from './managed/zygote.ts';
 import type { IpStack } from './network/tcp.ts';
 import type { UnixDomain } from './network/unix.ts';
-import { ElfFile } from './processes/elf.ts';
+import { codeAt } from './processes/binaries.ts';
 import { type KernelFacilities, LinuxProcess, type LinuxThread } from './processes/process.ts';
 import {
   SA_NOCLDSTOP,
@@ -157,6 +157,7 @@ export class LinuxKernel implements KernelFacilities {
 
   handle(thread: LinuxThread, trap: Trap): CallResult {
     const { kind, args } = trap;
+    this.zygote.affinity.countTurn();
     if (kind === pollsClock || kind === -SIGVTALRM) return this.#sleepForClock(thread);
     if (kind < 0) return this.#handleSignal(thread, trap);
     const handler = this.#handlers[kind];
@@ -189,16 +190,8 @@ export class LinuxKernel implements KernelFacilities {
   }
 
   locate(thread: LinuxThread): string {
-    const address = thread.registers().get('rip');
-    const { file, at = 0, offset = 0 } = thread.space.regionAt(address) ?? {};
-    if (file === undefined) return `generated code of ${posix.basename(thread.process.command.path)}`;
-    const name = unlessFailed(() => {
-      const bytes = readFileSync(file.realPath);
-      return new ElfFile(file, (from, length) => bytes.subarray(from, from + length)).functionAt(
-        address - at + offset,
-      );
-    });
-    return name === undefined ? posix.basename(file.path) : `${name} of ${posix.basename(file.path)}`;
+    const code = codeAt(thread.space, thread.registers().get('rip'));
+    return code ?? `generated code of ${posix.basename(thread.process.command.path)}`;
   }
 
   closed(process: LinuxProcess, file: OpenFile): void {

@@ -1,9 +1,5 @@
-/** Prepares a command of Linux executables to run on simulated machines. */
-
-import { spawnSync } from 'node:child_process';
-import { readFileSync, realpathSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
-import { getOrCreate } from '../../check/collections.ts';
 import { relativePath } from '../../platform/paths.ts';
 import { sha256 } from '../../platform/program-hash.ts';
 import type { Builds } from '../../sandbox/modules/modules.ts';
@@ -29,7 +25,6 @@ const fixedEnvironment = {
   PYTHONDONTWRITEBYTECODE: '1',
   PYTHONUNBUFFERED: '1',
 };
-const systemLinker = '/lib64/ld-linux-x86-64.so.2';
 
 /**
  * Builds and prepares a command, without running it.
@@ -112,16 +107,8 @@ function scriptOf(command: string, args: readonly string[]): string {
 
 const hashOf = (file: string): string => sha256(readFileSync(file));
 
-/** Hashes the executables, and the libraries that they are linked with. */
+/** Their libraries are among the files that runs read. Asking the real dynamic linker for them would run code outside the simulation. */
 function hashesOf(executables: readonly string[], processor: string): Builds {
-  const hashes = new Map<string, Builds[string]>();
-  for (const file of executables) {
-    // This only lists the libraries, and runs none of the program's code.
-    const listing =
-      spawnSync(systemLinker, ['--list', realpathSync(file)], { encoding: 'utf8', env: {} }).stdout ?? '';
-    for (const [, library] of listing.matchAll(/=> (\/.*) \(0x/g))
-      getOrCreate(hashes, basename(library!), () => ({ hash: hashOf(library!) }));
-    hashes.set(basename(file), { hash: hashOf(file), processor });
-  }
-  return Object.fromEntries([...hashes].sort(([left], [right]) => (left < right ? -1 : 1)));
+  const hashes = executables.map((file) => [basename(file), { hash: hashOf(file), processor }] as const);
+  return Object.fromEntries(hashes.sort(([left], [right]) => (left < right ? -1 : 1)));
 }

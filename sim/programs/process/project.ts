@@ -7,7 +7,9 @@ import { createHash } from 'node:crypto';
 import { existsSync, readdirSync, readFileSync, realpathSync, statSync } from 'node:fs';
 import { dirname, join, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { hashOfContent, noteRead } from '../../platform/files-read.ts';
 import { packageRoot, resolveOwn } from '../../platform/installation.ts';
+import { isOwnOutput, withoutOwnOutput } from '../../platform/own-output.ts';
 import { relativePath } from '../../platform/paths.ts';
 import { unguarded } from '../../sandbox/guards/guards.ts';
 import { ModuleGraph } from '../../sandbox/modules/graph.ts';
@@ -29,6 +31,9 @@ export function nodeHostFile(): string {
   ofNodeHost ??= unguarded(() => realpathSync(resolveOwn('skerry/node')!));
   return ofNodeHost;
 }
+
+/** The versions of packages count as part of a program, instead of their files. */
+const isOfPackage = (path: string): boolean => path.includes('/node_modules');
 
 const hasManifest = (folder: string): boolean => existsSync(join(folder, 'package.json'));
 
@@ -58,6 +63,8 @@ export class Project {
   /** The folder of the package that the program belongs to. */
   readonly #package: string;
   readonly #known = new Map<string, ProjectContent | undefined>();
+  /** The paths whose contents have been noted as read. */
+  readonly #noted = new Set<string>();
   readonly #paths = new Map<string, string>();
   readonly #files = new Map<string, string>();
 
@@ -113,10 +120,24 @@ export class Project {
     return this.#known.get(path);
   }
 
+  /** To be called when a program opens a file that `find` has supplied, or lists such a folder. */
+  noteRead(path: string): void {
+    if (this.#noted.has(path) || isOfPackage(path)) return;
+    this.#noted.add(path);
+    const content = this.find(path);
+    if (content === undefined) return;
+    unguarded(() => {
+      const place = this.#placesOf(path)[0]!;
+      if (content instanceof Uint8Array) noteRead('contents', place, 'project', () => hashOfContent(content));
+      // The root also lists the packages of the folders above it.
+      else noteRead('listings', place, 'project', () => hashOfContent(read(place) ?? []));
+    });
+  }
+
   /** The real files and folders that runs have looked at so far, without those of packages. */
   filesUsed(): string[] {
     return [...this.#known.keys(), ...this.#files.keys()]
-      .filter((path) => !path.includes('/node_modules'))
+      .filter((path) => !isOfPackage(path))
       .flatMap((path) => this.#placesOf(path));
   }
 
@@ -150,6 +171,15 @@ export class Project {
   }
 
   #read(path: string): ProjectContent | undefined {
+    if (isOfPackage(path)) return this.#readNearest(path);
+    const place = this.#placesOf(path)[0]!;
+    const content = path !== '/' && isOwnOutput(place) ? undefined : this.#readNearest(path);
+    const kind = content === undefined ? 'nothing' : Array.isArray(content) ? 'folder' : 'file';
+    noteRead('lookups', place, 'project', () => kind);
+    return content;
+  }
+
+  #readNearest(path: string): ProjectContent | undefined {
     const found = this.#placesOf(path).flatMap((place) =>
       [read(place)].filter((content) => content !== undefined),
     );
@@ -166,7 +196,7 @@ export class Project {
 function read(place: string): ProjectContent | undefined {
   if (!existsSync(place)) return undefined;
   const stats = statSync(place);
-  if (stats.isDirectory()) return readdirSync(place);
+  if (stats.isDirectory()) return withoutOwnOutput(place, readdirSync(place));
   return stats.isFile() ? readFileSync(place) : undefined;
 }
 

@@ -12,6 +12,7 @@ import type { Outcome } from '../../engine/run/outcome.ts';
 import { runsProcesses } from '../../engine/scenario/machines/spec.ts';
 import type { Scenario } from '../../engine/scenario/scenario.ts';
 import { reasonsToKeep, type Shrunk } from '../../engine/search/shrink/shrunk.ts';
+import type { FileLog, FilesRead } from '../../platform/files-read.ts';
 import { version } from '../../platform/installation.ts';
 import { joinPath } from '../../platform/paths.ts';
 import { sha256 } from '../../platform/program-hash.ts';
@@ -50,7 +51,10 @@ export interface Failure {
     readonly hash: string;
     readonly modules: readonly string[];
     readonly builds?: Builds | undefined;
+    readonly files?: FilesRead | undefined;
   };
+  /** Which of `program.files` have changed since. Loading the failure with its program adds this. */
+  readonly changedFiles?: readonly string[];
   /** The servers that ran, with their replies if the runs could be repeated to record them. */
   readonly services?: Servers | undefined;
   /** The untracked env files around the scenario. Their values are masked in the file, and restored when it is read. */
@@ -110,6 +114,7 @@ export class FailureFileError extends Error {
 
 const schemaNumber = 6;
 const word = z.string();
+const byPath = z.record(word, word);
 const count = z.number().int().nonnegative();
 
 const StoredViolation = z.looseObject({
@@ -202,6 +207,7 @@ const Stored = z.object({
     builds: z
       .record(word, z.object({ compiler: word.optional(), hash: word, processor: word.optional() }))
       .optional(),
+    files: z.object({ contents: byPath, listings: byPath, lookups: byPath }).optional(),
   }),
   envFiles: z.record(word, word).optional(),
   seed: word,
@@ -288,9 +294,22 @@ export interface FailureSource extends Omit<Failure['scenario'], 'value'> {
   readonly scenario: Scenario;
   readonly programHash: string;
   readonly builds?: Builds | undefined;
+  readonly filesRead?: FileLog | undefined;
   readonly modules: readonly string[];
   readonly services?: Servers | undefined;
 }
+
+/** The field of a failure file or a report that says what the runs of a program have read. */
+export function filesOf({ filesRead }: Pick<FailureSource, 'filesRead'>): { readonly files?: FilesRead } {
+  const files = filesRead?.files;
+  return files === undefined ? {} : { files };
+}
+
+/** Whether the program is as it was when a failure was recorded, with all the files that it has read. */
+export const hasSameProgram = (
+  failure: Failure | undefined,
+  { programHash }: Pick<FailureSource, 'programHash'>,
+): boolean => failure?.program.hash === programHash && !failure.changedFiles?.length;
 
 /**
  * A path that no other scenario and no other failure uses. The short name goes to the first scenario file that fails under it without
@@ -337,14 +356,17 @@ function mayReplace(saved: Failure, source: FailureSource, finding: Finding): bo
   if (then !== now || !isSameFailedRun(saved, outcome)) return false;
   if (saved.shrunk === undefined) return true;
   if (shrunk === undefined) return hasShrunkForm(saved, source, finding);
-  return saved.program.hash === source.programHash || isSameFailedRun(saved.shrunk, shrunk.outcome);
+  return isOfProgram(saved, source) || isSameFailedRun(saved.shrunk, shrunk.outcome);
 }
+
+const isOfProgram = ({ program }: Failure, { programHash, filesRead }: FailureSource): boolean =>
+  program.hash === programHash && !filesRead?.conflictsWith(program.files).length;
 
 /** Whether a file already has this very failure, together with a shrunk run. */
 const hasShrunkForm = (saved: Failure | undefined, source: FailureSource, { outcome }: Finding): boolean =>
   saved?.shrunk !== undefined &&
   saved.scenario.hash === source.hash &&
-  saved.program.hash === source.programHash &&
+  isOfProgram(saved, source) &&
   isSameFailedRun(saved, outcome);
 
 /**
@@ -369,7 +391,7 @@ export async function saveFailure(
     // With an absolute path, a copy of the project would replay the program of the original.
     scenario: { name, file: near(file), hash, set, owner, value: scenario },
     seed,
-    program: { hash: programHash, modules, ...(builds && { builds }) },
+    program: { hash: programHash, modules, ...(builds && { builds }), ...filesOf(source) },
     ...(Object.keys(envFiles).length > 0 && { envFiles }),
     verdict,
     violations,

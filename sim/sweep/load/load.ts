@@ -23,13 +23,14 @@ import { systemOf } from '../../engine/scenario/machines/system.ts';
 import type { Draft } from '../../engine/scenario/notation/source.ts';
 import type { Issue } from '../../engine/scenario/problem.ts';
 import { nothingRequired } from '../../engine/scenario/regression.ts';
+import { changedFiles, FileLog } from '../../platform/files-read.ts';
 import { relativePath } from '../../platform/paths.ts';
 import { ownProgramHash, sha256 } from '../../platform/program-hash.ts';
 import { shellWord } from '../../platform/shell.ts';
 import type { Servers } from '../../programs/databases/server-facts.ts';
 import { EntryError, ModuleError } from '../../sandbox/modules/module-error.ts';
 import type { Builds } from '../../sandbox/modules/modules.ts';
-import { type Failure, FailureFileError, readFailure } from '../findings/failure-file.ts';
+import { type Failure, FailureFileError, hasSameProgram, readFailure } from '../findings/failure-file.ts';
 import { withEvidenceOf } from '../findings/plugin.ts';
 import { loadCatalogue, type Resolved } from './catalogue.ts';
 import { readDraft } from './drafts.ts';
@@ -59,6 +60,8 @@ export interface Loaded {
   readonly modules: readonly string[];
   /** The SHA-256 hash of all code that affects a run, in hexadecimal. */
   readonly programHash: string;
+  /** The further files that its runs have read so far, which count as part of the program. */
+  readonly filesRead?: FileLog;
   /** Absent unless programs were compiled. */
   readonly builds?: Builds;
   /** The servers that run the scenario's databases. Absent if it has none. */
@@ -208,9 +211,13 @@ export async function loadFailure(file: string): Promise<{ failure: Failure; ori
     throw new ModuleError([{ file, code: 'not-found', message, hint }]);
   }
   const asRecorded = await loadFromValue(scenario.name, home, value, failure.services);
+  const compared = {
+    ...failure,
+    changedFiles: changedFiles(failure.program.files, asRecorded.module ?? '.'),
+  };
   // Recorded replies only fit the recorded program, so another version of a server is better for one that has changed.
   const needsServers =
-    asRecorded.programHash !== failure.program.hash &&
+    !hasSameProgram(compared, asRecorded) &&
     Object.values(asRecorded.services ?? {}).some(({ replies }) => replies);
   const original = needsServers
     ? await loadFromValue(scenario.name, home, value).catch(() => asRecorded)
@@ -218,7 +225,7 @@ export async function loadFailure(file: string): Promise<{ failure: Failure; ori
   const problems = missingFrom(original.catalogue, value).map((details): Problem => ({ file, ...details }));
   if (problems.length > 0) throw new ModuleError(problems);
   checkServers(file, home, [value, failure.shrunk?.scenario ?? value], original.catalogue);
-  return { failure: { ...failure, scenario: { ...scenario, file: home } }, original };
+  return { failure: { ...compared, scenario: { ...scenario, file: home } }, original };
 }
 
 /** @throws FailureFileError the runs of a failure name servers that the protocol no longer has */
@@ -296,6 +303,7 @@ export async function createLoaded(
     scenarioFiles: [file],
     modules: module?.modules ?? [],
     programHash: module === undefined ? builtIn : sha256(builtIn + module.hash),
+    filesRead: new FileLog(),
     ...(module?.builds && { builds: module.builds }),
     ...(services && { services }),
     ...(realTime && { isRealTime: true }),

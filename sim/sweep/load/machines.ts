@@ -106,9 +106,18 @@ export async function loadMachines(
     parts.length === 0
       ? catalogue.checks
       : new Map([...catalogue.checks].map(([name, check]) => [name, perPart(check, parts)]));
+  const module = asOneModule(sources, folder);
+  const hasExecutables = Object.values(module.builds ?? {}).some(({ processor }) => processor !== undefined);
   return {
-    catalogue: { ...catalogue, checks, roles, messageReader, clients: { [programClients.name]: clientOn } },
-    module: asOneModule(sources, folder),
+    catalogue: {
+      ...catalogue,
+      checks,
+      roles,
+      messageReader,
+      clients: { [programClients.name]: clientOn },
+      ...(hasExecutables && { hasExecutables }),
+    },
+    module,
     ...(Object.keys(services).length > 0 && { services }),
   };
 }

@@ -2,10 +2,12 @@
 
 import type { OrderCounts } from '../../engine/explain/suspects/rare-orders.ts';
 import type { Cause, Difference, Outcome, RunSettings, Scenario, Violation } from '../../engine/index.ts';
+import type { Calibration } from '../../engine/run/settings/calibration.ts';
 import type { Coverage } from '../../engine/search/coverage.ts';
 import type { ShrinkBudget } from '../../engine/search/shrink/budget.ts';
 import type { ShrinkProgress } from '../../engine/search/shrink/shrinker.ts';
 import type { Shrunk } from '../../engine/search/shrink/shrunk.ts';
+import type { FilesRead } from '../../platform/files-read.ts';
 import type { Transcripts } from '../../programs/databases/replies.ts';
 import type { Servers } from '../../programs/databases/server-facts.ts';
 import type { LiveJob, LiveView } from './live-job.ts';
@@ -42,6 +44,12 @@ export interface Job {
   readonly settings?: RunSettings;
   /** Run the seed again, at once or after another seed, and compare. The latter takes longer, and finds more. */
   readonly twice?: 'at once' | 'after another';
+  /** The fingerprint of an earlier run of the seed. Run it again, and compare. */
+  readonly repeats?: string;
+  /** Only perform the runs that measure the system before this seed, and report their `calibration`. */
+  readonly studies?: true;
+  /** What another worker has measured, so that this one need not. */
+  readonly calibration?: Calibration;
   /** Take a live run further. All jobs of one run must go to the same worker. */
   readonly live?: LiveJob;
   /** Shrink the failure of this seed. */
@@ -65,6 +73,9 @@ export interface JobResult {
   /** The places of functions that the worker called for the first time. This depends on what it has done before. */
   readonly newCode?: readonly string[];
   readonly outcome: Outcome;
+  /** What the programs have read in this worker so far. Its earlier runs count, since this one builds on what they have measured. */
+  readonly filesRead?: FilesRead;
+  readonly calibration?: Calibration;
   readonly live?: LiveView;
   readonly replies?: Transcripts;
   /** What the job's `inspection` has found. */

@@ -1,6 +1,7 @@
 /** The job of a worker: one scenario with one seed. */
 
 import { methodOf } from '../../engine/search/method.ts';
+import { type FileLog, startFileLog } from '../../platform/files-read.ts';
 import { holdGuards } from '../../sandbox/guards/guards.ts';
 import { runGuarded } from '../../sandbox/harness/guarded.ts';
 import { tuneCollector } from '../../sandbox/threads/collector.ts';
@@ -20,7 +21,9 @@ holdGuards(() => {});
 const longSweepJobs = 32;
 
 let jobs = 0;
-let loaded: { readonly key: unknown; readonly resolved: Promise<Resolved> } | undefined;
+let loaded:
+  | { readonly key: unknown; readonly fileLog: FileLog; readonly resolved: Promise<Resolved> }
+  | undefined;
 let meter: CoverageMeter | undefined;
 let firstCalls: FirstCalls | undefined;
 const liveSlot = new LiveSlot();
@@ -42,7 +45,8 @@ export async function work(job: Job, context: JobContext): Promise<JobResult> {
   // Checks and models remain in the instance that is created first, and must have no bugs.
   if (executed !== undefined) Reflect.deleteProperty(globalThis, activeMutant);
   const key = shared.programs ?? shared;
-  if (loaded?.key !== key) loaded = { key, resolved: resolvedOf(shared) };
+  if (loaded?.key !== key)
+    loaded = { key, fileLog: startFileLog(shared.module ?? '.'), resolved: resolvedOf(shared) };
   const { catalogue, module, realTime } = await loaded.resolved;
   if (executed !== undefined) {
     Reflect.set(globalThis, activeMutant, (mutant: number) => {
@@ -58,7 +62,9 @@ export async function work(job: Job, context: JobContext): Promise<JobResult> {
     (await meter!.measure(scenario, module, (variant, record) =>
       runGuarded(variant, job.seed, catalogue, { record }, context.heartbeat, realTime),
     ));
-  const result = await performJob(job, { scenario, catalogue, realTime }, context.heartbeat);
+  const performed = await performJob(job, { scenario, catalogue, realTime }, context.heartbeat);
+  const filesRead = shared.programs === undefined ? undefined : loaded.fileLog.files;
+  const result = filesRead === undefined ? performed : { ...performed, filesRead };
   return job.coverage ? { ...result, coverage: measured || meter!.lines(module) } : result;
 }
 

@@ -3,20 +3,33 @@
 import { createHash } from 'node:crypto';
 import { closeSync, createReadStream, openSync, rmSync, writeSync } from 'node:fs';
 import { createInterface } from 'node:readline';
+import { changedFiles, type FilesRead } from '../../platform/files-read.ts';
+import { markAsOwnOutput } from '../../platform/own-output.ts';
 import { masked, unmasked } from '../../programs/secrets/secrets.ts';
 import type { Loaded } from '../load/load.ts';
 import type { Job, JobResult } from './job-data.ts';
+import { withKnownResults } from './known-results.ts';
 import { SpillFile } from './spill-file.ts';
 import type { JobRunner } from './worker-pool.ts';
 
+/** What the runs of a worker have read, and the folder from which those paths start. */
+interface Reading {
+  readonly folder: string;
+  readonly files: FilesRead;
+}
+
+/** Many results have the same reading, so only the first of them spells it out. */
+type Entry = readonly [key: string, result: JobResult, readingKey?: string | null, reading?: Reading | null];
+
 /**
  * A table of jobs and their results, one JSON line each. A job determines its result, and its key covers everything that it
- * depends on: results of another program, scenario or seed are never used.
+ * depends on: results of another program, scenario or seed are never used. Nor are those whose runs have read a file that has changed since.
  */
 export class Journal {
   readonly path: string;
   readonly #file: number;
   readonly #known: ReadonlyMap<string, JobResult>;
+  readonly #readingKeys = new Set<string>();
   #isEmpty: boolean;
 
   private constructor(path: string, known: Map<string, JobResult>) {
@@ -24,6 +37,7 @@ export class Journal {
     this.#known = known;
     this.#isEmpty = known.size === 0;
     this.#file = openSync(path, 'a');
+    markAsOwnOutput(path);
     // The last line of an interrupted command may lack its end.
     if (!this.#isEmpty) this.#append('\n');
   }
@@ -43,31 +57,27 @@ export class Journal {
 
   /** Runs only jobs that have no result yet, and records what they return. */
   around(runner: JobRunner): JobRunner {
-    return {
-      run: (loaded, batch) => {
-        const missing: number[] = [];
-        for (const [index, job] of batch.jobs.entries()) {
-          const result = this.#known.get(keyOf(loaded, job));
-          if (result === undefined) missing.push(index);
-          else batch.onResult(index, result);
-        }
-        return runner.run(loaded, {
-          ...batch,
-          jobs: missing.map((index) => batch.jobs[index]!),
-          onResult: (place, result) => {
-            const index = missing[place]!;
-            // A run that hung or ran out of memory gets another chance.
-            if (!result.outcome.isAborted) this.#write(keyOf(loaded, batch.jobs[index]!), result);
-            batch.onResult(index, result);
-          },
-        });
+    return withKnownResults(runner, {
+      resultOf: (loaded, job) => {
+        const result = this.#known.get(keyOf(loaded, job));
+        loaded.filesRead?.add(result?.filesRead);
+        return result;
       },
-    };
+      onNew: (loaded, job, result) => {
+        // A run that hung or ran out of memory gets another chance.
+        if (!result.outcome.isAborted) this.#write(loaded, job, result);
+      },
+    });
   }
 
-  #write(key: string, result: JobResult): void {
+  #write(loaded: Loaded, job: Job, { filesRead, ...result }: JobResult): void {
     this.#isEmpty = false;
-    this.#append(`${JSON.stringify([key, masked(result)])}\n`);
+    const reading = filesRead && { folder: loaded.module ?? '.', files: filesRead };
+    const readingKey = reading && digestOf(reading);
+    const isNew = readingKey !== undefined && !this.#readingKeys.has(readingKey);
+    if (isNew) this.#readingKeys.add(readingKey);
+    const entry: Entry = [keyOf(loaded, job), masked(result), readingKey, isNew ? reading : undefined];
+    this.#append(`${JSON.stringify(entry)}\n`);
   }
 
   #append(text: string): void {
@@ -88,12 +98,18 @@ export class Journal {
 async function resultsIn(path: string): Promise<Map<string, JobResult>> {
   const known = new Map<string, JobResult>();
   const spillFile = new SpillFile();
+  /** By the key of each reading that still holds. */
+  const unchanged = new Map<string, FilesRead>();
   try {
     for await (const line of createInterface({ input: createReadStream(path) })) {
       const entry = entryOf(line);
       if (entry === undefined) continue;
-      const [key, result] = entry;
-      known.set(key, { ...result, outcome: spillFile.add(result.outcome) });
+      const [key, result, readingKey, reading] = entry;
+      if (reading && changedFiles(reading.files, reading.folder).length === 0)
+        unchanged.set(readingKey!, reading.files);
+      const filesRead = unchanged.get(readingKey ?? '');
+      if (readingKey && filesRead === undefined) continue;
+      known.set(key, { ...result, outcome: spillFile.add(result.outcome), ...(filesRead && { filesRead }) });
     }
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code !== 'ENOENT') throw error;
@@ -102,7 +118,7 @@ async function resultsIn(path: string): Promise<Map<string, JobResult>> {
 }
 
 /** Undefined for a line that was cut off. */
-function entryOf(line: string): [key: string, result: JobResult] | undefined {
+function entryOf(line: string): Entry | undefined {
   try {
     return unmasked(JSON.parse(line), '.');
   } catch {
@@ -110,8 +126,7 @@ function entryOf(line: string): [key: string, result: JobResult] | undefined {
   }
 }
 
-const keyOf = ({ hash, programHash }: Loaded, job: Job): string =>
-  createHash('sha256')
-    .update(JSON.stringify([hash, programHash, job]))
-    .digest('base64url')
-    .slice(0, 22);
+const digestOf = (value: unknown): string =>
+  createHash('sha256').update(JSON.stringify(value)).digest('base64url').slice(0, 22);
+
+const keyOf = ({ hash, programHash }: Loaded, job: Job): string => digestOf([hash, programHash, job]);

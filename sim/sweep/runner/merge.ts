@@ -24,8 +24,10 @@ import { combinedCoverage } from '../../engine/search/coverage.ts';
 import { seedsOf } from '../../engine/search/seeds.ts';
 import { hasSingleFaultPhase } from '../../engine/search/single-fault-phase.ts';
 import { hasTimings } from '../../engine/search/timings.ts';
+import { FileLog, pathsText } from '../../platform/files-read.ts';
 import { fileTrouble, UsageError } from '../../platform/usage-error.ts';
 import type { AcceptedFindings } from '../findings/accepted-findings.ts';
+import { filesOf } from '../findings/failure-file.ts';
 import { identify, isSameFinding } from '../findings/identity.ts';
 import { standingOf, withRenames, withSeedsOf } from '../findings/triage.ts';
 import { withPlugins } from '../load/plugins.ts';
@@ -108,6 +110,7 @@ export class Merger {
 class MergedSweep {
   readonly #from: string;
   readonly #first: StoredSweep['sweep'];
+  readonly #filesRead = new FileLog();
   readonly #outcomes = new Map<string, Outcome>();
   /** By seed and cause. */
   readonly #findings = new Map<string, ReportedFinding>();
@@ -127,6 +130,14 @@ class MergedSweep {
       throw conflict(this.#from, name, `ran ${sweep.scenario} with different values`);
     if (known.program.hash !== origin.program.hash)
       throw conflict(this.#from, name, `ran ${sweep.scenario} with different versions of its program`);
+    const paths = this.#filesRead.conflictsWith(origin.program.files);
+    if (paths.length > 0)
+      throw conflict(
+        this.#parts.size > 1 ? 'an earlier report' : this.#from,
+        name,
+        `ran ${sweep.scenario} with different versions of its program (${pathsText(paths)})`,
+      );
+    this.#filesRead.add(origin.program.files);
     this.#parts.set(JSON.stringify(origin.asked), sweep);
     for (const difference of sweep.nondeterministic) this.#nondeterministic.set(difference.seed, difference);
     for (const outcome of outcomes) this.#note(outcome);
@@ -222,7 +233,11 @@ class MergedSweep {
       nondeterministic: [...this.#nondeterministic.values()].sort((left, right) =>
         byNumber(left.seed, right.seed),
       ),
-      origin: { ...origin, asked },
+      origin: {
+        ...origin,
+        program: { ...origin.program, ...filesOf({ filesRead: this.#filesRead }) },
+        asked,
+      },
     };
   }
 }

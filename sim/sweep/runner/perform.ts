@@ -41,9 +41,10 @@ const memories = new WeakMap<Catalogue, RunMemory>();
 
 export async function performJob(job: Job, program: Program, heartbeat?: Heartbeat): Promise<JobResult> {
   const runs = new JobRuns(job, program, heartbeat);
-  const { scenario, realTime } = program;
+  const { scenario, catalogue, realTime } = program;
   const { seed, settings, twice } = job;
   if (heartbeat !== undefined && runsProcesses(scenario.machines)) heartbeat.activity = '';
+  if (job.studies) return runs.study();
   if (job.recordsReplies) {
     const { outcome, replies = {} } = await runs.recorded();
     return { outcome: withoutRecord(outcome), replies };
@@ -73,6 +74,13 @@ export async function performJob(job: Job, program: Program, heartbeat?: Heartbe
     const outcome = await run(seed, 'full');
     return { outcome: outcome.verdict === 'failed' ? outcome : asAsked(outcome) };
   }
+  if (job.repeats !== undefined) {
+    const outcome = await run(seed, 'lean');
+    if (outcome.fingerprint === job.repeats) return { outcome };
+    // Two further runs may show where the difference begins.
+    const { difference } = await runTwice((tap) => run(seed, 'lean', tap));
+    return { outcome, difference: difference ?? { fingerprints: [job.repeats, outcome.fingerprint] } };
+  }
   if (twice !== undefined) {
     // A failure will be needed with everything recorded, so its second run serves both purposes.
     const repeat = ({ verdict }: Outcome) =>
@@ -82,6 +90,9 @@ export async function performJob(job: Job, program: Program, heartbeat?: Heartbe
   // A remembered run has observed nothing.
   if (record === 'full' && runs.areRemembered && settings?.observe === undefined)
     return { outcome: (await runs.recorded()).outcome };
+  // Recording adds little to a run of executables, and saves a whole run if it fails.
+  if (record === 'lean' && catalogue.hasExecutables && runs.areRemembered)
+    return { outcome: withoutRecord((await runs.recordedAnew()).outcome) };
   return { outcome: runs.knownFailure ?? (await run(seed, record)) };
 }
 
@@ -136,6 +147,17 @@ class JobRuns {
     // A mutant is another program in the same catalogue.
     this.#memory = (job.mutant === undefined && memories.get(program.catalogue)) || new RunMemory();
     if (job.mutant === undefined) memories.set(program.catalogue, this.#memory);
+    const { calibrationCache } = this.#memory.caches;
+    if (job.calibration !== undefined && !calibrationCache.has(program.scenario))
+      calibrationCache.set(program.scenario, job.calibration);
+  }
+
+  /** Begins the job's seed, which measures the system first, and stops it at once. */
+  async study(): Promise<JobResult> {
+    const { scenario } = this.#program;
+    const outcome = await this.simulate(scenario, this.#job.seed, () => ({ untilUs: 0 }));
+    const calibration = this.#memory.caches.calibrationCache.get(scenario);
+    return { outcome, ...(calibration && { calibration }) };
   }
 
   /** Whether the failure of this job is worth remembering, and follows from its scenario and its seed alone. */
@@ -161,15 +183,26 @@ class JobRuns {
 
   /** The run of the job's seed with everything recorded, including the replies of servers. */
   recorded(): Promise<JobResult> {
-    const { scenario } = this.#program;
-    const { seed } = this.#job;
-    const record = async () => {
-      const [outcome, replies] = await collectingReplies(() =>
-        this.simulate(scenario, seed, () => ({ record: 'full' })),
-      );
-      return { outcome, replies };
-    };
-    return this.areRemembered ? this.#memory.recall(scenario, seed, record) : record();
+    const record = () => this.#record();
+    return this.areRemembered
+      ? this.#memory.recall(this.#program.scenario, this.#job.seed, record)
+      : record();
+  }
+
+  /** Like `recorded`, but always performs the run, and observes what the job asks for. */
+  async recordedAnew(): Promise<JobResult> {
+    const { seed, settings } = this.#job;
+    const result = await this.#record(settings);
+    const { observed: _, ...outcome } = result.outcome;
+    this.#memory.keep(this.#program.scenario, seed, { ...result, outcome });
+    return result;
+  }
+
+  async #record(settings?: Job['settings']): Promise<JobResult> {
+    const [outcome, replies] = await collectingReplies(() =>
+      this.simulate(this.#program.scenario, this.#job.seed, () => ({ ...settings, record: 'full' })),
+    );
+    return { outcome, replies };
   }
 
   simulate(scenario: Scenario, seed: string, options: () => RunOptions): Promise<Outcome> {

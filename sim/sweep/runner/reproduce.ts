@@ -15,7 +15,13 @@ import { asShrunk } from '../../engine/search/shrink/shrunk.ts';
 import { hasTimings } from '../../engine/search/timings.ts';
 import { version } from '../../platform/installation.ts';
 import { sha256 } from '../../platform/program-hash.ts';
-import { type Failure, isSameFailedRun, type KeptShrunk, readFailure } from '../findings/failure-file.ts';
+import {
+  type Failure,
+  hasSameProgram,
+  isSameFailedRun,
+  type KeptShrunk,
+  readFailure,
+} from '../findings/failure-file.ts';
 import { fateOf, isOtherFailure, likenessOf } from '../findings/fate.ts';
 import { withEvidenceOf } from '../findings/plugin.ts';
 import type { Loaded } from '../load/load.ts';
@@ -234,7 +240,7 @@ function needsOriginal(
   // The script of an experiment stands alone, whereas its seed may be another part of the agenda by now.
   if (methodOf(shrunk.loaded).isMinimal) return false;
   // With the same program, a replay also shows whether both runs repeat.
-  const isChanged = failure!.program.hash !== loaded.programHash;
+  const isChanged = !hasSameProgram(failure, loaded);
   return !(isChanged && shrunk.sighting === 'same' && ['stored', 'any'].includes(options.shrunk));
 }
 
@@ -294,7 +300,7 @@ function differences(
   original: Outcome | undefined,
   shrunk?: Outcome,
 ): Nondeterminism[] {
-  if (failure?.program.hash !== loaded.programHash || failure.version !== version()) return [];
+  if (failure === undefined || !hasSameProgram(failure, loaded) || failure.version !== version()) return [];
   if (dependsOnOtherNode(failure, loaded) || envChangesSince(failure).length > 0) return [];
   const pairs = [
     [failure, original],

@@ -27,10 +27,14 @@ export class RunMemory {
 
   /** The result of `run`, which must record everything. If the run has failed recently, it is not performed again. */
   async recall(scenario: Scenario, seed: string, run: () => Promise<JobResult>): Promise<JobResult> {
-    const key = keyOf(scenario, seed);
-    const result = this.#failures.get(key) ?? (await run());
-    if (result.outcome.verdict === 'failed') this.#failures.set(key, result);
-    if (this.#failures.size > failuresMax) this.#failures.delete(this.#failures.keys().next().value!);
+    const result = this.failureOf(scenario, seed) ?? (await run());
+    this.keep(scenario, seed, result);
     return result;
+  }
+
+  /** Remembers a recorded run if it has failed. The first failure stays, since that is the one which a report usually shows. */
+  keep(scenario: Scenario, seed: string, result: JobResult): void {
+    if (result.outcome.verdict === 'failed') this.#failures.set(keyOf(scenario, seed), result);
+    if (this.#failures.size > failuresMax) this.#failures.delete([...this.#failures.keys()][1]!);
   }
 }

@@ -19,7 +19,9 @@ import { partOfEffort } from '../../engine/search/single-fault-phase.ts';
 import { hasTimings, timingSeeds } from '../../engine/search/timings.ts';
 import { shellArguments } from '../../platform/shell.ts';
 import { errorAsData } from '../../sandbox/threads/job.ts';
+import { filesOf } from '../findings/failure-file.ts';
 import { isUnexpected, looksTolerated, untoleratedIn } from '../findings/identity.ts';
+import { savedSeedsOf } from '../findings/saved-seeds.ts';
 import { standingOf, type TriageOptions, triage } from '../findings/triage.ts';
 import { expectsFailure, type Loaded } from '../load/load.ts';
 import { abortedOutcome } from './aborted.ts';
@@ -41,6 +43,8 @@ export interface Target {
   readonly hasDefaultSeeds?: boolean;
   /** The work that further seeds may do; see `SeedPlan.effort`. */
   readonly effort?: number | undefined;
+  /** Whether the failures that earlier commands have saved are tried before the seeds. */
+  readonly triesSavedFailures?: boolean;
   /** Whether the user has named one particular run. */
   readonly isOneRun?: boolean;
   /** How the seeds were asked for, so that the reports of several commands can be merged. */
@@ -210,7 +214,7 @@ async function inTurns(targets: readonly Target[], plan: Plan, budgetMs: number)
 }
 
 async function sweepScenario(
-  { loaded, seeds, asked, hasDefaultSeeds, effort, isOneRun }: Target,
+  { loaded, seeds, asked, hasDefaultSeeds, effort, isOneRun, triesSavedFailures }: Target,
   plan: Plan,
   progress: SweepListener | undefined,
 ): Promise<Swept> {
@@ -274,9 +278,10 @@ async function sweepScenario(
   const maySearch = hasDefaultSeeds && expectsFailure(loaded) && !options.isPart;
   const reserve = maySearch ? seedsToFailure(scenario).filter((seed) => !seeds.includes(seed)) : [];
   const forEvidence = options.isPart || loaded.isRealTime ? [] : seedsForEvidence(scenario, seeds);
+  const savedSeeds = triesSavedFailures ? await savedSeedsOf(loaded) : [];
   const sweeping =
     changesMax === undefined
-      ? sweep(loaded, { ...options, seeds, reserve, forEvidence, effort, branches })
+      ? sweep(loaded, { ...options, seeds, savedSeeds, reserve, forEvidence, effort, branches })
       : explore(loaded, changesMax, options, (runs) => progress?.expect(runs));
   const result = await sweeping.catch((error): SweepResult => {
     // The caller can do more with its own error than with a report of it.
@@ -323,7 +328,7 @@ async function sweepScenario(
       changesMax === undefined && {
         origin: {
           hash,
-          program: { hash: programHash, modules },
+          program: { hash: programHash, modules, ...filesOf(loaded) },
           ...(isOverridden(loaded) && { overrides: shellArguments([], loaded.set) }),
           asked: [asked],
         },

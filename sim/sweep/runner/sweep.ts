@@ -8,24 +8,26 @@ import {
   type RunSettings,
   type Sweep,
 } from '../../engine/index.ts';
-import { batchesOf, type SeedPlan } from '../../engine/search/batches.ts';
+import { batchesOf, endsSweep, type SeedPlan } from '../../engine/search/batches.ts';
 import { Branches } from '../../engine/search/branches.ts';
 import { combinedCoverage } from '../../engine/search/coverage.ts';
 import { methodOf } from '../../engine/search/method.ts';
 import { seedsToFailure } from '../../engine/search/seeds.ts';
 import { median } from '../../engine/search/statistics.ts';
+import { hasLostDatabase } from '../../engine/verdict/reason.ts';
 import type { Loaded } from '../load/load.ts';
 import { FailuresInOrder } from './failures-in-order.ts';
 import type { Job, JobResult } from './job-data.ts';
-import type { OneRunOptions } from './one-run.ts';
+import { withKnownResults } from './known-results.ts';
+import { type OneRunOptions, runUntil } from './one-run.ts';
 import { SpillFile } from './spill-file.ts';
 import { type JobRunner, withWorkerPool } from './worker-pool.ts';
 
 /** What each run of a sweep does besides running its seed. */
 interface JobOptions {
-  /** Run every seed twice, with another seed in between, and compare the runs. By default, only the first seed runs twice. */
+  /** Run every seed twice, with another seed in between, and compare the runs. By default, only one seed runs twice. */
   readonly checkDeterminism?: boolean;
-  /** Do not run even the first seed twice. */
+  /** Do not run any seed twice. */
   readonly runsOnce?: boolean;
   /**
    * Measure what the runs exercise, or only the `lines` that they execute. Needs workers that have not loaded the protocol yet, so `pool`
@@ -50,6 +52,8 @@ interface JobOptions {
 export interface SweepOptions extends SeedPlan, JobOptions, OneRunOptions {
   /** The number of workers, which does not affect the result. Default: one per processor. */
   readonly jobs?: number;
+  /** The seeds of saved failures, which are tried first. One that passes only counts if the sweep comes to it anyway. */
+  readonly savedSeeds?: readonly string[];
   /** Stop after this many real milliseconds. */
   readonly budgetMs?: number | undefined;
   readonly signal?: AbortSignal;
@@ -88,7 +92,7 @@ export async function sweep(loaded: Loaded, options: SweepOptions): Promise<Swee
   if (options.signal?.aborted) end();
   const timer = options.budgetMs === undefined ? undefined : setTimeout(end, options.budgetMs);
   const { results, abandoned } = await withWorkerPool(options.coverage ? undefined : options.pool, (pool) =>
-    runBatches(loaded, options, options.around?.(pool) ?? pool, ending),
+    runSeeds(loaded, options, options.around?.(pool) ?? pool, ending),
   ).finally(() => {
     clearTimeout(timer);
     options.signal?.removeEventListener('abort', end);
@@ -109,13 +113,97 @@ export async function sweep(loaded: Loaded, options: SweepOptions): Promise<Swee
   };
 }
 
+interface SweptSeeds {
+  readonly results: readonly JobResult[];
+  readonly abandoned?: Sweep['abandoned'];
+}
+
+/** Tries the saved failures, runs the sweep's own seeds unless one of those ends it, and then repeats a short one. */
+async function runSeeds(
+  loaded: Loaded,
+  options: SweepOptions,
+  runner: JobRunner,
+  ending: AbortController,
+): Promise<SweptSeeds> {
+  const saved = await trySavedSeeds(loaded, options, runner, ending.signal);
+  const failedAgain = saved.filter(({ outcome }) => outcome.verdict === 'failed');
+  if (failedAgain.some(({ outcome }) => endsSweep(loaded.scenario, options, outcome))) {
+    for (const { outcome } of failedAgain) options.onOutcome?.(outcome);
+    return { results: failedAgain };
+  }
+  const resultOf = (_: Loaded, { seed, twice }: Job) =>
+    twice === undefined ? saved.find(({ outcome }) => outcome.seed === seed) : undefined;
+  const remembering = saved.length === 0 ? runner : withKnownResults(runner, { resultOf });
+  const swept = await runBatches(loaded, options, remembering, ending);
+  const isMissed = ({ outcome }: JobResult) =>
+    swept.results.every((other) => other.outcome.seed !== outcome.seed);
+  const results = [...swept.results, ...failedAgain.filter(isMissed)];
+  return {
+    ...swept,
+    results: repeatsShortRun(loaded, options)
+      ? await withShortRunRepeated(results, loaded, options, runner)
+      : results,
+  };
+}
+
+/** One after the other, so that the worker of the first one has measured the system for the rest. Stops at the first that fails again. */
+async function trySavedSeeds(
+  loaded: Loaded,
+  options: SweepOptions,
+  pool: JobRunner,
+  signal: AbortSignal,
+): Promise<JobResult[]> {
+  const results: JobResult[] = [];
+  for (const seed of options.savedSeeds ?? []) {
+    options.onActivity?.(`trying the saved failure of seed ${seed}`);
+    const result = await runUntil(signal, loaded, jobOf(seed, false, options), { ...options, pool }, false);
+    if (result === undefined) break;
+    results.push({ ...result, outcome: withPlaces(result.outcome, loaded) });
+    if (result.outcome.verdict !== 'failed') continue;
+    options.onFailure?.(result.outcome);
+    if (!options.isTolerated?.(result.outcome)) break;
+  }
+  return results;
+}
+
+/**
+ * Whether determinism is checked at the end, when it is known which run is short. The first seeds of executables are among the longest.
+ * A sweep with a budget has no time left at its end.
+ */
+const repeatsShortRun = (loaded: Loaded, options: SweepOptions): boolean =>
+  loaded.catalogue.hasExecutables === true &&
+  !loaded.isRealTime &&
+  methodOf(loaded).plan === undefined &&
+  options.seeds.length > 1 &&
+  options.budgetMs === undefined &&
+  !options.checkDeterminism &&
+  !options.runsOnce;
+
+/** Repeats the shortest run that has passed, since one that ends early shows little. With `bail`, the report does not wait for a failed one. */
+async function withShortRunRepeated(
+  results: readonly JobResult[],
+  loaded: Loaded,
+  options: SweepOptions,
+  pool: JobRunner,
+): Promise<readonly JobResult[]> {
+  const whole = results
+    .filter(({ outcome }) => !outcome.isAborted && !outcome.isCutShort && !hasLostDatabase(outcome.reasons))
+    .sort((left, right) => left.outcome.events - right.outcome.events);
+  const short =
+    whole.find(({ outcome }) => outcome.verdict === 'passed') ?? (options.bail ? undefined : whole[0]);
+  if (short === undefined) return results;
+  const job = { ...jobOf(short.outcome.seed, false, options), repeats: short.outcome.fingerprint };
+  const { difference } = (await runUntil(options.signal, loaded, job, { ...options, pool }, false)) ?? {};
+  return results.map((result) => (result === short && difference ? { ...result, difference } : result));
+}
+
 /** Returns the results in the order of their seeds, up to the one that ends the sweep. */
 async function runBatches(
   loaded: Loaded,
   options: SweepOptions,
   runner: JobRunner,
   ending: AbortController,
-): Promise<{ results: JobResult[]; abandoned?: Sweep['abandoned'] }> {
+): Promise<SweptSeeds> {
   const workers = options.jobs ?? availableParallelism();
   const method = methodOf(loaded);
   const branches = options.branches ? new Branches() : undefined;
@@ -123,9 +211,12 @@ async function runBatches(
   const results: JobResult[] = [];
   const outcomes: Outcome[] = [];
   for (const { seeds, isLast } of batchesOf(loaded, options, outcomes, branches)) {
-    // The first ordinary run is repeated.
+    // The first ordinary run is repeated, unless a short one will be.
     const isOrdinary = (seed: string) => !method.isShare(seed);
-    const first = outcomes.some(({ seed }) => isOrdinary(seed)) ? -1 : seeds.findIndex(isOrdinary);
+    const first =
+      repeatsShortRun(loaded, options) || outcomes.some(({ seed }) => isOrdinary(seed))
+        ? -1
+        : seeds.findIndex(isOrdinary);
     const batch: (JobResult | undefined)[] = seeds.map(() => undefined);
     const observed: Outcome[] = [];
     /** When a worker became free to take each seed. */
@@ -151,7 +242,8 @@ async function runBatches(
         freeMs.push(performance.now());
         if (branches !== undefined) observed[place] = result.outcome;
         const outcome = withPlaces(branches ? withoutObserved(result.outcome) : result.outcome, loaded);
-        batch[place] = { ...result, outcome: spillFile.add(outcome) };
+        const { filesRead: _, ...kept } = result;
+        batch[place] = { ...kept, outcome: spillFile.add(outcome) };
         options.onOutcome?.(outcome);
         for (const failure of failures.after(place, outcome)) options.onFailure?.(failure);
         if (isLast(outcome)) last = Math.min(last, place);

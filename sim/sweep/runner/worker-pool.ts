@@ -8,6 +8,7 @@ import type { Loaded } from '../load/load.ts';
 import { abortedOutcome } from './aborted.ts';
 import type { Job, JobResult, Shared } from './job-data.ts';
 import { memoryMbOf } from './memory-limit.ts';
+import { SharedStudy } from './shared-study.ts';
 
 /** Workers that run simulations. */
 export const startWorkers = (memoryMb = memoryMbOf.protocols): Workers =>
@@ -47,8 +48,13 @@ export class WorkerPool implements JobRunner {
   /** Each loading of a scenario has a catalogue of its own, and may have found other files than the one before. */
   #catalogue: Loaded['catalogue'] | undefined;
   #loadings = 0;
+  readonly #study = new SharedStudy((loaded, batch) => this.#perform(loaded, batch));
 
   async run(loaded: Loaded, batch: JobBatch): Promise<'finished' | 'aborted'> {
+    return this.#perform(loaded, { ...batch, jobs: await this.#study.jobsOf(loaded, batch) });
+  }
+
+  async #perform(loaded: Loaded, batch: JobBatch): Promise<'finished' | 'aborted'> {
     const { scenario, module, services } = loaded;
     const memoryMb = memoryMbOf[runsProcesses(scenario.machines) ? 'programs' : 'protocols'];
     if (this.#workers !== undefined && (this.#module !== module || this.#memoryMb !== memoryMb))
@@ -71,6 +77,10 @@ export class WorkerPool implements JobRunner {
     return this.#workers.run({
       ...batch,
       shared: this.#shared,
+      onResult(index, result: JobResult) {
+        loaded.filesRead?.add(result.filesRead);
+        batch.onResult(index, result);
+      },
       onAborted(index, abort) {
         if (batch.throwsErrors && abort.cause === 'error') throw new WorkerError('work', abort.error);
         return { outcome: abortedOutcome(batch.jobs[index]!.seed, abort, loaded) };

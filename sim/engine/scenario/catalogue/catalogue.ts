@@ -35,6 +35,8 @@ export interface Catalogue {
   readonly plugins: readonly ScenarioPlugin[];
   /** What the entries of a scenario's `machines` run, by their names. Loading adds it for all kinds but protocols. */
   readonly roles?: ReadonlyMap<string, (spec: MachineSpec) => Role>;
+  /** Set if some of those machines run Linux executables. */
+  readonly hasExecutables?: true;
   /** The client libraries that reach those machines. */
   readonly clients?: Clients;
   /** Makes sense of what those machines send to each other. */

@@ -5,9 +5,11 @@ import { descriptorFlags } from '../abi/flags.ts';
 import { ints, longAt, longs, struct, timespec, timeval } from '../abi/structs.ts';
 import { TimerFile } from '../descriptors/counters.ts';
 import type { CallTable, LinuxKernel } from '../kernel.ts';
+import { elfFileOf } from '../processes/binaries.ts';
 import type { LinuxThread } from '../processes/process.ts';
 import { SI_KERNEL, SIGALRM, type SignalInfo, signalMax } from '../processes/signals.ts';
 import type { KernelClock } from '../scheduling/clock.ts';
+import { firstMonitorSleepNs, GoMonitor } from '../scheduling/go-monitor.ts';
 import { IntervalTimer } from '../scheduling/interval-timer.ts';
 import type { CallWait } from '../scheduling/wait.ts';
 import { durationAt, each, give, timeAt } from './arguments.ts';
@@ -139,7 +141,15 @@ export function timeCalls({ scheduler: { clock }, unsupportedCalls }: LinuxKerne
         struct(144, timeval(usedNs((who | 0) === RUSAGE_THREAD ? [thread] : thread.process.threads))),
       ),
 
-    nanosleep: (thread, at, restAt) => sleep(thread, CLOCK_MONOTONIC, 0, at, restAt),
+    nanosleep(thread, at, restAt) {
+      const { process, id, trap, space } = thread;
+      const wait = sleep(thread, CLOCK_MONOTONIC, 0, at, restAt);
+      if (process.goMonitor === undefined && wait.untilNs! - clock.nowNs === firstMonitorSleepNs) {
+        const file = space.regionAt(trap.address)?.file;
+        if (file && elfFileOf(file)?.isGo) process.goMonitor = new GoMonitor(id, trap.address);
+      }
+      return process.goMonitor?.threadId === id ? process.goMonitor.sleep(wait, clock.nowNs) : wait;
+    },
     clock_nanosleep: sleep,
 
     alarm(thread, seconds) {

@@ -59,8 +59,9 @@ export function imageFor({ folder, mentions, env, binaries }: ImageRequest): Com
     ...[...new Set([...systemFolders.filter(existsSync), ...installations])].map((real) => ({
       path: real,
       realPath: real,
+      origin: 'installed' as const,
     })),
-    ...environments.map((real) => ({ path: pathOf(real), realPath: real })),
+    ...environments.map((real) => ({ path: pathOf(real), realPath: real, origin: 'project' as const })),
     ...binaries,
   ]);
   // The scripts of a virtual environment name their interpreter by its real path.
@@ -85,6 +86,9 @@ export function imageFor({ folder, mentions, env, binaries }: ImageRequest): Com
     software,
     initialFiles: {
       find,
+      noteRead(path) {
+        if (isInside(path, projectPath)) project.noteRead(path.slice(projectPath.length) || '/');
+      },
       realPathOf: (path) => (copies.has(path) ? path : root + path.slice(projectPath.length)),
     },
     links,

@@ -1,6 +1,9 @@
 /** The software on the real machine, which programs may read but not change. It stays as it was when a run first looked at it. */
-import { closeSync, lstatSync, openSync, readdirSync, readFileSync, readlinkSync, readSync } from 'node:fs';
+
+import { closeSync, lstatSync, openSync, readdirSync, readFileSync, readlinkSync, readSync, type Stats } from 'node:fs';
 import { getOrCreate } from '../../../check/collections.ts';
+import { unlessFailed } from '../../../check/plain.ts';
+import { type FilesRead, hashOfContent, kindOfFile, noteRead } from '../../../platform/files-read.ts';
 import { type ErrorName, fail } from '../abi/errors.ts';
 import { S_IFDIR } from '../abi/flags.ts';
 import { noBytes } from '../abi/structs.ts';
@@ -11,6 +14,8 @@ import { type FileNode, ReadOnlyFile } from './node.ts';
 export interface SoftwareMount {
   readonly path: string;
   readonly realPath: string;
+  /** How what programs read there is noted; see `FilesRead`. Absent if the hash of the program covers it already. */
+  readonly origin?: 'project' | 'installed';
 }
 
 /** Larger files are read anew each time. */
@@ -19,18 +24,37 @@ const keptBytesMax = 4 << 20;
 /** What is known about a real path. */
 class RealFile {
   readonly realPath: string;
-  readonly stats;
+  readonly stats: Stats | undefined;
   #content: Buffer | undefined;
   #names: readonly string[] | undefined;
+  #wasOpened = false;
+  readonly #origin: SoftwareMount['origin'];
 
-  constructor(realPath: string) {
+  constructor(realPath: string, origin: SoftwareMount['origin']) {
     this.realPath = realPath;
+    this.#origin = origin;
     this.stats = really(() => lstatSync(realPath, { throwIfNoEntry: false }));
+    // For a path of the project, a link would later be compared with what it leads to.
+    if (origin === 'installed' || !this.stats?.isSymbolicLink())
+      this.#note('lookups', () => kindOfFile(realPath, this.stats));
   }
 
   get names(): readonly string[] {
-    this.#names ??= really(() => readdirSync(this.realPath).sort());
-    return this.#names;
+    if (this.#names !== undefined) return this.#names;
+    const names = really(() => readdirSync(this.realPath).sort());
+    this.#note('listings', () => hashOfContent(names));
+    this.#names = names;
+    return names;
+  }
+
+  noteOpened(): void {
+    if (this.#wasOpened || !this.stats!.isFile()) return;
+    this.#wasOpened = true;
+    this.#note('contents', () => unlessFailed(() => hashOfContent(readFileSync(this.realPath))) ?? 'nothing');
+  }
+
+  #note(aspect: keyof FilesRead, seen: () => string): void {
+    if (this.#origin !== undefined) noteRead(aspect, this.realPath, this.#origin, seen);
   }
 
   read(offset: number, length: number): Buffer {
@@ -38,15 +62,17 @@ class RealFile {
     if (offset >= size) return noBytes;
     if (size <= keptBytesMax) this.#content ??= really(() => readFileSync(this.realPath));
     if (this.#content !== undefined) return this.#content.subarray(offset, offset + length);
-    const [fd, bytes] = [
-      really(() => openSync(this.realPath, 'r')),
-      Buffer.allocUnsafe(Math.min(length, size - offset)),
-    ];
-    try {
-      return bytes.subarray(0, readSync(fd, bytes, 0, bytes.length, offset));
-    } finally {
-      closeSync(fd);
-    }
+    return really(() => readPart(this.realPath, offset, Math.min(length, size - offset)));
+  }
+}
+
+/** Reads up to `length` bytes of a real file. */
+export function readPart(realPath: string, offset: number, length: number): Buffer {
+  const [bytes, fd] = [Buffer.allocUnsafe(length), openSync(realPath, 'r')];
+  try {
+    return bytes.subarray(0, readSync(fd, bytes, 0, length, offset));
+  } finally {
+    closeSync(fd);
   }
 }
 
@@ -70,13 +96,21 @@ export class InstalledSoftware {
 
   /** Undefined if the path belongs to no mount. */
   realPathOf(path: string): string | undefined {
-    const mount = this.mounts.find(({ path: at }) => path.startsWith(at) && (path[at.length] ?? '/') === '/');
+    const mount = this.#mountOf(path);
     return mount && mount.realPath + path.slice(mount.path.length);
+  }
+
+  #mountOf(path: string): SoftwareMount | undefined {
+    return this.mounts.find(({ path: at }) => path.startsWith(at) && (path[at.length] ?? '/') === '/');
   }
 
   /** @param numberOf gives each real file an inode number that does not depend on the real disk */
   nodeAt(path: string, realPath: string, numberOf: (realPath: string) => number): FileNode | undefined {
-    const real = getOrCreate(this.#files, realPath, () => new RealFile(realPath));
+    const real = getOrCreate(
+      this.#files,
+      realPath,
+      () => new RealFile(realPath, this.#mountOf(path)?.origin),
+    );
     const { stats } = real;
     if (stats === undefined || !(stats.isFile() || stats.isDirectory() || stats.isSymbolicLink()))
       return undefined;
@@ -102,7 +136,10 @@ export class InstalledSoftware {
         }),
       target: () => really(() => readlinkSync(realPath)),
       names: () => real.names,
-      open: (flags) => new ReadOnlyFile(node, flags, (offset, length) => real.read(offset, length), realPath),
+      open(flags) {
+        real.noteOpened();
+        return new ReadOnlyFile(node, flags, (offset, length) => real.read(offset, length), realPath);
+      },
     };
     return node;
   }

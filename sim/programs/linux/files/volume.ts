@@ -23,6 +23,8 @@ import { Watchers } from './watchers.ts';
 /** What is on a disk before a program has changed it. */
 export interface InitialFiles {
   find(path: string): ProjectContent | undefined;
+  /** See `Project.noteRead`. */
+  noteRead(path: string): void;
   /** The real file that `find` reads. */
   realPathOf(path: string): string;
 }

@@ -22,7 +22,7 @@ export interface Trap {
   readonly args: readonly [number, number, number, number, number, number];
   /** The monotonic clock, which each reading has advanced. */
   readonly nowNs: number;
-  /** For a fault: `si_addr` and `si_code`. */
+  /** For a fault: `si_addr` and `si_code`. For a system call, the address is that of the next instruction. */
   readonly address: number;
   readonly code: number;
 }

@@ -2,6 +2,7 @@
  * The managed process that stays empty, and of which all others are forks, since that is much cheaper than a fork of Node. It exits when its pipe is
  * closed, which happens however skerry ends, and Linux then kills the others.
  */
+
 import { execFileSync, spawn } from 'node:child_process';
 import { closeSync, constants, mkdtempSync, openSync, readSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -9,6 +10,7 @@ import { join } from 'node:path';
 import { openAtOnce, retrying } from '../../../platform/fifo.ts';
 import { CommandError } from '../../commands/shell.ts';
 import { cString } from '../abi/structs.ts';
+import { Affinity } from './affinity.ts';
 import { buildManagedProcess } from './build.ts';
 import { scratchAt } from './layout.ts';
 import { ManagedProcess } from './managed-process.ts';
@@ -30,6 +32,7 @@ export class Zygote {
   static #ofThread: Zygote | undefined;
   readonly vdsoPath: string;
   readonly processor: Processor;
+  readonly affinity: Affinity;
   readonly #managed: ManagedProcess;
 
   /** @throws CommandError this computer cannot run managed processes */
@@ -42,6 +45,7 @@ export class Zygote {
     const { managed, vdso } = buildManagedProcess();
     this.vdsoPath = vdso;
     this.#managed = startManagedProcess(managed);
+    this.affinity = new Affinity(this.#managed);
     // Enabling the instruction, as it is already, only succeeds where it can also be disabled.
     const canTrap =
       process.env.SKERRY_CPUID !== 'real' && this.#managed.call('arch_prctl', ARCH_SET_CPUID, 1) === 0;
@@ -51,6 +55,7 @@ export class Zygote {
   /** A new, empty managed process. */
   spawn(): ManagedProcess {
     const managed = this.#managed.fork(0);
+    this.affinity.add(managed.pid);
     managed.call('prctl', PR_SET_TSC, PR_TSC_SIGSEGV);
     if (this.processor.isSimulated) managed.call('arch_prctl', ARCH_SET_CPUID, 0);
     return managed;
@@ -58,13 +63,16 @@ export class Zygote {
 
   /** The copy is a child of the zygote too, so that it outlives its original. */
   copy(managed: ManagedProcess): ManagedProcess {
-    return managed.fork(CLONE_PARENT);
+    const copy = managed.fork(CLONE_PARENT);
+    this.affinity.add(copy.pid);
+    return copy;
   }
 
   kill(managed: ManagedProcess): void {
     managed.disconnect();
     this.#managed.call('kill', managed.pid, SIGKILL);
     this.#managed.call('wait4', managed.pid, 0, 0, 0);
+    this.affinity.delete(managed.pid);
   }
 
   createMemoryFile(): MemoryFile {

@@ -1,4 +1,5 @@
 /** Executables and libraries for x86-64. See elf(5), and "Process Initialization" in the System V ABI for AMD64. */
+import { getOrCreate } from '../../../check/collections.ts';
 import { fail } from '../abi/errors.ts';
 import { MAP_FIXED, MAP_PRIVATE, PROT_EXEC, PROT_READ, PROT_WRITE, userId } from '../abi/flags.ts';
 import { cString, longAt, longs, pageBytes, pageEnd, pageStart } from '../abi/structs.ts';
@@ -6,7 +7,8 @@ import { stackBytes, stackTop } from '../managed/layout.ts';
 import type { AddressSpace, MappableFile } from './address-space.ts';
 
 const [ET_DYN, EM_X86_64, PT_LOAD, PT_INTERP, SHT_SYMTAB, SHT_DYNSYM, STT_FUNC] = [3, 62, 1, 3, 2, 11, 2];
-const [programHeaderBytes, sectionHeaderBytes, symbolBytes] = [56, 64, 24];
+const SHF_EXECINSTR = 4;
+const [programHeaderBytes, sectionHeaderBytes, symbolBytes, nameBytesMax] = [56, 64, 24, 1024];
 const auxiliary = {
   PHDR: 3,
   PHENT: 4,
@@ -38,6 +40,8 @@ export class ElfFile {
   readonly #read: ReadAt;
   readonly #header: Buffer;
   readonly #segments;
+  /** By address. */
+  readonly #functions = new Map<number, string | undefined>();
 
   /** @throws CallFailure ENOEXEC */
   constructor(file: MappableFile, read: ReadAt) {
@@ -97,28 +101,56 @@ export class ElfFile {
     return { base, entry: base + longAt(this.#header, 24), segmentsAt, segmentCount: this.#segments.length };
   }
 
+  /** Whether it contains Go's runtime. */
+  get isGo(): boolean {
+    const sections = this.#sections();
+    const names = sections[this.#header.readUInt16LE(62)];
+    return names !== undefined && this.#contentOf(names).includes('.go.buildinfo\0');
+  }
+
+  /** Its machine code, in parts. If it lists no sections, these may also hold constants. */
+  code(): { readonly offset: number; readonly bytes: Buffer }[] {
+    const sections = this.#sections().filter((section) => section.readUInt32LE(8) & SHF_EXECINSTR);
+    if (sections.length > 0)
+      return sections.map((section) => ({ offset: longAt(section, 24), bytes: this.#contentOf(section) }));
+    return this.#segments
+      .filter(({ type, flags }) => type === PT_LOAD && flags & 1)
+      .map(({ offset, storedBytes }) => ({ offset, bytes: this.#read(offset, storedBytes) }));
+  }
+
   /** The function whose code is at an offset in the file. Undefined if the file does not say. */
   functionAt(offset: number): string | undefined {
     const segment = this.#segments.findLast((each) => each.type === PT_LOAD && each.offset <= offset);
     const address = offset - (segment?.offset ?? 0) + (segment?.at ?? 0);
-    const sections = recordsOf(
-      this.#read(longAt(this.#header, 40), sectionHeaderBytes * this.#header.readUInt16LE(60)),
-      sectionHeaderBytes,
-    );
-    const contentOf = (section: Buffer) => this.#read(longAt(section, 24), longAt(section, 32));
-    const covers = (symbol: Buffer) =>
-      (symbol[4]! & 15) === STT_FUNC &&
-      address >= longAt(symbol, 8) &&
-      address < longAt(symbol, 8) + longAt(symbol, 16);
-    for (const table of sections.filter((section) =>
-      [SHT_SYMTAB, SHT_DYNSYM].includes(section.readUInt32LE(4)),
-    )) {
-      const symbol = recordsOf(contentOf(table), symbolBytes).find(covers);
-      if (symbol === undefined) continue;
-      const names = contentOf(sections[table.readUInt32LE(40)]!).subarray(symbol.readUInt32LE(0));
-      return demangled(names.toString('utf8', 0, names.indexOf(0)));
+    return getOrCreate(this.#functions, address, () => this.#findFunction(address));
+  }
+
+  #findFunction(address: number): string | undefined {
+    const sections = this.#sections();
+    for (const table of sections) {
+      if (![SHT_SYMTAB, SHT_DYNSYM].includes(table.readUInt32LE(4))) continue;
+      const symbols = this.#contentOf(table);
+      for (let at = 0; at + symbolBytes <= symbols.length; at += symbolBytes) {
+        const distance = address - longAt(symbols, at + 8);
+        if ((symbols[at + 4]! & 15) !== STT_FUNC || distance < 0 || distance >= longAt(symbols, at + 16))
+          continue;
+        const namesAt = longAt(sections[table.readUInt32LE(40)]!, 24);
+        const [name] = this.#read(namesAt + symbols.readUInt32LE(at), nameBytesMax)
+          .toString()
+          .split('\0');
+        return demangled(name!);
+      }
     }
     return undefined;
+  }
+
+  #sections(): Buffer[] {
+    const table = this.#read(longAt(this.#header, 40), sectionHeaderBytes * this.#header.readUInt16LE(60));
+    return recordsOf(table, sectionHeaderBytes);
+  }
+
+  #contentOf(section: Buffer): Buffer {
+    return this.#read(longAt(section, 24), longAt(section, 32));
   }
 }
 

@@ -7,6 +7,7 @@ import type { ManagedProcess, Trap } from '../managed/managed-process.ts';
 import { SavedRegisters } from '../managed/registers.ts';
 import type { KernelTimer } from '../scheduling/clock.ts';
 import type { Futexes } from '../scheduling/futexes.ts';
+import type { GoMonitor } from '../scheduling/go-monitor.ts';
 import type { IntervalTimer } from '../scheduling/interval-timer.ts';
 import type { Runnable, Scheduler } from '../scheduling/scheduler.ts';
 import { type CallResult, type CallWait, WaitQueue } from '../scheduling/wait.ts';
@@ -91,6 +92,8 @@ export class LinuxProcess {
   readonly signalArrivals = new WaitQueue();
   readonly childChanges = new WaitQueue();
   readonly departure = new WaitQueue();
+  /** Absent unless it runs a program in Go. */
+  goMonitor: GoMonitor | undefined;
 
   /** A child inherits what fork(2) says. */
   constructor(kernel: KernelFacilities, pid: number, parent?: LinuxProcess) {
@@ -149,6 +152,7 @@ export class LinuxProcess {
     for (const fd of this.descriptors.closedOnExec) this.descriptors.close(fd);
     for (const [signal, { handler }] of this.actions) if (handler !== SIG_IGN) this.actions.delete(signal);
     for (const [id, timer] of this.timers) if (id !== 'real' && this.timers.delete(id)) timer.stop();
+    this.goMonitor = undefined;
     this.departure.notify();
   }
 
@@ -181,7 +185,8 @@ export class LinuxThread implements Runnable {
   result: number | undefined;
   /** The system calls that it has made, which stand for its processor time. */
   calls = 0;
-  #callNumber = 0;
+  /** Why it has last stopped, and where. */
+  trap: Pick<Trap, 'kind' | 'address'> = { kind: 0, address: 0 };
   #wait: CallWait | undefined;
   /** Is set while it is blocked. */
   #sleep: (KernelTimer & { readonly lengthNs: number }) | undefined;
@@ -233,7 +238,7 @@ export class LinuxThread implements Runnable {
     const trap = this.memory.run(this, clock.nowNs, clock.epochUs);
     clock.nowNs = trap.nowNs;
     this.calls += 1;
-    this.#callNumber = trap.kind;
+    this.trap = trap;
     this.result = undefined;
     const result = kernel.handle(this, trap);
     if (typeof result === 'object') this.#begin(result, trap.kind >= 0);
@@ -312,6 +317,7 @@ export class LinuxThread implements Runnable {
     };
     if (untilNs < Number.POSITIVE_INFINITY) timers.add(this.#sleep);
     for (const queue of on) queue.listeners.add(this.wake);
+    this.process.goMonitor?.noteBlocked(this.id, this.trap);
   }
 
   #leaveWait(): void {
@@ -320,8 +326,10 @@ export class LinuxThread implements Runnable {
     this.#wait = this.#sleep = undefined;
     wait?.finish?.();
     if (sleep === undefined) return;
+    this.process.goMonitor?.noteWoken(this.id);
     const isCleared = kernel.scheduler.clock.timers.delete(sleep);
-    if (sleep.lengthNs < Number.POSITIVE_INFINITY) kernel.waited(sleep.lengthNs, isCleared);
+    if (sleep.lengthNs < Number.POSITIVE_INFINITY && !wait!.isNoTimeout)
+      kernel.waited(sleep.lengthNs, isCleared);
     for (const queue of wait!.on ?? []) queue.listeners.delete(this.wake);
   }
 
@@ -332,7 +340,7 @@ export class LinuxThread implements Runnable {
     this.#repeatsCall =
       partial === undefined &&
       (handler === SIG_DFL || (wait.onSignal === 'restart' && (flags & SA_RESTART) !== 0));
-    return partial ?? (this.#repeatsCall ? this.#callNumber : failureResult('EINTR'));
+    return partial ?? (this.#repeatsCall ? this.trap.kind : failureResult('EINTR'));
   }
 
   #restoreMask(): void {

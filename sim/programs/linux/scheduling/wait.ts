@@ -19,6 +19,8 @@ export interface CallWait {
   readonly untilNs?: number;
   /** Whether the limit moves when the wall clock is set. */
   readonly isByWallClock?: boolean;
+  /** Whether the limit says nothing about the program's timeouts, so that faults are not scaled to it. */
+  readonly isNoTimeout?: boolean;
   /** Default: the result is 0. */
   onTimeout?(): number;
   /**

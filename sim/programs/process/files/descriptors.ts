@@ -74,6 +74,7 @@ export class Descriptors {
 
   /** Like `open`, for a file that has been found already, or has no name. */
   add(opened: Pick<OpenFile, 'inode' | 'path' | 'device'>, flags: number): number {
+    this.#tree.noteOpened(opened.inode);
     let fd = 0;
     while (this.#open.has(fd)) fd += 1;
     this.#open.set(fd, { ...opened, flags, position: 0 });

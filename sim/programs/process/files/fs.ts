@@ -24,7 +24,7 @@ const { O_CREAT, O_EXCL, O_RDWR } = constants;
 /** What the file system needs from its process. */
 export type FileUser = Pick<Runtime, 'library' | 'loop' | 'process' | 'outputs'>;
 
-export function addFiles(user: FileUser, host: ProcessHost, project: Pick<Project, 'find'>): void {
+export function addFiles(user: FileUser, host: ProcessHost, project: Pick<Project, 'find' | 'noteRead'>): void {
   const { library } = user;
   let made: ReturnType<typeof createBindings> | undefined;
   const bindings = () => {
@@ -48,7 +48,7 @@ export function addFiles(user: FileUser, host: ProcessHost, project: Pick<Projec
   });
 }
 
-function createBindings(user: FileUser, host: ProcessHost, project: Pick<Project, 'find'>) {
+function createBindings(user: FileUser, host: ProcessHost, project: Pick<Project, 'find' | 'noteRead'>) {
   const { library, loop } = user;
   const disk = host.disk as SimulatedDisk;
   const { files } = disk.immediate;

@@ -52,10 +52,10 @@ export const storedName = ({ path, inode }: ExistingPath): string =>
 export class FileTree {
   readonly #files: StoredFiles;
   readonly #table: InodeTable;
-  readonly #project: Pick<Project, 'find'>;
+  readonly #project: Pick<Project, 'find' | 'noteRead'>;
   readonly #caller: Caller;
 
-  constructor(files: StoredFiles, project: Pick<Project, 'find'>, caller: Caller) {
+  constructor(files: StoredFiles, project: Pick<Project, 'find' | 'noteRead'>, caller: Caller) {
     this.#files = files;
     this.#table = InodeTable.of(files, caller.startMs);
     this.#project = project;
@@ -192,6 +192,11 @@ export class FileTree {
     this.#caller.log({ syscall: 'rename', path: from.path, dest: to.path });
   }
 
+  /** To be called when a file is opened. */
+  noteOpened({ file, isFolder }: Inode): void {
+    if (file.installedAs !== undefined && !isFolder) this.#project.noteRead(file.installedAs);
+  }
+
   /** Changes the attributes of a file, and notifies its watchers. */
   update({ path, inode }: ExistingPath, attributes: Partial<Inode>): void {
     Object.assign(inode, attributes).changedMs = this.#caller.nowMs();
@@ -252,6 +257,7 @@ export class FileTree {
   #adoptBelow(folder: string, isDeep = false): void {
     const found = this.#project.find(folder);
     if (!Array.isArray(found)) return;
+    this.#project.noteRead(folder);
     for (const name of found) {
       const { path, inode } = this.at(folderNamed(folder) + name);
       if (isDeep && inode?.isFolder) this.#adoptBelow(path, true);

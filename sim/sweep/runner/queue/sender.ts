@@ -3,10 +3,12 @@
 import { randomUUID } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Queue } from 'bullmq';
+import { pathsText } from '../../../platform/files-read.ts';
 import { version } from '../../../platform/installation.ts';
 import { relativePath } from '../../../platform/paths.ts';
 import { stopWaitMs } from '../../../sandbox/threads/workers.ts';
 import type { Loaded } from '../../load/load.ts';
+import type { JobResult } from '../job-data.ts';
 import type { JobBatch, JobRunner } from '../worker-pool.ts';
 import {
   aliveKey,
@@ -69,7 +71,10 @@ export class QueueRunner implements JobRunner {
           if (!unanswered.delete(data.first)) return;
           try {
             if ('error' in data) throw Object.assign(new Error(data.error.message), data.error);
-            for (const [place, result] of data.results) batch.onResult(data.first + place, result);
+            for (const [place, result] of data.results) {
+              noteFilesRead(loaded, result);
+              batch.onResult(data.first + place, result);
+            }
             for (const result of data.stopped) batch.onStopped?.(result);
           } catch (error) {
             end(error);
@@ -130,6 +135,14 @@ export class QueueRunner implements JobRunner {
   close(): void {
     this.#redis.connection.disconnect();
   }
+}
+
+/** @throws Error the workers have read different versions of a file */
+function noteFilesRead({ name, filesRead }: Loaded, result: JobResult): void {
+  const paths = filesRead?.conflictsWith(result.filesRead) ?? [];
+  if (paths.length > 0)
+    throw new Error(`workers ran ${name} with different versions of its program (${pathsText(paths)})`);
+  filesRead?.add(result.filesRead);
 }
 
 function tasksOf(loaded: Loaded, { jobs, watchdogMs }: JobBatch): QueuedTask[] {
