@@ -6,6 +6,7 @@ import { grouped, moment } from '../numbers.ts';
 import { withoutLineBreaks } from '../printable.ts';
 import { type Style, wrapped } from '../style.ts';
 import { exitText, killText } from '../words/counterexample.ts';
+import { lockPauseText } from '../words/lock-pauses.ts';
 import { sessionText, statementText } from '../words/statements.ts';
 import { effectTexts, expiryText, pushEventText } from '../words/stores.ts';
 
@@ -143,7 +144,7 @@ export function logLines(trace: readonly TraceEvent[], hosts: readonly string[])
 export function lifeText(event: TraceEvent): string | undefined {
   switch (event.type) {
     case 'log':
-      return printedText(event) ?? event.name + fieldsText(event.fields);
+      return printedText(event) ?? lockPauseText(event) ?? event.name + fieldsText(event.fields);
     case 'fact': {
       const { type, ...fields } = event.fact;
       return `reports ${type}${fieldsText(fields)}`;

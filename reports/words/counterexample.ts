@@ -5,6 +5,7 @@ import type { CounterexampleStep, Operation, TraceEventOf } from '../../sim/engi
 import { counted, span } from '../numbers.ts';
 import { askPlugins } from '../plugin.ts';
 import { faultBegan, faultEnded, listed } from './faults.ts';
+import { lockPauseText } from './lock-pauses.ts';
 import { bytesText, fieldsText, lossTexts, messageText } from './messages.ts';
 import { briefFieldsText, repetitionText, sliceStepText } from './slice.ts';
 import { briefly, sessionText, statementText } from './statements.ts';
@@ -53,7 +54,10 @@ function eventText(step: Extract<CounterexampleStep, { type: 'event' }>): string
     case 'push':
       return pushText(event, copies);
     case 'log':
-      return askPlugins((plugin) => plugin.faultText(event)) ?? `${hosts.join(', ')}: ${logText(event)}`;
+      return (
+        askPlugins((plugin) => plugin.faultText(event)) ??
+        `${hosts.join(', ')}: ${lockPauseText(event) ?? logText(event)}`
+      );
     case 'fact': {
       const { type: name, ...fields } = event.fact;
       return `${hosts.join(', ')}: ${name}${Object.keys(fields).length === 0 ? '' : ` (${briefFieldsText(fields)})`}`;

@@ -16,7 +16,10 @@ const headings: Readonly<Record<MissingFeature['kind'], string>> = {
   option: 'options of system calls that were accepted, but have no effect',
   processor:
     'this processor cannot hide its random numbers, so a program that uses them is not deterministic',
-  'thread-switches': 'no pre-emption (threads only switch at system calls, so data races go unnoticed)',
+  'thread-switches': 'no run paused threads at their locks, so races between critical sections go unnoticed',
+  'data-races':
+    'threads only switched at system calls and locks, so races on unprotected memory go unnoticed',
+  disassembler: 'no thread was paused at its locks, because objdump is missing (install binutils)',
   'pre-emption': 'no pre-emption (goroutines only switch where they synchronise, so data races go unnoticed)',
   polling: 'loops that poll without waiting, and were slowed down',
   assembly: 'built from portable Go instead of their assembly',
@@ -28,19 +31,25 @@ const namesMax = 8;
 /** One line for each kind. */
 export function missingFeatureLines(outcomes: readonly Pick<Outcome, 'missingFeatures'>[]): string[] {
   const all = outcomes.flatMap(({ missingFeatures = [] }) => missingFeatures);
+  const kinds = new Set(all.map(({ kind }) => kind));
+  // What some runs lack is no gap of a sweep whose other runs have it.
+  const isMadeUpFor = (kind: string) => kind === 'thread-switches' && kinds.has('data-races');
   return Object.entries(headings).flatMap(([kind, heading]) => {
     const names = [
       ...new Set(all.flatMap((missingFeature) => (missingFeature.kind === kind ? missingFeature.name : []))),
     ].sort();
     const more = names.length > namesMax ? ` and ${names.length - namesMax} more` : '';
-    return names.length === 0 ? [] : `${heading}: ${names.slice(0, namesMax).join(', ')}${more}`;
+    return names.length === 0 || isMadeUpFor(kind)
+      ? []
+      : `${heading}: ${names.slice(0, namesMax).join(', ')}${more}`;
   });
 }
 
-/** These only hide bugs. Every other kind changes what a program does, and so may also explain a failure. */
+/** These only hide bugs. Every other kind changes what a program does, or has a cure, and so is always shown. */
 const blindSpots: readonly MissingFeature['kind'][] = [
   'power-loss',
   'thread-switches',
+  'data-races',
   'pre-emption',
   'assembly',
   'unseen-steps',

@@ -81,6 +81,8 @@ function conditionOf(
           : `each sync to disk took ${span(setting.eachUs)}`,
         'slow syncs',
       );
+    case 'lock pauses':
+      return text('threads were paused at their locks', 'pauses at locks');
     case 'buggify':
       return text('programs took their rare paths', 'buggify');
   }

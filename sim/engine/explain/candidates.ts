@@ -6,6 +6,7 @@ import type { Tape } from '../kernel/choices.ts';
 import type { SourceLocation } from '../source-location.ts';
 import type { NamedValue, TraceEvent, TraceEventOf } from '../world/events.ts';
 import { faultTraits } from '../world/fault-traits.ts';
+import { lockPauseEvent } from '../world/programs/lock-pause.ts';
 import type { FaultKind, TimedFault } from '../world/spec.ts';
 import { isOfEpoch, isPrintedWarning, nameOf } from './notes.ts';
 import type { Scene } from './scene.ts';
@@ -204,7 +205,7 @@ function eventCandidates(scene: Scene): Candidate[] {
     )
       continue;
     // What protocols print is shown separately.
-    if (event.type === 'log' && event.name === 'console') continue;
+    if (event.type === 'log' && (event.name === 'console' || event.name === lockPauseEvent)) continue;
     const hasSurvived =
       showsAllFaults && (event.type === 'fault' || (event.type === 'kill' && scripted.has(event.seq)));
     if (event.host !== undefined && !past.has(event.event) && !isNeeded && !hasSurvived) continue;

@@ -3,8 +3,10 @@
 import { addTo } from '../../check/collections.ts';
 import type { ClockError, Outcome, RunRecord } from '../run/outcome.ts';
 import type { TraceEventOf } from '../world/events.ts';
+import { isLockPause } from '../world/programs/lock-pause.ts';
 import { type Candidate, type CounterexampleStep, candidatesIn, isAboutFault, score } from './candidates.ts';
 import { withSidesOfDeadlock } from './deadlock.ts';
+import { withLockPauses } from './lock-pauses.ts';
 import { isFileCall, isStackFrame } from './notes.ts';
 import type { Explainer } from './plugin.ts';
 import { rowSteps } from './rows.ts';
@@ -76,18 +78,18 @@ export function buildCounterexample(
       ? undefined
       : sliceIfPossible(scene, processes !== undefined, explainer);
   if (slice !== undefined) {
-    const steps = [...slice.steps, last];
+    const steps = [...withLockPauses(slice.steps, scene), last];
     const suspects = suspectsAmong(steps, options.rareOrders ?? []);
     return {
       ...about,
       steps,
-      widerSteps: [...slice.wider, last],
+      widerSteps: [...withLockPauses(slice.wider, scene), last],
       omitted: slice.omitted,
       ...(suspects.length > 0 && { suspects }),
       ...clocksOf(steps, record),
     };
   }
-  const steps = stepsOfApplication(scene, explainer);
+  const steps = withLockPauses(stepsOfApplication(scene, explainer), scene);
   return {
     ...about,
     ...explainer?.describe(violation, steps),
@@ -146,6 +148,7 @@ function sliceIfPossible(
   const isRoutine = (event: TraceEventOf<'log'>) =>
     explainer?.repeatsOperation?.(event) === true ||
     isStackFrame(event) ||
+    isLockPause(event) ||
     (isFileCall(event) && !scene.options.sharesDisk);
   const { steps, wider, ...rest } = sliceOf(scene, asProtocolTrace(scene, messageReader, isRoutine));
   return { ...rest, steps: withStatements(steps, scene), wider: withStatements(wider, scene) };

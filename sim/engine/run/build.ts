@@ -58,6 +58,7 @@ import { type Calibration, needsCalibration } from './settings/calibration.ts';
 import { type ChosenSetting, createSetting, replacing, withSettings } from './settings/chosen.ts';
 import { drawSettings } from './settings/draw.ts';
 import { drawIncident } from './settings/incidents.ts';
+import { drawLockPauses } from './settings/lock-pauses.ts';
 import { laterStop, withTimeToRecover } from './settings/time-to-recover.ts';
 import type { Seed } from './strategy.ts';
 
@@ -101,6 +102,8 @@ export function buildRun(given: Scenario, seed: Seed, catalogue: Catalogue, opti
   const driver = afterSetUp(setUp, options.driver ?? driverOf(given));
   const choices = createChoices(seed, { record: record === 'full', ...(replay && { replay }) });
   const chosen = settingsOf(given, seed, catalogue, options, choices);
+  if (drawsSettings(seed, options) && !seed.strategy.hasSingleFault)
+    chosen.push(...drawLockPauses(given, choices));
   const system = systemOf(given, catalogue);
   const drawn = withSettings(given, chosen);
   const patient = options.calibration
@@ -173,6 +176,7 @@ export function buildRun(given: Scenario, seed: Seed, catalogue: Catalogue, opti
   world.programs.missingFeatures.trustsTasks = followsRequests;
   world.programs.exported.areCalled = callsFunctions(scenario);
   world.programs.processIds.mayChange = !isComparedSerially(scenario.workload);
+  world.programs.hasLockPauses = scenario.lockPauses === true;
   checks.watch(world);
   // For a user's cluster, assume that it elects a leader. A built-in protocol needs no such guess, because it says which server leads.
   const leadership = isCluster(scenario) && !isBuiltIn(scenario, catalogue) ? 'elected' : 'none';

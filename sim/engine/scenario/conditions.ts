@@ -58,6 +58,11 @@ export const conditions: readonly Condition[] = [
     remove: ({ buggify, ...scenario }) => (buggify === undefined ? undefined : scenario),
   },
   {
+    name: 'pauses at locks',
+    path: 'lockPauses',
+    remove: ({ lockPauses, ...scenario }) => (lockPauses === undefined ? undefined : scenario),
+  },
+  {
     name: 'faults of mocks',
     remove(scenario) {
       const machines = withoutMachineFaults(scenario.machines);

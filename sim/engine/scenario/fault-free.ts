@@ -8,7 +8,7 @@ const endlessUs = 24 * 3_600_000_000;
 
 /** The scenario without a nemesis, unreliable links and varied settings. The faults that it lists remain. */
 export function withoutRandomFaults(scenario: Scenario): Scenario {
-  const { nemesis, buggify, varied, temporary, without, ...rest } = scenario;
+  const { nemesis, buggify, lockPauses, varied, temporary, without, ...rest } = scenario;
   const { between, reset, ...network } = scenario.network;
   const never = [0, 1] as const;
   return {

@@ -17,6 +17,7 @@ import { systemOf } from './machines/system.ts';
 import type { DataMap } from './notation/source.ts';
 import { workloadOf } from './notation/workload-model.ts';
 import { hasRandomFaults, type Scenario, type VariedSetting } from './scenario.ts';
+import { isComparedSerially } from './self-model.ts';
 
 /** The settings of swarm testing: the kinds of faults, how often they start, and how long they last. */
 const swarmPaths = ['nemesis.faults', 'nemesis.every', 'nemesis.lasts'];
@@ -102,6 +103,21 @@ export function withIncidents(scenario: Scenario, written: DataMap, catalogue: C
   const incidents = 'duration' in written || faults.length > 0 ? 'within the duration' : 'any length';
   return { ...scenario, nemesis: { ...nemesis, incidents } };
 }
+
+/**
+ * Lets some seeds pause the threads of executables at their locks. Any Linux may do that, so it needs no faults. But it is left out if the
+ * scenario describes one particular run, relies on bounded delays, or compares runs with each other.
+ */
+export function withLockPauses(scenario: Scenario, written: DataMap, catalogue: Catalogue): Scenario {
+  const { workload, regression, assumes, without } = scenario;
+  const isParticular = workload.script !== undefined || regression !== undefined;
+  const needsSpeed = assumes?.synchrony || without?.includes('pause') || measuresTime(scenario, catalogue);
+  const isRuledOut = 'lockPauses' in written || isParticular || needsSpeed || isComparedSerially(workload);
+  return catalogue.hasExecutables && !isRuledOut ? { ...scenario, lockPauses: 'sometimes' } : scenario;
+}
+
+const measuresTime = ({ checks }: Scenario, catalogue: Catalogue): boolean =>
+  checks.some(({ name }) => classOf(name, catalogue) === 'rate');
 
 /** Whether the file gives a value for a path. A value that is not a map covers all paths below it: `nodes: 3` also gives `nodes.server`. */
 function isWritten(data: unknown, [key, ...rest]: readonly string[]): boolean {
@@ -195,9 +211,9 @@ const needsNemesis = (path: string): boolean =>
 
 /** Whether faults and operations are random, and no check measures time. */
 function isRandom(scenario: Scenario, catalogue: Catalogue): boolean {
-  const { workload, checks } = scenario;
-  const measuresTime = checks.some(({ name }) => classOf(name, catalogue) === 'rate');
-  return hasRandomFaults(scenario) && !measuresTime && workload.script === undefined;
+  return (
+    hasRandomFaults(scenario) && !measuresTime(scenario, catalogue) && scenario.workload.script === undefined
+  );
 }
 
 /**

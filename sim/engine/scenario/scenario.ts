@@ -79,6 +79,8 @@ export interface Scenario {
   readonly nemesis?: NemesisSpec;
   /** Enables the rare code paths that programs mark with `host.buggify`. */
   readonly buggify?: BuggifySpec;
+  /** Whether threads of executables are paused at their locks, on machines with two processors. With `sometimes`, the seed decides. */
+  readonly lockPauses?: true | 'sometimes';
   /** Kinds of faults that have no effect. All other random choices stay the same. */
   readonly without?: readonly FaultKind[];
   /** The settings that each seed draws anew. This object has the values of the file, or their defaults. */
@@ -193,6 +195,7 @@ export interface Changes {
   readonly temporary?: Readonly<Partial<Record<TemporarySetting, true>>>;
   readonly core?: Core;
   readonly killsOutsideCore?: boolean;
+  readonly lockPauses?: true;
 }
 
 export interface WorkloadSpec {

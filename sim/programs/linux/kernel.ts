@@ -18,7 +18,7 @@ import { LockTable } from './files/locks.ts';
 import type { MadeUpFiles } from './files/made-up.ts';
 import { machineFiles } from './files/system-files.ts';
 import { type InitialFiles, Volume } from './files/volume.ts';
-import { pollsClock, spinSeconds } from './managed/layout.ts';
+import { lockIsBusy, lockReached, pollsClock, spinSeconds } from './managed/layout.ts';
 import type { Trap } from './managed/managed-process.ts';
 import { Zygote } from './managed/zygote.ts';
 import type { IpStack } from './network/tcp.ts';
@@ -37,6 +37,7 @@ import {
   SIGVTALRM,
 } from './processes/signals.ts';
 import { Futexes } from './scheduling/futexes.ts';
+import { LockPauses } from './scheduling/lock-pauses.ts';
 import { Scheduler } from './scheduling/scheduler.ts';
 import type { CallResult } from './scheduling/wait.ts';
 import { StepFollower } from './tasks/follower.ts';
@@ -75,6 +76,8 @@ export class LinuxKernel implements KernelFacilities {
   readonly host: ProcessHost;
   readonly zygote = Zygote.ofThread();
   readonly scheduler: Scheduler;
+  /** Absent unless the run pauses threads at their locks. */
+  readonly lockPauses: LockPauses | undefined;
   readonly unsupportedCalls: UnsupportedCalls;
   /** By id. A process stays here until its parent has waited for it. */
   readonly processes = new Map<number, LinuxProcess>();
@@ -102,6 +105,7 @@ export class LinuxKernel implements KernelFacilities {
     const madeUp = { ...machineFiles(host, scheduler, zygote.processor), ...image.links };
     this.host = host;
     this.scheduler = scheduler;
+    this.lockPauses = host.run.hasLockPauses ? new LockPauses(host, scheduler.clock) : undefined;
     this.unsupportedCalls = unsupportedCalls;
     this.#follower = follower;
     scheduler.onStep = follower?.switchTo;
@@ -159,7 +163,10 @@ export class LinuxKernel implements KernelFacilities {
     const { kind, args } = trap;
     this.zygote.affinity.countTurn();
     if (kind === pollsClock || kind === -SIGVTALRM) return this.#sleepForClock(thread);
+    if (kind === lockReached || kind === lockIsBusy) return this.lockPauses!.handle(thread, kind);
+    if (kind === -SIGPROF && this.lockPauses?.giveWayToSpinning()) return this.#sleepForClock(thread);
     if (kind < 0) return this.#handleSignal(thread, trap);
+    this.lockPauses?.countCall(thread);
     const handler = this.#handlers[kind];
     const result = this.resultOf(() =>
       handler

@@ -73,7 +73,11 @@ class RunningCommand {
     this.#main = kernel.createProcess();
     kernel.onTermination = (process) => this.#ended(process);
     this.#supervise();
-    host.run.missingFeatures.note({ kind: 'thread-switches', name: program.name, host: host.id });
+    host.run.missingFeatures.note({
+      kind: host.run.hasLockPauses ? 'data-races' : 'thread-switches',
+      name: program.name,
+      host: host.id,
+    });
     if (!kernel.zygote.processor.isSimulated)
       host.run.missingFeatures.note({ kind: 'processor', name: 'RDRAND', host: host.id });
     const env = Object.entries({ HOSTNAME: host.id, ...program.env, ...options.env }).map((pair) =>

@@ -135,7 +135,7 @@ const StoredSize = z.object({
 
 const optionValue = z.union([z.number(), z.boolean(), word]);
 const StoredSetting = z.discriminatedUnion('type', [
-  z.object({ path: word, type: z.enum(['skew', 'drift', 'buggify']) }),
+  z.object({ path: word, type: z.enum(['skew', 'drift', 'buggify', 'lock pauses']) }),
   z.object({ path: word, type: z.enum(['loss', 'duplicate', 'reorder']), odds: z.tuple([count, count]) }),
   z.object({ path: word, type: z.literal('slow sync'), eachUs: z.number().optional() }),
   z.object({ path: word, type: z.literal('option'), kind: word, value: optionValue, default: optionValue }),

@@ -19,7 +19,7 @@ function fsOf(host: LooseHost): Fs {
   const library = new NodeLibrary({ process });
   const loop = new EventLoop(host as unknown as ProcessHost, library);
   const user = { library, loop, process, outputs: {} } as unknown as FileUser;
-  addFiles(user, host as unknown as ProcessHost, { find: () => undefined });
+  addFiles(user, host as unknown as ProcessHost, { find: () => undefined, noteRead() {} });
   return library.require('fs');
 }
 

@@ -20,9 +20,13 @@ export const createSetting = (path: string, value: unknown, changes: Changes): C
 
 /** The scenario with these settings. Nothing in it varies any more. */
 export const withSettings = (
-  { varied: _, ...scenario }: Scenario,
+  { varied: _, lockPauses, ...scenario }: Scenario,
   settings: readonly ChosenSetting[],
-): Scenario => settings.reduce<Scenario>((changed, { changes }) => merged(changed, changes), scenario);
+): Scenario =>
+  settings.reduce<Scenario>(
+    (changed, { changes }) => merged(changed, changes),
+    lockPauses === true ? { lockPauses, ...scenario } : scenario,
+  );
 
 /** Adds settings, which take the place of those with the same paths. */
 export const replacing = (
@@ -35,7 +39,9 @@ export const replacing = (
 
 /** Whether a shrunk scenario still has this setting. */
 export const hasSetting = (scenario: Scenario, setting: ChosenSetting): boolean =>
-  !isAboutPhases(setting) && fieldsOf(changesTo(withSettings(scenario, [setting]), scenario)).length === 0;
+  !isAboutPhases(setting) &&
+  (setting.changes.lockPauses === undefined || scenario.lockPauses === true) &&
+  fieldsOf(changesTo(withSettings(scenario, [setting]), scenario)).length === 0;
 
 /**
  * Whether a setting is `duration` or `core`. Shrinking does not reset these, because a script records the phases that its run really had.

@@ -59,6 +59,7 @@ export const generalExamples: readonly string[] = [
   'nemesis: { targets: [leader, [n1, n2]] }',
   'nemesis: { budget: { down: minority, damage: none } }',
   'nemesis: { storage: [torn], swarm: true }',
+  'lockPauses: false',
   'buggify: true',
   'buggify: { active: 25%, fires: 25% }',
   'without: [clock]',

@@ -6,7 +6,7 @@ import type { Catalogue } from '../catalogue/catalogue.ts';
 import { keepsGuarantees } from '../guarantees.ts';
 import { examplesFor, withCures } from '../hints/hints.ts';
 import { shortForm } from '../machines/spec.ts';
-import { variedSettings, withIncidents } from '../open.ts';
+import { variedSettings, withIncidents, withLockPauses } from '../open.ts';
 import { type Issue, type Problem, type ProblemDetails, parsePath } from '../problem.ts';
 import type { Scenario } from '../scenario.ts';
 import { check, unknownKey } from './issues.ts';
@@ -135,7 +135,7 @@ function checkAll(
   if (variations.issues.length > 0) return { scenario: undefined, issues: variations.issues };
   const varied = variedSettings(resolved.scenario, root, catalogue, variations.vary);
   const scenario = { ...resolved.scenario, ...(varied.length > 0 && { varied }) };
-  return { scenario: withIncidents(scenario, root, catalogue), issues };
+  return { scenario: withLockPauses(withIncidents(scenario, root, catalogue), root, catalogue), issues };
 }
 
 /** `lost-write` for `scenarios/lost-write.yaml` or `lost-write.scenario.ts`. */

@@ -180,6 +180,7 @@ class Resolver {
       faults,
       ...(nemesis && { nemesis }),
       ...(buggify && { buggify }),
+      ...(this.#sections.lockPauses && { lockPauses: true }),
       ...(without && { without }),
       checks,
       ...(standbyChecks.length > 0 && { standbyChecks }),

@@ -424,6 +424,10 @@ export const scenarioFile = map({
   faults: z.array(timedFault).prefault([]).describe('Particular faults, with or without a time.'),
   nemesis: nemesis.optional(),
   buggify: buggify.optional(),
+  lockPauses: z
+    .boolean()
+    .optional()
+    .describe('Whether threads of executables are paused at their locks. By default, in one seed of four.'),
   without: z
     .array(faultKind)
     .optional()

@@ -122,6 +122,9 @@ function writeSections(scenario: Scenario, catalogue: Catalogue): WrittenScenari
     ...(nemesis !== undefined && { nemesis: writeNemesis(nemesis) }),
     ...(scenario.without && { without: [...scenario.without] }),
     ...(buggify && { buggify: { active: formatOdds(buggify.active), fires: formatOdds(buggify.fires) } }),
+    ...((scenario.lockPauses ?? catalogue.hasExecutables) === true && {
+      lockPauses: scenario.lockPauses === true,
+    }),
     ...(vary.length > 0 && { vary: Object.fromEntries(vary) }),
     checks: scenario.checks.map(
       (check) =>

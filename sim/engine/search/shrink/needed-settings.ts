@@ -10,7 +10,7 @@ export type NeededSetting = {
   /** As for `--set`: `clocks.skew`. */
   readonly path: string;
 } & (
-  | { readonly type: 'skew' | 'drift' | 'buggify' }
+  | { readonly type: 'skew' | 'drift' | 'buggify' | 'lock pauses' }
   | { readonly type: 'loss' | 'duplicate' | 'reorder'; readonly odds: Ratio }
   /** `eachUs`: how long every sync takes. Absent if that varies. */
   | { readonly type: 'slow sync'; readonly eachUs?: number }
@@ -38,6 +38,7 @@ export function* unusualSettings(
     { type: 'duplicate', path: 'network.duplicate', odds: network.duplicate },
     { type: 'reorder', path: 'network.reorder', odds: network.reorder.odds },
     { type: 'buggify', path: 'buggify' },
+    { type: 'lock pauses', path: 'lockPauses' },
   ];
   for (const setting of standing) {
     const without = conditions.find(({ path }) => path === setting.path)?.remove(scenario);

@@ -46,6 +46,8 @@ export class SharedRunState {
   readonly unseenSteps = new UnseenSteps();
   /** Set while a driver lets a long time pass. Databases may then do their housekeeping less often, since that is most of the cost. */
   isWaitingLong = false;
+  /** See `Scenario.lockPauses`. */
+  hasLockPauses = false;
   readonly processIds = new ProcessIds();
   readonly coins = new Coins();
   readonly missingFeatures = new MissingFeatures();

@@ -3,7 +3,7 @@
 import { fail } from '../abi/errors.ts';
 import { userId } from '../abi/flags.ts';
 import { cString, ints, longAt, longs, struct, timespec } from '../abi/structs.ts';
-import { machineFacts } from '../files/system-files.ts';
+import { machineFacts, processorsOf } from '../files/system-files.ts';
 import type { CallTable, LinuxKernel } from '../kernel.ts';
 import { stackBytes } from '../managed/layout.ts';
 import type { LinuxThread } from '../processes/process.ts';
@@ -105,10 +105,11 @@ export function machineCalls({ host, scheduler, unsupportedCalls, processes }: L
     getrlimit: (thread, resource, at) => limit(thread, resource | 0, 0, at),
     setrlimit: (thread, resource, at) => limit(thread, resource | 0, at, 0),
 
-    // There is one processor, and the seed decides which thread gets it.
+    // Only one thread runs at a time, wherever it asks to, and the seed decides which.
     sched_getaffinity: (thread, _, length, at) =>
-      length < 8 ? fail('EINVAL') : give(thread, at, longs(1)) + 8,
-    sched_setaffinity: (thread, _, __, at) => (thread.memory.int(at) & 1 ? 0 : fail('EINVAL')),
+      length < 8 ? fail('EINVAL') : give(thread, at, longs(processorMaskOf(thread))) + 8,
+    sched_setaffinity: (thread, _, __, at) =>
+      thread.memory.int(at) & processorMaskOf(thread) ? 0 : fail('EINVAL'),
     getcpu: (thread, at, nodeAt) => give(thread, at, ints(0)) + give(thread, nodeAt, ints(0)),
     ...each('sched_getscheduler sched_setparam setpriority ioprio_set ioprio_get personality', () => 0),
     sched_setscheduler: (_, __, policy) =>
@@ -148,3 +149,6 @@ export function machineCalls({ host, scheduler, unsupportedCalls, processes }: L
     },
   };
 }
+
+const processorMaskOf = ({ process }: LinuxThread): number =>
+  2 ** processorsOf(process.kernel.host).length - 1;

@@ -78,6 +78,7 @@ export function processCalls(kernel: LinuxKernel): CallTable {
       flags & CLONE_VM ? parent.space : parent.space.fork(),
     );
     registers.store(child.memory, child.slot);
+    kernel.lockPauses?.noteClone(parent, child, isThread);
     child.name = parent.name;
     child.mask = parent.mask;
     if (!isThread) child.signalStack = parent.signalStack;

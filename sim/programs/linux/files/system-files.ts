@@ -16,6 +16,9 @@ export const machineFacts = {
   home: '/home/user',
 };
 
+/** With one processor, runtimes such as Go's would let nothing else run while a thread is paused. */
+export const processorsOf = ({ run }: ProcessHost): number[] => (run.hasLockPauses ? [0, 1] : [0]);
+
 const lines = (...texts: string[]) => texts.map((line) => `${line}\n`).join('');
 const texts = (files: Readonly<Record<string, string | (() => string)>>): MadeUpFiles =>
   Object.fromEntries(
@@ -48,17 +51,20 @@ export function machineFiles(host: ProcessHost, scheduler: Scheduler, processor:
     Shmem: 0,
     SReclaimable: 0,
   };
-  const cpu = {
-    processor: 0,
+  const processors = processorsOf(host);
+  const cpuOf = (number: number) => ({
+    processor: number,
     vendor_id: 'GenuineIntel',
     'model name': processorName,
     'cpu MHz': '1000.000',
     'physical id': 0,
-    siblings: 1,
-    'core id': 0,
-    'cpu cores': 1,
+    siblings: processors.length,
+    'core id': number,
+    'cpu cores': processors.length,
     flags: processor.features.join(' '),
-  };
+  });
+  const cpuLines = (number: number) =>
+    Object.entries(cpuOf(number)).map(([name, value]) => `${name}\t: ${value}`);
   return {
     '/dev/null': { device: 0x103, read: () => noBytes },
     '/dev/zero': { device: 0x105, read: (length) => Buffer.alloc(length) },
@@ -84,7 +90,7 @@ export function machineFiles(host: ProcessHost, scheduler: Scheduler, processor:
       '/etc/group': () => lines('root:x:0:', `user:x:${userId}:`),
       '/etc/machine-id': Buffer.from(host.id.padStart(16).slice(-16)).toString('hex'),
       '/etc/timezone': 'Etc/UTC',
-      '/proc/cpuinfo': () => lines(...Object.entries(cpu).map(([name, value]) => `${name}\t: ${value}`), ''),
+      '/proc/cpuinfo': () => processors.map((number) => lines(...cpuLines(number), '')).join(''),
       '/proc/meminfo': () =>
         lines(
           ...Object.entries(memory).map(([name, share]) => `${name}: ${(share * memoryBytes) / 1024} kB`),
@@ -93,7 +99,7 @@ export function machineFiles(host: ProcessHost, scheduler: Scheduler, processor:
         const ticks = `0 0 0 ${Math.floor(100 * uptime())} 0 0 0 0 0 0`;
         return lines(
           `cpu  ${ticks}`,
-          `cpu0 ${ticks}`,
+          ...processors.map((number) => `cpu${number} ${ticks}`),
           'intr 0',
           'ctxt 0',
           `btime ${Math.floor(scheduler.clock.epochUs / 1e6)}`,
@@ -129,11 +135,15 @@ export function machineFiles(host: ProcessHost, scheduler: Scheduler, processor:
       '/proc/sys/net/ipv4/ip_local_port_range': '32768\t60999',
       '/proc/sys/vm/max_map_count': '262144',
       '/proc/sys/vm/overcommit_memory': '1',
-      '/sys/devices/system/cpu/online': '0',
-      '/sys/devices/system/cpu/possible': '0',
-      '/sys/devices/system/cpu/present': '0',
-      '/sys/devices/system/cpu/cpu0/topology/core_id': '0',
-      '/sys/devices/system/cpu/cpu0/topology/physical_package_id': '0',
+      '/sys/devices/system/cpu/online': processors.join('-'),
+      '/sys/devices/system/cpu/possible': processors.join('-'),
+      '/sys/devices/system/cpu/present': processors.join('-'),
+      ...Object.fromEntries(
+        processors.flatMap((number) => [
+          [`/sys/devices/system/cpu/cpu${number}/topology/core_id`, String(number)],
+          [`/sys/devices/system/cpu/cpu${number}/topology/physical_package_id`, '0'],
+        ]),
+      ),
       '/sys/kernel/mm/transparent_hugepage/enabled': 'always madvise [never]',
     }),
   };
@@ -222,7 +232,7 @@ function threadFiles(process: LinuxProcess, thread: LinuxThread | undefined, fol
     VmSize: `${residentBytes / 1024} kB`,
     VmRSS: `${residentBytes / 1024} kB`,
     Threads: threads.size,
-    Cpus_allowed_list: 0,
+    Cpus_allowed_list: processorsOf(process.kernel.host).join('-'),
     voluntary_ctxt_switches: 0,
     nonvoluntary_ctxt_switches: 0,
   };

@@ -6,6 +6,12 @@ export const scratchAt = 0x510000001000;
 /** The saved registers of a thread take one slot. */
 export const [slotsAt, slotBytes, slotsMax] = [0x510000002000, 4096, 4096];
 
+/** The table of the breakpoints at locks, and the most that it has room for. */
+export const [locksAt, locksMax] = [slotsAt + slotsMax * slotBytes, 2 ** 16];
+
+/** The kinds of traps at such a breakpoint: the thread is worth pausing, or the breakpoint has been reached `lockHitsMax` times. */
+export const [lockReached, lockIsBusy, lockHitsMax] = [-65, -66, 64];
+
 export const [stackTop, stackBytes] = [0x520000000000, 8 << 20];
 
 /** Where the memory begins that `brk` manages. */

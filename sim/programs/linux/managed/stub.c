@@ -21,6 +21,12 @@ enum { SET_FS = 0x1002, HAS_RESTORER = 0x4000000, SPIN_SECONDS = 3, THREADS_MAX 
 struct thread { gregset_t registers; long fs; char vectors[3904]; };
 #define THREADS ((struct thread *)0x510000002000)
 
+// The atomic instructions whose prefix `lock` is a breakpoint, sorted by address. See `lock-pauses.ts`, which fills this in.
+enum { LOCK_REACHED = -65, LOCK_IS_BUSY = -66, LOCKS_MAX = 1 << 16, LOCK_HITS_MAX = 64, SAME_TURN_NS = 50000 };
+struct lock { long at; int hits, stack_mask; };
+struct locks { long count, aims_at_all; struct lock all[LOCKS_MAX]; };
+#define LOCKS ((struct locks *)(THREADS + THREADS_MAX))
+
 // Commands arrive at the first descriptor, and reports leave by the last. skerry opens the two between them through /proc.
 static int pipes[4] = {3, -1, -1, 4};
 static long slot, thread_id, quiet_seconds, next_address = 0x200000000000;
@@ -119,6 +125,47 @@ static int read_counter(greg_t *registers) {
   return 1;
 }
 
+// The address on which an instruction works. `code` follows its prefix `lock`: perhaps REX, two bytes of opcode, and ModRM.
+static long operand_of(unsigned char *code, greg_t *registers) {
+  static const char numbered[] = {REG_RAX, REG_RCX, REG_RDX, REG_RBX, REG_RSP, REG_RBP, REG_RSI, REG_RDI,
+                                  REG_R8,  REG_R9,  REG_R10, REG_R11, REG_R12, REG_R13, REG_R14, REG_R15};
+  int rex = *code == 0x0f ? 0 : *code++, mode = code[2] >> 6, base = code[2] & 7, has_index = base == 4;
+  long at = 0;
+  code += 3;
+  if (has_index) {
+    int index = (*code >> 3 & 7) | (rex & 2) << 2;
+    if (index != 4) at = registers[(int)numbered[index]] << (*code >> 6);
+    base = *code++ & 7;
+  }
+  if (mode == 0 && base == 5) return (has_index ? at : (long)code + 4) + *(int *)code;
+  return at + registers[(int)numbered[base | (rex & 1) << 3]] + (mode == 1 ? *(signed char *)code : mode == 2 ? *(int *)code : 0);
+}
+
+// Whether this thread has just used the same lock, or one beside it. It is then probably between two critical sections.
+static int has_just_used(long at) {
+  static struct { long line, slot, ns; } uses[61];
+  __auto_type use = &uses[(unsigned long)(at >> 6) % 61];
+  int is_repeated = use->line == at >> 6 && use->slot == slot && CLOCK->ns - use->ns < SAME_TURN_NS;
+  use->line = at >> 6, use->slot = slot, use->ns = CLOCK->ns;
+  return is_repeated;
+}
+
+// What to report about a breakpoint, or 0 for nothing. The more often a place has been worth a pause, the more rarely it is reported.
+static long pass_breakpoint(greg_t *registers) {
+  static unsigned counts[4093];
+  unsigned char *code = (void *)registers[REG_RIP];
+  struct lock *lock = LOCKS->all;
+  long at = (long)code - 1;
+  for (long count = LOCKS->count; count > 1; count -= count / 2)
+    if (lock[count / 2].at <= at) lock += count / 2;
+  if (lock->at != at) return -SIGTRAP;
+  if (++lock->hits > LOCK_HITS_MAX) return lock->hits = 0, LOCK_IS_BUSY;
+  int compares = code[*code == 0x0f ? 1 : 2] >> 4 == 0xb;
+  if (!(has_just_used(operand_of(code, registers)) && compares) && !LOCKS->aims_at_all) return 0;
+  unsigned count = ++counts[(unsigned long)(at + 67 * (registers[REG_RSP] & lock->stack_mask)) % 4093];
+  return count % (1 + count / 32) == 0 ? LOCK_REACHED : 0;
+}
+
 static void trapped(int signal, siginfo_t *info, ucontext_t *context) {
   greg_t *registers = context->uc_mcontext.gregs;
   if (signal == SIGPROF && ++quiet_seconds <= SPIN_SECONDS) return;
@@ -127,6 +174,7 @@ static void trapped(int signal, siginfo_t *info, ucontext_t *context) {
     if (++CLOCK->readings <= READINGS_MAX / 10) return;
     kind = -SIGVTALRM;
   }
+  if (signal == SIGTRAP && (kind = pass_breakpoint(registers)) == 0) return;
   long report[] = {kind, registers[REG_RDI], registers[REG_RSI], registers[REG_RDX], registers[REG_R10], registers[REG_R8],
                    registers[REG_R9], CLOCK->ns, (long)info->si_addr, info->si_code};
   if (kind == SYS_gettid || is_private(report)) {
@@ -149,7 +197,7 @@ __attribute__((visibility("hidden"))) void restore(void);
 asm(".text; .globl _start; _start: call start; restore: mov $15, %eax; syscall");
 
 void start(void) {
-  long shared_bytes = (char *)(THREADS + THREADS_MAX) - (char *)CLOCK;
+  long shared_bytes = (char *)(LOCKS + 1) - (char *)CLOCK;
   map((long)CLOCK, shared_bytes, PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS | MAP_FIXED, -1, 0);
   SYS(setrlimit, RLIMIT_CORE, (&(struct rlimit){0, 0}));
   SYS(sigaltstack, (&(stack_t){handler_stack, 0, sizeof handler_stack}));

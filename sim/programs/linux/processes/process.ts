@@ -1,5 +1,6 @@
 /** Processes and their threads, which refer to each other throughout. */
 
+import type { ProcessHost } from '../../../engine/world/programs/process-host.ts';
 import { failureResult, unlessItFails } from '../abi/errors.ts';
 import type { OpenFile } from '../descriptors/open-file.ts';
 import { DescriptorTable } from '../descriptors/table.ts';
@@ -45,6 +46,7 @@ export type Termination =
 
 /** What processes need from their kernel. */
 export interface KernelFacilities {
+  readonly host: ProcessHost;
   readonly scheduler: Scheduler;
   readonly futexes: Futexes;
   /** Carries out a system call, or deals with a fault. */

@@ -1,0 +1,125 @@
+/**
+ * Lets threads be overtaken between two critical sections. Computing takes no time, so a mere switch would find no other thread ready. The
+ * thread is paused instead, as if Linux had given its processor to something else.
+ *
+ * Most machines aim at a thread that takes the same lock for the second time in a row, as it does between a check and its act. The others
+ * aim at any lock. `pass_breakpoint` in `stub.c` does that, and prefers the places that are seldom reached.
+ */
+import { posix } from 'node:path';
+import { lockPauseEvent } from '../../../engine/world/programs/lock-pause.ts';
+import type { ProcessHost } from '../../../engine/world/programs/process-host.ts';
+import { unlessItFails } from '../abi/errors.ts';
+import { PROT_EXEC } from '../abi/flags.ts';
+import { lockIsBusy } from '../managed/layout.ts';
+import type { AddressSpace } from '../processes/address-space.ts';
+import { codeAt } from '../processes/binaries.ts';
+import type { LinuxThread } from '../processes/process.ts';
+import { Breakpoints } from './breakpoints.ts';
+import type { KernelClock } from './clock.ts';
+import { type CallWait, WaitQueue } from './wait.ts';
+
+/** What a draw can give. Python only hands its interpreter to another thread after 5 ms. */
+const pausesMs = [0, 0, 0, 0, 2, 8, 16, 32];
+/** A machine is free of pauses for so many times the length of the last one, so that it keeps up with its work. */
+const restFactor = 2;
+const aimAtAllOdds = [1, 4] as const;
+/** How far up its stack the caller of a library is looked for. */
+const stackWordsMax = 32;
+
+/** What all machines of a run know. */
+class SpinLocks {
+  /** Whether a thread has waited for a paused one without making system calls. That takes seconds of real time to notice. */
+  wereMet = false;
+}
+
+export class LockPauses {
+  readonly #host: ProcessHost;
+  readonly #clock: KernelClock;
+  readonly #aimsAtAll: boolean;
+  readonly #breakpoints = new WeakMap<AddressSpace, Breakpoints>();
+  readonly #spinLocks: SpinLocks;
+  readonly #earlyEnd = new WaitQueue();
+  #isPausing = false;
+  #nextNs = 0;
+
+  constructor(host: ProcessHost, clock: KernelClock) {
+    this.#host = host;
+    this.#clock = clock;
+    this.#aimsAtAll = host.random.chance(aimAtAllOdds, 'lock pauses at any lock');
+    this.#spinLocks = host.run.shared(SpinLocks);
+  }
+
+  /** To be called when a thread has created a thread or a process. */
+  noteClone({ space }: LinuxThread, child: LinuxThread, isThread: boolean): void {
+    const known = this.#breakpoints.get(space);
+    if (known !== undefined && child.space !== space)
+      this.#breakpoints.set(child.space, new Breakpoints(child.space, this.#aimsAtAll, known));
+    if (!isThread) return;
+    const breakpoints = known ?? new Breakpoints(space, this.#aimsAtAll);
+    this.#breakpoints.set(space, breakpoints);
+    breakpoints.update();
+    if (breakpoints.areComplete) return;
+    const name = posix.basename(child.process.command.path);
+    this.#host.run.missingFeatures.note({ kind: 'disassembler', name, host: this.#host.id });
+  }
+
+  countCall({ space }: LinuxThread): void {
+    this.#breakpoints.get(space)?.countCall();
+  }
+
+  /** Handles a trap of the kind `lockReached` or `lockIsBusy`. */
+  handle(thread: LinuxThread, kind: number): CallWait | undefined {
+    const [host, { nowNs }] = [this.#host, this.#clock];
+    const mayPause = nowNs >= this.#nextNs && host.run.disturbances.areAllowed && !this.#spinLocks.wereMet;
+    if (kind !== lockIsBusy && !mayPause) return undefined;
+    const registers = thread.registers();
+    const at = registers.get('rip') - 1;
+    if (kind === lockIsBusy) return void this.#breakpoints.get(thread.space)!.rest(at);
+    // With a label for each place, a pause stays where it is when shrinking removes what has happened at others.
+    const ms = pausesMs[host.random.below(pausesMs.length, `lock pause at ${at.toString(16)}`)]!;
+    if (ms === 0) return undefined;
+    if (host.run.isTraced) {
+      const [code, caller] = [codeAt(thread.space, at), callerOf(thread, at, registers.get('rsp'))];
+      host.run.traceDisturbance(host.id, lockPauseEvent, {
+        forUs: 1000 * ms,
+        code,
+        ...(caller && { caller }),
+      });
+    }
+    this.#nextNs = nowNs + (1 + restFactor) * ms * 1e6;
+    this.#isPausing = true;
+    return {
+      attempt: () => (this.#spinLocks.wereMet ? 0 : undefined),
+      on: [this.#earlyEnd],
+      untilNs: nowNs + ms * 1e6,
+      onSignal: 'later',
+      isNoTimeout: true,
+      finish: () => {
+        this.#isPausing = false;
+      },
+    };
+  }
+
+  /** A thread that spins may be waiting for the paused one. Ends that pause, and the run has no further ones. False if none was under way. */
+  giveWayToSpinning(): boolean {
+    if (!this.#isPausing) return false;
+    this.#spinLocks.wereMet = true;
+    this.#earlyEnd.notify();
+    return true;
+  }
+}
+
+/** If a lock is taken in a library: the nearest code outside of that to which an address on the stack returns. */
+function callerOf({ space, memory, process }: LinuxThread, at: number, stackAt: number): string | undefined {
+  const library = space.regionAt(at)?.file?.path;
+  if (library === process.command.path) return undefined;
+  for (let word = 0; word < stackWordsMax; word += 1) {
+    const address = unlessItFails(() => memory.long(stackAt + 8 * word)) ?? 0;
+    const { file, protection = 0 } = space.regionAt(address) ?? {};
+    if (file === undefined || file.path === library || (protection & PROT_EXEC) === 0) continue;
+    // A call is direct, or goes through the table of a library's functions.
+    const before = unlessItFails(() => memory.read(address - 6, 2));
+    if (before?.[1] === 0xe8 || before?.readUInt16BE(0) === 0xff15) return codeAt(space, address - 1);
+  }
+  return undefined;
+}
