@@ -1,5 +1,5 @@
 /** Executables and libraries for x86-64. See elf(5), and "Process Initialization" in the System V ABI for AMD64. */
-import { getOrCreate } from '../../../check/collections.ts';
+import { countWhile } from '../../../check/collections.ts';
 import { fail } from '../abi/errors.ts';
 import { MAP_FIXED, MAP_PRIVATE, PROT_EXEC, PROT_READ, PROT_WRITE, userId } from '../abi/flags.ts';
 import { cString, longAt, longs, pageBytes, pageEnd, pageStart } from '../abi/structs.ts';
@@ -30,6 +30,13 @@ const auxiliary = {
 
 type ReadAt = (offset: number, length: number) => Buffer;
 
+interface FunctionSymbol {
+  readonly at: number;
+  readonly size: number;
+  /** An offset in the file. */
+  readonly nameAt: number;
+}
+
 const recordsOf = (table: Buffer, size: number): Buffer[] =>
   Array.from({ length: Math.floor(table.length / size) }, (_, index) =>
     table.subarray(index * size, (index + 1) * size),
@@ -40,8 +47,8 @@ export class ElfFile {
   readonly #read: ReadAt;
   readonly #header: Buffer;
   readonly #segments;
-  /** By address. */
-  readonly #functions = new Map<number, string | undefined>();
+  /** By address. Of several names for one function, the first in the file comes last. */
+  #functions: readonly FunctionSymbol[] | undefined;
 
   /** @throws CallFailure ENOEXEC */
   constructor(file: MappableFile, read: ReadAt) {
@@ -122,26 +129,27 @@ export class ElfFile {
   functionAt(offset: number): string | undefined {
     const segment = this.#segments.findLast((each) => each.type === PT_LOAD && each.offset <= offset);
     const address = offset - (segment?.offset ?? 0) + (segment?.at ?? 0);
-    return getOrCreate(this.#functions, address, () => this.#findFunction(address));
+    this.#functions ??= this.#readFunctions();
+    const found = this.#functions[countWhile(this.#functions, ({ at }) => at <= address) - 1];
+    if (found === undefined || address >= found.at + found.size) return undefined;
+    return demangled(this.#read(found.nameAt, nameBytesMax).toString().split('\0', 1)[0]!);
   }
 
-  #findFunction(address: number): string | undefined {
+  #readFunctions(): FunctionSymbol[] {
     const sections = this.#sections();
-    for (const table of sections) {
-      if (![SHT_SYMTAB, SHT_DYNSYM].includes(table.readUInt32LE(4))) continue;
-      const symbols = this.#contentOf(table);
-      for (let at = 0; at + symbolBytes <= symbols.length; at += symbolBytes) {
-        const distance = address - longAt(symbols, at + 8);
-        if ((symbols[at + 4]! & 15) !== STT_FUNC || distance < 0 || distance >= longAt(symbols, at + 16))
-          continue;
-        const namesAt = longAt(sections[table.readUInt32LE(40)]!, 24);
-        const [name] = this.#read(namesAt + symbols.readUInt32LE(at), nameBytesMax)
-          .toString()
-          .split('\0');
-        return demangled(name!);
-      }
-    }
-    return undefined;
+    return sections
+      .filter((section) => [SHT_SYMTAB, SHT_DYNSYM].includes(section.readUInt32LE(4)))
+      .flatMap((table) =>
+        recordsOf(this.#contentOf(table), symbolBytes)
+          .filter((symbol) => (symbol[4]! & 15) === STT_FUNC && longAt(symbol, 16) > 0)
+          .map((symbol) => ({
+            at: longAt(symbol, 8),
+            size: longAt(symbol, 16),
+            nameAt: longAt(sections[table.readUInt32LE(40)]!, 24) + symbol.readUInt32LE(0),
+          })),
+      )
+      .reverse()
+      .sort((left, right) => left.at - right.at);
   }
 
   #sections(): Buffer[] {
@@ -157,10 +165,15 @@ export class ElfFile {
 /** The path of a function in C++ or Rust, without its types and its hash. Other names stay as they are. */
 function demangled(symbol: string): string {
   const parts: string[] = [];
-  let rest = /^_Z[NKL]*(.*)/.exec(symbol)?.[1] ?? '';
-  for (let digits = /^\d+/.exec(rest)?.[0]; digits !== undefined; digits = /^\d+/.exec(rest)?.[0]) {
-    parts.push(rest.slice(digits.length, digits.length + Number(digits)));
-    rest = rest.slice(digits.length + Number(digits));
+  // In Rust's own scheme, tags, hashes and references to earlier parts lie between the names.
+  const beforeName = symbol.startsWith('_R')
+    ? /^(?:N[a-zA-Z]|[sB][\da-zA-Z]*_|[_A-Z])*?([1-9]\d*)_?/
+    : /^(?:_Z[NKL]*)?(\d+)/;
+  let rest = /^_[RZ]/.test(symbol) ? symbol : '';
+  for (let match = beforeName.exec(rest); match !== null; match = beforeName.exec(rest)) {
+    const end = match[0].length + Number(match[1]);
+    parts.push(rest.slice(match[0].length, end));
+    rest = rest.slice(end);
   }
   return parts.filter((part) => !/^h[\da-f]{16}$/.test(part)).join('::') || symbol;
 }

@@ -17,6 +17,13 @@ const signatureBytes = 5;
 
 const atomicsByFile = new WeakMap<ElfFile, readonly number[] | undefined>();
 
+/** Whether a lock belongs to the inner workings of the C library or of Go's runtime. Those would use up the pauses, and find nothing. */
+export function isInternal(path: string, functionName = ''): boolean {
+  if (/\/(libc|libpthread|ld)[.-][^/]*$/.test(path))
+    return !/(mutex|rwlock|spin)_\w*lock|sem_/.test(functionName);
+  return /^(runtime|internal\/(runtime|poll))[./]|^sync\.\(\*[pP]ool/.test(functionName);
+}
+
 interface Site {
   readonly stackMask: number;
   /** What follows the prefix. If that changes, something else has been mapped there. */
@@ -91,7 +98,11 @@ export class Breakpoints {
     const { at, size, offset, protection, flags, file } = region;
     const elf = file && protection & PROT_EXEC && !(flags & MAP_SHARED) ? elfFileOf(file) : undefined;
     if (elf === undefined) return [];
-    if (!atomicsByFile.has(elf)) atomicsByFile.set(elf, atomicsIn(elf.code()));
+    if (!atomicsByFile.has(elf))
+      atomicsByFile.set(
+        elf,
+        atomicsIn(elf.code())?.filter((each) => !isInternal(file!.path, elf.functionAt(each))),
+      );
     const offsets = atomicsByFile.get(elf);
     this.areComplete &&= offsets !== undefined;
     return (offsets ?? [])

@@ -19,7 +19,7 @@ import type { KernelClock } from './clock.ts';
 import { type CallWait, WaitQueue } from './wait.ts';
 
 /** What a draw can give. Python only hands its interpreter to another thread after 5 ms. */
-const pausesMs = [0, 0, 0, 0, 2, 8, 16, 32];
+const pausesMs = [0, 0, 2, 8, 20, 20, 40, 40];
 /** A machine is free of pauses for so many times the length of the last one, so that it keeps up with its work. */
 const restFactor = 2;
 const aimAtAllOdds = [1, 4] as const;
