@@ -82,7 +82,7 @@ function conditionOf(
         'slow syncs',
       );
     case 'lock pauses':
-      return text('threads were paused at their locks', 'pauses at locks');
+      return text('a thread lost its processor just before it took a lock', 'pauses at locks');
     case 'buggify':
       return text('programs took their rare paths', 'buggify');
   }

@@ -36,5 +36,6 @@ export function isOwnOutput(path: string): boolean {
   }
 }
 
+/** The folder of packages has no reports, and too many names to look at each. */
 export const withoutOwnOutput = (folder: string, names: readonly string[]): string[] =>
-  names.filter((name) => !isOwnOutput(join(folder, name)));
+  basename(folder) === 'node_modules' ? [...names] : names.filter((name) => !isOwnOutput(join(folder, name)));

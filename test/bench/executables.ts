@@ -6,7 +6,11 @@ import { measuredRun } from './process-tree.ts';
 
 const [module, version] = ['go.etcd.io/etcd/server/v3', 'v3.5.21'];
 const folder = resolve('.skerry/bench/etcd');
-const builds = { WebAssembly: `go run ${module}`, executable: './etcd' };
+const builds = {
+  WebAssembly: [`machines.n.run=go run ${module}`],
+  executable: ['machines.n.run=./etcd', 'lockPauses=false'],
+  'executable with pauses at locks': ['machines.n.run=./etcd', 'lockPauses=true'],
+};
 const conditions = { calm: ['--set', 'faults=[]'], 'under faults': [] };
 
 function prepare(): void {
@@ -19,7 +23,7 @@ function prepare(): void {
 /** The start of skerry and the first seed are measured by themselves, and left out. */
 export async function executables(seeds: number): Promise<void> {
   prepare();
-  const sweep = (run: string, count: number, settings: readonly string[]) =>
+  const sweep = (build: readonly string[], count: number, settings: readonly string[]) =>
     measuredRun(
       [
         resolve('dist/skerry.js'),
@@ -29,8 +33,7 @@ export async function executables(seeds: number): Promise<void> {
         '--jobs',
         '1',
         '--no-shrink',
-        '--set',
-        `machines.n.run=${run}`,
+        ...build.flatMap((setting) => ['--set', setting]),
         '--set',
         'duration=10s',
         ...settings,
@@ -40,13 +43,16 @@ export async function executables(seeds: number): Promise<void> {
   await sweep(builds.WebAssembly, 1, ['--dry-run']);
   for (const [condition, settings] of Object.entries(conditions)) {
     const costs = [];
-    for (const [name, run] of Object.entries(builds)) {
-      const [first, all] = [await sweep(run, 1, settings), await sweep(run, 1 + seeds, settings)];
+    for (const [name, build] of Object.entries(builds)) {
+      const [first, all] = [await sweep(build, 1, settings), await sweep(build, 1 + seeds, settings)];
       costs.push((all.seconds - first.seconds) / seeds);
       console.log(
         `${condition}, ${name}: ${costs.at(-1)!.toFixed(1)} CPU s for a seed, ${first.seconds.toFixed(0)} s for the first, ${Math.round(all.peakBytes / 2 ** 20)} MB`,
       );
     }
-    console.log(`${condition}: the executable costs ${(costs[1]! / costs[0]!).toFixed(2)} of WebAssembly`);
+    const [native, paused] = [1, 2].map((at) => (costs[at]! / costs[at - 1]!).toFixed(2));
+    console.log(
+      `${condition}: the executable costs ${native} of WebAssembly, and pauses multiply that by ${paused}`,
+    );
   }
 }

@@ -88,7 +88,7 @@ export const run: Command = {
       'override the packet loss, and stop after a minute',
     ],
   ],
-  details: `Failures are shrunk, and saved in .skerry/failures for skerry replay. Warnings, and the findings in \
+  details: `Failures are shrunk, and saved in .skerry/failures for skerry replay. Unless you choose seeds, theirs are tried first next time. Warnings, and the findings in \
 skerry-accepted.yaml, do not fail the command. A scenario with "expect: failed" passes if its \
 bug is found. With --reporter json:PATH, an interrupted sweep resumes when you repeat the command.
 

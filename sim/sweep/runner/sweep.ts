@@ -126,7 +126,9 @@ async function runSeeds(
   ending: AbortController,
 ): Promise<SweptSeeds> {
   const saved = await trySavedSeeds(loaded, options, runner, ending.signal);
-  const failedAgain = saved.filter(({ outcome }) => outcome.verdict === 'failed');
+  const failedAgain = saved
+    .filter(({ outcome }) => outcome.verdict === 'failed')
+    .map((result) => ({ ...result, outcome: withoutObserved(result.outcome) }));
   if (failedAgain.some(({ outcome }) => endsSweep(loaded.scenario, options, outcome))) {
     for (const { outcome } of failedAgain) options.onOutcome?.(outcome);
     return { results: failedAgain };

@@ -197,10 +197,9 @@ describe.skipIf(!canRunExecutables)(`executables (${withoutExecutables})`, () =>
       const scenario = program('saved', `${listen} sleep(1); return 1;`, { run: './saved --id 1' });
       const file = failureIn((await reported('run', scenario, '--seed', '1', '--no-shrink')).report);
       const hash = expect.stringMatching(/^\w{64}$/);
-      expect(JSON.parse(readFileSync(join(folder, file), 'utf8')).program.builds).toMatchObject({
-        saved: { hash, processor: expect.any(String) },
-        'libc.so.6': { hash },
-      });
+      const { builds, files } = JSON.parse(readFileSync(join(folder, file), 'utf8')).program;
+      expect(builds).toMatchObject({ saved: { hash, processor: expect.any(String) } });
+      expect(Object.keys(files.contents)).toContainEqual(expect.stringMatching(/libc\.so\.6$/));
       expect(await skerry('replay', file, '--no-shrink')).toMatchObject({
         code: exitCodes.violation,
         error: '',

@@ -2,6 +2,7 @@ import { appendFileSync, existsSync, mkdtempSync, readFileSync, rmSync, writeFil
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
+import { FileLog, type FilesRead, hashOfContent } from '../../../sim/platform/files-read.ts';
 import type { Loaded } from '../../../sim/sweep/load/load.ts';
 import type { JobResult } from '../../../sim/sweep/runner/job-data.ts';
 import { Journal } from '../../../sim/sweep/runner/journal.ts';
@@ -13,7 +14,12 @@ afterAll(() => rmSync(folder, { recursive: true }));
 const loaded = await loadedNamed('demo/small-quorum');
 
 /** Runs the seeds and returns those that were not in the journal. */
-async function ran(journal: Journal, seeds: readonly string[], of: Loaded = loaded): Promise<string[]> {
+async function ran(
+  journal: Journal,
+  seeds: readonly string[],
+  of: Loaded = loaded,
+  filesRead?: FilesRead,
+): Promise<string[]> {
   const asked: string[] = [];
   const results = new Map<number, string>();
   const runner: JobRunner = {
@@ -22,6 +28,7 @@ async function ran(journal: Journal, seeds: readonly string[], of: Loaded = load
         asked.push(seed);
         onResult(index, {
           outcome: { seed, isAborted: seed === 'lost' || undefined },
+          filesRead,
         } as unknown as JobResult);
       }
       return 'finished';
@@ -57,6 +64,22 @@ test('results of another program or scenario do not count', async () => {
   expect(await ran(again, ['1'], { ...loaded, programHash: 'other' })).toEqual(['1']);
   expect(await ran(again, ['1'], { ...loaded, hash: 'other' })).toEqual(['1']);
   expect(await ran(again, ['1'])).toEqual([]);
+});
+
+test('results do not count once a file that their runs have read has changed', async () => {
+  const [path, rules] = [join(folder, 'files'), join(folder, 'rules.py')];
+  writeFileSync(rules, 'one');
+  const filesRead = {
+    contents: { 'rules.py': hashOfContent(readFileSync(rules)) },
+    listings: {},
+    lookups: {},
+  };
+  const program = { ...loaded, module: folder, filesRead: new FileLog() };
+  await ran(await Journal.open(path), ['1', '2'], program, filesRead);
+  expect(await ran(await Journal.open(path), ['1', '2'], program)).toEqual([]);
+  expect(program.filesRead.files).toEqual(filesRead);
+  writeFileSync(rules, 'two');
+  expect(await ran(await Journal.open(path), ['1', '2'], program)).toEqual(['1', '2']);
 });
 
 test('a finished command leaves no journal, nor does one that ran nothing', async () => {

@@ -2,21 +2,20 @@
  * Keeps a thread of skerry and its managed processes on one real processor. They take turns, and waking another processor for each turn
  * costs several times as much as the turn itself.
  *
- * Linux chooses the processor, since only Linux knows what else is running, in other commands and containers too. The zygote stays free to
- * run anywhere. When it wakes from a sleep, it is on its last processor if that is idle, and otherwise on one that is. The others follow it.
+ * Linux chooses the processor, since only Linux knows what else is running, in other commands and containers too. Now and then the zygote
+ * is set free, and sleeps for a moment. When it wakes, it is on its last processor if that is idle, and otherwise on one that is. The others follow it.
  */
 import { readFileSync } from 'node:fs';
-import { longs } from '../abi/structs.ts';
 import { scratchAt } from './layout.ts';
 import type { ManagedProcess } from './managed-process.ts';
 
 /** The processor is chosen anew after so many turns, which take a tenth of a second or so. */
 const turnsPerChoice = 10_000;
-/** Long enough for skerry's own thread to block, so that it does not make its processor look busy. */
-const sleepNs = 100_000;
+/** As the id in a system call that the zygote makes. */
+const zygoteItself = 0;
 const maskBytesMax = 1024;
 
-type Helper = Pick<ManagedProcess, 'call' | 'read' | 'write' | 'int'>;
+type Helper = Pick<ManagedProcess, 'call' | 'read' | 'write' | 'roam'>;
 
 export class Affinity {
   readonly #zygote: Helper;
@@ -38,10 +37,10 @@ export class Affinity {
     this.#allowed = zygote.read(scratchAt, Math.max(0, size));
   }
 
+  /** A new process has inherited the processor of its parent. */
   add(pid: number): void {
     this.#pids.add(pid);
     if (this.#processor === undefined) this.#choose();
-    else this.#restrict([pid], this.#maskOf(this.#processor));
   }
 
   delete(pid: number): void {
@@ -58,20 +57,13 @@ export class Affinity {
   }
 
   #choose(): void {
-    const zygote = this.#zygote;
-    zygote.write(scratchAt, longs(0, sleepNs));
-    zygote.call('nanosleep', scratchAt, 0);
-    if (zygote.call('getcpu', scratchAt, 0, 0) < 0) return;
-    const processor = zygote.int(scratchAt);
-    if (processor === this.#processor) return;
-    this.#processor = processor;
-    this.#restrict([this.#threadId, ...this.#pids], this.#maskOf(processor));
-  }
-
-  #maskOf(processor: number): Buffer {
+    const processor = this.#zygote.roam(this.#allowed);
+    if (processor < 0 || processor >= 8 * this.#allowed.length) return;
     const mask = Buffer.alloc(this.#allowed.length);
     mask[processor >> 3] = 1 << (processor & 7);
-    return mask;
+    const followers = processor === this.#processor ? [] : [this.#threadId, ...this.#pids];
+    this.#processor = processor;
+    this.#restrict([zygoteItself, ...followers], mask);
   }
 
   /** If Linux refuses, runs are merely slower. */

@@ -10,7 +10,7 @@ import { scratchAt } from './layout.ts';
 // These two are called for every system call, and the guards' wrappers would slow them down.
 const [readSync, writeSync] = [originalOf(fs.readSync), originalOf(fs.writeSync)];
 
-const commands = { call: 0, fork: 1, cpuid: 2, run: 3 };
+const commands = { call: 0, fork: 1, cpuid: 2, run: 3, roam: 4 };
 const addressMax = 2 ** 47;
 const readBytesMax = 2 ** 30;
 const [request, reply] = [Buffer.alloc(64), Buffer.alloc(80)];
@@ -87,6 +87,13 @@ export class ManagedProcess {
   cpuid(leaf: number, subleaf: number): number[] {
     this.#exchange(commands.cpuid, leaf, subleaf);
     return [0, 8, 16, 24].map((at) => longAt(reply, at));
+  }
+
+  /** Lets Linux move the process to any of the real processors in a mask, and returns the one that it has chosen. Negative if that fails. */
+  roam(mask: Buffer): number {
+    this.write(scratchAt, mask);
+    this.#exchange(commands.roam, mask.length, scratchAt);
+    return longAt(reply, 0);
   }
 
   /** @param flags those of `clone` */

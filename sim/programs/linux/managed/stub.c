@@ -15,7 +15,7 @@
 #include <ucontext.h>
 #include "stub.h"
 
-enum { CALL, FORK, CPUID, RUN };
+enum { CALL, FORK, CPUID, RUN, ROAM };
 enum { SET_FS = 0x1002, HAS_RESTORER = 0x4000000, SPIN_SECONDS = 3, THREADS_MAX = 4096 };
 
 struct thread { gregset_t registers; long fs; char vectors[3904]; };
@@ -95,12 +95,21 @@ static void fork_managed(long flags) {
   SYS(setitimer, ITIMER_PROF, (&(struct itimerval){{1, 0}, {1, 0}}));
 }
 
+// Lets Linux move this process within a mask, and returns where it is then. During the sleep, skerry's own thread comes to rest, too.
+static long roam(long mask_bytes, long mask) {
+  unsigned processor;
+  SYS(sched_setaffinity, 0, mask_bytes, mask);
+  SYS(nanosleep, ((long[]){0, 100000}));
+  return SYS(getcpu, &processor) ?: processor;
+}
+
 // Carries out commands until one lets a thread run.
 static void obey(void) {
   for (long command[8];;) {
     if (SYS(read, pipes[0], command, sizeof command) != sizeof command) SYS(exit_group, 0);
     if (command[0] == CALL) answer(pass(command + 1), 0, 0, 0);
     if (command[0] == FORK) fork_managed(command[1]);
+    if (command[0] == ROAM) answer(roam(command[1], command[2]), 0, 0, 0);
     if (command[0] == CPUID) {
       unsigned a, b, c, d;
       __cpuid_count(command[1], command[2], a, b, c, d);

@@ -1,5 +1,5 @@
 /**
- * Runs the threads of one machine. Only one runs at a time, from one system call to the next, and the seed chooses which. Computing takes no
+ * Runs the threads of one machine. Only one runs at a time, from one system call or pause to the next, and the seed chooses which. Computing takes no
  * virtual time, but a millisecond only has room for so many system calls.
  */
 import type { Timer } from '../../../../protocols/host.ts';

@@ -1,0 +1,112 @@
+/** The runs that a sweep of executables spares itself. */
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { describe, expect, onTestFinished, test } from 'vitest';
+import type { Outcome } from '../../../sim/engine/index.ts';
+import { writeFailure } from '../../../sim/sweep/findings/failure-file.ts';
+import { savedSeedsOf } from '../../../sim/sweep/findings/saved-seeds.ts';
+import { type Loaded, loadScenario } from '../../../sim/sweep/load/load.ts';
+import type { Job } from '../../../sim/sweep/runner/job-data.ts';
+import { runFully } from '../../../sim/sweep/runner/one-run.ts';
+import { SharedStudy } from '../../../sim/sweep/runner/shared-study.ts';
+import { type SweepOptions, sweep } from '../../../sim/sweep/runner/sweep.ts';
+import { type JobRunner, WorkerPool } from '../../../sim/sweep/runner/worker-pool.ts';
+import { canRunExecutables, temporaryFolder, withoutExecutables } from '../../programs/linux/executables.ts';
+
+async function load(script: string, rest = 'duration: 1s\nfaults: []'): Promise<Loaded> {
+  const folder = temporaryFolder();
+  writeFileSync(join(folder, 'main.sh'), script);
+  writeFileSync(join(folder, 'skerry.yaml'), `machines:\n  n: { run: sh main.sh, count: 2 }\n${rest}\n`);
+  const loading = await loadScenario(join(folder, 'skerry.yaml'));
+  if (!loading.ok) throw new Error(JSON.stringify(loading.problems));
+  return loading.loaded;
+}
+
+function temporaryPool(): WorkerPool {
+  const pool = new WorkerPool();
+  onTestFinished(() => pool.close());
+  return pool;
+}
+
+/** Sweeps the seeds 1 to 3 with made-up outcomes, in which seed 2 is the shortest. Returns the jobs, and the seeds that count. */
+async function jobsOf(options: Partial<SweepOptions>, failing: readonly string[] = []) {
+  const loaded = await load('exec sleep 100');
+  const real = await runFully(loaded, '1');
+  const jobs: Job[] = [];
+  const pool: JobRunner = {
+    async run(_, batch) {
+      for (const [index, job] of batch.jobs.entries()) {
+        const { seed } = job;
+        const violations = failing.includes(seed) ? [{ check: 'no-crash', message: '', about: {} }] : [];
+        const verdict = violations.length > 0 ? 'failed' : 'passed';
+        const outcome: Outcome = { ...real, seed, verdict, violations, events: seed === '2' ? 10 : 100 };
+        jobs.push(job);
+        batch.onResult(index, { outcome });
+      }
+      return 'finished';
+    },
+  };
+  const { outcomes } = await sweep(loaded, { seeds: ['1', '2', '3'], pool, ...options });
+  const textOf = ({ seed, twice, repeats }: Job) => `${seed}${twice ? ' twice' : repeats ? ' again' : ''}`;
+  return { jobs: jobs.map(textOf), counted: outcomes.map(({ seed }) => seed) };
+}
+
+describe.skipIf(!canRunExecutables)(`a sweep of executables (${withoutExecutables})`, () => {
+  test('repeats its shortest seed instead of its first', async () => {
+    expect((await jobsOf({})).jobs).toEqual(['1', '2', '3', '2 again']);
+  });
+
+  test('with bail, ends at a saved failure that fails again', async () => {
+    expect(await jobsOf({ savedSeeds: ['9', '8'], bail: true }, ['8'])).toEqual({
+      jobs: ['9', '8'],
+      counted: ['8'],
+    });
+  });
+
+  test('runs a saved seed only once, and counts one that is not its own only if it fails', async () => {
+    expect(await jobsOf({ savedSeeds: ['3', '9', '8'] }, ['8'])).toEqual({
+      jobs: ['3', '9', '8', '1', '2', '2 again'],
+      counted: ['1', '2', '3', '8'],
+    });
+  });
+
+  test('finds the saved failures of its own scenario', async () => {
+    const [loaded, from] = [await load('exit 1'), temporaryFolder()];
+    const { name, file, hash, scenario: value } = loaded;
+    const run = { verdict: 'passed', violations: [], fingerprint: '0'.repeat(16), events: 1 } as const;
+    const save = (seed: string, other = {}) =>
+      writeFailure(
+        { ...run, seed, scenario: { name, file, hash, value, ...other }, program: { hash, modules: [] } },
+        from,
+      );
+    await Promise.all([save('7+events'), save('8', { hash: 'other' }), save('9', { file: 'other.yaml' })]);
+    expect(await savedSeedsOf(loaded, from)).toEqual(['7+events']);
+  });
+
+  test('has the record of a failure without running it again', async () => {
+    const [loaded, pool] = [await load('exit 1'), temporaryPool()];
+    const { outcomes } = await sweep(loaded, { seeds: ['1'], runsOnce: true, pool });
+    expect(await runFully(loaded, '1', { pool })).toMatchObject({
+      wallMs: outcomes[0]!.wallMs,
+      record: expect.anything(),
+    });
+  });
+
+  test('is studied once for all workers, with the same runs as for one', async () => {
+    const [loaded, pool] = [await load('exec sleep 1000', 'nemesis: {}'), temporaryPool()];
+    const performed: Job[] = [];
+    const study = new SharedStudy((_, batch) => {
+      performed.push(...batch.jobs);
+      return pool.run(loaded, batch);
+    });
+    const batch = { jobs: [{ seed: '1' }, { seed: '2' }], workers: 2, onResult() {} };
+    await study.jobsOf(loaded, batch);
+    expect(await study.jobsOf(loaded, batch)).toMatchObject(
+      Array(2).fill({ calibration: expect.anything() }),
+    );
+    expect(performed).toHaveLength(1);
+    const fingerprintsWith = async (jobs: number) =>
+      (await sweep(loaded, { seeds: ['1', '2', '3'], jobs })).outcomes.map(({ fingerprint }) => fingerprint);
+    expect(await fingerprintsWith(2)).toEqual(await fingerprintsWith(1));
+  });
+});
