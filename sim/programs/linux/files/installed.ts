@@ -1,6 +1,15 @@
 /** The software on the real machine, which programs may read but not change. It stays as it was when a run first looked at it. */
 
-import { closeSync, lstatSync, openSync, readdirSync, readFileSync, readlinkSync, readSync, type Stats } from 'node:fs';
+import {
+  closeSync,
+  lstatSync,
+  openSync,
+  readdirSync,
+  readFileSync,
+  readlinkSync,
+  readSync,
+  type Stats,
+} from 'node:fs';
 import { getOrCreate } from '../../../check/collections.ts';
 import { unlessFailed } from '../../../check/plain.ts';
 import { type FilesRead, hashOfContent, kindOfFile, noteRead } from '../../../platform/files-read.ts';

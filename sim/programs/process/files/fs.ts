@@ -24,7 +24,11 @@ const { O_CREAT, O_EXCL, O_RDWR } = constants;
 /** What the file system needs from its process. */
 export type FileUser = Pick<Runtime, 'library' | 'loop' | 'process' | 'outputs'>;
 
-export function addFiles(user: FileUser, host: ProcessHost, project: Pick<Project, 'find' | 'noteRead'>): void {
+export function addFiles(
+  user: FileUser,
+  host: ProcessHost,
+  project: Pick<Project, 'find' | 'noteRead'>,
+): void {
   const { library } = user;
   let made: ReturnType<typeof createBindings> | undefined;
   const bindings = () => {
