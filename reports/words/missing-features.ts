@@ -17,7 +17,7 @@ const headings: Readonly<Record<MissingFeature['kind'], string>> = {
   processor:
     'this processor cannot hide its random numbers, so a program that uses them is not deterministic',
   'thread-switches': 'no run paused threads at their locks, so races between critical sections go unnoticed',
-  'data-races':
+  'unlocked-memory':
     'threads only switched at system calls and locks, so races on unprotected memory go unnoticed',
   disassembler: 'no thread was paused at its locks, because objdump is missing (install binutils)',
   'pre-emption': 'no pre-emption (goroutines only switch where they synchronise, so data races go unnoticed)',
@@ -33,7 +33,7 @@ export function missingFeatureLines(outcomes: readonly Pick<Outcome, 'missingFea
   const all = outcomes.flatMap(({ missingFeatures = [] }) => missingFeatures);
   const kinds = new Set(all.map(({ kind }) => kind));
   // What some runs lack is no gap of a sweep whose other runs have it.
-  const isMadeUpFor = (kind: string) => kind === 'thread-switches' && kinds.has('data-races');
+  const isMadeUpFor = (kind: string) => kind === 'thread-switches' && kinds.has('unlocked-memory');
   return Object.entries(headings).flatMap(([kind, heading]) => {
     const names = [
       ...new Set(all.flatMap((missingFeature) => (missingFeature.kind === kind ? missingFeature.name : []))),
@@ -49,7 +49,7 @@ export function missingFeatureLines(outcomes: readonly Pick<Outcome, 'missingFea
 const blindSpots: readonly MissingFeature['kind'][] = [
   'power-loss',
   'thread-switches',
-  'data-races',
+  'unlocked-memory',
   'pre-emption',
   'assembly',
   'unseen-steps',

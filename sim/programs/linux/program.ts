@@ -74,7 +74,7 @@ class RunningCommand {
     kernel.onTermination = (process) => this.#ended(process);
     this.#supervise();
     host.run.missingFeatures.note({
-      kind: host.run.hasLockPauses ? 'data-races' : 'thread-switches',
+      kind: host.run.hasLockPauses ? 'unlocked-memory' : 'thread-switches',
       name: program.name,
       host: host.id,
     });

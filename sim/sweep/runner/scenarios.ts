@@ -21,7 +21,6 @@ import { shellArguments } from '../../platform/shell.ts';
 import { errorAsData } from '../../sandbox/threads/job.ts';
 import { filesOf } from '../findings/failure-file.ts';
 import { isUnexpected, looksTolerated, untoleratedIn } from '../findings/identity.ts';
-import { savedSeedsOf } from '../findings/saved-seeds.ts';
 import { standingOf, type TriageOptions, triage } from '../findings/triage.ts';
 import { expectsFailure, type Loaded } from '../load/load.ts';
 import { abortedOutcome } from './aborted.ts';
@@ -32,6 +31,7 @@ import { runFully } from './one-run.ts';
 import { callingThread } from './perform.ts';
 import { conclusionOf, sweepPlugins } from './plugin.ts';
 import { type CallOff, FailurePreview } from './preview.ts';
+import { savedSeedsOf } from './saved-seeds.ts';
 import { type SweepOptions, type SweepResult, sweep } from './sweep.ts';
 import { tryWorkload } from './trial.ts';
 

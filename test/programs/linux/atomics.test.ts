@@ -39,7 +39,7 @@ test.each([
 });
 
 test('a sweep only says that no run paused threads if none did', () => {
-  const [plain, paused] = (['thread-switches', 'data-races'] as const).map((kind) => ({
+  const [plain, paused] = (['thread-switches', 'unlocked-memory'] as const).map((kind) => ({
     missingFeatures: [{ kind, name: 'store' }],
   }));
   expect(missingFeatureLines([plain!])).toEqual([expect.stringContaining('no run paused threads')]);

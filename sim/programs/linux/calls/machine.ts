@@ -151,4 +151,4 @@ export function machineCalls({ host, scheduler, unsupportedCalls, processes }: L
 }
 
 const processorMaskOf = ({ process }: LinuxThread): number =>
-  2 ** processorsOf(process.kernel.host).length - 1;
+  (1 << processorsOf(process.kernel.host).length) - 1;

@@ -2,8 +2,8 @@
 import { readdir, stat } from 'node:fs/promises';
 import { basename, dirname, join, resolve } from 'node:path';
 import { methodOf } from '../../engine/search/method.ts';
+import { failurePath, readFailure } from '../findings/failure-file.ts';
 import type { Loaded } from '../load/load.ts';
-import { failurePath, readFailure } from './failure-file.ts';
 
 /** Nobody deletes the files of fixed bugs, so only the latest ones are tried. */
 const seedsMax = 3;
