@@ -42,7 +42,7 @@ export async function executables(seeds: number): Promise<void> {
     );
   await sweep(builds.WebAssembly, 1, ['--dry-run']);
   for (const [condition, settings] of Object.entries(conditions)) {
-    const costs = [];
+    const costs: number[] = [];
     for (const [name, build] of Object.entries(builds)) {
       const [first, all] = [await sweep(build, 1, settings), await sweep(build, 1 + seeds, settings)];
       costs.push((all.seconds - first.seconds) / seeds);
