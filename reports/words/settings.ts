@@ -81,6 +81,8 @@ function conditionOf(
           : `each sync to disk took ${span(setting.eachUs)}`,
         'slow syncs',
       );
+    case 'lock pauses':
+      return text('a thread lost its processor just before it took a lock', 'pauses at locks');
     case 'buggify':
       return text('programs took their rare paths', 'buggify');
     case 'unsortedDirectories':

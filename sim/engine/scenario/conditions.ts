@@ -66,6 +66,11 @@ export const conditions: readonly Condition[] = [
     ),
   ),
   {
+    name: 'pauses at locks',
+    path: 'lockPauses',
+    remove: ({ lockPauses, ...scenario }) => (lockPauses === undefined ? undefined : scenario),
+  },
+  {
     name: 'faults of mocks',
     remove(scenario) {
       const machines = withoutMachineFaults(scenario.machines);

@@ -1,10 +1,9 @@
 /** The Linux of one machine, from one boot to its end: its processes, files and sockets, and what happens when a thread traps. */
 
-import { readFileSync, writeSync } from 'node:fs';
+import { writeSync } from 'node:fs';
 import { posix } from 'node:path';
 import { debuglog } from 'node:util';
 import { isDiskError } from '../../../protocols/host.ts';
-import { unlessFailed } from '../../check/plain.ts';
 import type { ProcessHost } from '../../engine/world/programs/process-host.ts';
 import { SocketError } from '../../engine/world/sockets/api.ts';
 import { unguarded } from '../../sandbox/guards/guards.ts';
@@ -19,12 +18,12 @@ import { LockTable } from './files/locks.ts';
 import type { MadeUpFiles } from './files/made-up.ts';
 import { machineFiles } from './files/system-files.ts';
 import { type InitialFiles, Volume } from './files/volume.ts';
-import { pollsClock, spinSeconds } from './managed/layout.ts';
+import { lockIsBusy, lockReached, pollsClock, spinSeconds } from './managed/layout.ts';
 import type { Trap } from './managed/managed-process.ts';
 import { Zygote } from './managed/zygote.ts';
 import { type IpStack, LinuxTcpSocket } from './network/tcp.ts';
 import type { UnixDomain } from './network/unix.ts';
-import { ElfFile } from './processes/elf.ts';
+import { codeAt } from './processes/binaries.ts';
 import { type KernelFacilities, LinuxProcess, type LinuxThread } from './processes/process.ts';
 import { SharedMemory } from './processes/shared-memory.ts';
 import {
@@ -39,6 +38,7 @@ import {
   SIGVTALRM,
 } from './processes/signals.ts';
 import { Futexes } from './scheduling/futexes.ts';
+import { LockPauses } from './scheduling/lock-pauses.ts';
 import { Scheduler } from './scheduling/scheduler.ts';
 import type { CallResult } from './scheduling/wait.ts';
 import { StepFollower } from './tasks/follower.ts';
@@ -77,6 +77,8 @@ export class LinuxKernel implements KernelFacilities {
   readonly host: ProcessHost;
   readonly zygote = Zygote.ofThread();
   readonly scheduler: Scheduler;
+  /** Absent unless the run pauses threads at their locks. */
+  readonly lockPauses: LockPauses | undefined;
   readonly unsupportedCalls: UnsupportedCalls;
   /** By id. A process stays here until its parent has waited for it. */
   readonly processes = new Map<number, LinuxProcess>();
@@ -105,6 +107,7 @@ export class LinuxKernel implements KernelFacilities {
     const madeUp = { ...machineFiles(host, scheduler, zygote.processor), ...image.links };
     this.host = host;
     this.scheduler = scheduler;
+    this.lockPauses = host.run.hasLockPauses ? new LockPauses(host, scheduler.clock) : undefined;
     this.unsupportedCalls = unsupportedCalls;
     this.#follower = follower;
     scheduler.onStep = follower?.switchTo;
@@ -162,8 +165,12 @@ export class LinuxKernel implements KernelFacilities {
 
   handle(thread: LinuxThread, trap: Trap): CallResult {
     const { kind, args } = trap;
+    this.zygote.affinity.countTurn();
     if (kind === pollsClock || kind === -SIGVTALRM) return this.#sleepForClock(thread);
+    if (kind === lockReached || kind === lockIsBusy) return this.lockPauses!.handle(thread, kind);
+    if (kind === -SIGPROF && this.lockPauses?.giveWayToSpinning()) return this.#sleepForClock(thread);
     if (kind < 0) return this.#handleSignal(thread, trap);
+    this.lockPauses?.countCall(thread);
     const handler = this.#handlers[kind];
     const result = this.resultOf(() =>
       handler
@@ -194,16 +201,8 @@ export class LinuxKernel implements KernelFacilities {
   }
 
   locate(thread: LinuxThread): string {
-    const address = thread.registers().get('rip');
-    const { file, at = 0, offset = 0 } = thread.space.regionAt(address) ?? {};
-    if (file === undefined) return `generated code of ${posix.basename(thread.process.command.path)}`;
-    const name = unlessFailed(() => {
-      const bytes = readFileSync(file.realPath);
-      return new ElfFile(file, (from, length) => bytes.subarray(from, from + length)).functionAt(
-        address - at + offset,
-      );
-    });
-    return name === undefined ? posix.basename(file.path) : `${name} of ${posix.basename(file.path)}`;
+    const code = codeAt(thread.space, thread.registers().get('rip'));
+    return code ?? `generated code of ${posix.basename(thread.process.command.path)}`;
   }
 
   closed(process: LinuxProcess, file: OpenFile): void {

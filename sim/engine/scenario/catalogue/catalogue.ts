@@ -36,6 +36,8 @@ export interface Catalogue {
   readonly plugins: readonly ScenarioPlugin[];
   /** What the entries of a scenario's `machines` run, by their names. Loading adds it for all kinds but protocols. */
   readonly roles?: ReadonlyMap<string, (spec: MachineSpec) => Role>;
+  /** Set if some of those machines run Linux executables. */
+  readonly hasExecutables?: true;
   /** The client libraries that reach those machines. */
   readonly clients?: Clients;
   /** Sends the requests and runs the commands of the scenario's `operator`. */

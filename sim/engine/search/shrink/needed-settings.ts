@@ -13,7 +13,7 @@ export type NeededSetting = {
   /** As for `--set`: `clocks.skew`. */
   readonly path: string;
 } & (
-  | { readonly type: 'skew' | 'drift' | 'buggify' | LinuxChoice }
+  | { readonly type: 'skew' | 'drift' | 'buggify' | 'lock pauses' | LinuxChoice }
   | { readonly type: 'loss' | 'duplicate' | 'reorder'; readonly odds: Ratio }
   /** `eachUs`: how long every sync takes. Absent if that varies. */
   | { readonly type: 'slow sync'; readonly eachUs?: number }
@@ -42,6 +42,7 @@ export function* unusualSettings(
     { type: 'reorder', path: 'network.reorder', odds: network.reorder.odds },
     { type: 'buggify', path: 'buggify' },
     ...linuxChoiceNames.map((type) => ({ type, path: linuxPathOf(type) })),
+    { type: 'lock pauses', path: 'lockPauses' },
   ];
   for (const setting of standing) {
     const without = conditions.find(({ path }) => path === setting.path)?.remove(scenario);

@@ -1,4 +1,5 @@
 /** Executables and libraries for x86-64. See elf(5), and "Process Initialization" in the System V ABI for AMD64. */
+import { countWhile } from '../../../check/collections.ts';
 import { fail } from '../abi/errors.ts';
 import { MAP_FIXED, MAP_PRIVATE, PROT_EXEC, PROT_READ, PROT_WRITE, userId } from '../abi/flags.ts';
 import { cString, longAt, longs, pageBytes, pageEnd, pageStart } from '../abi/structs.ts';
@@ -6,7 +7,8 @@ import { stackBytes, stackTop } from '../managed/layout.ts';
 import type { AddressSpace, MappableFile } from './address-space.ts';
 
 const [ET_DYN, EM_X86_64, PT_LOAD, PT_INTERP, SHT_SYMTAB, SHT_DYNSYM, STT_FUNC] = [3, 62, 1, 3, 2, 11, 2];
-const [programHeaderBytes, sectionHeaderBytes, symbolBytes] = [56, 64, 24];
+const SHF_EXECINSTR = 4;
+const [programHeaderBytes, sectionHeaderBytes, symbolBytes, nameBytesMax] = [56, 64, 24, 1024];
 const auxiliary = {
   PHDR: 3,
   PHENT: 4,
@@ -28,6 +30,13 @@ const auxiliary = {
 
 type ReadAt = (offset: number, length: number) => Buffer;
 
+interface FunctionSymbol {
+  readonly at: number;
+  readonly size: number;
+  /** An offset in the file. */
+  readonly nameAt: number;
+}
+
 const recordsOf = (table: Buffer, size: number): Buffer[] =>
   Array.from({ length: Math.floor(table.length / size) }, (_, index) =>
     table.subarray(index * size, (index + 1) * size),
@@ -38,6 +47,8 @@ export class ElfFile {
   readonly #read: ReadAt;
   readonly #header: Buffer;
   readonly #segments;
+  /** By address. Of several names for one function, the first in the file comes last. */
+  #functions: readonly FunctionSymbol[] | undefined;
 
   /** @throws CallFailure ENOEXEC */
   constructor(file: MappableFile, read: ReadAt) {
@@ -97,38 +108,72 @@ export class ElfFile {
     return { base, entry: base + longAt(this.#header, 24), segmentsAt, segmentCount: this.#segments.length };
   }
 
+  /** Whether it contains Go's runtime. */
+  get isGo(): boolean {
+    const sections = this.#sections();
+    const names = sections[this.#header.readUInt16LE(62)];
+    return names !== undefined && this.#contentOf(names).includes('.go.buildinfo\0');
+  }
+
+  /** Its machine code, in parts. If it lists no sections, these may also hold constants. */
+  code(): { readonly offset: number; readonly bytes: Buffer }[] {
+    const sections = this.#sections().filter((section) => section.readUInt32LE(8) & SHF_EXECINSTR);
+    if (sections.length > 0)
+      return sections.map((section) => ({ offset: longAt(section, 24), bytes: this.#contentOf(section) }));
+    return this.#segments
+      .filter(({ type, flags }) => type === PT_LOAD && flags & 1)
+      .map(({ offset, storedBytes }) => ({ offset, bytes: this.#read(offset, storedBytes) }));
+  }
+
   /** The function whose code is at an offset in the file. Undefined if the file does not say. */
   functionAt(offset: number): string | undefined {
     const segment = this.#segments.findLast((each) => each.type === PT_LOAD && each.offset <= offset);
     const address = offset - (segment?.offset ?? 0) + (segment?.at ?? 0);
-    const sections = recordsOf(
-      this.#read(longAt(this.#header, 40), sectionHeaderBytes * this.#header.readUInt16LE(60)),
-      sectionHeaderBytes,
-    );
-    const contentOf = (section: Buffer) => this.#read(longAt(section, 24), longAt(section, 32));
-    const covers = (symbol: Buffer) =>
-      (symbol[4]! & 15) === STT_FUNC &&
-      address >= longAt(symbol, 8) &&
-      address < longAt(symbol, 8) + longAt(symbol, 16);
-    for (const table of sections.filter((section) =>
-      [SHT_SYMTAB, SHT_DYNSYM].includes(section.readUInt32LE(4)),
-    )) {
-      const symbol = recordsOf(contentOf(table), symbolBytes).find(covers);
-      if (symbol === undefined) continue;
-      const names = contentOf(sections[table.readUInt32LE(40)]!).subarray(symbol.readUInt32LE(0));
-      return demangled(names.toString('utf8', 0, names.indexOf(0)));
-    }
-    return undefined;
+    this.#functions ??= this.#readFunctions();
+    const found = this.#functions[countWhile(this.#functions, ({ at }) => at <= address) - 1];
+    if (found === undefined || address >= found.at + found.size) return undefined;
+    return demangled(this.#read(found.nameAt, nameBytesMax).toString().split('\0', 1)[0]!);
+  }
+
+  #readFunctions(): FunctionSymbol[] {
+    const sections = this.#sections();
+    return sections
+      .filter((section) => [SHT_SYMTAB, SHT_DYNSYM].includes(section.readUInt32LE(4)))
+      .flatMap((table) =>
+        recordsOf(this.#contentOf(table), symbolBytes)
+          .filter((symbol) => (symbol[4]! & 15) === STT_FUNC && longAt(symbol, 16) > 0)
+          .map((symbol) => ({
+            at: longAt(symbol, 8),
+            size: longAt(symbol, 16),
+            nameAt: longAt(sections[table.readUInt32LE(40)]!, 24) + symbol.readUInt32LE(0),
+          })),
+      )
+      .reverse()
+      .sort((left, right) => left.at - right.at);
+  }
+
+  #sections(): Buffer[] {
+    const table = this.#read(longAt(this.#header, 40), sectionHeaderBytes * this.#header.readUInt16LE(60));
+    return recordsOf(table, sectionHeaderBytes);
+  }
+
+  #contentOf(section: Buffer): Buffer {
+    return this.#read(longAt(section, 24), longAt(section, 32));
   }
 }
 
 /** The path of a function in C++ or Rust, without its types and its hash. Other names stay as they are. */
 function demangled(symbol: string): string {
   const parts: string[] = [];
-  let rest = /^_Z[NKL]*(.*)/.exec(symbol)?.[1] ?? '';
-  for (let digits = /^\d+/.exec(rest)?.[0]; digits !== undefined; digits = /^\d+/.exec(rest)?.[0]) {
-    parts.push(rest.slice(digits.length, digits.length + Number(digits)));
-    rest = rest.slice(digits.length + Number(digits));
+  // In Rust's own scheme, tags, hashes and references to earlier parts lie between the names.
+  const beforeName = symbol.startsWith('_R')
+    ? /^(?:N[a-zA-Z]|[sB][\da-zA-Z]*_|[_A-Z])*?([1-9]\d*)_?/
+    : /^(?:_Z[NKL]*)?(\d+)/;
+  let rest = /^_[RZ]/.test(symbol) ? symbol : '';
+  for (let match = beforeName.exec(rest); match !== null; match = beforeName.exec(rest)) {
+    const end = match[0].length + Number(match[1]);
+    parts.push(rest.slice(match[0].length, end));
+    rest = rest.slice(end);
   }
   return parts.filter((part) => !/^h[\da-f]{16}$/.test(part)).join('::') || symbol;
 }
