@@ -404,6 +404,7 @@ const layers: readonly Layer[] = [
       'sim/engine/explain/notes.ts',
       'sim/engine/verdict/exemptions.ts',
       'sim/engine/world/fault-traits.ts',
+      'sim/engine/world/programs/lock-pause.ts',
       'sim/engine/verdict/fatal-errors.ts',
       'sim/engine/verdict/reason.ts',
       'sim/engine/search/undelivered.ts',

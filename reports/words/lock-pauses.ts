@@ -1,5 +1,6 @@
 /** The pause of a thread at a lock, in words. */
-import { isLockPause, type TraceEvent } from '../../sim/engine/index.ts';
+import type { TraceEvent } from '../../sim/engine/index.ts';
+import { isLockPause } from '../../sim/engine/world/programs/lock-pause.ts';
 import { span } from '../numbers.ts';
 
 /** `a thread was paused for 8 ms at a lock in serve of store`. Undefined for any other event. */

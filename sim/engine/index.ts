@@ -51,7 +51,6 @@ export type { ReportedFact } from './world/machines/reports.ts';
 export type { UndeliveredMessage } from './world/machines/undelivered.ts';
 export type { LossReason } from './world/network/packet.ts';
 export type { DataStore } from './world/programs/accesses.ts';
-export { isLockPause } from './world/programs/lock-pause.ts';
 export type { MissingFeature } from './world/programs/missing-features.ts';
 export type { RefusedConnection } from './world/sockets/refusals.ts';
 export type * from './world/spec.ts';
