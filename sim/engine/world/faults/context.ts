@@ -109,14 +109,15 @@ export class FaultContext {
     const { downMax } = this.options;
     if (downMax === undefined) return chosen;
     const down = new Set(this.shared.down);
-    const planned = this.world.operator?.planned ?? [];
+    const { planned = [], replicas = [] } = this.world.operator ?? {};
+    const reduced = planned.filter(({ length }) => length < replicas.length);
     let room = downMax - [...down].filter((machine) => this.servers.includes(machine)).length;
     return chosen.filter((machine) => {
       if (!this.servers.includes(machine)) return true;
       if (down.has(machine) || room <= 0) return false;
       const hasRoom = (members: readonly Machine[]) =>
         !members.includes(machine) || this.isWithinBudget(members, new Set([...down, machine]));
-      if (!planned.every(hasRoom)) return false;
+      if (!reduced.every(hasRoom)) return false;
       down.add(machine);
       room -= 1;
       return true;
